@@ -16,6 +16,8 @@ bool bench_actor_pingpong_one(bench_context_t *context);
 bool bench_actor_pingpong_across(bench_context_t *context);
 bool bench_actor_pingpong_across_one(bench_context_t *context);
 bool bench_actor_pairs(bench_context_t *context);
+bool bench_actor_pairs_one(bench_context_t *context);
+bool bench_actor_pairs_quantum(bench_context_t *context);
 /* actor_flood.c */
 bool bench_actor_oneway(bench_context_t *context);
 bool bench_actor_oneway_across(bench_context_t *context);

@@ -12,7 +12,10 @@
 #include "measure.h"
 #include "node.h"
 
-#define PINGPONG_MAILBOX_LEN_MAX 2048 /* The published definition of many pairs. */
+/* The published definition of many pairs. */
+#define PINGPONG_PAIRS 348
+#define PINGPONG_MAILBOX_LEN_MAX 2048
+#define PINGPONG_QUANTUM 64 /* Messages that an actor may handle in a turn: a node's default. */
 
 typedef struct pinger_args {
     const bench_node_t *node;
@@ -109,7 +112,8 @@ typedef struct pairs {
     troupe_ref_t *pingers;
     uint32_t len;
     uint32_t window;
-    bool across; /* Pingers and pongers on different dispatchers. */
+    uint32_t quantum; /* Messages of a turn. */
+    bool across;      /* Pingers and pongers on different dispatchers. */
 } pairs_t;
 
 static bool pairs_spawn_one(pairs_t *pairs, uint32_t index)
@@ -165,18 +169,19 @@ static bool pairs_run(void *context, uint64_t messages, bench_sample_t *ret_samp
     return true;
 }
 
-static bool pairs_measure(bench_context_t *context, const char *name, uint32_t len, uint32_t window,
-                          bool across)
+static bool pairs_measure(bench_context_t *context, const char *name, pairs_t pairs)
 {
-    pairs_t pairs = {.len = len, .window = window, .across = across};
     const bench_plan_t plan = {.run = pairs_run, .context = &pairs, .messages_start = 20000};
     bench_row_t *row = bench_report_add(context->report, "actor", name, "msg/s");
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     bool ok;
-    if (row == NULL || !bench_node_open(NULL, context->options->dispatchers, &pairs.node)) {
+    options.throughput = pairs.quantum;
+    if (row == NULL || !bench_node_open(&options, context->options->dispatchers, &pairs.node)) {
         return false;
     }
-    bench_params_count(&row->params, "pairs", len);
-    bench_params_count(&row->params, "window", window);
+    bench_params_count(&row->params, "pairs", pairs.len);
+    bench_params_count(&row->params, "window", pairs.window);
+    bench_params_count(&row->params, "quantum", pairs.quantum);
     bench_params_count(&row->params, "dispatchers", pairs.node.dispatchers);
     ok = pairs_spawn(&pairs) && bench_measure(context, &plan, row);
     bench_node_close(&pairs.node);
@@ -184,27 +189,53 @@ static bool pairs_measure(bench_context_t *context, const char *name, uint32_t l
     return ok;
 }
 
+static bool pair_measure(bench_context_t *context, const char *name, uint32_t window, bool across)
+{
+    return pairs_measure(
+        context, name,
+        (pairs_t){.len = 1, .window = window, .quantum = PINGPONG_QUANTUM, .across = across});
+}
+
 bool bench_actor_pingpong(bench_context_t *context)
 {
-    return pairs_measure(context, "pingpong", 1, 1000, false);
+    return pair_measure(context, "pingpong", 1000, false);
 }
 
 bool bench_actor_pingpong_one(bench_context_t *context)
 {
-    return pairs_measure(context, "pingpong-one", 1, 1, false);
+    return pair_measure(context, "pingpong-one", 1, false);
 }
 
 bool bench_actor_pingpong_across(bench_context_t *context)
 {
-    return pairs_measure(context, "pingpong-across", 1, 1000, true);
+    return pair_measure(context, "pingpong-across", 1000, true);
 }
 
 bool bench_actor_pingpong_across_one(bench_context_t *context)
 {
-    return pairs_measure(context, "pingpong-across-one", 1, 1, true);
+    return pair_measure(context, "pingpong-across-one", 1, true);
 }
 
+static bool pairs_measure_many(bench_context_t *context, const char *name, uint32_t window,
+                               uint32_t quantum)
+{
+    return pairs_measure(
+        context, name,
+        (pairs_t){.len = PINGPONG_PAIRS, .window = window, .quantum = quantum, .across = true});
+}
+
+/* As published: an actor's turn lasts until its mailbox is empty. */
 bool bench_actor_pairs(bench_context_t *context)
 {
-    return pairs_measure(context, "pairs", 348, 1000, true);
+    return pairs_measure_many(context, "pairs", 1000, PINGPONG_MAILBOX_LEN_MAX);
+}
+
+bool bench_actor_pairs_one(bench_context_t *context)
+{
+    return pairs_measure_many(context, "pairs-one", 1, PINGPONG_MAILBOX_LEN_MAX);
+}
+
+bool bench_actor_pairs_quantum(bench_context_t *context)
+{
+    return pairs_measure_many(context, "pairs-quantum", 1000, PINGPONG_QUANTUM);
 }

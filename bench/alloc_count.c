@@ -27,7 +27,7 @@
 #endif
 #endif
 
-enum { ALLOC_TROUPE, ALLOC_ZMQ, ALLOC_OTHER, ALLOC_OWNERS };
+enum { ALLOC_TROUPE, ALLOC_ZMQ, ALLOC_TLS, ALLOC_OTHER, ALLOC_OWNERS };
 
 #define ALLOC_SLOTS 1024 /* Threads that count without sharing: more than any benchmark starts. */
 #define ALLOC_RANGES_MAX 64
@@ -49,11 +49,12 @@ static atomic_size_t alloc_ranges_len;
 
 bench_allocs_t bench_alloc_total(void)
 {
-    bench_allocs_t total = {0, 0, 0};
+    bench_allocs_t total = {0};
     for (size_t i = 0; i < ALLOC_SLOTS; i++) {
         _Atomic uint64_t *calls = alloc_slots[i].calls;
         total.troupe += atomic_load_explicit(&calls[ALLOC_TROUPE], memory_order_relaxed);
         total.zmq += atomic_load_explicit(&calls[ALLOC_ZMQ], memory_order_relaxed);
+        total.tls += atomic_load_explicit(&calls[ALLOC_TLS], memory_order_relaxed);
         total.other += atomic_load_explicit(&calls[ALLOC_OTHER], memory_order_relaxed);
     }
     return total;
@@ -69,6 +70,9 @@ static int alloc_owner_of_object(const char *path)
         if (strstr(path, zmq[i]) != NULL) {
             return ALLOC_ZMQ;
         }
+    }
+    if (strstr(path, "libssl") != NULL || strstr(path, "libcrypto") != NULL) {
+        return ALLOC_TLS;
     }
     return ALLOC_OTHER;
 }

@@ -6,7 +6,7 @@
  * The program defines malloc and its kin itself and hands them on to the C library, so every call in
  * the process passes here. The return address says whose call it is: libtroupe's (or this program's,
  * where the library is linked into it), libzmq's (with the C++ run-time and libsodium that it calls
- * through), or anybody else's. Each thread counts in words of its own; nothing is shared on the way.
+ * through), OpenSSL's, or anybody else's. Each thread counts in words of its own; nothing is shared on the way.
  *
  * Under a sanitizer, which has its own malloc, nothing is counted and bench_alloc_is_counted says so:
  * then no figure of allocations is claimed. */
@@ -20,6 +20,7 @@
 typedef struct bench_allocs {
     uint64_t troupe; /* Calls from libtroupe and this program. */
     uint64_t zmq;    /* Calls from libzmq, libsodium and the C++ run-time. */
+    uint64_t tls;    /* Calls from OpenSSL's libraries. */
     uint64_t other;  /* Calls from any other library. */
 } bench_allocs_t;
 

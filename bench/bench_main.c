@@ -36,7 +36,9 @@ static bool main_run_cases(bench_context_t *context, const bench_command_t *comm
     const bench_case_t *bench_case = command->cases;
     for (; bench_case != NULL && bench_case->name != NULL; bench_case++) {
         if (bench_command_is_wanted(bench_case, context->options->cases)) {
+            const size_t first = context->report->len;
             ok = bench_case->run(context) && ok;
+            ok = bench_command_knows_rows(bench_case, context->report, first) && ok;
         }
     }
     return ok;
@@ -62,6 +64,10 @@ static int main_run(const bench_options_t *options)
         bench_complain("messages were lost");
         ok = false;
     }
+    if (fflush(stdout) != 0 || ferror(stdout)) {
+        bench_complain("standard output can't be written");
+        ok = false;
+    }
     bench_report_fini(&report);
     return ok ? BENCH_EXIT_OK : BENCH_EXIT_FAILED;
 }
@@ -79,6 +85,9 @@ int troupe_bench_main(int argc, char **argv)
     if (options.help) {
         bench_options_help(options.command);
         return BENCH_EXIT_OK;
+    }
+    if (options.plot != NULL && !bench_plot_check(options.plot)) {
+        return BENCH_EXIT_USAGE;
     }
     return main_run(&options);
 }

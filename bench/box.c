@@ -152,18 +152,11 @@ static double box_with_partner(box_pair_t *pair, void *(*partner)(void *),
     return cost;
 }
 
-/* A cost better than the reference doesn't make up for one that is worse. */
-static double box_speed(double reference, double cost)
-{
-    return fmin(reference / cost, 1.0);
-}
-
 static double box_scale(const bench_box_t *box)
 {
-    const double speed =
-        cbrt(box_speed(BOX_MALLOC_NS, box->malloc_ns) * box_speed(BOX_HOP_NS, box->hop_ns) *
-             box_speed(BOX_WAKE_NS, box->wake_ns));
-    return fmax(BOX_SCALE_MIN, speed);
+    const double speed = cbrt(BOX_MALLOC_NS / box->malloc_ns * BOX_HOP_NS / box->hop_ns *
+                              BOX_WAKE_NS / box->wake_ns);
+    return fmax(BOX_SCALE_MIN, fmin(speed, 1.0));
 }
 
 bool bench_box_measure(bench_box_t *ret_box)

@@ -7,7 +7,8 @@
  * that everything else is made of, so that its figures can be read against them: a malloc+free pair,
  * the hop of a cache line between two cores, and the wake-up of a thread that sleeps in the kernel.
  * The scale is how much of the reference machine's speed was there: the geometric mean of reference
- * over measured cost (none counted better than 1), at least 0.5. Bounds that are absolute numbers are multiplied by it. */
+ * over measured cost, at least 0.5 and at most 1. Bounds that are absolute numbers are multiplied by
+ * it. */
 
 #ifndef TROUPE_BENCH_BOX_H
 #define TROUPE_BENCH_BOX_H

@@ -19,6 +19,8 @@ static const bench_command_t command_table[] = {
      BENCH_COMMAND_LINK, bench_link_cases},
     {"gateway", "Clients of a front door, beside a bare epoll server in the same run.",
      BENCH_COMMAND_GATEWAY, bench_gateway_cases},
+    {"rpc", "Typed calls, beside gRPC, ZeroMQ and a bare socket in the same run.",
+     BENCH_COMMAND_RPC, bench_rpc_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 
@@ -62,15 +64,13 @@ bool bench_command_knows_cases(const char *command_name, const char *names)
     }
 }
 
-bool bench_command_is_wanted(const bench_case_t *bench_case, const char *names)
+/* Whether a comma-separated list has the name. */
+static bool command_list_has(const char *names, const char *name)
 {
-    const size_t wanted = strlen(bench_case->name);
-    if (names == NULL) {
-        return true;
-    }
+    const size_t wanted = strlen(name);
     for (;;) {
         const size_t size = strcspn(names, ",");
-        if (size == wanted && memcmp(names, bench_case->name, size) == 0) {
+        if (size == wanted && memcmp(names, name, size) == 0) {
             return true;
         }
         if (names[size] == '\0') {
@@ -78,6 +78,25 @@ bool bench_command_is_wanted(const bench_case_t *bench_case, const char *names)
         }
         names += size + 1;
     }
+}
+
+bool bench_command_is_wanted(const bench_case_t *bench_case, const char *names)
+{
+    return names == NULL || command_list_has(names, bench_case->name);
+}
+
+bool bench_command_knows_rows(const bench_case_t *bench_case, const bench_report_t *report,
+                              size_t first)
+{
+    const char *rows = bench_case->rows != NULL ? bench_case->rows : bench_case->name;
+    for (size_t i = first; i < report->len; i++) {
+        if (!command_list_has(rows, report->rows[i]->name)) {
+            bench_complain("the case %s does not name its row %s", bench_case->name,
+                           report->rows[i]->name);
+            return false;
+        }
+    }
+    return true;
 }
 
 void bench_command_list(void)
@@ -96,5 +115,8 @@ void bench_command_list_cases(const bench_command_t *command)
     (void)printf("\nCases:\n");
     for (; known->name != NULL; known++) {
         (void)printf("  %-20s %s\n", known->name, known->summary);
+        if (known->rows != NULL) {
+            (void)printf("  %-20s rows: %s\n", "", known->rows);
+        }
     }
 }

@@ -24,6 +24,9 @@ typedef struct bench_case {
     /* Measures and adds rows to the report. False when that was not possible: then the program
      * fails, after the other cases. */
     bool (*run)(bench_context_t *context);
+    /* Names of the rows that it may add, comma-separated; NULL: those that it adds have its own name. Who
+     * reads the JSON finds them in the help, and a row that isn't named here fails the program. */
+    const char *rows;
 } bench_case_t;
 
 enum {
@@ -31,7 +34,8 @@ enum {
     BENCH_COMMAND_ACTOR = 2,
     BENCH_COMMAND_LINK = 4,
     BENCH_COMMAND_BOX = 8,
-    BENCH_COMMAND_GATEWAY = 16
+    BENCH_COMMAND_GATEWAY = 16,
+    BENCH_COMMAND_RPC = 32
 };
 
 typedef struct bench_command {
@@ -49,6 +53,10 @@ bool bench_command_knows_cases(const char *command, const char *names);
 /* Whether the case is among the names; all are when `names` is NULL. */
 bool bench_command_is_wanted(const bench_case_t *bench_case, const char *names);
 
+/* Whether the case names the rows of the report from `first` on; complains of the one that it doesn't. */
+bool bench_command_knows_rows(const bench_case_t *bench_case, const bench_report_t *report,
+                              size_t first);
+
 void bench_command_list(void);
 void bench_command_list_cases(const bench_command_t *command);
 
@@ -57,5 +65,6 @@ extern const bench_case_t bench_actor_cases[];
 extern const bench_case_t bench_gateway_cases[];
 extern const bench_case_t bench_link_cases[];
 extern const bench_case_t bench_pubsub_cases[];
+extern const bench_case_t bench_rpc_cases[];
 
 #endif

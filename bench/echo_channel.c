@@ -109,29 +109,47 @@ SSL_CTX *bench_echo_server_context(const bench_echo_papers_t *papers)
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-static bool channel_greet(bench_echo_channel_t *channel, SSL_CTX *context, bool is_server)
-{
-    channel->ssl = SSL_new(context);
-    if (channel->ssl == NULL || SSL_set_fd(channel->ssl, channel->fd) != 1) {
-        return false;
-    }
-    return (is_server ? SSL_accept(channel->ssl) : SSL_connect(channel->ssl)) == 1;
-}
-
-bool bench_echo_channel_open(bench_echo_channel_t *channel, int fd, SSL_CTX *context,
-                             bool is_server)
+bool bench_echo_channel_begin(bench_echo_channel_t *channel, int fd, SSL_CTX *context,
+                              bool is_server)
 {
     *channel = (bench_echo_channel_t){fd, NULL};
-    if (context != NULL && !channel_greet(channel, context, is_server)) {
-        bench_echo_channel_close(channel);
-        return false;
+    if (context != NULL) {
+        channel->ssl = SSL_new(context);
+        if (channel->ssl == NULL || SSL_set_fd(channel->ssl, fd) != 1) {
+            errno = ENOMEM;
+            return false;
+        }
+        (is_server ? SSL_set_accept_state : SSL_set_connect_state)(channel->ssl);
     }
-    return fcntl(fd, F_SETFL, O_NONBLOCK) == 0;
+    return is_server || fcntl(fd, F_SETFL, O_NONBLOCK) == 0;
+}
+
+bool bench_echo_channel_greet(bench_echo_channel_t *channel)
+{
+    const int done = channel->ssl == NULL ? 1 : SSL_do_handshake(channel->ssl);
+    if (done != 1) {
+        errno = SSL_get_error(channel->ssl, done) == SSL_ERROR_WANT_READ ? EAGAIN : EPROTO;
+    }
+    return done == 1;
+}
+
+bool bench_echo_channel_open(bench_echo_channel_t *channel, int fd, SSL_CTX *context)
+{
+    bool ok = bench_echo_channel_begin(channel, fd, context, false);
+    while (ok && !bench_echo_channel_greet(channel)) {
+        struct pollfd wait = {.fd = fd, .events = POLLIN};
+        ok = errno == EAGAIN && poll(&wait, 1, CHANNEL_PATIENCE_MS) > 0;
+    }
+    if (!ok) {
+        bench_echo_channel_close(channel);
+    }
+    return ok;
 }
 
 void bench_echo_channel_close(bench_echo_channel_t *channel)
 {
     SSL_free(channel->ssl);
+    ERR_clear_error(); /* What has failed here must not be taken for a fault of the next one. */
     if (channel->fd >= 0) {
         (void)close(channel->fd);
     }
@@ -169,8 +187,7 @@ ssize_t bench_echo_channel_read(bench_echo_channel_t *channel, void *to, size_t 
     return got;
 }
 
-/* Bytes that were written; 0: it has to wait; -1: the other side has gone. */
-static ssize_t channel_write_some(bench_echo_channel_t *channel, const void *data, size_t size)
+ssize_t bench_echo_channel_write_some(bench_echo_channel_t *channel, const void *data, size_t size)
 {
     size_t sent = 0;
     if (channel->ssl == NULL) {
@@ -187,7 +204,7 @@ bool bench_echo_channel_write(bench_echo_channel_t *channel, const void *data, s
 {
     const unsigned char *bytes = data;
     while (size > 0) {
-        const ssize_t sent = channel_write_some(channel, bytes, size);
+        const ssize_t sent = bench_echo_channel_write_some(channel, bytes, size);
         if (sent < 0) {
             return false;
         }

@@ -33,14 +33,22 @@ void bench_echo_papers_drop(const bench_echo_papers_t *papers);
 SSL_CTX *bench_echo_server_context(const bench_echo_papers_t *papers);
 SSL_CTX *bench_echo_client_context(void);
 
-/* Takes a blocking connection over: shakes hands when there is a context, and lets it wait no more. */
-bool bench_echo_channel_open(bench_echo_channel_t *channel, int fd, SSL_CTX *context,
-                             bool is_server);
+/* Takes a connection over. A client's waits no more from now on; a server's was accepted so, and shakes hands
+ * while it reads. On failure it is still to be closed. */
+bool bench_echo_channel_begin(bench_echo_channel_t *channel, int fd, SSL_CTX *context,
+                              bool is_server);
+/* A client's shakes hands as far as it can now. False with EAGAIN: when there is something to read it goes
+ * on; with any other error it has failed. */
+bool bench_echo_channel_greet(bench_echo_channel_t *channel);
+/* A client's, with its handshake. Closed on failure. */
+bool bench_echo_channel_open(bench_echo_channel_t *channel, int fd, SSL_CTX *context);
 void bench_echo_channel_close(bench_echo_channel_t *channel);
 
 /* Like read(2) that does not wait; ret_has_more: it holds bytes that the kernel does not tell of. */
 ssize_t bench_echo_channel_read(bench_echo_channel_t *channel, void *to, size_t capacity,
                                 bool *ret_has_more);
+/* Bytes that were written; 0: it has to wait; -1: the other side has gone. */
+ssize_t bench_echo_channel_write_some(bench_echo_channel_t *channel, const void *data, size_t size);
 /* All of it. */
 bool bench_echo_channel_write(bench_echo_channel_t *channel, const void *data, size_t size);
 

@@ -96,7 +96,7 @@ static bool socket_connect(uint16_t port, SSL_CTX *context, bench_echo_socket_t 
     return own->buffer != NULL && own->channel.fd >= 0 &&
            setsockopt(own->channel.fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) == 0 &&
            connect(own->channel.fd, (const struct sockaddr *)&address, sizeof(address)) == 0 &&
-           bench_echo_channel_open(&own->channel, own->channel.fd, context, false);
+           bench_echo_channel_open(&own->channel, own->channel.fd, context);
 }
 
 static bool client_connect_all(uint16_t port, bench_echo_client_t *client)

@@ -36,20 +36,28 @@ void bench_datagram_set_cut(struct msghdr *header, bench_datagram_control_t *con
 
 /* ---- client (echo_datagram_client.c) ----------------------------------------------------------- */
 
-typedef struct bench_datagram_client {
-    int fd;
-    uint32_t epoch;   /* Written in each message: what was given up for lost is not counted late. */
+typedef struct bench_datagram_peer {
+    int fd;           /* -1: none. */
     uint64_t unsent;  /* Messages still to be sent in this run. */
     uint64_t pending; /* Messages under way. */
-    uint64_t lost;    /* Given up in this run, and sent anew. */
+} bench_datagram_peer_t;
+
+typedef struct bench_datagram_client {
+    int epoll_fd;
+    uint32_t len;
+    bench_datagram_peer_t *peers; /* Each with an address of its own. */
+    uint32_t unit;                /* Bytes of a datagram: one message, or several. */
+    uint32_t epoch; /* Written in each message: what was given up for lost is not counted late. */
+    uint64_t lost;  /* Given up in this run, and sent anew. */
     struct datagram_batch *batch;
 } bench_datagram_client_t;
 
-/* On failure nothing is left behind. */
-bool bench_datagram_connect(uint16_t port, bench_datagram_client_t *ret_client);
+/* `len` clients, whose datagrams have so many messages. On failure nothing is left behind. */
+bool bench_datagram_connect(uint16_t port, uint32_t len, uint32_t messages,
+                            bench_datagram_client_t *ret_client);
 void bench_datagram_disconnect(bench_datagram_client_t *client);
-/* Brings `messages` to the server and back, with a window under way. What has not come back when nothing
- * comes any more counts as lost, and is sent anew. */
+/* Brings `messages` to the server and back, shared among the clients, each with a window under way. What has
+ * not come back when nothing comes any more counts as lost, and is sent anew. */
 bool bench_datagram_run(bench_datagram_client_t *client, uint64_t messages);
 
 /* ---- twin (echo_datagram_twin.c) --------------------------------------------------------------- */

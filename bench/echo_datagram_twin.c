@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The bare twin of a server of datagrams: epoll, the same batches and offloads, each datagram copied
- * on its own, without sessions and actors. */
+/* The bare twin of a server of datagrams: epoll, the same offloads, batches as they are fastest for it, each
+ * datagram copied on its own, without sessions and actors. */
 
 #include <errno.h>
 #include <netinet/in.h>
@@ -14,23 +14,28 @@
 
 #include "echo_datagram.h"
 
+/* Entries of a read, and datagrams after which answers leave while the rest is handled: the fastest of 16 and 32
+ * entries, with answers on the way or after all. */
+#define TWIN_BATCH_LEN 32u
+#define TWIN_ANSWER_LEN 128u
+
 typedef struct datagram_twin {
     int epoll_fd;
     int fd;
-    struct mmsghdr in[BENCH_DATAGRAM_BATCH_LEN];
-    struct mmsghdr out[BENCH_DATAGRAM_BATCH_LEN];
-    struct iovec in_pieces[BENCH_DATAGRAM_BATCH_LEN];
-    struct iovec out_pieces[BENCH_DATAGRAM_BATCH_LEN];
-    struct sockaddr_in addresses[BENCH_DATAGRAM_BATCH_LEN];
-    bench_datagram_control_t in_controls[BENCH_DATAGRAM_BATCH_LEN];
-    bench_datagram_control_t out_controls[BENCH_DATAGRAM_BATCH_LEN];
-    uint8_t in_buffers[BENCH_DATAGRAM_BATCH_LEN * BENCH_DATAGRAM_BUFFER_STRIDE];
-    uint8_t out_buffers[BENCH_DATAGRAM_BATCH_LEN * BENCH_DATAGRAM_BUFFER_STRIDE];
+    struct mmsghdr in[TWIN_BATCH_LEN];
+    struct mmsghdr out[TWIN_BATCH_LEN];
+    struct iovec in_pieces[TWIN_BATCH_LEN];
+    struct iovec out_pieces[TWIN_BATCH_LEN];
+    struct sockaddr_in addresses[TWIN_BATCH_LEN];
+    bench_datagram_control_t in_controls[TWIN_BATCH_LEN];
+    bench_datagram_control_t out_controls[TWIN_BATCH_LEN];
+    uint8_t in_buffers[TWIN_BATCH_LEN * BENCH_DATAGRAM_BUFFER_STRIDE];
+    uint8_t out_buffers[TWIN_BATCH_LEN * BENCH_DATAGRAM_BUFFER_STRIDE];
 } datagram_twin_t;
 
 static void twin_prepare(datagram_twin_t *twin)
 {
-    for (uint32_t i = 0; i < BENCH_DATAGRAM_BATCH_LEN; i++) {
+    for (uint32_t i = 0; i < TWIN_BATCH_LEN; i++) {
         const size_t at = (size_t)i * BENCH_DATAGRAM_BUFFER_STRIDE;
         twin->in_pieces[i] = (struct iovec){twin->in_buffers + at, BENCH_DATAGRAM_BUFFER_SIZE};
         twin->out_pieces[i] = (struct iovec){twin->out_buffers + at, 0};
@@ -45,8 +50,8 @@ static void twin_prepare(datagram_twin_t *twin)
     }
 }
 
-/* Each datagram is taken and answered on its own, behind the ones before. */
-static void twin_echo(datagram_twin_t *twin, uint32_t at)
+/* Each datagram is taken and answered on its own, behind the ones before. Returns how many it was. */
+static uint32_t twin_echo(datagram_twin_t *twin, uint32_t at)
 {
     const uint8_t *data = twin->in_pieces[at].iov_base;
     uint8_t *out = twin->out_pieces[at].iov_base;
@@ -63,13 +68,13 @@ static void twin_echo(datagram_twin_t *twin, uint32_t at)
     if (size > cut) {
         bench_datagram_set_cut(header, &twin->out_controls[at], cut);
     }
+    return size > cut ? (size + cut - 1) / cut : 1;
 }
 
-static void twin_send(datagram_twin_t *twin, uint32_t len)
+static void twin_send(datagram_twin_t *twin, uint32_t sent, uint32_t end)
 {
-    uint32_t sent = 0;
-    while (sent < len) {
-        const int got = sendmmsg(twin->fd, twin->out + sent, len - sent, MSG_NOSIGNAL);
+    while (sent < end) {
+        const int got = sendmmsg(twin->fd, twin->out + sent, end - sent, MSG_NOSIGNAL);
         if (got < 0 && errno != EAGAIN && errno != EINTR) {
             return;
         }
@@ -79,16 +84,20 @@ static void twin_send(datagram_twin_t *twin, uint32_t len)
 
 static void twin_serve(datagram_twin_t *twin)
 {
-    for (uint32_t i = 0; i < BENCH_DATAGRAM_BATCH_LEN; i++) {
+    for (uint32_t i = 0; i < TWIN_BATCH_LEN; i++) {
         twin->in[i].msg_hdr.msg_namelen = sizeof(twin->addresses[i]);
         twin->in[i].msg_hdr.msg_controllen = sizeof(twin->in_controls[i]);
     }
-    const int len = recvmmsg(twin->fd, twin->in, BENCH_DATAGRAM_BATCH_LEN, MSG_DONTWAIT, NULL);
-    for (int i = 0; i < len; i++) {
-        twin_echo(twin, (uint32_t)i);
-    }
-    if (len > 0) {
-        twin_send(twin, (uint32_t)len);
+    const int len = recvmmsg(twin->fd, twin->in, TWIN_BATCH_LEN, MSG_DONTWAIT, NULL);
+    uint32_t sent = 0;
+    uint32_t taken = 0;
+    for (uint32_t i = 0; len > 0 && i < (uint32_t)len; i++) {
+        taken += twin_echo(twin, i);
+        if (taken >= TWIN_ANSWER_LEN || i + 1 == (uint32_t)len) {
+            twin_send(twin, sent, i + 1);
+            sent = i + 1;
+            taken = 0;
+        }
     }
 }
 

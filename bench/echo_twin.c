@@ -22,10 +22,10 @@
 typedef struct twin {
     int epoll_fd;
     int listen_fd;
-    bool is_chunk;
+    bench_twin_work_fn work;
     SSL_CTX *context; /* NULL: not encrypted. */
     uint8_t in[TWIN_HEADROOM + BENCH_ECHO_READ_SIZE];
-    uint8_t out[TWIN_HEADROOM + BENCH_ECHO_READ_SIZE];
+    bench_twin_out_t out;
 } twin_t;
 
 typedef struct twin_session {
@@ -36,38 +36,34 @@ typedef struct twin_session {
 
 /* ---- a session ------------------------------------------------------------------------------- */
 
-/* Each frame is decoded, and encoded anew behind the ones before; returns the bytes that were used. */
-static uint32_t twin_echo_frames(twin_t *twin, const uint8_t *data, uint32_t size,
-                                 uint32_t *ret_out)
+uint32_t bench_twin_echo_frames(const uint8_t *data, uint32_t size, bench_twin_out_t *out)
 {
+    uint8_t *to = out->bytes;
     uint32_t at = 0;
-    uint32_t out = 0;
     while (size - at >= sizeof(uint32_t)) {
         uint32_t body = 0;
         memcpy(&body, data + at, sizeof(body));
         if (body > TWIN_FRAME_MAX - sizeof(body) || size - at - sizeof(body) < body) {
             break;
         }
-        memcpy(twin->out + out, &body, sizeof(body));
-        memcpy(twin->out + out + sizeof(body), data + at + sizeof(body), body);
+        memcpy(to + at, &body, sizeof(body));
+        memcpy(to + at + sizeof(body), data + at + sizeof(body), body);
         at += (uint32_t)sizeof(body) + body;
-        out += (uint32_t)sizeof(body) + body;
     }
-    *ret_out = out;
+    out->size = at;
     return at;
 }
 
-static uint32_t twin_echo_chunk(twin_t *twin, const uint8_t *data, uint32_t size, uint32_t *ret_out)
+uint32_t bench_twin_echo_chunk(const uint8_t *data, uint32_t size, bench_twin_out_t *out)
 {
-    memcpy(twin->out, data, size);
-    *ret_out = size;
+    out->data = data;
+    out->size = size;
     return size;
 }
 
 static bool twin_serve_some(twin_t *twin, twin_session_t *session, bool *ret_has_more)
 {
     uint8_t *place = twin->in + TWIN_HEADROOM;
-    uint32_t out = 0;
     const ssize_t got =
         bench_echo_channel_read(&session->channel, place, BENCH_ECHO_READ_SIZE, ret_has_more);
     if (got <= 0) {
@@ -76,14 +72,15 @@ static bool twin_serve_some(twin_t *twin, twin_session_t *session, bool *ret_has
     uint8_t *data = place - session->left;
     const uint32_t size = session->left + (uint32_t)got;
     memcpy(data, session->rest, session->left);
-    const uint32_t used =
-        (twin->is_chunk ? twin_echo_chunk : twin_echo_frames)(twin, data, size, &out);
+    twin->out.data = twin->out.bytes;
+    twin->out.size = 0;
+    const uint32_t used = twin->work(data, size, &twin->out);
     session->left = size - used;
     if (session->left > sizeof(session->rest)) {
         return false;
     }
     memcpy(session->rest, data + used, session->left);
-    return bench_echo_channel_write(&session->channel, twin->out, out);
+    return bench_echo_channel_write(&session->channel, twin->out.data, twin->out.size);
 }
 
 static bool twin_serve(twin_t *twin, twin_session_t *session)
@@ -99,21 +96,27 @@ static bool twin_serve(twin_t *twin, twin_session_t *session)
 
 /* ---- a thread -------------------------------------------------------------------------------- */
 
-static void twin_accept(twin_t *twin)
+static void twin_begin(twin_t *twin, int fd)
 {
-    const int on = 1;
-    const int fd = accept4(twin->listen_fd, NULL, NULL, SOCK_CLOEXEC);
-    twin_session_t *session = fd < 0 ? NULL : calloc(1, sizeof(*session));
+    twin_session_t *session = malloc(sizeof(*session)); /* `rest` is written before it is read. */
     struct epoll_event event = {.events = EPOLLIN, .data = {.ptr = session}};
     if (session == NULL) {
+        (void)close(fd);
         return;
     }
-    if (!bench_echo_channel_open(&session->channel, fd, twin->context, true)) {
+    session->left = 0;
+    if (!bench_echo_channel_begin(&session->channel, fd, twin->context, true) ||
+        epoll_ctl(twin->epoll_fd, EPOLL_CTL_ADD, fd, &event) != 0) {
+        bench_echo_channel_close(&session->channel);
         free(session);
-        return;
     }
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-    (void)epoll_ctl(twin->epoll_fd, EPOLL_CTL_ADD, fd, &event);
+}
+
+static void twin_accept(twin_t *twin)
+{
+    for (int fd; (fd = bench_echo_twin_accept(twin->listen_fd)) >= 0;) {
+        twin_begin(twin, fd);
+    }
 }
 
 static void *twin_main(void *argument)
@@ -135,27 +138,39 @@ static void *twin_main(void *argument)
     return NULL;
 }
 
-static bool twin_listen(twin_t *twin, uint16_t *port)
+int bench_echo_twin_listen(uint16_t *port)
 {
     const int on = 1;
     struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(*port)};
-    struct epoll_event event = {.events = EPOLLIN, .data = {.ptr = NULL}};
     socklen_t size = sizeof(address);
+    const int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
-    twin->listen_fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
-    twin->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-    if (twin->listen_fd < 0 || twin->epoll_fd < 0 ||
-        setsockopt(twin->listen_fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on)) != 0 ||
-        bind(twin->listen_fd, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
-        listen(twin->listen_fd, 1024) != 0 ||
-        getsockname(twin->listen_fd, (struct sockaddr *)&address, &size) != 0) {
-        return false;
+    if (fd < 0 || setsockopt(fd, SOL_SOCKET, SO_REUSEPORT, &on, sizeof(on)) != 0 ||
+        setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) != 0 || /* They inherit it. */
+        bind(fd, (const struct sockaddr *)&address, sizeof(address)) != 0 ||
+        listen(fd, 1024) != 0 || getsockname(fd, (struct sockaddr *)&address, &size) != 0) {
+        return -1;
     }
     *port = ntohs(address.sin_port);
-    return epoll_ctl(twin->epoll_fd, EPOLL_CTL_ADD, twin->listen_fd, &event) == 0;
+    return fd;
 }
 
-bool bench_echo_twin_start(uint32_t threads, bool is_chunk, SSL_CTX *context, uint16_t *ret_port)
+int bench_echo_twin_accept(int listen_fd)
+{
+    return accept4(listen_fd, NULL, NULL, SOCK_CLOEXEC | SOCK_NONBLOCK);
+}
+
+static bool twin_listen(twin_t *twin, uint16_t *port)
+{
+    struct epoll_event event = {.events = EPOLLIN, .data = {.ptr = NULL}};
+    twin->listen_fd = bench_echo_twin_listen(port);
+    twin->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    return twin->listen_fd >= 0 && twin->epoll_fd >= 0 &&
+           epoll_ctl(twin->epoll_fd, EPOLL_CTL_ADD, twin->listen_fd, &event) == 0;
+}
+
+bool bench_echo_twin_start(uint32_t threads, bench_twin_work_fn work, SSL_CTX *context,
+                           uint16_t *ret_port)
 {
     uint16_t port = 0;
     for (uint32_t i = 0; i < threads; i++) {
@@ -164,9 +179,10 @@ bool bench_echo_twin_start(uint32_t threads, bool is_chunk, SSL_CTX *context, ui
         if (twin == NULL) {
             return false;
         }
-        twin->is_chunk = is_chunk;
+        twin->work = work;
         twin->context = context;
         if (!twin_listen(twin, &port) || pthread_create(&thread, NULL, twin_main, twin) != 0) {
+            free(twin);
             return false;
         }
         (void)pthread_detach(thread);

@@ -18,9 +18,17 @@
 #define BENCH_ECHO_BODY_SIZE 32u
 #define BENCH_ECHO_FRAME_SIZE (4u + BENCH_ECHO_BODY_SIZE)
 #define BENCH_ECHO_READ_SIZE (16u * 1024u)
+/* Fan-out: frames after which a sender looks at its sockets, and what goes to a client at a time under
+ * load; the twin does the same. */
+#define BENCH_FANOUT_BATCH 1800u
 #define BENCH_ECHO_WINDOW 1000u /* Messages under way for each client. */
 
-enum { BENCH_ECHO_OPEN = 1, BENCH_ECHO_COUNT = 2 };
+enum {
+    BENCH_ECHO_OPEN = 1,
+    BENCH_ECHO_COUNT,
+    BENCH_ECHO_FLOOD,
+    BENCH_ECHO_TRIM, /* As COUNT, after free memory was given back to the system. */
+};
 
 typedef struct bench_echo_order {
     uint64_t threads; /* Dispatchers, or the twin's threads; 0: one a processor. */
@@ -28,6 +36,10 @@ typedef struct bench_echo_order {
     uint32_t is_chunk;
     uint32_t is_datagram; /* UDP, a message a datagram. */
     uint32_t is_tls;
+    uint32_t is_fanout; /* No echo: what FLOOD says goes to all clients. */
+    uint32_t is_json;   /* Framed requests in JSON (json_work.h). */
+    uint64_t batch;     /* Fan-out: frames of a turn. */
+    uint64_t count;     /* FLOOD: frames to all clients, numbered from 0. There is no answer. */
 } bench_echo_order_t;
 
 typedef struct bench_echo_opened {
@@ -36,6 +48,7 @@ typedef struct bench_echo_opened {
 
 typedef struct bench_echo_counts {
     bench_allocs_t allocs;
+    uint64_t memory_size; /* Message memory in use; 0 for a twin. */
 } bench_echo_counts_t;
 
 static inline uint32_t bench_echo_unit(bool is_chunk)

@@ -3,21 +3,28 @@
 
 #include "echo_worker.h"
 
+#include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include <troupe/gateway.h>
+#include <troupe/stats.h>
 
 #include "echo_datagram.h"
 #include "echo_twin.h"
 #include "echo_wire.h"
+#include "fanout_server.h"
+#include "fanout_twin.h"
+#include "json_server.h"
+#include "json_work.h"
 #include "node.h"
 #include "worker.h"
 
 typedef struct echo_worker {
     int fd;
     bench_node_t node;
+    bench_fanout_server_t fanout;
 } echo_worker_t;
 
 static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
@@ -38,26 +45,42 @@ static bool echo_listen(echo_worker_t *worker, const bench_echo_order_t *order,
     const troupe_tls_identity_t identity = {NULL, papers->certificate_file, papers->key_file};
     troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    troupe_listener_info_t info;
+    troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
     options.address = "127.0.0.1:0";
-    options.behavior = &echo_behavior;
-    options.framing.kind = order->is_chunk != 0 ? TROUPE_FRAMING_NONE : TROUPE_FRAMING_LENGTH;
-    options.framing.length_size = 4;
+    options.session.behavior = &echo_behavior;
+    options.session.framing.kind =
+        order->is_chunk != 0 ? TROUPE_FRAMING_NONE : TROUPE_FRAMING_LENGTH;
+    options.session.framing.length_size = 4;
     tls.identities = &identity;
     tls.identities_len = 1;
     options.tls = order->is_tls != 0 ? &tls : NULL;
     if (order->is_datagram != 0) {
-        options.transport = TROUPE_TRANSPORT_DATAGRAM;
-        options.framing.kind = TROUPE_FRAMING_NONE;
+        options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
+        options.session.framing.kind = TROUPE_FRAMING_NONE;
     }
     if (!bench_node_open(NULL, order->threads, &worker->node)) {
         return false;
+    }
+    if (order->is_json != 0) {
+        bench_json_server_prepare(&options);
+    }
+    if (order->is_fanout != 0) {
+        bench_fanout_server_prepare(&options);
+        bench_fanout_server_open(&worker->node, &options, order->batch, &worker->fanout);
     }
     bench_must(troupe_node_listen(worker->node.node, &options, &listener), "listen");
     bench_must(troupe_listener_get(worker->node.node, listener, &info), "listener");
     *ret_port = (uint16_t)strtoul(strrchr(info.address, ':') + 1, NULL, 10);
     return true;
+}
+
+static bench_twin_work_fn echo_twin_work(const bench_echo_order_t *order)
+{
+    if (order->is_json != 0) {
+        return bench_json_work;
+    }
+    return order->is_chunk != 0 ? bench_twin_echo_chunk : bench_twin_echo_frames;
 }
 
 static bool echo_start_twin(const bench_echo_order_t *order, const bench_echo_papers_t *papers,
@@ -69,8 +92,14 @@ static bool echo_start_twin(const bench_echo_order_t *order, const bench_echo_pa
         return bench_datagram_twin_start((uint32_t)threads, ret_port);
     }
     SSL_CTX *context = order->is_tls != 0 ? bench_echo_server_context(papers) : NULL;
-    return (order->is_tls == 0 || context != NULL) &&
-           bench_echo_twin_start((uint32_t)threads, order->is_chunk != 0, context, ret_port);
+    if (order->is_tls != 0 && context == NULL) {
+        return false;
+    }
+    if (order->is_fanout != 0) {
+        return bench_fanout_twin_start((uint32_t)threads, context, (uint32_t)order->batch,
+                                       ret_port);
+    }
+    return bench_echo_twin_start((uint32_t)threads, echo_twin_work(order), context, ret_port);
 }
 
 static bool echo_open(echo_worker_t *worker, const bench_echo_order_t *order)
@@ -89,10 +118,43 @@ static bool echo_open(echo_worker_t *worker, const bench_echo_order_t *order)
     return ok && bench_worker_send(worker->fd, BENCH_ECHO_OPEN, &opened, sizeof(opened));
 }
 
-static bool echo_count(const echo_worker_t *worker)
+static bool echo_count(const echo_worker_t *worker, uint32_t tag)
 {
-    const bench_echo_counts_t counts = {bench_alloc_total()};
-    return bench_worker_send(worker->fd, BENCH_ECHO_COUNT, &counts, sizeof(counts));
+    bench_echo_counts_t counts = {bench_alloc_total(), 0};
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    if (worker->node.node != NULL &&
+        troupe_node_stats(worker->node.node, BENCH_COLLECT_TIMEOUT_MS, &stats) == TROUPE_OK) {
+        counts.memory_size = stats.pool_bytes;
+    }
+    if (tag == BENCH_ECHO_TRIM) {
+        (void)malloc_trim(0);
+    }
+    return bench_worker_send(worker->fd, tag, &counts, sizeof(counts));
+}
+
+static bool echo_flood(const echo_worker_t *worker, uint64_t count)
+{
+    if (worker->fanout.audience != NULL) {
+        bench_fanout_server_flood(&worker->node, &worker->fanout, count);
+    } else {
+        bench_fanout_twin_flood(count);
+    }
+    return true;
+}
+
+static bool echo_obey(echo_worker_t *worker, uint32_t tag, const bench_echo_order_t *order)
+{
+    switch (tag) {
+    case BENCH_ECHO_OPEN:
+        return echo_open(worker, order);
+    case BENCH_ECHO_COUNT:
+    case BENCH_ECHO_TRIM:
+        return echo_count(worker, tag);
+    case BENCH_ECHO_FLOOD:
+        return echo_flood(worker, order->count);
+    default:
+        return false;
+    }
 }
 
 int bench_echo_worker(int fd)
@@ -105,9 +167,10 @@ int bench_echo_worker(int fd)
     memset(&worker, 0, sizeof(worker));
     worker.fd = fd;
     while (ok && bench_worker_receive_any(fd, &tag, &order, sizeof(order), &size)) {
-        ok = size == sizeof(order) &&
-             (tag == BENCH_ECHO_OPEN ? echo_open(&worker, &order) : echo_count(&worker));
+        ok = size == sizeof(order) && echo_obey(&worker, tag, &order);
     }
+    bench_fanout_server_close(&worker.fanout);
     bench_node_close(&worker.node);
+    bench_json_server_close();
     return ok ? 0 : 1;
 }

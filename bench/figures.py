@@ -8,6 +8,7 @@ prints; nothing here is measured, and every machine that runs the checks has it.
 """
 
 import argparse
+import itertools
 import json
 import operator
 import os
@@ -17,16 +18,21 @@ import time
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 COLUMNS = ("group", "name", "command", "select", "field", "bound", "scale")
-FIELDS = ("median", "ratio", "allocs_per_msg", "lost")
+SPREAD = ("median", "min", "max")
+FIELDS = (*SPREAD, "ratio", "allocs_per_msg", "lost")
 COMPARISONS = {
     ">=": operator.ge,
     "<=": operator.le,
     ">": operator.gt,
     "<": operator.lt,
 }
+# The worst run decides, which is the lowest where at least something is asked.
+WORST_RUNS = {"min": (">=", ">"), "max": ("<=", "<")}
 COMMAND_SECONDS_MAX = 600
-# "No allocation a message" leaves room for the few messages of control that a run needs.
-ALLOCS_TOLERANCE = 0.0005
+# "No allocation a message" can't be none at all: while messages flow, nodes gossip and probe each other, and
+# tables still grow. That is some tens of calls a second beside millions of messages; a call that belongs to
+# messages, be it to one in ten thousand, is more.
+ALLOCS_TOLERANCE = 1e-5
 
 
 class TableError(Exception):
@@ -48,6 +54,8 @@ def read_figures(path):
             comparison, bound = figure["bound"].split()
             if comparison not in COMPARISONS or figure["scale"] not in ("rate", "time", "none"):
                 raise TableError(f"{path}:{number}: unknown comparison or scale")
+            if comparison not in WORST_RUNS.get(figure["field"], COMPARISONS):
+                raise TableError(f"{path}:{number}: the best run would decide")
             figure["comparison"], figure["bound"] = comparison, float(bound)
             figures.append(figure)
     return figures
@@ -70,11 +78,17 @@ def run_command(program, command):
         return None, f"exit status {done.returncode}, no JSON"
 
 
-def matches(row, select):
-    """Whether a row has every value that `select` names."""
+def selections(select):
+    """Every combination of the values that `select` names."""
+    parts = [part.split("=", 1) for part in select.split()]
+    for values in itertools.product(*(listed.split(",") for _, listed in parts)):
+        yield {key: value for (key, _), value in zip(parts, values)}
+
+
+def matches(row, wanted):
+    """Whether a row was measured and has these values."""
     values = {**row["params"], "case": row["case"], "bench": row["bench"]}
-    wanted = (part.split("=", 1) for part in select.split())
-    return all(str(values.get(key)) == value for key, value in wanted)
+    return row["runs"] > 0 and all(str(values.get(key)) == value for key, value in wanted.items())
 
 
 def box_scale(rows):
@@ -108,13 +122,15 @@ def number(value):
 
 
 def judge(figure, rows):
-    """(holds, bound, worst row) of a figure; the worst row is None when nothing was measured."""
+    """(holds, bound, worst row) of a figure; the worst row is None when a row is missing."""
     bound = scaled_bound(figure, box_scale(rows))
     compare = COMPARISONS[figure["comparison"]]
-    found = [row for row in rows if matches(row, figure["select"])]
-    found = [row for row in found if row[figure["field"]] is not None]
-    if not found:
-        return False, bound, None
+    found = []
+    for wanted in selections(figure["select"]):
+        own = [row for row in rows if matches(row, wanted) and row[figure["field"]] is not None]
+        if not own:
+            return False, bound, None
+        found += own
     pick = min if figure["comparison"].startswith(">") else max
     worst = pick(found, key=lambda row: row[figure["field"]])
     return compare(worst[figure["field"]], bound), bound, worst
@@ -127,7 +143,7 @@ def show(figure, holds, bound, worst):
     if worst is not None:
         value = worst[figure["field"]]
         measured = number(value)
-        if figure["field"] == "median":
+        if figure["field"] in SPREAD:
             measured += f" ({number(worst['median'])}, {number(worst['min'])}, {number(worst['max'])})"
         elif figure["field"] == "ratio":
             measured += f" [{number(worst['median'])}, {number(worst['min'])}, {number(worst['max'])}]"
@@ -167,7 +183,8 @@ def main():
 
 
 def run_figures(program, figures):
-    """Runs each command once and judges its figures."""
+    """Runs each command once and judges its figures. None holds of a command that failed: what it lost, or
+    could not measure, may be missing in the very rows that a figure is read from."""
     start = time.monotonic()
     short = 0
     print(f"{'name':<64} {'bound':>12}  {'measured (median, min, max)':<38} {'ratio':>7}")
@@ -178,6 +195,7 @@ def run_figures(program, figures):
         for figure in figures:
             if figure["command"] == command:
                 holds, bound, worst = judge(figure, rows or [])
+                holds = holds and not error
                 show(figure, holds, bound, worst)
                 short += not holds
     print(f"{len(figures) - short} of {len(figures)} figures hold; "

@@ -14,11 +14,10 @@
 #define FRAME_EXPORT __attribute__((visibility("default"), noinline))
 
 typedef int (*frame_msg_send_fn)(zmq_msg_t *message, void *socket, int flags);
-typedef int (*frame_send_fn)(void *socket, const void *body, size_t size, int flags);
 
 static _Atomic uint64_t frame_count;
 static _Atomic(frame_msg_send_fn) frame_msg_send;
-static _Atomic(frame_send_fn) frame_send;
+static _Atomic(bench_zmq_send_fn) frame_send;
 
 uint64_t bench_frame_total(void)
 {
@@ -46,16 +45,20 @@ FRAME_EXPORT int zmq_msg_send(zmq_msg_t *message, void *socket, int flags)
     return sent;
 }
 
-FRAME_EXPORT int zmq_send(void *socket, const void *body, size_t size, int flags)
+bench_zmq_send_fn bench_frame_uncounted_send(void)
 {
-    frame_send_fn next = atomic_load_explicit(&frame_send, memory_order_relaxed);
-    int sent;
+    bench_zmq_send_fn next = atomic_load_explicit(&frame_send, memory_order_relaxed);
     if (next == NULL) {
         void *symbol = frame_next("zmq_send");
         memcpy(&next, &symbol, sizeof(next));
         atomic_store_explicit(&frame_send, next, memory_order_relaxed);
     }
-    sent = next(socket, body, size, flags);
+    return next;
+}
+
+FRAME_EXPORT int zmq_send(void *socket, const void *body, size_t size, int flags)
+{
+    const int sent = bench_frame_uncounted_send()(socket, body, size, flags);
     if (sent >= 0) {
         atomic_fetch_add_explicit(&frame_count, 1, memory_order_relaxed);
     }

@@ -1,16 +1,20 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Clients of a gateway in a process of their own, each case beside a bare epoll twin doing the same. */
+/* Clients of a gateway in a process of their own, most cases beside a bare epoll twin doing the same. */
 
 #include <stdio.h>
 #include <string.h>
 
 #include "echo_client.h"
+#include "gateway_chat.h"
+#include "gateway_connections.h"
 #include "gateway_datagram.h"
+#include "gateway_fanout.h"
+#include "gateway_json.h"
 #include "gateway_side.h"
 
-#define GATEWAY_MANY 100u /* Clients of the crowded variant. */
+static const uint32_t gateway_clients[] = {1, 100, 0};
 
 /* A server process and its clients. */
 typedef struct gateway_side {
@@ -60,7 +64,8 @@ static bool gateway_measure(const bench_context_t *context, bench_echo_way_t way
                          .context = &pair.server.side,
                          .baseline = bench_side_run,
                          .baseline_context = &pair.twin.side,
-                         .messages_start = (uint64_t)BENCH_ECHO_WINDOW * clients * 4};
+                         .messages_start = (uint64_t)BENCH_ECHO_WINDOW * clients * 4,
+                         .seconds = BENCH_SIDE_SECONDS};
     bench_row_t *row = bench_report_add(context->report, "gateway", "roundtrip", "msg/s");
     memset(&pair, 0, sizeof(pair));
     if (row == NULL) {
@@ -75,6 +80,9 @@ static bool gateway_measure(const bench_context_t *context, bench_echo_way_t way
     const bool ok = gateway_open(context, &pair.server, false, way, clients) &&
                     gateway_open(context, &pair.twin, true, way, clients) &&
                     bench_measure(context, &plan, row);
+    if (ok && way.is_tls) {
+        bench_side_report_tls(context, row);
+    }
     gateway_close(&pair.server);
     gateway_close(&pair.twin);
     return ok;
@@ -86,10 +94,13 @@ static bool gateway_measure_all(const bench_context_t *context, bool is_tls)
 {
     const bench_echo_way_t framed = {false, is_tls};
     const bench_echo_way_t chunk = {true, is_tls};
-    bool ok = gateway_measure(context, framed, 1);
-    ok = gateway_measure(context, chunk, 1) && ok;
-    ok = gateway_measure(context, framed, GATEWAY_MANY) && ok;
-    return gateway_measure(context, chunk, GATEWAY_MANY) && ok;
+    bench_list_t clients;
+    bool ok = bench_side_clients(context, gateway_clients, &clients);
+    for (size_t i = 0; i < clients.len && ok; i++) {
+        ok = gateway_measure(context, framed, (uint32_t)clients.values[i]) &&
+             gateway_measure(context, chunk, (uint32_t)clients.values[i]);
+    }
+    return ok;
 }
 
 static bool gateway_roundtrip(bench_context_t *context)
@@ -103,8 +114,24 @@ static bool gateway_roundtrip_tls(bench_context_t *context)
 }
 
 const bench_case_t bench_gateway_cases[] = {
-    {"roundtrip", "1,000 messages of 32 B in flight a client, framed and chunk", gateway_roundtrip},
-    {"roundtrip-tls", "the same encrypted", gateway_roundtrip_tls},
-    {"datagrams", "the same over UDP, each message a datagram", bench_gateway_datagrams},
-    {NULL, NULL, NULL},
+    {"roundtrip", "1,000 messages of 32 B in flight a client, framed and chunk", gateway_roundtrip,
+     NULL},
+    {"roundtrip-tls", "the same encrypted", gateway_roundtrip_tls,
+     "roundtrip,openssl-allocs-per-msg"},
+    {"datagrams", "the same over UDP: a message a datagram, and 40", bench_gateway_datagrams, NULL},
+    {"fanout", "the same 32 B to each of 100 clients, as fast as they take it",
+     bench_gateway_fanout, NULL},
+    {"fanout-tls", "the same encrypted", bench_gateway_fanout_tls, "fanout,openssl-allocs-per-msg"},
+    {"fanout-small", "the same from a sender that has 1, or 16, in a turn",
+     bench_gateway_fanout_small, NULL},
+    {"stalled", "fan-out in which a client stops reading, over one in which none does",
+     bench_gateway_stalled, "stalled,stalled-gap,stalled-kept"},
+    {"connections", "idle connections held at once, and the memory of each",
+     bench_gateway_connections, "connections,connection-memory"},
+    {"connect", "connections made, answered once and ended, a second", bench_gateway_connect, NULL},
+    {"chat", "TLS clients of two linked nodes in one room: deliveries, and how long they take",
+     bench_gateway_chat, "chat,chat-p50,chat-p99"},
+    {"json", "5,000 clients with a request in flight each: JSON read, changed and written",
+     bench_gateway_json, "json,json-total,json-min,json-p50,json-p99,json-p99.9,json-max"},
+    {NULL, NULL, NULL, NULL},
 };

@@ -4,6 +4,9 @@
 #include "gateway_side.h"
 
 #include "clock.h"
+#include "host.h"
+
+#define SIDE_DESCRIPTORS 100u /* What a process has open besides its clients. */
 
 bool bench_side_start(const bench_echo_order_t *order, bench_side_t *side, uint16_t *ret_port)
 {
@@ -20,7 +23,21 @@ void bench_side_stop(bench_side_t *side)
     bench_worker_stop(&side->worker);
 }
 
-static bool side_count(const bench_side_t *side, bench_echo_counts_t *ret_counts)
+bool bench_side_clients(const bench_context_t *context, const uint32_t *usual,
+                        bench_list_t *ret_clients)
+{
+    uint64_t most = 0;
+    *ret_clients = context->options->clients;
+    for (size_t i = 0; context->options->clients.len == 0 && usual[i] != 0; i++) {
+        ret_clients->values[ret_clients->len++] = usual[i];
+    }
+    for (size_t i = 0; i < ret_clients->len; i++) {
+        most = ret_clients->values[i] > most ? ret_clients->values[i] : most;
+    }
+    return bench_host_need_descriptors(2 * most + SIDE_DESCRIPTORS);
+}
+
+bool bench_side_count(const bench_side_t *side, bench_echo_counts_t *ret_counts)
 {
     const bench_echo_order_t order = {.threads = 0};
     return bench_worker_ask(&side->worker, BENCH_ECHO_COUNT, &order, sizeof(order), ret_counts,
@@ -32,7 +49,7 @@ bool bench_side_run(void *context, uint64_t messages, bench_sample_t *ret_sample
     bench_side_t *side = context;
     bench_echo_counts_t before;
     bench_echo_counts_t after;
-    if (!side_count(side, &before)) {
+    if (!bench_side_count(side, &before)) {
         return false;
     }
     const uint64_t start = bench_clock_now();
@@ -42,9 +59,18 @@ bool bench_side_run(void *context, uint64_t messages, bench_sample_t *ret_sample
     ret_sample->messages = messages;
     ret_sample->elapsed_ns = bench_clock_now() - start;
     ret_sample->lost = *side->lost;
-    if (bench_alloc_is_counted() && side_count(side, &after)) {
+    if (bench_alloc_is_counted() && bench_side_count(side, &after)) {
         ret_sample->counted = messages;
         ret_sample->allocs = after.allocs.troupe - before.allocs.troupe;
+        ret_sample->tls_allocs = after.allocs.tls - before.allocs.tls;
     }
     return true;
+}
+
+void bench_side_report_tls(const bench_context_t *context, const bench_row_t *row)
+{
+    if (row->runs.has_allocs) {
+        bench_report_value(context->report, "gateway", "openssl-allocs-per-msg", "mallocs",
+                           &row->params, (double)row->runs.tls_allocs / (double)row->runs.counted);
+    }
 }

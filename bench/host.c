@@ -5,13 +5,17 @@
 
 #include "host.h"
 
+#include <dirent.h>
 #include <inttypes.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/utsname.h>
 #include <unistd.h>
+
+#include "say.h"
 
 #define HOST_LINE_SIZE_MAX 512
 
@@ -82,7 +86,48 @@ uint64_t bench_host_memory(int pid)
     return host_status(pid, "VmRSS") * 1024; /* The file counts in KiB. */
 }
 
+uint32_t bench_host_descriptors(int pid)
+{
+    char path[64] = "/proc/self/fd";
+    uint32_t len = 0;
+    if (pid != 0) {
+        (void)snprintf(path, sizeof(path), "/proc/%d/fd", pid);
+    }
+    DIR *folder = opendir(path);
+    if (folder == NULL) {
+        return 0;
+    }
+    while (readdir(folder) != NULL) { /* NOLINT(concurrency-mt-unsafe): a folder of its own. */
+        len++;
+    }
+    (void)closedir(folder);
+    return len - 2; /* "." and "..". */
+}
+
+uint32_t bench_host_descriptors_max(int pid)
+{
+    struct rlimit limit;
+    return prlimit(pid, RLIMIT_NOFILE, NULL, &limit) != 0 ? 0 : (uint32_t)limit.rlim_cur;
+}
+
 uint32_t bench_host_threads(int pid)
 {
     return (uint32_t)host_status(pid, "Threads");
+}
+
+bool bench_host_need_descriptors(uint64_t count)
+{
+    struct rlimit limit = {0, 0};
+    (void)getrlimit(RLIMIT_NOFILE, &limit);
+    if (limit.rlim_cur >= count) { /* RLIM_INFINITY is the largest number. */
+        return true;
+    }
+    limit.rlim_cur = limit.rlim_max < count ? limit.rlim_max : count;
+    if (limit.rlim_cur < count || setrlimit(RLIMIT_NOFILE, &limit) != 0) {
+        bench_complain("%" PRIu64 " descriptors are needed, and a process may have %" PRIu64
+                       " (ulimit -n)",
+                       count, (uint64_t)limit.rlim_max);
+        return false;
+    }
+    return true;
 }

@@ -6,6 +6,7 @@
 #ifndef TROUPE_BENCH_HOST_H
 #define TROUPE_BENCH_HOST_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
 #define BENCH_HOST_TEXT_SIZE_MAX 256
@@ -22,7 +23,14 @@ void bench_host_read(bench_host_t *ret_host);
 /* Bytes of memory that the process `pid` holds (0: this one); 0 when not to be had. */
 uint64_t bench_host_memory(int pid);
 
+/* Descriptors that the process `pid` (0: this one) has open, and may have; 0 when not to be had. */
+uint32_t bench_host_descriptors(int pid);
+uint32_t bench_host_descriptors_max(int pid);
+
 /* Threads of the process `pid` (0: this one); 0 when not to be had. */
 uint32_t bench_host_threads(int pid);
+
+/* Lets this process, and those that it starts, have so many descriptors; complains when it may not. */
+bool bench_host_need_descriptors(uint64_t count);
 
 #endif

@@ -16,7 +16,6 @@
 #include "raw_zmq.h"
 
 static const bench_list_t link_sizes_default = {{32, 256, 4096, 65536, 1048576}, 5};
-static const bench_list_t link_roundtrip_sizes = {{32}, 1};
 
 typedef struct link_run {
     bench_link_pair_t pair;
@@ -176,7 +175,7 @@ static bool link_measure(const bench_context_t *context, bool roundtrip, uint64_
 
 static bool link_measure_all(bench_context_t *context, bool roundtrip)
 {
-    const bench_list_t *sizes = roundtrip ? &link_roundtrip_sizes : &link_sizes_default;
+    const bench_list_t *sizes = &link_sizes_default;
     const unsigned curve = context->options->curve;
     bool ok = true;
     if (context->options->sizes.len > 0) {
@@ -206,8 +205,11 @@ static bool link_roundtrip(bench_context_t *context)
 }
 
 const bench_case_t bench_link_cases[] = {
-    {"oneway", "one sender to one receiver, 32 B to 1 MiB", link_oneway},
-    {"roundtrip", "median round trip between two actors, one in flight", link_roundtrip},
-    {"bulk", "64 MiB messages streaming, and round trips of small ones meanwhile", bench_link_bulk},
-    {NULL, NULL, NULL},
+    {"oneway", "one sender to one receiver, 32 B to 1 MiB", link_oneway,
+     "oneway,zmq-allocs-per-frame,messages-per-frame"},
+    {"roundtrip", "median round trip between two actors, one in flight, 32 B to 1 MiB",
+     link_roundtrip, "roundtrip-p50"},
+    {"bulk", "64 MiB messages streaming, and round trips of small ones meanwhile", bench_link_bulk,
+     "bulk,bulk-roundtrip-p99,bulk-suspicions"},
+    {NULL, NULL, NULL, NULL},
 };

@@ -5,6 +5,8 @@
 
 #include "measure.h"
 
+#include <inttypes.h>
+
 #include "clock.h"
 #include "say.h"
 
@@ -12,23 +14,33 @@
 #define MEASURE_LONG_ENOUGH 0.5 /* Share of the wanted time from which a run can be extrapolated. */
 #define MEASURE_GROWTH_MIN 2.0
 #define MEASURE_GROWTH_MAX 20.0
-#define MEASURE_MARGIN 1.05 /* Runs are a little longer than asked for rather than shorter. */
+/* Runs are longer than asked for rather than shorter. From one to the next the speed changes by a tenth,
+ * on a quiet machine too. */
+#define MEASURE_MARGIN 1.2
+#define MEASURE_REPEATS_MAX 2 /* Of a run that was too short all the same. */
 
-typedef struct measure_side {
-    bench_run_fn run;
-    void *context;
-    uint64_t messages;
-    uint64_t messages_max;
-} measure_side_t;
-
-static bool measure_once(const measure_side_t *side, bench_sample_t *ret_sample)
+bool bench_contender_run(bench_contender_t *side, bench_sample_t *ret_sample)
 {
     const bench_sample_t empty = {0};
     *ret_sample = empty;
-    return side->run(side->context, side->messages, ret_sample);
+    if (!side->run(side->context, side->messages, ret_sample)) {
+        side->lost += ret_sample->lost;
+        return false;
+    }
+    return true;
 }
 
-static void measure_grow(measure_side_t *side, double factor)
+/* A run whose value nobody wants. */
+static bool measure_warm_up(bench_contender_t *side, bench_sample_t *ret_sample)
+{
+    if (!bench_contender_run(side, ret_sample)) {
+        return false;
+    }
+    side->lost += ret_sample->lost;
+    return true;
+}
+
+static void measure_grow(bench_contender_t *side, double factor)
 {
     const double wanted = (double)side->messages * factor;
     side->messages = (uint64_t)wanted + 1;
@@ -38,15 +50,15 @@ static void measure_grow(measure_side_t *side, double factor)
 }
 
 /* Runs with more and more messages until a run is long enough to tell the right number. */
-static bool measure_calibrate(measure_side_t *side, double seconds)
+static bool measure_calibrate(bench_contender_t *side, uint64_t ns)
 {
     for (unsigned i = 0; i < MEASURE_CALIBRATIONS_MAX; i++) {
         bench_sample_t sample;
         double factor;
-        if (!measure_once(side, &sample)) {
+        if (!measure_warm_up(side, &sample)) {
             return false;
         }
-        factor = seconds * (double)BENCH_NS_PER_S / ((double)sample.elapsed_ns + 1.0);
+        factor = (double)ns / ((double)sample.elapsed_ns + 1.0);
         if (1.0 / factor >= MEASURE_LONG_ENOUGH) {
             measure_grow(side, factor * MEASURE_MARGIN);
             return true;
@@ -60,24 +72,37 @@ static bool measure_calibrate(measure_side_t *side, double seconds)
     return true;
 }
 
-static bool measure_warm_up(const bench_context_t *context, bool fixed, measure_side_t *side)
+bool bench_contender_warm_up(bench_contender_t *side, uint64_t ns, bool fixed)
 {
     bench_sample_t ignored;
-    if (side->run == NULL) {
-        return true;
-    }
-    return fixed ? measure_once(side, &ignored)
-                 : measure_calibrate(side, context->options->seconds);
+    return fixed ? measure_warm_up(side, &ignored) : measure_calibrate(side, ns);
 }
 
-static bool measure_run(const measure_side_t *side, const measure_side_t *baseline,
+/* A run of at least so long. One that ends early is made again with more messages. */
+static bool measure_long(bench_contender_t *side, uint64_t ns, bench_sample_t *ret_sample)
+{
+    for (unsigned i = 0; i < MEASURE_REPEATS_MAX; i++) {
+        if (!bench_contender_run(side, ret_sample)) {
+            return false;
+        }
+        if (ret_sample->elapsed_ns >= ns || side->messages == side->messages_max) {
+            return true;
+        }
+        side->lost += ret_sample->lost;
+        measure_grow(side, (double)ns / ((double)ret_sample->elapsed_ns + 1.0) * MEASURE_MARGIN);
+    }
+    return bench_contender_run(side, ret_sample);
+}
+
+/* `ns`: how long it must take at least. */
+static bool measure_run(bench_contender_t *side, bench_contender_t *baseline, uint64_t ns,
                         bench_row_t *row)
 {
     bench_sample_t sample, bare = {0};
-    if (baseline->run != NULL && !measure_once(baseline, &bare)) {
+    if (baseline->run != NULL && !bench_contender_run(baseline, &bare)) {
         return false;
     }
-    if (!measure_once(side, &sample)) {
+    if (!measure_long(side, ns, &sample)) {
         return false;
     }
     if (baseline->run != NULL) {
@@ -87,23 +112,37 @@ static bool measure_run(const measure_side_t *side, const measure_side_t *baseli
     return true;
 }
 
+uint64_t bench_measure_ns(const bench_context_t *context, double published_seconds)
+{
+    const bool is_published = context->options->published && published_seconds > 0.0;
+    const double seconds = is_published ? published_seconds : context->options->seconds;
+    return (uint64_t)(seconds * (double)BENCH_NS_PER_S);
+}
+
 bool bench_measure(const bench_context_t *context, const bench_plan_t *plan, bench_row_t *row)
 {
     const uint64_t asked = context->options->messages;
     const bool fixed = plan->fixed || asked > 0;
+    const uint64_t wanted = context->options->runs;
+    const uint64_t runs = plan->runs_min > wanted ? plan->runs_min : wanted;
     const uint64_t start = asked > 0 ? asked : plan->messages_start;
-    measure_side_t side = {plan->run, plan->context, start, plan->messages_max};
-    measure_side_t baseline = {plan->baseline, plan->baseline_context, start, plan->messages_max};
+    bench_contender_t side = {plan->run, plan->context, start, plan->messages_max, 0};
+    bench_contender_t baseline = {plan->baseline, plan->baseline_context, start, plan->messages_max,
+                                  0};
+    const uint64_t ns = bench_measure_ns(context, plan->seconds);
     bool ok;
     bench_progress("%s %s: warm-up", row->bench, row->name);
-    ok = measure_warm_up(context, fixed, &baseline) && measure_warm_up(context, fixed, &side);
-    for (uint64_t i = 0; ok && i < context->options->runs; i++) {
+    ok = (baseline.run == NULL || bench_contender_warm_up(&baseline, ns, fixed)) &&
+         bench_contender_warm_up(&side, ns, fixed);
+    for (uint64_t i = 0; ok && i < runs; i++) {
         bench_progress("%s %s: run %u of %u", row->bench, row->name, (unsigned)i + 1,
-                       (unsigned)context->options->runs);
-        ok = measure_run(&side, &baseline, row);
+                       (unsigned)runs);
+        ok = measure_run(&side, &baseline, fixed ? 0 : ns, row);
     }
+    row->runs.lost += side.lost;
     if (!ok) {
-        bench_complain("%s %s could not be measured", row->bench, row->name);
+        bench_complain("%s %s could not be measured; messages lost: %" PRIu64, row->bench,
+                       row->name, row->runs.lost);
         return false;
     }
     if (!plan->quiet) {

@@ -140,11 +140,17 @@ static bool node_tally(const bench_node_t *node, bench_op_t op, const troupe_mes
 bool bench_node_collect(bench_node_t *node, bench_op_t op, uint64_t answers,
                         bench_tally_t *ret_tally)
 {
+    return bench_node_collect_within(node, op, answers, BENCH_COLLECT_TIMEOUT_MS, ret_tally);
+}
+
+bool bench_node_collect_within(bench_node_t *node, bench_op_t op, uint64_t answers,
+                               uint32_t timeout_ms, bench_tally_t *ret_tally)
+{
     bench_tally_t tally = {0, 0, 0};
     for (uint64_t i = 0; i < answers; i++) {
         troupe_letter_t *letter = NULL;
         bool ok;
-        if (node_failed(troupe_inbox_receive(node->inbox, BENCH_COLLECT_TIMEOUT_MS, &letter),
+        if (node_failed(troupe_inbox_receive(node->inbox, timeout_ms, &letter),
                         "waiting for actors")) {
             bench_complain("%llu of %llu answers had come", (unsigned long long)i,
                            (unsigned long long)answers);

@@ -48,6 +48,7 @@ typedef enum bench_op {
     BENCH_OP_PEER,      /* `peer` is who to talk to. */
     BENCH_OP_PROBE,     /* Send one message with its time. */
     BENCH_OP_STOP,      /* End what GO began. */
+    BENCH_OP_COUNT,     /* Say what has come so far, and how much is missing. */
 } bench_op_t;
 
 typedef struct bench_order {
@@ -97,6 +98,9 @@ bool bench_node_order_op(bench_node_t *node, troupe_ref_t to, bench_op_t op, uin
 /* Waits for `answers` orders of that kind and adds them up. `ret_tally` may be NULL. */
 bool bench_node_collect(bench_node_t *node, bench_op_t op, uint64_t answers,
                         bench_tally_t *ret_tally);
+/* The same with a time of its own in which the next answer must come. */
+bool bench_node_collect_within(bench_node_t *node, bench_op_t op, uint64_t answers,
+                               uint32_t timeout_ms, bench_tally_t *ret_tally);
 
 /* For actors: a benchmark can't go on when a send is refused, so it ends the process and says why. */
 void bench_must(troupe_err_t err, const char *what);

@@ -20,6 +20,8 @@
 #define OPTIONS_SECONDS_MAX 600.0
 #define OPTIONS_CLIENTS_MAX 10000
 #define OPTIONS_NODES_MAX 16
+#define OPTIONS_CONNECTIONS_MAX 10000000
+#define OPTIONS_PROCESSES_MAX 64
 #define OPTIONS_DISPATCHERS_MAX 64
 #define OPTIONS_MESSAGES_MAX 1000000000000ULL
 #define OPTIONS_SIZE_MAX (64ULL * 1024 * 1024)
@@ -63,10 +65,20 @@ static const option_word_t option_bys[] = {
     {"handle", BENCH_BY_HANDLE}, {"name", BENCH_BY_NAME}, {"path", BENCH_BY_PATH}, {NULL, 0}};
 static const option_word_t option_curves[] = {
     {"off", BENCH_CURVE_OFF}, {"on", BENCH_CURVE_ON}, {NULL, 0}};
+static const option_word_t option_payloads[] = {{"0", BENCH_PAYLOAD_0},
+                                                {"64", BENCH_PAYLOAD_64},
+                                                {"1024", BENCH_PAYLOAD_1K},
+                                                {"16384", BENCH_PAYLOAD_16K},
+                                                {NULL, 0}};
+static const option_word_t option_ways[] = {{"process", BENCH_WAY_PROCESS},
+                                            {"node", BENCH_WAY_NODE},
+                                            {"endpoint", BENCH_WAY_ENDPOINT},
+                                            {NULL, 0}};
 
 #define OPTION_FIELD(field) offsetof(bench_options_t, field)
 #define OPTION_MEASURING                                                                           \
-    (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY)
+    (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY |     \
+     BENCH_COMMAND_RPC)
 #define OPTION_ALL (OPTION_MEASURING | BENCH_COMMAND_BOX)
 
 static const option_spec_t option_specs[] = {
@@ -83,20 +95,36 @@ static const option_spec_t option_specs[] = {
      0, NULL},
     {"messages", "N", "messages a client (or a run) instead of a length", OPTION_COUNT,
      OPTION_MEASURING, OPTION_FIELD(messages), OPTIONS_MESSAGES_MAX, NULL},
+    {"patience", "S", "wait so long for messages before they count as lost (60, and 10 runs)",
+     OPTION_SECONDS, BENCH_COMMAND_PUBSUB, OPTION_FIELD(patience), 0, NULL},
     {"dispatchers", "N", "dispatchers of a node (one a processor)", OPTION_COUNT, OPTION_MEASURING,
      OPTION_FIELD(dispatchers), OPTIONS_DISPATCHERS_MAX, NULL},
     {"clients", "N,...", "client counts (1,5,10,15,20,25,30)", OPTION_LIST, BENCH_COMMAND_PUBSUB,
      OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
-    {"published", NULL, "the published counts: 100,000 (pingpong), 200,000 (oneway) a client",
+    {"clients", "N,...", "client counts of round trips (1,100) and of json (5000)", OPTION_LIST,
+     BENCH_COMMAND_GATEWAY, OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
+    {"published", NULL, "100,000 (pingpong) or 200,000 (oneway) messages a client, as published",
      OPTION_FLAG, BENCH_COMMAND_PUBSUB, OPTION_FIELD(published), 0, NULL},
+    {"published", NULL, "runs as long as the published ones: 10 s, and 30 s (json)", OPTION_FLAG,
+     BENCH_COMMAND_GATEWAY, OPTION_FIELD(published), 0, NULL},
+    {"published", NULL, "100,000 calls a run, as published", OPTION_FLAG, BENCH_COMMAND_RPC,
+     OPTION_FIELD(published), 0, NULL},
+    {"payload", "0|64|1024|16384", "bytes of structs that a call carries", OPTION_CHOICE,
+     BENCH_COMMAND_RPC, OPTION_FIELD(payload), 0, option_payloads},
+    {"way", "process|node|endpoint", "to a servant here, on another node, or over plain TCP",
+     OPTION_CHOICE, BENCH_COMMAND_RPC, OPTION_FIELD(way), 0, option_ways},
     {"nodes", "N", "node processes of the cluster shapes (3)", OPTION_COUNT, BENCH_COMMAND_PUBSUB,
      OPTION_FIELD(nodes), OPTIONS_NODES_MAX, NULL},
+    {"connections", "N", "idle connections (18,000), or clients of each node of the chat (100)",
+     OPTION_COUNT, BENCH_COMMAND_GATEWAY, OPTION_FIELD(connections), OPTIONS_CONNECTIONS_MAX, NULL},
+    {"processes", "N", "node processes that share them, each with a process of clients (1)",
+     OPTION_COUNT, BENCH_COMMAND_GATEWAY, OPTION_FIELD(processes), OPTIONS_PROCESSES_MAX, NULL},
     {"placement", "default|together|cross", "where publishers and subscribers lie", OPTION_CHOICE,
      BENCH_COMMAND_PUBSUB, OPTION_FIELD(placement), 0, option_placements},
     {"shape", "node|cluster|broadcast", "one node; a cluster; a cluster, every node on every topic",
      OPTION_CHOICE, BENCH_COMMAND_PUBSUB, OPTION_FIELD(shape), 0, option_shapes},
-    {"load", "oneway|pingpong", "subscribers count, or answer their publisher", OPTION_CHOICE,
-     BENCH_COMMAND_PUBSUB, OPTION_FIELD(load), 0, option_loads},
+    {"load", "oneway|pingpong", "subscribers count, or answer their publisher (not in broadcast)",
+     OPTION_CHOICE, BENCH_COMMAND_PUBSUB, OPTION_FIELD(load), 0, option_loads},
     {"by", "handle|name|path", "what a publish names its topic by", OPTION_CHOICE,
      BENCH_COMMAND_PUBSUB, OPTION_FIELD(by), 0, option_bys},
     {"size", "BYTES,...", "body sizes", OPTION_LIST, BENCH_COMMAND_LINK, OPTION_FIELD(sizes),
@@ -135,6 +163,11 @@ const char *bench_load_name(unsigned load)
 const char *bench_by_name(unsigned by)
 {
     return option_word_of(option_bys, by);
+}
+
+const char *bench_way_name(unsigned way)
+{
+    return option_word_of(option_ways, way);
 }
 
 /* A number from 1 to max, and what comes after it. */
@@ -243,11 +276,15 @@ static bool option_read(const option_spec_t *spec, const char *text, bench_optio
     return false;
 }
 
-static const option_spec_t *option_find(const char *name, size_t size)
+/* The same name may mean different things to different commands. */
+static const option_spec_t *option_find(const bench_command_t *command, const char *name,
+                                        size_t size)
 {
     for (size_t i = 0; i < OPTION_SPECS_LEN; i++) {
-        if (strlen(option_specs[i].name) == size && memcmp(option_specs[i].name, name, size) == 0) {
-            return &option_specs[i];
+        const option_spec_t *spec = &option_specs[i];
+        if ((spec->commands & command->bit) != 0 && strlen(spec->name) == size &&
+            memcmp(spec->name, name, size) == 0) {
+            return spec;
         }
     }
     return NULL;
@@ -272,8 +309,10 @@ static bool option_take(int argc, char **argv, int *at, bench_options_t *options
         options->help = true;
         return true;
     }
-    spec = size > 2 && strncmp(word, "--", 2) == 0 ? option_find(word + 2, size - 2) : NULL;
-    if (spec == NULL || command == NULL || (spec->commands & command->bit) == 0) {
+    spec = command != NULL && size > 2 && strncmp(word, "--", 2) == 0
+               ? option_find(command, word + 2, size - 2)
+               : NULL;
+    if (spec == NULL) {
         return option_wrong(options->command, "unknown argument", word);
     }
     if (spec->kind == OPTION_FLAG && equals != NULL) {
@@ -300,6 +339,7 @@ bool bench_options_parse(int argc, char **argv, bench_options_t *ret_options)
     options.runs = 5;
     options.seconds = 1.0;
     options.nodes = 3;
+    options.processes = 1;
     if (argc < 2) {
         bench_complain("which benchmark? see 'troupe-bench --help'");
         return false;

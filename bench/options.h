@@ -21,5 +21,6 @@ const char *bench_placement_name(unsigned placement);
 const char *bench_shape_name(unsigned shape);
 const char *bench_load_name(unsigned load);
 const char *bench_by_name(unsigned by);
+const char *bench_way_name(unsigned way);
 
 #endif

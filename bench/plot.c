@@ -14,6 +14,7 @@
 #include "say.h"
 
 #define PLOT_SERIES_MAX 32
+#define PLOT_PATH_SIZE 4096
 
 typedef struct plot_series {
     const char *names[PLOT_SERIES_MAX];
@@ -123,13 +124,23 @@ static void plot_write_head(FILE *script, const bench_report_t *report, const ch
     (void)fprintf(script, "set yrange [0:*]\nset grid y\nset key below\n");
 }
 
-bool bench_plot(const bench_report_t *report, const char *file)
+/* An existing file, or a new one in a folder that takes it. */
+static bool plot_can_write(const char *file)
 {
-    const char *terminal = plot_terminal(file);
-    plot_series_t series;
-    size_t drawn;
-    FILE *script;
-    if (terminal == NULL || strchr(file, '\'') != NULL) {
+    const char *slash = strrchr(file, '/');
+    char folder[PLOT_PATH_SIZE] = ".";
+    if (access(file, F_OK) == 0) {
+        return access(file, W_OK) == 0;
+    }
+    if (slash != NULL) {
+        (void)snprintf(folder, sizeof(folder), "%.*s/", (int)(slash - file), file);
+    }
+    return access(folder, W_OK | X_OK) == 0;
+}
+
+bool bench_plot_check(const char *file)
+{
+    if (plot_terminal(file) == NULL || strchr(file, '\'') != NULL) {
         bench_complain("--plot wants a file that ends in .svg or .png (and has no quote in it)");
         return false;
     }
@@ -137,12 +148,24 @@ bool bench_plot(const bench_report_t *report, const char *file)
         bench_complain("--plot needs gnuplot, which is not installed (Debian: gnuplot-nox)");
         return false;
     }
+    if (!plot_can_write(file)) {
+        bench_complain("--plot: %s can't be written: %s", file, strerror(errno));
+        return false;
+    }
+    return true;
+}
+
+bool bench_plot(const bench_report_t *report, const char *file)
+{
+    plot_series_t series;
+    size_t drawn;
+    FILE *script;
     script = report->len > 0 ? popen("gnuplot", "we") : NULL;
     if (script == NULL) {
         bench_complain("no chart: %s", report->len > 0 ? strerror(errno) : "nothing was measured");
         return false;
     }
-    plot_write_head(script, report, terminal, file);
+    plot_write_head(script, report, plot_terminal(file), file);
     plot_collect(report, &series);
     drawn = series.len;
     if (drawn > 0) {

@@ -10,9 +10,12 @@
 
 #include "report.h"
 
+/* Whether a chart can be drawn there, before anything is measured: its name ends in .svg or .png, it can
+ * be written, and gnuplot is installed. False with a complaint. */
+bool bench_plot_check(const char *file);
+
 /* Draws the rates of the report into `file`: lines over clients or sizes where rows have an x, bars
- * otherwise. The file's name ends in .svg or .png. False with a complaint when gnuplot is not
- * installed, the name ends otherwise, or there is nothing to draw. */
+ * otherwise. False with a complaint, also when there is nothing to draw. */
 bool bench_plot(const bench_report_t *report, const char *file);
 
 #endif

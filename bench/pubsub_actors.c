@@ -35,6 +35,13 @@ static void subscriber_answer(troupe_actor_t *self, const subscriber_t *subscrib
     bench_send_order(self, subscriber->is.node, subscriber->is.boss, &answer);
 }
 
+/* What never came, when nobody waits for it any longer. */
+static void subscriber_count(troupe_actor_t *self, subscriber_t *subscriber)
+{
+    subscriber->lost = subscriber->expected - subscriber->received;
+    subscriber_answer(self, subscriber, BENCH_OP_COUNT);
+}
+
 static void subscriber_obey(troupe_actor_t *self, subscriber_t *subscriber,
                             const troupe_message_t *message)
 {
@@ -47,6 +54,10 @@ static void subscriber_obey(troupe_actor_t *self, subscriber_t *subscriber,
         return;
     }
     memcpy(&order, message->body, sizeof(order));
+    if (order.op == BENCH_OP_COUNT) {
+        subscriber_count(self, subscriber);
+        return;
+    }
     subscriber->expected = order.count;
     subscriber->received = subscriber->next = subscriber->lost = 0;
     subscriber_answer(self, subscriber, BENCH_OP_READY);
@@ -184,6 +195,9 @@ static void publisher_obey(troupe_actor_t *self, publisher_t *publisher,
         publisher_go(self, publisher, order.count);
     } else if (order.op == BENCH_OP_PROBE) {
         publisher_publish(self, publisher, bench_clock_now());
+    } else if (order.op == BENCH_OP_COUNT) {
+        publisher->lost = publisher->sequence - publisher->answered;
+        publisher_answer(self, publisher, BENCH_OP_COUNT);
     } else {
         publisher->sequence = publisher->answered = publisher->lost = publisher->left = 0;
         publisher_answer(self, publisher, BENCH_OP_READY);

@@ -28,7 +28,8 @@ typedef struct bench_subscriber_args {
     bool answers; /* Ping-pong: answers messages without a stamp to their publisher. */
 } bench_subscriber_args_t;
 
-/* ARM(count): READY, then DONE after `count` messages. */
+/* ARM(count): READY, then DONE after `count` messages. COUNT: how many have come, and as lost how many
+ * have not. */
 extern const troupe_behavior_t bench_subscriber_behavior;
 
 typedef struct bench_publisher_args {
@@ -42,7 +43,8 @@ typedef struct bench_publisher_args {
 } bench_publisher_args_t;
 
 /* ARM: READY, the sequence begins anew. GO(count): publishes `count` messages; in ping-pong answers
- * DONE when all have been answered. PROBE: publishes one message with its time. */
+ * DONE when all have been answered. PROBE: publishes one message with its time. COUNT: in ping-pong, as
+ * lost, how many publishes have no answer. */
 extern const troupe_behavior_t bench_publisher_behavior;
 
 /* Writes the name that a publisher's topic must be opened under; returns its size. */

@@ -8,12 +8,16 @@
 #include <stddef.h>
 
 const bench_case_t bench_pubsub_cases[] = {
-    {"clients", "the stress: N clients, each with a topic of its own", bench_pubsub_clients},
-    {"names", "what publishing by name costs more than by handle", bench_pubsub_names},
-    {"fanout", "one topic with 1,000 local subscribers", bench_pubsub_fanout},
+    {"clients", "the stress: N clients, each with a topic of its own", bench_pubsub_clients,
+     "oneway,pingpong,oneway-30-over-5,pingpong-30-over-5,latency-p50,latency-p99,latency-max,"
+     "memory,threads-start,threads-end,total,total-time,zmq-allocs-per-frame"},
+    {"names", "what publishing by name costs more than by handle", bench_pubsub_names,
+     "name-minus-handle,path-minus-handle"},
+    {"fanout", "one topic with 1,000 local subscribers", bench_pubsub_fanout, NULL},
     {"hot-topics", "10 hot topics while 100,000 exist and 10 % of them churn a second",
-     bench_pubsub_hot},
-    {"random-topics", "publishing at random over 100,000 topics", bench_pubsub_random},
-    {"idle", "processor time of a cluster that does nothing", bench_pubsub_idle},
-    {NULL, NULL, NULL},
+     bench_pubsub_hot, "hot-topics-before,hot-topics"},
+    {"random-topics", "publishing at random over 100,000 topics", bench_pubsub_random, NULL},
+    {"idle", "processor time of a cluster with 1,000 subscriptions that does nothing",
+     bench_pubsub_idle, "idle-cpu"},
+    {NULL, NULL, NULL, NULL},
 };

@@ -29,6 +29,11 @@ typedef struct table {
     uint32_t shape, load, by, placement;
 } table_t;
 
+static uint32_t table_nodes(const bench_options_t *options, const table_t *table)
+{
+    return table->shape == BENCH_SHAPE_NODE ? 1 : (uint32_t)options->nodes;
+}
+
 static void table_params(const table_t *table, const bench_place_setup_t *setup, uint64_t messages,
                          bench_params_t *params)
 {
@@ -186,16 +191,23 @@ static bool table_measure_stage(const bench_context_t *context, const table_t *t
     bench_row_t *row = table_row(context, table);
     bench_sample_t probes = {0};
     const uint64_t each = CLIENTS_PROBES / stage->setup.clients + 1;
-    if (row == NULL || !bench_measure(context, &plan, row)) {
+    bool ok;
+    if (row == NULL) {
         return false;
     }
+    ok = bench_measure(context, &plan, row);
     row->x = (double)stage->setup.clients;
+    /* What could not be measured has parameters too: who looks for this row must find what it lost. */
     table_params(table, &stage->setup, table_published(table, &stage->setup, row), &row->params);
-    bench_progress("pubsub %s: latency", row->name);
-    if (!bench_stage_probe(stage, each, CLIENTS_PROBE_NS, &probes.lost)) {
+    if (!ok) {
         return false;
     }
+    bench_progress("pubsub %s: latency", row->name);
+    ok = bench_stage_probe(stage, each, CLIENTS_PROBE_NS, &probes.lost);
     row->runs.lost += probes.lost;
+    if (!ok) {
+        return false;
+    }
     table_add_companions(context, stage, row, &stage->answer->histogram);
     table_show_row(context, table, stage, row, &stage->answer->histogram);
     return true;
@@ -207,15 +219,13 @@ static bool table_measure(const bench_context_t *context, const table_t *table, 
     bench_stage_t stage;
     bench_raw_t raw;
     bool ok = true;
-    memset(&setup, 0, sizeof(setup));
     memset(&raw, 0, sizeof(raw));
-    setup.clients = clients;
-    setup.dispatchers = context->options->dispatchers;
+    bench_stage_setup(context->options, clients, &setup);
     setup.shape = table->shape;
     setup.load = table->load;
     setup.by = table->by;
     setup.placement = table->placement;
-    setup.nodes = table->shape == BENCH_SHAPE_NODE ? 1 : (uint32_t)context->options->nodes;
+    setup.nodes = table_nodes(context->options, table);
     if (table->shape == BENCH_SHAPE_CLUSTER && table->load == BENCH_LOAD_ONEWAY) {
         ok = bench_raw_open(false, sizeof(bench_message_t), &raw);
     }
@@ -243,7 +253,8 @@ static void table_add_scaling(const bench_context_t *context, const table_t *tab
     }
     if (five > 0.0 && thirty > 0.0) {
         char name[BENCH_NAME_SIZE_MAX];
-        const bench_place_setup_t setup = {.clients = 30, .nodes = 1};
+        const bench_place_setup_t setup = {.clients = 30,
+                                           .nodes = table_nodes(context->options, table)};
         bench_params_init(&params);
         table_params(table, &setup, 0, &params);
         (void)snprintf(name, sizeof(name), "%s-30-over-5", bench_load_name(table->load));
@@ -251,15 +262,22 @@ static void table_add_scaling(const bench_context_t *context, const table_t *tab
     }
 }
 
-static bool table_run(const bench_context_t *context, const table_t *table, bool beside)
+/* Whether nobody asked for the table: it is shown beside a main one, with fewer client counts. */
+static bool table_is_beside(const bench_options_t *options, const table_t *table)
+{
+    return (options->by == 0 && table->by != BENCH_BY_HANDLE) ||
+           (options->placement == 0 && table->placement != BENCH_PLACEMENT_DEFAULT);
+}
+
+static bool table_run(const bench_context_t *context, const table_t *table)
 {
     const bench_list_t *clients = &context->options->clients;
     const size_t first = context->report->len;
     bool ok = true;
     if (clients->len == 0) {
-        clients = beside ? &clients_beside : &clients_default;
+        clients = table_is_beside(context->options, table) ? &clients_beside : &clients_default;
     }
-    table_show_head(context, table, table->shape == BENCH_SHAPE_NODE ? 1 : context->options->nodes);
+    table_show_head(context, table, table_nodes(context->options, table));
     for (size_t i = 0; i < clients->len; i++) {
         ok = table_measure(context, table, clients->values[i]) && ok;
     }
@@ -291,11 +309,6 @@ static bool table_is_wanted(const bench_options_t *options, const table_t *table
     return !placement_open || placement_main || (node && by_main);
 }
 
-static bool table_is_beside(const table_t *table)
-{
-    return table->by != BENCH_BY_HANDLE || table->placement != BENCH_PLACEMENT_DEFAULT;
-}
-
 bool bench_pubsub_clients(bench_context_t *context)
 {
     bool ok = true, any = false;
@@ -307,7 +320,7 @@ bool bench_pubsub_clients(bench_context_t *context)
                      table.placement <= BENCH_PLACEMENT_CROSS; table.placement <<= 1) {
                     if (table_is_wanted(context->options, &table)) {
                         any = true;
-                        ok = table_run(context, &table, table_is_beside(&table)) && ok;
+                        ok = table_run(context, &table) && ok;
                     }
                 }
             }

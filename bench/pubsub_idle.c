@@ -4,15 +4,13 @@
 /* A cluster that is up and has subscriptions, but does nothing: the share of a processor that its
  * busiest node takes. */
 
-#include <string.h>
-
 #include "clock.h"
 #include "measure.h"
 #include "pubsub_cases.h"
 #include "pubsub_stage.h"
 #include "settings.h"
 
-#define IDLE_CLIENTS 3
+#define IDLE_CLIENTS 1000 /* Each is one subscription: what costs for each of them must show. */
 #define IDLE_SETTLE_NS (3 * BENCH_NS_PER_S) /* For gossip to come to rest. */
 #define IDLE_RUN_NS (2 * BENCH_NS_PER_S)
 
@@ -48,15 +46,11 @@ bool bench_pubsub_idle(bench_context_t *context)
     if (row == NULL) {
         return false;
     }
-    memset(&setup, 0, sizeof(setup));
-    setup.clients = IDLE_CLIENTS;
-    setup.dispatchers = context->options->dispatchers;
+    bench_stage_setup(context->options, IDLE_CLIENTS, &setup);
     setup.shape = BENCH_SHAPE_CLUSTER;
-    setup.load = BENCH_LOAD_ONEWAY;
-    setup.by = BENCH_BY_HANDLE;
-    setup.placement = BENCH_PLACEMENT_DEFAULT;
     setup.nodes = (uint32_t)context->options->nodes;
     bench_params_count(&row->params, "nodes", setup.nodes);
+    bench_params_count(&row->params, "subscriptions", setup.clients);
     if (!bench_stage_open(&setup, &stage)) {
         return false;
     }

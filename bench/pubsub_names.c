@@ -27,12 +27,13 @@ static bool names_run(void *context, uint64_t messages, bench_sample_t *ret_samp
 {
     names_t *names = context;
     bench_sample_t handle = {0}, other = {0};
-    if (!bench_stage_run(&names->handle, messages, &handle) ||
-        !bench_stage_run(&names->other, messages, &other)) {
-        return false;
-    }
+    const bool ok = bench_stage_run(&names->handle, messages, &handle) &&
+                    bench_stage_run(&names->other, messages, &other);
     *ret_sample = other;
     ret_sample->lost += handle.lost;
+    if (!ok) {
+        return false;
+    }
     bench_sample_set(ret_sample, names_cost(&other) - names_cost(&handle));
     return true;
 }
@@ -45,14 +46,8 @@ static bool names_measure(bench_context_t *context, const char *name, uint32_t b
     bench_place_setup_t setup;
     bool ok;
     memset(&names, 0, sizeof(names));
-    memset(&setup, 0, sizeof(setup));
-    setup.clients = 1;
-    setup.dispatchers = context->options->dispatchers;
-    setup.shape = BENCH_SHAPE_NODE;
-    setup.load = BENCH_LOAD_ONEWAY;
+    bench_stage_setup(context->options, 1, &setup);
     setup.placement = BENCH_PLACEMENT_TOGETHER;
-    setup.nodes = 1;
-    setup.by = BENCH_BY_HANDLE;
     ok = row != NULL && bench_stage_open(&setup, &names.handle);
     setup.by = by;
     ok = ok && bench_stage_open(&setup, &names.other) && bench_measure(context, &plan, row);

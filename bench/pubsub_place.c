@@ -199,16 +199,24 @@ static bool place_order_publishers(bench_place_t *place, bench_op_t op, uint64_t
     return true;
 }
 
+static bool place_order_subscribers(bench_place_t *place, bench_op_t op, uint64_t count)
+{
+    for (uint64_t i = 0; i < place->subscribers_len; i++) {
+        if (!bench_node_order_op(&place->node, place->subscribers[i].ref, op, count)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static bool place_arm(bench_place_t *place, uint64_t count)
 {
     place->probing = false;
     for (uint64_t i = 0; i < place->subscribers_len; i++) {
         bench_histogram_init(&place->subscribers[i].histogram);
-        if (!bench_node_order_op(&place->node, place->subscribers[i].ref, BENCH_OP_ARM, count)) {
-            return false;
-        }
     }
-    return place_order_publishers(place, BENCH_OP_ARM, 0) &&
+    return place_order_subscribers(place, BENCH_OP_ARM, count) &&
+           place_order_publishers(place, BENCH_OP_ARM, 0) &&
            bench_node_collect(&place->node, BENCH_OP_READY,
                               place->subscribers_len + place->publishers_len, NULL);
 }
@@ -230,13 +238,25 @@ static bool place_probe(bench_place_t *place, const bench_place_order_t *order)
     return true;
 }
 
+/* Patience is at its end: what has come is counted, the rest is lost. Stragglers may come yet, so this place
+ * is good for nothing more. */
+static bool place_give_up(bench_place_t *place, bool by_publishers, bench_place_answer_t *answer)
+{
+    answer->overdue = 1;
+    return (by_publishers ? place_order_publishers(place, BENCH_OP_COUNT, 0)
+                          : place_order_subscribers(place, BENCH_OP_COUNT, 0)) &&
+           bench_node_collect(&place->node, BENCH_OP_COUNT,
+                              by_publishers ? place->publishers_len : place->subscribers_len,
+                              &answer->tally);
+}
+
 static bool place_wait(bench_place_t *place, bench_place_answer_t *answer)
 {
     const bool pingpong = place->setup.load == BENCH_LOAD_PINGPONG && !place->probing;
-    if (!bench_node_collect(&place->node, BENCH_OP_DONE,
-                            pingpong ? place->publishers_len : place->subscribers_len,
-                            &answer->tally)) {
-        return false;
+    if (!bench_node_collect_within(&place->node, BENCH_OP_DONE,
+                                   pingpong ? place->publishers_len : place->subscribers_len,
+                                   place->setup.patience_ms, &answer->tally)) {
+        return place_give_up(place, pingpong, answer);
     }
     for (uint64_t i = 0; i < place->subscribers_len; i++) {
         bench_histogram_merge(&answer->histogram, &place->subscribers[i].histogram);

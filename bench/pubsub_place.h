@@ -29,7 +29,7 @@ typedef enum bench_place_tag {
     BENCH_PLACE_ARM,   /* `count`: messages that each subscriber will get. */
     BENCH_PLACE_GO,    /* `count`: messages that each publisher publishes. */
     BENCH_PLACE_PROBE, /* `count`: messages that each publisher publishes at a pace. */
-    BENCH_PLACE_WAIT,  /* For all that this place's actors are to be DONE with. */
+    BENCH_PLACE_WAIT, /* For all that this place's actors are to be DONE with, while patience lasts. */
     BENCH_PLACE_COUNT, /* Nothing but the answer: when all places are done, what each has counted. */
 } bench_place_tag_t;
 
@@ -39,7 +39,7 @@ typedef struct bench_place_setup {
     uint32_t shape, load, by, placement; /* One bit of each of the options' choices. */
     uint32_t nodes;                      /* Of the cluster; 1: no links at all. */
     uint32_t index;                      /* Which of them this is. */
-    uint32_t reserved;
+    uint32_t patience_ms; /* After so long without an answer the rest counts as lost. */
 } bench_place_setup_t;
 
 typedef struct bench_place_order {
@@ -55,6 +55,7 @@ typedef struct bench_place_answer {
     bench_counts_t counts;
     uint64_t memory_size; /* Bytes of the process. */
     uint64_t threads;
+    uint64_t overdue;            /* Places whose patience ended before all was there. */
     bench_histogram_t histogram; /* After WAIT: of the messages that carried a time. */
 } bench_place_answer_t;
 

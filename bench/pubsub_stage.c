@@ -13,6 +13,10 @@
 #include "host.h"
 #include "settings.h"
 
+/* A run may take so much longer than it is meant to before what is missing counts as lost. */
+#define STAGE_PATIENCE_S 60.0
+#define STAGE_SLOWNESS 10.0
+
 static void stage_add(bench_place_answer_t *sum, const bench_place_answer_t *answer)
 {
     sum->tally.count += answer->tally.count;
@@ -26,6 +30,7 @@ static void stage_add(bench_place_answer_t *sum, const bench_place_answer_t *ans
     sum->counts.frames += answer->counts.frames;
     sum->memory_size += answer->memory_size;
     sum->threads += answer->threads;
+    sum->overdue += answer->overdue;
     bench_histogram_merge(&sum->histogram, &answer->histogram);
 }
 
@@ -82,6 +87,7 @@ static bool stage_open_workers(bench_stage_t *stage)
         if (!bench_worker_start(BENCH_PUBSUB_KIND, &stage->workers[i])) {
             return false;
         }
+        stage->workers[i].patience_ms = stage->setup.patience_ms;
         stage->workers_len++;
         if (!bench_worker_ask(&stage->workers[i], BENCH_PLACE_OPEN, &order, sizeof(order),
                               stage->answer, sizeof(*stage->answer))) {
@@ -92,6 +98,23 @@ static bool stage_open_workers(bench_stage_t *stage)
         }
     }
     return true;
+}
+
+void bench_stage_setup(const bench_options_t *options, uint64_t clients,
+                       bench_place_setup_t *ret_setup)
+{
+    const double patience = options->patience > 0.0
+                                ? options->patience
+                                : STAGE_PATIENCE_S + STAGE_SLOWNESS * options->seconds;
+    memset(ret_setup, 0, sizeof(*ret_setup));
+    ret_setup->clients = clients;
+    ret_setup->dispatchers = options->dispatchers;
+    ret_setup->shape = BENCH_SHAPE_NODE;
+    ret_setup->load = BENCH_LOAD_ONEWAY;
+    ret_setup->by = BENCH_BY_HANDLE;
+    ret_setup->placement = BENCH_PLACEMENT_DEFAULT;
+    ret_setup->nodes = 1;
+    ret_setup->patience_ms = (uint32_t)(patience * 1e3);
 }
 
 bool bench_stage_open(const bench_place_setup_t *setup, bench_stage_t *ret_stage)
@@ -162,7 +185,7 @@ bool bench_stage_run(void *context, uint64_t messages, bench_sample_t *ret_sampl
     ret_sample->messages = stage->answer->tally.count;
     ret_sample->elapsed_ns = stage->answer->tally.end_ns - start;
     ret_sample->lost = stage->answer->tally.lost;
-    return stage_count(stage, &before, ret_sample);
+    return stage->answer->overdue == 0 && stage_count(stage, &before, ret_sample);
 }
 
 bool bench_stage_probe(bench_stage_t *stage, uint64_t count, uint64_t pace_ns, uint64_t *ret_lost)
@@ -173,5 +196,5 @@ bool bench_stage_probe(bench_stage_t *stage, uint64_t count, uint64_t pace_ns, u
         return false;
     }
     *ret_lost = stage->answer->tally.lost;
-    return true;
+    return stage->answer->overdue == 0;
 }

@@ -11,6 +11,7 @@
 
 #include "pubsub_place.h"
 #include "sample.h"
+#include "settings.h"
 #include "worker.h"
 
 #define BENCH_STAGE_NODES_MAX 16
@@ -25,6 +26,10 @@ typedef struct bench_stage {
     uint64_t memory_size;
 } bench_stage_t;
 
+/* One node, one-way, by handle, default placement, and what the options say for all: a beginning. */
+void bench_stage_setup(const bench_options_t *options, uint64_t clients,
+                       bench_place_setup_t *ret_setup);
+
 /* Starts the nodes with their subscribers and publishers; the cluster is up and every subscription
  * acknowledged when it returns. On failure nothing is left behind. */
 bool bench_stage_open(const bench_place_setup_t *setup, bench_stage_t *ret_stage);
@@ -34,11 +39,12 @@ void bench_stage_close(bench_stage_t *stage);
 bool bench_stage_order(bench_stage_t *stage, bench_place_tag_t tag, uint64_t count,
                        uint64_t pace_ns);
 
-/* A run of bench_measure; the context is a bench_stage_t, `messages` what each client publishes. */
+/* A run of bench_measure; the context is a bench_stage_t, `messages` what each client publishes. When
+ * patience ended before all was there, the sample says what was lost, and no other run can follow. */
 bool bench_stage_run(void *stage, uint64_t messages, bench_sample_t *ret_sample);
 
 /* Publishes `count` messages a client, one every pace_ns, and leaves the publish-to-receive times in
- * stage->answer->histogram. */
+ * stage->answer->histogram. What was lost is said in any case. */
 bool bench_stage_probe(bench_stage_t *stage, uint64_t count, uint64_t pace_ns, uint64_t *ret_lost);
 
 #endif

@@ -10,6 +10,7 @@
 #include <zmq.h>
 
 #include "clock.h"
+#include "frame_count.h"
 #include "raw_zmq_wire.h"
 #include "say.h"
 
@@ -60,7 +61,7 @@ static bool raw_connect(bench_raw_t *raw)
 
 bool bench_raw_open(bool curve, size_t size, bench_raw_t *ret_raw)
 {
-    bench_raw_t raw = {{0, -1}, NULL, NULL, size, curve};
+    bench_raw_t raw = {{0, -1, 0}, NULL, NULL, size, curve};
     if (!bench_worker_start(BENCH_RAW_KIND, &raw.worker) || !raw_connect(&raw)) {
         bench_raw_close(&raw);
         return false;
@@ -84,9 +85,10 @@ void bench_raw_close(bench_raw_t *raw)
 
 static bool raw_send_all(bench_raw_t *raw, unsigned char *body, uint64_t messages)
 {
+    const bench_zmq_send_fn send = bench_frame_uncounted_send();
     for (uint64_t i = 0; i < messages; i++) {
         memcpy(body, &i, sizeof(i)); /* Both ends are this program on this machine. */
-        if (zmq_send(raw->socket, body, raw->size, 0) < 0) {
+        if (send(raw->socket, body, raw->size, 0) < 0) {
             return raw_complain("send");
         }
     }
@@ -121,10 +123,11 @@ bool bench_raw_run_oneway(void *context, uint64_t messages, bench_sample_t *ret_
 static bool raw_bounce(bench_raw_t *raw, unsigned char *body, uint64_t messages,
                        bench_histogram_t *histogram)
 {
+    const bench_zmq_send_fn send = bench_frame_uncounted_send();
     uint64_t before = bench_clock_now();
     for (uint64_t i = 0; i < messages; i++) {
         uint64_t now;
-        if (zmq_send(raw->socket, body, raw->size, 0) < 0 ||
+        if (send(raw->socket, body, raw->size, 0) < 0 ||
             zmq_recv(raw->socket, body, raw->size, 0) != (int)raw->size) {
             return raw_complain("round trip");
         }

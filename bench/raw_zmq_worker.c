@@ -8,6 +8,7 @@
 #include <zmq.h>
 
 #include "clock.h"
+#include "frame_count.h"
 #include "raw_zmq.h"
 #include "raw_zmq_wire.h"
 #include "say.h"
@@ -84,13 +85,14 @@ static bool raw_worker_take_all(raw_worker_t *worker, uint64_t messages)
 
 static bool raw_worker_bounce_all(raw_worker_t *worker, uint64_t messages)
 {
+    const bench_zmq_send_fn send = bench_frame_uncounted_send();
     bench_raw_answer_t answer = {0, 0};
     char identity[RAW_IDENTITY_SIZE_MAX];
     int identity_size;
     for (uint64_t i = 0; i < messages; i++) {
         if (!raw_worker_take(worker, identity, &identity_size) ||
-            zmq_send(worker->socket, identity, (size_t)identity_size, ZMQ_SNDMORE) < 0 ||
-            zmq_send(worker->socket, worker->body, worker->size, 0) < 0) {
+            send(worker->socket, identity, (size_t)identity_size, ZMQ_SNDMORE) < 0 ||
+            send(worker->socket, worker->body, worker->size, 0) < 0) {
             return false;
         }
     }

@@ -47,6 +47,7 @@ void bench_runs_add(bench_runs_t *runs, const bench_sample_t *sample)
     runs->allocs += sample->allocs;
     runs->zmq_allocs += sample->zmq_allocs;
     runs->zmq_frames += sample->zmq_frames;
+    runs->tls_allocs += sample->tls_allocs;
 }
 
 static int sample_compare(const void *a, const void *b)

@@ -15,6 +15,7 @@
 typedef struct bench_sample {
     uint64_t messages;   /* Deliveries (or operations) that the run consisted of. */
     uint64_t elapsed_ns; /* How long they took; messages over time is the value unless... */
+    uint64_t sent_ns;    /* After so long the last was sent; 0: that is not of interest. */
     bool has_value;      /* ...this says that... */
     double value;        /* ...this is the value, in the measurement's own unit. */
     double baseline;     /* The bare twin's value in the same run; 0: there is none. */
@@ -22,6 +23,7 @@ typedef struct bench_sample {
     uint64_t counted;    /* Messages that the allocations below belong to; 0: not counted. */
     uint64_t allocs;     /* Calls of malloc and its kin from Troupe's own code. */
     uint64_t zmq_allocs; /* The same from libzmq. */
+    uint64_t tls_allocs; /* The same from OpenSSL. */
     uint64_t zmq_frames; /* ZeroMQ messages sent meanwhile; 0: not known. */
 } bench_sample_t;
 
@@ -36,6 +38,7 @@ typedef struct bench_runs {
     uint64_t elapsed_ns;                              /* Of the last run. */
     uint64_t lost;                                    /* Over all runs. */
     uint64_t counted, allocs, zmq_allocs, zmq_frames; /* Over all runs. */
+    uint64_t tls_allocs;
 } bench_runs_t;
 
 typedef struct bench_spread {

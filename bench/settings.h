@@ -23,6 +23,8 @@ enum { BENCH_SHAPE_NODE = 1, BENCH_SHAPE_CLUSTER = 2, BENCH_SHAPE_BROADCAST = 4 
 enum { BENCH_LOAD_ONEWAY = 1, BENCH_LOAD_PINGPONG = 2 };
 enum { BENCH_BY_HANDLE = 1, BENCH_BY_NAME = 2, BENCH_BY_PATH = 4 };
 enum { BENCH_CURVE_OFF = 1, BENCH_CURVE_ON = 2 };
+enum { BENCH_PAYLOAD_0 = 1, BENCH_PAYLOAD_64 = 2, BENCH_PAYLOAD_1K = 4, BENCH_PAYLOAD_16K = 8 };
+enum { BENCH_WAY_PROCESS = 1, BENCH_WAY_NODE = 2, BENCH_WAY_ENDPOINT = 4 };
 
 typedef struct bench_list {
     uint64_t values[BENCH_LIST_MAX];
@@ -34,16 +36,20 @@ typedef struct bench_options {
     const char *cases; /* Comma-separated; NULL: all. */
     const char *plot;  /* File of the chart; NULL: none. */
     bool json;
-    bool published; /* The published counts as they are. */
+    bool published; /* Counts and lengths as they were published. */
     bool help;
     uint64_t runs;
     uint64_t messages; /* A client or a run; 0: as many as `seconds` take. */
     double seconds;    /* At least this long a run. */
+    double
+        patience; /* After so many seconds what is missing counts as lost; 0: the benchmark's own. */
     uint64_t nodes;
+    uint64_t connections; /* 0: the case's own. */
+    uint64_t processes;
     uint64_t dispatchers; /* 0: one a processor. */
-    bench_list_t clients; /* Empty: 1, 5, 10, 15, 20, 25, 30. */
+    bench_list_t clients; /* Empty: the benchmark's own. */
     bench_list_t sizes;   /* Bytes; empty: the link benchmark's own. */
-    unsigned placement, shape, load, by, curve;
+    unsigned placement, shape, load, by, curve, payload, way;
 } bench_options_t;
 
 #endif

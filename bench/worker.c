@@ -35,12 +35,12 @@ typedef struct worker_record {
 #define WORKER_RECORD_HEAD offsetof(worker_record_t, body)
 
 /* The child's side after the fork: only calls that are safe there. */
-static void worker_exec(const char *kind, int fd, pid_t parent)
+static void worker_exec(const char *program, const char *kind, int fd, pid_t parent)
 {
-    char program[] = "troupe-bench";
+    char own_name[] = "troupe-bench";
     char command[] = BENCH_WORKER_COMMAND;
     char name[64];
-    char *arguments[] = {program, command, name, NULL};
+    char *arguments[] = {own_name, command, name, NULL};
     (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
     (void)strncpy(name, kind, sizeof(name) - 1);
     name[sizeof(name) - 1] = '\0';
@@ -50,11 +50,11 @@ static void worker_exec(const char *kind, int fd, pid_t parent)
     if (fd == WORKER_FD) {
         (void)fcntl(fd, F_SETFD, 0); /* dup2 onto itself leaves close-on-exec set. */
     }
-    (void)execv("/proc/self/exe", arguments);
+    (void)execv(program, arguments);
     _exit(127);
 }
 
-bool bench_worker_start(const char *kind, bench_worker_t *ret_worker)
+static bool worker_start(const char *program, const char *kind, bench_worker_t *ret_worker)
 {
     const pid_t parent = getpid();
     int pair[2];
@@ -66,7 +66,7 @@ bool bench_worker_start(const char *kind, bench_worker_t *ret_worker)
     }
     pid = fork();
     if (pid == 0) {
-        worker_exec(kind, pair[1], parent);
+        worker_exec(program, kind, pair[1], parent);
     }
     (void)close(pair[1]);
     if (pid < 0) {
@@ -76,7 +76,31 @@ bool bench_worker_start(const char *kind, bench_worker_t *ret_worker)
     }
     ret_worker->pid = pid;
     ret_worker->fd = pair[0];
+    ret_worker->patience_ms = 0;
     return true;
+}
+
+bool bench_worker_start(const char *kind, bench_worker_t *ret_worker)
+{
+    return worker_start("/proc/self/exe", kind, ret_worker);
+}
+
+bool bench_worker_find_peer(const char *name, char ret_path[BENCH_WORKER_PATH_SIZE])
+{
+    const ssize_t size = readlink("/proc/self/exe", ret_path, BENCH_WORKER_PATH_SIZE - 1);
+    if (size <= 0) {
+        return false;
+    }
+    ret_path[size] = '\0';
+    char *own_name = strrchr(ret_path, '/') + 1;
+    const size_t room = BENCH_WORKER_PATH_SIZE - (size_t)(own_name - ret_path);
+    return (size_t)snprintf(own_name, room, "%s", name) < room && access(ret_path, X_OK) == 0;
+}
+
+bool bench_worker_start_peer(const char *name, const char *kind, bench_worker_t *ret_worker)
+{
+    char path[BENCH_WORKER_PATH_SIZE];
+    return bench_worker_find_peer(name, path) && worker_start(path, kind, ret_worker);
 }
 
 void bench_worker_stop(bench_worker_t *worker)
@@ -97,6 +121,14 @@ void bench_worker_stop(bench_worker_t *worker)
         (void)nanosleep(&pause, NULL);
     }
     worker->pid = 0;
+}
+
+void bench_worker_kill(bench_worker_t *worker)
+{
+    if (worker->pid > 0) {
+        (void)kill(worker->pid, SIGKILL);
+        bench_worker_stop(worker);
+    }
 }
 
 uint64_t bench_worker_cpu(const bench_worker_t *worker)
@@ -171,9 +203,10 @@ bool bench_worker_await(const bench_worker_t *worker, uint32_t tag, void *ret_an
                         size_t answer_size)
 {
     struct pollfd wait = {worker->fd, POLLIN, 0};
-    if (poll(&wait, 1, BENCH_WORKER_TIMEOUT_MS) != 1) {
+    const int timeout_ms = BENCH_WORKER_TIMEOUT_MS + (int)worker->patience_ms;
+    if (poll(&wait, 1, timeout_ms) != 1) {
         bench_complain("a worker gave no answer to order %" PRIu32 " within %d s", tag,
-                       BENCH_WORKER_TIMEOUT_MS / 1000);
+                       timeout_ms / 1000);
         return false;
     }
     if (!bench_worker_receive(worker->fd, tag, ret_answer, answer_size)) {

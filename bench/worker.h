@@ -16,20 +16,30 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#define BENCH_WORKER_COMMAND "worker"  /* argv[1] of a worker; argv[2] is its kind. */
+#define BENCH_WORKER_COMMAND "worker" /* argv[1] of a worker; argv[2] is its kind. */
+#define BENCH_WORKER_PATH_SIZE 4096
 #define BENCH_WORKER_RECORD_MAX 32768u /* Bytes of a record's body. */
-#define BENCH_WORKER_TIMEOUT_MS 60000  /* An answer that takes longer is a failure. */
+#define BENCH_WORKER_TIMEOUT_MS 60000  /* An answer that takes longer is a failure... */
 
 typedef struct bench_worker {
     pid_t pid;
     int fd;
+    uint32_t patience_ms; /* ...by more than this. */
 } bench_worker_t;
 
 /* Starts a worker of that kind. */
 bool bench_worker_start(const char *kind, bench_worker_t *ret_worker);
 
+/* The same of another program that lies beside this one. */
+bool bench_worker_start_peer(const char *name, const char *kind, bench_worker_t *ret_worker);
+/* Where that is; false: it isn't there. */
+bool bench_worker_find_peer(const char *name, char ret_path[BENCH_WORKER_PATH_SIZE]);
+
 /* Closes its orders, waits for its end, kills it when that takes too long. Fine on a zeroed worker. */
 void bench_worker_stop(bench_worker_t *worker);
+
+/* Kills it as it stands. */
+void bench_worker_kill(bench_worker_t *worker);
 
 /* Processor time in nanoseconds that the worker's process has used so far; 0 when not to be had. */
 uint64_t bench_worker_cpu(const bench_worker_t *worker);

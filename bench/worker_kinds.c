@@ -6,12 +6,17 @@
 #include <string.h>
 
 #include "actor_cases.h"
+#include "bare_socket.h"
+#include "chat_node.h"
+#include "chat_twin.h"
 #include "echo_wire.h"
 #include "echo_worker.h"
 #include "link_pair.h"
 #include "pubsub_place.h"
 #include "raw_zmq.h"
+#include "rpc_server.h"
 #include "say.h"
+#include "visitors.h"
 #include "worker.h"
 
 #define WORKER_ORDERS_FD 3 /* Where bench_worker_start puts the order socket. */
@@ -23,7 +28,12 @@ static const struct {
     {BENCH_RAW_KIND, bench_raw_worker},
     {BENCH_PUBSUB_KIND, bench_place_worker},
     {BENCH_ECHO_KIND, bench_echo_worker},
+    {BENCH_CHAT_KIND, bench_chat_worker},
+    {BENCH_CHAT_TWIN_KIND, bench_chat_twin_worker},
+    {BENCH_VISITORS_KIND, bench_visitors_worker},
     {BENCH_LINK_KIND, bench_link_worker},
+    {BENCH_RPC_KIND, bench_rpc_worker},
+    {BENCH_BARE_KIND, bench_bare_worker},
     {BENCH_ACTOR_MEMORY_KIND, bench_actor_memory_worker},
 };
 

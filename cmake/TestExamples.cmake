@@ -35,4 +35,16 @@ run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
     "cc '${SOURCE_DIR}/tests/install/version.c' -o '${program}' \
      $(pkg-config --cflags --libs troupe) && '${program}'")
 
+# The same with a contract.
+set(program "${BUILD_DIR}/installed-version/greet-pc")
+set(install "${SOURCE_DIR}/tests/install")
+run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
+    "LD_LIBRARY_PATH=${prefix}/${LIBDIR}" sh -c
+    "out='${BUILD_DIR}/installed-version/pc' && mkdir -p \"$out/words\" && \
+     troupec=$(pkg-config --variable=troupec troupe) && \
+     $troupec c --out \"$out\" '${install}/greeting.troupe' && \
+     $troupec c --out \"$out/words\" '${install}/words/language.troupe' && \
+     cc -I\"$out\" '${install}/greet.c' \"$out/greeting.troupe.c\" \"$out/words/language.troupe.c\" \
+     -o '${program}' $(pkg-config --cflags --libs troupe) && '${program}'")
+
 run_project("${SOURCE_DIR}/examples" "${BUILD_DIR}/installed-examples")

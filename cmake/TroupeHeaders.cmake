@@ -2,7 +2,8 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # Every header compiles alone, in any order: the public ones as C11 and, with a C++ compiler at hand, as
-# C++; the inner ones as C11.
+# C++; the inner ones as C11. One that has a source of its own name is seen to there: a source includes its own header
+# first (scripts/lib/house.py).
 
 include(CheckLanguage)
 check_language(CXX)
@@ -15,7 +16,12 @@ file(GLOB public_headers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/include/troupe
 set(inner_headers "")
 foreach(room IN LISTS TROUPE_ROOMS)
     file(GLOB_RECURSE room_headers CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.h")
-    list(APPEND inner_headers ${room_headers})
+    foreach(header IN LISTS room_headers)
+        string(REGEX REPLACE "h$" "c" own_source "${header}")
+        if(NOT EXISTS "${own_source}")
+            list(APPEND inner_headers "${header}")
+        endif()
+    endforeach()
 endforeach()
 
 # Twice the same header, and a declaration, because an empty file is no C.

@@ -19,6 +19,11 @@ if(NOT TROUPE_SANITIZE)
     install(EXPORT troupe-shared NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
 endif()
 install(EXPORT troupe-static NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
+if(TROUPE_TOOLS)
+    install(EXPORT troupe-tools NAMESPACE troupe:: DESTINATION "${troupe_package_dir}")
+    install(FILES "${PROJECT_SOURCE_DIR}/cmake/TroupeContract.cmake"
+            DESTINATION "${troupe_package_dir}")
+endif()
 configure_package_config_file(
     "${PROJECT_SOURCE_DIR}/cmake/troupeConfig.cmake.in"
     "${PROJECT_BINARY_DIR}/troupeConfig.cmake" INSTALL_DESTINATION "${troupe_package_dir}")

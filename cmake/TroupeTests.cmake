@@ -8,8 +8,11 @@
 #     tests/cluster/test_*         cluster   real processes; run alone, for they are about time
 #     tests/cli/test_*             cli       the command line
 #     tests/fuzz/fuzz_*.c          fuzz      corpus and random inputs; with TROUPE_FUZZ libFuzzer
+#     tests/contracts/test_*       contracts  troupec, and what it makes of the contracts there
 #     tests/<other>/test_*.c       <other>
 #     tests/puppet                 no test: a node that scripts of tests/cluster drive
+#     tests/shift                  no test: programs that have two versions of a contract, for tests/rpc
+#     tests/gate                   no test: a front door that scripts of tests/gateway drive
 #
 # A test that is a script (.sh, .py) finds the programs through the environment. C tests find the
 # command line by the macro TROUPE_TOOL.
@@ -32,25 +35,31 @@ set(troupe_test_environment
     "TROUPE_SOURCE_DIR=${PROJECT_SOURCE_DIR}"
     "TROUPE_BUILD_DIR=${PROJECT_BINARY_DIR}"
     "TROUPE_TOOL=${PROJECT_BINARY_DIR}/troupe"
+    "TROUPEC=${PROJECT_BINARY_DIR}/troupec"
     "TROUPE_BENCH=${PROJECT_BINARY_DIR}/troupe-bench"
     "TROUPE_PUPPET=${PROJECT_BINARY_DIR}/tests/troupe-puppet"
+    "TROUPE_GATE=${PROJECT_BINARY_DIR}/tests/troupe-gate"
     "TROUPE_CHATSERVER=${PROJECT_BINARY_DIR}/tests/troupe-chatserver"
+    "TROUPE_BANK=${PROJECT_BINARY_DIR}/tests/troupe-bank"
+    "TROUPE_QUOTES=${PROJECT_BINARY_DIR}/tests/troupe-quotes"
+    "TROUPE_TEST_SANITIZER=${TROUPE_SANITIZE}"
     "ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:allocator_may_return_null=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
     "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/tsan.supp:halt_on_error=1:second_deadlock_stack=1:allocator_may_return_null=1"
     "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/lsan.supp:print_suppressions=0")
 
-# Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again.
+# Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again; both together leave nothing of
+# the room that the limits have otherwise.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|cluster|cli|examples)$")
+    if(label MATCHES "^(sim|cluster|cli|examples|gateway|interop)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE)
         math(EXPR timeout "${timeout} * 4")
     endif()
     set(full "$ENV{TROUPE_TEST_FULL}")
-    if(full AND label STREQUAL "cluster")
+    if(full AND (label STREQUAL "cluster" OR TROUPE_SANITIZE OR TROUPE_COVERAGE))
         math(EXPR timeout "${timeout} * 20")
     elseif(full)
         math(EXPR timeout "${timeout} * 5")
@@ -63,7 +72,12 @@ function(troupe_describe_test name label)
     set_tests_properties(
         "${name}" PROPERTIES LABELS "${label}" TIMEOUT ${timeout}
                              ENVIRONMENT "${troupe_test_environment}")
-    if(label MATCHES "^(cluster|cli)$")
+    set(full "$ENV{TROUPE_TEST_FULL}")
+    # Most clusters of processes, and the benchmark, wait more than they work. These want the processors for
+    # themselves; at full counts, which have plain bounds of time, the one of links does too.
+    if(name MATCHES "^cluster\\.(actors|conservation|membership)$"
+       OR (name STREQUAL "cluster.links" AND full)
+       OR (label STREQUAL "cli" AND NOT name MATCHES "^cli\\.(bench|bench_long|figures)$"))
         set_tests_properties("${name}" PROPERTIES RUN_SERIAL ON)
     endif()
 endfunction()
@@ -118,6 +132,8 @@ function(troupe_add_script_test prefix label script pattern)
     endif()
     add_test(NAME "${prefix}.${base}" COMMAND ${interpreter} "${script}")
     troupe_describe_test("${prefix}.${base}" "${label}")
+    # As tests/support/skips.py has it.
+    set_tests_properties("${prefix}.${base}" PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true "${PROJECT_SOURCE_DIR}/tests/unit/*")
@@ -132,24 +148,58 @@ troupe_add_test_folder("${PROJECT_SOURCE_DIR}/tests/sim" sim sim sim)
 file(GLOB other_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true "${PROJECT_SOURCE_DIR}/tests/*")
 foreach(folder IN LISTS other_folders)
     get_filename_component(name "${folder}" NAME)
-    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet)$")
+    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet|gate|shift)$")
         troupe_add_test_folder("${folder}" "${name}" "${name}" test)
     endif()
 endforeach()
 
+# Tests of what troupec generates are built with it.
+set(contracts "${PROJECT_SOURCE_DIR}/tests/contracts")
+foreach(name messages frames told)
+    troupe_contract(test_contracts_${name} "${contracts}/kinds.troupe")
+endforeach()
+troupe_contract(test_contracts_services "${contracts}/bank.troupe" "${contracts}/market.troupe")
+
+# A program that scripts drive. It is linked from the machine code in the library's objects: optimizing the whole
+# library anew for each would take most of the build's time.
+function(troupe_add_driven_program name)
+    add_executable(${name} ${ARGN})
+    target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies}
+                                          PkgConfig::CJSON)
+    if(troupe_lto_options)
+        target_link_options(${name} PRIVATE -fno-lto)
+    endif()
+    set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+endfunction()
+
 # A node whose actors a script drives, for tests with several processes.
 file(GLOB puppet_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/puppet/*.c")
-add_executable(troupe-puppet ${puppet_sources})
-target_link_libraries(troupe-puppet PRIVATE troupe_flags troupe_static ${troupe_dependencies})
-set_target_properties(troupe-puppet PROPERTIES RUNTIME_OUTPUT_DIRECTORY
-                                               "${PROJECT_BINARY_DIR}/tests")
+troupe_add_driven_program(troupe-puppet ${puppet_sources})
+
+# A front door that scripts set up, for clients that mean harm.
+file(GLOB gate_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/gate/*.c")
+troupe_add_driven_program(troupe-gate ${gate_sources})
 
 # A server for clients that nobody here wrote.
-add_executable(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
-target_link_libraries(troupe-chatserver PRIVATE troupe_flags troupe_static ${troupe_dependencies}
-                                                PkgConfig::CJSON)
-set_target_properties(troupe-chatserver PROPERTIES RUNTIME_OUTPUT_DIRECTORY
-                                                   "${PROJECT_BINARY_DIR}/tests")
+troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
+
+# Servers for the command line.
+foreach(example "bank bank" "quotes market")
+    separate_arguments(example)
+    list(GET example 0 program)
+    list(GET example 1 contract)
+    troupe_add_driven_program(troupe-${program}
+                              "${PROJECT_SOURCE_DIR}/examples/${program}/${program}.c")
+    troupe_contract(troupe-${program}
+                    "${PROJECT_SOURCE_DIR}/examples/${program}/${contract}.troupe")
+endforeach()
+
+# Two programs that have different versions of a contract.
+foreach(version old new)
+    troupe_add_driven_program(troupe-shift-${version} "${PROJECT_SOURCE_DIR}/tests/shift/shift.c")
+    troupe_contract(troupe-shift-${version}
+                    "${PROJECT_SOURCE_DIR}/tests/rpc/${version}/shift.troupe")
+endforeach()
 
 include(TroupeFuzzers)
 include(TroupeHeaders)

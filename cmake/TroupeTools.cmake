@@ -26,3 +26,5 @@ endfunction()
 
 troupe_add_program(troupe tools/troupe)
 troupe_add_program(troupe-bench bench)
+troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/load.troupe")
+include(TroupePeers)

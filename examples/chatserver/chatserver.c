@@ -34,6 +34,12 @@
 #define ROOMS_MAX 8
 #define NAME_SIZE 33
 
+/* Who does not say who they are, or nothing at all, holds a connection for nothing. */
+#define LOGIN_MS 15000
+#define IDLE_MS (30 * 60 * 1000)
+#define GUESTS_PER_ADDRESS_MAX 250
+#define LOGIN_TIMER 1 /* A key. */
+
 enum {
     CODE_NAME = TROUPE_ERROR_CODE_USER, /* A name or room that is none. */
     CODE_ROOMS,                         /* Too many rooms, or one that the guest isn't in. */
@@ -46,6 +52,7 @@ static troupe_protocol_t *protocol; /* Immutable once built: all sessions of all
 typedef struct room {
     char name[NAME_SIZE]; /* "": this place is free. */
     troupe_topic_t topic;
+    bool is_left; /* But that is still to be confirmed. */
 } room_t;
 
 typedef struct guest {
@@ -54,10 +61,11 @@ typedef struct guest {
     room_t rooms[ROOMS_MAX];
 } guest_t;
 
+/* A room that the guest is in; "": a free place. One that was left is neither: who comes back gets another place. */
 static room_t *guest_find(guest_t *guest, const char *name)
 {
     for (size_t i = 0; i < ROOMS_MAX; i++) {
-        if (strcmp(guest->rooms[i].name, name) == 0) {
+        if (!guest->rooms[i].is_left && strcmp(guest->rooms[i].name, name) == 0) {
             return &guest->rooms[i];
         }
     }
@@ -100,6 +108,7 @@ static troupe_err_t on_login(troupe_incoming_t *in)
     }
     strcpy(guest->name, name); /* The pipeline has seen to its size. */
     guest->session.state = STATE_USER;
+    (void)troupe_timer_cancel(in->self, LOGIN_TIMER);
     return answer(in->self, "welcome", "name", guest->name);
 }
 
@@ -139,6 +148,7 @@ static troupe_err_t on_leave(troupe_incoming_t *in)
     }
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     options.tag = (uint64_t)(room - guest->rooms);
+    room->is_left = true;
     return troupe_unsubscribe(in->self, room->topic, &options);
 }
 
@@ -183,8 +193,15 @@ static troupe_err_t guest_on_ack(troupe_actor_t *self, guest_t *guest,
     }
     troupe_err_t err = answer(self, "left", "room", room->name);
     troupe_topic_close(troupe_actor_node(self), &room->topic);
-    room->name[0] = '\0';
+    *room = (room_t){.name = ""};
     return err;
+}
+
+static troupe_err_t guest_init(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    return troupe_timer_once(self, LOGIN_TIMER, LOGIN_MS, TROUPE_TYPE_BYTES, "", 0);
 }
 
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
@@ -193,6 +210,9 @@ static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
     guest_t *guest = state;
     if (troupe_message_is_frame(message)) {
         return troupe_protocol_dispatch(protocol, self, &guest->session, guest, message);
+    }
+    if (guest->session.state != STATE_USER) { /* Nobody else has anything to say to it yet: */
+        return troupe_session_close(self);    /* it is the timer. */
     }
     if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         return guest_on_ack(self, guest, message);
@@ -217,6 +237,7 @@ static const troupe_behavior_t guest_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "guest",
     .state_size = sizeof(guest_t),
+    .init = guest_init,
     .receive = guest_receive,
     .stop = guest_stop,
 };
@@ -292,6 +313,7 @@ static troupe_node_t *start_node(const char *address, const char *seed)
     options.cluster_name = "chat";
     options.bind = address;
     options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
+    options.admin_socket = getenv("CHAT_ADMIN_SOCKET"); /* For `troupe --socket`; NULL: none. */
     must(troupe_node_create(&options, &node), "create");
     must(troupe_node_start(node), "start");
     must(troupe_node_wait_up(node, 20000), "join");
@@ -302,14 +324,17 @@ static troupe_listener_info_t serve(troupe_node_t *node, const char *address,
                                     const troupe_tls_options_t *tls)
 {
     troupe_ref_t listener = troupe_ref_none();
-    troupe_listener_info_t info;
+    troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     options.address = address;
-    options.behavior = &guest_behavior;
-    options.framing.kind = TROUPE_FRAMING_LINE;
-    options.framing.frame_size_max = 4096;
-    options.send_size_max = 1024 * 1024;
+    options.session.behavior = &guest_behavior;
+    options.session.framing.kind = TROUPE_FRAMING_LINE;
+    options.session.framing.frame_size_max = 4096;
+    options.session.send_size_max = 1024 * 1024;
+    options.session.idle_ms = IDLE_MS;
+    options.connections_per_address_max = GUESTS_PER_ADDRESS_MAX;
     options.tls = tls;
+    options.protocol = protocol; /* For `troupe stats`. */
     must(troupe_node_listen(node, &options, &listener), address);
     must(troupe_listener_get(node, listener, &info), "listener");
     return info;

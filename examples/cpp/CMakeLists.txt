@@ -2,13 +2,21 @@
 # SPDX-License-Identifier: Apache-2.0
 
 cmake_minimum_required(VERSION 3.16)
-project(troupe_cpp LANGUAGES CXX)
+project(troupe_cpp LANGUAGES C CXX)
 find_package(troupe REQUIRED)
 
 add_executable(counter counter.cpp)
-target_link_libraries(counter PRIVATE troupe::troupe)
-set_target_properties(counter PROPERTIES CXX_STANDARD 17 CXX_STANDARD_REQUIRED ON)
+add_executable(lexicon lexicon.cpp)
+troupe_contract(lexicon lexicon.troupe)
+foreach(program counter lexicon)
+    target_link_libraries(${program} PRIVATE troupe::troupe)
+    set_target_properties(${program} PROPERTIES CXX_STANDARD 17 CXX_STANDARD_REQUIRED ON)
+endforeach()
 
 enable_testing()
 add_test(NAME cpp COMMAND counter)
 set_tests_properties(cpp PROPERTIES PASS_REGULAR_EXPRESSION "counted 500500")
+add_test(NAME cpp-lexicon COMMAND lexicon)
+set_tests_properties(
+    cpp-lexicon PROPERTIES PASS_REGULAR_EXPRESSION
+                           "acts, player, performer.*thread is none of 2 words.*.actor..troupe.")

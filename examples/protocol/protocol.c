@@ -146,8 +146,8 @@ static troupe_ref_t serve(troupe_node_t *node, const char *address)
     troupe_ref_t listener = troupe_ref_none();
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     options.address = address;
-    options.behavior = &guest_behavior;
-    options.framing.kind = TROUPE_FRAMING_LINE;
+    options.session.behavior = &guest_behavior;
+    options.session.framing.kind = TROUPE_FRAMING_LINE;
     must(troupe_node_listen(node, &options, &listener), "listen");
     return listener;
 }
@@ -187,7 +187,7 @@ int main(int argc, char **argv)
     if (argc > 1) {
         pause();
     }
-    troupe_listener_info_t info;
+    troupe_listener_info_t info = {.size = sizeof(info)};
     must(troupe_listener_get(node, listener, &info), "listener");
     try_out(info.address);
     must(troupe_node_stop(node, 5000), "stop");

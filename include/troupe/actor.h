@@ -5,8 +5,11 @@
  *
  * An actor lives on one dispatcher thread for life. Its callbacks never run at the same time as each
  * other, and never on another thread. `troupe_actor_t *self` is the actor's own context: it is valid
- * inside the actor's callbacks only, and every function that takes it must be called there. Called on
- * another thread they return TROUPE_ETHREAD in builds with checks and are undefined otherwise.
+ * inside the actor's callbacks only, and every function that takes it must be called there. Elsewhere
+ * (on another thread, or in a callback of another actor that kept the pointer) they return TROUPE_ETHREAD;
+ * those that return no error do nothing, and answer none, 0 or false. troupe_self, troupe_parent,
+ * troupe_actor_node, troupe_dispatcher and troupe_path read what never changes: anywhere, while the actor lives.
+ * troupe_now is the exact time elsewhere.
  *
  * Messages from one sender to one receiver arrive in the order they were sent, on one node and across
  * links. Delivery is at most once; what can't be delivered is counted and reported as a dead letter
@@ -34,6 +37,8 @@ typedef struct troupe_message {
     const void *body;    /* The bytes, or the object of an object type. Immutable. */
     size_t size;         /* Bytes of the body; 0 for objects. */
     troupe_type_t type;
+    bool
+        is_frame; /* From the client of the session that gets it (<troupe/session.h>), and nobody else. */
 } troupe_message_t;
 
 typedef enum troupe_signal_kind {
@@ -41,6 +46,10 @@ typedef enum troupe_signal_kind {
     TROUPE_SIGNAL_CHILD_ENDED = 2,     /* A child has ended; its name is free again. */
     TROUPE_SIGNAL_RECEIVE_TIMEOUT = 3, /* No message came for the time set. */
     TROUPE_SIGNAL_HOLD_EXPIRED = 4,    /* A hold reached its deadline and was released. */
+    TROUPE_SIGNAL_CLIENT_ENDED = 5, /* To a session: see `half_closed_ms` in <troupe/session.h>. */
+    /* To a session of a stream that is drained, behind all frames that its client had sent: no more are read. It ends once
+     * its asks have; now it can say good-bye. */
+    TROUPE_SIGNAL_DRAINED = 6,
 } troupe_signal_kind_t;
 
 typedef struct troupe_signal {
@@ -60,7 +69,7 @@ typedef enum troupe_directive {
 typedef struct troupe_failure {
     troupe_ref_t child;
     troupe_err_t error;     /* What its callback returned. */
-    uint32_t restart_count; /* Restarts of this child within the window so far. */
+    uint32_t restart_count; /* Restarts within the window so far. */
 } troupe_failure_t;
 
 /* What an actor is. Static and immutable for the life of the node. Callbacks must not block; long
@@ -88,18 +97,21 @@ typedef enum troupe_overflow {
     TROUPE_OVERFLOW_DROP_OLDEST = 1,
 } troupe_overflow_t;
 
-/* How an actor supervises its children. */
+/* How an actor supervises its children. Each child's restarts are counted apart; with `all_for_one` each
+ * restart of all is one, whoever failed. */
 typedef struct troupe_supervision {
     troupe_directive_t directive; /* 0: TROUPE_RESTART. */
     bool all_for_one;             /* The directive is applied to all children. */
-    uint32_t restarts_max;        /* Within `window_ms`; more stop the child. 0: 10. */
+    uint32_t restarts_max;        /* Within any `window_ms`; one more stops the child. 0: 10. */
     uint32_t window_ms;           /* 0: 60,000. */
-    uint32_t backoff_min_ms;      /* Delay before a restart, doubling up to max; 0: none. */
-    uint32_t backoff_max_ms;
+    /* Delay before a restart, which doubles with each. It is the first again once `window_ms` have passed
+     * without a failure since the last delay was over. 0: none. */
+    uint32_t backoff_min_ms;
+    uint32_t backoff_max_ms; /* The longest delay; 0: 60,000. Never less than the first. */
 } troupe_supervision_t;
 
-#define TROUPE_PLACE_DEFAULT 0u            /* actor id % dispatchers of the group. */
-#define TROUPE_PLACE_SAME 1u               /* The spawner's own dispatcher. */
+#define TROUPE_PLACE_DEFAULT 0u /* The group's dispatchers in turn. */
+#define TROUPE_PLACE_SAME 1u    /* The spawner's own dispatcher; a plain thread has none. */
 #define TROUPE_PLACE(index) ((index) + 2u) /* The group's dispatcher of that index. */
 
 typedef struct troupe_spawn_options {
@@ -130,7 +142,8 @@ typedef struct troupe_spawn_options {
 
 /* Makes a child of `self`. The reference is good at once; messages sent to it before its init has run
  * wait for it. `options` may be NULL. EEXIST: the name is taken; EFULL: no slot is free; ESTOPPED: a
- * stopping actor can't spawn; ENOENT: no such dispatcher group or place; EINVAL; ENOMEM. */
+ * stopping actor can't spawn; ENOENT: no such dispatcher group or place; EPERM: the group `system` is the
+ * node's own; EINVAL; ENOMEM. */
 TROUPE_API troupe_err_t troupe_spawn(troupe_actor_t *self, const troupe_behavior_t *behavior,
                                      const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
 
@@ -142,6 +155,9 @@ TROUPE_API size_t troupe_children_len(const troupe_actor_t *self);
 /* Copies up to `capacity` children to `ret_refs`; returns how many. */
 TROUPE_API size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_refs,
                                   size_t capacity);
+/* Whether this is a callback of that actor, where all that takes its `self` may be called. `self` is not
+ * followed: the actor may be gone. Any thread. */
+TROUPE_API bool troupe_is_inside(const troupe_actor_t *self);
 TROUPE_API troupe_node_t *troupe_actor_node(const troupe_actor_t *self);
 /* The index of the dispatcher that runs this actor. */
 TROUPE_API uint32_t troupe_dispatcher(const troupe_actor_t *self);
@@ -153,7 +169,8 @@ TROUPE_API troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, 
 /* ---- sending -------------------------------------------------------------------------------- */
 
 /* Sends a copy of `size` bytes. OK means that the message is on its way: it will be taken, or counted
- * as dropped with a reason. Errors mean that it was not made: EINVAL (size or type doesn't fit),
+ * as dropped with a reason. Errors mean that it was not made: EINVAL (size or type doesn't fit, or no body of a
+ * size above 0),
  * ETYPE, ETOOBIG, EOVERLOAD (the node's ceiling), ENOMEM. Sending never blocks; an actor that outruns
  * a receiver is parked after its receive returns. Allocates nothing in steady state. */
 TROUPE_API troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
@@ -163,12 +180,17 @@ TROUPE_API troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troup
 TROUPE_API troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to,
                                            troupe_type_t type, void **object);
 
-/* A body that is written once and shared by many messages. Reference-counted. */
+/* A body that is written once and shared by many messages. Reference-counted. Its memory is the node's: drop what
+ * you keep before that is destroyed. */
 typedef struct troupe_body troupe_body_t;
 
 /* Copies `size` bytes into a new shared body with one reference. Same errors as troupe_tell. */
 TROUPE_API troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type,
                                            const void *data, size_t size, troupe_body_t **ret_body);
+/* Makes one of an object of an object type, which it takes over, as troupe_tell_object does: so that one object is
+ * told to many, and published. Same errors. */
+TROUPE_API troupe_err_t troupe_body_create_object(troupe_actor_t *self, troupe_type_t type,
+                                                  void **object, troupe_body_t **ret_body);
 TROUPE_API troupe_body_t *troupe_body_ref(troupe_body_t *body);
 /* Drops one reference and nulls the pointer. NULL is allowed. Any thread. */
 TROUPE_API void troupe_body_unref(troupe_body_t **body);
@@ -177,7 +199,7 @@ TROUPE_API troupe_err_t troupe_tell_shared(troupe_actor_t *self, troupe_ref_t to
                                            troupe_body_t *body);
 
 /* Passes the message being handled on, with its original sender. Once a message at most; the body
- * stays readable until receive returns. EAGAIN outside receive; EBUSY when already forwarded. */
+ * stays readable until receive returns. A client's frame is a plain message to whoever gets it so. EAGAIN outside receive; EBUSY when already forwarded. */
 TROUPE_API troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to);
 
 /* Answers the sender of the message being handled. ENOENT when there is nobody to answer. */
@@ -191,7 +213,9 @@ TROUPE_API troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, c
 TROUPE_API void troupe_stop(troupe_actor_t *self);
 /* Asks any actor to stop when its turn comes: mail queued before is handled first. */
 TROUPE_API void troupe_poison(troupe_actor_t *self, troupe_ref_t who);
-/* Stops any actor at once: after its present receive, before its queued mail. */
+/* Stops any actor at once: after its present receive, before its queued mail. Guardians (the parents of top-level
+ * actors) and what a node has below /system can't be ended by others: that is logged, and counted as a violation of
+ * the protocol. */
 TROUPE_API void troupe_kill(troupe_actor_t *self, troupe_ref_t who);
 
 /* ---- behavior changes ------------------------------------------------------------------------ */
@@ -207,7 +231,9 @@ TROUPE_API troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn re
 TROUPE_API troupe_err_t troupe_unbecome(troupe_actor_t *self);
 
 /* Puts the message being handled aside. It stays in flight and in the mailbox's bounds. EAGAIN
- * outside receive; EFULL at the mailbox's limit; EBUSY when it was forwarded or stashed already. */
+ * outside receive; EFULL at the mailbox's limit; EBUSY when it was forwarded or stashed already. A client's
+ * frame gets memory of its own only now, behind `receive`: at the node's ceiling it is a dead letter instead
+ * (TROUPE_DROP_OVERLOAD), as one is that was forwarded. */
 TROUPE_API troupe_err_t troupe_stash(troupe_actor_t *self);
 /* Puts all stashed messages back in front of the mailbox, oldest first. */
 TROUPE_API void troupe_unstash_all(troupe_actor_t *self);
@@ -229,13 +255,15 @@ TROUPE_API void troupe_release(troupe_actor_t *self);
 
 /* ---- paths ----------------------------------------------------------------------------------- */
 
-/* Finds a named actor of this node by its path ("/user/chat/room-7", names percent-encoded). ENOENT,
- * EINVAL when the path is malformed. Takes a lock: not for the path of a message. */
+/* Finds an actor of this node by its path ("/user/chat/room-7", names percent-encoded), as troupe_path writes it:
+ * one without a name is there from its birth to its end. ENOENT, EINVAL when the path is malformed. Takes a lock:
+ * not for the path of a message. */
 TROUPE_API troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path,
                                       troupe_ref_t *ret_ref);
 
 /* Sends a copy to every actor whose path matches: each component may be a name, `*` (any one), or a
- * name with `*` and `?` in it. Asynchronous; nobody matching is a dead letter that names the path. */
+ * name with `*` and `?` in it; names are percent-encoded as in troupe_path, so that %2A is a star of the name.
+ * Asynchronous; nobody matching is one dead letter that names the path. */
 TROUPE_API troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern,
                                               troupe_type_t type, const void *body, size_t size);
 

@@ -20,6 +20,7 @@
 #include <troupe/api.h>
 #include <troupe/error.h>
 #include <troupe/node.h>
+#include <troupe/service.h>
 
 TROUPE_BEGIN_DECLS
 
@@ -71,6 +72,13 @@ TROUPE_API troupe_err_t troupe_config_set(troupe_config_t *config, troupe_config
                                           const char *key, const char *value);
 /* Looks at what goes together, and reads key files. Call it after all sources. */
 TROUPE_API troupe_err_t troupe_config_check(troupe_config_t *config);
+
+/* Serves what `services.serve` names, as it says there; call it once the node runs. `servants` are all that the program has,
+ * by the names of their services. ECONFIG, and nothing is served: a name is none of theirs, or a value is wrong
+ * (troupe_config_errors). `node` may be NULL: then it is only looked over. The errors of troupe_serve. The configuration must
+ * stay until the node is destroyed. */
+TROUPE_API troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node,
+                                            const troupe_servant_t *servants, size_t len);
 
 /* What was wrong, and what looked odd, a line each; "" when all was well. Valid until the next call. */
 TROUPE_API const char *troupe_config_errors(const troupe_config_t *config);

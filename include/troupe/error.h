@@ -32,7 +32,8 @@ TROUPE_BEGIN_DECLS
     X(TROUPE_ETYPE, 12, "the message type is unknown or not the one expected")                     \
     X(TROUPE_EBODY, 13, "the body could not be encoded or decoded")                                \
     X(TROUPE_ESTOPPED, 14, "the actor or node is stopping or has stopped")                         \
-    X(TROUPE_ETHREAD, 15, "the call is not allowed on this thread")                                \
+    X(TROUPE_ETHREAD, 15,                                                                          \
+      "the call is not allowed on this thread, or in another actor's callback")                    \
     X(TROUPE_EBUSY, 16, "the resource is in use")                                                  \
     X(TROUPE_ECANCELED, 17, "the operation was cancelled")                                         \
     X(TROUPE_EPROTOCOL, 18, "the other side broke the protocol")                                   \
@@ -46,6 +47,9 @@ TROUPE_BEGIN_DECLS
     X(TROUPE_EADDRINUSE, 26, "the address is in use")                                              \
     X(TROUPE_ENOTREADY, 27, "the node or the member is not ready yet")                             \
     X(TROUPE_EPERM, 28, "not permitted by the configuration")                                      \
+    X(TROUPE_ERAISED, 29, "the service has raised an error that its contract declares")            \
+    X(TROUPE_EMETHOD, 30, "the service has no such method")                                        \
+    X(TROUPE_EEND, 31, "the stream has ended well: there are no more replies")                     \
     X(TROUPE_ENOMEM, 100, "out of memory")                                                         \
     X(TROUPE_ESYSTEM, 101, "a system call failed")                                                 \
     X(TROUPE_EINTERNAL, 102, "an internal invariant does not hold")

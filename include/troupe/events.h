@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The node's event stream: dead letters, overload, slow receivers.
+/* The node's event stream: dead letters, overload, slow receivers, links.
  *
  * An actor subscribes to kinds of events and gets each as a message of type TROUPE_TYPE_EVENT whose
  * body is a troupe_event_t. Events are local to their node; an event that can't be delivered makes no
@@ -53,21 +53,38 @@ typedef enum troupe_event_kind {
     TROUPE_EVENT_OVERLOAD = 1 << 2,     /* The ceiling was reached, or is left again (count 0). */
     TROUPE_EVENT_MAILBOX_FULL = 1 << 3, /* A mailbox reached its bound; once an episode. */
     TROUPE_EVENT_FAILURE = 1 << 4,      /* An actor failed; `error` says how. */
-    TROUPE_EVENT_LINK = 1 << 5,         /* A link came, went or was refused; `text` says which. */
+    TROUPE_EVENT_LINK = 1 << 5,         /* A link changed; `reason` is a troupe_link_change_t. */
+    /* A listener, its clients, or a connector; `reason` is a troupe_gateway_news_t of <troupe/traffic.h>. */
+    TROUPE_EVENT_GATEWAY = 1 << 6,
 } troupe_event_kind_t;
+
+/* What has happened to a link to another node. */
+typedef enum troupe_link_change {
+    TROUPE_LINK_UP = 1,  /* Messages cross it. */
+    TROUPE_LINK_LOST,    /* Its connections broke. They are made again, and what waits is kept. */
+    TROUPE_LINK_ENDED,   /* It said good-bye, another runs at its address, or it was given up. */
+    TROUPE_LINK_REFUSED, /* For a wrong key, cluster or version, say; by either side. */
+    TROUPE_LINK_UNREACHABLE, /* Nobody answers at an address. It is tried again. */
+    TROUPE_LINK_STALLED,     /* The node takes nothing any more, and slows nobody from here on. */
+    TROUPE_LINK_RESUMED,     /* It does again. */
+} troupe_link_change_t;
 
 #define TROUPE_EVENT_TEXT_SIZE 256
 
 typedef struct troupe_event {
     uint32_t kind;       /* One troupe_event_kind_t. */
-    uint32_t reason;     /* troupe_drop_t of dead letters. */
-    troupe_ref_t target; /* Whom the message was for, or whom the event is about. */
+    uint32_t reason;     /* troupe_drop_t of dead letters, troupe_link_change_t of links. */
+    troupe_ref_t target; /* Whom the message was for, or what the event is about. */
     troupe_ref_t sender;
-    uint64_t count;                    /* Messages dropped, nanoseconds held, bytes: by kind. */
-    uint16_t type;                     /* The message's type. */
-    uint16_t error;                    /* troupe_err_t. */
-    uint32_t text_size;                /* Bytes used of text. */
-    char text[TROUPE_EVENT_TEXT_SIZE]; /* Path or topic, escaped, zero-terminated. */
+    /* Messages dropped, nanoseconds held, bytes: by kind. Of a link: events before this one that were not
+     * told, as there was no memory or too many came at once. */
+    uint64_t count;
+    uint16_t type;      /* The message's type. */
+    uint16_t error;     /* troupe_err_t. */
+    uint32_t text_size; /* Bytes used of text. */
+    /* Path, topic, or whose link; escaped, zero-terminated. Of a publish that a subscriber did not take its
+     * path, a space, and the topic. */
+    char text[TROUPE_EVENT_TEXT_SIZE];
 } troupe_event_t;
 
 #define TROUPE_TYPE_EVENT ((troupe_type_t){3})

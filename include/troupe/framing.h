@@ -35,15 +35,21 @@ typedef struct troupe_frame_cut {
     size_t head_size; /* Bytes before the body. */
     size_t body_size;
     size_t tail_size; /* Bytes behind it. */
+    /* The program's, so that it need not search the same bytes twice: how many at the front it has done with. 0 at the
+     * first look at a frame, and what it was left at with EAGAIN at the next ones. */
+    size_t searched;
 } troupe_frame_cut_t;
 
 /* Looks for a frame at the front of `size` bytes, one at least. OK: there is one, maybe not yet as a
- * whole, and ret_cut says how it is cut (it is asked again when the whole is there); EAGAIN: that can't
+ * whole, and `cut` says how it is cut (it is asked again when the whole is there); EAGAIN: that can't
  * be said before more bytes have come; anything else: what the peer sent is no frame. Head and tail
- * have at most TROUPE_FRAME_HEAD_SIZE_MAX bytes each, and a frame one byte at least: else the stream
- * ends as one with a bad frame. Must give the same answer for the same bytes. Any dispatcher. */
+ * have at most TROUPE_FRAME_HEAD_SIZE_MAX bytes each, a frame one byte at least, and `searched` is `size` at most:
+ * else the stream ends as one with a bad frame. Must give the same answer for the same bytes. Any dispatcher.
+ *
+ * After EAGAIN it is asked whenever more has come, which may be a byte at a time: who looks for an end searches from
+ * `cut->searched` on, and leaves there where to go on. */
 typedef troupe_err_t (*troupe_frame_cut_fn)(void *context, const void *data, size_t size,
-                                            troupe_frame_cut_t *ret_cut);
+                                            troupe_frame_cut_t *cut);
 /* Writes what goes before a body of `body_size` bytes; at most TROUPE_FRAME_HEAD_SIZE_MAX. An error is
  * what the one who sends gets. Any dispatcher. */
 typedef troupe_err_t (*troupe_frame_head_fn)(void *context, size_t body_size, void *out,

@@ -12,6 +12,7 @@
 #define TROUPE_HANDLER_H
 
 #include <troupe/actor.h>
+#include <troupe/layout.h>
 
 TROUPE_BEGIN_DECLS
 
@@ -142,6 +143,9 @@ typedef struct troupe_incoming {
     const struct cJSON *json;             /* JSON; NULL before it was decoded. */
     const struct msgpack_object *msgpack; /* MSGPACK; the same. Texts lie in the frame. */
     troupe_err_t error;                   /* In `end` and `refuse`: of a frame that failed. */
+    /* With a `layout`: the message, a struct of it, such as a `const bank_account_t *`; NULL before
+     * it was decoded. */
+    const void *decoded;
 } troupe_incoming_t;
 
 /* Handles a checked body. Anything but TROUPE_OK is TROUPE_OUTCOME_FAILED. */
@@ -197,11 +201,15 @@ typedef struct troupe_handler {
     void *context;                         /* The program's. */
     const troupe_middleware_t *middleware; /* Its own, behind those of the protocol. */
     size_t middleware_len;
+    /* Not NULL: the body is this message of a contract (`&bank_account_layout`), in JSON or in
+     * MessagePack as `codec` says, and comes as `decoded`. What its contract does not allow is
+     * malformed; so `kinds` and `fields` are not for it. */
+    const troupe_layout_t *layout;
 } troupe_handler_t;
 
 #define TROUPE_HANDLER_INIT                                                                        \
     {                                                                                              \
-        sizeof(troupe_handler_t), 0, 0, TROUPE_CODEC_RAW, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0       \
+        sizeof(troupe_handler_t), 0, 0, TROUPE_CODEC_RAW, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0    \
     }
 
 TROUPE_END_DECLS

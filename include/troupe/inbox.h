@@ -22,8 +22,9 @@ typedef struct troupe_inbox troupe_inbox_t;
 
 TROUPE_API troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port);
 TROUPE_API void troupe_port_close(troupe_port_t **port);
-/* Sends like troupe_tell. When the receiver's dispatcher is behind, waits up to `timeout_ms` for room
- * (0: not at all) and then returns TROUPE_EFULL. The sender is `from`, which may be none. */
+/* Sends like troupe_tell. When the receiver's dispatcher or node is behind, or the dispatcher of `from`, waits
+ * up to `timeout_ms` for room (0: not at all) and then returns TROUPE_EFULL. For a node that has taken nothing
+ * for long, and on a dispatcher, it doesn't wait. The sender is `from`, which may be none; what is sent in one name stays in order. */
 TROUPE_API troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
                                          troupe_type_t type, const void *body, size_t size,
                                          uint32_t timeout_ms);
@@ -36,11 +37,12 @@ typedef struct troupe_inbox_options {
     size_t size;            /* sizeof(troupe_inbox_options_t) */
     const char *name;       /* Under /user; NULL: made from its id. */
     uint32_t queue_len_max; /* 0: 65,536; more are dead letters ("mailbox full"). */
+    size_t queue_size_max;  /* Bytes of bodies at which the same happens; 0: 64 MiB. */
 } troupe_inbox_options_t;
 
 #define TROUPE_INBOX_OPTIONS_INIT                                                                  \
     {                                                                                              \
-        sizeof(troupe_inbox_options_t), 0, 0                                                       \
+        sizeof(troupe_inbox_options_t), 0, 0, 0                                                    \
     }
 
 TROUPE_API troupe_err_t troupe_inbox_open(troupe_node_t *node,
@@ -51,7 +53,7 @@ TROUPE_API troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox);
 /* Readable while a message waits. Owned by the inbox; poll it, don't read it. */
 TROUPE_API int troupe_inbox_fd(const troupe_inbox_t *inbox);
 
-/* A received message that its receiver owns until troupe_letter_free. */
+/* A received message that its receiver owns until troupe_letter_free, also when the inbox, or the node, is gone. */
 typedef struct troupe_letter troupe_letter_t;
 /* The message inside; valid until the letter is freed. */
 TROUPE_API const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter);
@@ -63,7 +65,8 @@ TROUPE_API void troupe_letter_free(troupe_letter_t **letter);
 TROUPE_API troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                              troupe_letter_t **ret_letter);
 
-/* Asks and waits for the answer. Errors as given by on_reply of troupe_ask. */
+/* Asks and waits for the answer. Errors as given by on_reply of troupe_ask. ETIMEOUT comes in time, however
+ * busy the inbox's dispatcher is. */
 TROUPE_API troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
                                          const void *body, size_t size, uint32_t timeout_ms,
                                          troupe_letter_t **ret_reply);
@@ -74,7 +77,8 @@ TROUPE_API troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to
 
 /* ---- from outside ---------------------------------------------------------------------------- */
 
-/* Spawns an actor under /user from any thread; waits until its init has run and returns its error. */
+/* Spawns an actor under /user from any thread; waits until its init has run and returns its error. As
+ * troupe_spawn; EPERM also for TROUPE_PLACE_SAME, since the thread has no dispatcher. */
 TROUPE_API troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *behavior,
                                           const troupe_spawn_options_t *options,
                                           troupe_ref_t *ret_ref);

@@ -16,8 +16,9 @@
  *
  * A node without a bind address has no links: it is a plain local actor system. Several nodes may live
  * in one process; they share nothing. A node installs no signal handler, never exits, prints nothing
- * (give it a log sink) and raises no SIGPIPE. Every option is described in docs/configuration.md,
- * under the name of its key in configuration files. Since 0.1. */
+ * (give it a log sink) and raises no SIGPIPE; only an assertion that fails, which is a fault of the
+ * library's own, writes to standard error and aborts. Every option is described in
+ * docs/configuration.md, under the name of its key in configuration files. Since 0.1. */
 
 #ifndef TROUPE_NODE_H
 #define TROUPE_NODE_H
@@ -45,7 +46,8 @@ typedef enum troupe_node_state {
     TROUPE_NODE_UP = 2,      /* Ready. A node without links is ready once it is started. */
     TROUPE_NODE_LEAVING = 3, /* Leaves the cluster, at its own wish or that of an operator. */
     TROUPE_NODE_LEFT = 4,    /* No member any more: the program should stop the node. */
-    TROUPE_NODE_DOWN = 5,    /* The others have downed this incarnation. */
+    TROUPE_NODE_DOWN = 5,    /* The others have given it up: its actors are stopped, and only a new
+                                node can be a member again. */
     TROUPE_NODE_REFUSED = 6, /* A member refused it: another cluster name, version, or key. */
     TROUPE_NODE_STOPPING = 7,
     TROUPE_NODE_STOPPED = 8,
@@ -77,7 +79,7 @@ typedef struct troupe_node_options {
     const char *bind;      /* "host:port"; port 0 takes a free one. NULL: no links. */
     const char *advertise; /* What others dial, when it isn't what is bound. */
     troupe_string_list_t seeds;
-    const char *seeds_file; /* One "host:port" a line; read anew while joining. */
+    const char *seeds_file; /* One "host:port" a line; read anew while the node runs. */
     const char *seeds_dns;  /* "name:port": every address of the name is a seed. */
     troupe_string_list_t roles;
 
@@ -89,7 +91,7 @@ typedef struct troupe_node_options {
 
     uint32_t dispatchers;        /* Threads of the group `default`; 0: one a processor. */
     troupe_string_list_t groups; /* Further groups, each "name=threads". */
-    bool pin_threads;            /* Dispatcher i runs on processor i. */
+    bool pin_threads;            /* Dispatcher i stays on the i-th processor that is allowed. */
     uint32_t throughput;
     uint32_t slice_us;
     uint32_t slow_receive_ms;
@@ -134,6 +136,26 @@ typedef struct troupe_node_options {
 
     const char
         *peers_file; /* Where addresses of members are kept for the next start; NULL: nowhere. */
+
+    uint32_t gateway_drain_ms;        /* Time for clients' sessions to end when the node stops. */
+    uint32_t gateway_connections_max; /* Of all listeners together; 0: no bound. */
+    uint64_t output_size_max;   /* Message memory that may wait for all clients of gateways. */
+    uint32_t gateway_gather_us; /* What clients are sent may wait for more of it; 0: 200. */
+
+    /* An endpoint (<troupe/endpoint.h>) that begins with the node. */
+    const char *endpoint_address;          /* "host:port"; NULL: there is none. */
+    const char *endpoint_certificate_file; /* For TLS, with its key. */
+    const char *endpoint_key_file;
+    const char *endpoint_ca_file; /* Clients need a certificate of one of these authorities. */
+    uint32_t endpoint_calls_max;
+    uint32_t endpoint_idle_ms;
+    /* How services are called by proxies that say nothing else, each "name=address" or "name.setting=value":
+     * docs/configuration.md, Services. */
+    troupe_string_list_t service_addresses;
+    uint32_t service_dispatch_timeout_ms; /* Of proxies that say nothing else. */
+    const char *endpoint_crl_file;        /* Certificates that those authorities have revoked. */
+    uint32_t
+        service_drain_ms; /* Time to answer calls of other nodes when this one stops; 0: 5,000. */
 } troupe_node_options_t;
 
 #ifdef __cplusplus
@@ -163,17 +185,20 @@ TROUPE_API troupe_err_t troupe_node_create(const troupe_node_options_t *options,
                                            troupe_node_t **ret_node);
 
 /* Starts the dispatchers, the links, the cluster and the admin socket. EADDRINUSE, EBUSY when it was
- * started before, ESYSTEM, ENOMEM. After an error the node can only be destroyed. */
+ * started before, ESTOPPED when it was stopped or asked to leave before, ESYSTEM, ENOMEM. After an error the node
+ * can only be destroyed. */
 TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 
 /* Waits until the node is up. ETIMEOUT; ECLUSTER, EVERSION or EAUTH when a member refused it;
  * EUNREACHABLE when it was downed; ESTOPPED. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
-/* Stops in order: leave the cluster, stop /user, stop /system, flush the links, join the threads; each
- * step has its share of `timeout_ms` (0: the steps are gone through without waiting). ETIMEOUT when
- * something was cut short; the node is stopped all the same. Twice is once. Not on a dispatcher and
- * not in a callback of the node. */
+/* Stops in order: end the sessions of clients (see troupe_listener_drain), answer what other nodes have called, leave
+ * the cluster, stop /user, stop /system, flush the links, join the threads; each step has its share of `timeout_ms` (0: the steps
+ * are gone through without waiting). ETIMEOUT when something was cut short; the node is stopped all the
+ * same. What can't be cut short is a callback that doesn't return, and offloaded work: the threads are joined,
+ * however long that takes; the log names whose work it is. Twice is once. A start that is under way on another
+ * thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback of the node. */
 TROUPE_API troupe_err_t troupe_node_stop(troupe_node_t *node, uint32_t timeout_ms);
 
 /* Stops at once if need be, and frees the node; nulls the pointer. NULL is allowed. Close all ports

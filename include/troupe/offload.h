@@ -11,7 +11,8 @@
 
 TROUPE_BEGIN_DECLS
 
-/* The work itself, on a pool thread. Must not touch the actor. */
+/* The work itself, on a pool thread. Must not touch the actor. Give whatever it waits for a deadline: the node's
+ * end waits for work that has begun, beyond its time-out, since a thread can't be ended from outside. */
 typedef troupe_err_t (*troupe_work_fn)(void *context);
 /* Its end, on the actor's dispatcher, exactly once for each accepted offload while the actor lives.
  * `self` and `state` are NULL when the actor has stopped or restarted since: free the context only. */

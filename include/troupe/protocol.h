@@ -12,7 +12,7 @@
  * All of it runs within the session actor's receive, which calls troupe_protocol_dispatch; no code
  * of the program but early middleware sees a body that was not checked. What can't be handled has a
  * defined answer (`troupe_policy_t`) and a counter. Nothing is allocated for a message but by
- * cJSON.
+ * cJSON, and for a contract's message that is larger than 16 KiB as a struct.
  *
  * What handlers, middleware and options point to is borrowed and outlives the protocol: they are
  * static tables as a rule. Thread rule: until it is built a protocol belongs to one thread; then
@@ -101,16 +101,18 @@ TROUPE_API const char *troupe_protocol_problem(const troupe_protocol_t *protocol
 
 /* ---- using ----------------------------------------------------------------------------------- */
 
-/* Whether it is what a client sent, and not what an actor told the session. */
+/* Whether it is what the session's own client sent, and not what an actor or a thread told the
+ * session. Only gateways make frames: one that was forwarded is none for whoever gets it. */
 static inline bool troupe_message_is_frame(const troupe_message_t *message)
 {
-    const uint16_t bytes = 1; /* TROUPE_TYPE_BYTES, which C++ could not take apart here. */
-    return message->type.id == bytes && troupe_ref_is_none(message->sender);
+    return message->is_frame;
 }
 
-/* Handles a frame. OK: handled, or refused as the policies say. EINVAL: no frame, or a protocol
- * that was not built. What the handler or `refuse` returned; with TROUPE_POLICY_FAIL EPROTOCOL
- * (unknown, malformed), EPERM (forbidden), EFULL (limited). ENOMEM. */
+/* Handles a frame. OK: handled, or refused as the policies say; or it is no frame: then nothing is
+ * done but that it is counted (`not_frames`), and an actor that is told things looks at
+ * troupe_message_is_frame first. EINVAL: a protocol that was not built. What the handler or
+ * `refuse` returned; with TROUPE_POLICY_FAIL EPROTOCOL (unknown, malformed), EPERM (forbidden),
+ * EFULL (limited). ENOMEM. */
 TROUPE_API troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol,
                                                  troupe_actor_t *self,
                                                  troupe_protocol_session_t *session, void *state,
@@ -144,11 +146,14 @@ TROUPE_API troupe_err_t troupe_protocol_refuse(troupe_incoming_t *in, uint32_t c
 /* ---- looking --------------------------------------------------------------------------------- */
 
 typedef struct troupe_protocol_info {
+    size_t size;                         /* sizeof(troupe_protocol_info_t), set by the caller */
     uint64_t counts[TROUPE_OUTCOME_LEN]; /* Of all frames. */
     uint64_t answers_lost; /* Error frames that could not be sent: the client does not read. */
+    uint64_t not_frames;   /* Messages of others than the client, which no handler is for. */
 } troupe_protocol_info_t;
 
 typedef struct troupe_handler_info {
+    size_t size; /* sizeof(troupe_handler_info_t), set by the caller */
     uint64_t counts[TROUPE_OUTCOME_LEN];
     uint64_t timed;    /* Frames that the metrics saw, */
     uint64_t ns_total; /* and how long they took. */

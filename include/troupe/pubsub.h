@@ -92,7 +92,8 @@ typedef enum troupe_routing {
     TROUPE_ROUTING_DEFAULT = 0, /* The node's setting: random, unless configured otherwise. */
     TROUPE_ROUTING_RANDOM = 1,
     TROUPE_ROUTING_ROUND_ROBIN = 2,
-    TROUPE_ROUTING_HASH = 3, /* By `key`: the same key goes to the same member while all stay. */
+    /* By `key`: the same key goes to the same member while all stay, whichever node it comes from. */
+    TROUPE_ROUTING_HASH = 3,
 } troupe_routing_t;
 
 /* Sends to one member of each group of the topic. `routing` and `key` choose; key 0 with
@@ -116,8 +117,10 @@ typedef struct troupe_confirm_options {
         sizeof(troupe_confirm_options_t), 0, 0, 0, false, TROUPE_ROUTING_DEFAULT, 0                \
     }
 
-/* Publishes in order with other publishes and answers with one TROUPE_TYPE_PUBLISHED message. EFULL:
- * too many are waiting for subscribers of this topic (1,000), or for answers on this dispatcher. */
+/* Publishes in order with other publishes and answers with one TROUPE_TYPE_PUBLISHED message. While it
+ * waits for subscribers the caller's later confirmed publishes to the topic wait behind it, those without
+ * `wait_ms` for timeout_ms at most, and plain ones overtake it. EFULL: too many are waiting at this topic
+ * (1,000), or for answers on this dispatcher. */
 TROUPE_API troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t topic,
                                                  const troupe_confirm_options_t *options,
                                                  troupe_body_t *body);
@@ -134,13 +137,16 @@ typedef struct troupe_published {
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
-/* What happens when a subscriber has `queue_len_max` messages waiting. What is dropped is counted
- * against the subscription as "subscriber too slow". */
+/* What happens when a subscriber has `queue_len_max` messages waiting. What is dropped is counted as
+ * "subscriber too slow". Dead letters name subscriber and topic: one when that begins, and one with the
+ * number of the others when the subscriber has caught up or leaves. */
 typedef enum troupe_slow {
     TROUPE_SLOW_MAILBOX = 0,     /* Its mailbox's own bounds and policy decide. */
     TROUPE_SLOW_DROP_NEWEST = 1, /* The message that comes is dropped. */
-    TROUPE_SLOW_DROP_OLDEST = 2, /* The oldest waiting one of this subscription is dropped. */
-    TROUPE_SLOW_KEEP_LATEST = 3, /* As DROP_OLDEST with one place. */
+    /* The oldest waiting one of this subscription and the same topic is dropped. It is looked for among all
+     * that waits for the actor: what gets much else should have an actor of its own for this. */
+    TROUPE_SLOW_DROP_OLDEST = 2,
+    TROUPE_SLOW_KEEP_LATEST = 3, /* As DROP_OLDEST with one place; looks at each publish. */
 } troupe_slow_t;
 
 typedef struct troupe_subscribe_options {
@@ -243,7 +249,7 @@ TROUPE_API troupe_err_t troupe_send_all(troupe_actor_t *self, const char *path, 
 typedef struct troupe_topic_info {
     const void *name; /* Valid for the call. */
     size_t name_size;
-    uint64_t subscribers_here;   /* On this node, groups included. */
+    uint64_t subscribers_here;   /* On this node, with those of groups and matching patterns. */
     uint64_t subscribers_others; /* On the other nodes, as far as is known here. */
     uint32_t nodes;              /* That have subscribers. */
     uint32_t groups;
@@ -252,7 +258,8 @@ typedef struct troupe_topic_info {
 /* Returns whether to go on. Must not call into pub/sub. */
 typedef bool (*troupe_topic_visit_fn)(const troupe_topic_info_t *info, void *context);
 
-/* Visits every topic that has a subscriber anywhere, in no order. ENOTREADY. */
+/* Visits every topic that has a subscriber anywhere, in no order. One that only patterns match is there when
+ * it is in use on this node, as it has been opened or published to. ENOTREADY. */
 TROUPE_API troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit,
                                             void *context);
 /* What is known of one topic; `ret_info->name` is NULL. ENOENT: the handle is closed. */

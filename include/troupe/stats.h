@@ -38,10 +38,13 @@ typedef struct troupe_stats {
     uint64_t pool_bytes; /* Message memory taken, of the ceiling. */
     uint64_t wakeups;    /* Eventfd writes. */
     uint32_t dispatchers;
+    /* Taken from the system for the pools of message memory, used or not. It is kept until the node's end: for
+     * each size of block, in powers of two, as much as was used at once. */
+    uint64_t pool_kept_bytes;
 } troupe_stats_t;
 
 /* Reads the counters and walks what is in flight, on every dispatcher in turn. Waits for their answers
- * up to `timeout_ms`; TROUPE_ETIMEOUT when one is stuck. Any thread but a dispatcher's. */
+ * up to `timeout_ms`; TROUPE_ETIMEOUT when one is stuck, or the link. Any thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms,
                                           troupe_stats_t *ret_stats);
 

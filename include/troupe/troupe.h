@@ -9,14 +9,22 @@
 #include <troupe/actor.h>
 #include <troupe/api.h>
 #include <troupe/ask.h>
+#include <troupe/attribute.h>
+#include <troupe/audience.h>
+#include <troupe/call.h>
+#include <troupe/client.h>
 #include <troupe/cluster.h>
 #include <troupe/config.h>
+#include <troupe/contract.h>
+#include <troupe/endpoint.h>
 #include <troupe/error.h>
 #include <troupe/events.h>
 #include <troupe/framing.h>
 #include <troupe/gateway.h>
 #include <troupe/handler.h>
 #include <troupe/inbox.h>
+#include <troupe/intercept.h>
+#include <troupe/layout.h>
 #include <troupe/log.h>
 #include <troupe/lookup.h>
 #include <troupe/node.h>
@@ -25,10 +33,16 @@
 #include <troupe/pubsub.h>
 #include <troupe/ref.h>
 #include <troupe/router.h>
+#include <troupe/send.h>
+#include <troupe/service.h>
+#include <troupe/services.h>
+#include <troupe/session.h>
 #include <troupe/stats.h>
 #include <troupe/timer.h>
 #include <troupe/tls.h>
+#include <troupe/traffic.h>
 #include <troupe/type.h>
+#include <troupe/typed.h>
 #include <troupe/version.h>
 
 #endif

@@ -22,6 +22,7 @@
 
 #include <troupe/api.h>
 #include <troupe/error.h>
+#include <troupe/layout.h>
 
 TROUPE_BEGIN_DECLS
 
@@ -51,6 +52,9 @@ typedef troupe_err_t (*troupe_encode_fn)(const void *object, void *out, size_t c
 typedef troupe_err_t (*troupe_decode_fn)(const void *data, size_t size, void **ret_object);
 /* Ends an object. Runs on whichever thread drops the last reference to it. */
 typedef void (*troupe_free_fn)(void *object);
+/* Bytes of memory that an object takes with all that it points to; roughly will do. Runs once for each
+ * object, on the dispatcher that sends it or has it from a peer; must be quick. */
+typedef size_t (*troupe_weigh_fn)(const void *object);
 
 typedef struct troupe_type_options {
     size_t size;       /* sizeof(troupe_type_options_t) */
@@ -61,11 +65,18 @@ typedef struct troupe_type_options {
     troupe_encode_fn encode; /* All three, or none of the three. */
     troupe_decode_fn decode;
     troupe_free_fn free_object;
+    /* Not NULL: bodies are this message of a contract, and `version` is its `hash`. Then a peer with another version is
+     * refused only if the two can't be in use at the same time, as troupe_contract_compare has it. */
+    const troupe_layout_t *layout;
+    /* With encode, or NULL. What it says counts where the bytes of messages are bounded: in mailboxes, on the way to
+     * dispatchers, and in the node's memory for messages (`limits.memory`). NULL: an object that came from another node
+     * counts as the bytes that it had there, one that is told on its own node as none. */
+    troupe_weigh_fn weigh;
 } troupe_type_options_t;
 
 #define TROUPE_TYPE_OPTIONS_INIT                                                                   \
     {                                                                                              \
-        sizeof(troupe_type_options_t), 0, 0, 0, 0, 0, 0, 0                                         \
+        sizeof(troupe_type_options_t), 0, 0, 0, 0, 0, 0, 0, 0, 0                                   \
     }
 
 /* Proves at compile time that a struct has the size that its fields add up to. */

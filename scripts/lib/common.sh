@@ -3,6 +3,11 @@
 
 # Read by the other scripts: building a preset, running tests and counting them.
 
+# tell_usage SCRIPT: the comment at the head of a script is its help.
+tell_usage() {
+    sed -n '5,/^$/s/^# \{0,1\}//p' "$1"
+}
+
 # Nothing is said of a build that goes well.
 quietly() {
     local log status=0
@@ -18,15 +23,20 @@ quietly() {
     return $status
 }
 
-# configure_and_build PRESET FOLDER [TARGET...]
-configure_and_build() {
-    local preset=$1 folder=$2
-    shift 2
+# configure PRESET FOLDER
+configure() {
     local generator=()
-    if [ ! -f "$folder/CMakeCache.txt" ] && command -v ninja >/dev/null; then
+    if [ ! -f "$2/CMakeCache.txt" ] && command -v ninja >/dev/null; then
         generator=(-G Ninja)
     fi
-    quietly cmake --preset "$preset" -B "$folder" "${generator[@]}" || return
+    quietly cmake --preset "$1" -B "$2" "${generator[@]}"
+}
+
+# configure_and_build PRESET FOLDER [TARGET...]
+configure_and_build() {
+    local folder=$2
+    configure "$1" "$folder" || return
+    shift 2
     local targets=()
     [ $# -eq 0 ] || targets=(--target "$@")
     quietly cmake --build "$folder" -j "$(nproc)" "${targets[@]}"
@@ -38,14 +48,23 @@ junit_attribute() {
         head -n 1
 }
 
+# tell_skipped FILE: how many cases could not be run here, and what they lack. The tests write the file
+# (tests/support/skips.py).
+tell_skipped() {
+    [ -s "$1" ] || return 0
+    echo "$(wc -l <"$1") skipped, which are neither passed nor failed:"
+    sed 's/^/    /' "$1"
+}
+
 # run_tests FOLDER LIMIT CTEST_OPTION...: runs ctest for at most LIMIT seconds (0: without end) and
-# prints `N passed, N failed` last. A test that was skipped or didn't run is a failed one.
+# prints `N passed, N failed` last. A test that didn't run is a failed one, but for those that say why.
 run_tests() {
     local folder=$1 limit=$2 status=0
     shift 2
     local junit=$PWD/$folder/tests.xml
     [[ $folder = /* ]] && junit=$folder/tests.xml
-    rm -f "$junit"
+    local skips=${junit%/*}/skipped.txt
+    rm -f "$junit" "$skips"
     timeout --kill-after=20 "$limit" ctest --test-dir "$folder" --output-on-failure \
         --no-tests=error -j "$(nproc)" --output-junit "$junit" "$@" || status=$?
     if [ ! -s "$junit" ]; then
@@ -53,12 +72,15 @@ run_tests() {
         echo "0 passed, 1 failed"
         return 1
     fi
-    local total failed disabled skipped
+    local total failed disabled skipped excused
     total=$(junit_attribute "$junit" tests)
     failed=$(junit_attribute "$junit" failures)
     disabled=$(junit_attribute "$junit" disabled)
     skipped=$(junit_attribute "$junit" skipped)
-    failed=$((failed + disabled + skipped))
-    echo "$((total - failed)) passed, $failed failed"
+    excused=$(grep -c '<skipped message="SKIP_RETURN_CODE=' "$junit" || true)
+    failed=$((failed + disabled + skipped - excused))
+    tell_skipped "$skips"
+    python3 scripts/lib/failures.py "$junit"
+    echo "$((total - failed - excused)) passed, $failed failed"
     [ "$total" -gt 0 ] && [ "$failed" -eq 0 ] && [ "$status" -eq 0 ]
 }

@@ -18,9 +18,10 @@ import sys
 # Each room may include itself and the rooms of the lines above it that it names.
 BELOW = {
     "base": [],
+    "contract": ["base"],
     "sim": ["base"],
     "actor": ["base"],
-    "net/link": ["base", "actor"],
+    "net/link": ["base", "contract", "actor"],
     "net/gateway": ["base", "actor"],
     "net/protocol": ["base"],
     "cluster": ["base", "actor", "net/link"],
@@ -47,7 +48,8 @@ FILE_LINES_MAX = 500
 HEADER_LINES_MAX = 200
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
-PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell"}
+PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell",
+                      "tls_on_message"}  # OpenSSL says what it is called with.
 # Headers never include one another in a circle. Sources of one room may: a dispatcher runs activations,
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.
 KNOTTED_MODULES_MAX = 57
@@ -93,6 +95,8 @@ def guard_of(path):
 
 def check_heads(errors):
     for path in files("include", "src", "tools", "bench", "tests", "examples"):
+        if "golden" in path.parts:
+            continue  # Generated, as users have it.
         text = path.read_text()
         lines = text.split("\n")
         if "SPDX-FileCopyrightText:" not in lines[0] or "SPDX-License-Identifier:" not in lines[1]:
@@ -101,6 +105,16 @@ def check_heads(errors):
             guard = guard_of(path)
             if f"#ifndef {guard}\n#define {guard}\n" not in text:
                 errors.append(f"{path}: the guard must be {guard}")
+
+
+def check_own_headers(errors):
+    """A source includes its own header first: that shows that the header compiles alone."""
+    for path in files("src"):
+        header = str(path.with_suffix(".h").relative_to("src"))
+        if path.suffix == ".c" and path.with_suffix(".h").exists():
+            first = INCLUDE.search(path.read_text())
+            if first is None or first.group(2) != header:
+                errors.append(f'{path}: includes "{header}" first')
 
 
 def check_arrows(errors):
@@ -271,7 +285,7 @@ def main():
     if len(sys.argv) == 3 and sys.argv[1] == "symbols":
         errors = check_symbols(sys.argv[2])
     else:
-        for check in (check_heads, check_arrows, check_foreign, check_calls, check_cycles,
+        for check in (check_heads, check_own_headers, check_arrows, check_foreign, check_calls, check_cycles,
                       check_lengths):
             check(errors)
     for error in errors:

@@ -15,9 +15,9 @@
 #include "actor/timers.h"
 #include "actor/watch.h"
 #include "base/assert.h"
-#include "base/clock.h"
 
-#define SLICE_CHECK_LEN 16u /* Messages between two looks at the clock. */
+#define LOOK_LEN 16u /* Messages between two looks at the clock. */
+#define LOOK_LEN_TIMED 1u
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
@@ -62,14 +62,6 @@ static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-static void activation_failed(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t err)
-{
-    if (d->must_stop) {
-        return; /* It is about to stop anyway. */
-    }
-    trp_fail(d, cell, err);
-}
-
 /* ---- one message ----------------------------------------------------------------------------- */
 
 /* Everything in the mailbox that is not a plain user message. */
@@ -87,7 +79,7 @@ static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor
     d->message = NULL;
     message_finish(d, cell, message);
     if (err != TROUPE_OK) {
-        activation_failed(d, cell, err);
+        trp_fail(d, cell, err);
     }
 }
 
@@ -110,7 +102,7 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         message_finish(d, cell, message);
     }
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
-        activation_failed(d, cell, err);
+        trp_fail(d, cell, err);
     }
 }
 
@@ -127,9 +119,11 @@ static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *me
            (message->type == TRP_SYSTEM_OFFLOADED && (cell->flags & TRP_CELL_STOPPING) == 0);
 }
 
-static void activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
+/* False: it has had its turn, and there is more. One that stops takes all at once. */
+static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_message_t *message = NULL;
+    uint32_t taken = 0;
     if ((cell->flags & TRP_CELL_PENDING) != 0) {
         trp_life_pending(d, cell);
         activation_attend(d, cell);
@@ -143,55 +137,80 @@ static void activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
         if (d->attention) {
             activation_attend(d, cell);
         }
+        bool is_over = ++taken >= d->throughput ||
+                       ((cell->flags & TRP_CELL_TIMED) != 0 && trp_slice_is_over(&d->slices, cell));
+        if (is_over && cell->urgent != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+            return false;
+        }
     }
+    return true;
 }
 
-/* True when the time slice of a long activation is over; looks at the clock now and then. */
-static bool slice_is_over(const trp_dispatcher_t *d, uint32_t taken, uint64_t *slice_end)
-{
-    if (taken == SLICE_CHECK_LEN) {
-        *slice_end = trp_clock_now() + d->slice_ns;
-        return false;
-    }
-    return trp_clock_now() >= *slice_end;
-}
-
-/* Messages are taken until the budget is used, the slice is over, or something asks for attention:
+/* Takes so many messages. False: the rest has to wait, since there was none or something asks for attention:
  * whatever blocks the actor or overtakes its mail during its own receive says so. */
-static void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
+static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t len)
 {
-    uint32_t budget = cell->mail_len < d->throughput ? cell->mail_len : d->throughput;
-    uint64_t slice_end = 0;
-    for (uint32_t taken = 1; taken <= budget; taken++) {
+    for (; len > 0; len--) {
         trp_message_t *message = trp_mailbox_pop(d, cell);
         if (TRP_UNLIKELY(message == NULL)) {
-            return; /* A newcomer pushed the rest out. */
+            return false; /* A newcomer pushed the rest out. */
         }
         activation_take(d, cell, message);
         if (TRP_UNLIKELY(d->attention)) {
             activation_attend(d, cell);
             if ((cell->flags & TRP_CELL_BLOCKED) != 0 || cell->urgent != NULL ||
                 d->park_on != NULL) {
-                return;
+                return false;
             }
         }
-        if (TRP_UNLIKELY(taken % SLICE_CHECK_LEN == 0) && slice_is_over(d, taken, &slice_end)) {
-            return;
-        }
+    }
+    return true;
+}
+
+/* The same until the slice is over, with a look at the clock after each `look_len`. */
+static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                              uint32_t len, uint32_t look_len)
+{
+    if (look_len == LOOK_LEN) { /* Of one that is timed the clock runs already. */
+        trp_slice_start(&d->slices);
+    }
+    while (activation_take_some(d, cell, len < look_len ? len : look_len) && len > look_len &&
+           !trp_slice_is_over(&d->slices, cell)) {
+        len -= look_len;
+    }
+}
+
+static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t look_len)
+{
+    uint32_t budget = cell->mail_len < d->throughput ? cell->mail_len : d->throughput;
+    if (budget > look_len) {
+        activation_take_many(d, cell, budget, look_len);
+    } else {
+        (void)activation_take_some(d, cell, budget);
     }
 }
 
 /* ---- the activation -------------------------------------------------------------------------- */
 
-/* What the watchdog on another thread sees; owner-written, relaxed. */
-static inline void activation_mark(trp_dispatcher_t *d, troupe_actor_t *cell, bool is_begin)
+/* What only some actors need at the end of an activation. False: the cell is gone. */
+static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    uint64_t turn = atomic_load_explicit(&d->activations, memory_order_relaxed);
-    if (is_begin) {
-        atomic_store_explicit(&d->active_id, cell->id, memory_order_relaxed);
-        atomic_store_explicit(&d->active_name, cell->name, memory_order_relaxed);
+    if ((cell->flags & TRP_CELL_TIMED) != 0) {
+        trp_slice_end_timed(&d->slices, cell);
     }
-    atomic_store_explicit(&d->activations, turn + 1, memory_order_release);
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 && trp_stop_try_finish(d, cell)) {
+        return false;
+    }
+    /* Also of one that is parked now: without mail it would not be activated again to say so. */
+    if ((cell->flags & TRP_CELL_AWAITED) != 0) {
+        d->endpoint.runtime->attach.eased(d, trp_cell_attachment(cell));
+    }
+    if ((cell->flags & TRP_CELL_GAUGED) != 0) {
+        trp_gauge_write(&d->gauges, cell);
+    }
+    return true;
 }
 
 static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -199,7 +218,7 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     trp_parking_t *parking = d->park_on;
     d->park_on = NULL;
     cell->flags &= ~(uint32_t)TRP_CELL_RUNNING;
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && trp_stop_try_finish(d, cell)) {
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TRAILING) != 0) && !activation_trail(d, cell)) {
         return;
     }
     if (TRP_UNLIKELY(parking != NULL) && (cell->flags & TRP_CELL_PARKED) == 0) {
@@ -207,10 +226,6 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
             cell_park(d, cell, parking);
             return;
         }
-    }
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_DRAIN) != 0) && cell->head == NULL) {
-        cell->flags &= ~(uint32_t)TRP_CELL_DRAIN;
-        d->endpoint.runtime->attach.drained(d, trp_cell_attachment(cell));
     }
     if (trp_cell_is_runnable(cell)) {
         trp_schedule(d, cell);
@@ -235,17 +250,49 @@ static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     cell->flags |= TRP_CELL_RUNNING;
     d->current = cell;
-    activation_mark(d, cell, true);
+    trp_slice_begin(&d->slices, cell);
 }
 
 /* The cell may be gone then. */
 static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    activation_mark(d, cell, false);
+    trp_slice_end(&d->slices);
     d->current = NULL;
     activation_end(d, cell);
     if (TRP_UNLIKELY(d->task_first != NULL) && !d->is_in_task) {
         trp_dispatcher_run_tasks(d);
+    }
+}
+
+/* What goes before its mail. Returns how many messages go before a look at the clock; 0: none, since its turn
+ * is over. */
+static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    uint32_t look_len = LOOK_LEN;
+    if ((cell->flags & TRP_CELL_TIMED) != 0) {
+        trp_endpoint_settle(&d->endpoint); /* Who has mail of the others must not wait for it. */
+        trp_slice_start(&d->slices);
+        look_len = LOOK_LEN_TIMED;
+    }
+    return activation_take_urgent(d, cell) ? look_len : 0;
+}
+
+/* Its birth and its mail. */
+static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t look_len)
+{
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) &&
+        (cell->flags & TRP_CELL_BLOCKED) == 0) {
+        trp_birth(d, cell);
+        if (d->attention) {
+            activation_attend(d, cell);
+        }
+    }
+    if (cell->head != NULL && (cell->flags & TRP_CELL_BLOCKED) == 0) {
+        activation_take_mail(d, cell, look_len);
+        if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
+            trp_idle_touch(d, cell);
+        }
     }
 }
 
@@ -259,21 +306,13 @@ void trp_activation_run(trp_dispatcher_t *d)
         return;
     }
     activation_enter(d, cell);
-    if (TRP_UNLIKELY(cell->urgent != NULL || (cell->flags & TRP_CELL_PENDING) != 0)) {
-        activation_take_urgent(d, cell);
+    uint32_t look_len = LOOK_LEN;
+    if (TRP_UNLIKELY(cell->urgent != NULL ||
+                     (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED)) != 0)) {
+        look_len = activation_prepare(d, cell);
     }
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) &&
-        (cell->flags & TRP_CELL_BLOCKED) == 0) {
-        trp_birth(d, cell);
-        if (d->attention) {
-            activation_attend(d, cell);
-        }
-    }
-    if (cell->head != NULL && (cell->flags & TRP_CELL_BLOCKED) == 0) {
-        activation_take_mail(d, cell);
-        if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
-            trp_idle_touch(d, cell);
-        }
+    if (TRP_LIKELY(look_len > 0)) {
+        activation_take_turn(d, cell, look_len);
     }
     activation_leave(d, cell);
 }
@@ -291,8 +330,11 @@ void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
 static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *header,
                                    trp_view_t body)
 {
-    trp_incoming_t in = {
-        .target = header->target, .data = body.data, .size = body.size, .type = header->type};
+    trp_incoming_t in = {.target = header->target,
+                         .data = body.data,
+                         .size = body.size,
+                         .type = header->type,
+                         .is_frame = true};
     trp_message_t *message = trp_incoming_cell(d, &in, false);
     if (message != NULL) {
         message_finish(d, cell, message);
@@ -308,7 +350,7 @@ static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, tr
 bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_type_t type, trp_view_t body)
 {
     trp_message_t header = {.target = cell->id, .size = (uint32_t)body.size, .type = type.id};
-    troupe_message_t view = {.body = body.data, .size = body.size, .type = type};
+    troupe_message_t view = {.body = body.data, .size = body.size, .type = type, .is_frame = true};
     d->user.received++;
     d->user.taken++;
     d->message = &header;
@@ -318,7 +360,7 @@ bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_type_t type
         spot_keep(d, cell, &header, body);
     }
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
-        activation_failed(d, cell, err);
+        trp_fail(d, cell, err);
     }
     if (TRP_UNLIKELY(d->attention)) {
         activation_attend(d, cell);

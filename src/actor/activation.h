@@ -26,18 +26,18 @@ void trp_activation_run(trp_dispatcher_t *d);
  *         trp_spot_end(d, cell);        the cell may be gone
  *     } */
 
-/* Whether the actor could take a message now, before any other. */
+/* Whether the actor could take a message now, before any other. Who is timed takes its turn like all. */
 static inline bool trp_spot_is_free(const troupe_actor_t *cell)
 {
     const uint32_t not_now = TRP_CELL_SCHEDULED | TRP_CELL_RUNNING | TRP_CELL_NEWBORN |
-                             TRP_CELL_PENDING | TRP_CELL_BLOCKED;
+                             TRP_CELL_PENDING | TRP_CELL_BLOCKED | TRP_CELL_TIMED;
     return (cell->flags & not_now) == 0 && cell->head == NULL && cell->urgent == NULL;
 }
 
 /* Outside callbacks and tasks. */
 void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell);
-/* Hands one message over; it counts as received and taken. False: the next one has to wait, since the
- * actor can't take it now or has had its share. */
+/* Hands one over, as a frame of the client; it counts as received and taken. False: the next one has to
+ * wait, since the actor can't take it now or has had its share. */
 bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_type_t type, trp_view_t body);
 void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell);
 

@@ -8,7 +8,9 @@
 #include "actor/children.h"
 #include "actor/deliver.h"
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "actor/names.h"
+#include "base/clock.h"
 
 troupe_ref_t troupe_self(const troupe_actor_t *self)
 {
@@ -22,17 +24,26 @@ troupe_ref_t troupe_parent(const troupe_actor_t *self)
 
 troupe_ref_t troupe_sender(const troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return troupe_ref_none();
+    }
     trp_dispatcher_t *d = self->dispatcher;
     return d->message == NULL ? troupe_ref_none() : trp_message_sender(d, d->message);
 }
 
 size_t troupe_children_len(const troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return 0;
+    }
     return self->extra == NULL ? 0 : self->extra->children.alive;
 }
 
 size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_refs, size_t capacity)
 {
+    if (!trp_is_here(self)) {
+        return 0;
+    }
     size_t len = 0;
     uint32_t index = 0;
     uint64_t child = 0;
@@ -57,7 +68,7 @@ uint32_t troupe_dispatcher(const troupe_actor_t *self)
 
 uint64_t troupe_now(const troupe_actor_t *self)
 {
-    return self->dispatcher->now;
+    return trp_is_here(self) ? self->dispatcher->now : trp_clock_now();
 }
 
 troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capacity)
@@ -71,6 +82,9 @@ troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capa
 
 troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t *ret_ref)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     uint64_t id = 0;
     troupe_err_t err = trp_names_resolve(&d->endpoint.runtime->names, path, &id);
@@ -84,6 +98,9 @@ troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t 
 
 void troupe_stop(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_dispatcher_t *d = self->dispatcher;
     d->must_stop = true;
     d->attention = true;
@@ -91,10 +108,16 @@ void troupe_stop(troupe_actor_t *self)
 
 void troupe_poison(troupe_actor_t *self, troupe_ref_t who)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_system_send(self->dispatcher, who, TRP_SYSTEM_POISON, self->id, NULL, 0);
 }
 
 void troupe_kill(troupe_actor_t *self, troupe_ref_t who)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_system_send(self->dispatcher, who, TRP_SYSTEM_KILL, self->id, NULL, 0);
 }

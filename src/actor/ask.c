@@ -7,6 +7,7 @@
 
 #include "actor/answer.h"
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "actor/mailbox.h"
 #include "actor/send.h"
 #include "base/assert.h"
@@ -63,6 +64,58 @@ static void ask_timed_out(trp_dispatcher_t *d, trp_alarm_t *alarm)
     ask_failed(d, TRP_CONTAINER_OF(alarm, trp_ask_t, alarm), TROUPE_ETIMEOUT);
 }
 
+/* What ASK_FAILED says: an error, or (above an error of 0) how many copies there are of the question. */
+#define COPIES_SHIFT 32u
+
+/* Nodes of earlier versions don't: there the first refusal ends the ask. */
+static bool asker_counts_copies(trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    const trp_remote_port_t *port = &d->endpoint.runtime->remote;
+    return asker.node == d->uid ||
+           (port->counts_copies != NULL && port->counts_copies(port->context, d, asker.node));
+}
+
+void trp_answer_count_copies(trp_dispatcher_t *d, trp_message_t *message, size_t copies)
+{
+    uint64_t id = message->sender;
+    if (copies < 2 || !trp_id_is_ask(id) || trp_id_is_caller(id)) {
+        return;
+    }
+    if ((id & TRP_ASK_COPY) != 0) {
+        message->sender = id | TRP_ASK_AGAIN;
+        return;
+    }
+    if (!asker_counts_copies(d, trp_message_sender(d, message))) {
+        return;
+    }
+    uint64_t body = (uint64_t)copies << COPIES_SHIFT;
+    trp_system_send(d, trp_message_sender(d, message), TRP_SYSTEM_ASK_FAILED, 0, &body,
+                    sizeof(body));
+    message->sender = id | TRP_ASK_COPY;
+}
+
+/* Takes note of how many copies there are, or of the end of one: these may come in any order. False: the ask has
+ * failed, and the message says why. */
+static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
+{
+    uint64_t body = 0;
+    if (message->size != sizeof(body)) {
+        return false;
+    }
+    memcpy(&body, trp_message_payload(message), sizeof(body));
+    if (body >> COPIES_SHIFT != 0) {
+        ask->copies = (uint32_t)(body >> COPIES_SHIFT);
+    } else if (marks == TRP_ASK_COPY) {
+        ask->refusals++;
+        ask->refusal = (troupe_err_t)body;
+    } else {
+        return marks != 0;
+    }
+    body = (uint64_t)ask->refusal;
+    memcpy(trp_message_payload(message), &body, sizeof(body));
+    return ask->copies == 0 || ask->refusals < ask->copies;
+}
+
 /* The failure that another node or dispatcher reports, as a local one. */
 static void failure_unpack(trp_message_t *message)
 {
@@ -76,6 +129,8 @@ static void failure_unpack(trp_message_t *message)
 
 void trp_answer_deliver(trp_dispatcher_t *d, trp_message_t *message)
 {
+    uint64_t marks = message->target & TRP_ASK_MARKS;
+    message->target -= marks;
     trp_ask_t *ask = trp_asks_find(&d->asks, message->target);
     if (ask == NULL || ask->is_answered) {
         trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
@@ -85,6 +140,11 @@ void trp_answer_deliver(trp_dispatcher_t *d, trp_message_t *message)
     if (is_system && (message->flags & TRP_MESSAGE_FAILED) == 0) {
         if (message->type != TRP_SYSTEM_ASK_FAILED) {
             trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+            return;
+        }
+        if (ask_goes_on(ask, message, marks)) {
+            d->system.taken++;
+            trp_message_free(&d->endpoint.pool, message);
             return;
         }
         failure_unpack(message);
@@ -131,7 +191,13 @@ void trp_asks_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
         return;
     }
     while (!trp_list_is_empty(&cell->extra->asks)) {
-        ask_end(d, ask_of_link(trp_list_first(&cell->extra->asks)));
+        trp_ask_t *ask = ask_of_link(trp_list_first(&cell->extra->asks));
+        trp_ask_abandon_fn on_abandon = ask->on_abandon;
+        void *context = ask->context;
+        ask_end(d, ask);
+        if (on_abandon != NULL) {
+            on_abandon(d, context);
+        }
     }
 }
 
@@ -145,9 +211,21 @@ void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
     }
 }
 
+bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on_abandon)
+{
+    for (uint32_t i = 0; i < d->asks.fresh; i++) {
+        const trp_ask_t *ask = trp_asks_at(&d->asks, i);
+        if (ask->owner != 0 && !ask->is_answered && ask->target_node == node &&
+            ask->on_abandon == on_abandon) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-static troupe_err_t ask_open(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t target_node,
+static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t target_node,
                              trp_ask_t **ret_ask)
 {
     trp_extra_t *extra = trp_extra_get(self);
@@ -168,16 +246,15 @@ static troupe_err_t ask_open(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type, const void *body,
-                        size_t size, uint32_t timeout_ms, troupe_reply_fn on_reply, void *context)
+troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
+                          troupe_reply_fn on_reply, void *context, uint64_t *ret_id)
 {
-    if (self == NULL || on_reply == NULL || timeout_ms == 0 ||
-        timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
+    if (on_reply == NULL || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
         return TROUPE_EINVAL;
     }
-    trp_dispatcher_t *d = self->dispatcher;
+    trp_dispatcher_t *d = cell->dispatcher;
     trp_ask_t *ask = NULL;
-    troupe_err_t err = ask_open(d, self, to.node, &ask);
+    troupe_err_t err = ask_take(d, cell, node, &ask);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -185,10 +262,46 @@ troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t typ
     ask->context = context;
     ask->alarm.fn = ask_timed_out;
     trp_alarm_set(d, &ask->alarm, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
-    trp_letter_spec_t spec = {to, ask->id, type, body, size};
-    err = trp_send(d, &spec);
+    *ret_id = ask->id;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_ask(troupe_actor_t *cell, const trp_letter_spec_t *question, uint32_t timeout_ms,
+                     troupe_reply_fn on_reply, void *context)
+{
+    trp_letter_spec_t spec = *question;
+    troupe_err_t err =
+        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &spec.sender);
     if (err != TROUPE_OK) {
-        ask_end(d, ask);
+        return err;
+    }
+    err = trp_send(cell->dispatcher, &spec);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(cell->dispatcher, spec.sender);
     }
     return err;
+}
+
+uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon)
+{
+    TRP_ASSERT(!trp_list_is_empty(&cell->extra->asks));
+    trp_ask_t *ask = ask_of_link(trp_list_last(&cell->extra->asks));
+    ask->on_abandon = on_abandon;
+    return ask->id;
+}
+
+void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
+{
+    trp_ask_t *ask = trp_asks_find(&d->asks, id);
+    if (ask != NULL) {
+        ask_end(d, ask);
+    }
+}
+
+troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type, const void *body,
+                        size_t size, uint32_t timeout_ms, troupe_reply_fn on_reply, void *context)
+{
+    trp_letter_spec_t question = {to, 0, type, body, size};
+    return trp_is_here(self) ? trp_ask(self, &question, timeout_ms, on_reply, context)
+                             : trp_here_error(self);
 }

@@ -8,7 +8,8 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-_Static_assert(TRP_ASKS_MAX <= TRP_SLOT_ASK, "ask slots are the upper half of the slots");
+_Static_assert(TRP_ASKS_MAX <= TRP_ASK_COPY >> 32, "an ask's index leaves room for the marks");
+_Static_assert(TRP_ASK_AGAIN >> 32 < TRP_SLOT_ASK, "the marks are beside the bit of all asks");
 
 void trp_asks_init(trp_asks_t *asks, uint32_t dispatcher)
 {
@@ -56,6 +57,9 @@ trp_ask_t *trp_asks_take(trp_asks_t *asks)
     if (ask != NULL) {
         asks->len++;
         ask->is_answered = false;
+        ask->on_abandon = NULL;
+        ask->copies = 0;
+        ask->refusals = 0;
     }
     return ask;
 }

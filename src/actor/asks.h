@@ -5,6 +5,11 @@
  * in the slot and a generation, so that a late reply is recognised and never meets a stranger. Slots
  * are reused first-in-first-out and retired when their generations are used up.
  *
+ *     slot of an ask:  | 1 | again | copy | 0 | index: 20 bits |
+ *
+ * A broadcast gives the question to several, in the name of the same ask with a mark: so it can be told that one of
+ * them has refused from that nobody will answer (see trp_answer_count_copies).
+ *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_ASKS_H
@@ -24,17 +29,27 @@
 #define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
 #define TRP_ASKS_MAX (1u << 20) /* Waiting at once on one dispatcher. */
 #define TRP_ASK_CHUNKS (TRP_ASKS_MAX / TRP_ASK_CHUNK_LEN)
+#define TRP_ASK_COPY (UINT64_C(1) << 53) /* Bits of an id: the question is one of several copies, */
+#define TRP_ASK_AGAIN (UINT64_C(1) << 54) /* and was copied once more on its way. */
+#define TRP_ASK_MARKS (TRP_ASK_COPY | TRP_ASK_AGAIN)
+
+/* Ends what an ask's context stands for, when its actor stops or restarts and there is no reply any more. */
+typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
 
 typedef struct trp_ask {
     uint64_t id;    /* Present id; its generation moves on as the ask ends. */
     uint64_t owner; /* The asker's id; 0: free. */
     troupe_reply_fn on_reply;
+    trp_ask_abandon_fn on_abandon; /* NULL: nothing to be ended. */
     void *context;
     uint64_t target_node;
     trp_alarm_t alarm;          /* Its deadline. */
     trp_node_link_t owner_link; /* In the asker's list. */
     uint32_t next_free;         /* Index + 1; 0 ends the list. */
     bool is_answered;           /* Its answer is in the asker's mailbox. */
+    uint32_t copies;      /* That a broadcast has made of the question; 0: none is known of. */
+    uint32_t refusals;    /* Of these. */
+    troupe_err_t refusal; /* The last. */
 } trp_ask_t;
 
 typedef struct trp_asks {

@@ -6,10 +6,14 @@
 #include <troupe/actor.h>
 
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "base/memory.h"
 
 troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn receive)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_extra_t *extra = trp_extra_get(self);
     if (receive == NULL) {
         return TROUPE_EINVAL;
@@ -33,6 +37,9 @@ troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn receive)
 
 troupe_err_t troupe_unbecome(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_extra_t *extra = self->extra;
     if (extra == NULL || extra->becomes == NULL || extra->becomes->len == 0) {
         return TROUPE_EAGAIN;

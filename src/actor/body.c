@@ -36,10 +36,51 @@ trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
     return body;
 }
 
+bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
+{
+    TRP_ASSERT(body->size == 0 && !body->is_object);
+    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* What a message's cell can say. */
+    if (!trp_depot_charge(body->depot, counted, false)) {
+        return false;
+    }
+    body->is_object = true;
+    body->object = object;
+    body->weight = counted;
+    return true;
+}
+
+bool trp_body_enter_output(trp_body_t *body)
+{
+    bool is_first = atomic_fetch_add_explicit(&body->clients, 1, memory_order_relaxed) == 0;
+    if (is_first) {
+        trp_depot_count_output(body->depot, body->charge);
+    }
+    return is_first;
+}
+
+void trp_body_leave_output(trp_body_t *body)
+{
+    /* Release and acquire: whoever takes it out does so after it was counted. */
+    if (atomic_fetch_sub_explicit(&body->clients, 1, memory_order_acq_rel) == 1) {
+        trp_depot_count_output(body->depot, 0 - body->charge);
+    }
+}
+
+static void body_end_object(const trp_body_t *body)
+{
+    if (body->free_object != NULL) {
+        body->free_object(body->object);
+    }
+    trp_depot_discharge(body->depot, body->weight);
+}
+
 static void body_free(trp_body_t *body)
 {
-    if (body->is_object && body->free_object != NULL) {
-        body->free_object(body->object);
+    if (body->is_object) {
+        body_end_object(body);
+    }
+    if (body->twin != NULL) {
+        trp_body_unref(body->twin);
     }
     if (body->release != NULL) {
         body->release(body->release_context);

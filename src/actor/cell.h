@@ -42,13 +42,18 @@ enum {
     TRP_CELL_NO_INIT = 1 << 13,    /* Its init failed: there is no state to stop. */
     TRP_CELL_ARGS = 1 << 14,       /* The spawner's args lie behind the state. */
     TRP_CELL_ATTACHED =
-        1 << 15,              /* An upper room keeps something for it; see trp_cell_attachment. */
-    TRP_CELL_DRAIN = 1 << 16, /* That room wants to be told when the mailbox is empty. */
+        1 << 15,                /* An upper room keeps something for it; see trp_cell_attachment. */
+    TRP_CELL_AWAITED = 1 << 16, /* That room waits for its mailbox to get emptier. */
+    TRP_CELL_TIMED = 1 << 17,   /* Its callbacks have taken long: see slice.h. */
+    TRP_CELL_GAUGED = 1 << 18,  /* Others read how full its mailbox is: see gauge.h. */
+    TRP_CELL_KILLED = 1 << 19,  /* By another than its parent: what it has left goes with it. */
     /* Nothing of the mailbox is taken while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
                        TRP_CELL_STOPPING,
     /* Appending to the mailbox has more to look at when one of these is set. */
-    TRP_CELL_SPECIAL = TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL,
+    TRP_CELL_SPECIAL = TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED,
+    /* An activation ends with more to do when one of these is set. */
+    TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED,
 };
 
 #define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default mark, messages. */

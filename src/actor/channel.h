@@ -14,6 +14,10 @@
  * a thousand messages a pair stay in the cache, so the ring is that long and its being full is the
  * high-water mark: senders are parked, what they send until then waits in the outbox.
  *
+ * Behind a message with a large body places stay empty, NULL, as if its body were messages of 64 KiB:
+ *
+ *     [ .. | 200 KiB | - | - | - | m | .. ]
+ *
  * Thread rule: functions say producer or consumer; each side's fields lie on lines of their own. */
 
 #ifndef TROUPE_ACTOR_CHANNEL_H
@@ -32,6 +36,8 @@
 #define TRP_CHANNEL_HIGH 768u /* Messages in the ring that park the sender. */
 #define TRP_CHANNEL_LOW 256u  /* Messages in the ring at which parked senders go on. */
 #define TRP_CHANNEL_CHAIN 16u /* Messages after which a long activation publishes. */
+/* A message takes one place more for each so many bytes of its body: the marks bound bytes, too. */
+#define TRP_CHANNEL_PLACE_SIZE (64u * 1024u)
 
 typedef struct trp_channel {
     /* Producer's own. */
@@ -44,6 +50,7 @@ typedef struct trp_channel {
     trp_parking_t parking; /* Actors that wait for room. */
     bool is_dirty;         /* In its endpoint's list of channels to flush. */
     bool is_unfenced;      /* Published since the endpoint's last fence. */
+    bool is_shut;          /* Ports wait before it, too (injector.h). */
     /* Written by the producer, read by the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t tail_shared;
     /* The producer sleeps with parked senders or a full outbox and wants to be woken at the low mark. */
@@ -85,6 +92,9 @@ void trp_channel_outbox_add(trp_channel_t *channel, trp_message_t *message);
 /* Moves from the outbox to the ring what finds room. True when the outbox is empty. */
 bool trp_channel_outbox_move(trp_channel_t *channel);
 
+/* Leaves places empty behind a message with a body of that size. True as trp_channel_put. */
+bool trp_channel_leave(trp_channel_t *channel, uint32_t size);
+
 /* Puts a message; never fails. True when the channel is past its high mark. */
 static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *message)
 {
@@ -95,7 +105,30 @@ static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *messag
     }
     channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = message;
     channel->tail++;
+    if (TRP_UNLIKELY(message->size >= TRP_CHANNEL_PLACE_SIZE)) {
+        return trp_channel_leave(channel, message->size);
+    }
     return len >= TRP_CHANNEL_HIGH;
+}
+
+/* Where a message goes that is put next; later when it has to wait in the outbox for a large body. */
+static inline uint32_t trp_channel_next(const trp_channel_t *channel)
+{
+    return channel->tail + channel->outbox_len;
+}
+
+/* Whether the consumer has taken what went there. */
+static inline bool trp_channel_has_passed(trp_channel_t *channel, uint32_t place)
+{
+    /* Acquire: pairs with the release in trp_channel_release; what the consumer did with it is seen. */
+    uint32_t head = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
+    return (int32_t)(head - place) > 0;
+}
+
+/* True when somebody waits for room. */
+static inline bool trp_channel_is_awaited(const trp_channel_t *channel)
+{
+    return channel->parking.len > 0 || channel->is_shut;
 }
 
 /* True when parked senders may go on. */
@@ -107,12 +140,13 @@ static inline bool trp_channel_has_room(trp_channel_t *channel)
 
 /* ---- consumer -------------------------------------------------------------------------------- */
 
-/* Messages ready to be taken. */
+/* Places ready to be taken. */
 static inline uint32_t trp_channel_poll(trp_channel_t *channel)
 {
     return atomic_load_explicit(&channel->tail_shared, memory_order_acquire) - channel->head;
 }
 
+/* NULL: the place is empty. */
 static inline trp_message_t *trp_channel_peek(trp_channel_t *channel, uint32_t ahead)
 {
     return channel->ring[(channel->head + ahead) & (TRP_CHANNEL_LEN - 1)];

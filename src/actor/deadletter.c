@@ -53,7 +53,13 @@ troupe_err_t trp_drop_error(troupe_drop_t reason)
     }
 }
 
-static void drop_report(trp_dispatcher_t *d, troupe_event_t *event)
+bool trp_dead_letters_are_told(const trp_dispatcher_t *d)
+{
+    return trp_events_wanted(d, TROUPE_EVENT_DEAD_LETTER) ||
+           trp_log_is_on(d->endpoint.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO);
+}
+
+void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event)
 {
     trp_runtime_t *runtime = d->endpoint.runtime;
     if (trp_log_is_on(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO)) {
@@ -62,9 +68,11 @@ static void drop_report(trp_dispatcher_t *d, troupe_event_t *event)
                                ? "?"
                                : trp_types_at(d->types, event->type)->name;
         TRP_LOG_LIMITED(runtime->log, &runtime->events->dead_letter_limit, d->now, TROUPE_LOG_ACTOR,
-                        TROUPE_LOG_INFO, "dead_letter", "reason=%s target=%s type=%s text=%s",
+                        TROUPE_LOG_INFO, "dead_letter",
+                        "reason=%s target=%s type=%s text=%s count=%llu",
                         troupe_drop_text((troupe_drop_t)event->reason),
-                        troupe_ref_format(event->target, target), type, event->text);
+                        troupe_ref_format(event->target, target), type, event->text,
+                        (unsigned long long)event->count);
     }
     if (trp_events_wanted(d, TROUPE_EVENT_DEAD_LETTER)) {
         trp_events_raise(d, event);
@@ -82,8 +90,7 @@ void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t
     if (type == TROUPE_TYPE_EVENT.id) {
         return; /* A notice never makes another. */
     }
-    if (!trp_events_wanted(d, TROUPE_EVENT_DEAD_LETTER) &&
-        !trp_log_is_on(d->endpoint.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO)) {
+    if (!trp_dead_letters_are_told(d)) {
         return;
     }
     troupe_event_t event;
@@ -99,7 +106,7 @@ void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t
     if (cell != NULL && event.text_size == 0) {
         trp_event_set_path(&event, cell);
     }
-    drop_report(d, &event);
+    trp_dead_letter_tell(d, &event);
 }
 
 void trp_dispatcher_drop_system(trp_dispatcher_t *d, troupe_drop_t reason)
@@ -157,4 +164,27 @@ void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     trp_message_free(&d->endpoint.pool, message);
+}
+
+void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner)
+{
+    if (has_no_owner) {
+        (void)trp_channel_publish(channel); /* What the owner put there as it ended. */
+    }
+    while (trp_channel_poll(channel) > 0) {
+        trp_message_t *message = trp_channel_peek(channel, 0);
+        if (message != NULL) {
+            trp_leftover_free(d, message);
+        }
+        trp_channel_release(channel, 1);
+    }
+    while (has_no_owner && channel->outbox_head != NULL) {
+        trp_message_t *message = channel->outbox_head;
+        channel->outbox_head = message->next;
+        channel->outbox_len--;
+        trp_leftover_free(d, message);
+    }
+    if (channel->outbox_head == NULL) {
+        channel->outbox_tail = NULL;
+    }
 }

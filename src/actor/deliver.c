@@ -6,9 +6,12 @@
 #include <string.h>
 
 #include "actor/answer.h"
+#include "actor/asks.h"
 #include "actor/children.h"
 #include "actor/extra.h"
 #include "actor/mailbox.h"
+#include "actor/send.h"
+#include "actor/spawn.h"
 #include "actor/unborn.h"
 #include "actor/watch.h"
 #include "base/assert.h"
@@ -98,6 +101,10 @@ static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message)
 
 static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
+    if (trp_guardian_refuses(d, cell, message)) {
+        trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+        return;
+    }
     switch ((trp_system_kind_t)message->type) {
     case TRP_SYSTEM_WATCH:
         trp_watchers_add(d, cell, trp_message_sender(d, message));
@@ -109,6 +116,11 @@ static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
         d->system.taken++;
         trp_message_free(&d->endpoint.pool, message);
         return;
+    case TRP_SYSTEM_GAUGE:
+        trp_gauge_begin(&d->gauges, cell);
+        d->system.taken++;
+        trp_message_free(&d->endpoint.pool, message);
+        return;
     case TRP_SYSTEM_CHILD_ENDED:
         trp_children_ended(d, cell, message);
         return;
@@ -116,6 +128,8 @@ static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
     case TRP_SYSTEM_TERMINATED:
     case TRP_SYSTEM_OFFLOADED:
     case TRP_SYSTEM_SELECT:
+    case TRP_SYSTEM_CLIENT_ENDED:
+    case TRP_SYSTEM_DRAINED:
         trp_mailbox_append_system(d, cell, message);
         return;
     default:
@@ -129,7 +143,8 @@ static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
 static void deliver_dead(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_slot_t *entry = trp_slots_entry(&d->slots, trp_id_slot(message->target));
-    bool was_alive = entry != NULL && entry->generation != trp_id_generation(message->target);
+    bool was_alive =
+        entry != NULL && trp_slot_generation(entry) != trp_id_generation(message->target);
     trp_drop(d, message, was_alive ? TROUPE_DROP_STALE : TROUPE_DROP_NO_ACTOR);
 }
 
@@ -157,7 +172,7 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     }
     trp_slot_t *entry = trp_slots_entry(&d->slots, slot);
     uint32_t generation = trp_id_generation(message->target);
-    if (entry != NULL && entry->actor == NULL && entry->generation == generation &&
+    if (entry != NULL && entry->actor == NULL && trp_slot_generation(entry) == generation &&
         generation != 0) { /* 0: retired. */
         trp_unborn_add(d, message);
         return;
@@ -169,25 +184,78 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     }
 }
 
+/* ---- to callers ------------------------------------------------------------------------------ */
+
+/* Whether a message ends what a caller waits for. */
+static bool caller_is_answer(const trp_message_t *message)
+{
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    return trp_id_is_caller(message->target) && trp_id_is_ask(message->target) &&
+           (!is_system ||
+            (message->type == TRP_SYSTEM_ASK_FAILED && message->size == sizeof(uint64_t)));
+}
+
+/* Gives it to the port, counts it and frees it. */
+static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    const trp_caller_port_t *port = &d->endpoint.runtime->callers;
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    trp_caller_answer_t answer = {.id = message->target};
+    if (is_system) {
+        uint64_t error = 0;
+        memcpy(&error, trp_message_payload(message), sizeof(error));
+        answer.error =
+            error > TROUPE_OK && error <= TROUPE_EINTERNAL ? (troupe_err_t)error : TROUPE_EFAILED;
+    } else {
+        troupe_message_t view = trp_message_view(d, message);
+        answer.sender = view.sender;
+        answer.data = view.body;
+        answer.size = view.size;
+        answer.type = view.type.id;
+    }
+    if (port->context == NULL || !port->answer(port->context, &answer)) {
+        trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
+        return;
+    }
+    trp_dispatcher_flow(d, is_system)->taken++;
+    trp_message_free(&d->endpoint.pool, message);
+}
+
+/* ---- to any dispatcher ----------------------------------------------------------------------- */
+
+/* A channel is past its mark: who has sent waits. Without an actor, who may be sending are plain threads. */
+static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
+{
+    trp_channel_t *channel = d->endpoint.out[index];
+    if (d->current != NULL) {
+        d->park_on = &channel->parking;
+        d->attention = true;
+    } else if (!channel->is_shut) {
+        channel->is_shut = true;
+        trp_injector_shut_way(&d->injector, index);
+    }
+}
+
 void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
 {
     if (TRP_UNLIKELY(index >= d->endpoint.runtime->len)) {
-        if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
+        if (caller_is_answer(message)) {
+            caller_deliver(d, message);
+        } else if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
             deliver_system_dead(d, message);
         } else {
             trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
         }
         return;
     }
-    if (TRP_UNLIKELY(trp_endpoint_put(&d->endpoint, index, message)) && d->current != NULL) {
-        d->park_on = &d->endpoint.out[index]->parking;
-        d->attention = true;
+    if (TRP_UNLIKELY(trp_endpoint_put(&d->endpoint, index, message))) {
+        way_is_full(d, index);
     }
 }
 
 /* ---- making and sending system messages ------------------------------------------------------ */
 
-static void system_send_remote(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
+troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
                                uint64_t sender, trp_view_t body)
 {
     trp_runtime_t *runtime = d->endpoint.runtime;
@@ -201,18 +269,14 @@ static void system_send_remote(trp_dispatcher_t *d, troupe_ref_t to, trp_system_
         .is_urgent = kind == TRP_SYSTEM_KILL,
     };
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
-    d->system.made++;
     if (runtime->remote.send != NULL) {
         verdict = runtime->remote.send(runtime->remote.context, d, &out);
     }
-    if (verdict.is_sent) {
-        return;
+    if (!verdict.is_sent) {
+        return verdict.reason;
     }
-    d->system.dropped[verdict.reason]++;
-    if (kind == TRP_SYSTEM_WATCH) { /* Nobody else will tell of an end. */
-        trp_terminated_t terminated = {to, (uint64_t)trp_drop_error(verdict.reason)};
-        trp_system_send(d, out.sender, TRP_SYSTEM_TERMINATED, 0, &terminated, sizeof(terminated));
-    }
+    d->system.made++;
+    return TROUPE_DROP_LEN;
 }
 
 static TRP_NOINLINE TRP_COLD trp_message_t *reserve_take(trp_dispatcher_t *d, size_t size)
@@ -231,7 +295,11 @@ void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kin
                      const void *body, size_t size)
 {
     if (to.node != d->uid) {
-        system_send_remote(d, to, kind, sender, (trp_view_t){body, size});
+        troupe_drop_t reason = trp_system_offer(d, to, kind, sender, (trp_view_t){body, size});
+        if (reason != TROUPE_DROP_LEN) {
+            d->system.made++;
+            trp_dispatcher_drop_system(d, reason);
+        }
         return;
     }
     trp_message_t *message = trp_message_take(&d->endpoint.pool, 0, size, true);
@@ -291,6 +359,7 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
     message->target = in->target;
     message->sender = in->sender.id;
     message->type = in->type;
+    message->flags |= in->is_frame ? TRP_MESSAGE_FRAME : 0;
     if (is_foreign) {
         message->flags |= TRP_MESSAGE_FOREIGN;
         trp_message_extension(message)[0] = in->sender.node;
@@ -298,7 +367,7 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
     if (is_shared) {
         trp_body_t *body = trp_body_ref(in->shared);
         message->flags |= TRP_MESSAGE_SHARED;
-        message->size = (uint32_t)body->size;
+        message->size = trp_body_weight(body);
         memcpy(trp_message_payload(message), &body, sizeof(body));
     } else if (size > 0) {
         memcpy(trp_message_payload(message), in->data, size);
@@ -337,13 +406,39 @@ static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
     }
 }
 
+static bool system_is_own(trp_dispatcher_t *d, uint64_t target)
+{
+    const troupe_actor_t *cell = trp_cell_find(d, target);
+    return cell != NULL && trp_guardian_protects(d, cell);
+}
+
+static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
+{
+    trp_terminated_t terminated;
+    bool is_ask = trp_id_is_ask(in->target);
+    if (!system_is_foreign_kind(kind, in->size)) {
+        return false;
+    }
+    switch (kind) {
+    case TRP_SYSTEM_ASK_FAILED:
+        return is_ask;
+    case TRP_SYSTEM_WATCH:
+        return true; /* Of an ask, too: it is answered that there is no such actor. */
+    case TRP_SYSTEM_KILL:
+    case TRP_SYSTEM_POISON:
+        return !is_ask && !system_is_own(d, in->target);
+    case TRP_SYSTEM_TERMINATED: /* A node speaks for its own actors only. */
+        memcpy(&terminated, in->data, sizeof(terminated));
+        return !is_ask && terminated.who.node == in->sender.node;
+    default:
+        return !is_ask;
+    }
+}
+
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
 {
     (*origin_counter(&d->system, in->origin))++;
-    uint32_t slot = trp_id_slot(in->target);
-    bool is_ask = (slot & TRP_SLOT_ASK) != 0;
-    if (slot == TRP_SLOT_DISPATCHER || !system_is_foreign_kind(kind, in->size) ||
-        is_ask != (kind == TRP_SYSTEM_ASK_FAILED)) {
+    if (!system_may_come(d, in, kind)) {
         trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
         return;
     }
@@ -353,5 +448,11 @@ void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_syste
         return;
     }
     message->type = (uint16_t)kind;
-    trp_deliver(d, message);
+    bool is_nobody =
+        trp_id_dispatcher(in->target) != d->index || trp_id_slot(in->target) == TRP_SLOT_DISPATCHER;
+    if (is_nobody) {
+        deliver_system_dead(d, message);
+    } else {
+        trp_deliver(d, message);
+    }
 }

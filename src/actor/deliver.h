@@ -24,8 +24,11 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message);
 troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn);
 /* Runs what was posted to this dispatcher. Outside callbacks. */
 void trp_dispatcher_run_tasks(trp_dispatcher_t *d);
-/* Appending when the cell has a flag of TRP_CELL_SPECIAL or is at the default mark. */
+/* Appending to a mailbox that isn't plain. */
 void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+/* The same for who wants to know: TROUPE_DROP_LEN when it was taken, else the reason to drop it, which is
+ * left to the caller. */
+troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
 static TRP_ALWAYS_INLINE void trp_run_queue_push(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
@@ -60,15 +63,20 @@ static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor
     cell->tail = message;
     cell->mail_len++;
     cell->mail_size += message->size;
-    d->backlog++;
+    d->backlog += trp_message_weight(message);
+}
+
+/* Whether a message just enters: the cell has no flag of TRP_CELL_SPECIAL, and is below the default marks. */
+static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_SPECIAL) == 0 && cell->mail_len < TRP_MAILBOX_LEN_MAX &&
+           cell->mail_size < TRP_MAILBOX_SIZE_MAX;
 }
 
 static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                  trp_message_t *message)
 {
-    if (TRP_UNLIKELY((cell->flags & TRP_CELL_SPECIAL) != 0 ||
-                     cell->mail_len >= TRP_MAILBOX_LEN_MAX ||
-                     cell->mail_size >= TRP_MAILBOX_SIZE_MAX)) {
+    if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
         trp_mailbox_append_special(d, cell, message);
         return;
     }
@@ -120,12 +128,19 @@ static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *mess
  * reserve; when that is used up as well it can't be sent, which is counted as a drop. */
 void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind, uint64_t sender,
                      const void *body, size_t size);
+/* Offers one to another node's link. TROUPE_DROP_LEN: it was taken; else why not, and it was never made. */
+troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
+                               uint64_t sender, trp_view_t body);
 
 /* ---- dead letters ---------------------------------------------------------------------------- */
 
-/* Counts and reports a message that was not or is no longer a cell. `text` may be NULL. */
 /* What an asker is told of a message that was dropped for that reason. */
 troupe_err_t trp_drop_error(troupe_drop_t reason);
+/* Whether anybody hears of dead letters: a subscriber to them, or the log. */
+bool trp_dead_letters_are_told(const trp_dispatcher_t *d);
+/* Tells them of one that is counted already. */
+void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event);
+/* Counts and reports a message that was not or is no longer a cell. `text` may be NULL. */
 void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t target,
                          troupe_ref_t sender, uint16_t type, const char *text);
 /* Counts a system message that could not be made or was refused. */
@@ -135,6 +150,8 @@ void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
 
 /* Frees a message that nobody will take as the node ends, with what it carries. */
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message);
+/* The same of all in a channel to it and, when nobody sends through that any more, in its outbox. */
+void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner);
 
 /* ---- from links and topics ------------------------------------------------------------------- */
 
@@ -150,6 +167,7 @@ typedef struct trp_incoming {
     size_t size;
     trp_body_t *shared;
     uint16_t type;
+    bool is_frame; /* From a gateway's client. */
     trp_origin_t origin;
 } trp_incoming_t;
 

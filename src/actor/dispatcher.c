@@ -14,10 +14,12 @@
 #include "base/clock.h"
 
 #define ROUND_ACTIVATIONS 64u /* Activations between two looks at channels, timers, sockets. */
-#define DRAIN_LEN 256u        /* Messages taken from one channel in a round. */
+#define ROUND_LOOK 8u         /* Of these, before a look at the clock. */
+#define DRAIN_LEN 256u        /* Places taken of one channel in a round. */
 #define DRAIN_AHEAD 8u        /* Cells warmed ahead of the one that is delivered. */
-#define BACKLOG_HIGH 4096u    /* Messages in mailboxes at which little is drained. */
-#define DRAIN_LEN_BUSY 16u    /* That little: less than the activations of a round handle. */
+#define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
+/* Weight of the messages in mailboxes at which more has to wait: 4,096 small ones, or 16 MiB of bodies. */
+#define BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
 #define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
 #define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
 #define SLEEP_MS_MAX 60000
@@ -98,7 +100,9 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     if (timeout_ms != 0) {
         atomic_store_explicit(&d->endpoint.waker.is_sleeping, false, memory_order_relaxed);
         d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
+        d->slices.looked = d->now;
     }
+    d->ready_len = len;
     for (int i = 0; i < len; i++) {
         trp_poll_t *poll = events[i].data.ptr;
         if (poll == NULL) {
@@ -112,10 +116,10 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 
 static bool round_sockets(trp_dispatcher_t *d)
 {
-    if (d->polls == 0 || d->now < d->poll_next) {
+    if (d->polls == 0 || d->slices.looked < d->poll_next) {
         return false;
     }
-    d->poll_next = d->now + POLL_PERIOD_NS;
+    d->poll_next = d->slices.looked + POLL_PERIOD_NS;
     return dispatcher_poll(d, 0);
 }
 
@@ -126,6 +130,14 @@ static bool round_sockets(trp_dispatcher_t *d)
 static bool dispatcher_is_behind(const trp_dispatcher_t *d)
 {
     return TRP_UNLIKELY(d->backlog >= BACKLOG_HIGH) && d->run_first != NULL;
+}
+
+/* The backlog at which so many messages, or less, have brought enough. One may bring more than it weighs
+ * itself: a publish fills the mailboxes of all its subscribers, a link's frame holds many messages. */
+static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
+{
+    size_t mark = d->backlog + (size_t)len * TRP_MESSAGE_WEIGHT;
+    return mark > BACKLOG_HIGH ? mark : BACKLOG_HIGH;
 }
 
 /* A dispatcher stays as long as the runtime; the endpoint of another thread may close meanwhile. */
@@ -150,8 +162,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         return false;
     }
     uint32_t len = ready < len_max ? ready : len_max;
-    /* One publish fills the mailboxes of all its subscribers: such a message counts for what it makes. */
-    size_t backlog_max = d->backlog + len_max > BACKLOG_HIGH ? d->backlog + len_max : BACKLOG_HIGH;
+    size_t backlog_max = backlog_mark(d, len_max);
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
         __builtin_prefetch(trp_channel_peek(channel, i), 0, 3);
     }
@@ -160,10 +171,16 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         if (i + DRAIN_AHEAD < len) {
             __builtin_prefetch(trp_channel_peek(channel, i + DRAIN_AHEAD), 0, 3);
         }
+        if (TRP_UNLIKELY(message == NULL)) {
+            continue;
+        }
         trp_deliver(d, message);
         if (TRP_UNLIKELY(d->backlog >= backlog_max)) {
             len = i + 1;
         }
+    }
+    while (len < ready && trp_channel_peek(channel, len) == NULL) {
+        len++; /* Its empty places go with a message. */
     }
     trp_channel_release(channel, len);
     d->is_warm = d->is_warm || from < d->endpoint.runtime->len;
@@ -178,48 +195,32 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     return true;
 }
 
-/* A little from one channel, in turn: a dispatcher whose actors keep it behind by themselves must still
- * hear the others, and be stopped. */
-static bool round_channels_behind(trp_dispatcher_t *d)
+/* Up to so much of each channel, in turn, until there is too much backlog; of one at least. */
+static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
 {
     trp_runtime_t *runtime = d->endpoint.runtime;
     uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
-    for (uint32_t i = 0; i < len; i++) {
-        uint32_t from = d->drain_next++ % len;
-        trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
-        if (channel != NULL && channel_drain(d, channel, from, DRAIN_LEN_BUSY)) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool round_channels(trp_dispatcher_t *d)
-{
-    if (dispatcher_is_behind(d)) {
-        return round_channels_behind(d);
-    }
-    trp_runtime_t *runtime = d->endpoint.runtime;
-    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t from = d->drain_next;
     bool worked = false;
-    for (uint32_t from = 0; from < len; from++) {
+    for (uint32_t i = 0; i < len && !(worked && dispatcher_is_behind(d)); i++) {
         trp_channel_t *channel =
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
         if (channel != NULL) {
-            worked = channel_drain(d, channel, from, DRAIN_LEN) || worked;
+            worked = channel_drain(d, channel, from, len_max) || worked;
         }
+        from = from + 1 < len ? from + 1 : 0;
     }
+    d->drain_next = from;
     return worked;
 }
 
-static bool round_injector(trp_dispatcher_t *d)
+static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
 {
     if (trp_injector_is_empty(&d->injector)) {
         return false;
     }
-    uint32_t len_max = dispatcher_is_behind(d) ? DRAIN_LEN_BUSY : DRAIN_LEN;
-    for (uint32_t i = 0; i < len_max; i++) {
+    size_t backlog_max = backlog_mark(d, len_max);
+    for (uint32_t i = 0; i < len_max && d->backlog < backlog_max; i++) {
         trp_message_t *message = trp_injector_pop(&d->injector);
         if (message == NULL) {
             break;
@@ -230,6 +231,39 @@ static bool round_injector(trp_dispatcher_t *d)
     return true;
 }
 
+/* A little, once a lap: when every actor that can run has had its turn. And only when as much was worked
+ * off as came in the last time, so that a receiver which is slow parks its senders, and its mailbox never
+ * runs over. If nothing was, waiting is no use: the mail is for actors that can't take it now, or these keep
+ * the dispatcher behind by themselves. It must still hear the others then, and be stopped. */
+static bool round_behind(trp_dispatcher_t *d)
+{
+    if ((d->lap->flags & TRP_CELL_SCHEDULED) != 0) {
+        return false;
+    }
+    size_t done = d->backlog_before > d->backlog ? d->backlog_before - d->backlog : 0;
+    d->debt = done > 0 && done < d->debt ? d->debt - done : 0;
+    bool worked = false;
+    if (d->debt == 0) {
+        size_t before = d->backlog;
+        worked = round_channels(d, DRAIN_LEN_BUSY);
+        worked = round_injector(d, DRAIN_LEN_BUSY) || worked;
+        d->debt = d->backlog > before ? d->backlog - before : 0;
+    }
+    d->backlog_before = d->backlog;
+    trp_run_queue_push(d, d->lap);
+    return worked;
+}
+
+/* What other threads have sent. */
+static bool round_incoming(trp_dispatcher_t *d)
+{
+    if (dispatcher_is_behind(d)) {
+        return round_behind(d);
+    }
+    bool worked = round_channels(d, DRAIN_LEN);
+    return round_injector(d, DRAIN_LEN) || worked;
+}
+
 /* ---- parking --------------------------------------------------------------------------------- */
 
 void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
@@ -237,6 +271,9 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
     troupe_actor_t *cell = parking->first;
     d->parked -= parking->len;
     trp_parking_init(parking);
+    if (d->park_on == parking) { /* The current actor would wait for what has just come. */
+        d->park_on = NULL;
+    }
     while (cell != NULL) {
         troupe_actor_t *next = cell->park_next;
         cell->flags &= ~(uint32_t)TRP_CELL_PARKED;
@@ -248,7 +285,17 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
     }
 }
 
-/* Publishes what was put, and lets go the actors whose channel has room again. */
+static void way_open(trp_dispatcher_t *d, uint32_t index)
+{
+    trp_channel_t *channel = d->endpoint.out[index];
+    trp_parking_release(d, &channel->parking);
+    if (channel->is_shut) {
+        channel->is_shut = false;
+        trp_injector_open_way(&d->injector, index);
+    }
+}
+
+/* Publishes what was put, and lets go the actors and ports whose channel has room again. */
 static void dispatcher_publish(trp_dispatcher_t *d)
 {
     trp_endpoint_t *endpoint = &d->endpoint;
@@ -257,23 +304,38 @@ static void dispatcher_publish(trp_dispatcher_t *d)
     }
     for (uint32_t i = 0; i < endpoint->dirty_len; i++) {
         trp_channel_t *channel = endpoint->out[endpoint->dirty[i]];
-        if (channel->parking.len > 0 && trp_channel_has_room(channel)) {
-            trp_parking_release(d, &channel->parking);
+        if (trp_channel_is_awaited(channel) && trp_channel_has_room(channel)) {
+            way_open(d, endpoint->dirty[i]);
         }
     }
 }
 
 /* ---- the round ------------------------------------------------------------------------------- */
 
+/* After its first activations the round goes on with the rest, unless the clock shows that its time is over. */
+static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
+{
+    if (*rest > 0) {
+        trp_slice_look(&d->slices);
+    }
+    d->slices.left = d->slices.looked < d->slices.round_end ? *rest : 0;
+    *rest = 0;
+    return d->slices.left > 0;
+}
+
 static bool round_activations(trp_dispatcher_t *d)
 {
-    uint32_t ran = 0;
-    while (d->run_first != NULL && ran < ROUND_ACTIVATIONS) {
+    uint32_t rest = ROUND_ACTIVATIONS - ROUND_LOOK;
+    if (d->run_first == NULL) {
+        return false;
+    }
+    d->slices.round_end = d->slices.looked + TRP_ROUND_NS;
+    d->slices.left = ROUND_LOOK;
+    do {
         trp_activation_run(d);
         dispatcher_publish(d);
-        ran++;
-    }
-    return ran > 0;
+    } while (d->run_first != NULL && (TRP_LIKELY(--d->slices.left > 0) || round_goes_on(d, &rest)));
+    return true;
 }
 
 /* What tasks have posted to their own dispatcher. */
@@ -289,12 +351,12 @@ static bool round_tasks(trp_dispatcher_t *d)
 static bool dispatcher_round(trp_dispatcher_t *d)
 {
     trp_runtime_t *runtime = d->endpoint.runtime;
-    d->now = trp_clock_now();
+    trp_slice_look(&d->slices);
+    d->now = d->slices.looked;
     if (TRP_UNLIKELY(d->reserve_len < TRP_SYSTEM_RESERVE)) {
         trp_dispatcher_fill_reserve(d);
     }
-    bool worked = round_channels(d);
-    worked = round_injector(d) || worked;
+    bool worked = round_incoming(d);
     worked = round_timers(d) || worked;
     worked = round_tasks(d) || worked;
     worked = round_activations(d) || worked;

@@ -22,8 +22,11 @@
 #include "actor/cell.h"
 #include "actor/cells.h"
 #include "actor/endpoint.h"
+#include "actor/gauge.h"
+#include "actor/groups.h"
 #include "actor/injector.h"
 #include "actor/runtime.h"
+#include "actor/slice.h"
 #include "actor/slots.h"
 #include "base/clock.h"
 #include "base/random.h"
@@ -39,6 +42,7 @@ typedef enum trp_ext {
     TRP_EXT_PUBSUB,
     TRP_EXT_GATEWAY,
     TRP_EXT_CLUSTER,
+    TRP_EXT_RPC,
     TRP_EXT_LEN,
 } trp_ext_t;
 
@@ -70,7 +74,6 @@ struct trp_dispatcher {
     uint64_t uid;            /* The node's. */
     uint32_t index;
     uint32_t throughput;
-    uint64_t slice_ns;
     trp_types_t *types;
     /* The run queue and the activation that is on. */
     troupe_actor_t *run_first;
@@ -84,8 +87,11 @@ struct trp_dispatcher {
     bool attention; /* Something must be looked at before the next message. */
     troupe_ref_t forward_to;
     trp_parking_t *park_on;    /* Where the current actor is to be parked. */
-    size_t backlog;            /* Messages in all mailboxes. */
-    uint32_t drain_next;       /* Whose channel is next while there is too much backlog. */
+    size_t backlog;            /* Weight of the messages in all mailboxes (trp_message_weight). */
+    size_t backlog_before;     /* The same when the present lap began. */
+    size_t debt;               /* Backlog to work off before more may come in. */
+    troupe_actor_t *lap;       /* Nobody: once it is first in the run queue, all had their turn. */
+    uint32_t drain_next;       /* Whose channel is next. */
     trp_message_t *task_first; /* Posted to itself. */
     trp_message_t *task_last;
     bool is_in_task;
@@ -93,17 +99,19 @@ struct trp_dispatcher {
     trp_message_t *reserve; /* Cells for system messages when there is no memory. */
     uint32_t reserve_len;
     uint64_t now; /* Nanoseconds, read once a round. */
+    trp_slices_t slices;
     trp_flow_t user;
     trp_flow_t system;
     uint64_t actors;
     uint64_t spawned;
     uint64_t parked;
-    uint32_t place_next; /* Round robin of the default place. */
+    trp_groups_t groups;
     trp_lease_t *leases; /* By dispatcher. */
     trp_slots_t slots;
     trp_cells_t cells;
     trp_asks_t asks;
-    struct trp_unborn *unborn; /* Mail for leased slots whose spawn has not come yet. */
+    struct trp_unborn *unborn;           /* Mail for leased slots whose spawn has not come yet. */
+    struct trp_far_watches *far_watches; /* See watch.c; NULL: nothing was ever kept. */
     trp_wheel_t wheel;
     uint64_t wheel_next; /* When to advance the wheel. */
     trp_random_t random;
@@ -111,16 +119,14 @@ struct trp_dispatcher {
     int epoll_fd;
     uint32_t polls;     /* Descriptors in the epoll set besides the waker's. */
     uint64_t poll_next; /* When to look at them while busy. */
+    int ready_len;      /* Of the last look: descriptors that had something. */
+    trp_gauges_t gauges;
     trp_injector_t injector;
     pthread_t thread;
     _Atomic bool has_thread; /* Other threads ask whether they are this one. */
     uint32_t hooks_attached;
     _Atomic bool must_end;
     troupe_err_t start_error;
-    /* For the watchdog, relaxed. */
-    _Atomic uint64_t activations; /* Even: idle; odd: inside one. */
-    _Atomic uint64_t active_id;
-    const trp_name_t *_Atomic active_name;
 };
 
 /* ---- life (dispatcher_life.c) ------------------------------------------------------------------- */

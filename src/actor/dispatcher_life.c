@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "actor/unborn.h"
+#include "actor/watch.h"
 #include "base/clock.h"
 #include "base/memory.h"
 
@@ -67,14 +68,16 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     d->uid = runtime->uid;
     d->index = index;
     d->throughput = runtime->options.throughput;
-    d->slice_ns = runtime->options.slice_ns;
     d->types = &runtime->types;
+    d->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};
     d->now = trp_clock_now();
+    trp_slices_init(&d->slices, &d->slots, runtime->options.slice_ns);
     trp_cells_init(&d->cells);
     trp_asks_init(&d->asks, index);
     trp_wheel_init(&d->wheel, d->now);
     d->wheel_next = TRP_CLOCK_NEVER;
     d->leases = trp_calloc(runtime->len, sizeof(*d->leases));
+    d->lap = trp_calloc(1, sizeof(*d->lap));
     troupe_err_t err = trp_random_system(&seed, sizeof(seed));
     trp_random_seed(&d->random, seed);
     if (err == TROUPE_OK) {
@@ -84,7 +87,7 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
         err = trp_injector_init(&d->injector);
     }
     if (err == TROUPE_OK) {
-        err = d->leases == NULL ? TROUPE_ENOMEM : dispatcher_open(d);
+        err = d->leases == NULL || d->lap == NULL ? TROUPE_ENOMEM : dispatcher_open(d);
     }
     if (err != TROUPE_OK) {
         trp_dispatcher_destroy(&d);
@@ -105,6 +108,7 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
         (void)close(d->epoll_fd);
     }
     trp_unborn_fini(d);
+    trp_watch_fini(d);
     while (d->reserve != NULL) {
         trp_message_t *message = d->reserve;
         d->reserve = message->next;
@@ -113,9 +117,11 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
     trp_waker_fini(&d->endpoint.waker);
     trp_injector_fini(&d->injector);
     trp_asks_fini(&d->asks);
+    trp_gauges_fini(&d->gauges);
     trp_slots_fini(&d->slots);
     trp_cells_fini(&d->cells);
     trp_pool_close(&d->endpoint.pool);
+    trp_free(d->lap);
     trp_free(d->leases);
     trp_free(d);
 }

@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "actor/body.h"
+#include "actor/deliver.h"
 #include "actor/dispatcher.h"
 #include "actor/runtime.h"
 #include "actor/system.h"
@@ -127,7 +128,7 @@ bool trp_endpoint_publish(trp_endpoint_t *endpoint)
             (void)trp_channel_outbox_move(channel);
         }
         endpoint_publish(endpoint, target_index);
-        channel->is_dirty = channel->outbox_len > 0 || channel->parking.len > 0;
+        channel->is_dirty = channel->outbox_len > 0 || trp_channel_is_awaited(channel);
         if (channel->is_dirty) {
             endpoint->dirty[kept++] = target_index;
             is_waiting = true;
@@ -295,6 +296,19 @@ static void endpoint_wait_for_room(trp_endpoint_t *endpoint)
     atomic_store_explicit(&endpoint->waker.is_sleeping, false, memory_order_relaxed);
     ssize_t got = read(endpoint->waker.fd, &count, sizeof(count));
     (void)got; /* Nothing to read is as good. */
+}
+
+void trp_endpoint_abandon(trp_endpoint_t *endpoint)
+{
+    trp_runtime_t *runtime = endpoint->runtime;
+    if (atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+        return;
+    }
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        if (endpoint->out[i] != NULL) {
+            trp_leftovers_free(runtime->dispatchers[i], endpoint->out[i], true);
+        }
+    }
 }
 
 /* What finds no room in time stays in the outbox: the next endpoint of the same index sends it, or the

@@ -124,6 +124,9 @@ static inline bool trp_endpoint_flush(trp_endpoint_t *endpoint)
     trp_endpoint_settle(endpoint);
     return is_waiting;
 }
+/* Ends what no dispatcher has taken, for it may point to what ends with the endpoint's owner. After the
+ * dispatchers have ended; before that it does nothing. */
+void trp_endpoint_abandon(trp_endpoint_t *endpoint);
 /* Before sleeping, with the waker's flag set: true when a channel has made room for what waits. */
 bool trp_endpoint_wants_room(trp_endpoint_t *endpoint);
 

@@ -7,6 +7,7 @@
 
 #include "actor/deliver.h"
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -71,6 +72,9 @@ static troupe_err_t hub_set(trp_event_hub_t *hub, uint64_t id, uint32_t mask)
 
 troupe_err_t troupe_events_subscribe(troupe_actor_t *self, uint32_t mask)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_extra_t *extra = trp_extra_get(self);
     if (extra == NULL) {
         return TROUPE_ENOMEM;

@@ -27,6 +27,7 @@ struct trp_event_hub {
     uint32_t len;
     trp_event_subscriber_t subscribers[TRP_EVENT_SUBSCRIBERS_MAX];
     trp_log_limit_t dead_letter_limit;
+    trp_log_limit_t refusal_limit;
     _Atomic uint64_t overload_episode; /* The last one that was told. */
     uint64_t overload_ended;           /* The last one whose end was told: the watchdog's. */
 };

@@ -29,15 +29,6 @@ typedef struct trp_children {
     uint32_t alive;
 } trp_children_t;
 
-/* supervise.c: restarts of one child within the window. */
-typedef struct trp_restarts {
-    trp_table_entry_t entry;
-    uint64_t child; /* Key. */
-    uint64_t window_start_ns;
-    uint32_t count;
-    uint32_t streak; /* For the back-off. */
-} trp_restarts_t;
-
 /* supervise.c: an all-for-one decision that waits for the siblings. */
 typedef struct trp_verdict {
     uint32_t token; /* 0: none is open. */
@@ -82,7 +73,7 @@ struct trp_extra {
     struct trp_spawn_waiter *waiter; /* A plain thread that waits for init; NULL: none. */
     /* children.c, supervise.c, restart.c */
     trp_children_t children;
-    trp_table_t restarts; /* trp_restarts_t by child. */
+    trp_table_t restarts; /* trp_restarts_t by child, see restarts.h. */
     bool has_restarts;
     trp_verdict_t verdict;
     uint32_t token_next;

@@ -4,6 +4,7 @@
 #include "actor/hold.h"
 
 #include "actor/deliver.h"
+#include "actor/here.h"
 #include "actor/life.h"
 #include "actor/mailbox.h"
 #include "base/clock.h"
@@ -17,6 +18,9 @@ static void hold_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     trp_extra_t *extra = trp_extra_get(self);
     if (extra == NULL) {
@@ -53,6 +57,9 @@ void trp_hold_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void troupe_release(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_hold_cancel(self->dispatcher, self);
 }
 

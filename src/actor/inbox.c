@@ -4,23 +4,18 @@
 /* Inboxes: an actor that hands what it gets to a queue that plain threads read. The queue has a mutex,
  * and an eventfd that is readable while it is not empty. */
 
-#include <troupe/inbox.h>
+#include "actor/inbox.h"
 
-#include <errno.h>
 #include <poll.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/answer.h"
 #include "actor/deliver.h"
 #include "actor/outside.h"
-#include "actor/send.h"
 #include "actor/spawn.h"
-#include "base/assert.h"
 #include "base/clock.h"
-#include "base/list.h"
 #include "base/memory.h"
 
 #define QUEUE_LEN_MAX_DEFAULT 65536u
@@ -29,30 +24,22 @@ struct troupe_letter {
     troupe_letter_t *next;
     troupe_message_t view;
     trp_message_t *message; /* Holds the body. */
-    trp_depot_t *depot;
+    trp_runtime_t *runtime; /* Whose memory that is: a reference. */
 };
-
-/* An ask of a plain thread that waits. Lives on its stack; linked while the inbox's actor lives. */
-typedef struct inbox_ask {
-    trp_node_link_t link;
-    troupe_inbox_t *inbox;
-    bool is_done;
-    troupe_err_t err;
-    troupe_letter_t *reply;
-} inbox_ask_t;
 
 struct troupe_inbox {
     trp_runtime_t *runtime;
     troupe_ref_t ref;
     uint32_t len_max;
+    size_t size_max;
     int fd;
     pthread_mutex_t mutex;
-    pthread_cond_t changed; /* An ask is done, or the actor has stopped. */
+    pthread_cond_t stopped; /* The actor is gone. */
     troupe_letter_t *first;
     troupe_letter_t *last;
     uint32_t len;
-    bool is_stopped; /* The actor is gone. */
-    trp_list_t asks;
+    size_t size; /* Of the bodies in the queue; of objects what they weigh. */
+    bool is_stopped;
 };
 
 typedef struct inbox_state {
@@ -61,16 +48,27 @@ typedef struct inbox_state {
 
 /* ---- letters --------------------------------------------------------------------------------- */
 
-/* Takes over the message that is being handled. NULL without memory. */
-static troupe_letter_t *letter_take(trp_dispatcher_t *d, const troupe_message_t *view)
+troupe_letter_t *trp_letter_take(trp_dispatcher_t *d, const troupe_message_t *view)
 {
     troupe_letter_t *letter = trp_alloc(sizeof(*letter));
     if (letter == NULL) {
         return NULL;
     }
-    *letter = (troupe_letter_t){NULL, *view, d->message, &d->endpoint.runtime->depot};
+    *letter = (troupe_letter_t){NULL, *view, d->message, trp_runtime_ref(d->endpoint.runtime)};
     d->fate = TRP_FATE_KEPT;
     return letter;
+}
+
+void trp_letter_refuse(trp_dispatcher_t *d, troupe_letter_t *letter, troupe_ref_t receiver,
+                       const troupe_message_t *view, troupe_drop_t reason)
+{
+    if (letter != NULL) { /* There was memory for it. */
+        trp_runtime_unref(letter->runtime);
+        trp_free(letter);
+    }
+    d->fate = TRP_FATE_FREE;
+    d->user.taken--;
+    trp_dispatcher_drop(d, reason, receiver, view->sender, view->type.id, NULL);
 }
 
 const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter)
@@ -87,7 +85,8 @@ void troupe_letter_free(troupe_letter_t **letter_p)
     if ((letter->message->flags & TRP_MESSAGE_SHARED) != 0) {
         trp_message_drop_body(letter->message);
     }
-    trp_depot_put(letter->depot, letter->message->shape & 15u, letter->message);
+    trp_depot_put(&letter->runtime->depot, letter->message->shape & 15u, letter->message);
+    trp_runtime_unref(letter->runtime);
     trp_free(letter);
     *letter_p = NULL;
 }
@@ -114,6 +113,7 @@ static void inbox_push(troupe_inbox_t *inbox, troupe_letter_t *letter)
     }
     inbox->last = letter;
     inbox->len++;
+    inbox->size += letter->message->size;
 }
 
 static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
@@ -121,34 +121,20 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
 {
     troupe_inbox_t *inbox = ((inbox_state_t *)state)->inbox;
     trp_dispatcher_t *d = self->dispatcher;
-    troupe_letter_t *letter = letter_take(d, message);
+    troupe_letter_t *letter = trp_letter_take(d, message);
     bool is_full = letter == NULL;
     if (!is_full) {
         pthread_mutex_lock(&inbox->mutex);
-        is_full = inbox->len >= inbox->len_max;
+        is_full = inbox->len >= inbox->len_max || inbox->size >= inbox->size_max;
         if (!is_full) {
             inbox_push(inbox, letter);
         }
         pthread_mutex_unlock(&inbox->mutex);
     }
     if (is_full) {
-        trp_free(letter);
-        d->fate = TRP_FATE_FREE;
-        d->user.taken--;
-        trp_dispatcher_drop(d, TROUPE_DROP_MAILBOX_FULL, troupe_self(self), message->sender,
-                            message->type.id, NULL);
+        trp_letter_refuse(d, letter, troupe_self(self), message, TROUPE_DROP_MAILBOX_FULL);
     }
     return TROUPE_OK;
-}
-
-/* With the mutex held. */
-static void ask_done(inbox_ask_t *ask, troupe_err_t err, troupe_letter_t *reply)
-{
-    trp_list_remove(&ask->link);
-    ask->err = err;
-    ask->reply = reply;
-    ask->is_done = true;
-    pthread_cond_broadcast(&ask->inbox->changed);
 }
 
 static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
@@ -159,13 +145,9 @@ static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     uint64_t one = 1;
     pthread_mutex_lock(&inbox->mutex);
     inbox->is_stopped = true;
-    while (!trp_list_is_empty(&inbox->asks)) {
-        trp_node_link_t *link = trp_list_first(&inbox->asks);
-        ask_done(TRP_CONTAINER_OF(link, inbox_ask_t, link), TROUPE_ESTOPPED, NULL);
-    }
     ssize_t written = write(inbox->fd, &one, sizeof(one)); /* Whoever polls is to look. */
     (void)written;
-    pthread_cond_broadcast(&inbox->changed);
+    pthread_cond_broadcast(&inbox->stopped);
     pthread_mutex_unlock(&inbox->mutex);
 }
 
@@ -188,12 +170,12 @@ static void inbox_free(troupe_inbox_t *inbox)
         troupe_letter_free(&letter);
     }
     (void)close(inbox->fd);
-    (void)pthread_cond_destroy(&inbox->changed);
+    (void)pthread_cond_destroy(&inbox->stopped);
     (void)pthread_mutex_destroy(&inbox->mutex);
     trp_free(inbox);
 }
 
-static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, uint32_t len_max)
+static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_options_t *options)
 {
     troupe_inbox_t *inbox = trp_calloc(1, sizeof(*inbox));
     if (inbox == NULL) {
@@ -205,10 +187,10 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, uint32_t len_max)
         return NULL;
     }
     inbox->runtime = runtime;
-    inbox->len_max = len_max == 0 ? QUEUE_LEN_MAX_DEFAULT : len_max;
-    trp_list_init(&inbox->asks);
+    inbox->len_max = options->queue_len_max == 0 ? QUEUE_LEN_MAX_DEFAULT : options->queue_len_max;
+    inbox->size_max = options->queue_size_max == 0 ? TRP_MAILBOX_SIZE_MAX : options->queue_size_max;
     (void)pthread_mutex_init(&inbox->mutex, NULL);
-    (void)pthread_cond_init(&inbox->changed, NULL);
+    (void)pthread_cond_init(&inbox->stopped, NULL);
     return inbox;
 }
 
@@ -221,7 +203,7 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
-    troupe_inbox_t *inbox = inbox_new(runtime, options->queue_len_max);
+    troupe_inbox_t *inbox = inbox_new(runtime, options);
     if (inbox == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -252,7 +234,7 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
     }
     pthread_mutex_lock(&inbox->mutex);
     while (!inbox->is_stopped) {
-        (void)pthread_cond_wait(&inbox->changed, &inbox->mutex);
+        (void)pthread_cond_wait(&inbox->stopped, &inbox->mutex);
     }
     pthread_mutex_unlock(&inbox->mutex);
     inbox_free(inbox);
@@ -261,6 +243,11 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
 troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox)
 {
     return inbox->ref;
+}
+
+trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
+{
+    return inbox->runtime;
 }
 
 int troupe_inbox_fd(const troupe_inbox_t *inbox)
@@ -278,6 +265,7 @@ static troupe_letter_t *inbox_pop(troupe_inbox_t *inbox, bool *ret_is_stopped)
     if (letter != NULL) {
         inbox->first = letter->next;
         inbox->len--;
+        inbox->size -= letter->message->size;
         if (inbox->first == NULL && !inbox->is_stopped) {
             uint64_t count = 0;
             ssize_t got = read(inbox->fd, &count, sizeof(count));
@@ -324,147 +312,7 @@ troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
     }
 }
 
-/* ---- asking and telling ---------------------------------------------------------------------- */
-
-typedef struct ask_order {
-    inbox_ask_t *ask; /* Good as long as the inbox's actor lives. */
-    uint64_t inbox_id;
-    troupe_ref_t to;
-    trp_body_t *body;
-    uint32_t timeout_ms;
-} ask_order_t;
-
-static troupe_err_t inbox_replied(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                  void *context)
-{
-    (void)state;
-    inbox_ask_t *ask = context;
-    troupe_letter_t *letter = NULL;
-    troupe_err_t err = reply->error;
-    if (err == TROUPE_OK) {
-        letter = letter_take(self->dispatcher, &reply->message);
-        err = letter == NULL ? TROUPE_ENOMEM : TROUPE_OK;
-    }
-    pthread_mutex_t *mutex = &ask->inbox->mutex;
-    pthread_mutex_lock(mutex);
-    ask_done(ask, err, letter);
-    pthread_mutex_unlock(mutex);
-    return TROUPE_OK;
-}
-
-static void ask_refuse(inbox_ask_t *ask, troupe_err_t err)
-{
-    pthread_mutex_t *mutex = &ask->inbox->mutex;
-    pthread_mutex_lock(mutex);
-    if (!ask->is_done) {
-        ask_done(ask, err, NULL);
-    }
-    pthread_mutex_unlock(mutex);
-}
-
-/* On the inbox's dispatcher. When the actor has stopped, its stop callback has answered the ask. */
-static void ask_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    ask_order_t order;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
-    troupe_actor_t *cell = trp_cell_find(d, order.inbox_id);
-    if (cell != NULL) {
-        troupe_type_t type = {order.body->type};
-        troupe_err_t err = troupe_ask(cell, order.to, type, order.body->data, order.body->size,
-                                      order.timeout_ms, inbox_replied, order.ask);
-        if (err != TROUPE_OK) {
-            ask_refuse(order.ask, err);
-        }
-    }
-    trp_body_unref(order.body);
-}
-
-/* The actor's stop has answered the ask, or will. */
-static void ask_abandon(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    ask_order_t order;
-    (void)d;
-    TRP_ASSERT(size == sizeof(order));
-    memcpy(&order, payload, sizeof(order));
-    trp_body_unref(order.body);
-}
-
-/* Enters the ask so that a stop of the actor answers it. */
-static troupe_err_t ask_enter(troupe_inbox_t *inbox, inbox_ask_t *ask)
-{
-    pthread_mutex_lock(&inbox->mutex);
-    troupe_err_t err = inbox->is_stopped ? TROUPE_ESTOPPED : TROUPE_OK;
-    if (err == TROUPE_OK) {
-        trp_list_push_back(&inbox->asks, &ask->link);
-    }
-    pthread_mutex_unlock(&inbox->mutex);
-    return err;
-}
-
-static void ask_wait(troupe_inbox_t *inbox, inbox_ask_t *ask)
-{
-    pthread_mutex_lock(&inbox->mutex);
-    while (!ask->is_done) {
-        (void)pthread_cond_wait(&inbox->changed, &inbox->mutex);
-    }
-    pthread_mutex_unlock(&inbox->mutex);
-}
-
-static troupe_err_t ask_body(trp_runtime_t *runtime, troupe_type_t type, const void *body,
-                             size_t size, trp_body_t **ret_body)
-{
-    if (!trp_types_fits(&runtime->types, type, size)) {
-        return trp_types_check(&runtime->types, type, size);
-    }
-    trp_body_t *copy = trp_body_new(&runtime->depot, size, false);
-    if (copy == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
-    copy->type = type.id;
-    if (size > 0) {
-        memcpy(copy->data, body, size);
-    }
-    *ret_body = copy;
-    return TROUPE_OK;
-}
-
-troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
-                              const void *body, size_t size, uint32_t timeout_ms,
-                              troupe_letter_t **ret_reply)
-{
-    if (inbox == NULL || ret_reply == NULL || troupe_ref_is_none(to) ||
-        (body == NULL && size > 0)) {
-        return TROUPE_EINVAL;
-    }
-    if (trp_outside_is_inside(inbox->runtime)) {
-        return TROUPE_ETHREAD;
-    }
-    inbox_ask_t ask = {.inbox = inbox};
-    ask_order_t order = {&ask, inbox->ref.id, to, NULL, timeout_ms};
-    troupe_err_t err = ask_body(inbox->runtime, type, body, size, &order.body);
-    if (err == TROUPE_OK) {
-        err = ask_enter(inbox, &ask);
-    }
-    if (err == TROUPE_OK) {
-        trp_task_t task = {ask_task, ask_abandon, &order, sizeof(order)};
-        err = trp_runtime_post_task(inbox->runtime, trp_id_dispatcher(inbox->ref.id), &task);
-        if (err != TROUPE_OK) {
-            ask_refuse(&ask, err);
-        }
-    }
-    if (err != TROUPE_OK) {
-        if (order.body != NULL) {
-            trp_body_unref(order.body);
-        }
-        return err;
-    }
-    ask_wait(inbox, &ask);
-    if (ask.err == TROUPE_OK) {
-        *ret_reply = ask.reply;
-    }
-    return ask.err;
-}
+/* ---- telling --------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
                                const void *body, size_t size, uint32_t timeout_ms)

@@ -3,11 +3,6 @@
 
 #include "actor/injector.h"
 
-#include <errno.h>
-#include <time.h>
-
-#include "base/clock.h"
-
 /* `next` of a message is written by its successor's producer while the owner reads it. */
 static void next_store(trp_message_t *message, trp_message_t *next)
 {
@@ -21,33 +16,24 @@ static trp_message_t *next_load(trp_message_t *message)
 
 troupe_err_t trp_injector_init(trp_injector_t *injector)
 {
-    pthread_condattr_t attributes;
     injector->stub.next = NULL;
     injector->head = &injector->stub;
     atomic_init(&injector->tail, &injector->stub);
-    atomic_init(&injector->len, 0);
-    atomic_init(&injector->waiting, 0);
-    if (pthread_mutex_init(&injector->mutex, NULL) != 0) {
-        return TROUPE_ESYSTEM;
+    atomic_init(&injector->load, 0);
+    for (uint32_t i = 0; i < TRP_INJECTOR_WAYS / 64u; i++) {
+        atomic_init(&injector->shut[i], 0);
     }
-    if (pthread_condattr_init(&attributes) != 0) {
-        (void)pthread_mutex_destroy(&injector->mutex);
-        return TROUPE_ESYSTEM;
-    }
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    int failed = pthread_cond_init(&injector->room, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
-    if (failed != 0) {
-        (void)pthread_mutex_destroy(&injector->mutex);
-        return TROUPE_ESYSTEM;
-    }
-    return TROUPE_OK;
+    return trp_room_init(&injector->room);
 }
 
 void trp_injector_fini(trp_injector_t *injector)
 {
-    (void)pthread_cond_destroy(&injector->room);
-    (void)pthread_mutex_destroy(&injector->mutex);
+    trp_room_fini(&injector->room);
+}
+
+static uint32_t injector_load_of(const trp_message_t *message)
+{
+    return 1 + message->size / TRP_MESSAGE_WEIGHT;
 }
 
 static void injector_link(trp_injector_t *injector, trp_message_t *message)
@@ -63,18 +49,15 @@ void trp_injector_push(trp_injector_t *injector, trp_message_t *message)
 {
     /* Counted first, so that the owner's subtraction can't come before. An owner that sees the count
      * and not yet the message looks again. */
-    atomic_fetch_add_explicit(&injector->len, 1, memory_order_release);
+    atomic_fetch_add_explicit(&injector->load, injector_load_of(message), memory_order_release);
     injector_link(injector, message);
 }
 
-static void injector_taken(trp_injector_t *injector)
+static void injector_taken(trp_injector_t *injector, uint32_t load)
 {
-    uint32_t before = atomic_fetch_sub_explicit(&injector->len, 1, memory_order_seq_cst);
-    if (before == TRP_INJECTOR_LOW + 1 &&
-        atomic_load_explicit(&injector->waiting, memory_order_seq_cst) > 0) {
-        pthread_mutex_lock(&injector->mutex);
-        pthread_cond_broadcast(&injector->room);
-        pthread_mutex_unlock(&injector->mutex);
+    uint32_t before = atomic_fetch_sub_explicit(&injector->load, load, memory_order_seq_cst);
+    if (before > TRP_INJECTOR_LOW && before - load <= TRP_INJECTOR_LOW) {
+        trp_room_tell(&injector->room);
     }
 }
 
@@ -101,26 +84,34 @@ trp_message_t *trp_injector_pop(trp_injector_t *injector)
         }
     }
     injector->head = next;
-    injector_taken(injector);
+    injector_taken(injector, injector_load_of(head));
     return head;
 }
 
-troupe_err_t trp_injector_wait(trp_injector_t *injector, uint64_t deadline_ns)
+void trp_injector_shut_way(trp_injector_t *injector, uint32_t way)
 {
-    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    bool has_room = false;
-    pthread_mutex_lock(&injector->mutex);
-    atomic_fetch_add_explicit(&injector->waiting, 1, memory_order_seq_cst);
-    for (;;) {
-        has_room = atomic_load_explicit(&injector->len, memory_order_seq_cst) < TRP_INJECTOR_HIGH;
-        if (has_room || result == ETIMEDOUT) {
-            break;
-        }
-        result = pthread_cond_timedwait(&injector->room, &injector->mutex, &deadline);
-    }
-    atomic_fetch_sub_explicit(&injector->waiting, 1, memory_order_seq_cst);
-    pthread_mutex_unlock(&injector->mutex);
-    return has_room ? TROUPE_OK : TROUPE_ETIMEOUT;
+    atomic_fetch_or(&injector->shut[way / 64u], UINT64_C(1) << (way % 64u));
+}
+
+void trp_injector_open_way(trp_injector_t *injector, uint32_t way)
+{
+    atomic_fetch_and(&injector->shut[way / 64u], ~(UINT64_C(1) << (way % 64u)));
+    trp_room_tell(&injector->room);
+}
+
+typedef struct injector_wish {
+    trp_injector_t *injector;
+    uint32_t way;
+} injector_wish_t;
+
+static bool injector_is_full(void *context)
+{
+    const injector_wish_t *wish = context;
+    return !trp_injector_has_room(wish->injector, wish->way);
+}
+
+troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns)
+{
+    injector_wish_t wish = {injector, way};
+    return trp_room_wait(&injector->room, injector_is_full, &wish, deadline_ns);
 }

@@ -84,8 +84,8 @@ void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 {
-    if ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_SUSPENDED)) != 0) {
-        return; /* It is being ended, or waits for its supervisor already. */
+    if (d->must_stop || (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_SUSPENDED)) != 0) {
+        return; /* It ends anyway, or waits for its supervisor already. */
     }
     trp_events_failure(d, cell, error);
     trp_extra_t *extra = trp_extra_get(cell);
@@ -275,31 +275,33 @@ void trp_life_end_all(trp_dispatcher_t *d)
 
 /* ---- pending steps --------------------------------------------------------------------------- */
 
+/* Each step is taken out when its turn comes: the one before may have stopped the actor, failed, or changed what
+ * is to come. What calls the user's code waits while the actor is suspended. */
 void trp_life_pending(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    cell->flags &= ~(uint32_t)TRP_CELL_PENDING;
+    static const struct {
+        uint32_t step;
+        bool waits;
+        void (*take)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    } steps[] = {
+        {TRP_PENDING_CHILDREN_ENDED, false, trp_restart_children_ended},
+        {TRP_PENDING_BACKOFF_OVER, false, trp_restart_finish},
+        {TRP_PENDING_HOLD_EXPIRED, true, trp_hold_expired},
+        {TRP_PENDING_IDLE, true, trp_idle_expired},
+    };
     trp_extra_t *extra = cell->extra;
     TRP_ASSERT(extra != NULL);
-    uint32_t pending = extra->pending;
-    extra->pending = 0;
-    if ((cell->flags & TRP_CELL_STOPPING) != 0) {
-        return; /* The end of the activation sees whether children are left. */
-    }
-    if ((cell->flags & TRP_CELL_SUSPENDED) != 0) { /* What calls the user's code waits. */
-        extra->pending = pending & (TRP_PENDING_HOLD_EXPIRED | TRP_PENDING_IDLE);
-        pending &= ~extra->pending;
-    }
-    if ((pending & TRP_PENDING_CHILDREN_ENDED) != 0) {
-        trp_restart_children_ended(d, cell);
-    }
-    if ((pending & TRP_PENDING_BACKOFF_OVER) != 0) {
-        trp_restart_finish(d, cell);
-    }
-    if ((pending & TRP_PENDING_HOLD_EXPIRED) != 0) {
-        trp_hold_expired(d, cell);
-    }
-    if ((pending & TRP_PENDING_IDLE) != 0) {
-        trp_idle_expired(d, cell);
+    cell->flags &= ~(uint32_t)TRP_CELL_PENDING;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(steps); i++) {
+        if ((cell->flags & TRP_CELL_STOPPING) != 0 || d->must_stop) {
+            extra->pending = 0; /* The end of the activation sees whether children are left. */
+            return;
+        }
+        bool must_wait = steps[i].waits && (cell->flags & TRP_CELL_SUSPENDED) != 0;
+        if ((extra->pending & steps[i].step) != 0 && !must_wait) {
+            extra->pending &= ~steps[i].step;
+            steps[i].take(d, cell);
+        }
     }
 }
 

@@ -28,7 +28,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
         cell->head = message->next;
         cell->mail_len--;
         cell->mail_size -= message->size;
-        d->backlog--;
+        d->backlog -= trp_message_weight(message);
         __builtin_prefetch(message->next, 0, 3);
     }
     return message;
@@ -38,8 +38,15 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
 void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first,
                          trp_message_t *last);
 
+/* Takes one out of the middle; `before` is the one before it, NULL: it is the first. */
+void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
+                          trp_message_t *message);
+
 /* Moves what a held actor may take (answers, signals) from the mailbox to the urgent ring. */
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
+
+/* Whether a message would be dropped, or another one for it: bounds count the stash, too. */
+bool trp_mailbox_is_full(const troupe_actor_t *cell);
 
 /* Schedules the cell when it has something to do. */
 void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell);

@@ -27,7 +27,7 @@ enum {
     TRP_MESSAGE_SHARED = 1 << 2,  /* The body is a pointer to a trp_body. */
     TRP_MESSAGE_TOPIC = 1 << 3,   /* For a dispatcher: to be expanded to a topic's subscribers. */
     TRP_MESSAGE_TIMER = 1 << 4,   /* Fired by a timer; extension words 0 and 1 are key and turn. */
-    TRP_MESSAGE_TRACE = 1 << 5,   /* Two words of trace id, then one word of deadline. */
+    TRP_MESSAGE_FRAME = 1 << 5,   /* A gateway's, from the client of the session: never sent on. */
     TRP_MESSAGE_FAILED = 1 << 6,  /* Answer to an ask that failed: `size` is a troupe_err_t. */
     TRP_MESSAGE_PUBLISHED = 1 << 7, /* The last extension word is the topic it was published to. */
 };
@@ -36,7 +36,7 @@ typedef struct trp_message {
     struct trp_message *next;
     uint64_t target; /* Id part of the receiver's reference. */
     uint64_t sender; /* Id part of the sender's; 0 is nobody. */
-    uint32_t size;   /* Bytes of the body. */
+    uint32_t size;   /* Bytes of the body; of an object what it weighs. */
     uint16_t type;
     uint8_t flags;
     uint8_t shape; /* Low nibble: pool class; high nibble: extension words. */
@@ -49,6 +49,14 @@ _Static_assert(sizeof(trp_message_t) == 32, "the header of a message cell is hal
 static inline uint32_t trp_message_words(const trp_message_t *message)
 {
     return (uint32_t)message->shape >> 4;
+}
+
+/* What a message weighs in a dispatcher's backlog: a small one as much as 4 KiB of a large one's body. */
+#define TRP_MESSAGE_WEIGHT 4096u
+
+static inline size_t trp_message_weight(const trp_message_t *message)
+{
+    return TRP_MESSAGE_WEIGHT + (size_t)message->size;
 }
 
 static inline uint64_t *trp_message_extension(trp_message_t *message)

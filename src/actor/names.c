@@ -57,6 +57,8 @@ troupe_err_t trp_names_init(trp_names_t *names, uint64_t seed)
     trp_table_init(&names->table, seed, TRP_NAMES_MAX);
     trp_table_init(&names->by_id, seed, TRP_NAMES_MAX);
     names->limbo = NULL;
+    names->has_unnamed = NULL;
+    names->context = NULL;
     names->is_closing = false;
     return pthread_mutex_init(&names->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
 }
@@ -218,12 +220,27 @@ static troupe_err_t unnamed_parse(const char *text, uint64_t *ret_id)
     return TROUPE_OK;
 }
 
+static troupe_err_t unnamed_find(const trp_names_t *names, uint64_t parent_id, const char *text,
+                                 uint64_t *ret_id)
+{
+    uint64_t id = 0;
+    troupe_err_t err = unnamed_parse(text, &id);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (names->has_unnamed == NULL || !names->has_unnamed(names->context, parent_id, id)) {
+        return TROUPE_ENOENT;
+    }
+    *ret_id = id;
+    return TROUPE_OK;
+}
+
 /* The child of `parent_id` that is called `text`. */
 static troupe_err_t names_find(trp_names_t *names, uint64_t parent_id, const char *text,
                                size_t size, uint64_t *ret_id)
 {
     if (text[0] == UNNAMED_MARK) {
-        return unnamed_parse(text + 1, ret_id);
+        return unnamed_find(names, parent_id, text + 1, ret_id);
     }
     char key[sizeof(uint64_t) + TROUPE_NAME_SIZE_MAX];
     memcpy(key, &parent_id, sizeof(parent_id));
@@ -313,26 +330,55 @@ troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *r
     return err;
 }
 
+/* What the pattern's next character stands for: a byte, or one of these. */
+enum { MATCH_END = -1, MATCH_RUN = -2, MATCH_ONE = -3 };
+
+static int match_take(const char **pattern)
+{
+    const char *at = *pattern;
+    char byte = *at;
+    size_t size = 0;
+    if (byte == '\0' || byte == '/') {
+        return MATCH_END;
+    }
+    *pattern = at + 1;
+    if (byte == '*') {
+        return MATCH_RUN;
+    }
+    if (byte == '?') {
+        return MATCH_ONE;
+    }
+    if (byte == '%' && at[1] != '\0' && at[2] != '\0' &&
+        trp_text_percent_decode(at, 3, &byte, 1, &size) == TROUPE_OK && size == 1) {
+        *pattern = at + 3;
+    }
+    return (unsigned char)byte;
+}
+
 bool trp_names_match(const char *pattern, const char *text)
 {
-    const char *star = NULL; /* The last star, and where it began to match. */
+    const char *behind_run = NULL; /* Of the last `*`, and where that began to match. */
     const char *from = NULL;
     while (*text != '\0') {
-        if (*pattern == '*') {
-            star = pattern++;
+        const char *next = pattern;
+        int wanted = match_take(&next);
+        if (wanted == MATCH_RUN) {
+            behind_run = next;
             from = text;
-        } else if (*pattern == '?' || *pattern == *text) {
-            pattern++;
+            pattern = next;
+        } else if (wanted == MATCH_ONE || wanted == (unsigned char)*text) {
+            pattern = next;
             text++;
-        } else if (star != NULL) {
-            pattern = star + 1;
+        } else if (behind_run != NULL) {
+            pattern = behind_run;
             text = ++from;
         } else {
             return false;
         }
     }
-    while (*pattern == '*') {
-        pattern++;
+    int rest = MATCH_RUN;
+    while (rest == MATCH_RUN) {
+        rest = match_take(&pattern);
     }
-    return *pattern == '\0';
+    return rest == MATCH_END;
 }

@@ -38,6 +38,9 @@ typedef struct trp_names {
     trp_table_t table; /* By parent and text. */
     trp_table_t by_id;
     trp_name_t *limbo;
+    /* Whether `id` is a child without a name of that parent. Any thread; NULL: there are none. */
+    bool (*has_unnamed)(void *context, uint64_t parent_id, uint64_t id);
+    void *context;
     bool is_closing; /* The limbo is kept for the end: actors may end before their children do. */
 } trp_names_t;
 
@@ -58,8 +61,7 @@ void trp_names_close(trp_names_t *names);
 /* Writes the name of that child (TROUPE_NAME_SIZE_MAX + 1 bytes); false when it has none. */
 bool trp_names_child_text(trp_names_t *names, uint64_t parent_id, uint64_t id, char *ret_text);
 
-/* Reads a path from the root: all components must be known. An unnamed last component ("$...") gives
- * its id without a look. ENOENT, EINVAL. */
+/* Reads a path from the root: all components must be there. ENOENT, EINVAL. */
 troupe_err_t trp_names_resolve(trp_names_t *names, const char *path, uint64_t *ret_id);
 
 /* Reads one component of a path: percent-decodes to `out` (TROUPE_NAME_SIZE_MAX + 1 bytes) and moves
@@ -71,7 +73,8 @@ troupe_err_t trp_names_component(const char **path_p, char *out, size_t *ret_siz
 troupe_err_t trp_names_format(const trp_name_t *name, uint64_t child_id, char *ret_text,
                               size_t capacity);
 
-/* True when `text` matches `pattern`, in which `*` is any run of bytes and `?` any one. */
+/* True when `text` matches the first component of `pattern`, in which `*` is any run of bytes and `?` any one.
+ * What is percent-encoded there stands for itself: %2A is a star in the name. */
 bool trp_names_match(const char *pattern, const char *text);
 
 #endif

@@ -3,12 +3,17 @@
 
 #include "actor/offload.h"
 
+#include <errno.h>
 #include <string.h>
+#include <time.h>
 
 #include <troupe/offload.h>
 
 #include "actor/deliver.h"
+#include "actor/errand.h"
+#include "actor/here.h"
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/memory.h"
 
 /* A job and, inside it, the message that brings its result back: so that a result is never lost for
@@ -18,30 +23,44 @@ typedef struct offload_job {
     troupe_work_fn work;
     troupe_done_fn done;
     void *context;
+    size_t errand_size; /* Of the context of an errand; 0: it is none. */
     troupe_err_t result;
     uint32_t incarnation;
     trp_message_t *message;
+    const troupe_behavior_t *behavior; /* Whose work it is. */
 } offload_job_t;
+
+typedef struct offload_worker {
+    trp_offload_t *offload;
+    pthread_t thread;
+    const troupe_behavior_t *busy_for; /* Whose work it runs; NULL: none. */
+} offload_worker_t;
 
 struct trp_offload {
     trp_runtime_t *runtime;
     pthread_mutex_t mutex;
     pthread_cond_t filled;
+    pthread_cond_t worked; /* Some work has ended after `must_end`. */
     offload_job_t *first;
     offload_job_t *last;
     uint32_t len;
     uint32_t len_max;
-    bool must_end;
-    uint32_t threads_len;
-    pthread_t threads[];
+    _Atomic bool must_end; /* Written under the mutex; errands look without it. */
+    uint32_t workers_len;
+    offload_worker_t workers[];
 };
 
 /* ---- the pool's threads ---------------------------------------------------------------------- */
 
-static offload_job_t *offload_next(trp_offload_t *offload)
+static offload_job_t *offload_next(offload_worker_t *worker)
 {
+    trp_offload_t *offload = worker->offload;
     offload_job_t *job = NULL;
     pthread_mutex_lock(&offload->mutex);
+    worker->busy_for = NULL;
+    if (offload->must_end) {
+        pthread_cond_signal(&offload->worked);
+    }
     while (offload->first == NULL && !offload->must_end) {
         (void)pthread_cond_wait(&offload->filled, &offload->mutex);
     }
@@ -51,19 +70,29 @@ static offload_job_t *offload_next(trp_offload_t *offload)
         offload->len--;
         if (offload->must_end) {
             job->result = TROUPE_ECANCELED;
+        } else {
+            worker->busy_for = job->behavior;
         }
     }
     pthread_mutex_unlock(&offload->mutex);
     return job;
 }
 
+static troupe_err_t job_work(const trp_offload_t *offload, const offload_job_t *job)
+{
+    return job->errand_size == 0
+               ? job->work(job->context)
+               : trp_errand_run(job->work, job->context, job->errand_size, &offload->must_end);
+}
+
 static void *offload_run(void *argument)
 {
-    trp_offload_t *offload = argument;
+    offload_worker_t *worker = argument;
+    trp_offload_t *offload = worker->offload;
     offload_job_t *job = NULL;
-    while ((job = offload_next(offload)) != NULL) {
+    while ((job = offload_next(worker)) != NULL) {
         if (job->result == TROUPE_OK) {
-            job->result = job->work(job->context);
+            job->result = job_work(offload, job);
         }
         atomic_fetch_add_explicit(&offload->runtime->outside_made_system, 1, memory_order_relaxed);
         trp_runtime_inject(offload->runtime, job->message);
@@ -71,20 +100,31 @@ static void *offload_run(void *argument)
     return NULL;
 }
 
+static void offload_init(trp_offload_t *offload)
+{
+    pthread_condattr_t attributes;
+    (void)pthread_mutex_init(&offload->mutex, NULL);
+    (void)pthread_cond_init(&offload->filled, NULL);
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(&offload->worked, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
 troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32_t queue_max,
                                 trp_offload_t **ret_offload)
 {
-    trp_offload_t *offload = trp_calloc(1, sizeof(*offload) + threads * sizeof(pthread_t));
+    trp_offload_t *offload = trp_calloc(1, sizeof(*offload) + threads * sizeof(offload_worker_t));
     if (offload == NULL) {
         return TROUPE_ENOMEM;
     }
     offload->runtime = runtime;
     offload->len_max = queue_max;
-    (void)pthread_mutex_init(&offload->mutex, NULL);
-    (void)pthread_cond_init(&offload->filled, NULL);
-    for (; offload->threads_len < threads; offload->threads_len++) {
-        if (pthread_create(&offload->threads[offload->threads_len], NULL, offload_run, offload) !=
-            0) {
+    offload_init(offload);
+    for (; offload->workers_len < threads; offload->workers_len++) {
+        offload_worker_t *worker = &offload->workers[offload->workers_len];
+        worker->offload = offload;
+        if (pthread_create(&worker->thread, NULL, offload_run, worker) != 0) {
             trp_offload_destroy(&offload);
             return TROUPE_ESYSTEM;
         }
@@ -93,16 +133,55 @@ troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32
     return TROUPE_OK;
 }
 
+static bool offload_is_busy(const trp_offload_t *offload)
+{
+    bool is_busy = false;
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        is_busy = is_busy || offload->workers[i].busy_for != NULL;
+    }
+    return is_busy;
+}
+
+static void worker_say_awaited(offload_worker_t *worker)
+{
+    trp_offload_t *offload = worker->offload;
+    pthread_mutex_lock(&offload->mutex);
+    const troupe_behavior_t *behavior = worker->busy_for;
+    pthread_mutex_unlock(&offload->mutex);
+    if (behavior != NULL) {
+        TRP_LOG(offload->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "offload.awaited",
+                "behavior=%s", behavior->name != NULL ? behavior->name : "");
+    }
+}
+
+/* A thread can't be ended from outside. Whose work holds up the node's end is said once that takes long. */
+static void offload_wait(trp_offload_t *offload)
+{
+    uint64_t patience_ns = offload->runtime->options.slow_receive_ns;
+    uint64_t end_ns = trp_clock_add(trp_clock_now(), patience_ns);
+    struct timespec end = {(time_t)(end_ns / TRP_NS_PER_S), (long)(end_ns % TRP_NS_PER_S)};
+    int result = 0;
+    pthread_mutex_lock(&offload->mutex);
+    while (offload_is_busy(offload) && result != ETIMEDOUT) {
+        result = pthread_cond_timedwait(&offload->worked, &offload->mutex, &end);
+    }
+    pthread_mutex_unlock(&offload->mutex);
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        worker_say_awaited(&offload->workers[i]);
+    }
+}
+
 void trp_offload_stop(trp_offload_t *offload)
 {
     pthread_mutex_lock(&offload->mutex);
     offload->must_end = true;
     pthread_cond_broadcast(&offload->filled);
     pthread_mutex_unlock(&offload->mutex);
-    for (uint32_t i = 0; i < offload->threads_len; i++) {
-        (void)pthread_join(offload->threads[i], NULL);
+    offload_wait(offload);
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        (void)pthread_join(offload->workers[i].thread, NULL);
     }
-    offload->threads_len = 0;
+    offload->workers_len = 0;
 }
 
 void trp_offload_destroy(trp_offload_t **offload_p)
@@ -113,6 +192,7 @@ void trp_offload_destroy(trp_offload_t **offload_p)
     }
     trp_offload_stop(offload);
     TRP_ASSERT(offload->first == NULL);
+    (void)pthread_cond_destroy(&offload->worked);
     (void)pthread_cond_destroy(&offload->filled);
     (void)pthread_mutex_destroy(&offload->mutex);
     trp_free(offload);
@@ -162,25 +242,27 @@ static offload_job_t *job_new(trp_dispatcher_t *d, troupe_actor_t *self)
     return job;
 }
 
-troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_done_fn done,
-                            void *context)
+troupe_err_t trp_offload_errand(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                                void *context, size_t size)
 {
-    trp_dispatcher_t *d = self->dispatcher;
-    trp_extra_t *extra = trp_extra_get(self);
+    trp_dispatcher_t *d = cell->dispatcher;
+    trp_extra_t *extra = trp_extra_get(cell);
     if (work == NULL || done == NULL) {
         return TROUPE_EINVAL;
     }
-    if ((self->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
         return TROUPE_ESTOPPED;
     }
-    offload_job_t *job = extra == NULL ? NULL : job_new(d, self);
+    offload_job_t *job = extra == NULL ? NULL : job_new(d, cell);
     if (job == NULL) {
         return TROUPE_ENOMEM;
     }
     job->work = work;
     job->done = done;
     job->context = context;
+    job->errand_size = size;
     job->incarnation = extra->incarnation;
+    job->behavior = cell->behavior;
     troupe_err_t err = offload_push(d->endpoint.runtime->offload, job);
     if (err != TROUPE_OK) {
         trp_message_free(&d->endpoint.pool, job->message);
@@ -188,6 +270,18 @@ troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_do
         return err;
     }
     return TROUPE_OK;
+}
+
+troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                         void *context)
+{
+    return trp_offload_errand(cell, work, done, context, 0);
+}
+
+troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_done_fn done,
+                            void *context)
+{
+    return trp_is_here(self) ? trp_offload(self, work, done, context) : trp_here_error(self);
 }
 
 static offload_job_t *job_of(trp_message_t *message)

@@ -13,6 +13,8 @@
 #include "base/clock.h"
 #include "base/memory.h"
 
+_Static_assert(TRP_INJECTOR_WAYS >= TRP_DISPATCHERS_MAX, "there is a way to each dispatcher");
+
 bool trp_outside_is_inside(const trp_runtime_t *runtime)
 {
     for (uint32_t i = 0; i < runtime->len; i++) {
@@ -91,16 +93,22 @@ troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp
 
 /* ---- user messages --------------------------------------------------------------------------- */
 
-/* Waits for room in front of the receiver's dispatcher. */
-static troupe_err_t outside_wait(trp_dispatcher_t *d, uint64_t deadline_ns)
+troupe_err_t trp_outside_wait(trp_runtime_t *runtime, uint32_t index, troupe_ref_t to,
+                              uint64_t deadline_ns)
 {
-    if (TRP_LIKELY(trp_injector_has_room(&d->injector))) {
+    bool goes_on = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
+    uint32_t next = goes_on ? trp_id_dispatcher(to.id) : index;
+    trp_injector_t *injector = &runtime->dispatchers[index]->injector;
+    if (TRP_LIKELY(trp_injector_has_room(injector, next))) {
         return TROUPE_OK;
     }
-    if (deadline_ns == 0 || trp_injector_wait(&d->injector, deadline_ns) != TROUPE_OK) {
+    /* A dispatcher would wait for what it has to do itself. */
+    if (deadline_ns == 0 || trp_outside_is_inside(runtime) ||
+        trp_injector_wait(injector, next, deadline_ns) != TROUPE_OK) {
         return TROUPE_EFULL;
     }
-    return TROUPE_OK;
+    bool is_running = atomic_load_explicit(&runtime->is_running, memory_order_acquire);
+    return is_running ? TROUPE_OK : TROUPE_ESTOPPED;
 }
 
 static trp_body_t *outside_body(trp_runtime_t *runtime, const trp_outside_letter_t *letter)
@@ -116,13 +124,13 @@ static trp_body_t *outside_body(trp_runtime_t *runtime, const trp_outside_letter
 }
 
 /* What is sent in an actor's name (an inbox's) goes by that actor's dispatcher, so that it keeps its order
- * with what the actor itself sends, its asks above all. What is sent in nobody's name takes the
+ * with what the actor itself sends, its asks above all. What is sent in nobody's name, or a caller's, takes the
  * shortest way; to other nodes it goes by one dispatcher, so that the order holds. */
 #define OUTSIDE_DISPATCHER 0u
 
 static uint32_t outside_way(const trp_runtime_t *runtime, const trp_outside_letter_t *letter)
 {
-    if (!troupe_ref_is_none(letter->from)) {
+    if (!troupe_ref_is_none(letter->from) && !trp_id_is_caller(letter->from.id)) {
         return trp_id_dispatcher(letter->from.id);
     }
     bool is_local = letter->to.node == runtime->uid;
@@ -162,7 +170,17 @@ typedef struct remote_order {
     troupe_ref_t to;
     uint64_t from;
     trp_body_t *body;
+    void *place; /* That the link keeps for it; or NULL. */
 } remote_order_t;
+
+/* It has left the dispatcher, or never will. */
+static void remote_end(const trp_runtime_t *runtime, const remote_order_t *order)
+{
+    if (order->place != NULL) {
+        runtime->remote.vacate(order->place, order->body->size);
+    }
+    trp_body_unref(order->body);
+}
 
 static void remote_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
@@ -170,28 +188,35 @@ static void remote_task(trp_dispatcher_t *d, void *payload, size_t size)
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
     (void)!trp_send_shared(d, order.to, order.from, order.body);
-    trp_body_unref(order.body);
+    remote_end(d->endpoint.runtime, &order);
 }
 
 static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     remote_order_t order;
-    (void)d;
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
-    trp_body_unref(order.body);
+    remote_end(d->endpoint.runtime, &order);
 }
 
 static troupe_err_t outside_send_remote(trp_runtime_t *runtime, const trp_outside_letter_t *letter)
 {
-    remote_order_t order = {letter->to, letter->from.id, outside_body(runtime, letter)};
+    const trp_remote_port_t *remote = &runtime->remote;
+    remote_order_t order = {letter->to, letter->from.id, outside_body(runtime, letter), NULL};
     if (order.body == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    trp_task_t task = {remote_task, remote_abandon, &order, sizeof(order)};
-    troupe_err_t err = trp_runtime_post_task(runtime, outside_way(runtime, letter), &task);
+    troupe_err_t err = TROUPE_OK;
+    if (remote->reserve != NULL) {
+        err = remote->reserve(remote->context, letter->to.node, letter->size, letter->deadline_ns,
+                              &order.place);
+    }
+    if (err == TROUPE_OK) {
+        trp_task_t task = {remote_task, remote_abandon, &order, sizeof(order)};
+        err = trp_runtime_post_task(runtime, outside_way(runtime, letter), &task);
+    }
     if (err != TROUPE_OK) {
-        trp_body_unref(order.body);
+        remote_end(runtime, &order);
     }
     return err;
 }
@@ -214,7 +239,7 @@ troupe_err_t trp_outside_send(trp_runtime_t *runtime, const trp_outside_letter_t
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = outside_wait(runtime->dispatchers[index], letter->deadline_ns);
+    troupe_err_t err = trp_outside_wait(runtime, index, letter->to, letter->deadline_ns);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -229,6 +254,7 @@ troupe_err_t trp_outside_send(trp_runtime_t *runtime, const trp_outside_letter_t
 
 typedef struct system_order {
     troupe_ref_t to;
+    uint64_t sender;
     uint16_t kind;
 } system_order_t;
 
@@ -237,18 +263,27 @@ static void system_task(trp_dispatcher_t *d, void *payload, size_t size)
     system_order_t order;
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
-    trp_system_send(d, order.to, (trp_system_kind_t)order.kind, 0, NULL, 0);
+    trp_system_send(d, order.to, (trp_system_kind_t)order.kind, order.sender, NULL, 0);
 }
 
-troupe_err_t trp_outside_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind)
+static troupe_err_t system_post(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
+                                uint64_t sender)
 {
-    system_order_t order = {to, kind};
+    system_order_t order = {to, sender, kind};
     bool is_local = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
     uint32_t index = is_local ? trp_id_dispatcher(to.id) : OUTSIDE_DISPATCHER;
     return trp_runtime_post(runtime, index, system_task, &order, sizeof(order));
 }
 
+troupe_err_t trp_outside_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind)
+{
+    return system_post(runtime, to, kind, 0);
+}
+
 /* ---- ports ----------------------------------------------------------------------------------- */
+
+/* The sender of what a thread of the program asks for; 0 would be the node itself. */
+#define PORT_SENDER trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)
 
 /* A port keeps nothing but the right to send: its messages take the receiver's injector, whose order is
  * that of the calls. */
@@ -289,10 +324,10 @@ troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t
 
 void troupe_port_poison(troupe_port_t *port, troupe_ref_t who)
 {
-    (void)!trp_outside_system(port->runtime, who, TRP_SYSTEM_POISON);
+    (void)!system_post(port->runtime, who, TRP_SYSTEM_POISON, PORT_SENDER);
 }
 
 void troupe_port_kill(troupe_port_t *port, troupe_ref_t who)
 {
-    (void)!trp_outside_system(port->runtime, who, TRP_SYSTEM_KILL);
+    (void)!system_post(port->runtime, who, TRP_SYSTEM_KILL, PORT_SENDER);
 }

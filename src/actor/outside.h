@@ -19,6 +19,10 @@ typedef struct trp_outside_letter {
 
 /* Sends to this or another node. Errors as troupe_port_tell. */
 troupe_err_t trp_outside_send(trp_runtime_t *runtime, const trp_outside_letter_t *letter);
+/* Waits until dispatcher `index` takes more of plain threads for `to`; EFULL: not until the deadline (0: now).
+ * ESTOPPED. */
+troupe_err_t trp_outside_wait(trp_runtime_t *runtime, uint32_t index, troupe_ref_t to,
+                              uint64_t deadline_ns);
 /* Sends a system message without a body. ENOMEM, ESTOPPED. */
 troupe_err_t trp_outside_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
 /* True when the calling thread is one of the dispatchers. */

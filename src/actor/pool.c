@@ -84,9 +84,17 @@ void trp_depot_discharge(trp_depot_t *depot, size_t size)
     }
 }
 
+size_t trp_depot_kept(trp_depot_t *depot)
+{
+    pthread_mutex_lock(&depot->mutex);
+    size_t kept = depot->slab_bytes;
+    pthread_mutex_unlock(&depot->mutex);
+    return kept;
+}
+
 static trp_magazine_t *depot_magazine_new(uint32_t class_index)
 {
-    trp_magazine_t *magazine = trp_alloc(sizeof(*magazine));
+    trp_magazine_t *magazine = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*magazine));
     if (magazine != NULL) {
         magazine->next = NULL;
         magazine->len = 0;

@@ -33,8 +33,9 @@
 #define TRP_MAGAZINE_LEN_MAX 128u
 #define TRP_POOL_PREFETCH 6u /* Blocks ahead that taking warms: they lie in the freer's cache. */
 
+/* Whole cache lines: each message changes `len`, and neighbours may belong to other threads. */
 typedef struct trp_magazine {
-    struct trp_magazine *next;
+    _Alignas(TRP_CACHE_LINE) struct trp_magazine *next;
     uint32_t len;
     uint32_t capacity;
     void *items[TRP_MAGAZINE_LEN_MAX];
@@ -53,10 +54,11 @@ typedef struct trp_depot {
     trp_depot_class_t classes[TRP_POOL_CLASSES];
     void *slabs; /* All memory taken, linked through word 0 of each slab. */
     size_t ceiling;
-    size_t slab_bytes;         /* Taken from the system. */
+    size_t slab_bytes;         /* Taken from the system; under the mutex. */
     _Atomic size_t used;       /* Out of the depot, plus bodies charged. */
     _Atomic bool is_shedding;  /* The ceiling was reached and use is not down to 80 % yet. */
     _Atomic uint64_t episodes; /* Times that shedding began. */
+    _Atomic size_t output;     /* Of `used`, what waits for clients of gateways; they bound it. */
 } trp_depot_t;
 
 typedef struct trp_pool {
@@ -74,6 +76,15 @@ void trp_depot_fini(trp_depot_t *depot);
 /* Charges or discharges memory that is not from the pools (large bodies). False at the ceiling. */
 bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system);
 void trp_depot_discharge(trp_depot_t *depot, size_t size);
+
+/* So many more of the bytes in use wait for clients; fewer, when it wraps. */
+static inline void trp_depot_count_output(trp_depot_t *depot, size_t more)
+{
+    atomic_fetch_add_explicit(&depot->output, more, memory_order_relaxed);
+}
+
+/* All that was taken from the system for blocks; it stays taken. */
+size_t trp_depot_kept(trp_depot_t *depot);
 
 /* One block for a thread without a pool. NULL at the ceiling or without memory. */
 void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system);

@@ -50,8 +50,20 @@ typedef struct trp_remote_port {
     /* Adds the link room's part of the law of conservation: handed_over (acknowledged by peers),
      * in_flight (accepted by `send` and neither acknowledged nor dropped: counted by walking the link
      * queues and what is unacknowledged), and dropped (by reason, what was dropped after `send` had
-     * accepted it). Any thread. */
-    void (*account)(void *context, troupe_flow_t *user, troupe_flow_t *system);
+     * accepted it). Any thread. ETIMEOUT: what is in flight could not be counted until `deadline_ns`; ENOMEM. */
+    troupe_err_t (*account)(void *context, uint64_t deadline_ns, troupe_flow_t *user,
+                            troupe_flow_t *system);
+    /* Whether what `send` takes for that node would wait now: it is slow, or not connected. On d's thread. NULL:
+     * nothing ever waits. */
+    bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Whether that node takes word of how many copies there are of a question of its actors. On d's thread. */
+    bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Keeps a place for a plain thread's message of so many bytes until it has come to `send`, and waits for one until
+     * the deadline; on a dispatcher not at all. EFULL. *ret_place: to be given to `vacate` then; NULL: `send` will say
+     * why it can't be sent. Any thread. */
+    troupe_err_t (*reserve)(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,
+                            void **ret_place);
+    void (*vacate)(void *place, size_t size); /* Any thread; must not block. */
 } trp_remote_port_t;
 
 #endif

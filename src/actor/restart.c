@@ -57,6 +57,7 @@ void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
         d->is_ending = true;
         cell->behavior->stop(cell, cell->state, (troupe_err_t)extra->failure);
         d->is_ending = false;
+        d->must_stop = false; /* It has stopped; what is to come is another life. */
     }
     cell->flags |= TRP_CELL_NO_INIT;
     trp_life_cancel(d, cell); /* Also what `stop` may have begun. */

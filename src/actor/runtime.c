@@ -13,9 +13,11 @@
 
 #include "actor/deliver.h"
 #include "actor/events.h"
+#include "actor/here.h"
 #include "actor/life.h"
 #include "actor/offload.h"
 #include "actor/outside.h"
+#include "actor/processors.h"
 #include "actor/spawn.h"
 #include "actor/watchdog.h"
 #include "base/assert.h"
@@ -32,19 +34,9 @@
 
 /* ---- options and groups ---------------------------------------------------------------------- */
 
-static uint32_t processors(void)
-{
-    cpu_set_t set;
-    if (sched_getaffinity(0, sizeof(set), &set) != 0) {
-        return 1;
-    }
-    int len = CPU_COUNT(&set);
-    return len < 1 ? 1 : (uint32_t)len;
-}
-
 static void options_fill(trp_runtime_options_t *options)
 {
-    options->dispatchers = options->dispatchers == 0 ? processors() : options->dispatchers;
+    options->dispatchers = options->dispatchers == 0 ? trp_processors_len() : options->dispatchers;
     options->ceiling = options->ceiling == 0 ? CEILING_DEFAULT : options->ceiling;
     options->throughput = options->throughput == 0 ? THROUGHPUT_DEFAULT : options->throughput;
     options->slice_ns = options->slice_ns == 0 ? SLICE_NS_DEFAULT : options->slice_ns;
@@ -103,6 +95,8 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     }
     if (err == TROUPE_OK) {
         err = trp_names_init(&runtime->names, seed);
+        runtime->names.has_unnamed = trp_runtime_has_unnamed;
+        runtime->names.context = runtime;
     }
     if (err == TROUPE_OK) {
         err = trp_types_init(&runtime->types, seed);
@@ -154,6 +148,7 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     if (runtime == NULL) {
         return TROUPE_ENOMEM;
     }
+    atomic_init(&runtime->refs, 1);
     runtime->uid = options->uid;
     runtime->options = *options;
     runtime->log = options->log;
@@ -199,55 +194,6 @@ void trp_runtime_set_topic_fn(trp_runtime_t *runtime, trp_topic_fn fn, void *con
     runtime->topic_context = context;
 }
 
-/* ---- guardians ------------------------------------------------------------------------------- */
-
-static troupe_err_t guardian_receive(troupe_actor_t *self, void *state,
-                                     const troupe_message_t *message)
-{
-    (void)self;
-    (void)state;
-    (void)message;
-    return TROUPE_OK; /* Nobody has business with a guardian; the message counts as taken. */
-}
-
-static const troupe_behavior_t guardian_behavior = {
-    .size = sizeof(troupe_behavior_t),
-    .name = "troupe.guardian",
-    .receive = guardian_receive,
-};
-
-static troupe_err_t guardians_spawn(trp_dispatcher_t *d)
-{
-    trp_runtime_t *runtime = d->endpoint.runtime;
-    const struct {
-        const char *name;
-        uint64_t *id;
-    } guardians[] = {{"user", &runtime->guardian_user},
-                     {"system", &runtime->guardian_system},
-                     {"temp", &runtime->guardian_temp},
-                     {"remote", &runtime->guardian_remote}};
-    for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
-        troupe_err_t err =
-            trp_spawn_guardian(d, &guardian_behavior, guardians[i].name, guardians[i].id);
-        if (err != TROUPE_OK) {
-            return err;
-        }
-    }
-    return TROUPE_OK;
-}
-
-void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id)
-{
-    pthread_mutex_lock(&runtime->life_mutex);
-    if (id == runtime->guardian_user) {
-        runtime->is_user_ended = true;
-    } else if (id == runtime->guardian_system) {
-        runtime->is_system_ended = true;
-    }
-    pthread_cond_broadcast(&runtime->life_changed);
-    pthread_mutex_unlock(&runtime->life_mutex);
-}
-
 /* ---- threads --------------------------------------------------------------------------------- */
 
 static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
@@ -255,7 +201,7 @@ static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
     trp_runtime_t *runtime = d->endpoint.runtime;
     troupe_err_t err = TROUPE_OK;
     if (d->index == trp_runtime_system_index(runtime)) {
-        err = guardians_spawn(d);
+        err = trp_guardians_spawn(d);
         trp_watchdog_start(d, runtime->watchdog, runtime->options.slow_receive_ns);
     }
     for (uint32_t i = 0; i < runtime->hooks_len && err == TROUPE_OK; i++) {
@@ -275,20 +221,13 @@ static void dispatcher_detach(trp_dispatcher_t *d)
     }
 }
 
-static void dispatcher_pin(const trp_dispatcher_t *d)
-{
-    cpu_set_t set;
-    CPU_ZERO(&set);
-    CPU_SET(d->index % processors(), &set);
-    (void)pthread_setaffinity_np(pthread_self(), sizeof(set), &set);
-}
-
 static void *dispatcher_main(void *argument)
 {
     trp_dispatcher_t *d = argument;
     trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_here_enter(&d->current);
     if (runtime->options.pin_threads) {
-        dispatcher_pin(d);
+        trp_processors_pin(d->index, runtime->log);
     }
     troupe_err_t err = dispatcher_attach(d);
     pthread_mutex_lock(&runtime->life_mutex);
@@ -358,50 +297,6 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 
 /* ---- stopping -------------------------------------------------------------------------------- */
 
-static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, const bool *is_ended,
-                                  uint64_t deadline_ns)
-{
-    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
-        return TROUPE_OK;
-    }
-    troupe_ref_t who = {runtime->uid, guardian};
-    while (trp_outside_system(runtime, who, TRP_SYSTEM_KILL) == TROUPE_ENOMEM &&
-           trp_clock_now() < deadline_ns) {
-        (void)sched_yield();
-    }
-    pthread_mutex_lock(&runtime->life_mutex);
-    while (!*is_ended && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&runtime->life_changed, &runtime->life_mutex, &deadline);
-    }
-    troupe_err_t err = *is_ended ? TROUPE_OK : TROUPE_ETIMEOUT;
-    pthread_mutex_unlock(&runtime->life_mutex);
-    return err;
-}
-
-troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns)
-{
-    return guardian_stop(runtime, runtime->guardian_user, &runtime->is_user_ended, deadline_ns);
-}
-
-troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns)
-{
-    return guardian_stop(runtime, runtime->guardian_system, &runtime->is_system_ended, deadline_ns);
-}
-
-static void outbox_free(trp_dispatcher_t *d, trp_channel_t *channel)
-{
-    trp_message_t *message = NULL;
-    while ((message = channel->outbox_head) != NULL) {
-        channel->outbox_head = message->next;
-        trp_leftover_free(d, message);
-    }
-    channel->outbox_tail = NULL;
-    channel->outbox_len = 0;
-}
-
 /* Frees what a dispatcher that has ended will not take any more, so that bodies and jobs in it end and
  * whoever waits for a task is told. The outboxes of `producers` endpoints have no owner any more. */
 static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
@@ -411,16 +306,15 @@ static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
     while ((message = trp_injector_pop(&d->injector)) != NULL) {
         trp_leftover_free(d, message);
     }
+    for (uint32_t way = 0; way < runtime->len; way++) {
+        trp_injector_open_way(&d->injector, way); /* Who waits there is to see that it has ended. */
+    }
     uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
-        while (channel != NULL && trp_channel_poll(channel) > 0) {
-            trp_leftover_free(d, trp_channel_peek(channel, 0));
-            trp_channel_release(channel, 1);
-        }
-        if (channel != NULL && from < producers) {
-            outbox_free(d, channel);
+        if (channel != NULL) {
+            trp_leftovers_free(d, channel, from < producers);
         }
     }
     while ((message = d->task_first) != NULL) {
@@ -466,6 +360,22 @@ void trp_runtime_stop(trp_runtime_t *runtime)
     leftovers_free_all(runtime, runtime->len);
 }
 
+trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    atomic_fetch_add_explicit(&runtime->refs, 1, memory_order_relaxed);
+    return runtime;
+}
+
+void trp_runtime_unref(trp_runtime_t *runtime)
+{
+    /* Release and acquire: all that was done with the depot comes before its end. */
+    if (atomic_fetch_sub_explicit(&runtime->refs, 1, memory_order_acq_rel) == 1) {
+        trp_depot_fini(&runtime->depot);
+        trp_free(runtime);
+    }
+}
+
 void trp_runtime_destroy(trp_runtime_t **runtime_p)
 {
     trp_runtime_t *runtime = *runtime_p;
@@ -488,9 +398,8 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
     trp_events_destroy(&runtime->events);
     trp_types_fini(&runtime->types);
     trp_names_fini(&runtime->names);
-    trp_depot_fini(&runtime->depot);
     (void)pthread_mutex_destroy(&runtime->endpoints_mutex);
     (void)pthread_cond_destroy(&runtime->life_changed);
     (void)pthread_mutex_destroy(&runtime->life_mutex);
-    trp_free(runtime);
+    trp_runtime_unref(runtime);
 }

@@ -17,7 +17,9 @@
 #include <troupe/actor.h>
 #include <troupe/events.h>
 
+#include "actor/caller.h"
 #include "actor/endpoint.h"
+#include "actor/groups.h"
 #include "actor/names.h"
 #include "actor/pool.h"
 #include "actor/remote.h"
@@ -27,17 +29,7 @@
 typedef struct trp_offload trp_offload_t;
 typedef struct trp_event_hub trp_event_hub_t;
 
-#define TRP_GROUPS_MAX 16u
-#define TRP_GROUP_NAME_SIZE_MAX 31u
 #define TRP_HOOKS_MAX 8u
-#define TRP_GROUP_SYSTEM "system" /* One dispatcher, always there. */
-#define TRP_GROUP_DEFAULT "default"
-
-typedef struct trp_group {
-    char name[TRP_GROUP_NAME_SIZE_MAX + 1];
-    uint32_t first; /* Index of its first dispatcher. */
-    uint32_t len;
-} trp_group_t;
 
 typedef struct trp_group_options {
     const char *name;
@@ -55,7 +47,7 @@ typedef struct trp_runtime_options {
     uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
     uint32_t offload_threads;   /* 0: 4. */
     uint32_t offload_queue_max; /* 0: 4,096 jobs. */
-    bool pin_threads;           /* Dispatcher i runs on processor i. */
+    bool pin_threads;           /* Dispatcher i stays on the i-th processor that is allowed. */
     trp_log_t *log;             /* Borrowed; NULL: none. */
 } trp_runtime_options_t;
 
@@ -76,8 +68,9 @@ typedef void (*trp_ended_fn)(void *context, trp_dispatcher_t *d, uint64_t id);
  * `attach` before the start. Called on their dispatcher, outside callbacks. */
 typedef struct trp_attach_port {
     void *context; /* The room's own; NULL: there is no such room. */
-    void (*ended)(trp_dispatcher_t *d, void *attachment);   /* The actor is gone. */
-    void (*drained)(trp_dispatcher_t *d, void *attachment); /* Its mailbox is empty; told once. */
+    void (*ended)(trp_dispatcher_t *d, void *attachment); /* The actor is gone. */
+    /* It has had its turn, and may have less mail. Told for as long as it has TRP_CELL_AWAITED. */
+    void (*eased)(trp_dispatcher_t *d, void *attachment);
 } trp_attach_port_t;
 
 struct trp_runtime {
@@ -100,6 +93,7 @@ struct trp_runtime {
     trp_log_t *log;
     trp_remote_port_t remote; /* All NULL: there are no other nodes. */
     trp_attach_port_t attach;
+    trp_caller_port_t callers; /* Set before the start. */
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];
     uint32_t hooks_len;
     trp_topic_fn topic_fn;
@@ -122,6 +116,7 @@ struct trp_runtime {
     _Atomic uint64_t outside_made;
     _Atomic uint64_t outside_made_system;
     _Atomic uint64_t outside_refused; /* By the ceiling. */
+    _Atomic uint32_t refs;            /* The node's, and one for each letter that a thread has. */
 };
 
 /* The node begins with its runtime (see src/node). */
@@ -147,9 +142,14 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime);
  * rest is then ended hard by trp_runtime_stop). Any thread but a dispatcher's. */
 troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns);
 troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns);
+/* Begins to stop the tree below /user, and doesn't wait. On a dispatcher. */
+void trp_runtime_end_users(trp_dispatcher_t *d);
 /* Ends the dispatchers. A receive that does not return holds it up. */
 void trp_runtime_stop(trp_runtime_t *runtime);
 void trp_runtime_destroy(trp_runtime_t **runtime);
+/* Whoever has a reference may use the depot, and nothing else, after the runtime was destroyed. Any thread. */
+trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime);
+void trp_runtime_unref(trp_runtime_t *runtime);
 
 /* Runs fn on a dispatcher's thread. Any thread. ENOMEM, ESTOPPED. */
 troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn,
@@ -167,10 +167,20 @@ troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
                                const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
 
+/* For the directory, which doesn't keep actors without a name: whether that one is a living child of that
+ * parent. The context is the runtime. Any thread. */
+bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id);
+
 /* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
-/* The same behind what the endpoint's thread has given to the dispatchers before. On that thread. */
-void trp_endpoint_node_down(trp_endpoint_t *endpoint, uint64_t uid, troupe_err_t reason);
+/* A part of that: its callers (caller.h). */
+void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
+/* Another: one dispatcher, as a task. */
+typedef struct trp_node_down {
+    uint64_t uid;
+    troupe_err_t reason;
+} trp_node_down_t;
+void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size);
 
 static inline uint32_t trp_runtime_system_index(const trp_runtime_t *runtime)
 {

@@ -32,7 +32,7 @@ static void outside_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
     troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
     troupe_err_t err = TROUPE_ESTOPPED;
     if (guardian != NULL) {
-        err = trp_spawn(guardian, order.behavior, order.options, order.waiter, &order.waiter->ref);
+        err = trp_spawn(guardian, order.behavior, order.options, order.waiter, NULL);
     }
     if (err != TROUPE_OK) {
         trp_spawn_waiter_done(order.waiter, err);
@@ -91,6 +91,14 @@ troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *beh
     return trp_runtime_spawn(runtime, runtime->guardian_user, behavior, options, ret_ref);
 }
 
+bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
+{
+    trp_runtime_t *runtime = context;
+    uint32_t index = trp_id_dispatcher(id);
+    return index < runtime->len &&
+           trp_slots_has_child(&runtime->dispatchers[index]->slots, id, parent_id);
+}
+
 troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_ref_t *ret_ref)
 {
     if (node == NULL || ret_ref == NULL) {
@@ -130,32 +138,27 @@ const char *troupe_type_name(troupe_node_t *node, troupe_type_t type)
 
 /* ---- a node goes ----------------------------------------------------------------------------- */
 
-typedef struct node_down {
-    uint64_t uid;
-    troupe_err_t reason;
-} node_down_t;
-
-static void node_down_task(trp_dispatcher_t *d, void *payload, size_t size)
+void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    node_down_t down;
+    trp_node_down_t down;
     TRP_ASSERT(size == sizeof(down));
     memcpy(&down, payload, sizeof(down));
     trp_asks_node_down(d, down.uid, down.reason);
     trp_watch_node_down(d, down.uid, down.reason);
 }
 
-void trp_endpoint_node_down(trp_endpoint_t *endpoint, uint64_t uid, troupe_err_t reason)
-{
-    node_down_t down = {uid, reason};
-    for (uint32_t i = 0; i < endpoint->runtime->len; i++) {
-        (void)!trp_endpoint_post(endpoint, i, node_down_task, &down, sizeof(down));
-    }
-}
-
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason)
 {
-    node_down_t down = {uid, reason};
+    trp_node_down_t down = {uid, reason};
     for (uint32_t i = 0; i < runtime->len; i++) {
-        (void)!trp_runtime_post(runtime, i, node_down_task, &down, sizeof(down));
+        (void)!trp_runtime_post(runtime, i, trp_node_down_task, &down, sizeof(down));
+    }
+    trp_runtime_tell_callers(runtime, uid, reason);
+}
+
+void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason)
+{
+    if (runtime->callers.context != NULL) {
+        runtime->callers.node_down(runtime->callers.context, uid, reason);
     }
 }

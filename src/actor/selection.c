@@ -3,56 +3,102 @@
 
 #include "actor/selection.h"
 
+#include <stdatomic.h>
 #include <string.h>
 
 #include "actor/children.h"
 #include "actor/events.h"
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "actor/names.h"
 #include "actor/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
 
+/* What all branches of a selection share; in a body, so that the last one ends it. */
+typedef struct search {
+    _Atomic uint32_t branches; /* Under way. */
+    _Atomic bool has_match;    /* Somebody got the message. */
+    char pattern[];
+} search_t;
+
 /* What walks: the message, shared by all branches, and how much of the pattern is done. */
 typedef struct selection {
-    trp_body_t *body;    /* The user's message. */
-    trp_body_t *pattern; /* Zero-terminated text. */
+    trp_body_t *body;   /* The user's message. */
+    trp_body_t *search; /* A search_t. */
     uint64_t sender;
     size_t at; /* Where in the pattern the next component begins. */
 } selection_t;
+
+_Static_assert(offsetof(trp_body_t, data) % _Alignof(search_t) == 0, "a body can hold a search");
+
+static search_t *search_of(const selection_t *selection)
+{
+    return (search_t *)(void *)selection->search->data;
+}
 
 /* A selection without a match is one dropped message that names its pattern. */
 static void selection_unmatched(trp_dispatcher_t *d, const selection_t *selection)
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
-    const char *pattern = (const char *)selection->pattern->data;
+    const char *pattern = search_of(selection)->pattern;
     trp_text_escape(text, sizeof(text), pattern, strlen(pattern));
     d->user.made++;
     trp_dispatcher_drop(d, TROUPE_DROP_NO_MATCH, troupe_ref_none(),
                         trp_dispatcher_ref(d, selection->sender), selection->body->type, text);
 }
 
-static void selection_end(selection_t *selection)
+/* The last branch knows whether any had a match. */
+static void selection_end(trp_dispatcher_t *d, selection_t *selection)
 {
+    search_t *search = search_of(selection);
+    /* Release and acquire: the last one sees what the others found. */
+    if (atomic_fetch_sub_explicit(&search->branches, 1, memory_order_acq_rel) == 1 &&
+        !atomic_load_explicit(&search->has_match, memory_order_relaxed)) {
+        selection_unmatched(d, selection);
+    }
     trp_body_unref(selection->body);
-    trp_body_unref(selection->pattern);
+    trp_body_unref(selection->search);
+}
+
+/* Hands a branch over to an actor, whose children are next. */
+static void selection_go_on(trp_dispatcher_t *d, const selection_t *branch, uint64_t id)
+{
+    trp_message_t *message = trp_message_take(&d->endpoint.pool, 0, sizeof(*branch), true);
+    if (message == NULL) {
+        /* Nobody knows whom it would have reached; it is counted here. */
+        atomic_store_explicit(&search_of(branch)->has_match, true, memory_order_relaxed);
+        d->user.made++;
+        trp_dispatcher_drop(d, TROUPE_DROP_NO_MEMORY, trp_dispatcher_ref(d, id),
+                            trp_dispatcher_ref(d, branch->sender), branch->body->type, NULL);
+        return;
+    }
+    (void)trp_body_ref(branch->body);
+    (void)trp_body_ref(branch->search);
+    /* Relaxed: the caller has a branch itself. */
+    atomic_fetch_add_explicit(&search_of(branch)->branches, 1, memory_order_relaxed);
+    d->system.made++;
+    message->target = id;
+    message->sender = branch->sender;
+    message->type = TRP_SYSTEM_SELECT;
+    memcpy(trp_message_payload(message), branch, sizeof(*branch));
+    trp_route(d, message);
 }
 
 /* Sends a branch to one actor: the message itself when the pattern is used up. */
 static void selection_branch(trp_dispatcher_t *d, const selection_t *selection, uint64_t id,
                              size_t at)
 {
-    troupe_ref_t to = trp_dispatcher_ref(d, id);
-    if (selection->pattern->data[at] == '\0') {
-        (void)!trp_send_shared(d, to, selection->sender, selection->body);
+    search_t *search = search_of(selection);
+    if (search->pattern[at] == '\0') {
+        atomic_store_explicit(&search->has_match, true, memory_order_relaxed);
+        (void)!trp_send_shared(d, trp_dispatcher_ref(d, id), selection->sender, selection->body);
         return;
     }
     selection_t branch = *selection;
     branch.at = at;
-    (void)trp_body_ref(branch.body);
-    (void)trp_body_ref(branch.pattern);
-    trp_system_send(d, to, TRP_SYSTEM_SELECT, selection->sender, &branch, sizeof(branch));
+    selection_go_on(d, &branch, id);
 }
 
 /* The name of a child, as text; unnamed ones are "$<id>". */
@@ -72,25 +118,21 @@ void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t
     selection_t selection;
     TRP_ASSERT(message->size == sizeof(selection));
     memcpy(&selection, trp_message_payload(message), sizeof(selection));
-    const char *pattern = (const char *)selection.pattern->data;
-    const char *rest = pattern + selection.at;
-    char component[TROUPE_NAME_SIZE_MAX + 1];
+    const char *pattern = search_of(&selection)->pattern;
+    const char *component = pattern + selection.at;
+    const char *rest = component;
+    char name[TROUPE_NAME_SIZE_MAX + 1];
     size_t size = 0;
-    size_t matches = 0;
-    if (trp_names_component(&rest, component, &size) == TROUPE_OK && cell->extra != NULL) {
+    if (trp_names_component(&rest, name, &size) == TROUPE_OK && cell->extra != NULL) {
         uint32_t index = 0;
         uint64_t child = 0;
         while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {
             if (child_matches(d, cell, child, component)) {
-                matches++;
                 selection_branch(d, &selection, child, (size_t)(rest - pattern));
             }
         }
     }
-    if (matches == 0) {
-        selection_unmatched(d, &selection);
-    }
-    selection_end(&selection);
+    selection_end(d, &selection);
 }
 
 void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message)
@@ -98,8 +140,7 @@ void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message)
     selection_t selection;
     TRP_ASSERT(message->size == sizeof(selection));
     memcpy(&selection, trp_message_payload(message), sizeof(selection));
-    selection_unmatched(d, &selection);
-    selection_end(&selection);
+    selection_end(d, &selection);
     d->system.taken++;
     trp_message_free(&d->endpoint.pool, message);
 }
@@ -128,13 +169,13 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
     size_t size = strlen(pattern) + 1;
     trp_depot_t *depot = &d->endpoint.runtime->depot;
     selection->body = trp_body_new(depot, spec->size, false);
-    selection->pattern = trp_body_new(depot, size, false);
-    if (selection->body == NULL || selection->pattern == NULL) {
+    selection->search = trp_body_new(depot, sizeof(search_t) + size, false);
+    if (selection->body == NULL || selection->search == NULL) {
         if (selection->body != NULL) {
             trp_body_unref(selection->body);
         }
-        if (selection->pattern != NULL) {
-            trp_body_unref(selection->pattern);
+        if (selection->search != NULL) {
+            trp_body_unref(selection->search);
         }
         return TROUPE_EOVERLOAD;
     }
@@ -142,14 +183,17 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
     if (spec->size > 0) {
         memcpy(selection->body->data, spec->body, spec->size);
     }
-    memcpy(selection->pattern->data, pattern, size);
+    search_t *search = search_of(selection);
+    atomic_init(&search->branches, 1);
+    atomic_init(&search->has_match, false);
+    memcpy(search->pattern, pattern, size);
     selection->sender = spec->sender;
     selection->at = 1;
     return TROUPE_OK;
 }
 
 /* The top level has no parent actor: its names are few and all named. */
-static void selection_start(trp_dispatcher_t *d, selection_t *selection)
+static void selection_start(trp_dispatcher_t *d, const selection_t *selection)
 {
     const trp_runtime_t *runtime = d->endpoint.runtime;
     const struct {
@@ -159,30 +203,32 @@ static void selection_start(trp_dispatcher_t *d, selection_t *selection)
                 {"system", runtime->guardian_system},
                 {"temp", runtime->guardian_temp},
                 {"remote", runtime->guardian_remote}};
-    const char *pattern = (const char *)selection->pattern->data;
-    const char *rest = pattern + selection->at;
-    char component[TROUPE_NAME_SIZE_MAX + 1];
+    const char *pattern = search_of(selection)->pattern;
+    const char *component = pattern + selection->at;
+    const char *rest = component;
+    char name[TROUPE_NAME_SIZE_MAX + 1];
     size_t size = 0;
-    size_t matches = 0;
-    if (trp_names_component(&rest, component, &size) == TROUPE_OK) {
+    if (trp_names_component(&rest, name, &size) == TROUPE_OK) {
         for (size_t i = 0; i < TRP_ARRAY_LEN(tops); i++) {
             if (trp_names_match(component, tops[i].name)) {
-                matches++;
                 selection_branch(d, selection, tops[i].id, (size_t)(rest - pattern));
             }
         }
-    }
-    if (matches == 0) {
-        selection_unmatched(d, selection);
     }
 }
 
 troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern, troupe_type_t type,
                                    const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
     troupe_err_t err = pattern_check(pattern);
+    if (err == TROUPE_OK && body == NULL && size > 0) {
+        err = TROUPE_EINVAL;
+    }
     if (err != TROUPE_OK) {
         return err;
     }
@@ -193,7 +239,7 @@ troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern, tr
     err = selection_new(d, pattern, &spec, &selection);
     if (err == TROUPE_OK) {
         selection_start(d, &selection);
-        selection_end(&selection);
+        selection_end(d, &selection);
     }
     return err;
 }

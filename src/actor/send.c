@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/events.h"
+#include "actor/here.h"
 #include "base/assert.h"
 
 /* A call of memcpy costs more than a body of half a line. */
@@ -63,11 +64,16 @@ static troupe_err_t message_make_shared(trp_dispatcher_t *d, trp_body_t *body,
         return send_refused(d);
     }
     message->flags |= TRP_MESSAGE_SHARED;
-    message->size = (uint32_t)body->size;
+    message->size = trp_body_weight(body);
     message->type = body->type;
     memcpy(trp_message_payload(message), &body, sizeof(body));
     *ret_message = message;
     return TROUPE_OK;
+}
+
+static inline bool spec_lacks_body(const trp_letter_spec_t *spec)
+{
+    return spec->body == NULL && spec->size > 0;
 }
 
 static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
@@ -85,7 +91,7 @@ static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_lette
 
 troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
-    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size))) {
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
         return trp_send_misfit(d, spec);
     }
     if (TRP_UNLIKELY(spec->to.node != d->uid)) {
@@ -119,6 +125,7 @@ troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
+    err = err == TROUPE_OK && spec_lacks_body(spec) ? TROUPE_EINVAL : err;
     TRP_ASSERT(err != TROUPE_OK);
     troupe_drop_t reason = err == TROUPE_ETOOBIG ? TROUPE_DROP_OVERSIZE
                            : err == TROUPE_ETYPE ? TROUPE_DROP_UNKNOWN_TYPE
@@ -157,7 +164,7 @@ troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t send
 void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
-    message->flags &= (uint8_t)~TRP_MESSAGE_TIMER;
+    message->flags &= (uint8_t) ~(TRP_MESSAGE_TIMER | TRP_MESSAGE_FRAME);
     if (to.node == d->uid) {
         message->target = to.id;
         trp_route(d, message);
@@ -173,6 +180,7 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
         memcpy(&out.shared, out.data, sizeof(out.shared));
         out.data = NULL;
+        out.size = out.shared->size;
     }
     d->user.made--; /* The same message goes on: send_remote counts it again. */
     (void)send_remote(d, &out);
@@ -185,7 +193,8 @@ void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
     trp_message_t *copy = trp_pool_take(&d->endpoint.pool, message->shape & 15u, false);
     d->user.made++;
     if (copy == NULL) {
-        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), message->type, NULL);
+        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, trp_message_sender(d, message),
+                            message->type, NULL);
         return;
     }
     memcpy(copy, message, block);
@@ -210,9 +219,12 @@ static TRP_NOINLINE troupe_err_t tell_any(troupe_actor_t *self, troupe_ref_t to,
 troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
                          const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     if (TRP_UNLIKELY(to.node != d->uid || !trp_types_fits(d->types, type, size) ||
-                     size > TRP_INLINE_SIZE_MAX)) {
+                     size > TRP_INLINE_SIZE_MAX || (body == NULL && size > 0))) {
         return tell_any(self, to, type, body, size);
     }
     trp_message_t *message = trp_message_take(&d->endpoint.pool, 0, size, false);
@@ -228,25 +240,49 @@ troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t ty
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
-                                void **object)
+static troupe_err_t object_find_type(trp_dispatcher_t *d, troupe_type_t type, void *const *object,
+                                     const trp_type_t **ret_type)
 {
-    trp_dispatcher_t *d = self->dispatcher;
     const trp_type_t *found = trp_types_at(d->types, type.id);
     if (found == NULL) {
         return TROUPE_ETYPE;
     }
-    if (found->encode == NULL || object == NULL || *object == NULL) {
-        return TROUPE_EINVAL;
-    }
+    *ret_type = found;
+    return found->encode == NULL || object == NULL || *object == NULL ? TROUPE_EINVAL : TROUPE_OK;
+}
+
+/* The object stays the caller's until `free_object` is set. NULL without memory. */
+static trp_body_t *object_lend(trp_dispatcher_t *d, const trp_type_t *type, void *object)
+{
     trp_body_t *body = trp_body_new(&d->endpoint.runtime->depot, 0, false);
+    if (body == NULL) {
+        return NULL;
+    }
+    if (!trp_body_set_object(body, object, trp_type_weigh(type, object, 0))) {
+        trp_body_unref(body);
+        return NULL;
+    }
+    body->type = type->id;
+    return body;
+}
+
+troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                                void **object)
+{
+    const trp_type_t *found = NULL;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    troupe_err_t err = object_find_type(d, type, object, &found);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_body_t *body = object_lend(d, found, *object);
     if (body == NULL) {
         return send_refused(d);
     }
-    body->type = type.id;
-    body->is_object = true;
-    body->object = *object;
-    troupe_err_t err = trp_send_shared(d, to, self->id, body);
+    err = trp_send_shared(d, to, self->id, body);
     if (err == TROUPE_OK) {
         body->free_object = found->free_object;
         *object = NULL;
@@ -255,10 +291,37 @@ troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to, troupe_ty
     return err;
 }
 
+troupe_err_t troupe_body_create_object(troupe_actor_t *self, troupe_type_t type, void **object,
+                                       troupe_body_t **ret_body)
+{
+    const trp_type_t *found = NULL;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    troupe_err_t err = object_find_type(self->dispatcher, type, object, &found);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_body_t *body = object_lend(self->dispatcher, found, *object);
+    if (body == NULL) {
+        return memory_refused(self->dispatcher);
+    }
+    body->free_object = found->free_object;
+    *object = NULL;
+    *ret_body = body;
+    return TROUPE_OK;
+}
+
 troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type, const void *data,
                                 size_t size, troupe_body_t **ret_body)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
+    if ((data == NULL && size > 0) || ret_body == NULL) {
+        return TROUPE_EINVAL;
+    }
     if (!trp_types_fits(d->types, type, size)) {
         return trp_types_check(d->types, type, size);
     }
@@ -289,11 +352,17 @@ void troupe_body_unref(troupe_body_t **body)
 
 troupe_err_t troupe_tell_shared(troupe_actor_t *self, troupe_ref_t to, troupe_body_t *body)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     return body == NULL ? TROUPE_EINVAL : trp_send_shared(self->dispatcher, to, self->id, body);
 }
 
 troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     if (d->message == NULL) {
         return TROUPE_EAGAIN;
@@ -309,6 +378,9 @@ troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
 
 troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     troupe_ref_t to = troupe_sender(self);
     if (troupe_ref_is_none(to)) {
         return TROUPE_ENOENT;

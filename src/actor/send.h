@@ -27,7 +27,8 @@ troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
                              trp_body_t *body);
 
-/* Sends a cell on to another receiver, of any node, with its sender kept. Takes it over. */
+/* Sends a cell on to another receiver, of any node, with its sender kept. Takes it over. A client's frame
+ * is a plain message from then on: another session must not take it for its own client's. */
 void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to);
 
 /* Sends a copy of a message that is being handled, with its sender. */
@@ -41,10 +42,12 @@ static inline troupe_message_t trp_message_view(const trp_dispatcher_t *d, trp_m
         .body = trp_message_payload(message),
         .size = message->size,
         .type = {message->type},
+        .is_frame = (message->flags & TRP_MESSAGE_FRAME) != 0,
     };
     if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
         const trp_body_t *body = *(trp_body_t *const *)view.body;
         view.body = body->is_object ? body->object : trp_body_bytes(body);
+        view.size = body->size;
     }
     return view;
 }

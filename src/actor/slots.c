@@ -41,7 +41,7 @@ static bool slots_chunk_new(trp_slots_t *slots, uint32_t chunk_index)
         return false;
     }
     for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
-        chunk[i].generation = 1;
+        atomic_init(&chunk[i].generation, 1);
     }
     /* Release: pairs with the acquire in trp_slots_entry. */
     atomic_store_explicit(&slots->chunks[chunk_index], chunk, memory_order_release);
@@ -65,7 +65,8 @@ static uint32_t slots_take_freed(trp_slots_t *slots)
 {
     uint32_t slot = slots->free_first;
     if (slot != 0) {
-        slots->free_first = slots_at(slots, slot)->next_free;
+        slots->free_first =
+            atomic_load_explicit(&slots_at(slots, slot)->next, memory_order_relaxed);
         if (slots->free_first == 0) {
             slots->free_last = 0;
         }
@@ -85,7 +86,7 @@ troupe_err_t trp_slots_lease(trp_slots_t *slots, trp_lease_t *lease)
         if (slot == 0) {
             break;
         }
-        uint32_t generation = slots_at(slots, slot)->generation;
+        uint32_t generation = trp_slot_generation(slots_at(slots, slot));
         lease->ids[lease->len++] = trp_id_make(slots->dispatcher, slot, generation);
     }
     bool is_used_up = slots->fresh >= TRP_SLOTS_MAX;
@@ -99,11 +100,11 @@ troupe_err_t trp_slots_lease(trp_slots_t *slots, trp_lease_t *lease)
 /* With the mutex held. */
 static void slots_append(trp_slots_t *slots, uint32_t slot)
 {
-    slots_at(slots, slot)->next_free = 0;
+    atomic_store_explicit(&slots_at(slots, slot)->next, 0, memory_order_relaxed);
     if (slots->free_last == 0) {
         slots->free_first = slot;
     } else {
-        slots_at(slots, slots->free_last)->next_free = slot;
+        atomic_store_explicit(&slots_at(slots, slots->free_last)->next, slot, memory_order_relaxed);
     }
     slots->free_last = slot;
 }
@@ -127,15 +128,53 @@ static void slots_flush_freed(trp_slots_t *slots)
     slots->freed_len = 0;
 }
 
+/* ---- children without a name ----------------------------------------------------------------- */
+
+/* The parent's dispatcher and slot, with a bit that tells it from a slot number of the free list. */
+static uint32_t slots_parent_word(uint64_t parent)
+{
+    return (uint32_t)(parent >> 32) | TRP_SLOT_ASK;
+}
+
+void trp_slots_set_parent(trp_slot_t *entry, uint64_t parent)
+{
+    /* Release: who reads this sees the slot's present generation, too. */
+    atomic_store_explicit(&entry->next, slots_parent_word(parent), memory_order_release);
+}
+
+bool trp_slots_has_child(trp_slots_t *slots, uint64_t id, uint64_t parent)
+{
+    const trp_slot_t *entry = trp_slots_entry(slots, trp_id_slot(id));
+    if (entry == NULL || trp_id_generation(id) == 0) {
+        return false;
+    }
+    /* Acquire: pairs with slots_leave. Once the generation is there, the parent before it is gone; and if
+     * it is still there afterwards, the parent is not yet that of the next. */
+    uint32_t generation = atomic_load_explicit(&entry->generation, memory_order_acquire);
+    uint32_t word = atomic_load_explicit(&entry->next, memory_order_acquire);
+    return generation == trp_id_generation(id) && word == slots_parent_word(parent) &&
+           trp_slot_generation(entry) == generation;
+}
+
+/* ---- freeing --------------------------------------------------------------------------------- */
+
+/* The next generation; 0 when they are used up: no reference has that. */
+static uint32_t slots_leave(trp_slot_t *entry)
+{
+    uint32_t generation = trp_slot_generation(entry);
+    generation = generation == TRP_GENERATION_MAX ? 0 : generation + 1;
+    entry->actor = NULL;
+    atomic_store_explicit(&entry->next, 0, memory_order_relaxed);
+    /* Release: pairs with the acquire in trp_slots_has_child. */
+    atomic_store_explicit(&entry->generation, generation, memory_order_release);
+    return generation;
+}
+
 void trp_slots_free(trp_slots_t *slots, uint32_t slot)
 {
-    trp_slot_t *entry = slots_at(slots, slot);
-    entry->actor = NULL;
-    if (entry->generation == TRP_GENERATION_MAX) {
-        entry->generation = 0; /* Retired: no reference has generation 0. */
-        return;
+    if (slots_leave(slots_at(slots, slot)) == 0) {
+        return; /* Retired. */
     }
-    entry->generation++;
     slots->freed[slots->freed_len++] = slot;
     if (slots->freed_len == TRP_LEASE_LEN) {
         slots_flush_freed(slots);

@@ -3,7 +3,7 @@
 
 /* The slot table of a dispatcher: from the slot and generation of a reference to the actor.
  *
- *     chunks[slot >> 12] -> entries[slot & 4095] = {actor, generation, next free}
+ *     chunks[slot >> 12] -> entries[slot & 4095] = {actor, generation, next free or parent}
  *
  * Any thread may *lease* free slots (with their present generations) in batches, and so make a
  * reference to an actor of this dispatcher before the dispatcher has heard of it. A generation that is
@@ -11,8 +11,11 @@
  * ever known it. Freed slots go to the back of the free list with the next generation; a slot whose
  * generations are used up is retired.
  *
+ * An actor without a name is called by its id, and not in the directory. Its entry says whose child it is,
+ * in the word that a free one has for the list: a parent outlives its children, so its slot is enough.
+ *
  * Thread rule: look-up, bind and free belong to the owner dispatcher; leasing takes the mutex. The free
- * list's links are only touched under the mutex, `actor` and `generation` only by the owner. */
+ * list's links are only touched under the mutex, `actor` only by the owner. Any thread may ask for a child. */
 
 #ifndef TROUPE_ACTOR_SLOTS_H
 #define TROUPE_ACTOR_SLOTS_H
@@ -35,8 +38,8 @@
 
 typedef struct trp_slot {
     troupe_actor_t *actor;
-    uint32_t generation;
-    uint32_t next_free; /* Slot number; 0 ends the list. */
+    _Atomic uint32_t generation;
+    _Atomic uint32_t next; /* Free: slot number; 0 ends the list. Else see trp_slots_set_parent. */
 } trp_slot_t;
 
 typedef struct trp_slots {
@@ -76,6 +79,16 @@ static inline trp_slot_t *trp_slots_entry(trp_slots_t *slots, uint32_t slot)
         atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
     return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
 }
+
+static inline uint32_t trp_slot_generation(const trp_slot_t *entry)
+{
+    return atomic_load_explicit(&entry->generation, memory_order_relaxed);
+}
+
+/* Notes whose child an actor without a name is. Owner, when it binds the slot. */
+void trp_slots_set_parent(trp_slot_t *entry, uint64_t parent);
+/* Whether `id` is an actor without a name that lives, and a child of `parent`. Any thread. */
+bool trp_slots_has_child(trp_slots_t *slots, uint64_t id, uint64_t parent);
 
 /* Frees the slot of an actor that has ended: its references are stale from now on. Owner. */
 void trp_slots_free(trp_slots_t *slots, uint32_t slot);

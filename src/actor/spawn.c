@@ -9,6 +9,7 @@
 #include "actor/deliver.h"
 #include "actor/events.h"
 #include "actor/extra.h"
+#include "actor/here.h"
 #include "actor/unborn.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -213,7 +214,7 @@ static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *or
 {
     trp_slot_t *entry = trp_slots_entry(&d->slots, trp_id_slot(order->id));
     TRP_ASSERT(entry != NULL && entry->actor == NULL);
-    TRP_ASSERT(entry->generation == trp_id_generation(order->id));
+    TRP_ASSERT(trp_slot_generation(entry) == trp_id_generation(order->id));
     troupe_actor_t *cell = cell_new(d, order);
     if (cell == NULL) {
         return TROUPE_ENOMEM;
@@ -224,6 +225,9 @@ static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *or
     }
     trp_free(order->large_args);
     entry->actor = cell;
+    if (!order->is_named) {
+        trp_slots_set_parent(entry, order->parent);
+    }
     d->actors++;
     d->spawned++;
     if (TRP_UNLIKELY(d->unborn->messages > 0)) {
@@ -280,41 +284,19 @@ static void lease_return(trp_dispatcher_t *d, uint64_t id)
     lease->ids[lease->len++] = id;
 }
 
-static const trp_group_t *group_find(const trp_runtime_t *runtime, const char *name)
+/* What runs on the system's dispatcher keeps the node alive, and must not wait for actors of the program. All
+ * guardians live there, so a child of theirs that is to be beside them is that of a plain thread. */
+static troupe_err_t place_choose(trp_dispatcher_t *d, const troupe_actor_t *parent,
+                                 const troupe_spawn_options_t *options, uint32_t *ret_index)
 {
-    for (uint32_t i = 0; i < runtime->groups_len; i++) {
-        if (strcmp(runtime->groups[i].name, name) == 0) {
-            return &runtime->groups[i];
-        }
-    }
-    return NULL;
-}
-
-static troupe_err_t place_choose(trp_dispatcher_t *d, const troupe_spawn_options_t *options,
-                                 uint32_t *ret_index)
-{
-    uint32_t place = options == NULL ? TROUPE_PLACE_DEFAULT : options->place;
-    if (place == TROUPE_PLACE_SAME) {
-        *ret_index = d->index;
-        return TROUPE_OK;
-    }
     const trp_runtime_t *runtime = d->endpoint.runtime;
-    const trp_group_t *group = options == NULL || options->group == NULL
-                                   ? &runtime->groups[0]
-                                   : group_find(runtime, options->group);
-    if (group == NULL) {
-        return TROUPE_ENOENT;
+    uint32_t system = trp_runtime_system_index(runtime);
+    troupe_err_t err = trp_groups_choose(&d->groups, options, ret_index);
+    if (err == TROUPE_OK && *ret_index == system &&
+        (d->index != system || parent->id == runtime->guardian_user)) {
+        return TROUPE_EPERM;
     }
-    if (place == TROUPE_PLACE_DEFAULT) {
-        *ret_index = group->first + d->place_next++ % group->len;
-        return TROUPE_OK;
-    }
-    uint32_t wanted = place - TROUPE_PLACE(0);
-    if (wanted >= group->len) {
-        return TROUPE_ENOENT;
-    }
-    *ret_index = group->first + wanted;
-    return TROUPE_OK;
+    return err;
 }
 
 /* A parent has a name node of its own, since its children's names point to it. */
@@ -428,7 +410,7 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
         err = parent_prepare(d, parent);
     }
     if (err == TROUPE_OK) {
-        err = place_choose(d, options, &index);
+        err = place_choose(d, parent, options, &index);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -440,6 +422,9 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
     err = trp_spawn_lease(d, index, &order.id);
     if (err != TROUPE_OK) {
         return err;
+    }
+    if (waiter != NULL) { /* As soon as the order is sent, the waiter may be told and gone. */
+        waiter->ref = trp_dispatcher_ref(d, order.id);
     }
     err = order_fill(d, parent, options, waiter, &order);
     if (err != TROUPE_OK) {
@@ -455,7 +440,8 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
 troupe_err_t troupe_spawn(troupe_actor_t *self, const troupe_behavior_t *behavior,
                           const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
 {
-    return trp_spawn(self, behavior, options, NULL, ret_ref);
+    return trp_is_here(self) ? trp_spawn(self, behavior, options, NULL, ret_ref)
+                             : trp_here_error(self);
 }
 
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,

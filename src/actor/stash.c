@@ -3,6 +3,7 @@
 
 #include "actor/stash.h"
 
+#include "actor/here.h"
 #include "actor/mailbox.h"
 
 void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
@@ -52,6 +53,9 @@ void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* The handled message still counts against the bounds as long as it is in its callback. */
 troupe_err_t troupe_stash(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     if (d->message == NULL) {
         return TROUPE_EAGAIN;
@@ -76,5 +80,8 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
 /* A message that is stashed in the same callback is put aside after it, and so stays there. */
 void troupe_unstash_all(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_stash_unstash(self->dispatcher, self);
 }

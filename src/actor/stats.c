@@ -6,28 +6,17 @@
 
 #include <troupe/stats.h>
 
-#include <errno.h>
-#include <pthread.h>
-#include <string.h>
-#include <time.h>
-
+#include "actor/census.h"
 #include "actor/deliver.h"
 #include "actor/extra.h"
 #include "actor/outside.h"
 #include "actor/unborn.h"
 #include "base/clock.h"
-#include "base/memory.h"
 
-/* Shared by the caller and the dispatchers; the last one frees it, since a dispatcher may answer after
- * the caller has given up. */
-typedef struct census {
-    pthread_mutex_t mutex;
-    pthread_cond_t answered;
-    uint32_t waiting;
-    uint32_t refs;
-    bool is_abandoned; /* The node ended meanwhile. */
+typedef struct stats_census {
+    trp_census_t base;
     troupe_stats_t sum;
-} census_t;
+} stats_census_t;
 
 /* ---- walking --------------------------------------------------------------------------------- */
 
@@ -92,7 +81,10 @@ static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
         uint32_t ready = channel == NULL ? 0 : trp_channel_poll(channel);
         for (uint32_t i = 0; i < ready; i++) {
-            count_message(stats, trp_channel_peek(channel, i));
+            const trp_message_t *message = trp_channel_peek(channel, i);
+            if (message != NULL) {
+                count_message(stats, message);
+            }
         }
     }
     for (uint32_t to = 0; to < runtime->len; to++) {
@@ -128,97 +120,13 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
 
 /* ---- asking the dispatchers ------------------------------------------------------------------ */
 
-static void census_unref(census_t *census)
+static void stats_visit(trp_census_t *census, trp_dispatcher_t *d)
 {
-    pthread_mutex_lock(&census->mutex);
-    bool is_last = --census->refs == 0;
-    pthread_mutex_unlock(&census->mutex);
-    if (is_last) {
-        (void)pthread_cond_destroy(&census->answered);
-        (void)pthread_mutex_destroy(&census->mutex);
-        trp_free(census);
-    }
-}
-
-static void census_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    census_t *census = NULL;
-    (void)size;
-    memcpy(&census, payload, sizeof(census));
-    pthread_mutex_lock(&census->mutex);
-    count_dispatcher(&census->sum, d);
-    census->waiting--;
-    pthread_cond_signal(&census->answered);
-    pthread_mutex_unlock(&census->mutex);
-    census_unref(census);
-}
-
-static void census_abandon(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    census_t *census = NULL;
-    (void)d;
-    (void)size;
-    memcpy(&census, payload, sizeof(census));
-    pthread_mutex_lock(&census->mutex);
-    census->is_abandoned = true;
-    pthread_cond_signal(&census->answered);
-    pthread_mutex_unlock(&census->mutex);
-    census_unref(census);
-}
-
-static census_t *census_new(void)
-{
-    census_t *census = trp_calloc(1, sizeof(*census));
-    pthread_condattr_t attributes;
-    if (census == NULL) {
-        return NULL;
-    }
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_mutex_init(&census->mutex, NULL);
-    (void)pthread_cond_init(&census->answered, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
-    census->refs = 1;
-    return census;
-}
-
-static troupe_err_t census_post(trp_runtime_t *runtime, census_t *census)
-{
-    for (uint32_t i = 0; i < runtime->len; i++) {
-        pthread_mutex_lock(&census->mutex);
-        census->refs++;
-        census->waiting++;
-        pthread_mutex_unlock(&census->mutex);
-        trp_task_t task = {census_task, census_abandon, &census, sizeof(census)};
-        troupe_err_t err = trp_runtime_post_task(runtime, i, &task);
-        if (err != TROUPE_OK) {
-            pthread_mutex_lock(&census->mutex);
-            census->refs--;
-            census->waiting--;
-            pthread_mutex_unlock(&census->mutex);
-            return err;
-        }
-    }
-    return TROUPE_OK;
-}
-
-static troupe_err_t census_wait(census_t *census, uint64_t deadline_ns)
-{
-    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    pthread_mutex_lock(&census->mutex);
-    while (census->waiting > 0 && !census->is_abandoned && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&census->answered, &census->mutex, &deadline);
-    }
-    troupe_err_t err = census->waiting > 0 ? TROUPE_ETIMEOUT : TROUPE_OK;
-    err = census->is_abandoned ? TROUPE_ESTOPPED : err;
-    pthread_mutex_unlock(&census->mutex);
-    return err;
+    count_dispatcher(&((stats_census_t *)census)->sum, d);
 }
 
 /* What belongs to no dispatcher. */
-static void add_outside(trp_runtime_t *runtime, troupe_stats_t *stats)
+static troupe_err_t add_outside(trp_runtime_t *runtime, uint64_t deadline_ns, troupe_stats_t *stats)
 {
     uint64_t refused = atomic_load_explicit(&runtime->outside_refused, memory_order_relaxed);
     stats->user.made += refused;
@@ -226,10 +134,12 @@ static void add_outside(trp_runtime_t *runtime, troupe_stats_t *stats)
     stats->user.made += atomic_load_explicit(&runtime->outside_made, memory_order_relaxed);
     stats->system.made += atomic_load_explicit(&runtime->outside_made_system, memory_order_relaxed);
     stats->pool_bytes = atomic_load_explicit(&runtime->depot.used, memory_order_relaxed);
+    stats->pool_kept_bytes = trp_depot_kept(&runtime->depot);
     stats->dispatchers = runtime->len;
-    if (runtime->remote.account != NULL) {
-        runtime->remote.account(runtime->remote.context, &stats->user, &stats->system);
-    }
+    const trp_remote_port_t *remote = &runtime->remote;
+    return remote->account == NULL
+               ? TROUPE_OK
+               : remote->account(remote->context, deadline_ns, &stats->user, &stats->system);
 }
 
 troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_stats_t *ret_stats)
@@ -241,21 +151,19 @@ troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_
     if (trp_outside_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
-    census_t *census = census_new();
+    stats_census_t *census = trp_census_new(sizeof(*census), stats_visit, NULL);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = census_post(runtime, census);
+    uint64_t deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
+    troupe_err_t err = trp_census_take(&census->base, runtime, deadline_ns);
     if (err == TROUPE_OK) {
-        err = census_wait(census, trp_clock_now() + timeout_ms * TRP_NS_PER_MS);
+        err = add_outside(runtime, deadline_ns, &census->sum);
     }
     if (err == TROUPE_OK) {
-        pthread_mutex_lock(&census->mutex);
         *ret_stats = census->sum;
-        pthread_mutex_unlock(&census->mutex);
         ret_stats->size = sizeof(*ret_stats);
-        add_outside(runtime, ret_stats);
     }
-    census_unref(census);
+    trp_census_unref(&census->base);
     return err;
 }

@@ -6,8 +6,8 @@
 #include "actor/children.h"
 #include "actor/deliver.h"
 #include "actor/life.h"
+#include "actor/restarts.h"
 #include "base/assert.h"
-#include "base/clock.h"
 #include "base/memory.h"
 
 static trp_restarts_t *restarts_of(trp_table_entry_t *entry)
@@ -17,17 +17,23 @@ static trp_restarts_t *restarts_of(trp_table_entry_t *entry)
 
 /* ---- a child's history ----------------------------------------------------------------------- */
 
-static trp_restarts_t *restarts_find(trp_extra_t *extra, uint64_t child)
+/* All-for-one restarts all children at once: that is one restart, in one history. */
+static uint64_t restarts_key(const trp_extra_t *extra, uint64_t child)
+{
+    return extra->supervision.all_for_one ? 0 : child;
+}
+
+static trp_restarts_t *restarts_find(trp_extra_t *extra, uint64_t key)
 {
     if (!extra->has_restarts) {
         return NULL;
     }
-    return restarts_of(trp_table_find(&extra->restarts, &child, sizeof(child)));
+    return restarts_of(trp_table_find(&extra->restarts, &key, sizeof(key)));
 }
 
-static trp_restarts_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t child)
+static trp_restarts_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t key)
 {
-    trp_restarts_t *restarts = restarts_find(extra, child);
+    trp_restarts_t *restarts = restarts_find(extra, key);
     if (restarts != NULL) {
         return restarts;
     }
@@ -39,7 +45,7 @@ static trp_restarts_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extra, uin
     if (restarts == NULL) {
         return NULL;
     }
-    restarts->child = child;
+    restarts->child = key;
     if (trp_table_add(&extra->restarts, &restarts->entry, &restarts->child,
                       sizeof(restarts->child)) != TROUPE_OK) {
         trp_free(restarts);
@@ -48,14 +54,20 @@ static trp_restarts_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extra, uin
     return restarts;
 }
 
+static void restarts_forget(trp_extra_t *extra, trp_restarts_t *restarts)
+{
+    trp_table_remove(&extra->restarts, &restarts->entry);
+    trp_restarts_fini(restarts);
+    trp_free(restarts);
+}
+
 void trp_supervise_fini(trp_extra_t *extra)
 {
     if (!extra->has_restarts) {
         return;
     }
     TRP_TABLE_FOREACH (entry, &extra->restarts) {
-        trp_table_remove(&extra->restarts, entry);
-        trp_free(restarts_of(entry));
+        restarts_forget(extra, restarts_of(entry));
     }
     trp_table_fini(&extra->restarts);
     extra->has_restarts = false;
@@ -70,55 +82,39 @@ static troupe_supervision_t supervision_of(const trp_extra_t *extra)
     wish.directive = (int)wish.directive == 0 ? TROUPE_RESTART : wish.directive;
     wish.restarts_max = wish.restarts_max == 0 ? TRP_RESTARTS_MAX_DEFAULT : wish.restarts_max;
     wish.window_ms = wish.window_ms == 0 ? TRP_WINDOW_MS_DEFAULT : wish.window_ms;
+    wish.backoff_max_ms =
+        wish.backoff_max_ms == 0 ? TRP_BACKOFF_MAX_MS_DEFAULT : wish.backoff_max_ms;
+    if (wish.backoff_max_ms < wish.backoff_min_ms) {
+        wish.backoff_max_ms = wish.backoff_min_ms;
+    }
     return wish;
 }
 
-static uint64_t backoff_ns(const troupe_supervision_t *wish, uint32_t streak)
-{
-    uint64_t delay_ms = wish->backoff_min_ms;
-    for (uint32_t i = 1; i < streak && delay_ms < wish->backoff_max_ms; i++) {
-        delay_ms *= 2;
-    }
-    if (wish->backoff_max_ms != 0 && delay_ms > wish->backoff_max_ms) {
-        delay_ms = wish->backoff_max_ms;
-    }
-    return trp_clock_from_ms(delay_ms);
-}
-
-/* Counts a restart; false when the child had too many within the window. */
+/* Books a restart; false when there were too many within the window. */
 static bool restart_allowed(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t child,
                             uint64_t *ret_delay_ns)
 {
     troupe_supervision_t wish = supervision_of(extra);
-    trp_restarts_t *restarts = restarts_get(d, extra, child);
-    if (restarts == NULL) {
+    trp_restarts_t *restarts = restarts_get(d, extra, restarts_key(extra, child));
+    if (restarts == NULL || !trp_restarts_add(restarts, &wish, d->now)) {
         return false;
     }
-    uint64_t window_ns = trp_clock_from_ms(wish.window_ms);
-    if (restarts->count == 0 || d->now - restarts->window_start_ns > window_ns) {
-        restarts->window_start_ns = d->now;
-        restarts->count = 0;
-        restarts->streak = 0;
-    }
-    if (restarts->count >= wish.restarts_max) {
-        return false;
-    }
-    restarts->count++;
-    restarts->streak++;
-    *ret_delay_ns = backoff_ns(&wish, restarts->streak);
+    *ret_delay_ns = trp_restarts_delay(restarts, &wish, d->now, &d->random);
     return true;
 }
 
 static troupe_directive_t decide(trp_dispatcher_t *d, troupe_actor_t *cell,
                                  const trp_child_failed_t *failed)
 {
-    const trp_restarts_t *restarts = restarts_find(cell->extra, failed->child);
-    troupe_directive_t directive = supervision_of(cell->extra).directive;
+    troupe_supervision_t wish = supervision_of(cell->extra);
+    troupe_directive_t directive = wish.directive;
     if (cell->behavior->supervise != NULL && (cell->flags & TRP_CELL_NO_INIT) == 0) {
+        trp_restarts_t *restarts =
+            restarts_find(cell->extra, restarts_key(cell->extra, failed->child));
         troupe_failure_t failure = {
             .child = trp_dispatcher_ref(d, failed->child),
             .error = (troupe_err_t)failed->error,
-            .restart_count = restarts == NULL ? 0 : restarts->count,
+            .restart_count = restarts == NULL ? 0 : trp_restarts_count(restarts, &wish, d->now),
         };
         directive = cell->behavior->supervise(cell, cell->state, &failure);
     }
@@ -195,7 +191,9 @@ void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_fa
     }
     uint64_t delay_ns = 0;
     troupe_directive_t directive = decide(d, cell, failed);
-    if (directive == TROUPE_RESTART && !restart_allowed(d, extra, failed->child, &delay_ns)) {
+    bool is_joining = extra->verdict.token != 0; /* A sibling's failure is being dealt with. */
+    if (directive == TROUPE_RESTART && !is_joining &&
+        !restart_allowed(d, extra, failed->child, &delay_ns)) {
         directive = TROUPE_STOP;
     }
     if (directive == TROUPE_ESCALATE) {
@@ -207,7 +205,7 @@ void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_fa
         child_tell(d, cell, failed->child, directive, delay_ns);
         return;
     }
-    if (extra->verdict.token != 0) { /* A sibling's failure is being dealt with: one answer more. */
+    if (is_joining) { /* One answer more. */
         if ((extra->children.marks[failed->child_index] & TRP_CHILD_AWAITED) == 0) {
             return;
         }
@@ -237,10 +235,10 @@ void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64
                                bool was_awaited)
 {
     trp_extra_t *extra = cell->extra;
-    trp_restarts_t *restarts = restarts_find(extra, child);
-    if (restarts != NULL) {
-        trp_table_remove(&extra->restarts, &restarts->entry);
-        trp_free(restarts);
+    uint64_t key = restarts_key(extra, child);
+    trp_restarts_t *restarts = restarts_find(extra, key);
+    if (restarts != NULL && (key != 0 || extra->children.alive == 0)) {
+        restarts_forget(extra, restarts);
     }
     if (was_awaited && extra->verdict.token != 0) {
         verdict_answered(d, cell);

@@ -11,6 +11,7 @@
 
 #define TRP_RESTARTS_MAX_DEFAULT 10u
 #define TRP_WINDOW_MS_DEFAULT 60000u
+#define TRP_BACKOFF_MAX_MS_DEFAULT 60000u
 #define TRP_RESTARTS_LEN_MAX (1u << 24) /* Children with a history of restarts. */
 
 /* A child failed: decides and tells it, or all of them. Inside an activation of the parent. */

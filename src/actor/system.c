@@ -67,6 +67,15 @@ static void take_resume(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+/* A parent that ends, or whose child has failed, sends the same message as whoever means it. */
+static void take_kill(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    const troupe_ref_t killer = trp_message_sender(d, message);
+    if (killer.node != d->uid || killer.id != cell->parent) {
+        cell->flags |= TRP_CELL_KILLED;
+    }
+}
+
 /* One that is stopped for its failure says so. */
 static void take_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
@@ -102,6 +111,9 @@ troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_mess
     d->system.taken++;
     switch ((trp_system_kind_t)message->type) {
     case TRP_SYSTEM_KILL:
+        take_kill(d, cell, message);
+        take_end(d, cell);
+        return TROUPE_OK;
     case TRP_SYSTEM_POISON:
         take_end(d, cell);
         return TROUPE_OK;
@@ -129,6 +141,10 @@ troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_mess
     case TRP_SYSTEM_SELECT:
         trp_selection_take(d, cell, message);
         return TROUPE_OK;
+    case TRP_SYSTEM_CLIENT_ENDED:
+        return trp_signal(d, cell, TROUPE_SIGNAL_CLIENT_ENDED, troupe_ref_none(), TROUPE_OK);
+    case TRP_SYSTEM_DRAINED:
+        return trp_signal(d, cell, TROUPE_SIGNAL_DRAINED, troupe_ref_none(), TROUPE_OK);
     default:
         TRP_ASSERT(message->type < TRP_SYSTEM_KIND_LEN);
         return TROUPE_OK;

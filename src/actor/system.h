@@ -18,6 +18,7 @@ typedef enum trp_system_kind {
     /* Acted on as they are delivered. */
     TRP_SYSTEM_WATCH, /* The sender wants to be told of the target's end. */
     TRP_SYSTEM_UNWATCH,
+    TRP_SYSTEM_GAUGE,       /* Others want to know how full the target's mailbox is. */
     TRP_SYSTEM_CHILD_ENDED, /* Body: trp_child_ended_t. Then queued as a signal. */
     /* Overtake the mailbox. */
     TRP_SYSTEM_KILL,
@@ -28,10 +29,12 @@ typedef enum trp_system_kind {
     TRP_SYSTEM_CHILD_FAILED, /* Body: trp_child_failed_t. */
     /* Keep their place. */
     TRP_SYSTEM_POISON,
-    TRP_SYSTEM_TERMINATED, /* Body: trp_terminated_t. */
-    TRP_SYSTEM_ASK_FAILED, /* To an ask. Body: uint64_t troupe_err_t. */
-    TRP_SYSTEM_OFFLOADED,  /* Body: trp_job_t pointer. */
-    TRP_SYSTEM_SELECT,     /* Body: a selection's rest of the path and its message. */
+    TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
+    TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
+    TRP_SYSTEM_OFFLOADED,    /* Body: trp_job_t pointer. */
+    TRP_SYSTEM_SELECT,       /* Body: a selection's rest of the path and its message. */
+    TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
+    TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */
     TRP_SYSTEM_KIND_LEN,
 } trp_system_kind_t;
 

@@ -8,6 +8,7 @@
 #include <troupe/timer.h>
 
 #include "actor/deliver.h"
+#include "actor/here.h"
 #include "actor/life.h"
 #include "actor/mailbox.h"
 #include "actor/send.h"
@@ -146,6 +147,9 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t wish, co
 {
     trp_dispatcher_t *d = self->dispatcher;
     troupe_err_t err = timer_check(self, wish.type, wish.size);
+    if (err == TROUPE_OK && body == NULL && wish.size > 0) {
+        err = TROUPE_EINVAL;
+    }
     if (err != TROUPE_OK) {
         return err;
     }
@@ -175,6 +179,9 @@ static troupe_err_t timer_start(troupe_actor_t *self, trp_actor_timer_t wish, co
 troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
                                troupe_type_t type, const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     uint64_t now = trp_dispatcher_now(self->dispatcher);
     uint64_t due_ns = trp_clock_add(now, trp_clock_from_ms(delay_ms));
     trp_actor_timer_t wish = {.key = key, .due_ns = due_ns, .type = type, .size = size};
@@ -184,6 +191,9 @@ troupe_err_t troupe_timer_once(troupe_actor_t *self, uint64_t key, uint64_t dela
 troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
                                 troupe_type_t type, const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     if (period_ms == 0) {
         return TROUPE_EINVAL;
     }
@@ -199,6 +209,9 @@ troupe_err_t troupe_timer_every(troupe_actor_t *self, uint64_t key, uint64_t per
 
 bool troupe_timer_cancel(troupe_actor_t *self, uint64_t key)
 {
+    if (!trp_is_here(self)) {
+        return false;
+    }
     trp_actor_timer_t *timer = timer_find(self, key);
     if (timer == NULL) {
         return false;
@@ -209,6 +222,9 @@ bool troupe_timer_cancel(troupe_actor_t *self, uint64_t key)
 
 bool troupe_timer_is_active(const troupe_actor_t *self, uint64_t key)
 {
+    if (!trp_is_here(self)) {
+        return false;
+    }
     return timer_find(self, key) != NULL;
 }
 
@@ -226,6 +242,9 @@ static void keyed_cancel_all(trp_dispatcher_t *d, trp_extra_t *extra)
 
 void troupe_timer_cancel_all(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     if (self->extra != NULL) {
         keyed_cancel_all(self->dispatcher, self->extra);
     }
@@ -277,6 +296,9 @@ void trp_idle_expired(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 troupe_err_t troupe_receive_timeout(troupe_actor_t *self, uint64_t timeout_ms)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     trp_extra_t *extra = trp_extra_get(self);
     if (extra == NULL) {

@@ -51,7 +51,9 @@ void trp_types_fini(trp_types_t *types)
 {
     uint32_t len = atomic_load_explicit(&types->len, memory_order_relaxed);
     for (uint32_t i = 1; i < len; i++) {
-        trp_table_remove(&types->by_name, &types->types[i]->entry);
+        if (!types->types[i]->is_local) {
+            trp_table_remove(&types->by_name, &types->types[i]->entry);
+        }
         type_free(types->types[i]);
     }
     trp_table_fini(&types->by_name);
@@ -70,7 +72,7 @@ static troupe_err_t options_check(const troupe_type_options_t *options)
         return TROUPE_EINVAL;
     }
     if (has_codec != (options->decode != NULL) || has_codec != (options->free_object != NULL) ||
-        (has_codec && options->fixed_size != 0)) {
+        (has_codec && options->fixed_size != 0) || (!has_codec && options->weigh != NULL)) {
         return TROUPE_EINVAL;
     }
     return TROUPE_OK;
@@ -81,7 +83,8 @@ static bool type_equals(const trp_type_t *type, const troupe_type_options_t *opt
 {
     return type->version == options->version && type->size_max == size_max &&
            type->fixed_size == options->fixed_size && type->encode == options->encode &&
-           type->decode == options->decode && type->free_object == options->free_object;
+           type->decode == options->decode && type->free_object == options->free_object &&
+           type->layout == options->layout && type->weigh == options->weigh;
 }
 
 static trp_type_t *type_new(const troupe_type_options_t *options, size_t size_max)
@@ -101,6 +104,8 @@ static trp_type_t *type_new(const troupe_type_options_t *options, size_t size_ma
     type->encode = options->encode;
     type->decode = options->decode;
     type->free_object = options->free_object;
+    type->layout = options->layout;
+    type->weigh = options->weigh;
     return type;
 }
 
@@ -111,7 +116,9 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type)
     if (id >= TROUPE_TYPES_MAX) {
         return TROUPE_EFULL;
     }
-    troupe_err_t err = trp_table_add(&types->by_name, &type->entry, type->name, strlen(type->name));
+    troupe_err_t err = type->is_local ? TROUPE_OK
+                                      : trp_table_add(&types->by_name, &type->entry, type->name,
+                                                      strlen(type->name));
     if (err != TROUPE_OK) {
         return err;
     }
@@ -156,6 +163,26 @@ troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t 
         type_free(type);
     }
     return err;
+}
+
+troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,
+                                      troupe_type_t *ret_type)
+{
+    const troupe_type_options_t options = {.size = sizeof(options), .name = name};
+    trp_type_t *type = type_new(&options, size_max);
+    if (type == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    type->is_local = true;
+    pthread_mutex_lock(&types->mutex);
+    troupe_err_t err = types_add(types, type);
+    pthread_mutex_unlock(&types->mutex);
+    if (err != TROUPE_OK) {
+        type_free(type);
+        return err;
+    }
+    ret_type->id = type->id;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,

@@ -26,7 +26,10 @@ typedef struct trp_type {
     troupe_encode_fn encode;
     troupe_decode_fn decode;
     troupe_free_fn free_object;
+    troupe_weigh_fn weigh;         /* NULL: nobody knows. */
+    const troupe_layout_t *layout; /* Of a contract's message; else NULL. */
     uint16_t id;
+    bool is_local; /* Nobody finds it by its name. */
 } trp_type_t;
 
 /* What sending has to know, in one load: `len` sizes from size_min on fit; 0: none does. */
@@ -48,6 +51,9 @@ troupe_err_t trp_types_init(trp_types_t *types, uint64_t seed);
 void trp_types_fini(trp_types_t *types);
 troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
                                 troupe_type_t *ret_type);
+/* A type of bytes that nobody finds by its name: neither another node nor people can send it. */
+troupe_err_t trp_types_register_local(trp_types_t *types, const char *name, size_t size_max,
+                                      troupe_type_t *ret_type);
 troupe_err_t trp_types_find(trp_types_t *types, const char *name, size_t size,
                             troupe_type_t *ret_type);
 
@@ -56,6 +62,12 @@ static inline const trp_type_t *trp_types_at(trp_types_t *types, uint16_t id)
 {
     /* Acquire: pairs with the release at registration. */
     return id < atomic_load_explicit(&types->len, memory_order_acquire) ? types->types[id] : NULL;
+}
+
+/* Bytes that an object counts for; `known` when its type can't tell. */
+static inline size_t trp_type_weigh(const trp_type_t *type, const void *object, size_t known)
+{
+    return type->weigh != NULL ? type->weigh(object) : known;
 }
 
 /* Why a body of `size` bytes does not fit the type: ETYPE, ETOOBIG, EINVAL; OK when it does. */

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "actor/deliver.h"
+#include "actor/far_watch.h"
+#include "actor/here.h"
 #include "actor/life.h"
 #include "actor/slots.h"
 #include "actor/system.h"
@@ -13,6 +15,9 @@
 #include "base/memory.h"
 
 #define WATCHING_MAX (1u << 22) /* Of one actor. */
+/* How often to look whether a link has room again, and how much is said at once then. */
+#define FAR_LOOK_NS (50 * TRP_NS_PER_MS)
+#define FAR_TURN_LEN_MAX 16384u
 
 /* What one actor watches. */
 typedef struct trp_watching {
@@ -75,7 +80,123 @@ void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
     }
 }
 
+/* ---- to other nodes -------------------------------------------------------------------------- */
+
+/* While the link takes what it is given, each WATCH and UNWATCH is a message. When a node is slow, or away,
+ * the first one for a pair of watcher and watched waits in the link, in its place among the mail. From then
+ * on only the last word is kept, and said once there is room: however often an actor changes its mind, there
+ * is one message and one entry for the pair, and none is lost. */
+
+/* Whether what is given to the link now would wait there. */
+static bool far_is_waiting(trp_dispatcher_t *d, uint64_t node)
+{
+    const trp_remote_port_t *port = &d->endpoint.runtime->remote;
+    return port->is_waiting != NULL && port->is_waiting(port->context, d, node);
+}
+
+/* False: there is no room, and it has to be said later. */
+static bool far_say(trp_dispatcher_t *d, const trp_far_key_t *key, trp_system_kind_t kind)
+{
+    troupe_drop_t reason = trp_system_offer(d, key->who, kind, key->watcher, (trp_view_t){NULL, 0});
+    if (reason == TROUPE_DROP_LEN) {
+        return true;
+    }
+    if (reason == TROUPE_DROP_LINK_QUEUE_FULL || reason == TROUPE_DROP_NO_MEMORY) {
+        return false;
+    }
+    d->system.made++;
+    trp_dispatcher_drop_system(d, reason);
+    if (kind == TRP_SYSTEM_WATCH) { /* Nobody else will tell of an end. */
+        tell_terminated(d, trp_dispatcher_ref(d, key->watcher), key->who, trp_drop_error(reason));
+    }
+    return true;
+}
+
+/* Says what is unsaid as long as there is room. Returns whether that was all. */
+static bool far_catch_up(trp_dispatcher_t *d, trp_far_node_t *node)
+{
+    trp_far_pair_t *pair = NULL;
+    for (uint32_t len = 0; (pair = trp_far_node_first(node)) != NULL; len++) {
+        if (len == FAR_TURN_LEN_MAX || far_is_waiting(d, node->uid) ||
+            (pair->unsaid != 0 && !far_say(d, &pair->key, (trp_system_kind_t)pair->unsaid))) {
+            return false;
+        }
+        trp_far_pair_remove(d->far_watches, pair);
+    }
+    return true;
+}
+
+static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_far_watches_t *watches = d->far_watches;
+    TRP_TABLE_FOREACH (entry, &watches->nodes) {
+        trp_far_node_t *node = TRP_CONTAINER_OF(entry, trp_far_node_t, entry);
+        if (far_catch_up(d, node)) {
+            trp_far_node_remove(watches, node);
+        }
+    }
+    if (trp_table_len(&watches->nodes) > 0) {
+        trp_alarm_set(d, alarm, d->now + FAR_LOOK_NS);
+    }
+}
+
+/* Keeps a pair until there is room; false without memory. */
+static bool far_keep(trp_dispatcher_t *d, const trp_far_key_t *key, uint32_t unsaid)
+{
+    if (d->far_watches == NULL) {
+        d->far_watches = trp_alloc(sizeof(*d->far_watches));
+        if (d->far_watches == NULL) {
+            return false;
+        }
+        trp_far_watches_init(d->far_watches, trp_random_next(&d->random));
+        d->far_watches->alarm.fn = far_look;
+    }
+    bool is_first = trp_table_len(&d->far_watches->nodes) == 0;
+    bool is_kept = trp_far_pair_add(d->far_watches, key, unsaid);
+    if (is_kept && is_first) {
+        trp_alarm_set(d, &d->far_watches->alarm, trp_dispatcher_now(d) + FAR_LOOK_NS);
+    }
+    return is_kept;
+}
+
+static trp_far_pair_t *far_find(const trp_dispatcher_t *d, const trp_far_key_t *key)
+{
+    return d->far_watches == NULL ? NULL : trp_far_pair_find(d->far_watches, key);
+}
+
+void trp_watch_fini(trp_dispatcher_t *d)
+{
+    if (d->far_watches != NULL) {
+        trp_far_watches_fini(d->far_watches);
+        trp_free(d->far_watches);
+        d->far_watches = NULL;
+    }
+}
+
 /* ---- the watcher's side ---------------------------------------------------------------------- */
+
+/* WATCH or UNWATCH, which come in turn. ENOMEM: it was not said, nor will be. */
+static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who,
+                                 trp_system_kind_t kind)
+{
+    if (who.node == d->uid) {
+        trp_system_send(d, who, kind, watcher, NULL, 0);
+        return TROUPE_OK;
+    }
+    const trp_far_key_t key = {watcher, who};
+    trp_far_pair_t *pair = far_find(d, &key);
+    if (pair != NULL) {
+        pair->unsaid = pair->unsaid == 0 ? (uint32_t)kind : 0; /* Takes back what is unsaid. */
+        return TROUPE_OK;
+    }
+    bool is_waiting = far_is_waiting(d, who.node);
+    bool is_said = far_say(d, &key, kind);
+    if (is_said && !is_waiting) {
+        return TROUPE_OK;
+    }
+    bool is_kept = far_keep(d, &key, is_said ? 0 : (uint32_t)kind);
+    return is_said || is_kept ? TROUPE_OK : TROUPE_ENOMEM;
+}
 
 static trp_watching_t *watching_find(troupe_actor_t *cell, troupe_ref_t who)
 {
@@ -93,6 +214,9 @@ static void watching_remove(troupe_actor_t *cell, trp_watching_t *watching)
 
 troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_dispatcher_t *d = self->dispatcher;
     trp_extra_t *extra = trp_extra_get(self);
     if (troupe_ref_is_none(who) || who.id == 0) {
@@ -119,19 +243,25 @@ troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who)
         trp_free(watching);
         return err;
     }
-    trp_system_send(d, who, TRP_SYSTEM_WATCH, self->id, NULL, 0);
-    return TROUPE_OK;
+    err = watching_say(d, self->id, who, TRP_SYSTEM_WATCH);
+    if (err != TROUPE_OK) {
+        watching_remove(self, watching);
+    }
+    return err;
 }
 
 void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who)
 {
+    if (!trp_is_here(self)) {
+        return;
+    }
     trp_watching_t *watching = watching_find(self, who);
     if (watching == NULL) {
         return;
     }
     trp_dispatcher_t *d = self->dispatcher;
     watching_remove(self, watching);
-    trp_system_send(d, who, TRP_SYSTEM_UNWATCH, self->id, NULL, 0);
+    (void)!watching_say(d, self->id, who, TRP_SYSTEM_UNWATCH); /* Else news of it is ignored. */
 }
 
 troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
@@ -143,6 +273,11 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
     troupe_ref_t sender = trp_message_sender(d, message);
     bool is_credible = sender.node == terminated.who.node || sender.node == 0 ||
                        (message->flags & TRP_MESSAGE_FOREIGN) == 0;
+    const trp_far_key_t key = {cell->id, terminated.who};
+    trp_far_pair_t *pair = is_credible ? far_find(d, &key) : NULL;
+    if (pair != NULL) {
+        pair->unsaid = 0; /* Who has ended knows no watchers any more. */
+    }
     trp_watching_t *watching = watching_find(cell, terminated.who);
     if (watching == NULL || !is_credible) {
         return TROUPE_OK; /* Unwatched since, or told already. */
@@ -150,6 +285,18 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp
     watching_remove(cell, watching);
     uint64_t reason = terminated.reason <= TROUPE_EINTERNAL ? terminated.reason : TROUPE_EFAILED;
     return trp_signal(d, cell, TROUPE_SIGNAL_TERMINATED, terminated.who, (troupe_err_t)reason);
+}
+
+/* The last word of a watcher that ends. Where nothing is left to be said its pair goes, for many may come and go
+ * while a node is slow. */
+static void watching_end(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
+{
+    const trp_far_key_t key = {watcher, who};
+    (void)!watching_say(d, watcher, who, TRP_SYSTEM_UNWATCH);
+    trp_far_pair_t *pair = who.node != d->uid ? far_find(d, &key) : NULL;
+    if (pair != NULL && pair->unsaid == 0) {
+        trp_far_pair_remove(d->far_watches, pair);
+    }
 }
 
 void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
@@ -168,7 +315,7 @@ void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reaso
     }
     TRP_TABLE_FOREACH (entry, &extra->watching) {
         trp_watching_t *watching = watching_of(entry);
-        trp_system_send(d, watching->who, TRP_SYSTEM_UNWATCH, cell->id, NULL, 0);
+        watching_end(d, cell->id, watching->who);
         watching_remove(cell, watching);
     }
     trp_table_fini(&extra->watching);
@@ -204,13 +351,47 @@ static void cell_node_down(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t n
 /* Walks all actors: a node's end is rare, and an index of remote watches would cost every watch. */
 void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
 {
-    for (uint32_t slot = 1;; slot++) {
-        trp_slot_t *entry = trp_slots_entry(&d->slots, slot);
-        if (entry == NULL) {
-            return;
-        }
+    trp_slot_t *entry = NULL;
+    trp_far_node_t *far = d->far_watches == NULL ? NULL : trp_far_node_find(d->far_watches, node);
+    if (far != NULL) {
+        trp_far_node_remove(d->far_watches, far);
+    }
+    for (uint32_t slot = 1; (entry = trp_slots_entry(&d->slots, slot)) != NULL; slot++) {
         if (entry->actor != NULL && entry->actor->extra != NULL) {
             cell_node_down(d, entry->actor, node, reason);
+        }
+    }
+}
+
+/* ---- a node has missed something ------------------------------------------------------------- */
+
+/* The node may know of the watch or not: after an unwatch it surely doesn't. */
+static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
+{
+    const trp_far_key_t key = {watcher, who};
+    trp_far_pair_t *pair = far_find(d, &key);
+    if (pair != NULL) {
+        trp_far_pair_remove(d->far_watches, pair);
+    }
+    (void)far_say(d, &key, TRP_SYSTEM_UNWATCH);
+    troupe_err_t err = watching_say(d, watcher, who, TRP_SYSTEM_WATCH);
+    if (err != TROUPE_OK) {
+        tell_terminated(d, trp_dispatcher_ref(d, watcher), who, err);
+    }
+}
+
+void trp_watch_again(trp_dispatcher_t *d, uint64_t node)
+{
+    trp_slot_t *entry = NULL;
+    for (uint32_t slot = 1; (entry = trp_slots_entry(&d->slots, slot)) != NULL; slot++) {
+        troupe_actor_t *cell = entry->actor;
+        if (cell == NULL || cell->extra == NULL || !cell->extra->has_watching) {
+            continue;
+        }
+        TRP_TABLE_FOREACH (watched, &cell->extra->watching) {
+            if (watching_of(watched)->who.node == node) {
+                watching_say_again(d, cell->id, watching_of(watched)->who);
+            }
         }
     }
 }

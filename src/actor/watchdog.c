@@ -18,12 +18,13 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
 {
     troupe_event_t event;
     trp_event_init(&event, TROUPE_EVENT_SLOW_RECEIVE, NULL, 0);
-    uint64_t id = atomic_load_explicit(&stuck->active_id, memory_order_relaxed);
-    const trp_name_t *name = atomic_load_explicit(&stuck->active_name, memory_order_relaxed);
+    uint64_t id =
+        atomic_load_explicit(&stuck->slices.ids[turn / 2 % TRP_SLICES_KEPT], memory_order_relaxed);
+    const trp_name_t *name = atomic_load_explicit(&stuck->slices.name, memory_order_relaxed);
     /* Acquire and look again: the name is that of the activation that is on, published before it, and
      * not one that is being made just now. */
     atomic_thread_fence(memory_order_acquire);
-    if (atomic_load_explicit(&stuck->activations, memory_order_relaxed) != turn) {
+    if (atomic_load_explicit(&stuck->slices.turn, memory_order_relaxed) != turn) {
         return;
     }
     uint64_t child_id = name != NULL && name->id == id ? 0 : id;
@@ -46,10 +47,10 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
 static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_t index)
 {
     const trp_dispatcher_t *other = d->endpoint.runtime->dispatchers[index];
-    /* Acquire: pairs with the release in activation_mark. The name that is read while the count stays
+    /* Acquire: pairs with the release in trp_slice_begin. The name that is read while the count stays
      * the same is that of the actor that runs; names that are released later wait in the limbo for the
      * next sweep, which is ours. */
-    uint64_t turn = atomic_load_explicit(&other->activations, memory_order_acquire);
+    uint64_t turn = atomic_load_explicit(&other->slices.turn, memory_order_acquire);
     if (turn % 2 == 0 || turn != watchdog->seen[index]) {
         watchdog->seen[index] = turn;
         watchdog->since_ns[index] = d->now;

@@ -23,6 +23,10 @@
 /* Calls fn(&variable) when the variable leaves its scope; every x_destroy(x_t **) fits. */
 #define TRP_CLEANUP(fn) __attribute__((cleanup(fn)))
 
+/* A variable of each thread that is read without a call, also in a shared library. For a few words only: a
+ * program that loads the library at run time has little room for them. */
+#define TRP_THREAD_LOCAL _Thread_local __attribute__((tls_model("initial-exec")))
+
 /* What two threads write lies on different lines. 64 bytes on x86-64 and on most arm64. */
 #define TRP_CACHE_LINE 64
 #define TRP_ALIGNED(bytes) __attribute__((aligned(bytes)))

@@ -36,4 +36,12 @@ static inline uint64_t trp_clock_from_ms(uint64_t ms)
     return ms > UINT64_MAX / TRP_NS_PER_MS ? TRP_CLOCK_NEVER : ms * TRP_NS_PER_MS;
 }
 
+/* Milliseconds until then, for what takes a time-out of which 0 is none: at least 1. */
+static inline uint32_t trp_clock_left_ms(uint64_t deadline_ns)
+{
+    uint64_t now = trp_clock_now();
+    uint64_t ms = deadline_ns > now ? (deadline_ns - now) / TRP_NS_PER_MS : 0;
+    return ms < UINT32_MAX ? (uint32_t)ms + 1 : UINT32_MAX;
+}
+
 #endif

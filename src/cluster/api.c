@@ -6,6 +6,7 @@
 #include <troupe/cluster.h>
 
 #include "actor/dispatcher.h"
+#include "actor/here.h"
 #include "cluster/driver.h"
 #include "cluster/driver_state.h"
 
@@ -107,6 +108,9 @@ troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
 
 troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     if (self == NULL) {
         return TROUPE_EINVAL;
     }

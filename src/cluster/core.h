@@ -117,6 +117,10 @@ void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t u
 /* Further addresses to seek the cluster at; those past the bound are left out. */
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len);
+/* The seeds as they are listed now, at least one, in place of those of the options or of the last list:
+ * who is first now may form the cluster. */
+void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
+                            size_t len);
 /* Leaves; TRP_OUTPUT_STOP_SELF follows. */
 void trp_cluster_core_leave(trp_cluster_core_t *core, uint64_t now);
 /* Stops at once, with a good-bye to all: nobody has to wait for this node any more. */
@@ -151,6 +155,8 @@ uint64_t trp_cluster_core_cluster(const trp_cluster_core_t *core);
 /* 0 when there is none. */
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_oldest(const trp_cluster_core_t *core);
+/* Whether somebody is looked for at the address: a contact, or a member that isn't down. */
+bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address);
 /* Equal on two nodes when their views are: members, states, reachability, settled set. */
 uint64_t trp_cluster_core_digest(trp_cluster_core_t *core);
 /* The epoch of the settled set and its length; 0 before there is one. */

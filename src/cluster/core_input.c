@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "cluster/contacts.h"
 #include "cluster/core_dispatch.h"
 #include "cluster/detector.h"
 #include "cluster/join.h"
@@ -71,11 +72,11 @@ static troupe_err_t core_add_self(trp_cluster_core_t *core, const trp_identity_v
 }
 
 static troupe_err_t core_add_contacts(trp_cluster_core_t *core, const char *const *addresses,
-                                      size_t len, bool is_seed)
+                                      size_t len, trp_contact_origin_t origin)
 {
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
-        err = trp_join_add_contact(core, addresses[i], is_seed);
+        err = trp_contacts_add(core, addresses[i], origin);
     }
     return err;
 }
@@ -126,14 +127,14 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
     troupe_err_t err = core_add_self(core, &view);
     if (err == TROUPE_OK) {
         core->self->flags = options->hold_ready ? 0 : TRP_FLAG_READY;
-        err = core_add_contacts(core, options->seeds, options->seeds_len, true);
+        err = trp_contacts_list(core, options->seeds, options->seeds_len);
     }
     if (err == TROUPE_OK && options->seeds_len == 0 && options->peers_len > 0) {
         /* Who is told of no seeds may form a cluster, but asks those that it knows first. */
-        err = trp_join_add_contact(core, options->address, true);
+        err = trp_contacts_add(core, options->address, TRP_CONTACT_TOLD);
     }
     if (err == TROUPE_OK) {
-        err = core_add_contacts(core, options->peers, options->peers_len, false);
+        err = core_add_contacts(core, options->peers, options->peers_len, TRP_CONTACT_MET);
     }
     if (err != TROUPE_OK) {
         trp_cluster_core_destroy(&core);
@@ -151,7 +152,7 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p)
     if (core == NULL) {
         return;
     }
-    trp_join_fini(core);
+    trp_contacts_fini(core);
     trp_split_fini(core);
     trp_detector_fini(core);
     trp_rumors_fini(&core->rumors);
@@ -349,10 +350,27 @@ void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *c
     if (!core_begin(core, now)) {
         return;
     }
-    if (core_add_contacts(core, addresses, len, true) != TROUPE_OK) {
+    if (core_add_contacts(core, addresses, len, TRP_CONTACT_TOLD) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
     core->join.seek_at = core->time.now;
+    core_end(core);
+}
+
+void trp_cluster_core_seeds(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
+                            size_t len)
+{
+    TRP_ASSERT(len > 0); /* Who knows of no contact founds a cluster of its own. */
+    if (!core_begin(core, now)) {
+        return;
+    }
+    size_t before = core->join.contacts_len;
+    if (trp_contacts_list(core, addresses, len) != TROUPE_OK) {
+        core->stats.out_of_memory++;
+    }
+    if (core->join.contacts_len > before) {
+        core->join.seek_at = core->time.now;
+    }
     core_end(core);
 }
 

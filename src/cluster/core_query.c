@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "cluster/contacts.h"
 #include "cluster/core.h"
 #include "cluster/state.h"
 #include "cluster/view.h"
@@ -35,6 +36,14 @@ const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core
                                                   const char *address)
 {
     return trp_members_find_address(&core->members, address, 0);
+}
+
+bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address)
+{
+    const trp_contact_t *contact = trp_contacts_find(core, address);
+    bool is_called =
+        contact != NULL && (core->phase == TRP_PHASE_SEEKING || trp_contact_is_seed(contact));
+    return is_called || trp_members_find_address(&core->members, address, 0) != NULL;
 }
 
 uint64_t trp_cluster_core_uid(const trp_cluster_core_t *core)

@@ -72,6 +72,8 @@ troupe_err_t trp_cluster_leave(trp_cluster_t *cluster);
 /* A member that was held may become up. */
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster);
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len);
+/* The seeds as they are listed now, at least one. */
+troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len);
 /* ENODE, EPERM. */
 troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid);

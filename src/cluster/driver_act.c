@@ -63,9 +63,12 @@ static void act_dial_target(trp_cluster_t *cluster, trp_driver_dial_t *dial, con
 static void act_dial(trp_cluster_t *cluster, const char *address)
 {
     char target[TROUPE_MEMBER_ADDRESS_SIZE];
+    uint64_t now = trp_clock_now();
     trp_driver_dial_t *dial = act_find_dial(cluster, address);
-    bool is_fresh =
-        dial != NULL && trp_clock_now() - dial->at < trp_clock_from_ms(TRP_DRIVER_REDIAL_MS);
+    bool is_fresh = dial != NULL && now - dial->at < trp_clock_from_ms(TRP_DRIVER_REDIAL_MS);
+    if (dial != NULL) {
+        dial->wanted_at = now;
+    }
     if (is_fresh || !act_resolve(cluster, address, target)) {
         return;
     }
@@ -77,6 +80,7 @@ static void act_dial(trp_cluster_t *cluster, const char *address)
         dial = &cluster->dials[cluster->dials_len];
         cluster->dials_len++;
         memset(dial, 0, sizeof(*dial));
+        dial->wanted_at = now;
         (void)trp_text_copy(dial->address, sizeof(dial->address), address);
     }
     if (dial != NULL) {
@@ -105,39 +109,49 @@ static void act_connect(trp_cluster_t *cluster, const trp_output_t *output)
     (void)!trp_link_dial(cluster->link, output->address, output->uid);
 }
 
-static bool act_is_seed(const trp_cluster_t *cluster, const char *address)
-{
-    const trp_cluster_options_t *options = &cluster->options.core;
-    for (size_t i = 0; i < options->seeds_len; i++) {
-        if (strcmp(options->seeds[i], address) == 0) {
-            return true;
-        }
-    }
-    return false;
-}
-
-static bool act_has_member_at(trp_cluster_t *cluster, const char *address)
+static bool act_is_sought(trp_cluster_t *cluster, const char *address)
 {
     pthread_mutex_lock(&cluster->mutex);
-    bool has = trp_cluster_core_find_address(cluster->core, address) != NULL;
+    bool is_sought = trp_cluster_core_seeks(cluster->core, address);
     pthread_mutex_unlock(&cluster->mutex);
-    return has;
+    return is_sought;
 }
 
-/* Who is removed isn't let in again; its address is dialled only if it is a seed's or another's now. */
-static void act_disconnect(trp_cluster_t *cluster, const trp_output_t *output)
+/* Unless somebody is looked for there, perhaps since the core has said so. */
+static void act_hangup(trp_cluster_t *cluster, const char *address)
 {
-    const char *address = output->who->address;
-    trp_link_forget(cluster->link, output->uid);
-    if (!act_is_seed(cluster, address) && !act_has_member_at(cluster, address)) {
-        trp_link_hangup(cluster->link, address);
-        trp_driver_dial_t *dial = act_find_dial(cluster, address);
-        if (dial != NULL) {
-            trp_link_hangup(cluster->link, dial->target);
-            *dial = cluster->dials[cluster->dials_len - 1];
-            cluster->dials_len--;
-        }
+    if (act_is_sought(cluster, address)) {
+        return;
     }
+    trp_link_hangup(cluster->link, address);
+    trp_driver_dial_t *dial = act_find_dial(cluster, address);
+    if (dial != NULL) {
+        if (!act_is_sought(cluster, dial->target)) { /* It may be a member's other name. */
+            trp_link_hangup(cluster->link, dial->target);
+        }
+        *dial = cluster->dials[cluster->dials_len - 1];
+        cluster->dials_len--;
+    }
+}
+
+uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now)
+{
+    uint64_t keep = trp_clock_from_ms(TRP_DRIVER_DIAL_KEEP_MS);
+    uint64_t next = TRP_CLOCK_NEVER;
+    size_t i = 0;
+    while (i < cluster->dials_len) {
+        trp_driver_dial_t *dial = &cluster->dials[i];
+        bool is_old = now >= trp_clock_add(dial->wanted_at, keep);
+        if (is_old && !act_is_sought(cluster, dial->address)) {
+            act_hangup(cluster, dial->address); /* Another one takes its place. */
+            continue;
+        }
+        dial->wanted_at = is_old ? now : dial->wanted_at;
+        uint64_t end = trp_clock_add(dial->wanted_at, keep);
+        next = end < next ? end : next;
+        i++;
+    }
+    return next;
 }
 
 /* ---- events ----------------------------------------------------------------------------------- */
@@ -249,8 +263,13 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
     case TRP_OUTPUT_CONNECT:
         act_connect(cluster, output);
         break;
+    case TRP_OUTPUT_HANGUP:
+        act_hangup(cluster, output->address);
+        break;
     case TRP_OUTPUT_DISCONNECT:
-        act_disconnect(cluster, output);
+        /* It isn't let in again; another may be at its address. */
+        trp_link_forget(cluster->link, output->uid);
+        act_hangup(cluster, output->who->address);
         break;
     case TRP_OUTPUT_EVENT:
         act_event(cluster, d, output);

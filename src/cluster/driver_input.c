@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The driver: life, inputs, questions. What is done with outputs is in driver_act.c. */
+/* The driver: life and inputs. What is done with outputs is in driver_act.c, questions are answered in
+ * driver_query.c. */
 
 #include "cluster/driver.h"
 
@@ -17,8 +18,7 @@
 
 /* ---- inputs ----------------------------------------------------------------------------------- */
 
-/* Takes the core for one input; NULL when there is none (any more). Then the mutex isn't held. */
-static trp_cluster_core_t *driver_enter(trp_cluster_t *cluster)
+trp_cluster_core_t *trp_driver_enter(trp_cluster_t *cluster)
 {
     pthread_mutex_lock(&cluster->mutex);
     if (cluster->core != NULL && !cluster->is_stopped) {
@@ -28,7 +28,7 @@ static trp_cluster_core_t *driver_enter(trp_cluster_t *cluster)
     return NULL;
 }
 
-static void driver_leave(trp_cluster_t *cluster)
+void trp_driver_leave(trp_cluster_t *cluster)
 {
     pthread_mutex_unlock(&cluster->mutex);
 }
@@ -36,10 +36,10 @@ static void driver_leave(trp_cluster_t *cluster)
 static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_cluster_t *cluster = TRP_CONTAINER_OF(alarm, trp_cluster_t, alarm);
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core != NULL) {
         trp_cluster_core_tick(core, trp_clock_now());
-        driver_leave(cluster);
+        trp_driver_leave(cluster);
         trp_driver_drain(cluster, d);
     }
 }
@@ -47,10 +47,10 @@ static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static void driver_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
     trp_cluster_t *cluster = context;
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core != NULL) {
         trp_cluster_core_message(core, trp_clock_now(), uid, data.data, data.size);
-        driver_leave(cluster);
+        trp_driver_leave(cluster);
         trp_driver_drain(cluster, d);
     }
 }
@@ -71,6 +71,7 @@ static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
     case TRP_LINK_EVENT_LOST:
     case TRP_LINK_EVENT_BYE:
     case TRP_LINK_EVENT_REPLACED:
+    case TRP_LINK_EVENT_GONE:
         trp_cluster_core_peer_disconnected(core, now, event->uid);
         break;
     case TRP_LINK_EVENT_REFUSED:
@@ -91,12 +92,12 @@ static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_l
 {
     trp_cluster_t *cluster = context;
     const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core == NULL) {
         return;
     }
     driver_take_event(cluster, core, event);
-    driver_leave(cluster);
+    trp_driver_leave(cluster);
     bool is_refusal = event->reason == TROUPE_ECLUSTER || event->reason == TROUPE_EVERSION ||
                       event->reason == TROUPE_EAUTH;
     /* A wrong key ends a connection before there is a handshake to refuse. */
@@ -131,6 +132,8 @@ void trp_driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d)
         trp_driver_act(cluster, d, &output);
         trp_output_fini(&output);
     }
+    uint64_t forget_at = trp_driver_forget_dials(cluster, trp_clock_now());
+    wakeup = forget_at < wakeup ? forget_at : wakeup;
     if (wakeup == TRP_CLOCK_NEVER) {
         trp_alarm_cancel(d, &cluster->alarm);
     } else {
@@ -305,12 +308,12 @@ void trp_cluster_stop(trp_cluster_t *cluster)
     if (cluster == NULL) {
         return;
     }
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core == NULL) {
         return;
     }
     trp_cluster_core_stop(core, trp_clock_now());
-    driver_leave(cluster);
+    trp_driver_leave(cluster);
     while (driver_next(cluster, &output, &wakeup)) {
         if (output.kind == TRP_OUTPUT_SEND) {
             (void)!trp_link_control_send(cluster->link, output.uid, TRP_SERVICE_CLUSTER,
@@ -337,37 +340,51 @@ void trp_cluster_destroy(trp_cluster_t **cluster_p)
 
 /* ---- words from other threads ----------------------------------------------------------------- */
 
-troupe_err_t trp_cluster_leave(trp_cluster_t *cluster)
+typedef void (*driver_wish_fn)(trp_cluster_core_t *core, uint64_t now);
+typedef void (*driver_seek_fn)(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
+                               size_t len);
+
+static troupe_err_t driver_wish(trp_cluster_t *cluster, driver_wish_fn wish)
 {
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
-    trp_cluster_core_leave(core, trp_clock_now());
-    driver_leave(cluster);
+    wish(core, trp_clock_now());
+    trp_driver_leave(cluster);
     return driver_poll(cluster);
+}
+
+static troupe_err_t driver_seek(trp_cluster_t *cluster, const char *const *addresses, size_t len,
+                                driver_seek_fn seek)
+{
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    if (core == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    seek(core, trp_clock_now(), addresses, len);
+    trp_driver_leave(cluster);
+    return driver_poll(cluster);
+}
+
+troupe_err_t trp_cluster_leave(trp_cluster_t *cluster)
+{
+    return driver_wish(cluster, trp_cluster_core_leave);
 }
 
 troupe_err_t trp_cluster_ready(trp_cluster_t *cluster)
 {
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return TROUPE_ENOTREADY;
-    }
-    trp_cluster_core_ready(core, trp_clock_now());
-    driver_leave(cluster);
-    return driver_poll(cluster);
+    return driver_wish(cluster, trp_cluster_core_ready);
 }
 
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len)
 {
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return TROUPE_ENOTREADY;
-    }
-    trp_cluster_core_join(core, trp_clock_now(), addresses, len);
-    driver_leave(cluster);
-    return driver_poll(cluster);
+    return driver_seek(cluster, addresses, len, trp_cluster_core_join);
+}
+
+troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len)
+{
+    return driver_seek(cluster, addresses, len, trp_cluster_core_seeds);
 }
 
 typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
@@ -375,12 +392,12 @@ typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, u
 /* An operator's word about a member. */
 static troupe_err_t driver_say(trp_cluster_t *cluster, uint64_t uid, driver_word_fn word)
 {
-    trp_cluster_core_t *core = driver_enter(cluster);
+    trp_cluster_core_t *core = trp_driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
     troupe_err_t err = word(core, trp_clock_now(), uid);
-    driver_leave(cluster);
+    trp_driver_leave(cluster);
     if (err != TROUPE_OK) {
         return err == TROUPE_ENOENT ? TROUPE_ENODE : err;
     }
@@ -395,101 +412,4 @@ troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid)
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid)
 {
     return driver_say(cluster, uid, trp_cluster_core_leave_member);
-}
-
-/* ---- questions -------------------------------------------------------------------------------- */
-
-troupe_err_t trp_cluster_members(trp_cluster_t *cluster, troupe_member_t *ret_members,
-                                 size_t capacity, size_t *ret_len)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return TROUPE_ENOTREADY;
-    }
-    size_t len = trp_cluster_core_len(core);
-    for (size_t i = 0; i < len && i < capacity; i++) {
-        trp_cluster_core_view(core, trp_cluster_core_at(core, i), &ret_members[i]);
-    }
-    driver_leave(cluster);
-    *ret_len = len;
-    return TROUPE_OK;
-}
-
-troupe_err_t trp_cluster_member(trp_cluster_t *cluster, uint64_t uid, troupe_member_t *ret_member)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return TROUPE_ENOTREADY;
-    }
-    const trp_member_t *member = trp_cluster_core_find(core, uid);
-    if (member != NULL) {
-        trp_cluster_core_view(core, member, ret_member);
-    }
-    driver_leave(cluster);
-    return member == NULL ? TROUPE_ENODE : TROUPE_OK;
-}
-
-uint64_t trp_cluster_leader(trp_cluster_t *cluster)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return 0;
-    }
-    uint64_t uid = trp_cluster_core_leader(core);
-    driver_leave(cluster);
-    return uid;
-}
-
-uint64_t trp_cluster_oldest(trp_cluster_t *cluster)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return 0;
-    }
-    uint64_t uid = trp_cluster_core_oldest(core);
-    driver_leave(cluster);
-    return uid;
-}
-
-uint32_t trp_cluster_health(trp_cluster_t *cluster)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    if (core == NULL) {
-        return 0;
-    }
-    uint32_t health = trp_cluster_core_health(core);
-    driver_leave(cluster);
-    return health;
-}
-
-void trp_cluster_stats(trp_cluster_t *cluster, trp_cluster_stats_t *ret_stats)
-{
-    trp_cluster_core_t *core = driver_enter(cluster);
-    memset(ret_stats, 0, sizeof(*ret_stats));
-    if (core != NULL) {
-        *ret_stats = *trp_cluster_core_stats(core);
-        driver_leave(cluster);
-    }
-}
-
-troupe_type_t trp_cluster_event_type(const trp_cluster_t *cluster)
-{
-    return cluster->event_type;
-}
-
-troupe_type_t trp_cluster_subscribe_type(const trp_cluster_t *cluster)
-{
-    return cluster->subscribe_type;
-}
-
-troupe_ref_t trp_cluster_actor(const trp_cluster_t *cluster)
-{
-    /* Acquire: pairs with the release in trp_subscribers_start. */
-    uint64_t id = atomic_load_explicit(&cluster->actor, memory_order_acquire);
-    return (troupe_ref_t){id == 0 ? 0 : cluster->runtime->uid, id};
-}
-
-trp_cluster_t *trp_cluster_of(const trp_dispatcher_t *d)
-{
-    return d->ext[TRP_EXT_CLUSTER];
 }

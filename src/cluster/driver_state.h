@@ -21,12 +21,16 @@
 /* A dial that stands is given up and begun anew after so long, since the link's back-off would find a
  * restarted seed too late. */
 #define TRP_DRIVER_REDIAL_MS 1500
+/* The link dials an address until it is told to hang up: that is when the core has not asked for it for so
+ * long, and looks for nobody there. */
+#define TRP_DRIVER_DIAL_KEEP_MS 30000
 
 /* An address that is dialled without knowing who is there. */
 typedef struct trp_driver_dial {
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     char target[TROUPE_MEMBER_ADDRESS_SIZE]; /* The same with its name resolved. */
     uint64_t at;                             /* When it was last begun. */
+    uint64_t wanted_at;                      /* When the core last wanted somebody there. */
 } trp_driver_dial_t;
 
 /* What the subscription actor is told. */
@@ -56,11 +60,19 @@ struct trp_cluster {
     struct subscribers *subscribers; /* The state of the actor; NULL while it isn't there. */
 };
 
+/* Takes the core, and its mutex, for one input or question; NULL when there is none (any more): then the
+ * mutex isn't held. Any thread. */
+trp_cluster_core_t *trp_driver_enter(trp_cluster_t *cluster);
+void trp_driver_leave(trp_cluster_t *cluster);
+
 /* Does what the core wants, and sets the alarm. On the system dispatcher. */
 void trp_driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d);
 
 /* Acts on one output. On the system dispatcher. */
 void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output);
+
+/* Hangs up where nobody is looked for any more. Returns when to look again. On the system dispatcher. */
+uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now);
 
 /* Tells the core of the names under which an address was dialled. On the system dispatcher, with the
  * core entered. */

@@ -65,7 +65,7 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
         return TROUPE_ENOMEM;
     }
     memset(identity, 0, sizeof(*identity));
-    identity->refs = 1;
+    atomic_init(&identity->refs, 1);
     identity->uid = view->uid;
     identity->roles_len = (uint32_t)view->roles_len;
     char *cursor = identity->text;
@@ -91,8 +91,8 @@ void trp_identity_view(const trp_identity_t *identity, trp_identity_view_t *ret_
 
 trp_identity_t *trp_identity_ref(trp_identity_t *identity)
 {
-    TRP_ASSERT(identity->refs > 0);
-    identity->refs++;
+    uint32_t refs = atomic_fetch_add_explicit(&identity->refs, 1, memory_order_relaxed);
+    TRP_ASSERT(refs > 0);
     return identity;
 }
 
@@ -103,9 +103,10 @@ void trp_identity_unref(trp_identity_t **identity_p)
     if (identity == NULL) {
         return;
     }
-    TRP_ASSERT(identity->refs > 0);
-    identity->refs--;
-    if (identity->refs == 0) {
+    /* Release: what was read of it was read before. Acquire: the last one frees it after all others. */
+    uint32_t refs = atomic_fetch_sub_explicit(&identity->refs, 1, memory_order_acq_rel);
+    TRP_ASSERT(refs > 0);
+    if (refs == 1) {
         trp_free(identity);
     }
 }

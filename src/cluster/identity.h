@@ -9,6 +9,7 @@
 #ifndef TROUPE_CLUSTER_IDENTITY_H
 #define TROUPE_CLUSTER_IDENTITY_H
 
+#include <stdatomic.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -19,7 +20,7 @@
 #include "cluster/limits.h"
 
 typedef struct trp_identity {
-    uint32_t refs;
+    _Atomic uint32_t refs; /* Outputs are let go of without the core's lock. */
     uint32_t roles_len;
     uint64_t uid;
     const char *address; /* These point into `text`. */

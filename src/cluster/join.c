@@ -8,7 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/memory.h"
+#include "cluster/contacts.h"
 #include "cluster/heal.h"
 #include "cluster/join_admit.h"
 #include "cluster/post.h"
@@ -21,73 +21,13 @@
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
 #define JOIN_NOTE_INTERVAL_MS 10000
 
-/* ---- contacts --------------------------------------------------------------------------------- */
-
-static trp_contact_t *join_find_address(trp_cluster_core_t *core, const char *address)
-{
-    for (size_t i = 0; i < core->join.contacts_len; i++) {
-        if (strcmp(core->join.contacts[i].address, address) == 0) {
-            return &core->join.contacts[i];
-        }
-    }
-    return NULL;
-}
-
-static trp_contact_t *join_find_uid(trp_cluster_core_t *core, uint64_t uid)
-{
-    for (size_t i = 0; i < core->join.contacts_len; i++) {
-        if (core->join.contacts[i].uid == uid) {
-            return &core->join.contacts[i];
-        }
-    }
-    return NULL;
-}
-
-troupe_err_t trp_join_add_contact(trp_cluster_core_t *core, const char *address, bool is_seed)
-{
-    trp_join_t *join = &core->join;
-    trp_contact_t *contact = join_find_address(core, address);
-    if (contact != NULL) {
-        contact->is_seed = contact->is_seed || is_seed;
-        return TROUPE_OK;
-    }
-    if (join->contacts_len == TRP_CONTACTS_MAX || address[0] == '\0') {
-        return TROUPE_OK;
-    }
-    char *copy = trp_strdup(address);
-    if (copy == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    contact = &join->contacts[join->contacts_len];
-    memset(contact, 0, sizeof(*contact));
-    contact->address = copy;
-    contact->is_seed = is_seed;
-    contact->is_self = strcmp(address, core->self->identity->address) == 0;
-    if (join->contacts_len == 0 && is_seed && contact->is_self) {
-        join->is_candidate = true;
-    }
-    join->contacts_len++;
-    return TROUPE_OK;
-}
-
-void trp_join_fini(trp_cluster_core_t *core)
-{
-    for (size_t i = 0; i < core->join.contacts_len; i++) {
-        trp_free(core->join.contacts[i].address);
-    }
-    core->join.contacts_len = 0;
-}
-
 void trp_join_on_self(trp_cluster_core_t *core, const char *address)
 {
-    trp_contact_t *contact = join_find_address(core, address);
+    trp_contact_t *contact = trp_contacts_find(core, address);
     if (contact == NULL || contact->is_self) {
         return;
     }
     contact->is_self = true;
-    if (contact == &core->join.contacts[0] && contact->is_seed) {
-        core->join.is_candidate = true;
-    }
     trp_view_note(core, TRP_NOTE_SEED_IS_SELF, core->self->uid, 0);
 }
 
@@ -113,7 +53,7 @@ static bool join_promise(trp_cluster_core_t *core, const trp_item_t *seeker, boo
     bool is_lower = order != 0 ? order < 0
                                : (own.size != other.size ? own.size < other.size
                                                          : core->self->uid < seeker->uid);
-    if (join->is_candidate && is_lower) {
+    if (trp_contacts_is_candidate(core) && is_lower) {
         return false;
     }
     if (join_is_promised(core) && join->promised_to != seeker->uid) {
@@ -124,38 +64,54 @@ static bool join_promise(trp_cluster_core_t *core, const trp_item_t *seeker, boo
     return true;
 }
 
-/* Whether one contact stands in the way of forming; counts its promise. */
-static bool join_contact_agrees(const trp_cluster_core_t *core, const trp_contact_t *contact,
-                                uint32_t *promises)
+static bool join_is_fresh(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
     uint64_t fresh = core->timings.seek_interval * JOIN_FRESH_FACTOR;
-    if (contact->answered_at != 0 && core->time.raw - contact->asked_raw <= fresh) {
-        *promises += contact->promised && contact->is_seed ? 1 : 0;
-        return contact->promised;
+    return contact->answered_at != 0 && core->time.raw - contact->asked_raw <= fresh;
+}
+
+/* Whether one contact doesn't stand in the way of forming. */
+static bool join_contact_agrees(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    return join_is_fresh(core, contact) ? contact->promised : trp_contact_is_silent(core, contact);
+}
+
+/* Seeds that have promised, and this node. One under several names has one voice. */
+static uint32_t join_count_voices(const trp_cluster_core_t *core)
+{
+    const trp_join_t *join = &core->join;
+    uint32_t voices = 1;
+    for (size_t i = 0; i < join->contacts_len; i++) {
+        const trp_contact_t *contact = &join->contacts[i];
+        bool counts = trp_contact_is_seed(contact) && contact->uid != 0 && contact->promised &&
+                      join_is_fresh(core, contact);
+        for (size_t before = 0; before < i && counts; before++) {
+            const trp_contact_t *other = &join->contacts[before];
+            counts = other->uid != contact->uid || !trp_contact_is_seed(other);
+        }
+        voices += counts ? 1 : 0;
     }
-    uint64_t silent_since =
-        core->join.started_at > contact->answered_at ? core->join.started_at : contact->answered_at;
-    return core->time.now - silent_since >= core->timings.seed_timeout;
+    return voices;
 }
 
 static bool join_may_form(const trp_cluster_core_t *core)
 {
     const trp_join_t *join = &core->join;
-    uint32_t promises = 1;
     if (join->contacts_len == 0) {
-        return true; /* Told of nobody: a cluster of its own that others may join. */
+        /* Told of nobody: a cluster of its own that others may join, if one is enough for it. */
+        return core->form_quorum <= 1;
     }
-    if (!join->is_candidate || join_is_promised(core) ||
+    if (!trp_contacts_is_candidate(core) || join_is_promised(core) ||
         core->time.now - join->started_at < core->timings.form_wait) {
         return false;
     }
     for (size_t i = 0; i < join->contacts_len; i++) {
         const trp_contact_t *contact = &join->contacts[i];
-        if (!contact->is_self && !join_contact_agrees(core, contact, &promises)) {
+        if (!contact->is_self && !join_contact_agrees(core, contact)) {
             return false;
         }
     }
-    return promises >= core->form_quorum;
+    return core->form_quorum <= 1 || join_count_voices(core) >= core->form_quorum;
 }
 
 /* ---- seeking ---------------------------------------------------------------------------------- */
@@ -188,14 +144,14 @@ static void join_call(trp_cluster_core_t *core, uint64_t uid)
     /* The raw time of the question comes back in the answer: its age is measured by one clock. */
     trp_wire_t wire = {.type = TRP_WIRE_SEEK,
                        .seq = core->time.raw,
-                       .code = core->join.is_candidate && !join_is_promised(core) ? 1 : 0};
+                       .code = trp_contacts_is_candidate(core) && !join_is_promised(core) ? 1 : 0};
     (void)trp_post_send_self(core, uid, &wire);
 }
 
 static void join_note_waiting(trp_cluster_core_t *core)
 {
     uint64_t interval = trp_clock_from_ms(JOIN_NOTE_INTERVAL_MS);
-    if (!core->join.is_candidate && core->time.now - core->join.noted_at >= interval) {
+    if (!trp_contacts_is_candidate(core) && core->time.now - core->join.noted_at >= interval) {
         core->join.noted_at = core->time.now;
         trp_view_note(core, TRP_NOTE_WAITING_SEED, 0, 0);
     }
@@ -232,7 +188,7 @@ static void join_seek(trp_cluster_core_t *core)
 
 static bool join_is_lost(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    if (!contact->is_seed || contact->is_self ||
+    if (!trp_contact_is_seed(contact) || contact->is_self ||
         trp_members_find_address(&core->members, contact->address, 0) != NULL) {
         return false;
     }
@@ -302,7 +258,7 @@ uint64_t trp_join_wakeup(const trp_cluster_core_t *core)
  * before a cluster is formed. NULL: no room. */
 static trp_contact_t *join_contact_of(trp_cluster_core_t *core, uint64_t uid, const char *address)
 {
-    trp_contact_t *contact = join_find_address(core, address);
+    trp_contact_t *contact = trp_contacts_find(core, address);
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         if (core->join.contacts[i].alias_of == uid) {
             core->join.contacts[i].uid = uid;
@@ -310,10 +266,10 @@ static trp_contact_t *join_contact_of(trp_cluster_core_t *core, uint64_t uid, co
         }
     }
     if (contact == NULL && core->phase == TRP_PHASE_SEEKING) {
-        if (trp_join_add_contact(core, address, false) != TROUPE_OK) {
+        if (trp_contacts_add(core, address, TRP_CONTACT_MET) != TROUPE_OK) {
             core->stats.out_of_memory++;
         }
-        contact = join_find_address(core, address);
+        contact = trp_contacts_find(core, address);
     }
     return contact;
 }
@@ -335,7 +291,7 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
 
 void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *address)
 {
-    trp_contact_t *contact = join_find_address(core, address);
+    trp_contact_t *contact = trp_contacts_find(core, address);
     if (contact == NULL) {
         return;
     }
@@ -347,10 +303,10 @@ void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *addre
 
 void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 {
-    trp_contact_t *contact = join_find_uid(core, uid);
+    trp_contact_t *contact = trp_contacts_find_uid(core, uid);
     while (contact != NULL) {
         contact->uid = 0;
-        contact = join_find_uid(core, uid);
+        contact = trp_contacts_find_uid(core, uid);
     }
 }
 
@@ -416,7 +372,7 @@ void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_view_t it
         return;
     }
     trp_item_copy_address(&item, address);
-    if (trp_join_add_contact(core, address, false) != TROUPE_OK) {
+    if (trp_contacts_add(core, address, TRP_CONTACT_MET) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
     trp_view_connect(core, address, 0);

@@ -4,8 +4,8 @@
 /* Finding the cluster, or forming it, and never a second one.
  *
  * A node without a cluster calls at its contacts (seeds, and peers known from earlier) again and again.
- * Whoever is a member welcomes it. Only the first of a node's own seeds, if that is the node itself,
- * may form a cluster (a *candidate*), and only when
+ * Whoever is a member welcomes it. Only the first of a node's own seeds, as they are listed now, may form
+ * a cluster, if that is the node itself (a *candidate*), and only when
  *  - it has listened for `form_wait`, in which members of a running cluster, who look for lost seeds
  *    every `dial_interval`, find it first;
  *  - every other contact has freshly promised not to form one itself, or has been silent for
@@ -21,10 +21,6 @@
 #define TROUPE_CLUSTER_JOIN_H
 
 #include "cluster/state.h"
-
-/* Adds an address to call at; one that is there already, or past the bound, is left out. ENOMEM. */
-troupe_err_t trp_join_add_contact(trp_cluster_core_t *core, const char *address, bool is_seed);
-void trp_join_fini(trp_cluster_core_t *core);
 
 /* Seeks or forms while there is no cluster; later looks for lost seeds. */
 void trp_join_tick(trp_cluster_core_t *core);

@@ -27,6 +27,8 @@
 #define TRP_GOSSIP_SIZE 1400      /* News in a message of its own. */
 #define TRP_ITEM_SIZE_MAX 2048    /* One item: a full record or a change of the settled set. */
 
+/* No cluster lives to see it; numbers of members that are up hold an epoch, and the next must follow. */
+#define TRP_EPOCH_MAX (UINT64_C(1) << 40)
 #define TRP_CHANGE_MAX 48    /* Members added, and removed, by one change of the settled set. */
 #define TRP_SET_PART_LEN 200 /* Uids in one part of a whole settled set. */
 #define TRP_VECTOR_LEN 160   /* Versions in one part of a vector. */

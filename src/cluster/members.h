@@ -47,7 +47,7 @@ typedef struct trp_member {
     bool indirect_only; /* Only others reach it: noted once an episode. */
     uint64_t heard_at;  /* When it last sent anything. */
     uint64_t dial_at;   /* When a connection may be asked for again. */
-    uint64_t exit_at;   /* When an exiting member is taken for gone. */
+    uint64_t exit_at; /* When an exiting member is taken for gone, and one that is down cut off. */
 
     /* Suspicion; the deadline moves closer with each independent confirmation. */
     uint64_t suspect_since;

@@ -60,7 +60,8 @@ static bool outputs_grow(trp_outputs_t *outputs)
 static bool outputs_may_be_lost(const trp_output_t *output)
 {
     return output->kind == TRP_OUTPUT_SEND || output->kind == TRP_OUTPUT_CONNECT ||
-           output->kind == TRP_OUTPUT_NOTE || output->kind == TRP_OUTPUT_DISCONNECT;
+           output->kind == TRP_OUTPUT_HANGUP || output->kind == TRP_OUTPUT_NOTE ||
+           output->kind == TRP_OUTPUT_DISCONNECT;
 }
 
 void trp_outputs_push(trp_outputs_t *outputs, trp_output_t *output)

@@ -21,7 +21,9 @@ typedef enum trp_output_kind {
     TRP_OUTPUT_SEND = 1,   /* `data` to the connected node `uid`, on its control lane. */
     TRP_OUTPUT_CONNECT,    /* Dial `address`, unless that is under way or done; `uid` is the member
                               that is there, 0: whoever answers. */
-    TRP_OUTPUT_DISCONNECT, /* `uid` is removed: close its link and stop dialling. */
+    TRP_OUTPUT_HANGUP,     /* Stop dialling `address`: nobody is looked for there any more. */
+    TRP_OUTPUT_DISCONNECT, /* `uid` is gone for good: close its link and stop dialling. Told again
+                              when it is removed. */
     TRP_OUTPUT_EVENT,      /* `event` about `who`, whose fields are as they were at that moment. */
     TRP_OUTPUT_DOWNED,     /* The split-brain strategy has decided that `who` is down. */
     TRP_OUTPUT_STOP_SELF,  /* This incarnation has ended, see `stop`. Nothing follows. */
@@ -65,7 +67,7 @@ typedef struct trp_output {
     bool unreachable;
     uint8_t *data; /* Owned, of SEND. */
     size_t size;
-    char *address; /* Owned, of CONNECT. */
+    char *address; /* Owned, of CONNECT and HANGUP. */
 } trp_output_t;
 
 typedef struct trp_outputs {

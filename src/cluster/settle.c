@@ -175,6 +175,10 @@ void trp_settle_note_behind(trp_cluster_core_t *core, uint64_t uid)
 static bool settle_fits(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change)
 {
     const trp_settle_t *settle = &core->settle;
+    if (change->epoch > TRP_EPOCH_MAX) {
+        core->stats.malformed++;
+        return false;
+    }
     if (settle->epoch == 0 || change->epoch > settle->epoch + 1) {
         trp_settle_note_behind(core, from);
         return false;
@@ -364,6 +368,10 @@ void trp_settle_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_vie
 {
     trp_settle_t *settle = &core->settle;
     trp_item_t item;
+    if (wire->epoch > TRP_EPOCH_MAX) {
+        core->stats.malformed++;
+        return;
+    }
     if (!settle_begin_part(core, wire)) {
         return;
     }

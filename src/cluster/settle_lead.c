@@ -30,8 +30,15 @@ static void settle_clear_gone(trp_cluster_core_t *core)
 {
     for (size_t i = core->members.len; i > 0; i--) {
         trp_member_t *member = core->members.items[i - 1];
-        if (member != core->self && settle_is_gone(core, member)) {
+        if (member == core->self) {
+            continue;
+        }
+        if (settle_is_gone(core, member)) {
             trp_view_remove(core, member);
+        } else if (member->state == TROUPE_MEMBER_DOWN && core->time.now >= member->exit_at) {
+            /* Its removal waits for others, and what is sent to it mustn't wait with it. */
+            member->exit_at = TRP_CLOCK_NEVER;
+            trp_view_cut(core, member);
         }
     }
 }
@@ -393,7 +400,7 @@ static uint64_t settle_exit_wakeup(const trp_cluster_core_t *core)
     uint64_t next = TRP_CLOCK_NEVER;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (member != core->self && member->state == TROUPE_MEMBER_EXITING &&
+        if (member != core->self && member->state >= TROUPE_MEMBER_EXITING &&
             member->exit_at < next) {
             next = member->exit_at;
         }

@@ -95,13 +95,23 @@ typedef struct trp_settle {
     uint64_t partial_hash;
 } trp_settle_t;
 
+/* How a node has heard of an address. */
+typedef enum trp_contact_origin {
+    TRP_CONTACT_MET = 0, /* From an earlier run, or because it called here. */
+    TRP_CONTACT_TOLD,    /* A seed by somebody's word, whatever is listed. */
+    TRP_CONTACT_LISTED,  /* A seed of the present list. */
+    TRP_CONTACT_STRUCK,  /* Of an earlier list, and not of the present one. */
+} trp_contact_origin_t;
+
 /* A node that a seeker calls at. */
 typedef struct trp_contact {
     char *address;     /* Owned. */
     uint64_t uid;      /* 0: not connected. */
     uint64_t alias_of; /* Who was found there under another address; 0: nobody. */
-    bool is_seed;
+    trp_contact_origin_t origin;
+    bool is_first; /* Of the seeds: may form a cluster if it is this node. */
     bool is_self;
+    uint64_t since;       /* When it was first heard of, in the core's time. */
     bool promised;        /* Its last answer was a promise. */
     uint64_t answered_at; /* When it last answered, in the core's time; 0: never. */
     uint64_t asked_raw;   /* Raw time of the question that it last answered. */
@@ -116,7 +126,6 @@ typedef enum trp_phase {
 typedef struct trp_join {
     trp_contact_t contacts[TRP_CONTACTS_MAX];
     size_t contacts_len;
-    bool is_candidate; /* First of its own seeds. */
     uint64_t started_at;
     uint64_t seek_at;
     uint64_t noted_at;

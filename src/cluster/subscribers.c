@@ -179,8 +179,8 @@ static troupe_err_t subscribers_receive(troupe_actor_t *self, void *state,
     }
     memcpy(&wish, message->body, sizeof(wish));
     subscriber_t subscriber = {.ref = {wish.node, wish.id}, .mask = (uint32_t)wish.mask};
-    if (wish.node != list->cluster->runtime->uid) {
-        return TROUPE_OK; /* Events are for actors of this node. */
+    if (wish.node != list->cluster->runtime->uid || wish.id == 0) {
+        return TROUPE_OK; /* Events are for actors of this node. Others may ask for them, too. */
     }
     if (subscriber.mask != 0) {
         return subscribers_add(self, list, &subscriber);

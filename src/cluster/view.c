@@ -163,6 +163,9 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
     member->state = state;
     if (state == TROUPE_MEMBER_EXITING) {
         member->exit_at = core->time.now + core->timings.exit_linger * 4;
+    } else if (state == TROUPE_MEMBER_DOWN) {
+        member->exit_at =
+            core->time.now + core->timings.exit_linger; /* It is to hear of it first. */
     }
     trp_view_changed(core);
     trp_view_tell_status(core, member);
@@ -244,6 +247,14 @@ void trp_view_bury(trp_cluster_core_t *core, uint64_t uid)
     trp_view_tell(core, TRP_RUMOR_STATUS, uid, 0, 0);
 }
 
+void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member)
+{
+    trp_output_t output = {.kind = TRP_OUTPUT_DISCONNECT,
+                           .uid = member->uid,
+                           .who = trp_identity_ref(member->identity)};
+    trp_outputs_push(&core->outputs, &output);
+}
+
 void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
 {
     TRP_ASSERT(member != core->self);
@@ -257,9 +268,7 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_view_tell(core, TRP_RUMOR_STATUS, uid, 0, 0);
     member->state = TROUPE_MEMBER_REMOVED;
     view_event(core, TROUPE_MEMBER_EVENT_REMOVED, member);
-    trp_output_t output = {
-        .kind = TRP_OUTPUT_DISCONNECT, .uid = uid, .who = trp_identity_ref(member->identity)};
-    trp_outputs_push(&core->outputs, &output);
+    trp_view_cut(core, member);
     trp_members_remove(&core->members, member);
     trp_view_changed(core);
 }

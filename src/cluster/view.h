@@ -55,6 +55,9 @@ void trp_view_refute(trp_cluster_core_t *core, uint32_t than);
 void trp_view_set_up_number(trp_cluster_core_t *core, trp_member_t *member, uint64_t up_number);
 void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t flags);
 
+/* Has the link of a member that is down or removed closed for good. */
+void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member);
+
 /* Removes a member for good; it is freed. Not self. */
 void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member);
 

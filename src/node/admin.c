@@ -33,7 +33,7 @@
 #define ADMIN_STACK_SIZE ((size_t)512 * 1024)
 #define ADMIN_BUSY_MS 1000u /* Time to tell a client that there are too many. */
 
-/* A place for a client; its thread lives until somebody joins it. */
+/* A place for a client; the accepting thread joins the client's as soon as that has ended. */
 typedef struct admin_seat {
     trp_admin_t *admin;
     pthread_t thread;
@@ -48,6 +48,7 @@ struct trp_admin {
     int listen_fd;
     int lock_fd;
     int stop_fd;
+    int gone_fd; /* A client's thread has nothing more to do. */
     pthread_t thread;
     bool has_thread;
     struct sockaddr_un address;
@@ -57,6 +58,14 @@ struct trp_admin {
 
 /* ---- clients ------------------------------------------------------------------------------------- */
 
+/* Makes an eventfd readable. Its counter can't be full. */
+static void admin_tell(int fd)
+{
+    uint64_t one = 1;
+    ssize_t written = write(fd, &one, sizeof(one));
+    (void)written;
+}
+
 static void *admin_seat_main(void *user)
 {
     admin_seat_t *seat = user;
@@ -64,6 +73,7 @@ static void *admin_seat_main(void *user)
     /* Release: pairs with the acquire of whoever joins. */
     atomic_store_explicit(&seat->is_ended, true, memory_order_release);
     shutdown(seat->fd, SHUT_RDWR);
+    admin_tell(seat->admin->gone_fd);
     return NULL;
 }
 
@@ -76,8 +86,7 @@ static void admin_seat_join(admin_seat_t *seat)
     }
 }
 
-/* A free seat, after those were cleared whose clients have gone; NULL when all are taken. */
-static admin_seat_t *admin_find_seat(trp_admin_t *admin)
+static void admin_clear_seats(trp_admin_t *admin)
 {
     for (uint32_t i = 0; i < admin->seats_len; i++) {
         admin_seat_t *seat = &admin->seats[i];
@@ -85,8 +94,15 @@ static admin_seat_t *admin_find_seat(trp_admin_t *admin)
             admin_seat_join(seat);
             atomic_store_explicit(&seat->is_ended, false, memory_order_relaxed);
         }
-        if (!seat->is_taken) {
-            return seat;
+    }
+}
+
+/* NULL: all are taken. */
+static admin_seat_t *admin_find_seat(trp_admin_t *admin)
+{
+    for (uint32_t i = 0; i < admin->seats_len; i++) {
+        if (!admin->seats[i].is_taken) {
+            return &admin->seats[i];
         }
     }
     return NULL;
@@ -144,28 +160,36 @@ static bool admin_is_allowed(int fd)
            (peer.uid == geteuid() || peer.uid == 0);
 }
 
+/* False: the kernel has no descriptor or memory for the next client. */
+static bool admin_accept(trp_admin_t *admin)
+{
+    int fd = accept4(admin->listen_fd, NULL, NULL, SOCK_CLOEXEC);
+    if (fd >= 0 && admin_is_allowed(fd)) {
+        admin_seat_client(admin, fd);
+    } else if (fd >= 0) {
+        close(fd);
+    }
+    return fd >= 0;
+}
+
 static void *admin_main(void *user)
 {
     trp_admin_t *admin = user;
-    /* When descriptors have run out accept fails at once, again and again: then it rests. */
-    uint64_t rest_ns = 0;
+    struct pollfd fds[] = {
+        {admin->stop_fd, POLLIN, 0}, {admin->gone_fd, POLLIN, 0}, {admin->listen_fd, POLLIN, 0}};
+    bool is_resting = false; /* Where accept fails, it would do so at once, again and again. */
     for (;;) {
-        bool is_resting = rest_ns > trp_clock_now();
-        troupe_err_t err = trp_admin_wait(is_resting ? -1 : admin->listen_fd, POLLIN,
-                                          admin->stop_fd, is_resting ? rest_ns : TRP_CLOCK_NEVER);
-        if (err == TROUPE_ETIMEOUT) {
-            continue;
-        }
-        if (err != TROUPE_OK) {
+        uint64_t gone = 0;
+        fds[2].fd = is_resting ? -1 : admin->listen_fd;
+        int len = poll(fds, TRP_ARRAY_LEN(fds), is_resting ? (int)ADMIN_BUSY_MS : -1);
+        if ((len < 0 && errno != EINTR) || (len > 0 && fds[0].revents != 0)) {
             return NULL;
         }
-        int fd = accept4(admin->listen_fd, NULL, NULL, SOCK_CLOEXEC);
-        if (fd >= 0 && admin_is_allowed(fd)) {
-            admin_seat_client(admin, fd);
-        } else if (fd >= 0) {
-            close(fd);
-        } else {
-            rest_ns = trp_clock_now() + trp_clock_from_ms(ADMIN_BUSY_MS);
+        is_resting = false;
+        (void)!read(admin->gone_fd, &gone, sizeof(gone));
+        admin_clear_seats(admin);
+        if (len > 0 && fds[2].revents != 0) {
+            is_resting = !admin_accept(admin);
         }
     }
 }
@@ -252,10 +276,12 @@ static troupe_err_t admin_start(trp_admin_t *admin)
     admin->seats_len = admin->node->settings.values.node.admin_clients_max;
     admin->seats = trp_calloc(admin->seats_len, sizeof(*admin->seats));
     admin->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
+    admin->gone_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     if (admin->seats == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = admin->stop_fd >= 0 ? admin_register_type(admin) : TROUPE_ESYSTEM;
+    bool has_events = admin->stop_fd >= 0 && admin->gone_fd >= 0;
+    troupe_err_t err = has_events ? admin_register_type(admin) : TROUPE_ESYSTEM;
     if (err == TROUPE_OK) {
         err = admin_open_socket(admin);
     }
@@ -278,6 +304,7 @@ troupe_err_t trp_admin_open(trp_node_t *node, trp_admin_t **ret_admin)
     admin->listen_fd = -1;
     admin->lock_fd = -1;
     admin->stop_fd = -1;
+    admin->gone_fd = -1;
     troupe_err_t err = admin_start(admin);
     if (err != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "admin.not_open",
@@ -292,10 +319,8 @@ troupe_err_t trp_admin_open(trp_node_t *node, trp_admin_t **ret_admin)
 
 static void admin_stop_threads(trp_admin_t *admin)
 {
-    uint64_t one = 1;
-    ssize_t written = admin->stop_fd >= 0 ? write(admin->stop_fd, &one, sizeof(one)) : 0;
-    (void)written; /* The counter can't be full: it is written once. */
     if (admin->has_thread) {
+        admin_tell(admin->stop_fd);
         pthread_join(admin->thread, NULL);
     }
     for (uint32_t i = 0; admin->seats != NULL && i < admin->seats_len; i++) {
@@ -326,6 +351,7 @@ void trp_admin_close(trp_admin_t **admin_p)
     admin_close_fd(admin->listen_fd);
     admin_close_fd(admin->lock_fd);
     admin_close_fd(admin->stop_fd);
+    admin_close_fd(admin->gone_fd);
     trp_free(admin->seats);
     trp_free(admin);
     *admin_p = NULL;

@@ -207,9 +207,10 @@ static troupe_err_t agent_on_lookup(troupe_actor_t *self, void *state, const tro
     memset(&note, 0, sizeof(note));
     note.kind = TRP_ADMIN_NOTE_REPLY;
     note.error = (uint32_t)reply->error;
-    if (reply->error == TROUPE_OK) {
-        TRP_ASSERT(reply->message.size == sizeof(note.sender));
+    if (reply->error == TROUPE_OK && reply->message.size == sizeof(note.sender)) {
         memcpy(&note.sender, reply->message.body, sizeof(note.sender));
+    } else if (reply->error == TROUPE_OK) {
+        note.error = TROUPE_EPROTOCOL; /* Any node may answer any question. */
     }
     agent_note(self, agent, &note);
     return TROUPE_OK;

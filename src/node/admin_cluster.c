@@ -208,7 +208,37 @@ static void cluster_link(trp_json_t *json, const trp_link_peer_info_t *info)
     trp_json_u64(json, "queue_full", info->queue_full);
     trp_json_u64(json, "unknown_types", info->unknown_types);
     trp_json_u64(json, "protocol_errors", info->protocol_errors);
+    trp_json_u64(json, "stray_frames", info->strays);
+    trp_json_u64(json, "unknown_frames", info->unknown_frames);
     trp_json_object_end(json);
+}
+
+/* Who was refused has no link: it is a row of its own among them. */
+static void cluster_refusal(trp_json_t *json, const trp_refusal_row_t *row)
+{
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "address", row->event.address);
+    trp_json_uid(json, "uid", row->event.uid);
+    trp_json_text(json, "name", row->event.name);
+    trp_json_text(json, "state", "refused");
+    trp_json_text(json, "refused_by", row->event.by_us ? "us" : "them");
+    trp_json_text(json, "error", troupe_err_name(row->event.reason));
+    trp_json_text(json, "reason", row->event.text);
+    trp_json_u64(json, "refusals", row->count);
+    trp_json_u64(json, "age_ms", (trp_clock_now() - row->at) / TRP_NS_PER_MS);
+    trp_json_object_end(json);
+}
+
+static troupe_err_t cluster_send_refusals(trp_admin_session_t *session)
+{
+    trp_refusal_row_t rows[TRP_REFUSALS_MAX];
+    size_t len = trp_refusals_copy(&session->node->refusals, rows);
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        cluster_refusal(&session->json, &rows[i]);
+        err = trp_admin_rows_next(session, "links");
+    }
+    return err;
 }
 
 troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_request_t *request)
@@ -232,18 +262,21 @@ troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_reque
         err = trp_admin_rows_next(session, "links");
     }
     trp_free(infos);
+    if (err == TROUPE_OK) {
+        err = cluster_send_refusals(session);
+    }
     return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
 }
 
 /* ---- ping ------------------------------------------------------------------------------------------------ */
 
-static troupe_err_t cluster_answer_ping(trp_admin_session_t *session, const char *node,
-                                        uint64_t rtt_ns)
+static troupe_err_t cluster_answer_ping(trp_admin_session_t *session, const char *address,
+                                        const char *state, uint64_t rtt_ns)
 {
     trp_json_t *json = &session->json;
     trp_admin_reply_begin(session);
-    trp_json_text(json, "node", node);
-    trp_json_text(json, "state", troupe_node_state_name(troupe_node_state(&session->node->base)));
+    trp_json_text(json, "node", address);
+    trp_json_text(json, "state", state);
     if (rtt_ns > 0) {
         trp_json_u64(json, "rtt_us", rtt_ns / TRP_NS_PER_US);
     }
@@ -251,25 +284,41 @@ static troupe_err_t cluster_answer_ping(trp_admin_session_t *session, const char
 }
 
 /* The way to a member and back, through both system dispatchers: a look-up of what every node has. */
-troupe_err_t trp_admin_ping(trp_admin_session_t *session, const trp_admin_request_t *request)
+static troupe_err_t cluster_ping_member(trp_admin_session_t *session,
+                                        const trp_admin_request_t *request)
 {
     char address[TROUPE_NODE_ADDRESS_SIZE + 32];
     troupe_ref_t ref = troupe_ref_none();
-    if (request->node == NULL) {
-        return cluster_answer_ping(session, troupe_node_address(&session->node->base), 0);
-    }
-    trp_text_format(address, sizeof(address), "troupe://%s/user", request->node);
-    uint64_t begin = trp_clock_now();
-    troupe_err_t err = trp_admin_resolve(session, address, request->timeout_ms, &ref);
+    troupe_member_t member;
+    uint64_t uid = 0;
+    troupe_err_t err = cluster_find(session->node, request->node, &uid);
     if (err == TROUPE_OK) {
-        return cluster_answer_ping(session, request->node, trp_clock_now() - begin);
+        err = troupe_cluster_member(&session->node->base, uid, &member);
     }
+    if (err != TROUPE_OK) {
+        return cluster_finish(session, err);
+    }
+    trp_text_format(address, sizeof(address), "troupe://%s/user", member.address);
+    uint64_t begin = trp_clock_now();
+    err = trp_admin_resolve(session, address, request->timeout_ms, &ref);
     if (trp_admin_is_over(err)) {
         return err;
     }
-    if (err == TROUPE_EINVAL) {
-        return trp_admin_refuse(session, err, "a member is pinged by its address, host:port");
+    if (err != TROUPE_OK) {
+        return cluster_finish(session, err);
     }
-    return trp_admin_refuse(session, err,
-                            err == TROUPE_ENODE ? "no such member; see `troupe members`" : NULL);
+    return cluster_answer_ping(session, member.address,
+                               troupe_member_state_name((troupe_member_state_t)member.state),
+                               trp_clock_now() - begin);
+}
+
+troupe_err_t trp_admin_ping(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    const troupe_node_t *node = &session->node->base;
+    if (request->node == NULL) {
+        return cluster_answer_ping(session, troupe_node_address(node),
+                                   troupe_node_state_name(troupe_node_state(node)), 0);
+    }
+    return session->node->cluster != NULL ? cluster_ping_member(session, request)
+                                          : cluster_refuse_local(session);
 }

@@ -15,6 +15,7 @@
 #include "base/attr.h"
 #include "base/clock.h"
 #include "node/admin_ops.h"
+#include "node/node_cluster.h"
 #include "node/node_tree.h"
 
 #define LOOK_TREE_LIMIT 10000u
@@ -24,12 +25,18 @@
 troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     trp_json_t *json = &session->json;
-    const trp_node_t *node = session->node;
+    trp_node_t *node = session->node;
     const troupe_node_options_t *options = &node->settings.values.node;
+    troupe_node_state_t state = TROUPE_NODE_CREATED;
+    troupe_err_t reason = TROUPE_OK;
     (void)request;
+    (void)!trp_node_wait_state(node, UINT32_MAX, 0, &state, &reason); /* It has one at once. */
     trp_admin_reply_begin(session);
     trp_json_text(json, "version", troupe_version_text());
-    trp_json_text(json, "state", troupe_node_state_name(troupe_node_state(&node->base)));
+    trp_json_text(json, "state", troupe_node_state_name(state));
+    if (reason != TROUPE_OK) {
+        trp_json_text(json, "reason", troupe_err_text(reason));
+    }
     trp_json_text(json, "cluster", options->cluster_name);
     trp_json_text(json, "name", options->name != NULL ? options->name : "");
     trp_json_text(json, "address", troupe_node_address(&node->base));
@@ -38,6 +45,9 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     trp_json_u64(json, "uptime_ms", trp_clock_wall_ms() - node->started_ms);
     trp_json_u64(json, "dispatchers", node->base.runtime->len);
     trp_json_bool(json, "encrypted", node->settings.has_keys);
+    if (node->cluster != NULL) {
+        trp_json_u64(json, "health_score", trp_node_cluster_health(node->cluster));
+    }
     return trp_admin_reply_send(session, false);
 }
 
@@ -142,6 +152,11 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
         return trp_admin_refuse(session, err,
                                 err == TROUPE_ETIMEOUT ? "a dispatcher does not answer" : NULL);
     }
+    trp_admin_gateways_t gateways;
+    err = trp_admin_gateways_take(session, request, &gateways);
+    if (err != TROUPE_OK) {
+        return trp_admin_refuse(session, err, NULL);
+    }
     trp_admin_reply_begin(session);
     look_flow(json, "user", &stats.user);
     look_flow(json, "system", &stats.system);
@@ -151,8 +166,12 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
     trp_json_u64(json, "timers", stats.timers);
     trp_json_u64(json, "parked", stats.parked);
     trp_json_u64(json, "pool_bytes", stats.pool_bytes);
+    trp_json_u64(json, "pool_kept_bytes", stats.pool_kept_bytes);
     trp_json_u64(json, "wakeups", stats.wakeups);
     trp_json_u64(json, "dispatchers", stats.dispatchers);
+    trp_admin_methods_write(json, session->node);
+    trp_admin_gateways_write(json, &gateways);
+    trp_admin_gateways_fini(&gateways);
     return trp_admin_reply_send(session, false);
 }
 

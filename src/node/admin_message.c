@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include <troupe/pubsub.h>
+
 #include "base/clock.h"
 #include "node/admin_ops.h"
 
@@ -25,7 +27,7 @@ static troupe_err_t message_order(trp_admin_session_t *session, const trp_admin_
     }
     memset(ret_order, 0, sizeof(*ret_order));
     ret_order->type = type.id;
-    ret_order->timeout_ms = request->timeout_ms > 0 ? request->timeout_ms : TRP_ADMIN_TIMEOUT_MS;
+    ret_order->timeout_ms = request->timeout_ms;
     ret_order->wait_ms = request->wait_ms;
     ret_order->topic = request->topic;
     ret_order->group = request->group;
@@ -35,6 +37,8 @@ static troupe_err_t message_order(trp_admin_session_t *session, const trp_admin_
                                  (request->is_pattern ? TRP_ADMIN_FLAG_PATTERN : 0));
     return TROUPE_OK;
 }
+
+_Static_assert(TROUPE_TOPIC_SIZE_MAX == 2048, "it is told below");
 
 static troupe_err_t message_refuse(trp_admin_session_t *session, const trp_admin_request_t *request,
                                    troupe_err_t err)
@@ -53,6 +57,8 @@ static troupe_err_t message_refuse(trp_admin_session_t *session, const trp_admin
         text = "a pattern is words with dots between them; * is one whole word, > the last ones";
     } else if (err == TROUPE_EINVAL && request->target != NULL) {
         text = "neither a path (/user/x), an address (troupe://host:port/user/x) nor a reference";
+    } else if (err == TROUPE_EINVAL) {
+        text = "a topic has 1 to 2048 bytes, and so has a group";
     }
     return trp_admin_refuse(session, err, text);
 }

@@ -17,6 +17,7 @@
 typedef enum admin_kind {
     ADMIN_BYTES, /* trp_view_t */
     ADMIN_TEXT,  /* const char * */
+    ADMIN_TEXTS, /* troupe_string_list_t */
     ADMIN_U32,
     ADMIN_BOOL,
 } admin_kind_t;
@@ -33,7 +34,11 @@ static const admin_field_t admin_fields[] = {
     {"topic", ADMIN_BYTES, offsetof(trp_admin_request_t, topic), 0, TRP_ADMIN_HAS_TOPIC},
     {"group", ADMIN_BYTES, offsetof(trp_admin_request_t, group), 0, 0},
     {"body", ADMIN_BYTES, offsetof(trp_admin_request_t, body), 0, 0},
+    {"key", ADMIN_BYTES, offsetof(trp_admin_request_t, key), 0, 0},
     {"target", ADMIN_TEXT, offsetof(trp_admin_request_t, target), 0, TRP_ADMIN_HAS_TARGET},
+    {"servant", ADMIN_TEXT, offsetof(trp_admin_request_t, servant), 0, 0},
+    {"principal", ADMIN_TEXT, offsetof(trp_admin_request_t, principal), 0, 0},
+    {"headers", ADMIN_TEXTS, offsetof(trp_admin_request_t, headers), 0, 0},
     {"node", ADMIN_TEXT, offsetof(trp_admin_request_t, node), 0, TRP_ADMIN_HAS_NODE},
     {"type", ADMIN_TEXT, offsetof(trp_admin_request_t, type), 0, 0},
     {"level", ADMIN_TEXT, offsetof(trp_admin_request_t, level), 0, TRP_ADMIN_HAS_LEVEL},
@@ -45,6 +50,7 @@ static const admin_field_t admin_fields[] = {
     {"confirm", ADMIN_BOOL, offsetof(trp_admin_request_t, confirm), 0, 0},
     {"to_groups", ADMIN_BOOL, offsetof(trp_admin_request_t, to_groups), 0, 0},
     {"pattern", ADMIN_BOOL, offsetof(trp_admin_request_t, is_pattern), 0, 0},
+    {"off", ADMIN_BOOL, offsetof(trp_admin_request_t, is_off), 0, 0},
 };
 
 static const struct {
@@ -135,6 +141,31 @@ static troupe_err_t admin_take_string(admin_parse_t *parse, const admin_field_t 
     return TROUPE_OK;
 }
 
+static troupe_err_t admin_take_strings(admin_parse_t *parse, const admin_field_t *field,
+                                       const cJSON *list)
+{
+    size_t room = (size_t)cJSON_GetArraySize(list);
+    const char **items = trp_store_take(parse->store, room + 1, sizeof(*items));
+    size_t len = 0;
+    if (!cJSON_IsArray(list)) {
+        return admin_refuse(parse, field->name, "must be a list of strings");
+    }
+    for (const cJSON *item = list->child; item != NULL && items != NULL; item = item->next) {
+        if (!cJSON_IsString(item)) {
+            return admin_refuse(parse, field->name, "must be a list of strings");
+        }
+        items[len] = trp_store_keep(parse->store, item->valuestring, strlen(item->valuestring));
+        items = items[len] != NULL ? items : NULL;
+        len += 1;
+    }
+    if (items == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *(troupe_string_list_t *)(void *)((char *)parse->request + field->offset) =
+        (troupe_string_list_t){items, len};
+    return TROUPE_OK;
+}
+
 static troupe_err_t admin_take_value(admin_parse_t *parse, const admin_field_t *field,
                                      const cJSON *item, bool is_hex)
 {
@@ -153,6 +184,8 @@ static troupe_err_t admin_take_value(admin_parse_t *parse, const admin_field_t *
         }
         *(uint32_t *)place = (uint32_t)item->valuedouble;
         return TROUPE_OK;
+    case ADMIN_TEXTS:
+        return admin_take_strings(parse, field, item);
     case ADMIN_BYTES:
     case ADMIN_TEXT:
         break;
@@ -239,7 +272,6 @@ troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_store_t 
     TRP_ASSERT(ret_request != NULL);
     trp_admin_request_t request;
     memset(&request, 0, sizeof(request));
-    request.timeout_ms = TRP_ADMIN_TIMEOUT_MS;
     admin_parse_t parse = {store, &request, ret_problem, 0};
     ret_problem[0] = '\0';
     cJSON *root = cJSON_ParseWithLength(data, size);
@@ -250,6 +282,7 @@ troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_store_t 
     troupe_err_t err = admin_parse_root(&parse, root);
     cJSON_Delete(root);
     if (err == TROUPE_OK) {
+        request.timeout_ms = request.timeout_ms > 0 ? request.timeout_ms : TRP_ADMIN_TIMEOUT_MS;
         *ret_request = request;
     }
     return err;

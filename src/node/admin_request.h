@@ -18,6 +18,7 @@
 #include <stdint.h>
 
 #include <troupe/error.h>
+#include <troupe/node.h>
 
 #include "base/view.h"
 #include "node/store.h"
@@ -31,13 +32,18 @@
     X(TOPICS, "topics", 0)                                                                         \
     X(STATS, "stats", 0)                                                                           \
     X(TREE, "tree", 0)                                                                             \
+    X(SESSIONS, "sessions", 0)                                                                     \
     X(PUB, "pub", TRP_ADMIN_HAS_TOPIC)                                                             \
     X(SUB, "sub", TRP_ADMIN_HAS_TOPIC)                                                             \
     X(TELL, "tell", TRP_ADMIN_HAS_TARGET)                                                          \
     X(ASK, "ask", TRP_ADMIN_HAS_TARGET)                                                            \
     X(LEAVE, "leave", 0)                                                                           \
     X(DOWN, "down", TRP_ADMIN_HAS_NODE)                                                            \
-    X(LOG, "log", TRP_ADMIN_HAS_LEVEL)
+    X(LOG, "log", TRP_ADMIN_HAS_LEVEL)                                                             \
+    X(SERVICES, "services", 0)                                                                     \
+    X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
+    X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
+    X(DUMP, "dump", 0)
 
 typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,
@@ -63,10 +69,15 @@ typedef struct trp_admin_request {
     trp_view_t topic;
     trp_view_t group;
     trp_view_t body;
-    const char *target; /* Path, address with path, or reference. NULL: not given. */
-    const char *node;   /* Address or uid of a member. */
-    const char *type;   /* Name of a registered message type; NULL: text. */
-    const char *level;  /* Of a log. */
+    trp_view_t key; /* Of the instance that is called. */
+    const char
+        *target; /* Path, address with path, or reference; of services a name. NULL: not given. */
+    const char *servant;          /* Path, address with path, or reference. */
+    const char *principal;        /* Who calls. */
+    troupe_string_list_t headers; /* Each "name=value". */
+    const char *node;             /* Address or uid of a member. */
+    const char *type;             /* Name of a registered message type; NULL: text. */
+    const char *level;            /* Of a log. */
     const char *room;
     uint32_t timeout_ms;
     uint32_t wait_ms;
@@ -74,6 +85,7 @@ typedef struct trp_admin_request {
     bool confirm;
     bool to_groups;
     bool is_pattern;
+    bool is_off;
 } trp_admin_request_t;
 
 const char *trp_admin_op_name(trp_admin_op_t op);

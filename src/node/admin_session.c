@@ -121,6 +121,18 @@ static troupe_err_t session_send_order(trp_admin_session_t *session, const trp_a
     return err;
 }
 
+static void session_close_agent(trp_admin_session_t *session)
+{
+    trp_admin_order_t order;
+    if (session->inbox == NULL) {
+        return;
+    }
+    memset(&order, 0, sizeof(order));
+    order.kind = TRP_ADMIN_ORDER_END;
+    (void)!session_send_order(session, &order); /* Fails when the node stops: then it ends so. */
+    troupe_inbox_close(&session->inbox);
+}
+
 troupe_err_t trp_admin_order(trp_admin_session_t *session, const trp_admin_order_t *order)
 {
     if (order->body.size > TRP_ADMIN_BODY_SIZE_MAX) {
@@ -183,6 +195,12 @@ troupe_err_t trp_admin_await(trp_admin_session_t *session, uint64_t deadline_ns,
     }
 }
 
+bool trp_admin_is_deserted(const trp_admin_session_t *session)
+{
+    struct pollfd fds[2] = {{session->fd, POLLRDHUP, 0}, {session->stop_fd, POLLIN, 0}};
+    return poll(fds, 2, 0) > 0;
+}
+
 bool trp_admin_is_over(troupe_err_t err)
 {
     return err == TROUPE_ECANCELED;
@@ -196,6 +214,14 @@ troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_or
     troupe_err_t err = trp_admin_order(session, order);
     if (err == TROUPE_OK) {
         err = trp_admin_await(session, deadline_ns, ret_note, &letter);
+    }
+    while (err == TROUPE_OK && ret_note->kind == TRP_ADMIN_NOTE_MESSAGE) {
+        /* The answer to an earlier tell, for which nobody waits. */
+        troupe_letter_free(&letter);
+        err = trp_admin_await(session, deadline_ns, ret_note, &letter);
+    }
+    if (err == TROUPE_ETIMEOUT) {
+        session_close_agent(session); /* What it still says must not answer the next request. */
     }
     if (err == TROUPE_OK && ret_note->error != TROUPE_OK) {
         err = (troupe_err_t)ret_note->error;
@@ -254,18 +280,6 @@ static troupe_err_t session_serve(trp_admin_session_t *session)
     }
     trp_store_fini(&store);
     return err;
-}
-
-static void session_close_agent(trp_admin_session_t *session)
-{
-    trp_admin_order_t order;
-    if (session->inbox == NULL) {
-        return;
-    }
-    memset(&order, 0, sizeof(order));
-    order.kind = TRP_ADMIN_ORDER_END;
-    (void)!session_send_order(session, &order); /* Fails when the node stops: then it ends so. */
-    troupe_inbox_close(&session->inbox);
 }
 
 void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd)

@@ -76,6 +76,8 @@ troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_or
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
                                uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
+/* Whether the client has gone or the node stops: then nobody waits for what the thread does. */
+bool trp_admin_is_deserted(const trp_admin_session_t *session);
 /* True when the error ends the session, rather than the operation. */
 bool trp_admin_is_over(troupe_err_t err);
 

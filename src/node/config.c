@@ -82,6 +82,13 @@ troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_p
                                "%s: unknown key; `troupe node --help` lists all of them", shown);
 }
 
+trp_config_place_t trp_config_place_of(const troupe_config_t *config, const trp_option_t *option)
+{
+    const trp_config_mark_t *mark = &config->marks[trp_option_index(option)];
+    const trp_config_place_t place = {mark->source, mark->origin, mark->line};
+    return place;
+}
+
 troupe_err_t trp_config_verdict(const troupe_config_t *config)
 {
     return config->problems_len == 0 ? TROUPE_OK : TROUPE_ECONFIG;
@@ -107,6 +114,7 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
     if (err == TROUPE_OK && !is_weaker) {
         mark->source = place->source;
         mark->line = place->line;
+        mark->origin = place->origin;
     }
     return err;
 }

@@ -22,8 +22,9 @@
 /* Where an option's value in force comes from. */
 typedef struct trp_config_mark {
     troupe_config_source_t source;
-    uint32_t line;    /* Of a file; 0 otherwise. */
-    uint32_t reading; /* The file load it was set in, to find keys given twice. */
+    const char *origin; /* As in trp_config_place_t; NULL: it has its default. Kept. */
+    uint32_t line;      /* Of a file; 0 otherwise. */
+    uint32_t reading;   /* The file load it was set in, to find keys given twice. */
 } trp_config_mark_t;
 
 struct troupe_config {
@@ -65,6 +66,9 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
 /* Splits at commas and assigns. */
 troupe_err_t trp_config_assign_text(troupe_config_t *config, const trp_config_place_t *place,
                                     const trp_option_t *option, const char *text);
+
+/* Where the value in force of an option was given. */
+trp_config_place_t trp_config_place_of(const troupe_config_t *config, const trp_option_t *option);
 
 /* OK when no error has been gathered, else ECONFIG. */
 troupe_err_t trp_config_verdict(const troupe_config_t *config);

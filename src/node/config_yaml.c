@@ -453,7 +453,11 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
     }
     trp_config_begin(config);
     config->reading += 1;
-    config_reader_t reader = {.config = config, .place = {TROUPE_CONFIG_FILE, origin, 1}};
+    const char *kept = trp_store_keep(&config->store, origin, strlen(origin));
+    if (kept == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    config_reader_t reader = {.config = config, .place = {TROUPE_CONFIG_FILE, kept, 1}};
     troupe_err_t err = config_check_text(&reader, text, size);
     if (err != TROUPE_OK || size == 0) {
         return err;

@@ -9,6 +9,7 @@
 
 #include "actor/answer.h"
 #include "actor/deliver.h"
+#include "actor/here.h"
 #include "actor/names.h"
 #include "base/assert.h"
 #include "base/bytes.h"
@@ -286,6 +287,9 @@ troupe_err_t trp_lookup_start(trp_node_t *node)
 troupe_err_t troupe_lookup_at(troupe_actor_t *self, const char *address, uint32_t timeout_ms,
                               troupe_reply_fn on_reply, void *context)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_node_address_t parsed;
     const char *path = NULL;
     if (self == NULL || address == NULL || on_reply == NULL) {

@@ -17,10 +17,11 @@
 #include "node/node_parts.h"
 #include "node/node_private.h"
 
-/* Shares of the time a stop may take, in percent; what a step leaves over goes to the next ones. */
+/* What each step of a stop may take of the time that is left then, in percent. */
+#define NODE_DRAIN_SHARE 50u
 #define NODE_LEAVE_SHARE 50u
-#define NODE_USERS_SHARE 80u
-#define NODE_SYSTEM_SHARE 95u
+#define NODE_USERS_SHARE 60u
+#define NODE_SYSTEM_SHARE 75u
 
 /* ---- signals ------------------------------------------------------------------------------------ */
 
@@ -84,12 +85,16 @@ static troupe_err_t node_init_state(trp_node_t *node)
         pthread_mutex_destroy(&node->mutex);
         return TROUPE_ENOMEM;
     }
-    if (!node_init_changed(&node->changed)) {
+    troupe_err_t err = trp_refusals_init(&node->refusals);
+    if (err == TROUPE_OK && !node_init_changed(&node->changed)) {
+        trp_refusals_fini(&node->refusals);
+        err = TROUPE_ENOMEM;
+    }
+    if (err != TROUPE_OK) {
         pthread_mutex_destroy(&node->telling);
         pthread_mutex_destroy(&node->mutex);
-        return TROUPE_ENOMEM;
     }
-    return TROUPE_OK;
+    return err;
 }
 
 static troupe_err_t node_draw_uid(trp_node_t *node)
@@ -112,10 +117,19 @@ static troupe_err_t node_make_rooms(trp_node_t *node)
         err = trp_node_make_link(node);
     }
     if (err == TROUPE_OK) {
-        err = trp_gateway_create(node->base.runtime, &node->gateway);
+        err = trp_node_make_gateway(node);
     }
     if (err == TROUPE_OK) {
         err = trp_node_make_pubsub(node);
+    }
+    if (err == TROUPE_OK) {
+        const trp_rpc_options_t options = {node->base.runtime,
+                                           node->link,
+                                           &node->log,
+                                           node->settings.clients.items,
+                                           node->settings.clients.len,
+                                           node->settings.values.node.service_dispatch_timeout_ms};
+        err = trp_rpc_create(&options, &node->rpc);
     }
     if (err == TROUPE_OK && node->settings.has_links) {
         err = trp_node_cluster_create(node, &node->cluster);
@@ -188,6 +202,9 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
         err = trp_admin_open(node, &node->admin);
     }
     if (err == TROUPE_OK) {
+        err = trp_node_open_endpoint(node);
+    }
+    if (err == TROUPE_OK) {
         trp_node_set_state(node, TROUPE_NODE_JOINING, TROUPE_OK);
     }
     if (err == TROUPE_OK && node->cluster != NULL) {
@@ -198,22 +215,49 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     return err;
 }
 
+/* OK for the one call that is to start the node; a stop waits from then on until that is done. One that
+ * was stopped before, or has left, doesn't run any more. */
+static troupe_err_t node_begin_start(trp_node_t *node)
+{
+    pthread_mutex_lock(&node->mutex);
+    bool is_fresh = !node->is_stop_begun && atomic_load(&node->state) == TROUPE_NODE_CREATED;
+    troupe_err_t err = is_fresh ? TROUPE_OK : TROUPE_ESTOPPED;
+    if (node->started_ms != 0) {
+        err = TROUPE_EBUSY;
+    }
+    if (err == TROUPE_OK) {
+        node->started_ms = trp_clock_wall_ms();
+        node->is_starting = true;
+    }
+    pthread_mutex_unlock(&node->mutex);
+    return err;
+}
+
+static void node_end_start(trp_node_t *node)
+{
+    pthread_mutex_lock(&node->mutex);
+    node->is_starting = false;
+    pthread_cond_broadcast(&node->changed);
+    pthread_mutex_unlock(&node->mutex);
+}
+
 troupe_err_t troupe_node_start(troupe_node_t *public_node)
 {
     if (public_node == NULL) {
         return TROUPE_EINVAL;
     }
     trp_node_t *node = trp_node_of(public_node);
-    if (node->started_ms != 0) {
-        return TROUPE_EBUSY;
+    troupe_err_t err = node_begin_start(node);
+    if (err != TROUPE_OK) {
+        return err;
     }
-    node->started_ms = trp_clock_wall_ms();
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
     sigset_t signals;
     node_block_signals(&signals);
-    troupe_err_t err = node_start_rooms(node);
+    err = node_start_rooms(node);
     node_restore_signals(&signals);
+    node_end_start(node);
     if (err != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.start_failed", "error=%s",
                 troupe_err_name(err));
@@ -224,9 +268,10 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
 
 /* ---- stop --------------------------------------------------------------------------------------- */
 
-static uint64_t node_share(uint64_t begin_ns, uint32_t timeout_ms, uint32_t percent)
+static uint64_t node_share(uint64_t end_ns, uint32_t percent)
 {
-    return begin_ns + trp_clock_from_ms(timeout_ms) / 100 * percent;
+    uint64_t now = trp_clock_now();
+    return now < end_ns ? now + (end_ns - now) / 100 * percent : now;
 }
 
 /* Keeps the first error and goes on. */
@@ -239,27 +284,48 @@ static void node_note(trp_node_t *node, troupe_err_t *first, troupe_err_t err, c
     }
 }
 
+/* Clients first: what they are told may come from anywhere in the cluster. */
+static troupe_err_t node_drain(trp_node_t *node, uint64_t end_ns)
+{
+    uint64_t wish = trp_clock_from_ms(node->settings.values.node.gateway_drain_ms);
+    uint64_t share = node_share(end_ns, NODE_DRAIN_SHARE);
+    uint64_t own = trp_clock_add(trp_clock_now(), wish);
+    return trp_gateway_drain(node->gateway, own < share ? own : share);
+}
+
+/* While others can still be answered, and hear that they aren't. */
+static troupe_err_t node_drain_services(trp_node_t *node, uint64_t end_ns)
+{
+    uint64_t wish = trp_clock_from_ms(node->settings.values.node.service_drain_ms);
+    uint64_t share = node_share(end_ns, NODE_DRAIN_SHARE);
+    uint64_t own = trp_clock_add(trp_clock_now(), wish);
+    return trp_rpc_drain(node->rpc, own < share ? own : share);
+}
+
 static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
 {
-    uint64_t begin = trp_clock_now();
+    uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = TROUPE_OK;
     trp_admin_close(&node->admin);
+    if (node->has_runtime_started) {
+        trp_rpc_begin_drain(node->rpc);
+        node_note(node, &err, node_drain(node, end), "drain");
+        node_note(node, &err, node_drain_services(node, end), "services");
+    }
     if (node->cluster != NULL && node->has_link_started) {
         node_note(node, &err,
-                  trp_node_cluster_leave_and_wait(node->cluster,
-                                                  node_share(begin, timeout_ms, NODE_LEAVE_SHARE)),
+                  trp_node_cluster_leave_and_wait(node->cluster, node_share(end, NODE_LEAVE_SHARE)),
                   "leave");
     }
     trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
+    trp_rpc_stop(node->rpc);
     if (node->has_runtime_started) {
         node_note(node, &err,
-                  trp_runtime_stop_users(node->base.runtime,
-                                         node_share(begin, timeout_ms, NODE_USERS_SHARE)),
+                  trp_runtime_stop_users(node->base.runtime, node_share(end, NODE_USERS_SHARE)),
                   "users");
         trp_node_cluster_stop(node->cluster);
         node_note(node, &err,
-                  trp_runtime_stop_system(node->base.runtime,
-                                          node_share(begin, timeout_ms, NODE_SYSTEM_SHARE)),
+                  trp_runtime_stop_system(node->base.runtime, node_share(end, NODE_SYSTEM_SHARE)),
                   "system");
     }
     if (node->has_link_started) {
@@ -271,13 +337,14 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     return err;
 }
 
-/* True for the one caller that is to stop the node; the others wait for it. */
+/* True for the one caller that is to stop the node; the others wait for it. A start that is under way is
+ * waited for: what it makes is to be stopped, too. */
 static bool node_begin_stop(trp_node_t *node)
 {
     pthread_mutex_lock(&node->mutex);
     bool is_first = !node->is_stop_begun;
     node->is_stop_begun = true;
-    while (!is_first && !node->is_stop_done) {
+    while (node->is_starting || (!is_first && !node->is_stop_done)) {
         pthread_cond_wait(&node->changed, &node->mutex);
     }
     pthread_mutex_unlock(&node->mutex);
@@ -316,11 +383,13 @@ void troupe_node_destroy(troupe_node_t **public_node)
         (void)!troupe_node_stop(*public_node, 0);
     }
     trp_node_cluster_destroy(&node->cluster);
+    trp_rpc_destroy(&node->rpc);
     trp_pubsub_destroy(&node->pubsub);
     trp_gateway_destroy(&node->gateway);
     trp_link_destroy(&node->link);
     trp_runtime_destroy(&node->base.runtime);
     pthread_cond_destroy(&node->changed);
+    trp_refusals_fini(&node->refusals);
     pthread_mutex_destroy(&node->telling);
     pthread_mutex_destroy(&node->mutex);
     trp_settings_fini(&node->settings);

@@ -146,7 +146,10 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
 {
     trp_node_cluster_t *own = context;
     bool has_left = reason == TRP_STOP_LEFT;
-    (void)d;
+    if (!has_left) {
+        /* The cluster goes on without this node, and may have others in its actors' places already. */
+        trp_runtime_end_users(d);
+    }
     trp_node_set_state(own->node, has_left ? TROUPE_NODE_LEFT : TROUPE_NODE_DOWN,
                        has_left ? TROUPE_OK : TROUPE_EUNREACHABLE);
 }
@@ -195,13 +198,16 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
 }
 
 /* The seeds. The core takes a node without any for the first of its cluster: when file or DNS may still
- * name some, it is not begun before they do. */
+ * name some, it is not begun before they do. DNS may take long, and whoever makes the node does not wait
+ * for it. */
 static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 {
-    const char *problem = NULL; /* It is looked up again, and told then. */
-    troupe_err_t err = trp_seeds_gather(&own->node->settings, &own->store, &own->seeds, &problem);
-    if (err != TROUPE_OK || own->seeds.len > 0 || !trp_seeds_may_change(&own->node->settings)) {
-        return err;
+    const trp_settings_t *settings = &own->node->settings;
+    if (settings->values.node.seeds_dns == NULL) {
+        troupe_err_t err = trp_seeds_gather(settings, NULL, &own->store, &own->seeds);
+        if (err != TROUPE_OK || own->seeds.len > 0 || !trp_seeds_may_change(settings)) {
+            return err;
+        }
     }
     own->late_seed = trp_store_take(&own->store, 1, sizeof(*own->late_seed));
     own->seeds = (troupe_string_list_t){own->late_seed, 1};
@@ -306,12 +312,13 @@ static bool cluster_has_begun(const trp_node_cluster_t *own)
     return atomic_load_explicit(&own->has_started, memory_order_acquire);
 }
 
-/* Whether names may have to be resolved: a file of seeds may bring some later. */
+/* Whether names may have to be resolved: a file of seeds may bring some later; DNS brings numbers. */
 static bool cluster_may_meet_names(const trp_node_cluster_t *own)
 {
-    bool may = own->node->settings.values.node.seeds_file != NULL;
-    for (size_t i = 0; i < own->seeds.len && !may && own->late_seed == NULL; i++) {
-        may = trp_resolver_is_for(own->seeds.items[i]);
+    const troupe_node_options_t *options = &own->node->settings.values.node;
+    bool may = options->seeds_file != NULL;
+    for (size_t i = 0; i < options->seeds.len && !may; i++) {
+        may = trp_resolver_is_for(options->seeds.items[i]);
     }
     for (size_t i = 0; i < own->known_len && !may; i++) {
         may = trp_resolver_is_for(own->known[i]);
@@ -345,7 +352,7 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
             return err;
         }
     }
-    return trp_cluster_join(own->cluster, seeds->items, seeds->len);
+    return trp_cluster_seeds(own->cluster, seeds->items, seeds->len);
 }
 
 /* ---- leaving ----------------------------------------------------------------------------------------- */
@@ -431,6 +438,11 @@ uint64_t trp_node_cluster_leader(trp_node_cluster_t *own)
 uint64_t trp_node_cluster_oldest(trp_node_cluster_t *own)
 {
     return trp_cluster_oldest(own->cluster);
+}
+
+uint32_t trp_node_cluster_health(trp_node_cluster_t *own)
+{
+    return trp_cluster_health(own->cluster);
 }
 
 troupe_err_t trp_node_cluster_down(trp_node_cluster_t *own, uint64_t uid)

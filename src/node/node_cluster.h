@@ -22,8 +22,8 @@ typedef struct trp_node_cluster trp_node_cluster_t;
 troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_cluster);
 /* After the link has started: begins to join. */
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
-/* Seeks the cluster at these addresses, too; begins with it if no seeds were known before. One thread at
- * a time, and none of the dispatchers. */
+/* The seeds as they are listed now, at least one; begins to join if none were known before. One thread
+ * at a time, and none of the dispatchers. */
 troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *cluster, const troupe_string_list_t *seeds);
 /* Asks to leave; the node's state tells the rest. Any thread. */
 troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *cluster);
@@ -35,6 +35,8 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *cluster, troupe_member
 /* Who leads and who is the oldest; 0 when there is none. */
 uint64_t trp_node_cluster_leader(trp_node_cluster_t *cluster);
 uint64_t trp_node_cluster_oldest(trp_node_cluster_t *cluster);
+/* How far this node mistrusts itself as a judge of others: 0, not at all, to 8. */
+uint32_t trp_node_cluster_health(trp_node_cluster_t *cluster);
 /* An operator's word about another member. ENOENT: no such member; EPERM. Any thread but a dispatcher's. */
 troupe_err_t trp_node_cluster_down(trp_node_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_node_cluster_leave_member(trp_node_cluster_t *cluster, uint64_t uid);

@@ -9,10 +9,14 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <troupe/endpoint.h>
+#include <troupe/protocol.h>
+
 #include "actor/dispatcher.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "node/link_events.h"
 
 /* On each dispatcher's thread, as it starts. */
 static troupe_err_t node_note_thread(void *context, trp_dispatcher_t *d)
@@ -92,7 +96,58 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     options.queue_size_max = (uint32_t)own->link_queue_size_max;
     options.stall_ms = own->link_stall_ms;
     options.connections_max = own->link_connections_max;
-    return trp_link_create(&options, &node->link);
+    troupe_err_t err = trp_link_create(&options, &node->link);
+    return err == TROUPE_OK ? trp_node_tell_links(node) : err;
+}
+
+static void node_read_protocol(const struct troupe_protocol *protocol, uint64_t *ret_counts)
+{
+    troupe_protocol_info_t info = {.size = sizeof(info)};
+    if (troupe_protocol_get(protocol, &info) == TROUPE_OK) {
+        memcpy(ret_counts, info.counts, sizeof(info.counts));
+    }
+}
+
+troupe_err_t trp_node_make_gateway(trp_node_t *node)
+{
+    troupe_err_t err = trp_gateway_create(node->base.runtime, &node->gateway);
+    if (err == TROUPE_OK) {
+        node->gateway->read_protocol = node_read_protocol;
+        node->gateway->turnstile.connections_max =
+            node->settings.values.node.gateway_connections_max;
+        node->gateway->gather_ns_max = node->settings.values.node.gateway_gather_us * TRP_NS_PER_US;
+        if (node->settings.values.node.output_size_max != 0) {
+            node->gateway->output_size_max = node->settings.values.node.output_size_max;
+        }
+    }
+    return err;
+}
+
+troupe_err_t trp_node_open_endpoint(trp_node_t *node)
+{
+    const troupe_node_options_t *own = &node->settings.values.node;
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
+    const troupe_tls_identity_t identity = {NULL, own->endpoint_certificate_file,
+                                            own->endpoint_key_file};
+    troupe_ref_t listener;
+    if (own->endpoint_address == NULL) {
+        return TROUPE_OK;
+    }
+    options.listener.address = own->endpoint_address;
+    options.listener.name = "endpoint";
+    options.calls_max = own->endpoint_calls_max;
+    options.idle_ms = own->endpoint_idle_ms;
+    if (own->endpoint_certificate_file != NULL) {
+        tls.identities = &identity;
+        tls.identities_len = 1;
+        tls.ca_file = own->endpoint_ca_file;
+        tls.verify =
+            own->endpoint_ca_file != NULL ? TROUPE_TLS_VERIFY_REQUIRED : TROUPE_TLS_VERIFY_NONE;
+        tls.crl_file = own->endpoint_crl_file;
+        options.listener.tls = &tls;
+    }
+    return troupe_endpoint_open(&node->base, &options, &listener);
 }
 
 bool trp_node_has_pubsub_role(const trp_node_t *node, const char *const *roles, size_t len)

@@ -3,7 +3,7 @@
 
 /* A node: what it is made of.
  *
- *     settings -> log -> runtime -> link -> gateway -> pubsub -> cluster -> admin
+ *     settings -> log -> runtime -> link -> gateway -> pubsub -> rpc -> cluster -> admin
  *
  * They are made from left to right and end from right to left. Thread rule: the pointers are set by
  * create and start, and cleared by destroy; the state is behind the mutex. */
@@ -23,8 +23,10 @@
 #include "base/log.h"
 #include "net/gateway/gateway.h"
 #include "net/link/link.h"
+#include "node/refusals.h"
 #include "node/settings.h"
 #include "pubsub/pubsub.h"
+#include "rpc/rpc.h"
 
 typedef struct trp_admin trp_admin_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
@@ -36,22 +38,25 @@ typedef struct trp_node {
     uint64_t uid;
     uint64_t started_ms; /* Wall clock. */
     trp_link_t *link;    /* NULL: no links. */
+    trp_refusals_t refusals;
     trp_gateway_t *gateway;
-    trp_pubsub_t *pubsub;        /* NULL: this node takes no part in topics. */
+    trp_pubsub_t *pubsub; /* NULL: this node takes no part in topics. */
+    trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */
     troupe_ref_t lookup;         /* The actor that looks up actors of other members. */
     troupe_type_t lookup_type;
     /* The kernel's numbers of the dispatchers' threads, by dispatcher. Unlike a pthread_t such a number
      * doesn't come back as soon as its thread has ended. In the settings' store. */
-    pid_t *threads;
+    _Atomic pid_t *threads;
     bool has_runtime_started;
     bool has_link_started;
     pthread_mutex_t mutex;
     pthread_mutex_t telling; /* Held while the program is told of a change. */
-    pthread_cond_t changed;  /* The state, or is_stop_done. On the monotonic clock. */
+    pthread_cond_t changed;  /* The state, is_starting or is_stop_done. On the monotonic clock. */
     _Atomic uint32_t state;  /* troupe_node_state_t; written under the mutex. */
     troupe_err_t reason;     /* Of the state. Under the mutex. */
+    bool is_starting;        /* As are these: under the mutex. */
     bool is_stop_begun;
     bool is_stop_done;
     troupe_err_t stop_error;

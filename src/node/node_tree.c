@@ -5,13 +5,13 @@
 
 #include "node/node_tree.h"
 
-#include <errno.h>
-#include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "actor/cell.h"
+#include "actor/census.h"
 #include "actor/dispatcher.h"
+#include "actor/extra.h"
 #include "actor/names.h"
 #include "base/assert.h"
 #include "base/buf.h"
@@ -21,13 +21,8 @@
 
 #define TREE_SIZE_MAX ((size_t)512 * 1024 * 1024)
 
-/* Shared by the asker and the dispatchers. The last of them frees it: a dispatcher may come to its
- * task after the asker has given up. */
 typedef struct tree_census {
-    pthread_mutex_t mutex;
-    pthread_cond_t answered;
-    uint32_t waiting;
-    uint32_t refs;
+    trp_census_t base;
     uint32_t len;
     uint32_t len_max;
     bool is_cut;
@@ -37,18 +32,9 @@ typedef struct tree_census {
 
 /* ---- on the dispatchers ------------------------------------------------------------------------- */
 
-static void census_unref(tree_census_t *census)
+static void census_fini(trp_census_t *census)
 {
-    pthread_mutex_lock(&census->mutex);
-    census->refs -= 1;
-    bool is_last = census->refs == 0;
-    pthread_mutex_unlock(&census->mutex);
-    if (is_last) {
-        trp_buf_fini(&census->rows);
-        pthread_cond_destroy(&census->answered);
-        pthread_mutex_destroy(&census->mutex);
-        trp_free(census);
-    }
+    trp_buf_fini(&((tree_census_t *)census)->rows);
 }
 
 static troupe_err_t census_append_text(trp_buf_t *rows, const char *text)
@@ -64,7 +50,7 @@ static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell
         memcpy(path, "...", 4); /* Longer than a path can be written. */
     }
     const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len,
-                                (uint32_t)troupe_children_len(cell), cell->flags};
+                                cell->extra == NULL ? 0 : cell->extra->children.alive, cell->flags};
     const char *behavior = cell->behavior->name != NULL ? cell->behavior->name : "";
     err = trp_buf_append(&census->rows, numbers, sizeof(numbers));
     if (err == TROUPE_OK) {
@@ -73,8 +59,9 @@ static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell
     return err == TROUPE_OK ? census_append_text(&census->rows, behavior) : err;
 }
 
-static void census_walk(tree_census_t *census, trp_dispatcher_t *d)
+static void census_visit(trp_census_t *base, trp_dispatcher_t *d)
 {
+    tree_census_t *census = (tree_census_t *)base;
     trp_slot_t *entry = NULL;
     for (uint32_t slot = 1; (entry = trp_slots_entry(&d->slots, slot)) != NULL; slot++) {
         if (entry->actor == NULL) {
@@ -89,76 +76,7 @@ static void census_walk(tree_census_t *census, trp_dispatcher_t *d)
     }
 }
 
-static void census_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    tree_census_t *census = NULL;
-    TRP_ASSERT(size == sizeof(census));
-    memcpy(&census, payload, sizeof(census));
-    pthread_mutex_lock(&census->mutex);
-    census_walk(census, d);
-    census->waiting -= 1;
-    pthread_cond_signal(&census->answered);
-    pthread_mutex_unlock(&census->mutex);
-    census_unref(census);
-}
-
 /* ---- the asker ------------------------------------------------------------------------------------ */
-
-static tree_census_t *census_new(uint32_t len_max)
-{
-    pthread_condattr_t attributes;
-    tree_census_t *census = trp_calloc(1, sizeof(*census));
-    if (census == NULL) {
-        return NULL;
-    }
-    trp_buf_init(&census->rows, TREE_SIZE_MAX);
-    census->error = TROUPE_OK;
-    census->len_max = len_max;
-    census->refs = 1;
-    pthread_mutex_init(&census->mutex, NULL);
-    pthread_condattr_init(&attributes);
-    pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    pthread_cond_init(&census->answered, &attributes);
-    pthread_condattr_destroy(&attributes);
-    return census;
-}
-
-static troupe_err_t census_post(tree_census_t *census, trp_runtime_t *runtime)
-{
-    for (uint32_t i = 0; i < runtime->len; i++) {
-        pthread_mutex_lock(&census->mutex);
-        census->refs += 1;
-        census->waiting += 1;
-        pthread_mutex_unlock(&census->mutex);
-        troupe_err_t err = trp_runtime_post(runtime, i, census_task, &census, sizeof(census));
-        if (err != TROUPE_OK) {
-            census_unref(census);
-            return err;
-        }
-    }
-    return TROUPE_OK;
-}
-
-/* Waits, and takes the rows over. */
-static troupe_err_t census_await(tree_census_t *census, uint64_t deadline_ns, trp_tree_t *tree)
-{
-    struct timespec until = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                             (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    size_t size = 0;
-    pthread_mutex_lock(&census->mutex);
-    while (census->waiting > 0 && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&census->answered, &census->mutex, &until);
-    }
-    troupe_err_t err = census->waiting > 0 ? TROUPE_ETIMEOUT : census->error;
-    if (err == TROUPE_OK) {
-        tree->memory = trp_buf_take(&census->rows, &size);
-        tree->len = census->len;
-        tree->is_cut = census->is_cut;
-    }
-    pthread_mutex_unlock(&census->mutex);
-    return err;
-}
 
 static int tree_compare(const void *a, const void *b)
 {
@@ -194,15 +112,22 @@ troupe_err_t trp_node_tree(trp_node_t *node, uint32_t len_max, uint64_t deadline
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TREE_LEN_MAX);
     trp_tree_t tree = {NULL, 0, false, NULL};
-    tree_census_t *census = census_new(len_max);
+    size_t size = 0;
+    tree_census_t *census = trp_census_new(sizeof(*census), census_visit, census_fini);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = census_post(census, node->base.runtime);
+    trp_buf_init(&census->rows, TREE_SIZE_MAX);
+    census->error = TROUPE_OK;
+    census->len_max = len_max;
+    troupe_err_t err = trp_census_take(&census->base, node->base.runtime, deadline_ns);
+    err = err == TROUPE_OK ? census->error : err;
     if (err == TROUPE_OK) {
-        err = census_await(census, deadline_ns, &tree);
+        tree.memory = trp_buf_take(&census->rows, &size);
+        tree.len = census->len;
+        tree.is_cut = census->is_cut;
     }
-    census_unref(census);
+    trp_census_unref(&census->base);
     if (err == TROUPE_OK) {
         err = tree_index(&tree);
     }

@@ -21,13 +21,15 @@
 #define TRP_OPTION_KEY_SIZE_MAX 64  /* Bytes of a key with its zero; longer ones are unknown. */
 #define TRP_OPTION_PROBLEM_SIZE 256 /* Bytes of "what is wrong; what to do". */
 
-/* What a configuration fills in. The fields beside `node` are for the node program. */
+/* What a configuration fills in. The fields beside `node` are for the program. */
 typedef struct trp_option_values {
     troupe_node_options_t node;
     uint32_t stop_timeout_ms;
     uint32_t join_timeout_ms;
     bool rejoin;
     bool exit_when_refused;
+    troupe_string_list_t serve;   /* For troupe_config_serve. */
+    troupe_string_list_t permits; /* The same. */
     uint32_t log_format;
     const char *log_file;
 } trp_option_values_t;

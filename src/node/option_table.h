@@ -19,6 +19,7 @@
     TRP_OPTION_TABLE_NODE(X)                                                                       \
     TRP_OPTION_TABLE_CLUSTER(X)                                                                    \
     TRP_OPTION_TABLE_RUNTIME(X)                                                                    \
+    TRP_OPTION_TABLE_SERVICES(X)                                                                   \
     TRP_OPTION_TABLE_PROGRAM(X)
 
 #define TRP_OPTION_TABLE_NODE(X)                                                                   \
@@ -62,9 +63,10 @@
       "Addresses of members to join by. The first one that is this node's own may found the "      \
       "cluster when no other answers. Without any the node founds its own.")                       \
     X("cluster.seeds_file", PATH, node.seeds_file, "", 0, 0, "",                                   \
-      "File with one seed address a line; read anew while the node isn't joined.")                 \
+      "File with one seed address a line; read anew while the node runs.")                         \
     X("cluster.seeds_dns", ADDRESS, node.seeds_dns, "", 0, 0, "",                                  \
-      "name:port; every address that the name resolves to is a seed.")                             \
+      "name:port; every address that the name resolves to is a seed. Asked anew while the node "   \
+      "runs.")                                                                                     \
     X("cluster.peers_file", PATH, node.peers_file, "", 0, 0, "",                                   \
       "File in which the node keeps the addresses of members, and by which it finds them at its "  \
       "next start when seeds have gone or moved. One for each node.")                              \
@@ -84,7 +86,7 @@
     X("cluster.leave_timeout_ms", U32, node.leave_timeout_ms, "10000", 100, TRP_OPTION_MS_MAX, "", \
       "A leaving node that was not let go by then goes all the same.")                             \
     X("cluster.form_quorum", U32, node.form_quorum, "1", 1, 64, "",                                \
-      "Seeds that must agree before they found a cluster.")                                        \
+      "Seeds, the founder among them, that must agree before a cluster is founded.")               \
     X("cluster.split_brain", ENUM, node.split_policy, "keep-majority", 0, 0,                       \
       "keep-majority|static-quorum|keep-oldest|down-all", "Which side of a split goes on.")        \
     X("cluster.quorum", U32, node.quorum_len, "0", 0, 10000, "",                                   \
@@ -108,7 +110,7 @@
     X("dispatchers.groups", MAP, node.groups, "", 0, 0, "",                                        \
       "Further groups of dispatchers, each a name and a count of threads, such as blocking: 4.")   \
     X("dispatchers.pin", BOOL, node.pin_threads, "false", 0, 1, "",                                \
-      "Dispatcher i runs on processor i only.")                                                    \
+      "Each dispatcher stays on one of the processors that the process may use, in turn.")         \
     X("dispatchers.throughput", U32, node.throughput, "64", 1, 1000000, "",                        \
       "Messages that an actor may handle before others have their turn.")                          \
     X("dispatchers.slice_us", U32, node.slice_us, "1000", 10, 10000000, "",                        \
@@ -121,6 +123,9 @@
       "Pieces of blocking work that may wait.")                                                    \
     X("limits.memory", SIZE, node.memory_size_max, "1GiB", 1048576, TRP_OPTION_SIZE_MAX, "",       \
       "The node's ceiling for message memory; above it sends fail.")                               \
+    X("limits.output", SIZE, node.output_size_max, "0", 0, TRP_OPTION_SIZE_MAX, "",                \
+      "Of that, what may wait for all clients of the node's gateways together; 0: half. Beyond "   \
+      "it the client for which the most waits is sent away, or loses the oldest.")                 \
     X("link.stall_ms", U32, node.link_stall_ms, "2000", 10, TRP_OPTION_MS_MAX, "",                 \
       "A peer that grants no credit for so long no longer slows its senders; messages for it are " \
       "dropped and counted.")                                                                      \
@@ -130,7 +135,50 @@
       "Bytes that may wait for one peer; what is beyond is dropped and counted. At least four "    \
       "times `link.window`.")                                                                      \
     X("link.connections_max", U32, node.link_connections_max, "0", 0, 65536, "",                   \
-      "Connections from other nodes at a time; 0: as many as the descriptor limit allows.")
+      "Connections from other nodes at a time; 0: as many as the descriptor limit allows.")        \
+    X("gateway.drain_ms", U32, node.gateway_drain_ms, "5000", 1, TRP_OPTION_MS_MAX, "",            \
+      "How long sessions of clients may take to end when the node stops; at most half of the "     \
+      "time that the stop has.")                                                                   \
+    X("gateway.gather_us", U32, node.gateway_gather_us, "200", 1, 100000, "",                      \
+      "While other actors have something to do, what clients are sent waits for more that leaves " \
+      "with it, at most for so long.")                                                             \
+    X("gateway.connections_max", U32, node.gateway_connections_max, "0", 0, 4294967295, "",        \
+      "Clients' connections at a time, of all listeners together; more are closed at once. 0: as " \
+      "many as each listener allows.")
+
+#define TRP_OPTION_TABLE_SERVICES(X)                                                               \
+    X("endpoint.address", ADDRESS, node.endpoint_address, "", 0, 0, "",                            \
+      "Address where programs that are no nodes call the services that this node knows of, "       \
+      "host:port. Without it there is none.")                                                      \
+    X("endpoint.certificate_file", PATH, node.endpoint_certificate_file, "", 0, 0, "",             \
+      "Its certificate and chain in PEM, for TLS.")                                                \
+    X("endpoint.key_file", PATH, node.endpoint_key_file, "", 0, 0, "",                             \
+      "The certificate's key in PEM.")                                                             \
+    X("endpoint.ca_file", PATH, node.endpoint_ca_file, "", 0, 0, "",                               \
+      "Authorities in PEM. With them only clients whose certificate one has signed may call.")     \
+    X("endpoint.crl_file", PATH, node.endpoint_crl_file, "", 0, 0, "",                             \
+      "Lists of revoked certificates in PEM, one of each authority in the chain: whom they name "  \
+      "may not call. Once a list has expired nobody may, until there is a new one.")               \
+    X("endpoint.calls_max", U32, node.endpoint_calls_max, "4096", 1, 1000000, "",                  \
+      "Calls of one client under way; what is more is refused at once.")                           \
+    X("endpoint.idle_ms", U32, node.endpoint_idle_ms, "600000", 1, TRP_OPTION_MS_MAX, "",          \
+      "A client without calls is sent away when it was silent for so long.")                       \
+    X("services.addresses", MAP, node.service_addresses, "", 0, 0, "",                             \
+      "How services are called: by an endpoint (bank.teller: \"troupe+tls://host:port\") or in "   \
+      "the cluster (bank.teller: cluster), and with which settings (bank.teller.ca_file: "         \
+      "ca.pem).")                                                                                  \
+    X("services.dispatch_timeout_ms", U32, node.service_dispatch_timeout_ms, "1000", 1,            \
+      TRP_OPTION_MS_MAX, "",                                                                       \
+      "How long a call may wait until it can be sent, where its proxy says nothing else.")         \
+    X("services.drain_ms", U32, node.service_drain_ms, "5000", 1, TRP_OPTION_MS_MAX, "",           \
+      "How long other nodes' calls may take to end when this one stops; at most half its time.")   \
+    X("services.serve", MAP, serve, "", 0, 0, "",                                                  \
+      "Which of its services a program serves, and by which instances (single, call, caller, "     \
+      "key), such as bank.teller: key; and their settings, such as bank.teller.queue_len_max: "    \
+      "1000.")                                                                                     \
+    X("services.permits", MAP, permits, "", 0, 0, "",                                              \
+      "Principals and the permissions that they have there, with spaces between them, such as "    \
+      "ann: teller audit.")
 
 #define TRP_OPTION_TABLE_PROGRAM(X)                                                                \
     X("admin.socket", PATH, node.admin_socket, "", 0, 0, "",                                       \

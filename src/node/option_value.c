@@ -193,8 +193,8 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
 
 static troupe_err_t option_check_element(const option_job_t *job, const char *value)
 {
-    if (value[0] == '\0') {
-        return option_fail(job, value, "is an empty element; take it out");
+    if (value == NULL || value[0] == '\0') {
+        return option_fail(job, "", "is an empty element; take it out");
     }
     if (job->option->kind == TRP_OPTION_ADDRESSES) {
         return option_check_address(job, value);
@@ -290,7 +290,8 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
     case TRP_OPTION_ADDRESS:
         break;
     }
-    return *(const char *const *)field == NULL;
+    const char *text = *(const char *const *)field;
+    return text == NULL || text[0] == '\0';
 }
 
 /* Numbers go through their text, so that the same rules hold as in a file. */
@@ -318,6 +319,10 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
     const void *field = (const char *)from + option->offset;
     if (trp_option_is_list(option)) {
         const troupe_string_list_t *list = field;
+        if (list->items == NULL && list->len > 0) {
+            trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "has a length and no elements");
+            return TROUPE_ECONFIG;
+        }
         return trp_option_assign(option, to, store, list->items, list->len, ret_problem);
     }
     if (!option_is_unset(option, from)) {
@@ -325,6 +330,9 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
     }
     const char *fallback = option->about.default_text;
     if (fallback[0] == '\0') {
+        if (option->kind <= TRP_OPTION_ADDRESS) { /* Where `to` is a copy, this may be "". */
+            *(const char **)(void *)((char *)to + option->offset) = NULL;
+        }
         return TROUPE_OK;
     }
     return trp_option_assign(option, to, store, &fallback, 1, ret_problem);

@@ -12,9 +12,9 @@
 #include <sys/socket.h>
 
 #include <troupe/cluster.h>
-#include <troupe/offload.h>
 #include <troupe/timer.h>
 
+#include "actor/offload.h"
 #include "actor/runtime.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -54,7 +54,7 @@ struct trp_resolver {
     size_t looks;
 };
 
-/* One look, on a thread of the offload pool. */
+/* One look, an errand: the thread that asks may outlive the node, and uses nothing else. */
 typedef struct resolver_look {
     trp_resolver_t *resolver;
     size_t index;
@@ -192,7 +192,7 @@ static troupe_err_t resolver_look(trp_resolver_t *resolver, troupe_actor_t *self
     look->resolver = resolver;
     look->index = index;
     memcpy(look->host, parts.host, sizeof(look->host));
-    err = troupe_offload(self, look_run, look_done, look);
+    err = trp_offload_errand(self, look_run, look_done, look, sizeof(*look));
     if (err != TROUPE_OK) {
         trp_free(look);
         return err;

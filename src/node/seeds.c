@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gathers seeds, again and again until the node is up. */
+/* Gathers seeds, again and again. */
 
 #include "node/seeds.h"
 
@@ -14,6 +14,7 @@
 #include <troupe/offload.h>
 #include <troupe/timer.h>
 
+#include "actor/offload.h"
 #include "actor/runtime.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -24,13 +25,14 @@
 #include "node/node_private.h"
 
 #define SEEDS_LOOK_MS 500u
+#define SEEDS_LOOK_UP_MS 30000u /* Of a node that is up. */
 #define SEEDS_TIMER_KEY 1u
+#define SEEDS_SLOW_TICKS 6u /* A look that takes longer, 3 s, is told. */
 
 typedef struct seeds_list {
     trp_store_t *store;
     const char *items[TRP_SEEDS_MAX];
     size_t len;
-    const char *problem; /* Why the name of seeds_dns can't be resolved. Static. */
 } seeds_list_t;
 
 /* ---- gathering ----------------------------------------------------------------------------------- */
@@ -72,46 +74,8 @@ static troupe_err_t seeds_add_file(seeds_list_t *list, const char *path)
     return err;
 }
 
-static int seeds_compare(const void *a, const void *b)
-{
-    return strcmp(a, b);
-}
-
-/* Every node gets the addresses in another order: sorted they give one first seed. */
-static troupe_err_t seeds_add_dns(seeds_list_t *list, const char *name)
-{
-    char texts[TRP_SEEDS_MAX][INET6_ADDRSTRLEN + sizeof("[]:65535")];
-    trp_node_address_t address;
-    struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
-    struct addrinfo *found = NULL;
-    size_t len = 0;
-    troupe_err_t err = trp_node_address_parse(name, &address);
-    TRP_ASSERT(err == TROUPE_OK); /* The settings were looked over. */
-    int error = getaddrinfo(address.host, NULL, &hints, &found);
-    if (error != 0) {
-        list->problem = gai_strerror(error); /* Not known yet, or no name server answers. */
-        return TROUPE_OK;
-    }
-    for (const struct addrinfo *info = found; info != NULL && len < TRP_SEEDS_MAX;
-         info = info->ai_next) {
-        char host[INET6_ADDRSTRLEN];
-        if (getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0,
-                        NI_NUMERICHOST) == 0) {
-            trp_text_format(texts[len], sizeof(texts[len]),
-                            info->ai_family == AF_INET6 ? "[%s]:%u" : "%s:%u", host, address.port);
-            len += 1;
-        }
-    }
-    freeaddrinfo(found);
-    qsort(texts, len, sizeof(texts[0]), seeds_compare);
-    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
-        err = seeds_add(list, texts[i]);
-    }
-    return err;
-}
-
-troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_store_t *store,
-                              troupe_string_list_t *ret_seeds, const char **ret_problem)
+troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_found_t *found,
+                              trp_store_t *store, troupe_string_list_t *ret_seeds)
 {
     const troupe_node_options_t *options = &settings->values.node;
     seeds_list_t list = {.store = store, .len = 0};
@@ -122,10 +86,9 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_store_t *store
     if (err == TROUPE_OK && options->seeds_file != NULL) {
         err = seeds_add_file(&list, options->seeds_file);
     }
-    if (err == TROUPE_OK && options->seeds_dns != NULL) {
-        err = seeds_add_dns(&list, options->seeds_dns);
+    for (size_t i = 0; found != NULL && i < found->len && err == TROUPE_OK; i++) {
+        err = seeds_add(&list, found->texts[i]);
     }
-    *ret_problem = list.problem;
     if (err != TROUPE_OK || list.len == 0) {
         *ret_seeds = (troupe_string_list_t){NULL, 0};
         return err;
@@ -144,20 +107,64 @@ bool trp_seeds_may_change(const trp_settings_t *settings)
     return settings->values.node.seeds_file != NULL || settings->values.node.seeds_dns != NULL;
 }
 
+/* ---- asking the name service ----------------------------------------------------------------------- */
+
+/* One question: an errand, for its thread may outlive the node. */
+typedef struct seeds_question {
+    trp_node_address_t address;
+    trp_seeds_found_t found;
+    const char *problem; /* Why there is no answer. Static. */
+} seeds_question_t;
+
+static int seeds_compare(const void *a, const void *b)
+{
+    return strcmp(a, b);
+}
+
+/* Every node gets the addresses in another order: sorted they give one first seed. */
+static troupe_err_t seeds_question_run(void *context)
+{
+    seeds_question_t *question = context;
+    trp_seeds_found_t *found = &question->found;
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *first = NULL;
+    int error = getaddrinfo(question->address.host, NULL, &hints, &first);
+    if (error != 0) {
+        question->problem = gai_strerror(error); /* Not known yet, or no name server answers. */
+        return TROUPE_ENOENT;
+    }
+    for (const struct addrinfo *info = first; info != NULL && found->len < TRP_SEEDS_MAX;
+         info = info->ai_next) {
+        char host[INET6_ADDRSTRLEN];
+        if (getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0,
+                        NI_NUMERICHOST) == 0) {
+            trp_text_format(found->texts[found->len], sizeof(found->texts[0]),
+                            info->ai_family == AF_INET6 ? "[%s]:%u" : "%s:%u", host,
+                            question->address.port);
+            found->len += 1;
+        }
+    }
+    freeaddrinfo(first);
+    qsort(found->texts, found->len, sizeof(found->texts[0]), seeds_compare);
+    return TROUPE_OK;
+}
+
 /* ---- looking again --------------------------------------------------------------------------------- */
 
 typedef struct seeker {
     trp_node_t *node;
     bool is_looking;
-    bool is_told; /* That seeds_dns can't be resolved. */
+    uint32_t ticks;          /* Since the look was begun. */
+    bool is_told;            /* That seeds_dns can't be resolved. */
+    bool is_up;              /* The node was at the last look. */
+    trp_seeds_found_t found; /* By the last question that was answered. */
 } seeker_t;
 
-/* One look, on a thread of the offload pool. */
+/* The second half of a look, on a thread of the offload pool. */
 typedef struct seeds_look {
     trp_node_t *node;
     trp_store_t store;
-    troupe_string_list_t seeds;
-    const char *problem; /* With the name of seeds_dns; NULL: none. */
+    trp_seeds_found_t found;
 } seeds_look_t;
 
 static void seeds_look_free(seeds_look_t *look)
@@ -169,16 +176,45 @@ static void seeds_look_free(seeds_look_t *look)
 static troupe_err_t seeds_look_run(void *context)
 {
     seeds_look_t *look = context;
-    troupe_err_t err =
-        trp_seeds_gather(&look->node->settings, &look->store, &look->seeds, &look->problem);
-    if (err == TROUPE_OK && look->seeds.len > 0) {
-        err = trp_node_cluster_seek(look->node->cluster, &look->seeds);
+    troupe_string_list_t seeds = {NULL, 0};
+    troupe_err_t err = trp_seeds_gather(&look->node->settings, &look->found, &look->store, &seeds);
+    if (err == TROUPE_OK && seeds.len > 0) {
+        err = trp_node_cluster_seek(look->node->cluster, &seeds);
     }
     return err;
 }
 
+static troupe_err_t seeds_look_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                                    void *context)
+{
+    seeker_t *seeker = state;
+    (void)result; /* An error now is another try at the next look. */
+    if (self != NULL) {
+        seeker->is_looking = false;
+    }
+    seeds_look_free(context);
+    return TROUPE_OK;
+}
+
+/* Goes through all lists. False: not now. */
+static bool seeker_gather(troupe_actor_t *self, const seeker_t *seeker)
+{
+    seeds_look_t *look = trp_calloc(1, sizeof(*look));
+    if (look == NULL) {
+        return false;
+    }
+    look->node = seeker->node;
+    look->found = seeker->found;
+    trp_store_init(&look->store);
+    if (troupe_offload(self, seeds_look_run, seeds_look_done, look) != TROUPE_OK) {
+        seeds_look_free(look);
+        return false;
+    }
+    return true;
+}
+
 /* Once, until the name is known. */
-static void seeds_tell_problem(seeker_t *seeker, const char *problem)
+static void seeker_tell_problem(seeker_t *seeker, const char *problem)
 {
     TRP_LOG(problem == NULL || seeker->is_told ? NULL : &seeker->node->log, TROUPE_LOG_NODE,
             TROUPE_LOG_WARN, "node.name_unknown", "address=%s reason=%s",
@@ -186,40 +222,69 @@ static void seeds_tell_problem(seeker_t *seeker, const char *problem)
     seeker->is_told = problem != NULL;
 }
 
-static troupe_err_t seeds_look_done(troupe_actor_t *self, void *state, troupe_err_t result,
-                                    void *context)
+/* Without an answer the last one holds: a name service that is away must not strike anybody off. */
+static troupe_err_t seeds_question_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                                        void *context)
 {
-    seeds_look_t *look = context;
+    seeds_question_t *question = context;
     seeker_t *seeker = state;
-    (void)result; /* An error now is another try at the next look. */
     if (self != NULL) {
-        seeker->is_looking = false;
-        seeds_tell_problem(seeker, look->problem);
+        bool is_over = result == TROUPE_OK || result == TROUPE_ENOENT;
+        if (result == TROUPE_OK) {
+            seeker->found = question->found;
+        }
+        if (is_over) {
+            seeker_tell_problem(seeker, question->problem);
+        }
+        seeker->is_looking = is_over && seeker_gather(self, seeker);
     }
-    seeds_look_free(look);
+    trp_free(question);
     return TROUPE_OK;
+}
+
+/* Asks for the name, and then goes through all lists. False: not now. */
+static bool seeker_ask(troupe_actor_t *self, const char *name)
+{
+    seeds_question_t *question = trp_calloc(1, sizeof(*question));
+    if (question == NULL) {
+        return false;
+    }
+    troupe_err_t err = trp_node_address_parse(name, &question->address);
+    TRP_ASSERT(err == TROUPE_OK); /* The settings were looked over. */
+    err = trp_offload_errand(self, seeds_question_run, seeds_question_done, question,
+                             sizeof(*question));
+    if (err != TROUPE_OK) {
+        trp_free(question);
+    }
+    return err == TROUPE_OK;
 }
 
 /* One look at a time: a name server that takes long must not make them pile up. */
 static void seeker_look(troupe_actor_t *self, seeker_t *seeker)
 {
-    seeds_look_t *look = seeker->is_looking ? NULL : trp_calloc(1, sizeof(*look));
-    if (look == NULL) {
-        return;
+    const char *name = seeker->node->settings.values.node.seeds_dns;
+    seeker->ticks = seeker->is_looking ? seeker->ticks + 1 : 0;
+    if (seeker->ticks == SEEDS_SLOW_TICKS && name != NULL) {
+        seeker_tell_problem(seeker, "the name service does not answer");
     }
-    look->node = seeker->node;
-    trp_store_init(&look->store);
-    seeker->is_looking = troupe_offload(self, seeds_look_run, seeds_look_done, look) == TROUPE_OK;
     if (!seeker->is_looking) {
-        seeds_look_free(look);
+        seeker->is_looking = name != NULL ? seeker_ask(self, name) : seeker_gather(self, seeker);
     }
+}
+
+static troupe_err_t seeker_set_timer(troupe_actor_t *self, const seeker_t *seeker)
+{
+    return troupe_timer_every(self, SEEDS_TIMER_KEY,
+                              seeker->is_up ? SEEDS_LOOK_UP_MS : SEEDS_LOOK_MS, TROUPE_TYPE_BYTES,
+                              NULL, 0);
 }
 
 static troupe_err_t seeker_init(troupe_actor_t *self, void *state, const void *args)
 {
     seeker_t *seeker = state;
     memcpy(&seeker->node, args, sizeof(seeker->node));
-    return troupe_timer_every(self, SEEDS_TIMER_KEY, SEEDS_LOOK_MS, TROUPE_TYPE_BYTES, NULL, 0);
+    seeker_look(self, seeker);
+    return seeker_set_timer(self, seeker);
 }
 
 static troupe_err_t seeker_receive(troupe_actor_t *self, void *state,
@@ -228,7 +293,11 @@ static troupe_err_t seeker_receive(troupe_actor_t *self, void *state,
     seeker_t *seeker = state;
     troupe_node_state_t now = troupe_node_state(&seeker->node->base);
     (void)message; /* Only the timer sends. */
-    if (now == TROUPE_NODE_JOINING || now == TROUPE_NODE_REFUSED) {
+    if (now == TROUPE_NODE_UP && !seeker->is_up) {
+        seeker->is_up = true;
+        return seeker_set_timer(self, seeker);
+    }
+    if (now == TROUPE_NODE_JOINING || now == TROUPE_NODE_REFUSED || now == TROUPE_NODE_UP) {
         seeker_look(self, seeker);
     } else {
         troupe_stop(self);

@@ -255,6 +255,32 @@ static troupe_err_t settings_check_link(const trp_settings_t *settings, char *re
     return TROUPE_OK;
 }
 
+/* Whoever reaches an endpoint may call, unless a certificate is asked for. */
+static troupe_err_t settings_check_endpoint(const trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_node_options_t *node = &settings->values.node;
+    bool has_certificate = node->endpoint_certificate_file != NULL;
+    trp_node_address_t address;
+    if (has_certificate != (node->endpoint_key_file != NULL) ||
+        (node->endpoint_ca_file != NULL && !has_certificate)) {
+        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.certificate_file",
+                                    "is needed with endpoint.key_file, and both with "
+                                    "endpoint.ca_file");
+    }
+    if (node->endpoint_crl_file != NULL && node->endpoint_ca_file == NULL) {
+        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.crl_file",
+                                    "is of clients' certificates: it needs endpoint.ca_file");
+    }
+    if (node->endpoint_address == NULL ||
+        trp_node_address_parse(node->endpoint_address, &address) != TROUPE_OK ||
+        trp_node_address_is_loopback(&address) || has_certificate || node->insecure) {
+        return TROUPE_OK;
+    }
+    return trp_settings_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
+                                "would listen beyond loopback without TLS; set "
+                                "endpoint.certificate_file, or security.insecure: true");
+}
+
 /* ---- life -------------------------------------------------------------------------------------- */
 
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
@@ -281,6 +307,13 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
     }
     if (err == TROUPE_OK) {
         err = settings_check_link(settings, ret_problem);
+    }
+    if (err == TROUPE_OK) {
+        err = settings_check_endpoint(settings, ret_problem);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_clients_read(&settings->values.node.service_addresses, &settings->store,
+                               &settings->clients, ret_problem);
     }
     return err == TROUPE_OK ? settings_check_cluster(settings, ret_problem) : err;
 }

@@ -18,6 +18,7 @@
 
 #include "net/link/link.h"
 #include "node/address.h"
+#include "node/clients.h"
 #include "node/option.h"
 #include "node/store.h"
 
@@ -47,6 +48,7 @@ typedef struct trp_settings {
     trp_link_allow_t *allowed; /* Of the list and of the file. */
     size_t allowed_len;
     troupe_log_level_t log_levels[TROUPE_LOG_ROOM_COUNT];
+    trp_clients_t clients; /* How services are called. */
 } trp_settings_t;
 
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as

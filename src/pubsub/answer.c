@@ -19,7 +19,8 @@ static void answer_remote(trp_pubsub_t *pubsub, uint64_t node, const trp_confirm
     uint8_t bytes[TRP_ANSWER_SIZE] = {TRP_ANSWER_MARK};
     trp_store_le32(bytes + 1, answer->key);
     trp_store_le32(bytes + 5, answer->taken);
-    trp_store_le32(bytes + 9, answer->parts);
+    trp_store_le32(bytes + 9, answer->missed);
+    trp_store_le32(bytes + 13, answer->parts);
     if (pubsub->link != NULL) {
         troupe_err_t err =
             trp_link_control_send(pubsub->link, node, TRP_SERVICE_PUBSUB, bytes, sizeof(bytes));
@@ -27,18 +28,31 @@ static void answer_remote(trp_pubsub_t *pubsub, uint64_t node, const trp_confirm
     }
 }
 
-void trp_answer(trp_site_t *site, const trp_routing_words_t *words, uint32_t taken)
+static void answer_here(trp_site_t *site, const trp_confirm_answer_t *answer)
 {
-    trp_confirm_answer_t answer = {.key = (uint32_t)(words->token >> 32), .taken = taken};
+    troupe_err_t err = trp_dispatcher_post(site->d, answer->key >> 24, trp_confirm_answered, answer,
+                                           sizeof(*answer));
+    (void)err; /* Without memory the publisher is told at its deadline. */
+}
+
+void trp_answer(trp_site_t *site, const trp_routing_words_t *words, trp_reach_t reach)
+{
+    trp_confirm_answer_t answer = {.key = (uint32_t)(words->token >> 32), .taken = reach.taken};
+    answer.missed = reach.found - reach.taken;
     answer.parts = 1;
     if (words->origin != 0) {
         answer.parts = (words->route & TRP_ROUTE_GROUP) != 0 ? 1 : site->pubsub->runtime->len;
         answer_remote(site->pubsub, words->origin, &answer);
-        return;
+    } else {
+        answer_here(site, &answer);
     }
-    troupe_err_t err = trp_dispatcher_post(site->d, answer.key >> 24, trp_confirm_answered, &answer,
-                                           sizeof(answer));
-    (void)err; /* Without memory the publisher is told at its deadline. */
+}
+
+void trp_answer_by(trp_site_t *site, const trp_routing_words_t *words, uint64_t node)
+{
+    trp_confirm_answer_t answer = {.key = (uint32_t)(words->token >> 32), .next = node, .parts = 1};
+    TRP_ASSERT(words->origin == 0);
+    answer_here(site, &answer);
 }
 
 /* ---- waiting ---------------------------------------------------------------------------------- */
@@ -51,6 +65,7 @@ trp_waiting_t *trp_waiting_get(trp_replica_topic_t *topic)
             return NULL;
         }
         trp_list_init(&waiting->confirms);
+        trp_list_init(&waiting->sent);
         topic->waiting = waiting;
     }
     return topic->waiting;
@@ -59,7 +74,8 @@ trp_waiting_t *trp_waiting_get(trp_replica_topic_t *topic)
 void trp_waiting_put(trp_replica_topic_t *topic)
 {
     trp_waiting_t *waiting = topic->waiting;
-    if (waiting != NULL && waiting->len == 0 && waiting->held_len == 0) {
+    if (waiting != NULL && waiting->len == 0 && waiting->held_len == 0 &&
+        trp_list_is_empty(&waiting->sent)) {
         trp_free(waiting);
         topic->waiting = NULL;
     }
@@ -70,12 +86,14 @@ void trp_answer_hold(trp_site_t *site, trp_replica_topic_t *topic, const trp_pub
 {
     trp_waiting_t *waiting = trp_waiting_get(topic);
     trp_message_t *message = NULL;
+    trp_reach_t reach = {0, 0};
     if (waiting != NULL && waiting->held_len < TRP_WAITING_MAX) {
         message = trp_publish_cell(site, what, TRP_ROUTING_WORDS);
+        reach.found = 1; /* Without a cell it is counted as refused. */
     }
     if (message == NULL) {
         trp_waiting_put(topic);
-        trp_answer(site, words, 0);
+        trp_answer(site, words, reach);
         return;
     }
     uint32_t first = what->sender_node != 0 ? 1 : 0;

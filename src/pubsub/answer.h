@@ -12,20 +12,23 @@
 #include "pubsub/outgoing.h"
 
 /* An answer starts with a byte that no msgpack value starts with:
- *     0      1          5        9        13
- *     | 0xc1 | key u32  | taken  | parts  |            little-endian */
+ *     0      1          5        9        13       17
+ *     | 0xc1 | key u32  | taken  | missed | parts  |            little-endian */
 #define TRP_ANSWER_MARK 0xc1u
-#define TRP_ANSWER_SIZE 13u
+#define TRP_ANSWER_SIZE 17u
 
 #define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
 
-/* Tells who published how many took it here. */
-void trp_answer(trp_site_t *site, const trp_routing_words_t *words, uint32_t taken);
+/* Tells who published whom it has reached here. */
+void trp_answer(trp_site_t *site, const trp_routing_words_t *words, trp_reach_t reach);
+/* Tells who published, on this node, that another node answers instead. */
+void trp_answer_by(trp_site_t *site, const trp_routing_words_t *words, uint64_t node);
 
 /* What waits at a topic; made on first use, freed when nothing does. */
 typedef struct trp_waiting {
-    trp_list_t confirms;
+    trp_list_t confirms; /* See confirm_state.h. */
     uint32_t len;
+    trp_list_t sent; /* Under way, and may come back to wait. */
     trp_message_t *held_first;
     trp_message_t *held_last;
     uint32_t held_len;

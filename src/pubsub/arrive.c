@@ -17,16 +17,34 @@ void trp_arrive(trp_site_t *site, trp_replica_topic_t *topic, const trp_publicat
         trp_group_take(site, topic, what, words);
         return;
     }
-    uint32_t taken = trp_expand_plain(site, topic, what);
-    if (taken == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
+    trp_reach_t reach = trp_expand_plain(site, topic, what);
+    if (reach.found == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
         trp_expand_is_pending(site, topic, 0)) {
         trp_answer_hold(site, topic, what, words);
         return;
     }
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
-        trp_answer(site, words, taken);
-    } else if (taken == 0) {
+        trp_answer(site, words, reach);
+    } else if (reach.found == 0) {
         trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+void trp_arrive_held(trp_site_t *site, trp_replica_topic_t *topic)
+{
+    trp_waiting_t *waiting = topic->waiting;
+    trp_message_t *message = waiting->held_first;
+    waiting->held_first = NULL;
+    waiting->held_last = NULL;
+    waiting->held_len = 0;
+    while (message != NULL) {
+        trp_message_t *next = message->next;
+        trp_publication_t what;
+        trp_routing_words_t words;
+        trp_publication_of(message, &what, &words);
+        trp_arrive(site, topic, &what, &words);
+        trp_message_free(&site->d->endpoint.pool, message);
+        message = next;
     }
 }
 
@@ -49,18 +67,13 @@ static inline bool arrive_reuse(trp_site_t *site, trp_replica_topic_t *topic,
                                 trp_message_t *message)
 {
     uint32_t words = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
-    if (topic->subscribers.len != 1 || (topic->flags & TRP_REPLICA_PATTERNS) != 0 ||
-        trp_message_words(message) != words) {
+    uint64_t target = trp_replica_direct(topic);
+    troupe_actor_t *cell = target != 0 ? trp_cell_find(site->d, target) : NULL;
+    if (cell == NULL || trp_message_words(message) != words) {
         return false;
     }
-    const trp_subscriber_t *subscriber = trp_subscribers_items(&topic->subscribers);
-    if ((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0) {
-        return false;
-    }
-    message->target = subscriber->actor;
     message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
-    site->d->user.made++;
-    trp_deliver(site->d, message);
+    (void)trp_expand_put(site, topic, cell, message);
     return true;
 }
 

@@ -13,6 +13,8 @@
 /* A plain or routed publication is for this dispatcher. */
 void trp_arrive(trp_site_t *site, trp_replica_topic_t *topic, const trp_publication_t *what,
                 const trp_routing_words_t *words);
+/* Expands what the topic holds once more; what still finds pending subscriptions only is held again. */
+void trp_arrive_held(trp_site_t *site, trp_replica_topic_t *topic);
 
 /* The runtime's: a cell with TRP_MESSAGE_TOPIC. */
 void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);

@@ -164,6 +164,15 @@ void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 
 /* ---- handles --------------------------------------------------------------------------------- */
 
+/* In effect at once: the replicas share the snapshot, or will be sent it. */
+static void directory_set_slow_node(trp_topic_t *topic, troupe_slow_node_t slow_node)
+{
+    topic->slow_node = (uint8_t)slow_node;
+    if (topic->targets != NULL) {
+        atomic_store_explicit(&topic->targets->slow_node, topic->slow_node, memory_order_relaxed);
+    }
+}
+
 troupe_err_t trp_directory_open(trp_directory_t *directory, trp_space_t space, trp_view_t bytes,
                                 const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
 {
@@ -179,7 +188,7 @@ troupe_err_t trp_directory_open(trp_directory_t *directory, trp_space_t space, t
         topic->handles++;
         topic->unused_since = 0;
         if (options != NULL) {
-            topic->slow_node = (uint8_t)options->slow_node;
+            directory_set_slow_node(topic, options->slow_node);
         }
         ret_topic->id = name->id;
         ret_topic->generation = name->generation;
@@ -337,29 +346,69 @@ void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle
 
 /* ---- questions ------------------------------------------------------------------------------- */
 
-static bool directory_is_first(const trp_topic_t *topic, uint32_t at, bool by_group)
+static bool directory_has_node(const trp_places_t *places, uint32_t len, uint64_t node)
 {
-    const trp_place_t *items = topic->places.items;
-    for (uint32_t i = 0; i < at; i++) {
-        if (by_group ? items[i].group == items[at].group : items[i].node == items[at].node) {
-            return false;
+    for (uint32_t i = 0; i < len; i++) {
+        if (places->items[i].node == node) {
+            return true;
         }
     }
-    return true;
+    return false;
+}
+
+static bool directory_has_group(const trp_places_t *places, uint32_t len, const trp_atom_t *group)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        if (places->items[i].group == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the node was counted already: for the topic's own places, or for one of its first `len` patterns. */
+static bool directory_is_counted(const trp_topic_t *topic, uint32_t len, uint64_t node)
+{
+    bool is_counted = directory_has_node(&topic->places, topic->places.len, node);
+    for (uint32_t i = 0; i < len && !is_counted; i++) {
+        const trp_places_t *places = &topic->patterns[i]->places;
+        is_counted = directory_has_node(places, places->len, node);
+    }
+    return is_counted;
+}
+
+static void directory_add_weights(const trp_places_t *places, troupe_topic_info_t *info)
+{
+    for (uint32_t i = 0; i < places->len; i++) {
+        const trp_place_t *place = &places->items[i];
+        if (place->node == 0) {
+            info->subscribers_here += place->weight;
+        } else {
+            info->subscribers_others += place->weight;
+        }
+    }
 }
 
 static void directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
 {
+    const trp_places_t *places = &topic->places;
     memset(ret_info, 0, sizeof(*ret_info));
-    for (uint32_t i = 0; i < topic->places.len; i++) {
-        const trp_place_t *place = &topic->places.items[i];
-        if (place->node == 0) {
-            ret_info->subscribers_here += place->weight;
-        } else {
-            ret_info->subscribers_others += place->weight;
+    directory_add_weights(places, ret_info);
+    for (uint32_t i = 0; i < places->len; i++) {
+        const trp_place_t *place = &places->items[i];
+        ret_info->nodes += directory_has_node(places, i, place->node) ? 0 : 1;
+        bool is_new = place->group != NULL && !directory_has_group(places, i, place->group);
+        ret_info->groups += is_new ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < topic->pattern_len; i++) {
+        places = &topic->patterns[i]->places;
+        directory_add_weights(places, ret_info);
+        for (uint32_t j = 0; j < places->len; j++) {
+            uint64_t node = places->items[j].node;
+            bool is_new =
+                !directory_has_node(places, j, node) && !directory_is_counted(topic, i, node);
+            ret_info->nodes += is_new ? 1 : 0;
         }
-        ret_info->nodes += directory_is_first(topic, i, false) ? 1 : 0;
-        ret_info->groups += place->group != NULL && directory_is_first(topic, i, true) ? 1 : 0;
     }
 }
 
@@ -385,7 +434,8 @@ void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit
         pthread_mutex_lock(&directory->lock);
         is_more = id < directory->topic_capacity;
         const trp_topic_t *topic = is_more ? directory->topics[id] : NULL;
-        if (topic != NULL && topic->places.len > 0 && topic->name->space == TRP_SPACE_TOPIC) {
+        if (topic != NULL && topic->name->space == TRP_SPACE_TOPIC &&
+            topic->places.len + topic->pattern_len > 0) {
             directory_info(topic, &info);
             name = trp_atoms_ref(directory->names, topic->name);
         }

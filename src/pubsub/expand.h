@@ -10,12 +10,31 @@
 
 #include "pubsub/outgoing.h"
 
-/* To the plain and pattern subscribers of this dispatcher. Returns how many took it. */
-uint32_t trp_expand_plain(trp_site_t *site, trp_replica_topic_t *topic,
-                          const trp_publication_t *what);
-/* To one subscriber of a list, whatever its state. True when it took it. */
-bool trp_expand_one(trp_site_t *site, const trp_replica_topic_t *topic,
-                    const trp_subscriber_t *subscriber, const trp_publication_t *what);
+/* To the plain and pattern subscribers of this dispatcher. */
+trp_reach_t trp_expand_plain(trp_site_t *site, trp_replica_topic_t *topic,
+                             const trp_publication_t *what);
+/* Into a mailbox that isn't plain. False: it was dropped, with a dead letter that names the topic. */
+bool trp_expand_offer(trp_site_t *site, const trp_replica_topic_t *topic, troupe_actor_t *cell,
+                      trp_message_t *message);
+
+/* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
+static TRP_ALWAYS_INLINE bool trp_expand_put(trp_site_t *site, const trp_replica_topic_t *topic,
+                                             troupe_actor_t *cell, trp_message_t *message)
+{
+    trp_dispatcher_t *d = site->d;
+    d->user.made++;
+    message->target = cell->id;
+    if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
+        return trp_expand_offer(site, topic, cell, message);
+    }
+    trp_mailbox_push(d, cell, message);
+    trp_schedule(d, cell);
+    return true;
+}
+
+/* To one subscriber of a list, whatever its state. */
+trp_reach_t trp_expand_one(trp_site_t *site, const trp_replica_topic_t *topic,
+                           const trp_subscriber_t *subscriber, const trp_publication_t *what);
 /* Whether a subscription of the topic (in the group, if one is given) is pending here. */
 bool trp_expand_is_pending(trp_site_t *site, trp_replica_topic_t *topic, uint32_t group);
 

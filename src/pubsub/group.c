@@ -1,85 +1,61 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Choosing one of many: members of groups, and actors by path. The publisher's dispatcher chooses the
- * node and dispatcher by the weights of its snapshot; the dispatcher chosen picks the member. */
+/* Publishing to one member of a group. The publisher's dispatcher chooses the node and dispatcher by the
+ * weights of its snapshot; the dispatcher chosen picks the member. */
 
 #include "pubsub/group.h"
 
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/hash.h"
 #include "pubsub/answer.h"
 #include "pubsub/expand.h"
 
-/* ---- numbers --------------------------------------------------------------------------------- */
-
-static troupe_routing_t choice_routing(const trp_site_t *site, const trp_choice_t *choice)
-{
-    troupe_routing_t routing =
-        choice->routing != TROUPE_ROUTING_DEFAULT ? choice->routing : site->pubsub->options.routing;
-    return routing != TROUPE_ROUTING_DEFAULT ? routing : TROUPE_ROUTING_RANDOM;
-}
-
-/* The next number of a rotation; without memory for one it is random. */
-static uint32_t choose_next(trp_site_t *site, uint64_t which, uint32_t len)
-{
-    uint64_t *next = trp_map_find(&site->rotations, which);
-    if (next == NULL) {
-        uint64_t start = trp_random_below(&site->d->random, len);
-        if (trp_map_put(&site->rotations, which, start) != TROUPE_OK) {
-            return (uint32_t)start;
-        }
-        next = trp_map_find(&site->rotations, which);
-    }
-    uint32_t chosen = (uint32_t)(*next % len);
-    *next = (uint64_t)chosen + 1;
-    return chosen;
-}
-
-uint32_t trp_choose(trp_site_t *site, const trp_choice_t *choice, uint64_t which, uint32_t len)
-{
-    TRP_ASSERT(len > 0);
-    switch (choice_routing(site, choice)) {
-    case TROUPE_ROUTING_ROUND_ROBIN:
-        return choose_next(site, which, len);
-    case TROUPE_ROUTING_HASH:
-        return (uint32_t)(trp_hash_u64(choice->key) % len);
-    default:
-        return (uint32_t)trp_random_below(&site->d->random, len);
-    }
-}
-
 /* ---- the dispatcher or node ------------------------------------------------------------------- */
 
-static uint32_t member_weight(const trp_target_member_t *members, uint32_t at)
+/* Members on this node come first among a group's. */
+static uint32_t group_local_len(const trp_targets_t *targets, const trp_target_group_t *group)
 {
-    return at == 0 ? members[0].through : members[at].through - members[at - 1].through;
+    uint32_t len = 0;
+    while (len < group->member_len && targets->members[group->member_first + len].node == 0) {
+        len++;
+    }
+    return len;
 }
 
-/* Rendezvous hashing, one draw for each unit of weight up to a bound: when a member comes or goes, only
- * its own keys move. */
-#define GROUP_DRAWS_MAX 64u
-
-static const trp_target_member_t *group_choose_hash(const trp_site_t *site,
-                                                    const trp_target_member_t *members,
-                                                    uint32_t len, uint64_t key)
+/* The one of the members from `first` to before `end` that the hash falls on; NULL when there are none. */
+static const trp_target_member_t *group_best(const trp_target_member_t *members, uint32_t first,
+                                             uint32_t end, uint32_t hash, uint64_t *ret_score)
 {
-    const trp_target_member_t *best = &members[0];
+    const trp_target_member_t *best = NULL;
     uint64_t best_score = 0;
-    for (uint32_t i = 0; i < len; i++) {
-        uint64_t node = members[i].node != 0 ? members[i].node : site->d->uid;
-        uint64_t who = trp_hash_u64(node) + (members[i].node != 0 ? 0 : members[i].replica);
-        uint32_t weight = member_weight(members, i);
-        uint32_t draws = weight < GROUP_DRAWS_MAX ? weight : GROUP_DRAWS_MAX;
-        for (uint32_t draw = 0; draw < draws; draw++) {
-            uint64_t score = trp_hash_u64(key ^ trp_hash_u64(who + ((uint64_t)draw << 32)));
-            if (score >= best_score) {
-                best_score = score;
-                best = &members[i];
-            }
+    for (uint32_t i = first; i < end; i++) {
+        uint64_t who = members[i].node != 0 ? members[i].node : members[i].replica;
+        uint32_t weight = members[i].through - (i > 0 ? members[i - 1].through : 0);
+        uint64_t score = trp_choose_score(hash, who, weight);
+        if (best == NULL || score > best_score) {
+            best = &members[i];
+            best_score = score;
         }
+    }
+    *ret_score = best_score;
+    return best;
+}
+
+/* First the node, since all nodes know the same of it; then, if it is this one, the dispatcher. */
+static const trp_target_member_t *group_choose_hash(const trp_site_t *site,
+                                                    const trp_targets_t *targets,
+                                                    const trp_target_group_t *group, uint32_t hash)
+{
+    uint64_t score = 0;
+    uint32_t local_len = group_local_len(targets, group);
+    const trp_target_member_t *members = &targets->members[group->member_first];
+    const trp_target_member_t *best =
+        group_best(members, local_len, group->member_len, hash, &score);
+    if (local_len > 0 &&
+        (best == NULL || trp_choose_score(hash, site->d->uid, group->local_weight) > score)) {
+        best = group_best(members, 0, local_len, hash, &score);
     }
     return best;
 }
@@ -89,9 +65,8 @@ const trp_target_member_t *trp_group_choose(trp_site_t *site, const trp_replica_
                                             const trp_choice_t *choice)
 {
     const trp_targets_t *targets = topic->targets;
-    if (choice_routing(site, choice) == TROUPE_ROUTING_HASH) {
-        return group_choose_hash(site, &targets->members[group->member_first], group->member_len,
-                                 choice->key);
+    if (trp_choice_is_hashed(site, choice)) {
+        return group_choose_hash(site, targets, group, trp_choice_hash(choice));
     }
     uint64_t which = (uint64_t)topic->name->id << 32 | group->id;
     return trp_targets_member(targets, group, trp_choose(site, choice, which, group->weight));
@@ -106,25 +81,31 @@ bool trp_group_send(trp_site_t *site, trp_replica_topic_t *topic, const trp_targ
     if (member->replica != site->d->index) {
         return trp_publish_routed(site, topic, member->replica, what, words);
     }
-    (void)trp_group_take(site, topic, what, words);
+    trp_group_take(site, topic, what, words);
     return true;
 }
 
 /* ---- the member ------------------------------------------------------------------------------ */
 
-static bool group_is_active(const trp_subscriber_t *subscriber)
+/* Whether it takes messages: one that is stopping does not, though its subscription is still there. */
+static bool group_is_active(const trp_site_t *site, const trp_subscriber_t *subscriber)
 {
-    return trp_subscriber_subscription(subscriber)->state == TRP_SUBSCRIPTION_ACTIVE;
+    if (trp_subscriber_subscription(subscriber)->state != TRP_SUBSCRIPTION_ACTIVE) {
+        return false;
+    }
+    const troupe_actor_t *cell = trp_cell_find(site->d, subscriber->actor);
+    return cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0;
 }
 
-static const trp_subscriber_t *group_pick_hash(trp_subscribers_t *members, uint64_t key)
+static const trp_subscriber_t *group_pick_hash(const trp_site_t *site, trp_subscribers_t *members,
+                                               uint32_t hash)
 {
     const trp_subscriber_t *items = trp_subscribers_items(members);
     const trp_subscriber_t *best = NULL;
     uint64_t best_score = 0;
     for (uint32_t i = 0; i < members->len; i++) {
-        uint64_t score = trp_hash_u64(key ^ trp_hash_u64(items[i].actor));
-        if (group_is_active(&items[i]) && (best == NULL || score > best_score)) {
+        uint64_t score = trp_choose_score(hash, items[i].actor, 1);
+        if ((best == NULL || score > best_score) && group_is_active(site, &items[i])) {
             best = &items[i];
             best_score = score;
         }
@@ -133,17 +114,17 @@ static const trp_subscriber_t *group_pick_hash(trp_subscribers_t *members, uint6
 }
 
 /* An active member, in turn or by the key; NULL when there is none. */
-static const trp_subscriber_t *group_pick(trp_replica_group_t *group,
+static const trp_subscriber_t *group_pick(const trp_site_t *site, trp_replica_group_t *group,
                                           const trp_routing_words_t *words)
 {
     const trp_subscriber_t *items = trp_subscribers_items(&group->members);
     if ((words->route & TRP_ROUTE_HASHED) != 0) {
-        return group_pick_hash(&group->members, (uint32_t)words->token);
+        return group_pick_hash(site, &group->members, (uint32_t)words->token);
     }
     for (uint32_t i = 0; i < group->members.len; i++) {
         uint32_t at = group->next % group->members.len;
         group->next = at + 1;
-        if (group_is_active(&items[at])) {
+        if (group_is_active(site, &items[at])) {
             return &items[at];
         }
     }
@@ -158,7 +139,7 @@ static bool group_may_try(const trp_site_t *site, const trp_target_member_t *mem
     if (member->node == 0) {
         return member->replica != site->d->index;
     }
-    return words->origin == 0;
+    return words->origin == 0 || (words->route & TRP_ROUTE_CONFIRM) == 0;
 }
 
 /* Another dispatcher or node of the group, at random; NULL when there is none. */
@@ -179,52 +160,59 @@ static const trp_target_member_t *group_other(trp_site_t *site, const trp_replic
     return NULL;
 }
 
-static uint32_t group_nobody(trp_site_t *site, trp_replica_topic_t *topic,
-                             const trp_publication_t *what, const trp_routing_words_t *words)
+/* Passes it on. False: there is nobody to pass it to, or it could not be sent, which is counted then. */
+static bool group_pass(trp_site_t *site, trp_replica_topic_t *topic, const trp_publication_t *what,
+                       const trp_routing_words_t *words, trp_reach_t *ret_reach)
 {
     trp_routing_words_t next = *words;
-    if ((words->route & TRP_ROUTE_WAIT) != 0 && trp_expand_is_pending(site, topic, words->group)) {
-        trp_answer_hold(site, topic, what, words);
-        return 0;
-    }
     const trp_target_member_t *other = group_other(site, topic, words);
     next.hops++;
-    if (other != NULL && trp_group_send(site, topic, other, what, &next)) {
-        return 0;
+    if (other == NULL) {
+        return false;
     }
-    if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
-        trp_answer(site, words, 0);
-    } else {
-        trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    if (!trp_group_send(site, topic, other, what, &next)) {
+        ret_reach->found = 1;
+        return false;
     }
-    return 0;
+    if (other->node != 0 && (words->route & TRP_ROUTE_CONFIRM) != 0) {
+        trp_answer_by(site, words, other->node);
+    }
+    return true;
 }
 
-uint32_t trp_group_take(trp_site_t *site, trp_replica_topic_t *topic, const trp_publication_t *what,
-                        const trp_routing_words_t *words)
+static void group_nobody(trp_site_t *site, trp_replica_topic_t *topic,
+                         const trp_publication_t *what, const trp_routing_words_t *words)
+{
+    trp_reach_t reach = {0, 0};
+    if ((words->route & TRP_ROUTE_WAIT) != 0 && trp_expand_is_pending(site, topic, words->group)) {
+        trp_answer_hold(site, topic, what, words);
+        return;
+    }
+    if (group_pass(site, topic, what, words, &reach)) {
+        return;
+    }
+    if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
+        trp_answer(site, words, reach);
+    } else if (reach.found == 0) {
+        trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+void trp_group_take(trp_site_t *site, trp_replica_topic_t *topic, const trp_publication_t *what,
+                    const trp_routing_words_t *words)
 {
     const uint64_t *value =
         trp_map_find(&site->replica.groups, (uint64_t)topic->name->id << 32 | words->group);
     const trp_subscriber_t *member =
-        value != NULL ? group_pick((trp_replica_group_t *)(uintptr_t)*value, words) : NULL;
+        value != NULL ? group_pick(site, (trp_replica_group_t *)(uintptr_t)*value, words) : NULL;
     if (member == NULL) {
-        return group_nobody(site, topic, what, words);
+        group_nobody(site, topic, what, words);
+        return;
     }
-    uint32_t taken = trp_expand_one(site, topic, member, what) ? 1 : 0;
+    trp_reach_t reach = trp_expand_one(site, topic, member, what);
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
-        trp_answer(site, words, taken);
+        trp_answer(site, words, reach);
     }
-    return taken;
-}
-
-/* Members on this node come first among a group's. */
-static uint32_t group_local_len(const trp_targets_t *targets, const trp_target_group_t *group)
-{
-    uint32_t len = 0;
-    while (len < group->member_len && targets->members[group->member_first + len].node == 0) {
-        len++;
-    }
-    return len;
 }
 
 void trp_group_here(trp_site_t *site, trp_replica_topic_t *topic, const trp_publication_t *what,
@@ -234,16 +222,18 @@ void trp_group_here(trp_site_t *site, trp_replica_topic_t *topic, const trp_publ
     const trp_target_group_t *group = trp_targets_group(targets, words->group);
     uint32_t len = group != NULL ? group_local_len(targets, group) : 0;
     if (len == 0) {
-        (void)group_nobody(site, topic, what, words);
+        group_nobody(site, topic, what, words);
         return;
     }
     const trp_target_member_t *members = &targets->members[group->member_first];
     const trp_target_member_t *member = NULL;
     if ((words->route & TRP_ROUTE_HASHED) != 0) {
-        member = group_choose_hash(site, members, len, (uint32_t)words->token);
+        uint64_t score = 0;
+        member = group_best(members, 0, len, (uint32_t)words->token, &score);
     } else {
         uint64_t which = (uint64_t)topic->name->id << 32 | group->id;
-        member = trp_targets_member(targets, group, choose_next(site, which, group->local_weight));
+        member =
+            trp_targets_member(targets, group, trp_choose_next(site, which, group->local_weight));
     }
     (void)trp_group_send(site, topic, member, what, words);
 }
@@ -285,8 +275,8 @@ void trp_group_words(const trp_site_t *site, const trp_choice_t *choice,
 {
     memset(ret_words, 0, sizeof(*ret_words));
     ret_words->route = TRP_ROUTE_GROUP;
-    if (choice_routing(site, choice) == TROUPE_ROUTING_HASH) {
+    if (trp_choice_is_hashed(site, choice)) {
         ret_words->route |= TRP_ROUTE_HASHED;
-        ret_words->token = (uint32_t)trp_hash_u64(choice->key);
+        ret_words->token = trp_choice_hash(choice);
     }
 }

@@ -36,6 +36,7 @@ void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
     if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
         memcpy(&ret_what->shared, ret_what->data, sizeof(ret_what->shared));
         ret_what->data = NULL;
+        ret_what->size = (uint32_t)ret_what->shared->size;
     }
     memset(ret_words, 0, sizeof(*ret_words));
     if (trp_message_words(message) >= first + TRP_ROUTING_WORDS) {
@@ -78,32 +79,42 @@ bool trp_publish_routed(trp_site_t *site, const trp_replica_topic_t *topic, uint
 
 /* ---- dropping -------------------------------------------------------------------------------- */
 
+void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
+                      char ret_text[TROUPE_EVENT_TEXT_SIZE])
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    size_t used = 0;
+    if (cell != NULL && troupe_path(cell, path, sizeof(path)) == TROUPE_OK) {
+        (void)trp_text_escape(ret_text, TROUPE_EVENT_TEXT_SIZE / 2, path, strlen(path));
+        used = strlen(ret_text);
+        ret_text[used++] = ' ';
+    }
+    size_t room = TROUPE_EVENT_TEXT_SIZE - used;
+    size_t size = name->size < room - 1 ? name->size : room - 1;
+    /* The event escapes it; what has a zero inside is escaped before. */
+    if (memchr(name->bytes, 0, size) != NULL) {
+        (void)trp_text_escape(ret_text + used, room, name->bytes, name->size);
+    } else {
+        memcpy(ret_text + used, name->bytes, size);
+        ret_text[used + size] = '\0';
+    }
+}
+
 void trp_publish_drop(trp_site_t *site, const trp_atom_t *name, const trp_publication_t *what,
                       troupe_drop_t reason)
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = site->d;
-    trp_runtime_t *runtime = d->endpoint.runtime;
     d->user.made++;
-    bool is_wanted = trp_events_wanted(d, TROUPE_EVENT_DEAD_LETTER) ||
-                     trp_log_is_on(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO) ||
-                     trp_id_is_ask(what->sender);
+    bool is_wanted = trp_dead_letters_are_told(d) || trp_id_is_ask(what->sender);
     if (!is_wanted ||
         (reason == TROUPE_DROP_NO_SUBSCRIBER && site->pubsub->options.no_dead_letters)) {
         d->user.dropped[reason]++;
         return;
     }
-    /* The event escapes it; what has a zero inside is escaped before. */
-    size_t size = name->size < sizeof(text) - 1 ? name->size : sizeof(text) - 1;
-    if (memchr(name->bytes, 0, size) != NULL) {
-        (void)trp_text_escape(text, sizeof(text), name->bytes, name->size);
-    } else {
-        memcpy(text, name->bytes, size);
-        text[size] = '\0';
-    }
-    uint64_t node = what->sender_node != 0 ? what->sender_node : d->uid;
-    troupe_ref_t sender = {what->sender == 0 ? 0 : node, what->sender};
-    trp_dispatcher_drop(d, reason, troupe_ref_none(), sender, what->type, text);
+    trp_publish_text(NULL, name, text);
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_publication_sender(site, what),
+                        what->type, text);
 }
 
 /* ---- to other nodes -------------------------------------------------------------------------- */
@@ -114,12 +125,6 @@ static void outgoing_name(const trp_atom_t *name, trp_link_name_t *ret_name)
     ret_name->generation = name->generation;
     ret_name->space = name->space;
     ret_name->bytes = trp_atom_view(name);
-}
-
-static troupe_ref_t outgoing_sender(const trp_site_t *site, const trp_publication_t *what)
-{
-    uint64_t node = what->sender_node != 0 ? what->sender_node : site->d->uid;
-    return what->sender == 0 ? troupe_ref_none() : (troupe_ref_t){node, what->sender};
 }
 
 /* The group's name, with one reference. False when it is gone. */
@@ -143,15 +148,17 @@ static bool outgoing_done(trp_site_t *site, const trp_replica_topic_t *topic,
     }
     d->user.made++;
     if (TRP_UNLIKELY(verdict.parking != NULL) && d->current != NULL &&
-        topic->targets->slow_node == TROUPE_SLOW_NODE_PARK) {
+        trp_targets_slow_node(topic->targets) == TROUPE_SLOW_NODE_PARK) {
         d->park_on = verdict.parking;
         d->attention = true;
     }
     return true;
 }
 
-bool trp_publish_remote(trp_site_t *site, const trp_replica_topic_t *topic, uint64_t node,
-                        const trp_publication_t *what, const trp_routing_words_t *words)
+/* The long way: any body, sender and route. */
+static TRP_NOINLINE bool outgoing_any(trp_site_t *site, const trp_replica_topic_t *topic,
+                                      uint64_t node, const trp_publication_t *what,
+                                      const trp_routing_words_t *words)
 {
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
     const trp_atom_t *group = NULL;
@@ -161,14 +168,17 @@ bool trp_publish_remote(trp_site_t *site, const trp_replica_topic_t *topic, uint
     if (words != NULL) {
         publish.route = words->route;
         publish.token = words->token;
-        publish.has_token = (words->route & (TRP_ROUTE_CONFIRM | TRP_ROUTE_HASHED)) != 0;
+        if ((words->route & TRP_ROUTE_CONFIRM) == 0) {
+            publish.token |= (uint64_t)words->hops << 32;
+        }
+        publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
         if ((words->route & TRP_ROUTE_GROUP) != 0 &&
             !outgoing_group(site, words->group, &publish.group, &group)) {
             verdict.reason = TROUPE_DROP_NO_SUBSCRIBER;
             link = NULL;
         }
     }
-    publish.body.sender = outgoing_sender(site, what);
+    publish.body.sender = trp_publication_sender(site, what);
     publish.body.data = what->data;
     publish.body.shared = what->shared;
     publish.body.size = what->size;
@@ -178,4 +188,18 @@ bool trp_publish_remote(trp_site_t *site, const trp_replica_topic_t *topic, uint
     }
     trp_atoms_unref(&site->pubsub->names, &group);
     return outgoing_done(site, topic, what, verdict);
+}
+
+bool trp_publish_remote(trp_site_t *site, const trp_replica_topic_t *topic, uint64_t node,
+                        const trp_publication_t *what, const trp_routing_words_t *words)
+{
+    if (TRP_LIKELY(words == NULL && what->shared == NULL && what->sender_node == 0)) {
+        const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
+                                        what->data, what->size,        what->type};
+        if (TRP_LIKELY(trp_link_publish_brief(site->d, node, &brief))) {
+            site->d->user.made++;
+            return true;
+        }
+    }
+    return outgoing_any(site, topic, node, what, words);
 }

@@ -22,6 +22,19 @@ typedef struct trp_publication {
     uint16_t type;
 } trp_publication_t;
 
+static inline troupe_ref_t trp_publication_sender(const trp_site_t *site,
+                                                  const trp_publication_t *what)
+{
+    uint64_t node = what->sender_node != 0 ? what->sender_node : site->d->uid;
+    return what->sender == 0 ? troupe_ref_none() : (troupe_ref_t){node, what->sender};
+}
+
+/* Whom a publication has reached. Subscriptions that are pending are not there yet. */
+typedef struct trp_reach {
+    uint32_t found; /* Subscribers. */
+    uint32_t taken; /* Of them, mailboxes that took it; for the others it was counted as dropped. */
+} trp_reach_t;
+
 /* How a cell with TRP_MESSAGE_TOPIC is to be expanded, in extension words behind that of a foreign
  * sender. A plain publish has none of them. The number crosses links: 4 bits. */
 typedef enum trp_route {
@@ -38,7 +51,9 @@ typedef struct trp_routing_words {
     uint8_t route;
     uint8_t hops; /* Times that another member was chosen because one was gone. */
     uint16_t reserved;
-    uint64_t token;  /* High half: the confirmed publish to answer. Low half: hash of a key. */
+    /* High half: the confirmed publish to answer; of others, between nodes, the hops. Low half: hash of a
+     * key. */
+    uint64_t token;
     uint64_t origin; /* Uid of the node that asks; 0: this one. */
 } trp_routing_words_t;
 
@@ -101,6 +116,7 @@ static inline trp_message_t *trp_publish_cell(trp_site_t *site, const trp_public
     if (TRP_UNLIKELY(what->shared != NULL)) {
         trp_body_t *body = trp_body_ref(what->shared);
         message->flags |= TRP_MESSAGE_SHARED;
+        message->size = trp_body_weight(body);
         memcpy(trp_message_payload(message), &body, sizeof(body));
     } else {
         trp_publish_copy(trp_message_payload(message), what->data, what->size);
@@ -117,6 +133,9 @@ void trp_publish_near(trp_site_t *site, trp_replica_topic_t *topic, uint8_t repl
 /* To another node; `words` NULL: plain. True when it is under way. */
 bool trp_publish_remote(trp_site_t *site, const trp_replica_topic_t *topic, uint64_t node,
                         const trp_publication_t *what, const trp_routing_words_t *words);
+/* What a dead letter says of a publish: the subscriber's path, if there is one, and the topic. */
+void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
+                      char ret_text[TROUPE_EVENT_TEXT_SIZE]);
 /* Counts and reports a publication that reaches nobody. */
 void trp_publish_drop(trp_site_t *site, const trp_atom_t *name, const trp_publication_t *what,
                       troupe_drop_t reason);

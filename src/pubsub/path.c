@@ -9,8 +9,8 @@
 #include "actor/events.h"
 #include "actor/send.h"
 #include "base/assert.h"
+#include "pubsub/choose.h"
 #include "pubsub/expand.h"
-#include "pubsub/group.h"
 #include "pubsub/publish.h"
 
 /* A call, whatever it is. */
@@ -23,6 +23,23 @@ typedef struct path_send {
     bool exclude_self; /* With is_all. */
 } path_send_t;
 
+/* By a key: the one of `len` other nodes, or this one (0) if it may be. */
+static uint64_t path_choose_hash(const trp_site_t *site, const path_send_t *send,
+                                 const uint64_t *nodes, uint32_t len, bool is_here)
+{
+    uint32_t hash = trp_choice_hash(&send->choice);
+    uint64_t best_score = is_here ? trp_choose_score(hash, site->d->uid, 1) : 0;
+    uint64_t best = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        uint64_t score = trp_choose_score(hash, nodes[i], 1);
+        if (score > best_score) {
+            best_score = score;
+            best = nodes[i];
+        }
+    }
+    return best;
+}
+
 /* The node that is chosen, or 0 for this one. The path is registered somewhere. */
 static uint64_t path_choose(trp_site_t *site, const trp_replica_topic_t *topic,
                             const path_send_t *send)
@@ -33,6 +50,9 @@ static uint64_t path_choose(trp_site_t *site, const trp_replica_topic_t *topic,
         targets->reachable_len > 0 || here > 0 ? targets->reachable_len : targets->node_len;
     if (here > 0 && (send->local_affinity || nodes == 0)) {
         return 0;
+    }
+    if (trp_choice_is_hashed(site, &send->choice)) {
+        return path_choose_hash(site, send, targets->nodes, nodes, here > 0);
     }
     uint64_t which = (uint64_t)topic->name->id << 32;
     uint32_t chosen = trp_choose(site, &send->choice, which, here + nodes);
@@ -51,7 +71,7 @@ static void path_send_one(trp_site_t *site, trp_replica_topic_t *topic,
         (void)trp_publish_remote(site, topic, node, what, NULL);
     } else if (topic->targets->replicas[0] != site->d->index) {
         trp_publish_near(site, topic, topic->targets->replicas[0], what);
-    } else if (trp_expand_plain(site, topic, what) == 0) {
+    } else if (trp_expand_plain(site, topic, what).found == 0) {
         trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
     }
 }
@@ -88,7 +108,8 @@ static troupe_err_t path_send(troupe_actor_t *self, const char *path, const path
     trp_site_t *site = NULL;
     trp_replica_topic_t *topic = NULL;
     troupe_err_t err = path != NULL ? trp_site_get(self, &site) : TROUPE_EINVAL;
-    if (err == TROUPE_OK && !trp_types_fits(site->d->types, send->type, send->body.size)) {
+    if (err == TROUPE_OK && (!trp_types_fits(site->d->types, send->type, send->body.size) ||
+                             (send->body.data == NULL && send->body.size > 0))) {
         trp_letter_spec_t spec = {troupe_ref_none(), self->id, send->type, NULL, send->body.size};
         return trp_send_misfit(site->d, &spec);
     }

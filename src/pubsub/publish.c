@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "actor/events.h"
+#include "actor/here.h"
 #include "actor/send.h"
 #include "base/assert.h"
 #include "pubsub/expand.h"
@@ -46,7 +47,7 @@ void trp_publish_all(trp_site_t *site, trp_replica_topic_t *topic, const trp_pub
         is_reached = true;
     }
     if ((scope & TRP_SCOPE_HERE) != 0 && (topic->flags & TRP_REPLICA_HERE) != 0) {
-        is_reached = trp_expand_plain(site, topic, what) > 0 || is_reached;
+        is_reached = trp_expand_plain(site, topic, what).found > 0 || is_reached;
     }
     if (!is_reached) {
         trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
@@ -59,7 +60,7 @@ static inline void publish_go(trp_site_t *site, trp_replica_topic_t *topic,
                               const trp_publication_t *what)
 {
     if (TRP_LIKELY(topic->flags == TRP_REPLICA_HERE && topic->near_len == 0)) {
-        if (TRP_UNLIKELY(trp_expand_plain(site, topic, what) == 0)) {
+        if (TRP_UNLIKELY(trp_expand_plain(site, topic, what).found == 0)) {
             trp_publish_drop(site, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
         }
         return;
@@ -100,7 +101,8 @@ static inline troupe_err_t publish_bytes(trp_site_t *site, troupe_actor_t *self,
                                          trp_replica_topic_t *topic, troupe_type_t type,
                                          trp_view_t body)
 {
-    if (TRP_UNLIKELY(!trp_types_fits(site->d->types, type, body.size))) {
+    if (TRP_UNLIKELY(!trp_types_fits(site->d->types, type, body.size) ||
+                     (body.data == NULL && body.size > 0))) {
         return publish_misfit(site, self, type, body.size);
     }
     trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id};
@@ -114,6 +116,9 @@ static inline troupe_err_t publish_bytes(trp_site_t *site, troupe_actor_t *self,
 troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
                             const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_site_t *site = trp_site_of(self->dispatcher);
     if (TRP_UNLIKELY(site == NULL)) {
         return TROUPE_ENOTREADY;
@@ -132,9 +137,15 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
 troupe_err_t troupe_publish_name(troupe_actor_t *self, const void *name, size_t name_size,
                                  troupe_type_t type, const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_site_t *site = trp_site_of(self->dispatcher);
     if (TRP_UNLIKELY(site == NULL)) {
         return TROUPE_ENOTREADY;
+    }
+    if (TRP_UNLIKELY(name == NULL)) {
+        return TROUPE_EINVAL;
     }
     trp_view_t bytes = trp_view_make(name, name_size);
     trp_replica_topic_t *topic = trp_replica_find(&site->replica, TRP_SPACE_TOPIC, bytes);

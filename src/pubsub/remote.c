@@ -100,12 +100,51 @@ static bool remote_is_unwanted(trp_pubsub_t *pubsub, uint32_t topic)
     return any == 0;
 }
 
-static void remote_refuse(trp_site_t *site, const trp_link_topic_in_t *in, troupe_drop_t reason)
+/* Counts it as made here for nobody. */
+static void remote_drop(trp_dispatcher_t *d, const trp_link_topic_in_t *in, troupe_drop_t reason)
+{
+    trp_site_t *site = trp_site_of(d);
+    trp_replica_topic_t *topic = NULL;
+    trp_publication_t what = {.sender = in->sender.id, .type = in->type};
+    what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
+    if (site != NULL && trp_replica_resolve_any(&site->replica, in->topic, &topic) == TROUPE_OK) {
+        trp_publish_drop(site, topic->name, &what, reason);
+    } else {
+        d->user.made++;
+        trp_dispatcher_drop(d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+    }
+}
+
+/* Whether this dispatcher has somebody for it, or chooses who gets it. */
+static bool remote_is_for(const trp_site_t *site, const trp_link_topic_in_t *in)
+{
+    uint32_t index = site->d->index;
+    if ((in->route & TRP_ROUTE_GROUP) != 0) {
+        return index == remote_group_index(site->pubsub, in->topic);
+    }
+    trp_mask_t *mask = trp_masks_at(&site->pubsub->directory.masks, in->topic);
+    return mask != NULL &&
+           (atomic_load_explicit(&mask->words[index / 64], memory_order_relaxed) >> (index % 64) &
+            1) != 0;
+}
+
+/* What is wrong with the publish all dispatchers find, and the first counts it. Memory may be short on one alone. True: it is
+ * accounted for. */
+static bool remote_refuse(trp_site_t *site, const trp_link_topic_in_t *in, troupe_drop_t reason)
 {
     if (in->is_first) {
         site->d->user.received++;
         trp_dispatcher_drop(site->d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+        return true;
     }
+    if (reason != TROUPE_DROP_OVERLOAD && reason != TROUPE_DROP_NO_MEMORY) {
+        return true;
+    }
+    bool is_for = remote_is_for(site, in);
+    if (is_for) {
+        remote_drop(site->d, in, reason);
+    }
+    return is_for;
 }
 
 /* The body as it came, or in a shared one when it is too large for cells; one reference then. */
@@ -131,7 +170,7 @@ static troupe_err_t remote_body(trp_site_t *site, const trp_link_topic_in_t *in,
 static bool remote_expand_plain(trp_site_t *site, const trp_link_topic_in_t *in,
                                 trp_replica_topic_t *topic, const trp_publication_t *what)
 {
-    if (trp_expand_plain(site, topic, what) > 0) {
+    if (trp_expand_plain(site, topic, what).found > 0) {
         return true;
     }
     if (in->is_alone && in->is_first && remote_is_unwanted(site->pubsub, in->topic)) {
@@ -140,13 +179,25 @@ static bool remote_expand_plain(trp_site_t *site, const trp_link_topic_in_t *in,
     return false;
 }
 
+/* The words of a publish that is more than plain. */
+static void remote_words(const trp_link_topic_in_t *in, trp_routing_words_t *ret_words)
+{
+    uint64_t token = in->has_token ? in->token : 0;
+    *ret_words = (trp_routing_words_t){.group = in->group, .route = in->route, .origin = in->uid};
+    ret_words->token = token;
+    if ((in->route & TRP_ROUTE_CONFIRM) == 0) {
+        uint32_t hops = (uint32_t)(token >> 32);
+        ret_words->hops = (uint8_t)(hops < TRP_ROUTE_HOPS_MAX ? hops : TRP_ROUTE_HOPS_MAX);
+        ret_words->token = (uint32_t)token;
+    }
+}
+
 /* True: taken, or accounted for otherwise. */
 static bool remote_expand(trp_site_t *site, const trp_link_topic_in_t *in,
                           const trp_publication_t *what)
 {
     trp_replica_topic_t *topic = NULL;
-    trp_routing_words_t words = {.group = in->group, .route = in->route, .origin = in->uid};
-    words.token = in->has_token ? in->token : 0;
+    trp_routing_words_t words;
     bool is_group = (in->route & TRP_ROUTE_GROUP) != 0;
     if (is_group && site->d->index != remote_group_index(site->pubsub, in->topic)) {
         return false;
@@ -154,6 +205,7 @@ static bool remote_expand(trp_site_t *site, const trp_link_topic_in_t *in,
     if (trp_replica_resolve_any(&site->replica, in->topic, &topic) != TROUPE_OK) {
         return false;
     }
+    remote_words(in, &words);
     if (is_group) {
         trp_group_here(site, topic, what, &words);
     } else if (in->route == TRP_ROUTE_PLAIN) {
@@ -173,13 +225,11 @@ static bool remote_deliver(void *context, trp_dispatcher_t *d, const trp_link_to
         return false;
     }
     if (in->is_dropped || in->topic == 0) {
-        remote_refuse(site, in, in->is_dropped ? in->reason : TROUPE_DROP_NO_SUBSCRIBER);
-        return true;
+        return remote_refuse(site, in, in->is_dropped ? in->reason : TROUPE_DROP_NO_SUBSCRIBER);
     }
     what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
     if (remote_body(site, in, &what) != TROUPE_OK) {
-        remote_refuse(site, in, TROUPE_DROP_OVERLOAD);
-        return true;
+        return remote_refuse(site, in, TROUPE_DROP_OVERLOAD);
     }
     if (in->is_first) {
         d->user.received++;
@@ -196,17 +246,15 @@ static bool remote_deliver(void *context, trp_dispatcher_t *d, const trp_link_to
 static void remote_unwanted(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
 {
     (void)context;
+    remote_drop(d, in, TROUPE_DROP_NO_SUBSCRIBER);
+}
+
+static uint64_t remote_direct(void *context, trp_dispatcher_t *d, uint32_t id)
+{
+    (void)context;
     trp_site_t *site = trp_site_of(d);
-    trp_replica_topic_t *topic = NULL;
-    trp_publication_t what = {.sender = in->sender.id, .type = in->type};
-    what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
-    if (site != NULL && trp_replica_resolve_any(&site->replica, in->topic, &topic) == TROUPE_OK) {
-        trp_publish_drop(site, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
-    } else {
-        d->user.made++;
-        trp_dispatcher_drop(d, TROUPE_DROP_NO_SUBSCRIBER, troupe_ref_none(), in->sender, in->type,
-                            NULL);
-    }
+    trp_replica_topic_t *topic = site != NULL ? trp_replica_any(&site->replica, id) : NULL;
+    return topic != NULL ? trp_replica_direct(topic) : 0;
 }
 
 /* ---- control --------------------------------------------------------------------------------- */
@@ -217,7 +265,8 @@ static void remote_on_answer(trp_pubsub_t *pubsub, trp_dispatcher_t *d, uint64_t
     trp_confirm_answer_t answer = {.node = uid};
     answer.key = trp_load_le32(bytes.data + 1);
     answer.taken = trp_load_le32(bytes.data + 5);
-    answer.parts = trp_load_le32(bytes.data + 9);
+    answer.missed = trp_load_le32(bytes.data + 9);
+    answer.parts = trp_load_le32(bytes.data + 13);
     uint32_t index = answer.key >> 24;
     if (index >= pubsub->runtime->len || answer.parts == 0 || answer.parts > TRP_DISPATCHERS_MAX) {
         return;
@@ -240,8 +289,15 @@ static void remote_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
 
 troupe_err_t trp_remote_register(trp_pubsub_t *pubsub)
 {
-    trp_link_topic_hooks_t hooks = {pubsub,      remote_define,  remote_undefine,
-                                    remote_mask, remote_deliver, remote_unwanted};
+    trp_link_topic_hooks_t hooks = {
+        .context = pubsub,
+        .define = remote_define,
+        .undefine = remote_undefine,
+        .mask = remote_mask,
+        .deliver = remote_deliver,
+        .unwanted = remote_unwanted,
+        .direct = remote_direct,
+    };
     if (pubsub->link == NULL) {
         return TROUPE_OK;
     }

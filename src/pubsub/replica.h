@@ -84,6 +84,16 @@ typedef struct trp_replica_topic {
 
 _Static_assert(sizeof(trp_replica_topic_t) == TRP_CACHE_LINE, "a topic is one cache line");
 
+/* The topic's only subscriber here, if messages go straight into its mailbox; 0 otherwise. */
+static inline uint64_t trp_replica_direct(trp_replica_topic_t *topic)
+{
+    if (topic->subscribers.len != 1 || (topic->flags & TRP_REPLICA_PATTERNS) != 0) {
+        return 0;
+    }
+    const trp_subscriber_t *subscriber = trp_subscribers_items(&topic->subscribers);
+    return (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) != 0 ? subscriber->actor : 0;
+}
+
 #define TRP_REPLICA_CHUNK_BITS 10u
 #define TRP_REPLICA_CHUNK_LEN (1u << TRP_REPLICA_CHUNK_BITS)
 
@@ -104,6 +114,7 @@ typedef struct trp_replica {
     trp_map_t groups;   /* Topic id << 32 | group id -> trp_replica_group_t */
     trp_map_t actors;   /* Actor id -> first trp_subscription_t of its chain. */
     uint64_t subscription_len;
+    uint32_t next_subscription; /* Its number. */
 } trp_replica_t;
 
 troupe_err_t trp_replica_init(trp_replica_t *replica, trp_directory_t *directory, uint8_t number);

@@ -15,6 +15,7 @@
 
 #include "actor/deliver.h"
 #include "actor/dispatcher.h"
+#include "actor/here.h"
 #include "net/link/link.h"
 #include "pubsub/pubsub.h"
 #include "pubsub/replica.h"
@@ -55,7 +56,7 @@ struct trp_site {
     trp_map_t confirms;   /* Token -> trp_confirm_t */
     uint32_t confirm_len; /* Open, waiting ones too. */
     uint64_t next_token;
-    uint32_t next_confirm;
+    uint64_t next_confirm;
     trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */
 };
 
@@ -68,6 +69,9 @@ static inline trp_site_t *trp_site_of(const trp_dispatcher_t *d)
 /* Whether the calling actor may use pub/sub, and its site. */
 static inline troupe_err_t trp_site_get(const troupe_actor_t *self, trp_site_t **ret_site)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     *ret_site = trp_site_of(self->dispatcher);
     return TRP_LIKELY(*ret_site != NULL) ? TROUPE_OK : TROUPE_ENOTREADY;
 }

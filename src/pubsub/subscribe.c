@@ -11,6 +11,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "pubsub/confirm.h"
+#include "pubsub/slow.h"
 #include "pubsub/tasks.h"
 
 #define SUBSCRIBE_TIMEOUT_MS 5000u
@@ -176,6 +177,7 @@ static void subscribe_remove(trp_site_t *site, trp_subscription_t *subscription)
     const trp_atom_t *name = trp_atoms_ref(names, subscription->name);
     const trp_atom_t *group =
         subscription->group != NULL ? trp_atoms_ref(names, subscription->group) : NULL;
+    trp_slow_over(site, subscription);
     trp_subscription_remove(&site->replica, subscription);
     troupe_err_t err = subscribe_place(site, name, group, &no_wish);
     (void)err; /* Publishes then still come here, and are counted as without a subscriber. */
@@ -368,7 +370,8 @@ static troupe_err_t subscribe_pattern(const troupe_actor_t *self, trp_view_t pat
     subscribe_call_t call;
     troupe_err_t err = subscribe_begin(self, options, answer, &call);
     if (err == TROUPE_OK) {
-        err = call.options->group != NULL ? TROUPE_EINVAL : trp_pattern_check(pattern);
+        err = call.options->group != NULL || pattern.data == NULL ? TROUPE_EINVAL
+                                                                  : trp_pattern_check(pattern);
     }
     if (err == TROUPE_OK) {
         err = trp_atoms_intern(&call.site->pubsub->names, TRP_SPACE_PATTERN, pattern, &call.name);

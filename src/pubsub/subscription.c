@@ -192,6 +192,7 @@ static troupe_err_t subscription_enter(trp_replica_t *replica, trp_subscribers_t
     }
     if (err == TROUPE_OK) {
         subscription->at = subscribers_push(list, subscriber);
+        subscription->number = replica->next_subscription++;
         replica->subscription_len++;
     }
     return err;

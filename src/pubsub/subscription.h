@@ -32,7 +32,8 @@ struct trp_subscription {
     void *op;               /* For the driver: what will acknowledge it. */
     uint32_t at;            /* In its list of subscribers. */
     uint32_t queue_len_max; /* With a slow policy. */
-    uint64_t dropped;       /* Messages it was too slow for. */
+    uint32_t number;        /* Another than any of its dispatcher's had lately. */
+    uint64_t untold;        /* Messages it was too slow for, of which nobody has been told yet. */
     uint8_t state;          /* trp_subscription_state_t */
     uint8_t slow;           /* troupe_slow_t */
     bool with_topic;

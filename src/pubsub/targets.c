@@ -48,7 +48,7 @@ troupe_err_t trp_targets_create(const trp_targets_parts_t *parts, trp_targets_t 
     targets->pattern_len = parts->pattern_len;
     targets->replica_len = parts->replica_len;
     targets->reachable_len = parts->reachable_len;
-    targets->slow_node = parts->slow_node;
+    atomic_init(&targets->slow_node, parts->slow_node);
     *ret_targets = targets;
     return TROUPE_OK;
 }

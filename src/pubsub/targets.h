@@ -10,7 +10,8 @@
  * The directory builds a new one when the topic changes and sends it to the dispatchers that use the
  * topic; each holds a reference. Reference counts are touched at changes only, never by a publish.
  *
- * Thread rule: immutable after build; references may be dropped on any thread. */
+ * Thread rule: immutable after build, but for slow_node, which whoever opens the topic may change on any
+ * thread; references may be dropped on any thread. */
 
 #ifndef TROUPE_PUBSUB_TARGETS_H
 #define TROUPE_PUBSUB_TARGETS_H
@@ -20,6 +21,7 @@
 #include <stdint.h>
 
 #include <troupe/error.h>
+#include <troupe/pubsub.h>
 
 #include "base/attr.h"
 
@@ -55,8 +57,8 @@ typedef struct trp_targets {
     uint32_t group_len;
     uint32_t pattern_len;
     uint32_t replica_len;
-    uint32_t reachable_len; /* The nodes that are reachable come first. */
-    uint8_t slow_node;      /* troupe_slow_node_t */
+    uint32_t reachable_len;    /* The nodes that are reachable come first. */
+    _Atomic uint8_t slow_node; /* troupe_slow_node_t */
 } trp_targets_t;
 
 /* What a snapshot is built from; arrays are borrowed and copied. */
@@ -79,6 +81,12 @@ static inline trp_targets_t *trp_targets_ref(trp_targets_t *targets)
     /* Relaxed: a new reference is made from one that is held. */
     atomic_fetch_add_explicit(&targets->refs, 1, memory_order_relaxed);
     return targets;
+}
+
+static inline troupe_slow_node_t trp_targets_slow_node(const trp_targets_t *targets)
+{
+    /* Relaxed: nothing else goes with it. */
+    return (troupe_slow_node_t)atomic_load_explicit(&targets->slow_node, memory_order_relaxed);
 }
 
 /* Drops one reference and nulls the pointer. NULL is allowed. */

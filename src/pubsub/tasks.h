@@ -71,11 +71,12 @@ void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size);
 
 /* The answer to a part of a confirmed publish. */
 typedef struct trp_confirm_answer {
-    uint64_t node;  /* Who answers; 0: this node. */
-    uint32_t key;   /* Of the confirm: dispatcher << 24 | number. */
-    uint32_t taken; /* Subscribers that took it. */
-    uint32_t parts; /* Answers that this node gives in all. */
-    uint32_t reserved;
+    uint64_t node;   /* Who answers; 0: this node. */
+    uint64_t next;   /* Not 0: another node owes an answer now, for it was passed on there. */
+    uint32_t key;    /* Of the confirm: dispatcher << 24 | number. */
+    uint32_t taken;  /* Subscribers that took it. */
+    uint32_t missed; /* Subscribers that did not, which is counted there. */
+    uint32_t parts;  /* Answers that this node gives in all. */
 } trp_confirm_answer_t;
 
 void trp_site_changed(trp_dispatcher_t *d, void *payload, size_t size);

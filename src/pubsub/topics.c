@@ -102,11 +102,11 @@ troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topi
 {
     trp_site_t *site = NULL;
     const trp_atom_t *name = NULL;
-    trp_message_t *message = self->dispatcher->message;
     troupe_err_t err = trp_site_get(self, &site);
     if (err != TROUPE_OK) {
         return err;
     }
+    trp_message_t *message = site->d->message;
     if (message == NULL || (message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
         return TROUPE_ENOENT;
     }

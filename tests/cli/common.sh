@@ -14,7 +14,7 @@ NODES=()
 # The environment must not decide a test.
 for variable in $(compgen -e | grep '^TROUPE_'); do
     case $variable in
-    TROUPE_TOOL | TROUPE_SOURCE_DIR | TROUPE_BUILD_DIR | TROUPE_BENCH | TROUPE_TEST_*) ;;
+    TROUPE_TOOL | TROUPE_SOURCE_DIR | TROUPE_BUILD_DIR | TROUPE_BENCH | TROUPE_PUPPET | TROUPE_CHATSERVER | TROUPE_BANK | TROUPE_QUOTES | TROUPEC | TROUPE_TEST_*) ;;
     *) unset "$variable" ;;
     esac
 done
@@ -133,6 +133,12 @@ plain() {
     else
         "$@"
     fi
+}
+
+# Says what can't be checked here, for the end of the whole run (see tests/support/skips.py).
+skipped() {
+    echo "skipped: $*"
+    echo "$(basename "$0" .sh): $*" >>"$TROUPE_BUILD_DIR/skipped.txt"
 }
 
 finish() {

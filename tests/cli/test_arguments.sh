@@ -25,6 +25,14 @@ for command in node members topics stats tree pub sub tell ask ping leave down k
 done
 run 0 "$TROUPE" help ask
 has OUT "troupe ask ACTOR [BODY]"
+run 0 "$TROUPE" help bench
+has OUT "Usage: troupe-bench"
+run 2 "$TROUPE" help aks
+has ERR "did you mean ask?"
+run 0 "$TROUPE" -h
+has OUT "Commands:"
+run 0 "$TROUPE" sub -h
+has OUT "troupe sub TOPIC"
 run 0 "$TROUPE" node --help
 has OUT "--cluster.name="
 has OUT "TROUPE_CLUSTER_NAME"
@@ -57,6 +65,10 @@ run 2 "$TROUPE" ping --timeout
 has ERR "--timeout wants a value: MS"
 run 2 "$TROUPE" ping --timeout soon
 has ERR "\"soon\" is no number"
+run 2 "$TROUPE" ping --timeout 0
+has ERR "out of range"
+run 2 "$TROUPE" pub a b --wait 600001
+has ERR "out of range"
 run 2 "$TROUPE" ping --json=yes
 has ERR "--json takes no value"
 run 2 "$TROUPE" node --cluster.name
@@ -74,6 +86,13 @@ run 3 "$TROUPE" ping --up --timeout 100 --socket "$WORK/none.sock"
 long=$(printf 'x%.0s' $(seq 200))
 run 3 "$TROUPE" ping --socket "$WORK/$long"
 has ERR "longer than"
+
+# ---- output that can't be written is a failure, and goes nowhere else
+run 1 sh -c '"$0" version >/dev/full' "$TROUPE"
+has ERR "standard output can't be written: No space left on device"
+run 1 sh -c '"$0" version >&-' "$TROUPE"
+run 1 sh -c '("$0" node --help; echo $? >"$1") | true; exit "$(cat "$1")"' "$TROUPE" "$WORK/code"
+[ -z "$ERR" ] || fail "it complains of a closed pipe: $ERR"
 
 # ---- keys
 run 0 "$TROUPE" keygen

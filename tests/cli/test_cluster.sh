@@ -20,9 +20,23 @@ members() {
         if [ "$waited" -ge 400 ]; then
             fail "$1 does not see $2 members that are up"
             "$TROUPE" members --socket "$WORK/$1.sock" 2>&1
-        tail -5 "$WORK"/*.log
-        finish
-            return
+            tail -n 5 "$WORK"/*.log
+            finish
+        fi
+    done
+}
+
+# members_have NAME TEXT: the node says so of a member, within 20 s.
+members_have() {
+    local waited=0
+    CHECKS=$((CHECKS + 1))
+    until "$TROUPE" members --json --socket "$WORK/$1.sock" 2>/dev/null | grep -q -- "$2"; do
+        sleep 0.05
+        waited=$((waited + 1))
+        if [ "$waited" -ge 400 ]; then
+            fail "$1 has no member with $2"
+            "$TROUPE" members --socket "$WORK/$1.sock" 2>&1
+            finish
         fi
     done
 }
@@ -70,7 +84,16 @@ has ERR "no such member"
 run 0 "$TROUPE" tell "troupe://shop@$C_ADDRESS/system/lookup" hello --socket "$WORK/a.sock"
 run 1 "$TROUPE" ask "troupe://shop@$C_ADDRESS/user/none" hello --socket "$WORK/a.sock"
 has ERR "no such actor"
+run 1 "$TROUPE" tell "troupe://shop@$C_ADDRESS/user/\$1" hello --socket "$WORK/a.sock"
+has ERR "no such actor"
 run 4 "$TROUPE" ask "troupe://shop@$C_ADDRESS/system/lookup" x --timeout 200 --socket "$WORK/a.sock"
+
+# ---- a ping tells the state of the member, not that of the node which is asked
+run 1 "$TROUPE" ping nonsense --socket "$WORK/a.sock"
+has ERR "a member is an address"
+U=$("$TROUPE" info --socket "$WORK/c.sock" | sed -n 's/^uid *//p')
+run 0 "$TROUPE" ping "$U" --json --socket "$WORK/a.sock"
+has OUT "{\"node\":\"$C_ADDRESS\",\"state\":\"up\""
 
 # ---- one is told to leave by another
 run 0 "$TROUPE" leave --node "$C_ADDRESS" --socket "$WORK/a.sock"
@@ -91,6 +114,26 @@ run 5 "$TROUPE" node --node.bind=127.0.0.1:0 --cluster.name=bakery "--cluster.se
 has ERR "the cluster refused this node: the other side belongs to a cluster of another name"
 run 4 "$TROUPE" node --node.bind=127.0.0.1:0 --cluster.name=bakery "--cluster.seeds=$SEED" \
     --admin.socket=none --log.level=off --node.exit_when_refused=false --node.join_timeout_ms=1000
+
+# ---- and both sides show it
+"$TROUPE" node "--admin.socket=$WORK/stranger.sock" "--log.file=$WORK/stranger.log" --node.bind=127.0.0.1:0 \
+    --cluster.name=bakery "--cluster.seeds=$SEED" --node.exit_when_refused=false &
+STRANGER=$!
+NODES+=("$STRANGER")
+wait_line "$WORK/stranger.log" state=refused
+run 0 "$TROUPE" info --socket "$WORK/stranger.sock"
+has OUT "state              refused"
+has OUT "reason             the other side belongs to a cluster of another name"
+run 0 "$TROUPE" links --socket "$WORK/stranger.sock"
+has OUT "them        this cluster is shop, yours is bakery"
+run 0 "$TROUPE" links --socket "$WORK/a.sock"
+has OUT "us          this cluster is shop, yours is bakery"
+run 0 "$TROUPE" links --json --socket "$WORK/a.sock"
+has OUT '"state":"refused","refused_by":"us","error":"TROUPE_ECLUSTER","reason":"this cluster is shop, yours'
+kill -TERM "$STRANGER"
+ended 0 "$STRANGER"
+
+# ---- who can't join in time ends
 run 4 "$TROUPE" node --node.bind=127.0.0.1:0 --cluster.name=shop --cluster.seeds=127.0.0.1:1 \
     --admin.socket=none --log.level=off --node.join_timeout_ms=500
 has ERR "not up within node.join_timeout_ms"
@@ -108,6 +151,16 @@ after=$("$TROUPE" info --json --socket "$WORK/b.sock" | sed 's/.*"uid":"\([^"]*\
 [ "$before" != "$after" ] || fail "it came back under its old uid"
 grep -q node.rejoins "$WORK/b.log" || fail "the log does not say that it came back"
 
+# ---- so does the one that founded the cluster and knows of no seeds: it does not found another one
+before=$("$TROUPE" info --json --socket "$WORK/a.sock" | sed 's/.*"uid":"\([^"]*\)".*/\1/')
+kill -STOP "$A"
+run 0 "$TROUPE" down "$before" --socket "$WORK/b.sock"
+members b 1
+kill -CONT "$A"
+wait_line "$WORK/a.log" node.rejoins
+members b 2
+members a 2
+
 # ---- SIGTERM is a graceful leave: the other sees it leave, not fail
 kill -TERM "$B"
 ended 0 "$B"
@@ -115,6 +168,31 @@ members a 1
 wait_line "$WORK/a.log" member_leaving
 kill -TERM "$A"
 ended 0 "$A"
+
+# ---- while a member is unreachable newcomers aren't quite up, which those who are can tell
+W=(--node.bind=127.0.0.1:0 --cluster.name=weak --cluster.stable_after_ms=600000)
+start_node w1 "${W[@]}"
+W1=$PID
+SEED=$(address_of w1)
+start_node w2 "${W[@]}" "--cluster.seeds=$SEED"
+W2=$PID
+kill -STOP "$W2"
+members_have w1 '"reachable":"no"'
+"$TROUPE" node "${W[@]}" "--cluster.seeds=$SEED" "--admin.socket=$WORK/w3.sock" "--log.file=$WORK/w3.log" &
+W3=$!
+NODES+=("$W3")
+members_have w1 '"state":"weakly_up"'
+W3_ADDRESS=$(address_of w3)
+run 0 "$TROUPE" ping "$W3_ADDRESS" --socket "$WORK/w1.sock"
+has OUT "$W3_ADDRESS weakly_up in"
+run 4 "$TROUPE" ping "$W3_ADDRESS" --up --timeout 1000 --socket "$WORK/w1.sock"
+has ERR "not up"
+kill -CONT "$W2"
+run 0 "$TROUPE" ping "$W3_ADDRESS" --up --timeout 20000 --socket "$WORK/w1.sock"
+for node in "$W3" "$W2" "$W1"; do
+    kill -TERM "$node"
+    ended 0 "$node"
+done
 
 # ---- keys: whoever isn't on the list is refused on both sides
 for name in k1 k2 k3; do
@@ -137,6 +215,8 @@ run 5 "$TROUPE" node --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/k
     --admin.socket=none --log.level=off --node.join_timeout_ms=10000
 has ERR "key is not allowed"
 wait_line "$WORK/k1.log" EAUTH
+run 0 "$TROUPE" links --socket "$WORK/k1.sock"
+has OUT "$(cat "$WORK/k3.key.pub") is not in the allow-list"
 kill -TERM "$K2"
 ended 0 "$K2"
 kill -TERM "$K1"

@@ -26,6 +26,8 @@ run 2 "$TROUPE" config --security.secret_key=abc
 lacks OUT abc
 run 0 "$TROUPE" node --check --config "$WORK/good.yaml"
 has OUT "the configuration is good"
+run 0 "$TROUPE" node --check --json --config "$WORK/good.yaml"
+[ "$OUT" = '{"ok":true}' ] || fail "it says $OUT"
 
 # ---- refusals, all at once, with their lines
 cat >"$WORK/bad.yaml" <<'YAML'
@@ -57,6 +59,9 @@ has ERR "would listen beyond loopback without keys"
 run 2 "$TROUPE" node --cluster.seeds=127.0.0.1:1
 has ERR "node.bind: is needed with seeds"
 
+run 2 "$TROUPE" node --check --services.serve=bank.teller=key
+has ERR "services.serve: this program has no service bank.teller"
+
 # ---- keys in files
 run 0 "$TROUPE" keygen --out "$WORK/node.key"
 run 0 "$TROUPE" node --check --node.bind=127.0.0.1:0 "--security.secret_key_file=$WORK/node.key"
@@ -70,6 +75,7 @@ has ERR "there is no key in the file"
 
 # ---- the documentation is that of the table
 page=${TROUPE_SOURCE_DIR:?}/docs/configuration.md
+run 2 "$TROUPE" config --markdown --json
 run 0 "$TROUPE" config --markdown
 sed -n '/^<!-- options: begin/,/^<!-- options: end/p' "$page" | sed '1d;$d' >"$WORK/page"
 CHECKS=$((CHECKS + 1))

@@ -21,10 +21,18 @@ has OUT "/user "
 has OUT "/system/lookup"
 run 0 "$TROUPE" tree --limit 1 "${S[@]}"
 has ERR "there are more; see --limit"
+run 0 "$TROUPE" tree --limit 1 --json "${S[@]}"
+has ERR "there are more; see --limit"
 run 0 "$TROUPE" stats "${S[@]}"
 has OUT "made + received = taken + handed over + dropped + in flight: holds"
 run 0 "$TROUPE" stats --json "${S[@]}"
 has OUT '"in_flight":0'
+has OUT '"listeners":[],"connectors":[]'
+run 0 "$TROUPE" stats --rates 10 "${S[@]}"
+run 0 "$TROUPE" sessions --limit 5 "${S[@]}"
+has OUT "CLIENT"
+run 0 "$TROUPE" sessions 127.0.0.1:7000 --json "${S[@]}"
+has OUT "[]"
 run 1 "$TROUPE" members "${S[@]}"
 has ERR "has no links"
 run 1 "$TROUPE" links "${S[@]}"
@@ -52,7 +60,10 @@ run 0 "$TROUPE" pub nobody hello "${S[@]}"
 run 4 "$TROUPE" sub quiet --count 1 --timeout 100 "${S[@]}"
 "$TROUPE" sub 'orders.*.created' --pattern --count 1 --raw "${S[@]}" >"$WORK/pattern" 2>/dev/null &
 PATTERN=$!
-until "$TROUPE" pub orders.eu.created new --confirm "${S[@]}" >/dev/null || ! kill -0 $PATTERN; do :; done
+for _ in $(seq 400); do
+    "$TROUPE" pub orders.eu.created new --confirm "${S[@]}" >/dev/null 2>&1 && break
+    sleep 0.05
+done
 ended 0 "$PATTERN"
 OUT=$(cat "$WORK/pattern")
 has OUT new
@@ -105,6 +116,75 @@ ended 0 "$PID"
 # ---- an operator lets it leave
 start_node one
 run 0 "$TROUPE" leave "${S[@]}"
+ended 0 "$PID"
+
+# ---- one that leaves already goes on doing so at the first signal; a client that says nothing holds it up
+start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=5000 --log.level=info
+DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/one.log")
+exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+run 0 "$TROUPE" leave "${S[@]}"
+wait_line "$WORK/one.log" drains
+kill -TERM "$PID"
+ended 0 "$PID"
+exec 3>&-
+
+# ---- two in the same moment, as timeout(1) sends them, are one
+start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=300 --log.level=info
+DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/one.log")
+exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+kill -TERM "$PID"
+kill -INT "$PID"
+ended 0 "$PID"
+exec 3>&-
+
+# ---- the second signal ends it at once; one that comes within a second is still the first
+start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=5000 --log.level=info "--log.file=$WORK/two.log"
+DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/two.log")
+exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+kill -TERM "$PID"
+wait_line "$WORK/two.log" drains
+while kill -TERM "$PID" 2>/dev/null; do
+    sleep 0.1
+done
+ended 1 "$PID"
+exec 3>&-
+grep -q node.ended_at_once "$WORK/two.log" || fail "the log does not say that it ended at once"
+
+# ---- a node that is stopped holds nobody up, not even when there are more than it has room for
+start_node one
+kill -STOP "$PID"
+for _ in $(seq 20); do
+    "$TROUPE" members --timeout 10 "${S[@]}" >/dev/null 2>&1 &
+done
+run 4 "$TROUPE" ping --timeout 100 "${S[@]}"
+has ERR "the node did not answer in time"
+run 4 "$TROUPE" ping --up --timeout 100 "${S[@]}"
+run 4 "$TROUPE" sub quiet --timeout 100 "${S[@]}"
+kill -CONT "$PID"
+run 0 "$TROUPE" ping "${S[@]}"
+kill -TERM "$PID"
+ended 0 "$PID"
+
+# ---- one without room for clients says so
+start_node one --admin.clients_max=1
+"$TROUPE" sub quiet "${S[@]}" >"$WORK/crowd" 2>&1 &
+SUB=$!
+wait_line "$WORK/crowd" subscribed
+run 1 "$TROUPE" info "${S[@]}"
+has ERR "too many clients"
+kill -TERM "$PID"
+ended 0 "$PID"
+ended 3 "$SUB"
+
+# ---- a log that was closed goes nowhere, least of all to another node
+"$TROUPE" node "--admin.socket=$WORK/mute.sock" --log.level=trace >&- 2>&- <&- &
+PID=$!
+NODES+=("$PID")
+run 0 "$TROUPE" ping --up --timeout 20000 --socket "$WORK/mute.sock"
+for fd in 1 2; do
+    [ "$(readlink "/proc/$PID/fd/$fd")" = /dev/null ] || fail "descriptor $fd is $(readlink "/proc/$PID/fd/$fd")"
+done
+kill -TERM "$PID"
 ended 0 "$PID"
 
 finish

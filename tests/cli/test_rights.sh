@@ -45,6 +45,8 @@ has ERR "is in use by another process"
 if [ "$(id -u)" -eq 0 ]; then
     run 3 plain "$TROUPE" ping --socket "$WORK/one.sock"
     has ERR "Permission denied"
+else
+    skipped "the socket of another user's node needs root"
 fi
 kill -TERM "$PID"
 ended 0 "$PID"

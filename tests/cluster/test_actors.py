@@ -171,7 +171,7 @@ class Duet:
 
 
 def producers_and_consumers_may_die_and_come_back_at_any_moment():
-    turns = 1000 if FULL else 20
+    turns = 1000 if FULL else 50
     seed = int(os.environ.get("TROUPE_TEST_SEED", time.time_ns() % 1000000))
     print(f"TROUPE_TEST_SEED={seed}")
     chance = random.Random(seed)
@@ -194,6 +194,8 @@ def producers_and_consumers_may_die_and_come_back_at_any_moment():
             duet.check()
         for node in duet.nodes.values():
             quiet(node)
+        for node in duet.nodes.values():
+            assert node.quit(60) == 0, "it did not end in order"
 
 
 # ---- dead letters -------------------------------------------------------------------------------------

@@ -17,6 +17,8 @@ import time
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import (SLOWNESS, TOOL, Fleet, Puppets, are_whole, balanced, free_port,  # noqa: E402
                    hexed, run, wait)
+from netns import AS_ROOT, can_be_root  # noqa: E402
+from skips import Skip  # noqa: E402
 
 TOPIC = hexed("news")
 
@@ -110,16 +112,16 @@ def localhost_is_the_node_that_calls_itself_by_number():
 
 def a_host_with_an_underscore_is_found():
     """In a namespace of mounts that has the name in /etc/hosts."""
-    if os.geteuid() != 0 or shutil.which("unshare") is None:
-        print("skipped: names need a namespace of mounts")
-        return
+    is_root = os.geteuid() == 0 and shutil.which("unshare") is not None
+    if not is_root and not can_be_root():
+        raise Skip("a name in /etc/hosts needs root, or namespaces of users")
     with Fleet(2) as fleet:
         hosts = f"{fleet.folder}/hosts"
         with open(hosts, "w", encoding="ascii") as file:
             file.write("127.0.0.1 localhost a_b\n")
         for node in fleet.nodes:
             node.seeds = [f"a_b:{fleet[0].port}"]
-            node.prefix = ["unshare", "--mount", "sh", "-c",
+            node.prefix = [*(["unshare"] if is_root else AS_ROOT), "--mount", "sh", "-c",
                            f'mount --bind {hosts} /etc/hosts && exec "$@"', "sh"]
         fleet.start()
         wait(10, "two members", lambda: are_whole(fleet.nodes))

@@ -16,7 +16,8 @@ sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "suppo
 from fleet import FULL, SLOWNESS, Fleet, Node, Puppets, are_whole, run, wait  # noqa: E402
 
 RUNS = 100 if FULL else 5
-QUARTER = RUNS // 4 if FULL else 1  # Of the slow ones, which come in four kinds.
+QUARTER = RUNS // 4 if FULL else 1  # Of the slow ones, some seconds each.
+DEAD_RUNS = 100 if FULL else 1  # Links to a dead peer may break at any moment of the end: these are worth the time.
 # Leaving may take a share of the time to stop (10 s), then links flush for a second; see node.stop_timeout_ms.
 STOP_S = 10 + 1 + 0.5
 FOR_EVER = {"cluster.stable_after_ms": 3600000}  # The other one is not declared dead meanwhile.
@@ -59,19 +60,19 @@ def ends_well(process, seconds, code=0):
     return took
 
 
-def quit_with_full_queues(fate):
-    for _ in range(QUARTER):
+def quit_with_full_queues(fate, runs):
+    for _ in range(runs):
         with full_queues(fate, **FOR_EVER) as (a, _b):
             a.tell("quit")
             ends_well(a.process, STOP_S)
 
 
 def a_program_with_full_queues_to_a_stopped_peer_ends():
-    quit_with_full_queues(signal.SIGSTOP)
+    quit_with_full_queues(signal.SIGSTOP, QUARTER)
 
 
 def a_program_with_full_queues_to_a_dead_peer_ends():
-    quit_with_full_queues(signal.SIGKILL)
+    quit_with_full_queues(signal.SIGKILL, DEAD_RUNS)
 
 
 def a_program_hands_over_what_a_living_peer_takes_before_it_ends():

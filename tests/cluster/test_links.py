@@ -16,8 +16,8 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import (FULL, SLOWNESS, TOOL, Fleet, Node, Puppets, balanced, hexed, quiet, run,  # noqa: E402
-                   wait)
+from fleet import (FULL, SLOWNESS, TOOL, Fleet, Node, Puppets, are_whole, balanced, hexed,  # noqa: E402
+                   quiet, run, wait)
 from forwarder import Forwarder  # noqa: E402
 
 MIB = 1 << 20
@@ -90,11 +90,21 @@ def stays_one_session(*nodes):
 # ---- a peer that stops --------------------------------------------------------------------------------
 
 
+# A lane that is opened to a stopped peer fails after some seconds, and the session with it: that is another
+# matter than a peer that stops.
+def open_lane(a, b, ref, size):
+    send(a, "s", ref, 1, size)
+    assert wait_sent(a, "s")["error"] == "TROUPE_OK"
+    wait_received(b, "r", 1)
+    quiet(a)
+
+
 def a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted():
     count = 200000
     with two_nodes(**FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
         ref = spawn(b, "r")
         spawn(a, "s")
+        open_lane(a, b, ref, 1000)
         before = a.memory()
         b.signal(signal.SIGSTOP)
         send(a, "s", ref, count, 1000)
@@ -107,14 +117,38 @@ def a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted():
         assert 0 < dropped < count, stats
         # Queue of 16 MiB, window of 4 MiB, and what memory they take beyond their bytes; 190 MiB were sent.
         assert grown < 48 * MIB, f"{grown >> 20} MiB"
-        wait_received(b, "r", count - dropped)
+        wait_received(b, "r", 1 + count - dropped)
         assert b.counts("r")["repeats"] == 0
         stats = quiet(a)
-        assert stats["dropped"] == dropped and stats["handed_over"] == count - dropped, stats
+        assert stats["dropped"] == dropped and stats["handed_over"] == 1 + count - dropped, stats
         send(a, "s", ref, 10)
-        wait_received(b, "r", count - dropped + 10)
+        wait_received(b, "r", 1 + count - dropped + 10)
         assert quiet(b)["dropped"] == 0
         stays_one_session(a, b)
+
+
+def what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed():
+    """Nobody is removed while another member can't be reached."""
+    with Fleet(3, Puppets, **FOR_EVER) as fleet:
+        a, b, c = fleet.nodes
+        for node in fleet.nodes:
+            node.seeds = [] if node is a else [a.address]
+            begin(node)
+        wait(10, "three members", lambda: are_whole(fleet.nodes))
+        ref = spawn(b, "r")
+        spawn(a, "s")
+        open_lane(a, b, ref, 32)
+        for node in (b, c):
+            node.signal(signal.SIGSTOP)
+        send(a, "s", ref, 10)
+        wait(20, "the other is unreachable", lambda: a.members()[c.address][2] == "no")
+        assert balanced(a)["in_flight"] == 10
+        subprocess.run([TOOL, "down", b.address, "--socket", a.admin], check=True)
+        quiet(a)
+        send(a, "s", ref, 5)
+        # Those under way may have arrived.
+        assert quiet(a)["reasons"] == {"link lost": 10, "node unreachable": 5}, a.stats()
+        assert a.members()[b.address][1] == "down"
 
 
 def who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted():
@@ -122,6 +156,7 @@ def who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted
     with two_nodes(**FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
         ref = spawn(b, "r", f"mailbox-size={1024 * MIB}")
         spawn(a, "s")
+        open_lane(a, b, ref, 32 * MIB)
         b.signal(signal.SIGSTOP)
         send(a, "s", ref, count, 32 * MIB)
         assert wait_sent(a, "s", 10)["error"] == "TROUPE_OK"
@@ -131,8 +166,8 @@ def who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted
         # It is parked at 64 MiB, and drops at 512 MiB once the peer counts as stalled.
         assert stats["reasons"] == {"link queue full": dropped} and dropped == count - 16, stats
         assert "link.stalled" in a.log()
-        wait_received(b, "r", count - dropped, 60)
-        assert quiet(a)["handed_over"] == count - dropped
+        wait_received(b, "r", 1 + count - dropped, 60)
+        assert quiet(a)["handed_over"] == 1 + count - dropped
         assert quiet(b)["dropped"] == 0
         stays_one_session(a, b)
 
@@ -151,31 +186,44 @@ def ten_thousand_watches_in_one_burst_do_not_end_the_session():
 
 
 def the_watchers_of_a_stopped_node_are_told_once_within_the_bound():
-    told_once_within_the_bound(signal.SIGSTOP)
+    told_once_within_the_bound(lambda b: b.signal(signal.SIGSTOP))
 
 
 def the_watchers_of_a_killed_node_are_told_once_within_the_bound():
-    told_once_within_the_bound(signal.SIGKILL)
+    told_once_within_the_bound(lambda b: b.signal(signal.SIGKILL))
 
 
-def told_once_within_the_bound(number):
+def the_watchers_of_a_node_that_is_cut_off_are_told_once_within_the_bound():
+    with Forwarder(0) as to_a, Forwarder(0) as to_b:
+        def cut_off(_):
+            for forwarder in (to_a, to_b):
+                forwarder.is_refusing = True
+            for forwarder in (to_a, to_b):
+                forwarder.cut()
+        told_once_within_the_bound(cut_off, (to_a, to_b))
+
+
+def told_once_within_the_bound(lose, between=(None, None)):
     # A probe each 500 ms, its time-out, suspicion, 3 s in which it may come back; see configuration.md.
     bound = 0.5 + 0.2 + 1 + 3 + 1.5
-    with two_nodes() as (a, b):
+    with two_nodes(between) as (a, b):
         ref = spawn(b, "r")
         for i in range(50):
             spawn(a, f"w{i}")
             a.ask(f"watch w{i} {ref}")
         ask_now(a, "w0", ref, "TROUPE_OK")  # What was sent before is there.
-        b.signal(number)
+        lose(b)
         begin_s = time.monotonic()
         for i in range(50):
             event = a.wait_event(event="terminated", puppet=f"w{i}", who=ref)
             assert event["reason"] == "TROUPE_EUNREACHABLE", event
         assert time.monotonic() - begin_s < bound * SLOWNESS, time.monotonic() - begin_s
-        if number == signal.SIGSTOP:
+        for forwarder in between:
+            if forwarder is not None:
+                forwarder.is_refusing = False
+        if b.process.poll() is None:
             b.signal(signal.SIGCONT)
-            wait(10, "it hears that it was removed", lambda: "state=down" in b.log())
+            wait(20, "it hears that it was removed", lambda: "state=down" in b.log())
         for i in range(50):
             assert a.counts(f"w{i}")["terminated"] == 1
         a.ask(f"watch w0 {ref}")  # Watching the dead tells at once.
@@ -227,6 +275,8 @@ def what_is_under_way_to_a_peer_that_is_killed_is_delivered_or_counted():
     with two_nodes() as (a, b):
         ref = spawn(b, "r")
         spawn(a, "s")
+        spawn(a, "listener")
+        a.ask("listen listener")
         send(a, "s", ref, count)
         wait(20, "some have come", lambda: received(b, "r") > 50000)
         seen = received(b, "r")
@@ -244,6 +294,8 @@ def what_is_under_way_to_a_peer_that_is_killed_is_delivered_or_counted():
         assert stats["handed_over"] + stats["reasons"].get("link lost", 0) >= seen, (stats, seen)
         assert stats["handed_over"] + lost == count, stats
         assert "link.lost" in a.log(), "the log does not say it"
+        lost = a.wait_event(event="link", change="lost")
+        assert lost["error"] != "TROUPE_OK" and b.address in lost["text"], lost
 
 
 # ---- asks ---------------------------------------------------------------------------------------------
@@ -469,6 +521,26 @@ def allow(fleet, allowed):
         node.options["security.allowed_keys_file"] = path
 
 
+def a_node_that_can_not_be_dialled_back_and_starts_again_and_again_leaves_nothing_behind():
+    nowhere = "127.0.0.1:1"
+    with Fleet(2) as fleet:
+        a, b = fleet.nodes
+        a.seeds = []
+        b.seeds = [a.address]
+        a.start()
+        b.options["node.advertise"] = nowhere
+        uids = {None}
+        for _ in range(5):
+            b.start()
+            wait(30, "another stranger", lambda: a.links().get(nowhere, {}).get("uid") not in uids)
+            uids.add(a.links()[nowhere]["uid"])
+            b.kill()
+        wait(60, "it to be forgotten", lambda: a.info() and nowhere not in a.links())
+        del b.options["node.advertise"]
+        b.start()
+        wait(30, "it to join", lambda: len(a.members()) == 2)
+
+
 def a_wrong_key_is_told_on_both_sides_within_two_seconds():
     with Fleet(2, Node) as fleet:
         a, b = fleet.nodes
@@ -504,6 +576,37 @@ def silent_connections_do_not_keep_a_node_with_keys_out():
                 one.close()
 
 
+# ---- types --------------------------------------------------------------------------------------------
+
+
+def types_that_the_peer_lacks_or_has_older_are_refused_there_and_the_link_goes_on():
+    count = 1000
+    with two_nodes() as (a, b):
+        ref = spawn(b, "r")
+        names = ("known", "lacking", "newer")
+        for name in names:
+            spawn(a, name)
+        a.ask("type lacking list 1")
+        a.ask("type newer price 2")
+        b.ask("type r price 1")
+        for name in names:
+            send(a, name, ref, count)
+        for name in names:
+            assert wait_sent(a, name)["error"] == "TROUPE_OK"
+        wait_received(b, "r", count)
+        assert quiet(b)["reasons"] == {"unknown type": 2 * count}, b.stats()
+        assert quiet(a)["dropped"] == 0
+        link, = b.links().values()
+        assert link["unknown_types"] == 2 * count, link
+        for name in names[1:]:
+            assert ask_now(a, name, ref, "TROUPE_ETYPE", 60000) < 60000
+        ask_now(a, "known", ref, "TROUPE_OK")
+        b.ask("type r list 1")  # From now on it isn't lacking.
+        send(a, "lacking", ref, count)
+        wait_received(b, "r", 2 * count)
+        stays_one_session(a, b)
+
+
 # ---- sizes --------------------------------------------------------------------------------------------
 
 
@@ -525,19 +628,33 @@ def the_largest_body_crosses_and_one_byte_more_is_refused_at_once():
         in_order(b, "r")
 
 
+def waiting():
+    """How many threads want each processor: each of them has to wait for the others."""
+    return max(1, os.getloadavg()[0] / os.cpu_count())
+
+
 def large_bodies_delay_neither_round_trips_nor_heartbeats():
-    count = 100 if FULL else 8
+    batch = 8
+    seconds = 60 if FULL else 3
     with two_nodes() as (a, b):
         ref, other = spawn(b, "r", f"mailbox-size={1024 * MIB}"), spawn(b, "o")
         spawn(a, "s")
         spawn(a, "q")
-        send(a, "s", ref, count, NUMBER_SIZE_MAX)
-        asks = 0
-        while a.counts("s")["sent"] < count:
-            ask_now(a, "q", other, "TROUPE_OK", 10000)
-            asks += 1
+        count = 0
+        trips = []
+        end = time.monotonic() + seconds
+        while time.monotonic() < end:
+            send(a, "s", ref, batch, NUMBER_SIZE_MAX)
+            count += batch
+            while a.counts("s")["sent"] < count:
+                trips.append(ask_now(a, "q", other, "TROUPE_OK", 10000))
+            wait_sent(a, "s")
         wait_received(b, "r", count)
-        assert asks >= count, f"{asks} round trips meanwhile"  # More than one a body.
+        assert len(trips) >= count, f"{len(trips)} round trips meanwhile"  # More than one a body.
+        # 100 ms where each thread has a processor, and as much more as they are fewer than threads. At full counts
+        # the test runs alone.
+        p99, bound = sorted(trips)[len(trips) * 99 // 100], 100 * SLOWNESS * (1 if FULL else waiting())
+        assert p99 < bound, f"p99 of {len(trips)} round trips: {p99} ms, not below {bound:.0f}"
         stays_one_session(a, b)
         for node in (a, b):
             assert "unreachable" not in node.log(), "somebody was suspected"
@@ -546,10 +663,12 @@ def large_bodies_delay_neither_round_trips_nor_heartbeats():
 
 CASES = [
     a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted,
+    what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed,
     who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted,
     ten_thousand_watches_in_one_burst_do_not_end_the_session,
     the_watchers_of_a_stopped_node_are_told_once_within_the_bound,
     the_watchers_of_a_killed_node_are_told_once_within_the_bound,
+    the_watchers_of_a_node_that_is_cut_off_are_told_once_within_the_bound,
     a_restarted_peer_gets_all_kinds_of_messages_within_a_second,
     what_is_under_way_to_a_peer_that_is_killed_is_delivered_or_counted,
     an_ask_to_whom_is_gone_fails_before_its_time_or_at_it,
@@ -558,8 +677,10 @@ CASES = [
     who_hangs_up_at_once_is_dialled_ever_less_often,
     all_subscriptions_still_work_when_the_publisher_is_restarted,
     a_node_short_of_descriptors_refuses_strangers_and_keeps_its_links,
+    a_node_that_can_not_be_dialled_back_and_starts_again_and_again_leaves_nothing_behind,
     a_wrong_key_is_told_on_both_sides_within_two_seconds,
     silent_connections_do_not_keep_a_node_with_keys_out,
+    types_that_the_peer_lacks_or_has_older_are_refused_there_and_the_link_goes_on,
     the_largest_body_crosses_and_one_byte_more_is_refused_at_once,
     large_bodies_delay_neither_round_trips_nor_heartbeats,
 ]

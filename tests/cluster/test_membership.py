@@ -29,7 +29,7 @@ def a_node_killed_and_restarted_at_its_port_is_back_within_ten_seconds():
     with Fleet(3) as fleet:
         fleet.start()
         wait(10, "three members", lambda: are_whole(fleet.nodes))
-        for turn in range(50 if FULL else 12):
+        for turn in range(50 if FULL else 20):
             node = fleet[turn % 3]
             node.kill()
             node.start()
@@ -49,20 +49,33 @@ def busy_processors():
             hog.wait()
 
 
+def worst_score(node, seconds):
+    """How much it mistrusts itself at most meanwhile."""
+    worst = 0
+    end = time.monotonic() + seconds
+    while time.monotonic() < end:
+        worst = max(worst, node.info().get("health_score", 0))
+        time.sleep(0.05)
+    return worst
+
+
 def pauses_of_two_seconds_on_busy_processors_remove_nobody():
     with Fleet(3) as fleet:
         fleet.start()
         wait(10, "three members", lambda: are_whole(fleet.nodes))
         before = fleet[0].members()
+        worst = 0
         with busy_processors():
             for _ in range(6 if FULL else 2):
                 fleet[2].signal(signal.SIGSTOP)
                 time.sleep(2)
                 fleet[2].signal(signal.SIGCONT)
-                time.sleep(8 if FULL else 3)
+                worst = max(worst, worst_score(fleet[2], 8 if FULL else 3))
         wait(10, "three members", lambda: are_whole(fleet.nodes))
         assert fleet[0].members() == before, "somebody was removed"
         wait(5, "it knows that it didn't run", lambda: "note=starved" in fleet[2].log())
+        assert worst > 0, "it trusts itself as if nothing had been"
+        wait(30, "it trusts itself again", lambda: fleet[2].info().get("health_score") == 0)
 
 
 def a_node_paused_for_long_comes_back_with_a_new_uid():
@@ -87,6 +100,7 @@ def a_node_that_is_told_to_end_leaves():
         assert "member_down" not in fleet[0].log(), "it was taken for dead"
         for node in fleet.nodes:
             assert "registry.refused" not in node.log(), "who joined was taken for a stranger"
+            assert "warn link link.lost" not in node.log(), "a good-bye is no reason for a warning"
 
 
 def the_seed_may_stop_and_others_still_join():
@@ -98,6 +112,7 @@ def the_seed_may_stop_and_others_still_join():
         wait(10, "two members", lambda: are_whole(fleet.nodes[1:3]))
         fleet[3].start()
         wait(10, "three members", lambda: are_whole(fleet.nodes[1:]))
+        assert fleet[0].process.wait(10) == 0, "it did not end well"
         fleet[0].start()
         wait(10, "four members", lambda: are_whole(fleet.nodes))
 

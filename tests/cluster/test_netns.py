@@ -2,86 +2,27 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-"""Nodes that each have a network of their own, joined by a bridge, while links between them are cut.
-
-    namespace 0 --veth--+
-    namespace 1 --veth--+-- bridge, in a namespace of its own
-    namespace 2 --veth--+
-
-A cut is a rule of nft in the namespace of one node: packets from and to some others are dropped, and
-nobody is told. It needs root; without it, or without the tools, everything is skipped."""
+"""Nodes that each have a network of their own (support/netns.py), while links between them are cut."""
 
 import contextlib
 import os
-import shutil
-import subprocess
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, Fleet, Node, Puppets, are_whole, balanced, run, wait  # noqa: E402
+from netns import Network, enter, why_not  # noqa: E402
+from skips import Skip  # noqa: E402
 
 SHORT_CUT_S = 3
 LONG_CUT_S = 30 if FULL else 12
 MESSAGES = 200
 
 
-def command(*words, **options):
-    subprocess.run([str(word) for word in words], check=True, capture_output=True, **options)
-
-
-class Network:
-    """As many namespaces as nodes; node i is at 10.97.0.i+1."""
-
-    def __init__(self, count):
-        self.names = [f"troupe{os.getpid()}-{i}" for i in range(count)]
-        self.bridge = f"troupe{os.getpid()}-b"
-
-    def __enter__(self):
-        try:
-            self.make()
-        except BaseException:
-            self.__exit__()
-            raise
-        return self
-
-    def make(self):
-        command("ip", "netns", "add", self.bridge)
-        command("ip", "-n", self.bridge, "link", "add", "bridge0", "type", "bridge")
-        command("ip", "-n", self.bridge, "link", "set", "bridge0", "up")
-        for i, name in enumerate(self.names):
-            command("ip", "netns", "add", name)
-            command("ip", "link", "add", "eth0", "netns", name, "type", "veth", "peer", "name",
-                    f"port{i}", "netns", self.bridge)
-            command("ip", "-n", self.bridge, "link", "set", f"port{i}", "master", "bridge0", "up")
-            command("ip", "-n", name, "addr", "add", f"{self.host(i)}/24", "dev", "eth0")
-            command("ip", "-n", name, "link", "set", "eth0", "up")
-            command("ip", "-n", name, "link", "set", "lo", "up")
-
-    def __exit__(self, *_):
-        for name in [*self.names, self.bridge]:
-            subprocess.run(["ip", "netns", "del", name], capture_output=True, check=False)
-
-    @staticmethod
-    def host(index):
-        return f"10.97.0.{index + 1}"
-
-    @contextlib.contextmanager
-    def cut(self, index, others):
-        """Drops what goes between a node and others, until the end of the block."""
-        hosts = "{ " + ", ".join(self.host(other) for other in others) + " }"
-        rules = f"""table ip cut {{
-            chain input {{ type filter hook input priority 0; ip saddr {hosts} drop; }}
-            chain output {{ type filter hook output priority 0; ip daddr {hosts} drop; }}
-        }}"""
-        nft = ["ip", "netns", "exec", self.names[index], "nft"]
-        command(*nft, "-f", "-", input=rules.encode())
-        yield
-        command(*nft, "delete", "table", "ip", "cut")
-
-
 @contextlib.contextmanager
 def network_of(count, kind, **options):
+    if WHY_NOT is not None:
+        raise Skip(f"no network namespaces: {WHY_NOT}")
     with Network(count) as network, Fleet(count, kind, **options) as fleet:
         for node, name in zip(fleet.nodes, network.names):
             node.host = network.host(node.index)
@@ -161,21 +102,6 @@ CASES = [
     the_smaller_side_of_a_long_cut_gives_up_and_comes_back,
 ]
 
-
-def why_not():
-    """Why namespaces can't be had; None when they can."""
-    for tool in ("ip", "nft"):
-        if shutil.which(tool) is None:
-            return f"there is no {tool}"
-    try:
-        with Network(1) as network, network.cut(0, [1]):
-            return None
-    except subprocess.CalledProcessError as error:
-        return error.stderr.decode(errors="replace").strip().replace("\n", " ")
-
-
-reason = why_not()
-if reason is not None:
-    print(f"skipped: no network namespaces: {reason}")
-    sys.exit(0)
+enter()
+WHY_NOT = why_not()
 sys.exit(run(CASES))

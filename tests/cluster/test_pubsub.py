@@ -8,13 +8,16 @@ topics, registries that shrink again."""
 import contextlib
 import os
 import random
+import signal
 import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import FULL, Fleet, Puppets, hexed, run, wait  # noqa: E402
+from fleet import FULL, Fleet, Puppets, hexed, quiet, run, wait  # noqa: E402
+from forwarder import Forwarder  # noqa: E402
 
 NODES = 3
+MIB = 1 << 20
 
 # ---- nodes --------------------------------------------------------------------------------------------
 
@@ -25,11 +28,16 @@ def begin(node):
 
 
 @contextlib.contextmanager
-def cluster(**options):
-    """Three nodes that know each other; the first founds the cluster."""
+def cluster(between=(), **options):
+    """Three nodes that know each other; the first founds the cluster. `between` are the forwarders
+    through which the first ones are reached."""
     with Fleet(NODES, Puppets, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
+        for node, forwarder in zip(fleet.nodes, between):
+            forwarder.target = ("127.0.0.1", node.port)
+            node.options["node.advertise"] = forwarder.address
+        seed = between[0].address if between else fleet[0].address
         for node in fleet.nodes:
-            node.seeds = [] if node.index == 0 else [fleet[0].address]
+            node.seeds = [] if node.index == 0 else [seed]
             begin(node)
         wait(20, "three members", lambda: all(len(node.members()) == NODES for node in fleet.nodes))
         yield fleet.nodes
@@ -82,7 +90,7 @@ def dropped(node, reason):
 def a_publish_right_after_a_remote_acknowledgement_arrives():
     with cluster() as (a, b, c):
         a.ask("spawn publisher")
-        turns = 1000 if FULL else 100
+        turns = 1000
         for turn in range(turns):
             node = (b, c)[turn % 2]
             node.ask(f"spawn s{turn}")
@@ -139,7 +147,7 @@ def what_comes_to_one_that_has_just_left_is_counted():
         for name in names:
             b.ask(f"spawn {name}")
         subscribe(b, "even", "hot", "cluster")
-        turns = 20000 if FULL else 1000
+        turns = 20000 if FULL else 3000
         for turn in range(turns):
             goes, comes = names[turn % 2], names[(turn + 1) % 2]
             b.tell(f"unsubscribe {goes} {hexed('hot')}")
@@ -159,25 +167,57 @@ def what_comes_to_one_that_has_just_left_is_counted():
 # ---- who is there -------------------------------------------------------------------------------------
 
 
+def nobody_is_seen(nodes, name):
+    """Waits until no node knows a subscriber of the topic, or lists any topic."""
+    for node in nodes:
+        wait(20, "nobody is seen", lambda: topic(node, name)["here"] == 0 and
+             topic(node, name)["others"] == 0 and node.ask("topics")["topics"] == 0)
+
+
 def ended_subscribers_leave_nothing_on_any_node():
     with cluster() as nodes:
-        a, b, _ = nodes
+        a, b, c = nodes
         count = 1000
         names = a.ask("pubsub")["names"]
-        b.ask(f"spawn s count={count}")
-        do_all(b, [f"subscribe s{i} {hexed('crowd')} cluster" for i in range(count)])
-        for node in nodes:
-            there = "here" if node is b else "others"
-            wait(20, f"{count} subscribers seen", lambda: topic(node, "crowd")[there] == count)
-        do_all(b, [f"stop s{i}" for i in range(count)])
-        for node in nodes:
-            wait(20, "nobody is seen", lambda: topic(node, "crowd")["here"] == 0 and
-                 topic(node, "crowd")["others"] == 0 and node.ask("topics")["topics"] == 0)
+        memory = []
+        for turn in range(4):
+            b.ask(f"spawn s{turn}. count={count}")
+            do_all(b, [f"subscribe s{turn}.{i} {hexed('crowd')} cluster" for i in range(count)])
+            for node in nodes:
+                there = "here" if node is b else "others"
+                wait(20, f"{count} subscribers seen", lambda: topic(node, "crowd")[there] == count)
+            do_all(b, [f"stop s{turn}.{i}" for i in range(count)])
+            nobody_is_seen(nodes, "crowd")
+            # The puppets themselves stay in b's memory: there, only that of messages is looked at.
+            memory.append([a.memory(), c.memory()] + [node.stats()["pool_bytes"] for node in nodes])
+        for after_one, after_all in zip(memory[0], memory[-1]):
+            assert after_all <= after_one + MIB, memory
         wait(20, "the names are gone", lambda: a.ask("pubsub")["names"] <= names + 1)
         a.ask("spawn publisher")
         publish(a, "publisher", "crowd", 7)
         wait(10, "seven drops", lambda: dropped(a, "no subscriber") == 7)
         assert dropped(b, "no subscriber") == 0 and dropped(b, "no such actor") == 0
+
+
+def the_last_one_that_unsubscribes_takes_the_topic_with_it():
+    with cluster() as nodes:
+        a, b, c = nodes
+        a.ask("spawn publisher")
+        group = f"group={hexed('g')}"
+        for node in (b, c):
+            node.ask("spawn s")
+            subscribe(node, "s", "brief", "cluster")
+            subscribe(node, "s", "brief", f"{group} cluster")
+        for node in (b, c):
+            wait(20, "the topic is listed", lambda: a.ask("topics")["topics"] == 1)
+            for more in ("", group):
+                node.ask(f"unsubscribe s {hexed('brief')} {more}")
+                assert node.wait_event(event="ack", puppet="s")["error"] == "TROUPE_OK"
+        nobody_is_seen(nodes, "brief")
+        publish(a, "publisher", "brief", 7)
+        wait(10, "seven drops", lambda: dropped(a, "no subscriber") == 7)
+        for node in (b, c):
+            assert received(node, "s") == 0 and node.stats()["dropped"] == 0
 
 
 def each_way_without_a_target_counts_one_drop():
@@ -195,6 +235,26 @@ def each_way_without_a_target_counts_one_drop():
         c.wait_event(event="ack", puppet="there")
         a.ask("send p /user/there 5")
         wait(10, "five by path", lambda: received(c, "there") == 5)
+
+
+def work_while_one_is_killed(a, b, c):
+    """Jobs are given out all the time: each reaches one that lives, was taken in by the node that is
+    killed, or is counted as dropped."""
+    before, had = quiet(a), [received(node, "w") for node in (a, b)]
+    batches, size = 60, 100
+    for batch in range(batches):
+        if batch == batches // 3:
+            c.kill()
+        a.ask(f"publish-to-groups boss {hexed('jobs')} {size}")
+        a.wait_event(event="sent", puppet="boss")
+    after = quiet(a)
+    wait(20, "b has taken its jobs", lambda: quiet(b)["in_flight"] == 0)
+    here, there = (received(node, "w") - old for node, old in zip((a, b), had))
+    handed, lost = (after[key] - before[key] for key in ("handed_over", "dropped"))
+    assert here + handed + lost == batches * size, (here, there, handed, lost)
+    assert 0 <= handed - there <= batches // 3 * size, (here, there, handed, lost)
+    assert set(after["reasons"]) <= {"link lost", "node unreachable"}, after
+    assert here >= batches * size // NODES and there >= batches * size // NODES, (here, there)
 
 
 def a_group_goes_on_without_a_member_that_is_killed():
@@ -224,7 +284,7 @@ def a_group_goes_on_without_a_member_that_is_killed():
             return [received(node, "w") - had for node, had in zip(living, before)]
 
         assert all(share > 0 for share in work(300))
-        c.kill()
+        work_while_one_is_killed(a, b, c)
         wait(30, "the member is gone", lambda: topic(a, "jobs")["nodes"] == 2)
         assert all(share > 0 for share in work(300))
         begin(c)
@@ -239,6 +299,68 @@ def a_group_goes_on_without_a_member_that_is_killed():
         before = received(b, "second")
         a.ask(f"publish-to-groups boss {hexed('jobs')} 300")
         wait(20, "jobs for the one that stays", lambda: received(b, "second") > before)
+
+
+def a_group_goes_on_when_its_link_is_made_anew_and_a_member_leaves():
+    """Two members live on one node: what is known of them there must survive the connection."""
+    with Forwarder(0) as to_a, Forwarder(0) as to_b, \
+            cluster((to_a, to_b), **{"cluster.stable_after_ms": 600000}) as (a, b, _):
+        group = f"group={hexed('workers')}"
+        a.ask("spawn boss")
+        for name in ("first", "second"):
+            b.ask(f"spawn {name}")
+            assert subscribe(b, name, "jobs", f"{group} cluster")["nodes"] == NODES
+
+        def work(count):
+            """Returns how many each of the two got, all together once each."""
+            before = [received(b, name) for name in ("first", "second")]
+            a.ask(f"publish-to-groups boss {hexed('jobs')} {count}")
+            a.wait_event(event="sent", puppet="boss")
+            wait(30, f"{count} jobs", lambda: received(b, "first") + received(b, "second") >=
+                 sum(before) + count)
+            quiet(a, b)
+            return [received(b, name) - had for name, had in zip(("first", "second"), before)]
+
+        def sessions():
+            return a.links()[to_b.address]["sessions"]
+
+        for turn in range(3):
+            assert sum(work(300)) == 300
+            before = sessions()
+            for forwarder in (to_a, to_b):
+                forwarder.cut()
+            wait(30, "a new session", lambda: sessions() > before)
+            shares = work(300)
+            assert sum(shares) == 300 and all(shares), shares
+            b.ask(f"unsubscribe first {hexed('jobs')} {group}")
+            b.wait_event(event="ack", puppet="first")
+            assert work(300) == [0, 300]
+            assert subscribe(b, "first", "jobs", f"{group} cluster")["nodes"] == NODES
+        assert dropped(a, "no subscriber") == dropped(b, "no subscriber") == 0
+
+
+def what_a_stopped_node_misses_is_dropped_where_the_topic_says_so():
+    count = 100000
+    # Who is parked would be for ten minutes.
+    options = {"cluster.stable_after_ms": 3600000, "link.stall_ms": 600000}
+    with cluster(**options) as nodes:
+        a, b, c = nodes
+        a.ask("spawn publisher")
+        for node in nodes:
+            node.ask("spawn s")
+            subscribe(node, "s", "news", "cluster")
+        publish(a, "publisher", "news")  # It is in use before somebody says that it may drop.
+        c.signal(signal.SIGSTOP)
+        a.ask(f"publish publisher {hexed('news')} {count} 1000 drop")
+        assert a.wait_event(60, event="sent", puppet="publisher")["error"] == "TROUPE_OK"
+        links = a.links()
+        missed = [0] + [links[node.address]["queue_full"] for node in (b, c)]
+        c.signal(signal.SIGCONT)
+        assert 0 < missed[2] < count, missed
+        assert a.stats()["reasons"] == {"link queue full": sum(missed)}, (missed, a.stats())
+        for node, less in zip(nodes, missed):
+            wait(60, "all others have come", lambda: received(node, "s") == count + 1 - less)
+        quiet(*nodes)
 
 
 def a_registry_does_not_grow_with_nodes_that_die():
@@ -329,7 +451,7 @@ def many_topics_are_the_same_on_all_nodes():
 def long_names_break_no_link():
     with cluster() as nodes:
         a, b, _ = nodes
-        count = 10000 if FULL else 1000
+        count = 10000
         b.ask("spawn s")
         do_all(b, [f"subscribe s {hexed(f'{i:06}' + 'x' * 2042)}" for i in range(count)])
         for node in nodes:
@@ -343,15 +465,21 @@ def long_names_break_no_link():
 
 def an_idle_registry_gossips_digests_only():
     with cluster() as nodes:
+        each = 334
         for node in nodes:
             node.ask("spawn s")
-            do_all(node, [f"subscribe s {hexed(f'{node.index}.{i}')}" for i in range(333)])
+            do_all(node, [f"subscribe s {hexed(f'{node.index}.{i}')}" for i in range(each)])
         for node in nodes:
-            wait(30, "all topics", lambda: node.ask("topics")["topics"] == 999)
+            wait(30, "all topics", lambda: node.ask("topics")["topics"] == each * NODES)
         time.sleep(3)  # What is under way settles.
         before = [node.ask("pubsub")["gossip_sent"] for node in nodes]
-        seconds = 4
-        time.sleep(seconds)
+        worked = [node.processor_seconds() for node in nodes]
+        begin_s = time.monotonic()
+        time.sleep(10)
+        busy = [node.processor_seconds() - had for node, had in zip(nodes, worked)]
+        seconds = time.monotonic() - begin_s
+        # It takes 0.3 % (bench/figures.tsv has the bound), and several times that beside other work.
+        assert max(busy) < 0.05 * seconds, f"{busy} s of processor time in {seconds} s"
         for node, had in zip(nodes, before):
             sent = node.ask("pubsub")["gossip_sent"] - had
             assert 0 < sent <= 64 * (NODES - 1) * (2 * seconds + 4), f"{sent} bytes in {seconds} s"
@@ -363,8 +491,11 @@ CASES = [
     no_subscription_is_lost_to_one_that_leaves,
     what_comes_to_one_that_has_just_left_is_counted,
     ended_subscribers_leave_nothing_on_any_node,
+    the_last_one_that_unsubscribes_takes_the_topic_with_it,
     each_way_without_a_target_counts_one_drop,
     a_group_goes_on_without_a_member_that_is_killed,
+    a_group_goes_on_when_its_link_is_made_anew_and_a_member_leaves,
+    what_a_stopped_node_misses_is_dropped_where_the_topic_says_so,
     a_registry_does_not_grow_with_nodes_that_die,
     nodes_without_the_role_take_no_part,
     topics_may_have_any_bytes_here_and_there,

@@ -80,7 +80,6 @@ def seeds_that_start_within_one_millisecond_form_one_cluster():
 def restart_seeds_past_paused_workers(fleet, pause):
     """The seeds are killed and started again while the workers hear and say nothing."""
     seeds, workers = fleet.nodes[:2], fleet.nodes[2:]
-    fleet.start()
     wait(15, "five members", lambda: are_whole(fleet.nodes))
     before = {node.address: fleet[4].members()[node.address][0] for node in workers}
     for node in workers:
@@ -107,6 +106,7 @@ def seeds_that_form_a_second_cluster_give_way_to_the_living():
     """The workers are silent for longer than a new cluster takes: two clusters meet, and the larger
     one keeps its members."""
     with two_seeds() as fleet:
+        fleet.start()
         assert restart_seeds_past_paused_workers(fleet, 4), "the living had to yield"
         assert count(fleet.nodes, "note=other_cluster") > 0, "no second cluster was formed"
 

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # What the documents say is so: the first program of the README compiles, runs and prints what it is said
-# to print; links lead somewhere; the table of drop reasons is that of the header.
+# to print; late answers of a protocol arrive; links lead somewhere; the table of drop reasons is that of the header.
 
 set -euo pipefail
 readonly source=${TROUPE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
@@ -40,6 +40,35 @@ the_first_program_does_what_it_says() {
     diff -u "$scratch/expected" "$scratch/printed" || fail "first does not print what the README says"
 }
 
+free_ports() {
+    python3 -c 'import socket
+sockets = [socket.create_server(("127.0.0.1", 0)) for _ in range(2)]
+print(*[each.getsockname()[1] for each in sockets])'
+}
+
+# As written, but for ports and a path that others may have; and it ends when the subscriber has received.
+the_shell_session_works() {
+    [ -x "$build/troupe" ] || return 0
+    local first second
+    read -r first second < <(free_ports)
+    between README.md "shell session" | sed -n 's/^    \$ //p' |
+        sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g" >"$scratch/session"
+    sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session" # Nothing goes on after a failure.
+    sed -i "/^kill/i until grep -q '\"id\": 7' '$scratch/printed'; do sleep 0.05; done" "$scratch/session"
+    echo wait >>"$scratch/session"
+    PATH=$build:$PATH XDG_RUNTIME_DIR=$scratch timeout 50 bash -e "$scratch/session" >"$scratch/printed" 2>&1 ||
+        fail "the shell session ended with $?: $(cat "$scratch/printed")"
+}
+
+# The program around it asks both questions as a client would.
+late_answers_arrive() {
+    between docs/protocols.md "answering later" | sed '/^```/d' >"$scratch/later.inc"
+    [ -e "$build/libtroupe.so" ] || return 0
+    cc -std=gnu11 -Wall -Wextra -Werror -Iinclude -I"$scratch" tests/docs/later.c -o "$scratch/later" \
+        -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "the late answers do not compile" && return; }
+    "$scratch/later" || fail "the late answers do not arrive"
+}
+
 # anchors FILE: the fragments that its headings have, as web views of Markdown make them.
 anchors() {
     sed -n 's/^##* //p' "$1" | tr 'A-Z' 'a-z' | sed 's/[^a-z0-9 _-]//g; s/ /-/g'
@@ -57,7 +86,7 @@ links_lead_somewhere() {
             path=${path:-$file}
             [ -e "$path" ] || { fail "$file: $link leads nowhere" && continue; }
             [ -z "$fragment" ] || anchors "$path" | grep -qx -- "$fragment" || fail "$file: $link: no such heading"
-        done < <(sed '/^```/,/^```/d' "$file" | grep -o '\](\([^)]*\))' | sed 's/^](//; s/)$//')
+        done < <(sed '/^```/,/^```/d; /^    /d; s/`[^`]*`//g' "$file" | grep -o '\](\([^)]*\))' | sed 's/^](//; s/)$//')
     done
 }
 
@@ -78,6 +107,8 @@ headers_are_all_listed() {
 }
 
 the_first_program_does_what_it_says
+the_shell_session_works
+late_answers_arrive
 links_lead_somewhere
 drop_reasons_are_those_of_the_header
 headers_are_all_listed

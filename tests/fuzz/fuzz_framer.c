@@ -33,7 +33,7 @@ static troupe_err_t cut(void *context, const void *data, size_t size, troupe_fra
     if (size < 2) {
         return TROUPE_EAGAIN;
     }
-    *ret_cut = (troupe_frame_cut_t){2 + (bytes[1] >> 7) * 31u, bytes[0], bytes[1] & 14};
+    *ret_cut = (troupe_frame_cut_t){2 + (bytes[1] >> 7) * 31u, bytes[0], bytes[1] & 14, 0};
     return (bytes[1] & 1) != 0 ? TROUPE_EPROTOCOL : TROUPE_OK;
 }
 

@@ -31,6 +31,16 @@ static void fuzz_undefine(void *context, uint64_t uid, uint32_t id)
     }
 }
 
+/* One dispatcher, two, or none. */
+static void fuzz_mask(void *context, uint32_t topic, uint32_t group, uint8_t route,
+                      uint64_t ret_mask[TRP_LINK_MASK_WORDS])
+{
+    (void)context;
+    (void)group;
+    (void)route;
+    ret_mask[0] = topic % 4;
+}
+
 static bool fuzz_deliver(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
 {
     (void)context;
@@ -52,7 +62,9 @@ static void fuzz_read(const trp_walk_t *walk, trp_view_t envelopes)
         bool is_definition =
             envelope.kind == TRP_ENVELOPE_TYPE || envelope.kind == TRP_ENVELOPE_NAME;
         numbered += !is_definition;
-        if (is_definition || envelope.kind == TRP_ENVELOPE_VOID) {
+        /* The link thread takes answers for callers: no dispatcher sees them. */
+        if (is_definition || envelope.kind == TRP_ENVELOPE_VOID ||
+            trp_walk_is_answer(envelope.kind, envelope.flags, envelope.type, envelope.target)) {
             continue;
         }
         uint64_t mask[TRP_LINK_MASK_WORDS];
@@ -82,8 +94,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         return 0;
     }
     memcpy(copy, data + TRP_WIRE_FRAME_SIZE, rest);
-    const trp_link_topic_hooks_t hooks = {NULL, fuzz_define,  fuzz_undefine,
-                                          NULL, fuzz_deliver, NULL};
+    const trp_link_topic_hooks_t hooks = {.define = fuzz_define,
+                                          .undefine = fuzz_undefine,
+                                          .mask = fuzz_mask,
+                                          .deliver = fuzz_deliver};
     trp_numbers_t numbers;
     trp_numbers_init(&numbers, 1, NULL, &hooks);
     trp_walk_t walk = {.numbers = &numbers, .dispatchers = 4};

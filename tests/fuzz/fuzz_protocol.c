@@ -10,7 +10,10 @@
 #include <msgpack.h>
 #include <string.h>
 
+#include <troupe/contract.h>
+
 #include "base/assert.h"
+#include "contract/description.h"
 #include "net/protocol/frame.h"
 #include "net/protocol/json_scan.h"
 #include "net/protocol/pipeline.h"
@@ -89,6 +92,17 @@ static troupe_err_t handle(troupe_incoming_t *in)
     return TROUPE_OK;
 }
 
+/* A message of a contract, which lies in the frame and in the room for it. */
+static troupe_err_t look_at_message(troupe_incoming_t *in)
+{
+    char line[256];
+    TRP_ASSERT(in->decoded != NULL);
+    (void)troupe_layout_print(in->handler->layout, in->decoded, line, sizeof(line));
+    look_at_bytes(line, strlen(line));
+    seen.handled += 1;
+    return TROUPE_OK;
+}
+
 static troupe_err_t log_in(troupe_incoming_t *in)
 {
     TRP_ASSERT(cJSON_IsString(cJSON_GetObjectItemCaseSensitive(in->json, "name")));
@@ -149,6 +163,18 @@ static const troupe_handler_t handlers[] = {
      .fields = name_field,
      .field_len = TRP_ARRAY_LEN(name_field),
      .handle = handle},
+    {.size = sizeof(troupe_handler_t),
+     .number = 6,
+     .name = "describe",
+     .codec = TROUPE_CODEC_JSON,
+     .handle = look_at_message,
+     .layout = &trp_description_message},
+    {.size = sizeof(troupe_handler_t),
+     .number = 7,
+     .name = "described",
+     .codec = TROUPE_CODEC_MSGPACK,
+     .handle = look_at_message,
+     .layout = &trp_description_message},
     {.size = sizeof(troupe_handler_t),
      .number = 112,
      .name = "raw",
@@ -212,7 +238,7 @@ static troupe_outcome_t run(const troupe_protocol_t *protocol, troupe_protocol_s
     static const trp_run_site_t site = {NULL, 3, 1000};
     troupe_protocol_session_t before = *session;
     uint64_t handled = seen.handled;
-    troupe_message_t message = {troupe_ref_none(), frame.data, frame.size, TROUPE_TYPE_BYTES};
+    troupe_message_t message = {troupe_ref_none(), frame.data, frame.size, TROUPE_TYPE_BYTES, true};
     TRP_ASSERT(trp_pipeline_run(protocol, &site, session, NULL, &message) == TROUPE_OK);
     TRP_ASSERT(seen.passed == seen.ended);
     troupe_outcome_t outcome = TROUPE_OUTCOME_LEN;

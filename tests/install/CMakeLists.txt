@@ -4,7 +4,7 @@
 # A stranger's project: it knows nothing but an installed Troupe, and links either library.
 
 cmake_minimum_required(VERSION 3.16)
-project(troupe_install LANGUAGES C)
+project(troupe_install LANGUAGES C CXX)
 find_package(troupe 0.1 REQUIRED)
 enable_testing()
 
@@ -13,3 +13,15 @@ foreach(library troupe static)
     target_link_libraries(version-${library} PRIVATE troupe::${library})
     add_test(NAME version-${library} COMMAND version-${library})
 endforeach()
+
+# Its contracts, in C and in C++.
+add_library(greetings STATIC)
+troupe_contract(greetings greeting.troupe words/language.troupe)
+target_link_libraries(greetings PUBLIC troupe::troupe)
+add_executable(greet greet.c)
+target_link_libraries(greet PRIVATE greetings)
+add_test(NAME greet COMMAND greet)
+add_executable(greet-cpp greet.cpp)
+target_link_libraries(greet-cpp PRIVATE greetings)
+set_target_properties(greet-cpp PROPERTIES CXX_STANDARD 17 CXX_STANDARD_REQUIRED ON)
+add_test(NAME greet-cpp COMMAND greet-cpp)

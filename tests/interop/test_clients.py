@@ -2,37 +2,23 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Clients that nobody here wrote, at a chat server of two nodes: OpenSSL's, socat's, netcat's, Python's and
-Node's; and sslscan's judgement of the TLS that is spoken. A tool that is not there is told of and skipped."""
+Node's. A tool that is not there is told of and skipped."""
 
 import json
 import os
-import shutil
 import socket
 import ssl
 import subprocess
 import sys
-import tempfile
 import time
 
+sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
+from fleet import free_port  # noqa: E402
+from gate import GATE, PATIENCE, certificate  # noqa: E402
+from skips import Skip, exit_code, need, tell_skip  # noqa: E402
+
 SERVER = os.environ["TROUPE_CHATSERVER"]
-PATIENCE = 20
-
-
-class Skip(Exception):
-    """Why a case can't be run here."""
-
-
-def need(tool):
-    path = shutil.which(tool) or shutil.which(tool, path="/usr/sbin:/usr/local/bin")
-    if path is None:
-        raise Skip(f"{tool} is not installed")
-    return path
-
-
-def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+CURL_UNSUPPORTED_PROTOCOL = 1
 
 
 # ---- the scene ----------------------------------------------------------------------------------------
@@ -45,7 +31,7 @@ class Server:
         self.node = f"127.0.0.1:{free_port()}"
         arguments = [SERVER, "127.0.0.1:0", certificate, key, self.node]
         self.process = subprocess.Popen(arguments + ([seed] if seed else []), stdout=subprocess.PIPE,
-                                        stderr=subprocess.DEVNULL, text=True)
+                                        text=True)
         line = self.process.stdout.readline()
         assert line.startswith("listening at "), f"the server says {line!r}"
         self.listen = line.split()[-1]
@@ -57,23 +43,21 @@ class Server:
 
 
 class Scene:
+    def __init__(self, certificate, key):
+        self.certificate = certificate
+        self.key = key
+
     def __enter__(self):
-        self.folder = tempfile.mkdtemp()
-        self.certificate = f"{self.folder}/certificate.pem"
-        self.key = f"{self.folder}/key.pem"
-        subprocess.run(
-            [need("openssl"), "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256",
-             "-nodes", "-days", "2", "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost",
-             "-keyout", self.key, "-out", self.certificate], check=True, capture_output=True)
         self.one = Server(self.certificate, self.key)
         self.two = Server(self.certificate, self.key, self.one.node)
         self.plain = Server("-", "-", self.one.node)
+        self.strangers = [python_client(self, self.one) for _ in range(2)]
+        self.strangers[0].say(type="nonsense")
         return self
 
     def __exit__(self, *_):
         for server in (self.plain, self.two, self.one):
             server.end()
-        shutil.rmtree(self.folder)
 
 
 class Talker:
@@ -212,47 +196,85 @@ def a_line_that_is_too_long_ends_its_session_alone(scene):
 
 
 def curl_gets_no_answer_that_hurts(scene):
-    """HTTP is another protocol: curl must hear a refusal, and the server must live."""
+    """HTTP is another protocol: curl trusts the server, hears what is no HTTP, and the server must live."""
     result = subprocess.run([need("curl"), "-sS", "-m", "10", "--cacert", scene.certificate,
                              f"https://localhost:{scene.one.port}/", "--resolve",
-                             f"localhost:{scene.one.port}:127.0.0.1"], capture_output=True, check=False)
-    assert result.returncode != 0
+                             f"localhost:{scene.one.port}:127.0.0.1", "-w", "%{time_appconnect}"],
+                            capture_output=True, check=False)
+    assert float(result.stdout) > 0, f"no handshake: {result}"
+    assert result.returncode == CURL_UNSUPPORTED_PROTOCOL, result
     who_has_not_logged_in_is_told_so(scene)
 
 
-def is_refused(scene, *options):
-    result = subprocess.run([need("openssl"), "s_client", "-connect", f"127.0.0.1:{scene.one.port}",
-                             *options], input=b"", capture_output=True, check=False, timeout=PATIENCE)
-    return b"Cipher is (NONE)" in result.stdout or result.returncode != 0
+def who_leaves_twice_has_left_once(scene):
+    """The second time before the first one is confirmed, as all that comes behind one's own words waits for them
+    to be heard; and it costs no other room."""
+    talker = python_client(scene, scene.one)
+    enter(talker, "ada", "hall")
+    wishes = ("say", "hall"), ("leave", "hall"), ("leave", "hall"), ("join", "yard"), ("join", "hall")
+    talker.write(b"".join(json.dumps({"type": kind, "room": room, "text": "bye"}).encode() + b"\n"
+                          for kind, room in wishes))
+    heard = [json.loads(talker.read()) for _ in wishes]
+    kinds = sorted((message["type"], message.get("room", "")) for message in heard)
+    assert kinds == [("error", ""), ("joined", "hall"), ("joined", "yard"), ("left", "hall"),
+                     ("said", "hall")], heard
+    for room in ("yard", "hall"):
+        talker.say(type="say", room=room, text="still here")
+        assert talker.hear("said")["room"] == room
+    talker.end()
 
 
-def nothing_weak_is_spoken(scene):
-    assert not is_refused(scene)
-    assert is_refused(scene, "-tls1", "-cipher", "ALL:@SECLEVEL=0")
-    assert is_refused(scene, "-tls1_1", "-cipher", "ALL:@SECLEVEL=0")
-    for cipher in ("AES128-SHA", "AES128-GCM-SHA256", "ECDHE-ECDSA-AES128-SHA", "NULL", "aNULL", "RC4",
-                   "3DES"):
-        assert is_refused(scene, "-tls1_2", "-cipher", f"{cipher}:@SECLEVEL=0"), cipher
+def who_does_not_log_in_has_to_go(scene):
+    """Who has said something, and who has not. They have been there since the first case."""
+    for talker in scene.strangers:
+        while line := talker.read():
+            assert json.loads(line)["type"] == "error", line
+        talker.end()
 
 
-def sslscan_finds_nothing(scene):
-    text = subprocess.run([need("sslscan"), "--no-colour", f"127.0.0.1:{scene.one.port}"],
-                          capture_output=True, text=True, check=True, timeout=120).stdout
-    words = [line.split() for line in text.splitlines()]
-    for version in ("SSLv2", "SSLv3", "TLSv1.0", "TLSv1.1"):
-        assert [version, "disabled"] in words, text
-    for version in ("TLSv1.2", "TLSv1.3"):
-        assert [version, "enabled"] in words, text
-    assert "not vulnerable to heartbleed" in text and "vulnerable to heartbleed" not in \
-        text.replace("not vulnerable to heartbleed", ""), text
-    assert "Compression enabled" not in text and "renegotiation not supported" in text, text
-    accepted = [line for line in text.splitlines() if line.startswith(("Preferred", "Accepted"))]
-    assert accepted, text
-    for line in accepted:
-        assert "TLS_" in line or ("ECDHE" in line and ("GCM" in line or "CHACHA20" in line)), line
+# ---- datagrams ----------------------------------------------------------------------------------------
+
+DATAGRAM_PROGRAM = """
+const socket = require('dgram').createSocket('udp4');
+socket.connect(+process.argv[1], '127.0.0.1', () => process.stdin.on('data', (data) => socket.send(data)));
+socket.on('message', (data) => process.stdout.write(data));
+"""
+
+
+def check_datagrams(*program):
+    """What a client sends comes back, a datagram at a time; its session is its address."""
+    gate = subprocess.Popen([GATE, "127.0.0.1:0", "datagram=1"], stdin=subprocess.PIPE,
+                            stdout=subprocess.PIPE, text=True, bufsize=1)
+    port = gate.stdout.readline().strip().rsplit(":", 1)[1]
+    talker = run_client([word.replace("PORT", port) for word in program])
+    for i in range(20):
+        line = b"datagram %d\n" % i
+        talker.write(line)
+        assert talker.read() == line
+    talker.end()
+    gate.stdin.write("info\n")
+    info = json.loads(gate.stdout.readline())
+    gate.stdin.close()
+    assert gate.wait(PATIENCE) == 0
+    assert info["accepted"] == 1, info
+
+
+def socat_sends_datagrams(_):
+    check_datagrams(need("socat"), "-", "UDP4:127.0.0.1:PORT")
+
+
+def netcat_sends_datagrams(_):
+    check_datagrams(need("nc"), "-u", "127.0.0.1", "PORT")
+
+
+def node_sends_datagrams(_):
+    check_datagrams(need("node"), "-e", DATAGRAM_PROGRAM, "PORT")
 
 
 CASES = [
+    socat_sends_datagrams,
+    netcat_sends_datagrams,
+    node_sends_datagrams,
     python_talks_to_python_across_nodes,
     openssl_talks_to_python,
     openssl_talks_by_the_older_version,
@@ -262,24 +284,26 @@ CASES = [
     who_has_not_logged_in_is_told_so,
     a_line_that_is_too_long_ends_its_session_alone,
     curl_gets_no_answer_that_hurts,
-    nothing_weak_is_spoken,
-    sslscan_finds_nothing,
+    who_leaves_twice_has_left_once,
+    who_does_not_log_in_has_to_go,
 ]
 
 
 def main():
-    failed = 0
-    with Scene() as scene:
+    passed = failed = skipped = 0
+    with certificate() as paths, Scene(**paths) as scene:
         for case in CASES:
             try:
                 case(scene)
+                passed += 1
                 print(f"passed   {case.__name__}", flush=True)
             except Skip as why:
-                print(f"skipped  {case.__name__}: {why}", flush=True)
+                skipped += 1
+                tell_skip(case.__name__, why)
             except Exception as error:  # pylint: disable=broad-except
                 failed += 1
                 print(f"FAILED   {case.__name__}: {error!r}", flush=True)
-    return 1 if failed else 0
+    return exit_code(passed, failed, skipped)
 
 
 sys.exit(main())

@@ -7,15 +7,18 @@
  *
  * A line is `ID COMMAND ARGUMENT...`; topics, groups and patterns are in hexadecimal, actors by name.
  * Each is answered by one JSON object a line with its id; what happens by itself comes as objects with
- * "event". At the end of the input, or after `quit`, the node stops in order.
+ * "event". Text that a puppet is sent comes so, and is its answer, too. At the end of the input, or after
+ * `quit`, the node stops in order.
  *
  *     spawn NAME [mailbox=N] [mailbox-size=N] [silent] [count=N]
  *     subscribe|unsubscribe NAME TOPIC [group=HEX] [cluster] [timeout=MS] [tag=N]
  *     subscribe-pattern|unsubscribe-pattern NAME PATTERN [...]     put|remove NAME [...]
- *     publish|publish-to-groups NAME TOPIC COUNT [SIZE]            confirm NAME TOPIC [timeout=MS] [tag=N]
+ *     publish|publish-to-groups NAME TOPIC COUNT [SIZE] [drop]     confirm NAME TOPIC [timeout=MS] [tag=N]
  *     tell NAME REF COUNT [SIZE]      send|send-all NAME PATH COUNT [SIZE] [local]
  *     ask NAME REF TIMEOUT_MS [tag=N] watch|unwatch|kill NAME REF  watch-often NAME REF TIMES
+ *     listen NAME                     (what happens to links comes as objects with "event":"link")
  *     stop NAME       hold NAME - MS (takes no mail)               block|unblock NAME (its dispatcher)
+ *     type NAME TYPE VERSION          (registers it on the node; from now on the puppet's messages are of it)
  *     counts NAME     topics     topic TOPIC     stats     pubsub     leave     quit */
 
 #include <errno.h>
@@ -176,6 +179,9 @@ static void main_counts(const char *id, const puppet_t *puppet)
 
 /* ---- orders ----------------------------------------------------------------------------------- */
 
+/* For topics that are to be published without regard to slow nodes. */
+static const troupe_topic_options_t main_drop = {sizeof(main_drop), TROUPE_SLOW_NODE_DROP};
+
 /* How the third word is read. */
 typedef enum main_target {
     MAIN_NOTHING,
@@ -212,6 +218,7 @@ static const main_order_t main_orders[] = {
     {"hold", PUPPET_HOLD, MAIN_NOTHING},
     {"block", PUPPET_BLOCK, MAIN_NOTHING},
     {"stop", PUPPET_STOP, MAIN_NOTHING},
+    {"listen", PUPPET_LISTEN, MAIN_NOTHING},
 };
 
 static troupe_err_t main_aim(const main_order_t *kind, char *text, puppet_order_t *order)
@@ -220,7 +227,8 @@ static troupe_err_t main_aim(const main_order_t *kind, char *text, puppet_order_
     switch (kind->target) {
     case MAIN_TOPIC:
         size = main_bytes(text);
-        return troupe_topic_open(node, text, size, NULL, &order->topic);
+        return troupe_topic_open(node, text, size, order->is_dropping ? &main_drop : NULL,
+                                 &order->topic);
     case MAIN_PATTERN:
         order->bytes_size = main_bytes(text);
         order->bytes = text;
@@ -259,6 +267,7 @@ static troupe_err_t main_carry_out(const main_order_t *kind, const main_words_t 
     }
     puppet_order_t order = {.op = kind->op, .is_cluster = main_option(words, "cluster") != NULL};
     order.is_local = main_option(words, "local") != NULL;
+    order.is_dropping = main_option(words, "drop") != NULL;
     order.tag = main_number(main_option(words, "tag"), 0);
     order.count = main_argument(words, 4, 1);
     order.size = main_argument(words, 5, PUPPET_BODY_MIN);
@@ -277,6 +286,15 @@ static troupe_err_t main_carry_out(const main_order_t *kind, const main_words_t 
     }
     /* A topic stays open: a publish that goes on in parts needs it, and a test ends soon. */
     return err == TROUPE_OK ? main_give(puppet, &order) : err;
+}
+
+/* A type that another node may lack, or have in another version. The puppet's next order tells it. */
+static troupe_err_t main_set_type(puppet_t *puppet, const main_words_t *words)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = words->at[3];
+    options.version = main_argument(words, 4, 0);
+    return troupe_type_register(node, &options, &puppet->number);
 }
 
 /* ---- questions -------------------------------------------------------------------------------- */
@@ -312,51 +330,6 @@ static void main_topic(const char *id, char *text)
         (unsigned long long)info.subscribers_others, info.nodes, info.groups);
 }
 
-static const char *const main_drop_texts[] = {
-#define MAIN_DROP_TEXT(name, text) text,
-    TROUPE_DROP_TABLE(MAIN_DROP_TEXT)
-#undef MAIN_DROP_TEXT
-};
-
-static void main_stats(const char *id)
-{
-    troupe_stats_t stats = {.size = sizeof(stats)};
-    troupe_err_t err = troupe_node_stats(node, MAIN_WAIT_MS, &stats);
-    const troupe_flow_t *user = &stats.user;
-    char dropped[2048] = "";
-    size_t at = 0;
-    uint64_t total = 0;
-    for (uint32_t i = 0; i < TROUPE_DROP_LEN; i++) {
-        total += user->dropped[i];
-        if (user->dropped[i] > 0 && at < sizeof(dropped)) {
-            at += (size_t)snprintf(dropped + at, sizeof(dropped) - at, "%s\"%s\":%llu",
-                                   at > 0 ? "," : "", main_drop_texts[i],
-                                   (unsigned long long)user->dropped[i]);
-        }
-    }
-    puppet_say("\"id\":%s,\"error\":\"%s\",\"made\":%llu,\"received\":%llu,\"taken\":%llu,"
-               "\"handed_over\":%llu,\"in_flight\":%llu,\"dropped\":%llu,\"reasons\":{%s},"
-               "\"asks\":%llu,\"parked\":%llu,\"actors\":%llu,\"pool_bytes\":%llu",
-               id, troupe_err_name(err), (unsigned long long)user->made,
-               (unsigned long long)user->received, (unsigned long long)user->taken,
-               (unsigned long long)user->handed_over, (unsigned long long)user->in_flight,
-               (unsigned long long)total, dropped, (unsigned long long)stats.asks,
-               (unsigned long long)stats.parked, (unsigned long long)stats.actors,
-               (unsigned long long)stats.pool_bytes);
-}
-
-static void main_pubsub(const char *id)
-{
-    troupe_pubsub_stats_t stats = {.size = sizeof(stats)};
-    troupe_err_t err = troupe_pubsub_stats(node, &stats);
-    puppet_say("\"id\":%s,\"error\":\"%s\",\"names\":%llu,\"topics\":%llu,\"entries\":%llu,"
-               "\"tombstones\":%llu,\"gossip_sent\":%llu,\"gossip_received\":%llu,\"refused\":%llu",
-               id, troupe_err_name(err), (unsigned long long)stats.names,
-               (unsigned long long)stats.topics, (unsigned long long)stats.entries,
-               (unsigned long long)stats.tombstones, (unsigned long long)stats.gossip_bytes_sent,
-               (unsigned long long)stats.gossip_bytes_received, (unsigned long long)stats.refused);
-}
-
 /* ---- lines ------------------------------------------------------------------------------------ */
 
 static void main_word(const main_words_t *words)
@@ -374,6 +347,8 @@ static void main_word(const main_words_t *words)
     puppet_t *puppet = words->len > 2 ? main_find(words->at[2]) : NULL;
     if (strcmp(command, "spawn") == 0 && words->len > 2) {
         main_spawn(id, words);
+    } else if (strcmp(command, "type") == 0 && puppet != NULL && words->len > 3) {
+        puppet_say("\"id\":%s,\"error\":\"%s\"", id, troupe_err_name(main_set_type(puppet, words)));
     } else if (strcmp(command, "counts") == 0 && puppet != NULL) {
         main_counts(id, puppet);
     } else if (strcmp(command, "unblock") == 0 && puppet != NULL) {
@@ -384,9 +359,9 @@ static void main_word(const main_words_t *words)
     } else if (strcmp(command, "topic") == 0 && words->len > 2) {
         main_topic(id, words->at[2]);
     } else if (strcmp(command, "stats") == 0) {
-        main_stats(id);
+        puppet_say_stats(id, node);
     } else if (strcmp(command, "pubsub") == 0) {
-        main_pubsub(id);
+        puppet_say_pubsub(id, node);
     } else if (strcmp(command, "leave") == 0) {
         puppet_say("\"id\":%s,\"error\":\"%s\"", id, troupe_err_name(troupe_node_leave(node)));
     } else {

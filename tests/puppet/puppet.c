@@ -3,12 +3,14 @@
 
 #include "puppet.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
 #define PUPPET_PART 256u /* Messages of a long order in one go; fewer when they are large. */
 #define PUPPET_PART_SIZE (1u << 20)
+#define PUPPET_TEXT_MAX 64u
 
 static uint64_t puppet_now_ms(void)
 {
@@ -94,6 +96,36 @@ static void puppet_take_published(const puppet_t *puppet, const troupe_message_t
                puppet->name, (unsigned long long)published.tag,
                (unsigned long long)published.subscribers, published.nodes,
                troupe_err_name((troupe_err_t)published.error));
+}
+
+static void puppet_take_event(const puppet_t *puppet, const troupe_message_t *message)
+{
+    static const char *const changes[] = {"?",       "up",          "lost",    "ended",
+                                          "refused", "unreachable", "stalled", "resumed"};
+    troupe_event_t event;
+    memcpy(&event, message->body, sizeof(event));
+    for (char *at = event.text; *at != '\0'; at++) {
+        *at = *at == '"' || *at == '\\' ? '?' : *at; /* For JSON. */
+    }
+    puppet_say("\"event\":\"link\",\"puppet\":\"%s\",\"change\":\"%s\",\"uid\":%llu,"
+               "\"error\":\"%s\",\"text\":\"%s\"",
+               puppet->name, changes[event.reason], (unsigned long long)event.target.node,
+               troupe_err_name((troupe_err_t)event.error), event.text);
+}
+
+/* What people say to it is answered in the same words. */
+static troupe_err_t puppet_take_text(troupe_actor_t *self, const puppet_t *puppet,
+                                     const troupe_message_t *message)
+{
+    char text[2 * PUPPET_TEXT_MAX + 1];
+    size_t size = message->size < PUPPET_TEXT_MAX ? message->size : PUPPET_TEXT_MAX;
+    for (size_t i = 0; i < size; i++) {
+        (void)snprintf(text + 2 * i, 3, "%02x", ((const unsigned char *)message->body)[i]);
+    }
+    text[2 * size] = '\0';
+    puppet_say("\"event\":\"text\",\"puppet\":\"%s\",\"text_hex\":\"%s\"", puppet->name, text);
+    return puppet->is_silent ? TROUPE_OK
+                             : troupe_reply(self, message->type, message->body, message->size);
 }
 
 /* ---- orders ----------------------------------------------------------------------------------- */
@@ -317,6 +349,8 @@ static troupe_err_t puppet_obey(troupe_actor_t *self, puppet_t *puppet, const pu
         return troupe_hold(self, (uint32_t)order->count);
     case PUPPET_BLOCK:
         return puppet_block_later(self, puppet);
+    case PUPPET_LISTEN:
+        return troupe_events_subscribe(self, TROUPE_EVENT_LINK);
     case PUPPET_STOP:
         troupe_stop(self);
         return TROUPE_OK;
@@ -361,6 +395,10 @@ static troupe_err_t puppet_receive(troupe_actor_t *self, void *state,
         puppet_take_ack(puppet, message);
     } else if (message->type.id == TROUPE_TYPE_PUBLISHED.id) {
         puppet_take_published(puppet, message);
+    } else if (message->type.id == TROUPE_TYPE_EVENT.id) {
+        puppet_take_event(puppet, message);
+    } else if (message->type.id == TROUPE_TYPE_TEXT.id) {
+        return puppet_take_text(self, puppet, message);
     } else if (message->size >= PUPPET_BODY_MIN) {
         return puppet_take_number(self, puppet, message);
     }

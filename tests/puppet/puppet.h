@@ -36,6 +36,7 @@ typedef enum puppet_op {
     PUPPET_HOLD,
     PUPPET_BLOCK,
     PUPPET_STOP,
+    PUPPET_LISTEN,
 } puppet_op_t;
 
 /* What to do. Read before the answer, never after it. */
@@ -51,6 +52,7 @@ typedef struct puppet_order {
     uint32_t timeout_ms;
     bool is_cluster;
     bool is_local;
+    bool is_dropping; /* Slow nodes miss what is published, and don't park the publisher. */
 } puppet_order_t;
 
 /* What a puppet has got from one sender. */
@@ -96,5 +98,9 @@ extern const troupe_behavior_t puppet_behavior;
 
 /* Prints one line: a JSON object with these fields. Any thread. */
 void puppet_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* Answer the command of that id with the node's counters. Not on a dispatcher. */
+void puppet_say_stats(const char *id, troupe_node_t *node);
+void puppet_say_pubsub(const char *id, troupe_node_t *node);
 
 #endif

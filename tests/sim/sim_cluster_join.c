@@ -158,6 +158,148 @@ static void nodes_join_soon_after_an_absent_seed_appears(void)
     world_fini(&world);
 }
 
+static void a_list_that_forgets_its_dead_first_seed_gives_a_founder(void)
+{
+    world_t world;
+    world_init(&world, &(world_options_t){.seed = base_seed(), .len = 4, .seeds_len = 3});
+    for (size_t i = 1; i < 4; i++) {
+        world_start(&world, i);
+    }
+    world_run(&world, 30 * WORLD_S);
+    CHECK_EQ_U64(world_clusters(&world), 0);
+    for (size_t i = 1; i < 4; i++) {
+        world_set_seeds(&world, i, (size_t[]){1, 2, 3}, 3);
+    }
+    CHECK(world_settle(&world, 3, 3 * WORLD_S));
+    world_fini(&world);
+}
+
+static void a_node_that_is_no_longer_first_founds_nothing(void)
+{
+    world_t world;
+    world_init(&world, &(world_options_t){.seed = base_seed(), .len = 3, .seeds_len = 2});
+    world_set_seeds(&world, 1, (size_t[]){1}, 1);
+    world_start(&world, 1);
+    world_run(&world, WORLD_S);
+    world_set_seeds(&world, 1, (size_t[]){0, 1}, 2);
+    world_run(&world, 30 * WORLD_S);
+    CHECK_EQ_U64(world_clusters(&world), 0);
+    world_start(&world, 0);
+    CHECK(world_settle(&world, 2, 10 * WORLD_S));
+    world_fini(&world);
+}
+
+#define DEAD_LEN 2 /* The first so many processes never run, but lists may begin with them. */
+#define LISTED_LEN 5
+#define LISTS_LEN 6
+
+/* What a name service or a file may say for a while: the dead, some or all of the living, in any order;
+ * one of the living always, for nodes that have never heard of each other can't find each other. */
+static void give_random_list(world_t *world, size_t index)
+{
+    trp_random_t *random = trp_sim_random(world->sim);
+    size_t list[LISTED_LEN] = {DEAD_LEN};
+    size_t len = 1;
+    for (size_t i = 0; i < LISTED_LEN; i++) {
+        if (i != DEAD_LEN && trp_random_below(random, 3) != 0) {
+            list[len] = i;
+            len++;
+        }
+    }
+    trp_random_shuffle(random, list, len, sizeof(list[0]));
+    world_set_seeds(world, index, list, len);
+}
+
+/* Lists change while the nodes join, and differ; at last they are right. */
+static bool lists_come_right(world_t *world)
+{
+    trp_random_t *random = trp_sim_random(world->sim);
+    for (size_t turn = 0; turn < LISTS_LEN; turn++) {
+        for (size_t i = DEAD_LEN; i < world->options.len; i++) {
+            if (trp_random_below(random, 2) == 0) {
+                give_random_list(world, i);
+            }
+            if (world->processes[i].core == NULL && trp_random_below(random, 2) == 0) {
+                world_start(world, i);
+            }
+        }
+        if (!stays_one_cluster(world, trp_random_below(random, 2 * WORLD_S))) {
+            return false;
+        }
+    }
+    for (size_t i = DEAD_LEN; i < world->options.len; i++) {
+        world_set_seeds(world, i, (size_t[]){2, 3, 4}, 3);
+        if (world->processes[i].core == NULL) {
+            world_start(world, i);
+        }
+    }
+    return stays_one_cluster(world, 8 * WORLD_S);
+}
+
+static void lists_that_change_and_differ_give_one_cluster(void)
+{
+    uint64_t runs = check_count(300, 3000);
+    bool is_good = true;
+    for (uint64_t i = 0; i < runs && is_good; i++) {
+        world_t world;
+        world_options_t options = {.seed = base_seed() + i, .len = 6, .seeds_len = LISTED_LEN};
+        if (i % 2 == 1) {
+            options.network = (trp_sim_network_t){.delay_min = WORLD_MS,
+                                                  .delay_max = 80 * WORLD_MS,
+                                                  .loss = 0.1,
+                                                  .duplication = 0.05};
+        }
+        world_init(&world, &options);
+        is_good = lists_come_right(&world) && CHECK(world_settle(&world, 4, 15 * WORLD_S));
+        world_fini(&world);
+    }
+}
+
+/* Nobody could have told them; but they go on reading their lists. */
+static void clusters_whose_lists_left_each_other_out_become_one(void)
+{
+    world_t world;
+    world_init(&world, &(world_options_t){.seed = base_seed(), .len = 5, .seeds_len = 2});
+    for (size_t i = 0; i < 5; i++) {
+        world_set_seeds(&world, i, (size_t[]){i % 2}, 1);
+    }
+    world_start_all(&world);
+    world_run(&world, 10 * WORLD_S);
+    CHECK_EQ_U64(world_clusters(&world), 2);
+    for (size_t i = 0; i < 5; i++) {
+        world_set_seeds(&world, i, (size_t[]){0, 1}, 2);
+    }
+    CHECK(world_settle(&world, 5, 15 * WORLD_S));
+    CHECK_EQ_U64(world.counts.stops[TRP_STOP_YIELDED], 2);
+    world_fini(&world);
+}
+
+/* Two sides that can't see each other would each form one: a seed that is silent counts as absent. */
+static void seeds_that_need_a_quorum_form_no_cluster_on_the_smaller_side(void)
+{
+    uint64_t runs = check_count(20, 200);
+    for (uint64_t i = 0; i < runs; i++) {
+        world_t world;
+        world_options_t options = {
+            .seed = base_seed() + i, .len = 5, .seeds_len = 5, .form_quorum = 3};
+        world_init(&world, &options);
+        for (size_t n = 0; n < 5; n++) { /* Each is its own first seed. */
+            world_set_seeds(&world, n,
+                            (size_t[]){n, (n + 1) % 5, (n + 2) % 5, (n + 3) % 5, (n + 4) % 5}, 5);
+        }
+        trp_sim_partition(world.sim, (uint32_t[]){1, 1, 2, 2, 2});
+        world_start_all(&world);
+        bool one = stays_one_cluster(&world, 20 * WORLD_S);
+        CHECK_EQ_U64(world_up_in(&world, 0, 2), 0);
+        CHECK_EQ_U64(world_up_in(&world, 2, 3), 3);
+        trp_sim_heal(world.sim);
+        if (!one || !CHECK(world_settle(&world, 5, 15 * WORLD_S))) {
+            i = runs;
+        }
+        world_fini(&world);
+    }
+}
+
 static void a_restarted_first_seed_joins_what_is_there(void)
 {
     uint64_t runs = check_count(100, 1000);
@@ -369,6 +511,11 @@ static const check_case_t cases[] = {
     CHECK_CASE(seeds_started_within_a_second_form_one_cluster),
     CHECK_CASE(seeds_on_a_lossy_network_form_one_cluster),
     CHECK_CASE(nodes_join_soon_after_an_absent_seed_appears),
+    CHECK_CASE(a_list_that_forgets_its_dead_first_seed_gives_a_founder),
+    CHECK_CASE(a_node_that_is_no_longer_first_founds_nothing),
+    CHECK_CASE(lists_that_change_and_differ_give_one_cluster),
+    CHECK_CASE(clusters_whose_lists_left_each_other_out_become_one),
+    CHECK_CASE(seeds_that_need_a_quorum_form_no_cluster_on_the_smaller_side),
     CHECK_CASE(a_restarted_first_seed_joins_what_is_there),
     CHECK_CASE(seeds_that_all_restart_find_the_living_workers),
     CHECK_CASE(a_node_that_is_restarted_at_once_is_back_within_ten_seconds),

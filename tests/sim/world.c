@@ -233,6 +233,8 @@ static bool world_act(world_t *world, size_t index, const trp_output_t *output)
     case TRP_OUTPUT_CONNECT:
         world_connect(world, index, output->address);
         break;
+    case TRP_OUTPUT_HANGUP: /* Nothing is dialled for longer than a moment. */
+        break;
     case TRP_OUTPUT_DISCONNECT: {
         for (size_t i = 0; i < world->options.len; i++) {
             if (*world_session(world, index, i) == output->uid) {
@@ -407,6 +409,11 @@ void world_set_seeds(world_t *world, size_t index, const size_t *seeds, size_t l
         process->seeds[i] = world->processes[seeds[i]].address;
     }
     process->seeds_len = len;
+    if (process->core != NULL) {
+        trp_cluster_core_seeds(process->core, trp_sim_node_now(world->sim, index), process->seeds,
+                               len);
+        world_drain(world, index);
+    }
 }
 
 void world_start(world_t *world, size_t index)
@@ -433,6 +440,7 @@ void world_start(world_t *world, size_t index)
         .strategy = world->options.strategy,
         .quorum_len = world->options.quorum_len,
         .members_min = world->options.members_min,
+        .form_quorum = world->options.form_quorum,
         .timings = world->options.timings,
     };
     trp_sim_start(world->sim, index);

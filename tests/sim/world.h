@@ -59,6 +59,7 @@ typedef struct world_options {
     trp_quorum_strategy_t strategy;
     uint32_t quorum_len;
     uint32_t members_min;
+    uint32_t form_quorum;
     bool keep_peers;
     bool no_restart; /* A process that is to start anew stays off instead. */
     trp_cluster_timings_t timings;
@@ -78,7 +79,7 @@ typedef struct world {
 void world_init(world_t *world, const world_options_t *options);
 void world_fini(world_t *world);
 
-/* Other seeds for one process, as indexes. */
+/* Other seeds for one process, as indexes; if it runs it hears of them, as of a list that has changed. */
 void world_set_seeds(world_t *world, size_t index, const size_t *seeds, size_t len);
 
 void world_start(world_t *world, size_t index);

@@ -26,8 +26,27 @@
 /* CUnit keeps its results without a lock. */
 static pthread_mutex_t check_lock = PTHREAD_MUTEX_INITIALIZER;
 
+static bool check_is_child; /* Forked by a case: the results are its parent's. */
+
+void check_begin_child(void)
+{
+    check_is_child = true;
+}
+
+static bool check_report_child(check_place_t place, bool held, const char *message)
+{
+    if (!held) {
+        (void)fprintf(stderr, "%s:%d: in a child process: %s\n", place.file, place.line, message);
+        _exit(1);
+    }
+    return held;
+}
+
 static bool check_report(check_place_t place, bool held, const char *message)
 {
+    if (check_is_child) {
+        return check_report_child(place, held, message);
+    }
     (void)pthread_mutex_lock(&check_lock);
     (void)CU_assertImplementation(held, (unsigned)place.line, message, place.file, "", CU_FALSE);
     (void)pthread_mutex_unlock(&check_lock);
@@ -153,6 +172,14 @@ void check_rest(void)
     (void)nanosleep(&rest, NULL);
 }
 
+void check_pause(uint64_t ms)
+{
+    uint64_t end = check_now_ms() + ms;
+    while (check_now_ms() < end) {
+        check_rest();
+    }
+}
+
 uint64_t check_count(uint64_t quick, uint64_t full)
 {
     const char *value = getenv("TROUPE_TEST_FULL");
@@ -216,6 +243,7 @@ bool check_abort_begin(void)
     if (check_child != 0) {
         return false;
     }
+    check_begin_child();
     struct rlimit none = {0, 0};
     (void)setrlimit(RLIMIT_CORE, &none);
     (void)signal(SIGABRT, SIG_DFL);

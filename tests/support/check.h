@@ -111,17 +111,21 @@ uint64_t check_now_ms(void);
 /* Rests for a fraction of a millisecond between two looks. */
 void check_rest(void);
 
-/* Whether `cond` becomes true within `timeout_ms` (times check_slowness()). */
+/* Lets exactly that time pass, in a slow build, too: for what happens at times that the code under test has fixed. */
+void check_pause(uint64_t ms);
+
+/* Whether `cond` becomes true within `timeout_ms` (times check_slowness()). The comparison makes compilers warn where
+ * nobody looks at the answer. */
 #define CHECK_WAIT(cond, timeout_ms)                                                               \
-    __extension__({                                                                                \
-        uint64_t check_end = check_now_ms() + (uint64_t)(timeout_ms)*check_slowness();             \
-        bool check_held = (cond);                                                                  \
-        while (!check_held && check_now_ms() < check_end) {                                        \
-            check_rest();                                                                          \
-            check_held = (cond);                                                                   \
-        }                                                                                          \
-        check_held;                                                                                \
-    })
+    (__extension__({                                                                               \
+         uint64_t check_end = check_now_ms() + (uint64_t)(timeout_ms)*check_slowness();            \
+         bool check_held = (cond);                                                                 \
+         while (!check_held && check_now_ms() < check_end) {                                       \
+             check_rest();                                                                         \
+             check_held = (cond);                                                                  \
+         }                                                                                         \
+         check_held;                                                                               \
+     }) != false)
 #define CHECK_EVENTUALLY(cond, timeout_ms)                                                         \
     check_true(CHECK_HERE, CHECK_WAIT(cond, timeout_ms), "eventually " #cond)
 
@@ -143,6 +147,12 @@ typedef troupe_err_t (*check_step_fn)(void *user);
  * test may allocate meanwhile. */
 bool check_allocations(check_place_t place, check_step_fn step, void *user);
 #define CHECK_ALLOCATIONS(step, user) check_allocations(CHECK_HERE, (step), (user))
+
+/* ---- Child processes ---- */
+
+/* First of all in a process that a case has forked: a check that fails there says so, and ends the process with 1. It
+ * would go on with the other cases instead, beside its parent. */
+void check_begin_child(void);
 
 /* ---- Misuse ---- */
 

@@ -4,11 +4,12 @@
 """Real processes for tests: nodes of the command line, nodes with puppets, fleets of them.
 
 A test imports this after putting tests/support into its path, and ends with `sys.exit(run(CASES))`.
-Arguments of the test select cases by a part of their names."""
+Arguments of the test, or TROUPE_TEST_CASES, select cases by a part of their names."""
 
 import contextlib
 import json
 import os
+import random
 import shutil
 import signal
 import socket
@@ -19,16 +20,27 @@ import threading
 import time
 import traceback
 
+from skips import Skip, exit_code, tell_skip
+
 TOOL = os.environ["TROUPE_TOOL"]
 PUPPET = os.environ["TROUPE_PUPPET"]
 SLOWNESS = float(os.environ.get("TROUPE_TEST_SLOW", "1"))
 FULL = bool(os.environ.get("TROUPE_TEST_FULL"))
 
 
+def free_ports(count):
+    """Different ones, and below those that the system gives to connections, which come and go."""
+    ports = set()
+    while len(ports) < count:
+        port = random.randrange(10000, 32768)
+        with socket.socket() as probe, contextlib.suppress(OSError):
+            probe.bind(("127.0.0.1", port))
+            ports.add(port)
+    return list(ports)
+
+
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    return free_ports(1)[0]
 
 
 class Node:
@@ -55,6 +67,7 @@ class Node:
         return f"{self.folder}/n{self.index}.sock"
 
     def start(self):
+        assert self.process is None or self.process.poll() is not None, f"{self.address} runs already"
         self.starts += 1
         flags = [f"--node.bind={self.bind or self.address}",
                  f"--cluster.seeds={','.join(self.seeds)}", f"--admin.socket={self.admin}"]
@@ -83,12 +96,22 @@ class Node:
         rows.sort(key=lambda row: row["state"] != "down")
         return {row["address"]: (row["uid"], row["state"], row["reachable"]) for row in rows}
 
+    def info(self):
+        """What `troupe info --json` says; empty without an answer."""
+        try:
+            done = subprocess.run([TOOL, "info", "--json", "--socket", self.admin],
+                                  capture_output=True, timeout=10, check=False)
+            return json.loads(done.stdout)
+        except (subprocess.TimeoutExpired, ValueError):
+            return {}
+
     def links(self):
         """{address: what `troupe links --json` says of the link there}; empty without an answer."""
         try:
             done = subprocess.run([TOOL, "links", "--json", "--socket", self.admin],
                                   capture_output=True, timeout=10, check=False)
-            return {row["address"]: row for row in json.loads(done.stdout)}
+            return {row["address"]: row for row in json.loads(done.stdout)
+                    if row["state"] != "refused"}
         except (subprocess.TimeoutExpired, ValueError):
             return {}
 
@@ -206,15 +229,16 @@ def hexed(name):
 
 
 def is_balanced(stats):
-    """The law of conservation: all that came in is accounted for."""
-    return (stats["made"] + stats["received"] ==
-            stats["taken"] + stats["handed_over"] + stats["dropped"] + stats["in_flight"])
+    """The law of conservation: all that came in is accounted for; users' and system messages apart."""
+    return all(flow["made"] + flow["received"] ==
+               flow["taken"] + flow["handed_over"] + flow["dropped"] + flow["in_flight"]
+               for flow in (stats, stats["system"]))
 
 
 class Fleet:
     def __init__(self, count, kind=Node, **options):
         self.folder = tempfile.mkdtemp(prefix="troupe-fleet-")
-        ports = [free_port() for _ in range(count)]
+        ports = free_ports(count)
         self.nodes = [kind(self.folder, index, ports, **options) for index in range(count)]
 
     def __enter__(self):
@@ -259,7 +283,8 @@ def wait(seconds, what, condition):
 
 
 def balanced(node, in_flight=None, seconds=30):
-    """Waits until a look at the node's counters balances, with that many in flight; returns them.
+    """Waits until a look at the node's counters balances; returns them. With `in_flight`, so many messages
+    of users must be in flight, and none of the system's.
 
     They are read from thread to thread: a look while an acknowledgement arrives may be one off, and the
     next one isn't."""
@@ -267,7 +292,8 @@ def balanced(node, in_flight=None, seconds=30):
 
     def balances():
         looks.append(node.stats())
-        return is_balanced(looks[-1]) and in_flight in (None, looks[-1]["in_flight"])
+        flying = (looks[-1]["in_flight"], looks[-1]["system"]["in_flight"])
+        return is_balanced(looks[-1]) and (in_flight is None or flying == (in_flight, 0))
 
     try:
         wait(seconds, "the counters balance", balances)
@@ -282,19 +308,23 @@ def quiet(*nodes):
 
 
 def run(cases):
-    """Runs the cases that the arguments select; returns the exit code."""
-    wanted = sys.argv[1:]
-    failed = 0
+    """Runs the cases that the arguments select, or TROUPE_TEST_CASES; returns the exit code."""
+    wanted = sys.argv[1:] or os.environ.get("TROUPE_TEST_CASES", "").split()
+    passed = failed = skipped = 0
     for case in cases:
         if wanted and not any(part in case.__name__ for part in wanted):
             continue
         begin = time.monotonic()
         try:
             case()
+            passed += 1
             print(f"passed  {time.monotonic() - begin:6.1f} s  {case.__name__}", flush=True)
+        except Skip as why:
+            skipped += 1
+            tell_skip(case.__name__, why)
         except Exception as error:  # A node that has died shows in many ways: the others still run.
             failed += 1
             print(f"FAILED  {time.monotonic() - begin:6.1f} s  {case.__name__}: {error}")
             traceback.print_exc(file=sys.stdout)
             sys.stdout.flush()
-    return 1 if failed else 0
+    return exit_code(passed, failed, skipped)

@@ -81,7 +81,8 @@ void stage_close(stage_t *stage)
     CHECK_EQ_U64(stats.system.in_flight, 0);
     CHECK_EQ_U64(stats.actors, 3); /* The guardians but /user. */
     CHECK_EQ_U64(stats.asks, 0);
-    CHECK_EQ_U64(stats.timers, 1); /* The watchdog's. */
+    /* The watchdog's. Others of the runtime's own may have to fire once more to see that all is done. */
+    CHECK_EVENTUALLY(stage_stats(stage).timers == 1, STAGE_PATIENCE_MS);
     CHECK_EQ_U64(stats.parked, 0);
     CHECK_OK(trp_runtime_stop_system(stage->node.runtime, trp_clock_now() + STOP_NS));
     stage_end(stage);

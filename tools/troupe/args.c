@@ -11,10 +11,10 @@
 #include <troupe/config.h>
 
 #include "base/text.h"
+#include "node/admin_request.h"
 #include "tool.h"
 
 #define ARGS_TIMEOUT_MS 5000u
-#define ARGS_TIMEOUT_MAX_MS 600000u
 
 static const tool_flag_t args_common[] = {
     {TOOL_FLAG_BOOL, "json", "", "machine-readable output"},
@@ -24,7 +24,7 @@ static const tool_flag_t args_common[] = {
 
 static const tool_flag_t args_remote[] = {
     {TOOL_FLAG_TEXT, "socket", "PATH", "admin socket of the node"},
-    {TOOL_FLAG_NUMBER, "timeout", "MS", "wait at most so long (5000)"},
+    {TOOL_FLAG_MS, "timeout", "MS", "wait at most so long (5000)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -100,6 +100,16 @@ static bool args_number(const char *text, uint64_t max, uint32_t *ret_number)
     return true;
 }
 
+/* Any text is good but for flags that are numbers. */
+static bool args_is_good(const tool_flag_t *flag, const char *value)
+{
+    uint32_t number = 0;
+    if (flag->kind == TOOL_FLAG_MS) {
+        return args_number(value, TRP_ADMIN_TIMEOUT_MAX_MS, &number);
+    }
+    return flag->kind != TOOL_FLAG_NUMBER || args_number(value, UINT32_MAX, &number);
+}
+
 static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const char *value)
 {
     if (strcmp(flag->name, "json") == 0) {
@@ -107,7 +117,9 @@ static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const 
     } else if (strcmp(flag->name, "socket") == 0) {
         args->socket = value;
     } else if (strcmp(flag->name, "timeout") == 0) {
-        return args_number(value, ARGS_TIMEOUT_MAX_MS, &args->timeout_ms);
+        args->is_timed = true;
+        return args_number(value, TRP_ADMIN_TIMEOUT_MAX_MS, &args->timeout_ms) &&
+               args->timeout_ms > 0;
     }
     return true;
 }
@@ -116,8 +128,12 @@ static bool args_store(tool_args_t *args, const tool_flag_t *flag, const char *v
 {
     ptrdiff_t index = flag - args->command->flags;
     bool is_own = args_find_in(args->command->flags, flag->name, strlen(flag->name)) == flag;
-    uint32_t number = 0;
-    bool is_good = flag->kind != TOOL_FLAG_NUMBER || args_number(value, UINT32_MAX, &number);
+    bool is_good = args_is_good(flag, value);
+    if (flag->kind == TOOL_FLAG_MANY) {
+        args->options[args->options_len] = value;
+        args->options_len += 1;
+        return true;
+    }
     if (is_good && is_own) {
         args->given[index] = value;
         return true;
@@ -179,6 +195,12 @@ static bool args_take_item(tool_args_t *args, const char *item)
     return true;
 }
 
+/* -h is what many try first; further on it may be a body. */
+static bool args_is_help(const char *item, int at)
+{
+    return strcmp(item, "--help") == 0 || (at == 0 && strcmp(item, "-h") == 0);
+}
+
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args,
                      bool *ret_is_help)
 {
@@ -192,7 +214,7 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
     for (int i = 0; i < argc && is_good; i++) {
         if (!is_flags_end && strcmp(argv[i], "--") == 0) {
             is_flags_end = true;
-        } else if (!is_flags_end && strcmp(argv[i], "--help") == 0) {
+        } else if (!is_flags_end && args_is_help(argv[i], i)) {
             *ret_is_help = true;
             return true;
         } else if (!is_flags_end && strncmp(argv[i], "--", 2) == 0) {

@@ -18,7 +18,6 @@
 #include "base/text.h"
 #include "node/admin_frame.h"
 
-#define CLIENT_SEND_MS 5000u
 #define CLIENT_GRACE_MS 1000u /* The node's own deadline comes first: its answer says more. */
 
 /* ---- where ------------------------------------------------------------------------------------- */
@@ -64,10 +63,18 @@ static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_addr
     return (size_t)snprintf(ret_address->sun_path, capacity, "%s", args->socket) < capacity;
 }
 
-void tool_client_complain(const tool_args_t *args)
+void tool_client_complain(const tool_client_t *client)
 {
     struct sockaddr_un address;
-    if (client_address(args, &address)) {
+    if (errno == EAGAIN) {
+        tool_complain("the node did not answer in time");
+    } else if (errno == ECONNRESET) {
+        tool_complain("the node has closed the connection");
+    } else if (errno == EPROTO) {
+        tool_complain("the node's answer is no JSON");
+    } else if (errno == EMSGSIZE) {
+        tool_complain("the request is larger than %u bytes", TRP_ADMIN_REQUEST_SIZE_MAX);
+    } else if (client_address(client->args, &address)) {
         tool_complain("no node answers at %s (%s); is it running? another one: --socket PATH",
                       address.sun_path, trp_text_of_errno(errno));
     } else {
@@ -89,23 +96,32 @@ static bool client_peer_is_trusted(int fd)
     return is_trusted;
 }
 
+/* A node that takes no clients, because it is stopped or has too many, would let us wait for ever. EAGAIN then. */
+static bool client_connect(int fd, const struct sockaddr_un *address, uint32_t timeout_ms)
+{
+    const struct timeval timeout = {timeout_ms / 1000, timeout_ms % 1000 * 1000L};
+    return setsockopt(fd, SOL_SOCKET, SO_SNDTIMEO, &timeout, sizeof(timeout)) == 0 &&
+           connect(fd, (const struct sockaddr *)address, sizeof(*address)) == 0;
+}
+
 tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args)
 {
     struct sockaddr_un address;
     trp_buf_init(&client->in, TRP_ADMIN_REPLY_SIZE_MAX);
     client->fd = -1;
+    client->args = args;
     if (!client_address(args, &address)) {
+        errno = ENAMETOOLONG;
         return TOOL_UNREACHABLE;
     }
     client->fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    bool is_open = client->fd >= 0 &&
-                   connect(client->fd, (struct sockaddr *)&address, sizeof(address)) == 0 &&
+    bool is_open = client->fd >= 0 && client_connect(client->fd, &address, args->timeout_ms) &&
                    client_peer_is_trusted(client->fd);
     if (!is_open) {
         int saved = errno;
         tool_client_close(client);
         errno = saved;
-        return TOOL_UNREACHABLE;
+        return saved == EAGAIN ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
     }
     return TOOL_OK;
 }
@@ -162,34 +178,99 @@ void tool_request_add(cJSON *request, const char *key, const void *data, size_t 
     free(text);
 }
 
-bool tool_client_send(tool_client_t *client, cJSON *request)
+bool tool_body(const char *given, size_t size_max, char **ret_data, size_t *ret_size)
+{
+    bool is_given = given != NULL && strcmp(given, "-") != 0;
+    char *data = malloc(size_max + 1);
+    if (data == NULL) {
+        tool_complain("out of memory");
+        return false;
+    }
+    size_t size = 0;
+    if (is_given) {
+        size = strlen(given);
+        memcpy(data, given, size <= size_max ? size : 0);
+    } else {
+        size = fread(data, 1, size_max + 1, stdin);
+    }
+    if (size > size_max) {
+        tool_complain("the body is larger than %zu bytes", size_max);
+    } else if (!is_given && ferror(stdin)) {
+        tool_complain("standard input can't be read");
+    } else {
+        *ret_data = data;
+        *ret_size = size;
+        return true;
+    }
+    free(data);
+    return false;
+}
+
+uint64_t tool_client_deadline(uint32_t timeout_ms)
+{
+    return trp_clock_add(trp_clock_now(),
+                         trp_clock_from_ms((uint64_t)timeout_ms + CLIENT_GRACE_MS));
+}
+
+tool_exit_t tool_client_send(tool_client_t *client, cJSON *request)
 {
     char *text = cJSON_PrintUnformatted(request);
     cJSON_Delete(request);
-    if (text == NULL) {
-        return false;
+    size_t size = text != NULL ? strlen(text) : 0;
+    if (text == NULL || size > TRP_ADMIN_REQUEST_SIZE_MAX) {
+        free(text);
+        errno = size > 0 ? EMSGSIZE : ENOMEM;
+        return TOOL_FAILED;
     }
-    size_t size = strlen(text);
-    troupe_err_t err = TROUPE_ETOOBIG;
-    if (size <= TRP_ADMIN_REQUEST_SIZE_MAX) {
-        uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(CLIENT_SEND_MS));
-        err = trp_admin_frame_write(client->fd, -1, deadline, text, size);
-    } else {
-        tool_complain("the request is larger than %u bytes", TRP_ADMIN_REQUEST_SIZE_MAX);
-    }
+    uint64_t deadline = tool_client_deadline(client->args->timeout_ms);
+    troupe_err_t err = trp_admin_frame_write(client->fd, -1, deadline, text, size);
     free(text);
-    return err == TROUPE_OK;
+    errno = EAGAIN;
+    /* A node that has closed the connection may have said why before: that is still there to be read. */
+    return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_OK;
+}
+
+tool_exit_t tool_client_begin(tool_client_t *client, const tool_args_t *args, cJSON *request)
+{
+    if (request == NULL) {
+        tool_complain("out of memory");
+        return TOOL_FAILED;
+    }
+    tool_exit_t code = tool_client_open(client, args);
+    if (code == TOOL_OK) {
+        code = tool_client_send(client, request);
+    } else {
+        cJSON_Delete(request);
+    }
+    if (code != TOOL_OK) {
+        tool_client_complain(client);
+        tool_client_close(client);
+    }
+    return code;
 }
 
 /* ---- replies ----------------------------------------------------------------------------------- */
 
-static tool_exit_t client_judge(const cJSON *reply)
+tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON **ret_answer)
 {
-    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "ok"))) {
+    *ret_answer = NULL;
+    troupe_err_t err = trp_admin_frame_read(client->fd, -1, deadline_ns, &client->in);
+    if (err != TROUPE_OK) {
+        errno = err == TROUPE_ETIMEOUT ? EAGAIN : ECONNRESET;
+        return err == TROUPE_ETIMEOUT ? TOOL_TIMEOUT : TOOL_UNREACHABLE;
+    }
+    *ret_answer = cJSON_ParseWithLength((const char *)client->in.data, client->in.size);
+    errno = EPROTO;
+    return *ret_answer != NULL ? TOOL_OK : TOOL_FAILED;
+}
+
+tool_exit_t tool_client_judge(const cJSON *answer)
+{
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "ok"))) {
         return TOOL_OK;
     }
-    const cJSON *text = cJSON_GetObjectItemCaseSensitive(reply, "text");
-    const cJSON *error = cJSON_GetObjectItemCaseSensitive(reply, "error");
+    const cJSON *text = cJSON_GetObjectItemCaseSensitive(answer, "text");
+    const cJSON *error = cJSON_GetObjectItemCaseSensitive(answer, "error");
     tool_complain("%s", cJSON_IsString(text) ? text->valuestring : "the node refused");
     bool is_timeout = cJSON_IsString(error) && strcmp(error->valuestring, "TROUPE_ETIMEOUT") == 0;
     return is_timeout ? TOOL_TIMEOUT : TOOL_FAILED;
@@ -197,30 +278,15 @@ static tool_exit_t client_judge(const cJSON *reply)
 
 tool_exit_t tool_client_receive(tool_client_t *client, uint32_t timeout_ms, cJSON **ret_reply)
 {
-    uint64_t deadline = TRP_CLOCK_NEVER;
-    *ret_reply = NULL;
-    if (timeout_ms > 0) {
-        deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms + CLIENT_GRACE_MS));
+    tool_exit_t code = tool_client_take(client, tool_client_deadline(timeout_ms), ret_reply);
+    if (code != TOOL_OK) {
+        tool_client_complain(client);
+        return code;
     }
-    troupe_err_t err = trp_admin_frame_read(client->fd, -1, deadline, &client->in);
-    if (err == TROUPE_ETIMEOUT) {
-        tool_complain("the node did not answer in time");
-        return TOOL_TIMEOUT;
-    }
-    if (err != TROUPE_OK) {
-        tool_complain("the node has closed the connection");
-        return TOOL_UNREACHABLE;
-    }
-    cJSON *reply = cJSON_ParseWithLength((const char *)client->in.data, client->in.size);
-    if (reply == NULL) {
-        tool_complain("the node's answer is no JSON");
-        return TOOL_FAILED;
-    }
-    tool_exit_t code = client_judge(reply);
-    if (code == TOOL_OK) {
-        *ret_reply = reply;
-    } else {
-        cJSON_Delete(reply);
+    code = tool_client_judge(*ret_reply);
+    if (code != TOOL_OK) {
+        cJSON_Delete(*ret_reply);
+        *ret_reply = NULL;
     }
     return code;
 }
@@ -242,12 +308,9 @@ static bool client_has_more(const cJSON *reply)
     return cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "more"));
 }
 
-static tool_exit_t client_exchange(tool_client_t *client, const tool_args_t *args, cJSON *request,
-                                   const char *key, cJSON **ret_reply)
+static tool_exit_t client_gather(tool_client_t *client, const tool_args_t *args, const char *key,
+                                 cJSON **ret_reply)
 {
-    if (!tool_client_send(client, request)) {
-        return TOOL_FAILED;
-    }
     tool_exit_t code = tool_client_receive(client, args->timeout_ms, ret_reply);
     bool has_more = code == TOOL_OK && key != NULL && client_has_more(*ret_reply);
     while (has_more) {
@@ -273,18 +336,11 @@ tool_exit_t tool_call_rows(const tool_args_t *args, cJSON *request, const char *
 {
     tool_client_t client;
     *ret_reply = NULL;
-    if (request == NULL) {
-        tool_complain("out of memory");
-        return TOOL_FAILED;
+    tool_exit_t code = tool_client_begin(&client, args, request);
+    if (code == TOOL_OK) {
+        code = client_gather(&client, args, key, ret_reply);
+        tool_client_close(&client);
     }
-    tool_exit_t code = tool_client_open(&client, args);
-    if (code != TOOL_OK) {
-        tool_client_complain(args);
-        cJSON_Delete(request);
-        return code;
-    }
-    code = client_exchange(&client, args, request, key, ret_reply);
-    tool_client_close(&client);
     return code;
 }
 

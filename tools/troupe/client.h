@@ -16,6 +16,7 @@
 #include "tool.h"
 
 typedef struct tool_client {
+    const tool_args_t *args;
     int fd;
     trp_buf_t in;
 } tool_client_t;
@@ -24,23 +25,35 @@ typedef struct tool_client {
  * when it does not fit, or the folder is somebody else's. */
 bool tool_socket_default(char *ret_path, size_t capacity, bool make_folder);
 
-/* Connects. Says nothing; the caller complains with tool_client_complain. */
+/* Connects. UNREACHABLE; TIMEOUT: it takes no more clients for now. Says nothing: see tool_client_complain. */
 tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args);
 void tool_client_close(tool_client_t *client);
-/* Says that no node answers, and where it was looked for. */
-void tool_client_complain(const tool_args_t *args);
+/* Says why the last _open, _send or _take failed, by errno. */
+void tool_client_complain(const tool_client_t *client);
 
-/* Sends a request, which is deleted. False when it could not be sent. */
-bool tool_client_send(tool_client_t *client, cJSON *request);
+/* Sends a request, which is deleted. Says nothing. */
+tool_exit_t tool_client_send(tool_client_t *client, cJSON *request);
 
-/* Takes the next reply, for cJSON_Delete. What the node refuses is put into words on standard error.
- * `ret_reply` is NULL unless TOOL_OK is returned. */
+/* Both, for a request that may be NULL: out of memory. Complains, and then the client is closed. */
+tool_exit_t tool_client_begin(tool_client_t *client, const tool_args_t *args, cJSON *request);
+
+/* The deadline of an answer that the node gives within `timeout_ms`. */
+uint64_t tool_client_deadline(uint32_t timeout_ms);
+/* Takes the node's next answer, for cJSON_Delete, be it a refusal. NULL unless TOOL_OK is returned. Says nothing. */
+tool_exit_t tool_client_take(tool_client_t *client, uint64_t deadline_ns, cJSON **ret_answer);
+/* Puts a refusal into words on standard error, and returns the exit code for it. */
+tool_exit_t tool_client_judge(const cJSON *answer);
+/* Takes an answer that is no refusal, and complains of all else. */
 tool_exit_t tool_client_receive(tool_client_t *client, uint32_t timeout_ms, cJSON **ret_reply);
 
 /* A new request of that operation. */
 cJSON *tool_request(const char *op);
 /* Adds bytes as text, or in hexadecimal when they are none. */
 void tool_request_add(cJSON *request, const char *key, const void *data, size_t size);
+
+/* Takes the bytes of a body from an argument, or from standard input when that is NULL or "-". To free. False, with
+ * words, when they can't be had or are more than `size_max`. */
+bool tool_body(const char *given, size_t size_max, char **ret_data, size_t *ret_size);
 
 /* Opens, sends, takes one reply and closes; complains. */
 tool_exit_t tool_call(const tool_args_t *args, cJSON *request, cJSON **ret_reply);

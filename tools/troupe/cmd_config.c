@@ -117,6 +117,10 @@ static void config_describe_all(void)
 tool_exit_t tool_run_config(const tool_args_t *args)
 {
     if (tool_flag(args, "markdown") != NULL) {
+        if (args->is_json) {
+            tool_complain("config: --markdown and --json don't go together");
+            return TOOL_USAGE;
+        }
         config_describe_all();
         return TOOL_OK;
     }

@@ -9,38 +9,20 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "client.h"
 #include "print.h"
 
 #define MESSAGE_BODY_SIZE_MAX (64u * 1024u)
 
-/* ---- bodies ------------------------------------------------------------------------------------ */
-
-/* The body's bytes: the second argument, or standard input. False, with words, when they can't be had. */
-static bool message_body(const tool_args_t *args, char **ret_data, size_t *ret_size)
+/* A topic or an actor. Topics may have bytes that no argument can have. */
+static void message_add_target(cJSON *request, const char *key, const tool_args_t *args)
 {
-    bool is_given = args->len > 1 && strcmp(args->items[1], "-") != 0;
-    char *data = malloc(MESSAGE_BODY_SIZE_MAX + 1);
-    if (data == NULL) {
-        tool_complain("out of memory");
-        return false;
-    }
-    size_t size = 0;
-    if (is_given) {
-        size = strlen(args->items[1]);
-        memcpy(data, args->items[1], size <= MESSAGE_BODY_SIZE_MAX ? size : 0);
+    if (tool_flag(args, "hex") != NULL) {
+        cJSON_AddStringToObject(request, "topic_hex", args->items[0]);
     } else {
-        size = fread(data, 1, MESSAGE_BODY_SIZE_MAX + 1, stdin);
+        tool_request_add(request, key, args->items[0], strlen(args->items[0]));
     }
-    if (size > MESSAGE_BODY_SIZE_MAX || (!is_given && ferror(stdin))) {
-        tool_complain(size > MESSAGE_BODY_SIZE_MAX ? "the body is larger than 65536 bytes"
-                                                   : "standard input can't be read");
-        free(data);
-        return false;
-    }
-    *ret_data = data;
-    *ret_size = size;
-    return true;
 }
 
 /* A request with the body, type and time-out of the arguments; NULL, with words, when it can't be made. */
@@ -48,13 +30,13 @@ static cJSON *message_request(const tool_args_t *args, const char *op, const cha
 {
     char *body = NULL;
     size_t size = 0;
-    if (!message_body(args, &body, &size)) {
+    if (!tool_body(args->len > 1 ? args->items[1] : NULL, MESSAGE_BODY_SIZE_MAX, &body, &size)) {
         return NULL;
     }
     cJSON *request = tool_request(op);
     if (request != NULL) {
         const char *type = tool_flag(args, "type");
-        tool_request_add(request, key, args->items[0], strlen(args->items[0]));
+        message_add_target(request, key, args);
         tool_request_add(request, "body", body, size);
         cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
         if (type != NULL) {
@@ -99,13 +81,15 @@ tool_exit_t tool_run_pub(const tool_args_t *args)
 {
     cJSON *request = message_request(args, "pub", "topic");
     uint32_t wait_ms = tool_flag_number(args, "wait", 0);
+    tool_args_t patient = *args;
+    patient.timeout_ms += wait_ms;
     if (request == NULL) {
         return TOOL_FAILED;
     }
     cJSON_AddBoolToObject(request, "confirm", tool_flag(args, "confirm") != NULL || wait_ms > 0);
     cJSON_AddBoolToObject(request, "to_groups", tool_flag(args, "groups") != NULL);
     cJSON_AddNumberToObject(request, "wait_ms", wait_ms);
-    return message_finish(args, request);
+    return message_finish(&patient, request);
 }
 
 tool_exit_t tool_run_tell(const tool_args_t *args)
@@ -130,8 +114,23 @@ tool_exit_t tool_run_ask(const tool_args_t *args)
 
 /* ---- receiving --------------------------------------------------------------------------------- */
 
+/* What JSON says in members of its own. */
+static void message_note_losses(const cJSON *reply)
+{
+    const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
+    if (cJSON_IsNumber(lost)) {
+        tool_complain("too slow: %.0f messages are missing here", lost->valuedouble);
+    }
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
+        tool_complain("the next body is too long, and not shown whole");
+    }
+}
+
 static void message_print(const tool_args_t *args, const cJSON *reply)
 {
+    if (!args->is_json) {
+        message_note_losses(reply);
+    }
     if (args->is_json) {
         print_json(reply);
     } else if (tool_flag(args, "raw") != NULL) {
@@ -154,7 +153,7 @@ static cJSON *message_sub_request(const tool_args_t *args)
     if (request == NULL) {
         return NULL;
     }
-    tool_request_add(request, "topic", args->items[0], strlen(args->items[0]));
+    message_add_target(request, "topic", args);
     cJSON_AddBoolToObject(request, "pattern", tool_flag(args, "pattern") != NULL);
     if (group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
@@ -162,17 +161,33 @@ static cJSON *message_sub_request(const tool_args_t *args)
     return request;
 }
 
+/* The next message. Only who has asked for a number of them, or for a time-out, is in a hurry. */
+static tool_exit_t message_receive(const tool_args_t *args, tool_client_t *client,
+                                   cJSON **ret_reply)
+{
+    uint64_t deadline = TRP_CLOCK_NEVER;
+    if (args->is_timed || tool_flag_number(args, "count", 0) > 0) {
+        deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
+    }
+    tool_exit_t code = tool_client_take(client, deadline, ret_reply);
+    if (code == TOOL_TIMEOUT) {
+        tool_complain("no message came for %u ms", args->timeout_ms);
+    } else if (code != TOOL_OK) {
+        tool_client_complain(client);
+    }
+    return code == TOOL_OK ? tool_client_judge(*ret_reply) : code;
+}
+
 /* Prints messages until there were enough. */
 static tool_exit_t message_receive_all(const tool_args_t *args, tool_client_t *client)
 {
     uint32_t left = tool_flag_number(args, "count", 0);
     bool is_bounded = left > 0;
-    /* Without --count there is no hurry: it ends by SIGINT. */
-    uint32_t timeout_ms = is_bounded ? args->timeout_ms : 0;
     while (!is_bounded || left > 0) {
         cJSON *reply = NULL;
-        tool_exit_t code = tool_client_receive(client, timeout_ms, &reply);
+        tool_exit_t code = message_receive(args, client, &reply);
         if (code != TOOL_OK) {
+            cJSON_Delete(reply);
             return code;
         }
         cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
@@ -191,20 +206,11 @@ tool_exit_t tool_run_sub(const tool_args_t *args)
 {
     tool_client_t client;
     cJSON *reply = NULL;
-    cJSON *request = message_sub_request(args);
-    if (request == NULL) {
-        return TOOL_FAILED;
-    }
-    tool_exit_t code = tool_client_open(&client, args);
+    tool_exit_t code = tool_client_begin(&client, args, message_sub_request(args));
     if (code != TOOL_OK) {
-        tool_client_complain(args);
-        cJSON_Delete(request);
         return code;
     }
-    code = tool_client_send(&client, request) ? TOOL_OK : TOOL_UNREACHABLE;
-    if (code == TOOL_OK) {
-        code = tool_client_receive(&client, args->timeout_ms, &reply);
-    }
+    code = tool_client_receive(&client, args->timeout_ms, &reply);
     cJSON_Delete(reply);
     if (code == TOOL_OK) {
         fputs("subscribed\n", stderr); /* Scripts wait for this line. */

@@ -19,6 +19,7 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
+#include <troupe/cluster.h>
 #include <troupe/node.h>
 
 #include "base/clock.h"
@@ -30,6 +31,9 @@
 
 #define NODE_PATH_SIZE 4096
 #define NODE_EXIT_AT_ONCE 1
+#define NODE_KNOWN_MAX 16 /* Members that are remembered; one that answers is enough. */
+/* One wish may come as several signals: timeout(1) signals its child and then its whole group. */
+#define NODE_SAME_WISH_NS TRP_NS_PER_S
 
 /* What ends one incarnation of the node. */
 typedef enum node_end {
@@ -52,6 +56,8 @@ typedef struct node_program {
     troupe_node_t *node;
     uint32_t stop_timeout_ms;
     uint32_t join_timeout_ms;
+    uint32_t ends_asked; /* How often signals have asked for the end so far. */
+    uint64_t asked_ns;   /* When they did last. */
     bool rejoins;
     bool exits_when_refused;
     _Atomic uint32_t state;
@@ -59,6 +65,9 @@ typedef struct node_program {
     _Atomic bool was_refused;
     _Atomic bool is_stopped;
     troupe_err_t stop_error;
+    troupe_member_t known[NODE_KNOWN_MAX];
+    char address[TROUPE_NODE_ADDRESS_SIZE]; /* Of the last incarnation. */
+    const char *seeds[1 + NODE_KNOWN_MAX];  /* That address, and the others'. */
 } node_program_t;
 
 /* ---- records of the program's own ---------------------------------------------------------------- */
@@ -153,21 +162,29 @@ static bool node_open_fds(node_program_t *program)
 
 /* ---- signals and states --------------------------------------------------------------------------- */
 
-/* Takes the signals that wait. True when one of them asks for the end. */
-static bool node_take_signals(node_program_t *program)
+/* One that comes right behind another says the same. */
+static void node_end_asked(node_program_t *program)
+{
+    uint64_t now = trp_clock_now();
+    if (program->ends_asked == 0 || now - program->asked_ns >= NODE_SAME_WISH_NS) {
+        program->ends_asked++;
+        program->asked_ns = now;
+    }
+}
+
+/* Takes the signals that wait. */
+static void node_take_signals(node_program_t *program)
 {
     struct signalfd_siginfo info;
-    bool is_end = false;
     while (read(program->signal_fd, &info, sizeof(info)) == (ssize_t)sizeof(info)) {
         if (info.ssi_signo == SIGHUP) {
             bool is_open = log_sink_reopen(&program->sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");
         } else {
-            is_end = true;
+            node_end_asked(program);
         }
     }
-    return is_end;
 }
 
 static void node_drain_events(node_program_t *program)
@@ -221,7 +238,8 @@ static node_end_t node_wait(node_program_t *program)
             return NODE_SIGNALLED;
         }
         node_drain_events(program);
-        if (node_take_signals(program)) {
+        node_take_signals(program);
+        if (program->ends_asked > 0) {
             return NODE_SIGNALLED;
         }
     }
@@ -239,14 +257,16 @@ static void *node_stop_main(void *user)
     return NULL;
 }
 
-/* Waits for the stop; a further signal ends the process at once. */
+/* Waits for the stop. The second signal ends the process at once: the first asks for what is under way already, when an
+ * operator or the cluster has ended the node. */
 static void node_stop_wait(node_program_t *program)
 {
     while (!atomic_load_explicit(&program->is_stopped, memory_order_acquire)) {
         struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
         poll(fds, 2, -1);
         node_drain_events(program);
-        if (node_take_signals(program)) {
+        node_take_signals(program);
+        if (program->ends_asked > 1) {
             node_log(program, TROUPE_LOG_WARN, "node.ended_at_once", NULL, NULL);
             _exit(NODE_EXIT_AT_ONCE);
         }
@@ -263,6 +283,32 @@ static troupe_err_t node_stop(node_program_t *program)
     node_stop_wait(program);
     pthread_join(thread, NULL);
     return program->stop_error;
+}
+
+/* ---- coming back ---------------------------------------------------------------------------------- */
+
+/* A node that was told of no seeds has founded its cluster, and would found another one when it comes back: it seeks those
+ * whom it knew. Its own address goes first, so that it may found one if they are all gone. */
+static void node_remember(node_program_t *program)
+{
+    troupe_node_options_t *options = &program->options;
+    size_t len = 0;
+    size_t seeds_len = 1;
+    bool is_told = options->seeds.len > 0 && options->seeds.items != program->seeds;
+    if (is_told || options->seeds_file != NULL || options->seeds_dns != NULL ||
+        troupe_cluster_members(program->node, program->known, NODE_KNOWN_MAX, &len) != TROUPE_OK) {
+        return;
+    }
+    (void)trp_text_copy(program->address, sizeof(program->address),
+                        troupe_node_address(program->node));
+    program->seeds[0] = program->address;
+    for (size_t i = 0; i < len && i < NODE_KNOWN_MAX; i++) {
+        if (!program->known[i].is_self) {
+            program->seeds[seeds_len] = program->known[i].address;
+            seeds_len += 1;
+        }
+    }
+    options->seeds = (troupe_string_list_t){program->seeds, seeds_len};
 }
 
 /* ---- one incarnation ------------------------------------------------------------------------------- */
@@ -294,6 +340,9 @@ static tool_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
     }
     *ret_end = node_wait(program);
     troupe_err_t reason = (troupe_err_t)atomic_load(&program->reason);
+    if (*ret_end == NODE_IS_DOWN) {
+        node_remember(program);
+    }
     err = node_stop(program);
     troupe_node_destroy(&program->node);
     switch (*ret_end) {
@@ -313,7 +362,7 @@ static tool_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
     return err == TROUPE_OK || err == TROUPE_ETIMEOUT ? TOOL_OK : TOOL_FAILED;
 }
 
-/* A node that was downed comes back under a new uid, unless told not to. */
+/* A node that was downed comes back under a new uid, unless told not to, or to end. */
 static tool_exit_t node_live(node_program_t *program)
 {
     for (;;) {
@@ -321,6 +370,9 @@ static tool_exit_t node_live(node_program_t *program)
         tool_exit_t code = node_live_once(program, &end);
         if (end != NODE_IS_DOWN || !program->rejoins) {
             return code;
+        }
+        if (program->ends_asked > 0) {
+            return TOOL_OK;
         }
         node_log(program, TROUPE_LOG_WARN, "node.rejoins", "reason", "downed");
     }
@@ -333,8 +385,13 @@ tool_exit_t tool_run_node(const tool_args_t *args)
     if (code != TOOL_OK) {
         return code;
     }
+    if (troupe_config_serve(program.config, NULL, NULL, 0) != TROUPE_OK) { /* It has none. */
+        fputs(troupe_config_errors(program.config), stderr);
+        troupe_config_destroy(&program.config);
+        return TOOL_USAGE;
+    }
     if (tool_flag(args, "check") != NULL) {
-        puts("the configuration is good");
+        puts(args->is_json ? "{\"ok\":true}" : "the configuration is good");
         troupe_config_destroy(&program.config);
         return TOOL_OK;
     }

@@ -16,7 +16,9 @@
 
 #define QUERY_TOPICS_LIMIT 10000u
 #define QUERY_TREE_LIMIT 10000u
+#define QUERY_SESSIONS_LIMIT 100u
 #define QUERY_RETRY_MS 20u
+#define QUERY_HUSH(code) (1u << (uint32_t)(code))
 
 /* Asks, and prints the rows under `key` as a table or as a JSON array. */
 static tool_exit_t query_rows(const tool_args_t *args, cJSON *request, const char *key,
@@ -33,7 +35,7 @@ static tool_exit_t query_rows(const tool_args_t *args, cJSON *request, const cha
     } else {
         print_table(rows, columns, len);
     }
-    if (!args->is_json && cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
+    if (cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "cut"))) {
         fprintf(stderr, "troupe: there are more; see --limit\n");
     }
     cJSON_Delete(reply);
@@ -53,12 +55,13 @@ tool_exit_t tool_run_members(const tool_args_t *args)
 tool_exit_t tool_run_links(const tool_args_t *args)
 {
     static const print_column_t columns[] = {
-        {"ADDRESS", "address", false},    {"UID", "uid", false},
-        {"STATE", "state", false},        {"STALLED", "is_stalled", false},
-        {"RTT us", "rtt_us", true},       {"OUT msgs", "messages_out", true},
-        {"OUT bytes", "bytes_out", true}, {"IN msgs", "messages_in", true},
-        {"IN bytes", "bytes_in", true},   {"QUEUED", "queue_bytes", true},
-        {"SESSIONS", "sessions", true},   {"DROPPED", "queue_full", true},
+        {"ADDRESS", "address", false},       {"UID", "uid", false},
+        {"STATE", "state", false},           {"STALLED", "is_stalled", false},
+        {"RTT us", "rtt_us", true},          {"OUT msgs", "messages_out", true},
+        {"OUT bytes", "bytes_out", true},    {"IN msgs", "messages_in", true},
+        {"IN bytes", "bytes_in", true},      {"QUEUED", "queue_bytes", true},
+        {"SESSIONS", "sessions", true},      {"DROPPED", "queue_full", true},
+        {"REFUSED BY", "refused_by", false}, {"REASON", "reason", false},
     };
     return query_rows(args, tool_request("links"), "links", columns, TRP_ARRAY_LEN(columns));
 }
@@ -68,6 +71,7 @@ static cJSON *query_with_limit(const tool_args_t *args, const char *op, uint32_t
     cJSON *request = tool_request(op);
     if (request != NULL) {
         cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "limit", fallback));
+        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     }
     return request;
 }
@@ -96,25 +100,42 @@ tool_exit_t tool_run_tree(const tool_args_t *args)
                       TRP_ARRAY_LEN(columns));
 }
 
-/* ---- one object -------------------------------------------------------------------------------- */
-
-/* Prints the fields of an object, one a line. */
-static void query_print_fields(const cJSON *object)
+tool_exit_t tool_run_sessions(const tool_args_t *args)
 {
-    for (const cJSON *item = object->child; item != NULL; item = item->next) {
-        char *cell = print_cell(object, item->string);
-        if (strcmp(item->string, "ok") != 0 && !cJSON_IsObject(item)) {
-            printf("%-18s %s\n", item->string, cell != NULL ? cell : "");
-        }
-        free(cell);
+    static const print_column_t columns[] = {
+        {"CLIENT", "client", false},
+        {"LISTENER", "listener", false},
+        {"ACTOR", "actor", false},
+        {"AGE ms", "age_ms", true},
+        {"IN frames", "frames_in", true},
+        {"OUT frames", "frames_out", true},
+        {"IN bytes", "bytes_in", true},
+        {"OUT bytes", "bytes_out", true},
+        {"WAITING", "waiting", true},
+        {"DROPPED frames", "dropped", false},
+        {"IN frames/s", "frames_in_per_s", true},
+        {"OUT frames/s", "frames_out_per_s", true},
+    };
+    const uint32_t rates_ms = tool_flag_number(args, "rates", 0);
+    const size_t len = TRP_ARRAY_LEN(columns) - (rates_ms > 0 ? 0 : 2);
+    tool_args_t patient = *args;
+    patient.timeout_ms += rates_ms;
+    cJSON *request = query_with_limit(args, "sessions", QUERY_SESSIONS_LIMIT);
+    if (request != NULL && rates_ms > 0) {
+        cJSON_AddNumberToObject(request, "wait_ms", rates_ms);
     }
+    if (request != NULL && args->len > 0) {
+        cJSON_AddStringToObject(request, "target", args->items[0]);
+    }
+    return query_rows(&patient, request, "sessions", columns, len);
 }
 
-static tool_exit_t query_object(const tool_args_t *args, const char *op,
-                                void (*print)(const cJSON *reply))
+/* ---- one object -------------------------------------------------------------------------------- */
+
+tool_exit_t tool_run_info(const tool_args_t *args)
 {
     cJSON *reply = NULL;
-    tool_exit_t code = tool_call(args, tool_request(op), &reply);
+    tool_exit_t code = tool_call(args, tool_request("info"), &reply);
     if (code != TOOL_OK) {
         return code;
     }
@@ -122,59 +143,10 @@ static tool_exit_t query_object(const tool_args_t *args, const char *op,
     if (args->is_json) {
         print_json(reply);
     } else {
-        print(reply);
+        print_fields(reply);
     }
     cJSON_Delete(reply);
     return TOOL_OK;
-}
-
-tool_exit_t tool_run_info(const tool_args_t *args)
-{
-    return query_object(args, "info", query_print_fields);
-}
-
-/* ---- statistics -------------------------------------------------------------------------------- */
-
-static double query_number(const cJSON *object, const char *key)
-{
-    const cJSON *item = cJSON_GetObjectItemCaseSensitive(object, key);
-    return cJSON_IsNumber(item) ? item->valuedouble : 0;
-}
-
-static void query_print_flow(const cJSON *reply, const char *key)
-{
-    static const char *const parts[] = {"made", "received", "taken", "handed_over", "in_flight"};
-    const cJSON *flow = cJSON_GetObjectItemCaseSensitive(reply, key);
-    const cJSON *dropped = cJSON_GetObjectItemCaseSensitive(flow, "dropped");
-    double lost = 0;
-    printf("%s messages\n", key);
-    for (size_t i = 0; i < TRP_ARRAY_LEN(parts); i++) {
-        printf("  %-24s %16.0f\n", parts[i], query_number(flow, parts[i]));
-    }
-    for (const cJSON *item = dropped != NULL ? dropped->child : NULL; item != NULL;
-         item = item->next) {
-        lost += item->valuedouble;
-        if (item->valuedouble > 0) {
-            printf("  dropped: %-15s %16.0f\n", item->string, item->valuedouble);
-        }
-    }
-    double in = query_number(flow, "made") + query_number(flow, "received");
-    double out = query_number(flow, "taken") + query_number(flow, "handed_over") + lost +
-                 query_number(flow, "in_flight");
-    printf("  %-24s %16.0f\n  made + received = taken + handed over + dropped + in flight: %s\n",
-           "dropped", lost, in == out ? "holds" : "moving");
-}
-
-static void query_print_stats(const cJSON *reply)
-{
-    query_print_flow(reply, "user");
-    query_print_flow(reply, "system");
-    query_print_fields(reply);
-}
-
-tool_exit_t tool_run_stats(const tool_args_t *args)
-{
-    return query_object(args, "stats", query_print_stats);
 }
 
 /* ---- ping -------------------------------------------------------------------------------------- */
@@ -185,58 +157,91 @@ static void query_rest(void)
     nanosleep(&rest, NULL);
 }
 
-/* One ping, without a word when nobody is there. */
-static tool_exit_t query_ping_once(const tool_args_t *args, cJSON **ret_reply)
+static cJSON *query_ping_request(const tool_args_t *args)
 {
-    tool_client_t client;
-    *ret_reply = NULL;
     cJSON *request = tool_request("ping");
-    if (request == NULL) {
-        return TOOL_FAILED;
+    if (request != NULL) {
+        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
     }
-    cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
-    if (args->len > 0) {
+    if (request != NULL && args->len > 0) {
         tool_request_add(request, "node", args->items[0], strlen(args->items[0]));
     }
-    tool_exit_t code = tool_client_open(&client, args);
-    if (code != TOOL_OK) {
-        cJSON_Delete(request);
-        return code;
+    return request;
+}
+
+static bool query_is(const cJSON *answer, const char *key, const char *value)
+{
+    const cJSON *item = cJSON_GetObjectItemCaseSensitive(answer, key);
+    return cJSON_IsString(item) && strcmp(item->valuestring, value) == 0;
+}
+
+/* The exit code of an answer; a refusal is put into words unless its code is hushed. */
+static tool_exit_t query_judge_ping(const cJSON *answer, uint32_t hushed)
+{
+    bool is_missing = query_is(answer, "error", "TROUPE_ENODE");
+    bool is_late = query_is(answer, "error", "TROUPE_ETIMEOUT");
+    if (is_missing && (hushed & QUERY_HUSH(TOOL_UNREACHABLE)) != 0) {
+        return TOOL_UNREACHABLE;
     }
-    code = tool_client_send(&client, request) ? TOOL_OK : TOOL_UNREACHABLE;
+    return is_late && (hushed & QUERY_HUSH(TOOL_TIMEOUT)) != 0 ? TOOL_TIMEOUT
+                                                               : tool_client_judge(answer);
+}
+
+/* One ping. Nothing is said of the exit codes in `hushed`; with UNREACHABLE among them that is the code for a
+ * missing member, too. */
+static tool_exit_t query_ping_once(const tool_args_t *args, uint32_t hushed, cJSON **ret_answer)
+{
+    tool_client_t client;
+    cJSON *request = query_ping_request(args);
+    *ret_answer = NULL;
+    if (request == NULL) {
+        tool_complain("out of memory");
+        return TOOL_FAILED;
+    }
+    tool_exit_t code = tool_client_open(&client, args);
     if (code == TOOL_OK) {
-        code = tool_client_receive(&client, args->timeout_ms, ret_reply);
+        code = tool_client_send(&client, request);
+    } else {
+        cJSON_Delete(request);
+    }
+    if (code == TOOL_OK) {
+        code = tool_client_take(&client, tool_client_deadline(args->timeout_ms), ret_answer);
+    }
+    if (code == TOOL_OK) {
+        code = query_judge_ping(*ret_answer, hushed);
+    } else if ((hushed & QUERY_HUSH(code)) == 0) {
+        tool_client_complain(&client);
     }
     tool_client_close(&client);
     return code;
 }
 
-static bool query_is_up(const cJSON *reply)
-{
-    const cJSON *state = cJSON_GetObjectItemCaseSensitive(reply, "state");
-    return cJSON_IsString(state) && strcmp(state->valuestring, "up") == 0;
-}
-
-/* Pings until the node is up. */
-static tool_exit_t query_ping_until_up(const tool_args_t *args, cJSON **ret_reply)
+/* Pings until the node, or the member, is up. The last pings have little time left: when they are not answered,
+ * what was seen before is the reason. */
+static tool_exit_t query_ping_until_up(const tool_args_t *args, cJSON **ret_answer)
 {
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
+    tool_args_t left = *args;
+    bool was_there = false;
     for (;;) {
-        tool_exit_t code = query_ping_once(args, ret_reply);
-        if (code == TOOL_OK && query_is_up(*ret_reply)) {
+        uint64_t now = trp_clock_now();
+        bool is_last = now >= deadline;
+        uint32_t hushed = (is_last ? 0 : QUERY_HUSH(TOOL_UNREACHABLE)) |
+                          (was_there ? QUERY_HUSH(TOOL_TIMEOUT) : 0);
+        left.timeout_ms = is_last ? 1 : trp_clock_left_ms(deadline);
+        tool_exit_t code = query_ping_once(&left, hushed, ret_answer);
+        if (code == TOOL_OK && query_is(*ret_answer, "state", "up")) {
             return TOOL_OK;
         }
-        bool is_over = trp_clock_now() >= deadline;
-        if (is_over || (code != TOOL_OK && code != TOOL_UNREACHABLE)) {
-            bool is_there = code == TOOL_OK;
-            cJSON_Delete(*ret_reply);
-            *ret_reply = NULL;
-            if (is_there) {
-                tool_complain("the node is there, but not up");
-            }
-            return is_there ? TOOL_TIMEOUT : code;
+        was_there = code == TOOL_OK || (code == TOOL_TIMEOUT && was_there);
+        if (was_there && (is_last || code == TOOL_TIMEOUT)) {
+            tool_complain("the node is there, but not up");
+            return TOOL_TIMEOUT;
         }
-        cJSON_Delete(*ret_reply);
+        if (is_last || (code != TOOL_OK && code != TOOL_UNREACHABLE)) {
+            return code;
+        }
+        cJSON_Delete(*ret_answer);
         query_rest();
     }
 }
@@ -251,9 +256,10 @@ static void query_print_ping(const tool_args_t *args, const cJSON *reply, uint64
         printf("{\"node\":\"%s\",\"state\":\"%s\",\"rtt_us\":%.1f}\n", node != NULL ? node : "",
                state != NULL ? state : "", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
     } else {
-        printf("%s %s in %.1f us\n", node != NULL ? node : "", state != NULL ? state : "",
-               cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
+        printf("%s %s in %.1f us\n", node != NULL && node[0] != '\0' ? node : "node",
+               state != NULL ? state : "", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
     }
+    fflush(stdout); /* There may be more to come. */
     free(node);
     free(state);
 }
@@ -263,18 +269,17 @@ tool_exit_t tool_run_ping(const tool_args_t *args)
     uint32_t count = tool_flag_number(args, "count", 1);
     bool until_up = tool_flag(args, "up") != NULL;
     for (uint32_t i = 0; i < count; i++) {
-        cJSON *reply = NULL;
+        cJSON *answer = NULL;
         uint64_t begin = trp_clock_now();
         tool_exit_t code =
-            until_up ? query_ping_until_up(args, &reply) : query_ping_once(args, &reply);
-        if (code == TOOL_UNREACHABLE) {
-            tool_client_complain(args);
+            until_up ? query_ping_until_up(args, &answer) : query_ping_once(args, 0, &answer);
+        if (code == TOOL_OK) {
+            query_print_ping(args, answer, trp_clock_now() - begin);
         }
-        if (code != TOOL_OK) {
-            return code;
+        cJSON_Delete(answer);
+        if (code != TOOL_OK || ferror(stdout)) {
+            return code != TOOL_OK ? code : TOOL_FAILED;
         }
-        query_print_ping(args, reply, trp_clock_now() - begin);
-        cJSON_Delete(reply);
     }
     return TOOL_OK;
 }

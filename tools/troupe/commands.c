@@ -3,6 +3,7 @@
 
 /* The table of commands: what they are called, what they take, what they say of themselves. */
 
+#include "place.h"
 #include "tool.h"
 
 static const tool_flag_t tool_no_flags[] = {{TOOL_FLAG_END, "", "", ""}};
@@ -31,22 +32,35 @@ static const tool_flag_t tool_topics_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+static const tool_flag_t tool_stats_flags[] = {
+    {TOOL_FLAG_MS, "rates", "MS", "look for so long, and tell what clients' sides do in a second"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_sessions_flags[] = {
+    {TOOL_FLAG_NUMBER, "limit", "N", "at most so many, the busiest first (100)"},
+    {TOOL_FLAG_MS, "rates", "MS", "look for so long, and tell what each does in a second"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
 static const tool_flag_t tool_tree_flags[] = {
     {TOOL_FLAG_NUMBER, "limit", "N", "at most so many actors (10,000)"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_pub_flags[] = {
+    {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_TEXT, "type", "NAME", "message type (text)"},
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
-    {TOOL_FLAG_NUMBER, "wait", "MS", "wait so long for somebody to subscribe"},
+    {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
 static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "subscribe as a member of this group"},
     {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
+    {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
     {TOOL_FLAG_END, "", "", ""},
@@ -72,6 +86,38 @@ static const tool_flag_t tool_leave_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+static const tool_flag_t tool_services_flags[] = {
+    TOOL_PLACE_FLAGS,
+    {TOOL_FLAG_TEXT, "servant", "ACTOR", "the contract as this servant has it"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_call_flags[] = {
+    {TOOL_FLAG_MANY, "header", "NAME=VALUE", "goes with the call; may be given often"},
+    {TOOL_FLAG_TEXT, "key", "KEY", "the instance that has this key"},
+    {TOOL_FLAG_TEXT, "as", "PRINCIPAL", "who calls, for methods with a permission"},
+    {TOOL_FLAG_TEXT, "servant", "ACTOR", "this one, not any that serves it"},
+    {TOOL_FLAG_NUMBER, "count", "N", "end a stream after so many replies"},
+    TOOL_PLACE_FLAGS,
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+static const tool_flag_t tool_dump_flags[] = {
+    {TOOL_FLAG_BOOL, "off", "", "no longer"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
+#define TOOL_CALL_HELP                                                                             \
+    "MESSAGE is JSON, with members as the contract names them; -: from standard input. The "       \
+    "reply\n"                                                                                      \
+    "is printed as JSON, each of a stream on a line of its own. `troupe services SERVICE` shows\n" \
+    "the contract. --timeout is how long an answer may take, or each reply of a stream.\n\n"       \
+    "    troupe call bank.teller.open '{\"owner\": \"Ann\"}'\n\n"                                  \
+    "When the call fails the exit code is 1, when MESSAGE is not what the contract says 2. With\n" \
+    "--json each answer is a line, {\"reply\": ...} or {\"error\": ..., \"text\": ...}, of "       \
+    "declared\n"                                                                                   \
+    "errors with \"raised\" and \"data\".\n"
+
 #define TOOL_MESSAGE_HELP                                                                          \
     "ACTOR is a path (/user/chat), an address (troupe://name@host:port/user/chat) or a\n"          \
     "reference (#uid.id). BODY is the message's bytes; without it, or when it is -, they are\n"    \
@@ -80,9 +126,9 @@ static const tool_flag_t tool_leave_flags[] = {
 const tool_command_t tool_commands[] = {
     {"node", "", "run a node until SIGTERM or SIGINT",
      "Options come from defaults, then the file, then TROUPE_* variables, then flags; the later\n"
-     "ones win. SIGTERM or SIGINT leaves the cluster and stops; a second one ends at once.\n"
-     "SIGHUP opens the log file anew. Exit codes: 0 stopped as asked, 1 failed, 2 configuration\n"
-     "not valid, 4 not up in time, 5 refused by the cluster, 6 downed.\n",
+     "ones win. SIGTERM or SIGINT leaves the cluster and stops; a second one, a second or more\n"
+     "later, ends at once. SIGHUP opens the log file anew. Exit codes: 0 stopped as asked,\n"
+     "1 failed, 2 configuration not valid, 4 not up in time, 5 refused by the cluster, 6 downed.\n",
      0, 0, tool_node_flags, true, true, tool_run_node},
     {"config", "", "show the options in force and where they come from", 0, 0, 0, tool_config_flags,
      true, true, tool_run_config},
@@ -93,8 +139,11 @@ const tool_command_t tool_commands[] = {
      tool_run_links},
     {"topics", "", "topics that have subscribers", 0, 0, 0, tool_topics_flags, false, false,
      tool_run_topics},
-    {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_no_flags, false, false,
+    {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, false, false,
      tool_run_stats},
+    {"sessions", "[LISTENER]", "clients of the node's gateways",
+     "LISTENER is its address, as `troupe stats` shows it.\n", 0, 1, tool_sessions_flags, false,
+     false, tool_run_sessions},
     {"tree", "", "the actors of the node", 0, 0, 0, tool_tree_flags, false, false, tool_run_tree},
     {"ping", "[MEMBER]", "is the node there; how far away is a member", 0, 0, 1, tool_ping_flags,
      false, false, tool_run_ping},
@@ -103,12 +152,21 @@ const tool_command_t tool_commands[] = {
      "input. With --confirm the exit code is 1 when nobody took it.\n",
      1, 2, tool_pub_flags, false, false, tool_run_pub},
     {"sub", "TOPIC", "subscribe and print what comes",
-     "Ends after --count messages, when none came for --timeout, or by SIGINT.\n", 1, 1,
-     tool_sub_flags, false, false, tool_run_sub},
+     "Ends after --count messages, or by SIGINT; with --count or --timeout also when none came\n"
+     "for so long, with exit code 4.\n",
+     1, 1, tool_sub_flags, false, false, tool_run_sub},
     {"tell", "ACTOR [BODY]", "send a message to an actor", TOOL_MESSAGE_HELP, 1, 2, tool_tell_flags,
      false, false, tool_run_tell},
     {"ask", "ACTOR [BODY]", "send a message to an actor and print its answer", TOOL_MESSAGE_HELP, 1,
      2, tool_tell_flags, false, false, tool_run_ask},
+    {"services", "[SERVICE]", "who serves what in the cluster; a service's contract",
+     "With SERVICE its contract: methods, and the messages that they take and give.\n", 0, 1,
+     tool_services_flags, false, false, tool_run_services},
+    {"call", "SERVICE.METHOD [MESSAGE]", "call a method of a service", TOOL_CALL_HELP, 1, 2,
+     tool_call_flags, false, false, tool_run_call},
+    {"dump", "[SERVICE]", "write calls and answers to the node's log, in plain text",
+     "Of what this node serves, and of what it calls: of SERVICE, or of all.\n", 0, 1,
+     tool_dump_flags, false, false, tool_run_dump},
     {"leave", "", "let the node, or another member, leave the cluster", 0, 0, 0, tool_leave_flags,
      false, false, tool_run_leave},
     {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,

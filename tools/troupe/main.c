@@ -3,10 +3,13 @@
 
 /* `troupe`: finds the command and runs it. */
 
+#include <errno.h>
+#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include <troupe/version.h>
 
@@ -76,28 +79,57 @@ static tool_exit_t main_run(const tool_command_t *command, int argc, char **argv
     return code;
 }
 
+static tool_exit_t main_help(const char *name)
+{
+    char flag[] = "--help";
+    char *argv[] = {flag};
+    if (name == NULL) {
+        tool_help_all();
+        return TOOL_OK;
+    }
+    const tool_command_t *command = main_find(name);
+    return command != NULL ? main_run(command, 1, argv) : main_unknown(name);
+}
+
+/* Whoever starts us may have closed the standard descriptors: a socket that gets one of their numbers would take our
+ * output and our log. What is opened in their place can't be used, so that it is an error as before. */
+static void main_keep_standard(void)
+{
+    for (int fd = STDIN_FILENO; fd <= STDERR_FILENO; fd++) {
+        if (fcntl(fd, F_GETFD) < 0) {
+            (void)!open("/dev/null", fd == STDIN_FILENO ? O_WRONLY : O_RDONLY);
+        }
+    }
+}
+
+/* Output that was lost is a failure; whoever closed the pipe need not be told. */
+static tool_exit_t main_finish(tool_exit_t code)
+{
+    bool is_written = ferror(stdout) == 0;
+    if (fflush(stdout) != 0) {
+        is_written = false;
+        if (errno != EPIPE) {
+            tool_complain("standard output can't be written: %s", trp_text_of_errno(errno));
+        }
+    }
+    return is_written || code != TOOL_OK ? code : TOOL_FAILED;
+}
+
 int main(int argc, char **argv)
 {
+    main_keep_standard();
     /* A pipe that is closed early is an error of write, not the end of the process. */
     signal(SIGPIPE, SIG_IGN);
     if (argc < 2) {
         tool_help_all();
         return TOOL_USAGE;
     }
-    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "help") == 0) {
-        const tool_command_t *command = argc > 2 ? main_find(argv[2]) : NULL;
-        if (command != NULL) {
-            tool_help(command);
-        } else {
-            tool_help_all();
-        }
-        return TOOL_OK;
+    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "-h") == 0 ||
+        strcmp(argv[1], "help") == 0) {
+        return (int)main_finish(main_help(argc > 2 ? argv[2] : NULL));
     }
     const char *name = strcmp(argv[1], "--version") == 0 ? "version" : argv[1];
     const tool_command_t *command = main_find(name);
     tool_exit_t code = command != NULL ? main_run(command, argc - 2, argv + 2) : main_unknown(name);
-    if (fflush(stdout) != 0 && code == TOOL_OK) {
-        code = TOOL_FAILED;
-    }
-    return (int)code;
+    return (int)main_finish(code);
 }

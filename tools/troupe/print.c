@@ -75,11 +75,17 @@ static char *print_from_hex(const char *hex)
 
 /* ---- cells ------------------------------------------------------------------------------------- */
 
+#define PRINT_NUMBER_SIZE 32 /* Room for one that has no fraction, and what is between. */
+
+/* The texts of an array, or the names and numbers of an object. */
 static char *print_list(const cJSON *list)
 {
     size_t room = 1;
     for (const cJSON *item = list->child; item != NULL; item = item->next) {
         room += cJSON_IsString(item) ? strlen(item->valuestring) + 1 : 0;
+        room += cJSON_IsNumber(item) && item->string != NULL
+                    ? strlen(item->string) + PRINT_NUMBER_SIZE
+                    : 0;
     }
     char *joined = malloc(room);
     if (joined == NULL) {
@@ -90,6 +96,9 @@ static char *print_list(const cJSON *list)
         if (cJSON_IsString(item)) {
             used += (size_t)snprintf(joined + used, room - used, "%s%s", used > 0 ? "," : "",
                                      item->valuestring);
+        } else if (cJSON_IsNumber(item) && item->string != NULL) {
+            used += (size_t)snprintf(joined + used, room - used, "%s%s: %.0f", used > 0 ? ", " : "",
+                                     item->string, item->valuedouble);
         }
     }
     joined[used] = '\0';
@@ -111,10 +120,21 @@ char *print_cell(const cJSON *row, const char *key)
     if (cJSON_IsBool(item)) {
         return strdup(cJSON_IsTrue(item) ? "yes" : "no");
     }
-    if (cJSON_IsArray(item)) {
+    if (cJSON_IsArray(item) || cJSON_IsObject(item)) {
         return print_list(item);
     }
     return cJSON_PrintUnformatted(item);
+}
+
+void print_fields(const cJSON *object)
+{
+    for (const cJSON *item = object->child; item != NULL; item = item->next) {
+        char *cell = print_cell(object, item->string);
+        if (strcmp(item->string, "ok") != 0 && !cJSON_IsObject(item)) {
+            printf("%-18s %s\n", item->string, cell != NULL ? cell : "");
+        }
+        free(cell);
+    }
 }
 
 void print_raw(const cJSON *row, const char *key)

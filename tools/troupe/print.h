@@ -25,8 +25,11 @@ void print_table(const cJSON *rows, const print_column_t *columns, size_t len);
 void print_json(const cJSON *value);
 
 /* The field as text fit for a terminal: control bytes escaped, hexadecimal ones as \xHH, arrays with
- * commas, truth as yes or no. To free. */
+ * commas, and so the numbers of objects with their names, truth as yes or no. To free. */
 char *print_cell(const cJSON *row, const char *key);
+
+/* Prints the fields of an object that are no objects themselves, one a line. */
+void print_fields(const cJSON *object);
 
 /* Writes the field's bytes as they are. */
 void print_raw(const cJSON *row, const char *key);

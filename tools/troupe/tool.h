@@ -29,6 +29,8 @@ typedef enum tool_flag_kind {
     TOOL_FLAG_BOOL,
     TOOL_FLAG_TEXT,
     TOOL_FLAG_NUMBER,
+    TOOL_FLAG_MS,   /* A number: a time that a node may be asked for. */
+    TOOL_FLAG_MANY, /* Text that may be given several times: in `options`. */
 } tool_flag_kind_t;
 
 typedef struct tool_flag {
@@ -49,7 +51,9 @@ typedef struct tool_args {
     bool is_json;
     const char *socket; /* NULL: the default. */
     uint32_t timeout_ms;
-    const char **options; /* Of `troupe node`: flags with a dot in them, "key=value". */
+    bool is_timed; /* --timeout was given. */
+    /* Values of a flag that may be given often; of `troupe node` flags with a dot in them, "key=value". */
+    const char **options;
     size_t options_len;
 } tool_args_t;
 
@@ -100,11 +104,15 @@ tool_exit_t tool_run_members(const tool_args_t *args);
 tool_exit_t tool_run_links(const tool_args_t *args);
 tool_exit_t tool_run_topics(const tool_args_t *args);
 tool_exit_t tool_run_stats(const tool_args_t *args);
+tool_exit_t tool_run_sessions(const tool_args_t *args);
 tool_exit_t tool_run_tree(const tool_args_t *args);
 tool_exit_t tool_run_pub(const tool_args_t *args);
 tool_exit_t tool_run_sub(const tool_args_t *args);
 tool_exit_t tool_run_tell(const tool_args_t *args);
 tool_exit_t tool_run_ask(const tool_args_t *args);
+tool_exit_t tool_run_services(const tool_args_t *args);
+tool_exit_t tool_run_call(const tool_args_t *args);
+tool_exit_t tool_run_dump(const tool_args_t *args);
 tool_exit_t tool_run_leave(const tool_args_t *args);
 tool_exit_t tool_run_down(const tool_args_t *args);
 tool_exit_t tool_run_log(const tool_args_t *args);

@@ -7,10 +7,12 @@
 #include <troupe/node.h>
 
 #include "actor/activation.h"
+#include "actor/here.h"
 #include "base/text.h"
 #include "net/gateway/datagram.h"
 #include "net/gateway/front.h"
 #include "net/gateway/gateway.h"
+#include "net/gateway/hearing.h"
 #include "net/gateway/listener.h"
 #include "net/gateway/listener_actor.h"
 #include "net/gateway/place.h"
@@ -28,11 +30,27 @@ static const char *const end_names[] = {
     [TROUPE_SESSION_FRAME_SLOW] = "frame too slow",
     [TROUPE_SESSION_SLOW] = "reads too slowly",
     [TROUPE_SESSION_IDLE] = "idle",
+    [TROUPE_SESSION_DRAINED] = "drained",
+    [TROUPE_SESSION_UNANSWERED] = "no answer",
+    [TROUPE_SESSION_REPLACED] = "replaced",
 };
 
 const char *troupe_session_end_name(troupe_session_end_t end)
 {
     return (size_t)end < TRP_ARRAY_LEN(end_names) ? end_names[end] : "?";
+}
+
+static const char *const unsent_names[] = {
+    [TROUPE_UNSENT_OVERTAKEN] = "overtaken", [TROUPE_UNSENT_REPLACED] = "replaced",
+    [TROUPE_UNSENT_SLOW] = "slow",           [TROUPE_UNSENT_LOST] = "lost",
+    [TROUPE_UNSENT_LATE] = "late",           [TROUPE_UNSENT_STOPPED] = "stopped",
+};
+
+_Static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");
+
+const char *troupe_unsent_name(troupe_unsent_t reason)
+{
+    return (size_t)reason < TRP_ARRAY_LEN(unsent_names) ? unsent_names[reason] : "?";
 }
 
 /* ---- listeners ------------------------------------------------------------------------------- */
@@ -55,6 +73,7 @@ static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
     }
     args->config.gateway = trp_gateway_of(runtime);
     args->config.runtime = args->config.gateway->runtime;
+    args->config.turnstile = &args->config.gateway->turnstile;
     *ret_spawn = (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
     ret_spawn->name = options->name;
     ret_spawn->args = args;
@@ -65,6 +84,9 @@ static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
 troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t *options,
                            troupe_ref_t *ret_listener)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
     if (self == NULL || ret_listener == NULL) {
@@ -76,8 +98,8 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
                : err;
 }
 
-troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_options_t *options,
-                                troupe_ref_t *ret_listener)
+troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
+                                const trp_hearing_t *hearing, troupe_ref_t *ret_listener)
 {
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
@@ -86,26 +108,25 @@ troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_optio
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
     troupe_err_t err = listen_prepare(runtime, options, &args, &spawn);
+    if (err == TROUPE_OK && hearing != NULL) {
+        args.config.hearing = *hearing;
+    }
     return err == TROUPE_OK
                ? trp_runtime_spawn(runtime, runtime->guardian_user, &trp_gateway_listener_behavior,
                                    &spawn, ret_listener)
                : err;
 }
 
-static void listener_drops(trp_gateway_listener_t *listener, troupe_datagram_drops_t *ret_drops)
+troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_options_t *options,
+                                troupe_ref_t *ret_listener)
 {
-    const trp_gateway_drops_t *drops = &listener->drops;
-    ret_drops->busy = atomic_load_explicit(&drops->busy, memory_order_relaxed);
-    ret_drops->bad = atomic_load_explicit(&drops->bad, memory_order_relaxed);
-    ret_drops->unsent = atomic_load_explicit(&drops->unsent, memory_order_relaxed);
-    ret_drops->truncated = atomic_load_explicit(&drops->truncated, memory_order_relaxed);
-    ret_drops->overrun = atomic_load_explicit(&drops->overrun, memory_order_relaxed);
+    return trp_gateway_listen(node, options, NULL, ret_listener);
 }
 
 troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
                                  troupe_listener_info_t *ret_info)
 {
-    if (node == NULL || ret_info == NULL) {
+    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -113,18 +134,8 @@ troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
     if (listener == NULL) {
         return TROUPE_ENOENT;
     }
-    troupe_listener_info_t info = {
-        .accepted = atomic_load_explicit(&listener->accepted, memory_order_relaxed),
-        .refused = atomic_load_explicit(&listener->refused, memory_order_relaxed),
-        .handshakes_failed =
-            atomic_load_explicit(&listener->handshakes_failed, memory_order_relaxed),
-        .connections = atomic_load_explicit(&listener->connections, memory_order_relaxed),
-    };
-    info.errors = atomic_load_explicit(&listener->errors, memory_order_relaxed);
-    listener_drops(listener, &info.dropped);
-    (void)trp_text_copy(info.address, sizeof(info.address), listener->address);
+    trp_gateway_listener_get(listener, ret_info);
     trp_gateway_listener_unref(&listener);
-    *ret_info = info;
     return TROUPE_OK;
 }
 
@@ -143,13 +154,19 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
     }
     trp_tls_config_t config;
     troupe_err_t err = trp_tls_config_init(options, &config, &text);
-    if (err != TROUPE_OK || !listener->config.has_tls) {
+    if (err != TROUPE_OK || !listener->config.rules.has_tls) {
         text = text != NULL ? text : "the listener has no TLS";
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "listener.options",
-                "listener=%s text=\"%s\"", listener->address, text);
+                "listener=%s text=\"%s\"", listener->source.address, text);
         err = TROUPE_EINVAL;
     } else {
         err = trp_gateway_listener_renew_tls(listener, &config);
+    }
+    /* It has ended meanwhile, and should it restart, that may be without these. Relaxed: if it looked for them before
+     * they were there, it has said that it is closed, and then held tls_mutex. */
+    if (err == TROUPE_OK &&
+        atomic_load_explicit(&listener->source.is_closed, memory_order_relaxed)) {
+        err = TROUPE_ENOENT;
     }
     trp_gateway_listener_unref(&listener);
     return err;
@@ -159,6 +176,9 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
 
 troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t size)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
     if (TRP_UNLIKELY(session == NULL || (body == NULL && size > 0))) {
         return TROUPE_EINVAL;
@@ -166,15 +186,51 @@ troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t 
     if (session->transport->put != NULL) {
         return session->transport->put(session, trp_view_make(body, size));
     }
-    troupe_err_t err = trp_writer_put(session, trp_view_make(body, size));
-    if (err == TROUPE_OK && session->front->current != session) {
+    return trp_writer_leave(session, trp_writer_put(session, trp_view_make(body, size)));
+}
+
+troupe_err_t troupe_session_confirm(troupe_actor_t *self)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (session->transport == &trp_transport_datagram) {
+        trp_datagram_peer_confirm(trp_datagram_peer_of(session));
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_session_shut(troupe_actor_t *self)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session == NULL || session->transport->shut == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (session->is_mute) {
+        return TROUPE_ESTOPPED;
+    }
+    if (session->company != NULL) {
+        session->company->settle(session); /* What its audiences were sent before. */
+    }
+    session->is_mute = true;
+    if (session->front->current != session) {
         trp_front_flush_soon(session);
     }
-    return err;
+    return TROUPE_OK;
 }
 
 troupe_err_t troupe_session_close(troupe_actor_t *self)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     if (trp_gateway_session_of(self) == NULL) {
         return TROUPE_EINVAL;
     }
@@ -182,36 +238,48 @@ troupe_err_t troupe_session_close(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
+/* Of datagrams the door's socket may be bound to all addresses: the client's last one said which it uses. */
+static void session_format_local(trp_gateway_session_t *session, char *ret_text, size_t capacity)
+{
+    if (session->transport != &trp_transport_datagram) {
+        trp_gateway_place_format_own(session->poll.fd, NULL, ret_text, capacity);
+        return;
+    }
+    const trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    const void *host = NULL;
+    if (peer->local_size > 0) {
+        host = peer->local_size == sizeof(peer->local.in)
+                   ? (const void *)&peer->local.in.ipi_spec_dst
+                   : &peer->local.in6.ipi6_addr;
+    }
+    trp_gateway_place_format_own(peer->door == NULL ? -1 : peer->door->poll.fd, host, ret_text,
+                                 capacity);
+}
+
 troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret_info)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || ret_info == NULL) {
+    if (session == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
-    troupe_session_info_t info = {
-        .end = session->end == TROUPE_SESSION_OPEN && (self->flags & TRP_CELL_STOPPING) != 0
-                   ? TROUPE_SESSION_BY_ACTOR
-                   : session->end,
-        .frames_in = session->frames_in,
-        .frames_out = session->frames_out,
-        .bytes_in = session->bytes_in,
-        .bytes_out = session->bytes_out,
-        .waiting_size = session->output.size,
-        .frames_refused = session->frames_refused,
-    };
-    if (session->transport == &trp_transport_datagram) {
-        info.dropped = trp_datagram_peer_of(session)->drops;
-    }
-    trp_gateway_place_format(&session->client, session->client_size, info.client,
+    troupe_session_info_t info = trp_gateway_session_info(session);
+    trp_gateway_place_format(&session->client.any, session->client_size, info.client,
                              sizeof(info.client));
+    session_format_local(session, info.local, sizeof(info.local));
     *ret_info = info;
     return TROUPE_OK;
 }
 
 troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret_info)
 {
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
     const trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || ret_info == NULL) {
+    if (session == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     if (session->tls == NULL) {
@@ -219,4 +287,29 @@ troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret
     }
     trp_tls_get(session->tls, ret_info);
     return TROUPE_OK;
+}
+
+static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_t *attribute,
+                                   void **ret_value)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session == NULL || attribute == NULL) {
+        return TROUPE_EINVAL;
+    }
+    return trp_attributes_get(&session->attributes, &session->front->d->endpoint.pool, attribute,
+                              ret_value);
+}
+
+void *troupe_session_attribute(troupe_actor_t *self, const troupe_attribute_t *attribute,
+                               troupe_err_t *ret_error)
+{
+    void *value = NULL;
+    troupe_err_t err = attribute_find(self, attribute, &value);
+    if (ret_error != NULL) {
+        *ret_error = err;
+    }
+    return value;
 }

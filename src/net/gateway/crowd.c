@@ -19,23 +19,24 @@ typedef struct crowd_key {
 } crowd_key_t;
 
 typedef struct crowd_entry {
+    struct crowd_entry *next; /* Among the spare ones. */
     crowd_key_t key;
     uint32_t count;
 } crowd_entry_t;
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
-static bool crowd_key_of(const struct sockaddr_storage *address, crowd_key_t *ret_key)
+static bool crowd_key_of(const struct sockaddr *address, crowd_key_t *ret_key)
 {
     static const uint8_t mapped[12] = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
     memset(ret_key, 0, sizeof(*ret_key));
-    ret_key->family = address->ss_family;
-    if (address->ss_family == AF_INET) {
+    ret_key->family = address->sa_family;
+    if (address->sa_family == AF_INET) {
         const struct sockaddr_in *in = (const void *)address;
         memcpy(ret_key->bytes, &in->sin_addr, sizeof(in->sin_addr));
         return true;
     }
-    if (address->ss_family != AF_INET6) {
+    if (address->sa_family != AF_INET6) {
         return false;
     }
     const struct sockaddr_in6 *in6 = (const void *)address;
@@ -43,6 +44,9 @@ static bool crowd_key_of(const struct sockaddr_storage *address, crowd_key_t *re
     if (memcmp(bytes, mapped, sizeof(mapped)) == 0) {
         ret_key->family = AF_INET;
         memcpy(ret_key->bytes, bytes + sizeof(mapped), sizeof(struct in_addr));
+    } else if (IN6_IS_ADDR_LINKLOCAL(&in6->sin6_addr)) { /* All of a link have the same network. */
+        ret_key->family = AF_UNSPEC;
+        memcpy(ret_key->bytes, bytes + CROWD_NETWORK_SIZE, CROWD_NETWORK_SIZE);
     } else {
         memcpy(ret_key->bytes, bytes, CROWD_NETWORK_SIZE);
     }
@@ -64,14 +68,34 @@ static bool crowd_is(const void *peer, const void *key)
 
 /* ---- counting -------------------------------------------------------------------------------- */
 
+/* Addresses come and go with their connections: their entries are used again. */
+static crowd_entry_t *crowd_entry_new(trp_crowd_t *crowd, const crowd_key_t *key)
+{
+    crowd_entry_t *entry = crowd->spare;
+    if (entry != NULL) {
+        crowd->spare = entry->next;
+    } else {
+        entry = trp_alloc(sizeof(*entry));
+    }
+    if (entry != NULL) {
+        *entry = (crowd_entry_t){.key = *key};
+    }
+    return entry;
+}
+
+static void crowd_entry_put(trp_crowd_t *crowd, crowd_entry_t *entry)
+{
+    entry->next = crowd->spare;
+    crowd->spare = entry;
+}
+
 static crowd_entry_t *crowd_add(trp_crowd_t *crowd, const crowd_key_t *key, uint64_t hash)
 {
     if (trp_peer_table_reserve(&crowd->table) != TROUPE_OK) {
         return NULL;
     }
-    crowd_entry_t *entry = trp_calloc(1, sizeof(*entry));
+    crowd_entry_t *entry = crowd_entry_new(crowd, key);
     if (entry != NULL) {
-        entry->key = *key;
         trp_peer_table_add(&crowd->table, hash, entry);
     }
     return entry;
@@ -89,7 +113,7 @@ static bool crowd_count(trp_crowd_t *crowd, const crowd_key_t *key)
     return true;
 }
 
-bool trp_crowd_enter(trp_crowd_t *crowd, const struct sockaddr_storage *address)
+bool trp_crowd_enter(trp_crowd_t *crowd, const struct sockaddr *address)
 {
     crowd_key_t key;
     if (crowd->max == 0 || !crowd_key_of(address, &key)) {
@@ -101,7 +125,7 @@ bool trp_crowd_enter(trp_crowd_t *crowd, const struct sockaddr_storage *address)
     return is_in;
 }
 
-void trp_crowd_leave(trp_crowd_t *crowd, const struct sockaddr_storage *address)
+void trp_crowd_leave(trp_crowd_t *crowd, const struct sockaddr *address)
 {
     crowd_key_t key;
     if (crowd->max == 0 || !crowd_key_of(address, &key)) {
@@ -113,7 +137,7 @@ void trp_crowd_leave(trp_crowd_t *crowd, const struct sockaddr_storage *address)
     TRP_ASSERT(entry != NULL && entry->count > 0);
     if (--entry->count == 0) {
         trp_peer_table_remove(&crowd->table, hash, entry);
-        trp_free(entry);
+        crowd_entry_put(crowd, entry);
     }
     pthread_mutex_unlock(&crowd->mutex);
 }
@@ -132,6 +156,11 @@ void trp_crowd_init(trp_crowd_t *crowd, uint32_t max)
 void trp_crowd_fini(trp_crowd_t *crowd)
 {
     TRP_ASSERT(crowd->table.len == 0);
+    while (crowd->spare != NULL) {
+        crowd_entry_t *entry = crowd->spare;
+        crowd->spare = entry->next;
+        trp_free(entry);
+    }
     trp_peer_table_fini(&crowd->table);
     (void)pthread_mutex_destroy(&crowd->mutex);
 }

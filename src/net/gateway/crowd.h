@@ -20,6 +20,8 @@
 typedef struct trp_crowd {
     pthread_mutex_t mutex;
     trp_peer_table_t table;
+    struct crowd_entry
+        *spare; /* Of addresses that have gone; as many as there ever were at once. */
     uint64_t seed;
     uint32_t max; /* Connections from an address; 0: any number, and nothing is counted. */
 } trp_crowd_t;
@@ -28,8 +30,8 @@ void trp_crowd_init(trp_crowd_t *crowd, uint32_t max);
 void trp_crowd_fini(trp_crowd_t *crowd);
 
 /* False: the address has as many as it may, or there is no memory to count it. */
-bool trp_crowd_enter(trp_crowd_t *crowd, const struct sockaddr_storage *address);
+bool trp_crowd_enter(trp_crowd_t *crowd, const struct sockaddr *address);
 /* One that had entered. */
-void trp_crowd_leave(trp_crowd_t *crowd, const struct sockaddr_storage *address);
+void trp_crowd_leave(trp_crowd_t *crowd, const struct sockaddr *address);
 
 #endif

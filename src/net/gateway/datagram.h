@@ -19,94 +19,107 @@
 #include <stdint.h>
 
 #include "net/gateway/datagram_kit.h"
+#include "net/gateway/datagram_queue.h"
 #include "net/gateway/front.h"
-#include "net/gateway/listener.h"
 #include "net/gateway/peer_table.h"
 #include "net/gateway/session.h"
+#include "net/gateway/source.h"
 
-#define TRP_DATAGRAM_SIZE_MAX 65507u /* Bytes that an IPv4 datagram of UDP carries. */
-#define TRP_DATAGRAM_RUN_LEN 64u     /* Datagrams that the kernel cuts out of one piece at most. */
-
-/* Counters of the listener that its doors add to once a turn. */
+/* What a door adds to its owner's counters once a turn. */
 typedef struct trp_datagram_tally {
     troupe_datagram_drops_t drops;
     uint64_t refused;
+    uint64_t refused_full; /* Of these, as the next two. */
+    uint64_t refused_address;
+    uint64_t refused_rate;
     uint64_t errors;
 } trp_datagram_tally_t;
 
-typedef struct trp_datagram_door trp_datagram_door_t;
+/* What a door is for, and whose: a listener's, with sessions for all who send, or a connector's, whose socket is
+ * connected and whose only session is there from the beginning. */
+typedef struct trp_datagram_plan {
+    int fd;               /* Its own from then on. */
+    trp_source_t *source; /* Borrowed; the door takes a reference. What follows lives as long. */
+    /* Whether somebody new may come in from there; counts who may not. NULL: nobody may. */
+    bool (*admits)(trp_datagram_door_t *door, const struct sockaddr *address, socklen_t size);
+    /* It did not after all. */
+    void (*dismiss)(trp_datagram_door_t *door, const struct sockaddr *address);
+    uint32_t amplification_max;        /* Of who was let in; TROUPE_AMPLIFICATION_ANY. */
+    bool is_exact;                     /* It must be known who has been silent for longest. */
+    _Atomic uint64_t *refused_address; /* These two may be NULL where nobody comes in. */
+    _Atomic uint64_t *refused_rate;
+    _Atomic uint64_t *accepted;
+    _Atomic uint64_t *errors;
+    trp_gateway_drops_t *drops;
+    /* The other side's machine says that nobody is there. Only a connected socket is told. */
+    void (*refused)(trp_datagram_door_t *door);
+} trp_datagram_plan_t;
 
-typedef struct trp_datagram_peer {
+struct trp_datagram_peer {
     trp_gateway_session_t session; /* First. Its output counts bytes, and holds none. */
     trp_datagram_door_t *door;     /* NULL: it is gone. */
-    uint64_t hash;
-    uint64_t seen;       /* When it became the youngest of the door's list. */
-    uint32_t runs_len;   /* In the door's queue. */
-    uint32_t cut_max;    /* Datagrams that the kernel can't cut for this peer are larger. */
-    bool is_open;        /* In the door's table and list. */
-    uint16_t local_size; /* 0: the kernel chooses where answers come from. */
-    troupe_datagram_drops_t drops;
+    uint32_t runs_len;             /* In the door's queue. */
+    uint32_t cut_max;           /* Datagrams that the kernel can't cut for this peer are larger. */
+    bool is_open;               /* In the door's table and list. */
+    bool was_asked;             /* At the last look: see datagram_beat.c. */
+    uint16_t local_size;        /* 0: the kernel chooses where answers come from. */
     trp_datagram_local_t local; /* The address of this machine that the client talks to. */
-} trp_datagram_peer_t;
-
-typedef struct trp_datagram_piece {
-    struct trp_datagram_piece *next;
-    uint32_t end;
-    uint32_t runs_len;
-    uint8_t data[];
-} trp_datagram_piece_t;
-
-/* Datagrams of one size, but for a shorter last one, that lie in a row: the kernel cuts at equal
- * distances. */
-typedef struct trp_datagram_run {
-    struct trp_datagram_run *next;
-    trp_datagram_peer_t *peer;
-    trp_datagram_piece_t *piece;
-    const uint8_t *data;
-    uint32_t size;
-    uint32_t cut; /* Bytes of a datagram. */
-    uint32_t len;
-    uint32_t room; /* Further datagrams of `cut` bytes that it takes; a shorter one is the last. */
-} trp_datagram_run_t;
+};
 
 struct trp_datagram_door {
+    trp_entrance_t entrance;
     trp_poll_t poll;
     trp_front_t *front;
-    trp_gateway_listener_t *listener; /* Reference. */
-    uint64_t id;                      /* Of its actor. */
-    uint32_t events;                  /* That the dispatcher waits for. */
-    bool can_cut;                     /* The kernel cuts runs (UDP_SEGMENT). */
-    bool is_reading;                  /* Output leaves at the end of the batch. */
-    bool is_full;                     /* The socket takes no more. */
-    bool is_resting;                  /* Until `rest`: there is no memory to go on. */
-    uint32_t delays;  /* Turns that the output has waited for others to add to it. */
-    uint32_t overrun; /* Of the socket, as last told. */
+    trp_datagram_plan_t plan;
+    uint64_t id;       /* Of its actor. */
+    uint32_t events;   /* That the dispatcher waits for. */
+    bool can_cut;      /* The kernel cuts runs (UDP_SEGMENT). */
+    bool is_reading;   /* Output leaves at the end of the batch. */
+    bool is_full;      /* The socket takes no more. */
+    bool is_resting;   /* Until `rest`: there is no memory to go on. */
+    uint32_t delays;   /* Turns that the output has waited for others to add to it. */
+    uint32_t refusals; /* In a row that the kernel had no memory for the first datagram. */
+    uint32_t overrun;  /* Of the socket, as last told. */
     trp_alarm_t rest;
-    trp_alarm_t idle;              /* For the oldest of `open`. */
-    uint64_t idle_ns;              /* A session may be silent for so long. */
-    uint64_t slack_ns;             /* By so much a peer may be out of order in `open`. */
-    trp_list_t open;               /* Peers, the longest silent first. */
-    trp_list_t leaving;            /* Peers whose session has ended. */
-    trp_datagram_peer_t *current;  /* Whose datagrams are being handled. */
-    trp_datagram_peer_t *last;     /* Whose were, before; NULL. */
-    trp_peer_table_t peers;        /* By address. */
-    uint64_t seed;                 /* Of their hashes. */
-    trp_datagram_run_t *run_first; /* The queue. */
-    trp_datagram_run_t *run_last;
-    uint32_t runs_len;
-    trp_datagram_piece_t *piece_first;
-    trp_datagram_piece_t *piece_last;
+    trp_alarm_t idle;    /* For the oldest of `open`. */
+    uint64_t idle_ns;    /* A session may be silent for so long; TRP_CLOCK_NEVER: for ever. */
+    uint64_t closing_ns; /* What comes until then is taken of those who are known; 0: it is open. */
+    uint64_t slack_ns;   /* By so much a peer may be out of order in `open`. */
+    trp_list_t open;     /* Peers, the longest silent first. */
+    trp_list_t leaving;  /* Peers whose session has ended. */
+    trp_datagram_peer_t *current; /* Whose datagrams are being handled. */
+    trp_datagram_peer_t *last;    /* Whose were, before; NULL. */
+    trp_peer_table_t peers;       /* By address. */
+    uint64_t seed;                /* Of their hashes. */
+    uint64_t credit;              /* Earned by what is being handled: datagram_credit.h. */
+    trp_list_t unconfirmed;       /* Peers that were let in, the longest ago first. */
+    uint32_t unconfirmed_len;
+    trp_datagram_queue_t queue;
+    trp_list_t aside;  /* Peers for which something waits until the queue is empty. */
+    size_t aside_size; /* Bytes of that. */
+    trp_node_link_t laggard_link;
+    uint8_t laggard_rank;       /* See laggards.h; 0: the socket takes all. */
     trp_outbox_t outbox;        /* Asks for a flush. */
     trp_datagram_tally_t tally; /* Since the last turn. */
 };
 
 /* ---- the door (datagram_door.c) ---------------------------------------------------------------- */
 
+/* Zeroed memory becomes the door of that actor, and waits for datagrams. After an error there is none, and the
+ * descriptor is closed. */
+troupe_err_t trp_datagram_door_open(trp_datagram_door_t *door, troupe_actor_t *self,
+                                    const trp_datagram_plan_t *plan);
+/* The sessions have ended before, unless the dispatcher ends without asking anybody. What the socket does not
+ * take at once now is lost. */
+void trp_datagram_door_shut(trp_datagram_door_t *door);
+/* The socket has told of an error. */
+void trp_datagram_door_note(trp_datagram_door_t *door, int error);
+
 /* Brings what the dispatcher waits for in line with the door's state. */
 void trp_datagram_door_watch(trp_datagram_door_t *door);
 /* Lets the door be for a moment. */
 void trp_datagram_door_rest(trp_datagram_door_t *door);
-/* Adds what was counted to the listener's counters. */
+/* Adds what was counted to the owner's counters. */
 void trp_datagram_door_report(trp_datagram_door_t *door);
 /* The door's idle alarm is set if there is anybody. */
 void trp_datagram_door_arm(trp_datagram_door_t *door);
@@ -120,13 +133,22 @@ static inline trp_datagram_peer_t *trp_datagram_peer_of(trp_gateway_session_t *s
     return TRP_CONTAINER_OF(session, trp_datagram_peer_t, session);
 }
 
-/* The peer with an open session at that address; else a new one with its actor. NULL: it is refused. */
+/* The peer with an open session at that address; else a new one with its actor. NULL: it is refused. It gets the
+ * door's credit. */
 trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_door_t *door,
-                                          const trp_datagram_address_t *address, socklen_t size);
+                                          const trp_gateway_address_t *address, socklen_t size);
+/* A new one with its actor, whether there is room or not; nobody is at that address yet. NULL: no memory, or the
+ * door closes. */
+trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_door_t *door,
+                                            const trp_gateway_address_t *address, socklen_t size);
+/* It is where its datagrams come from. Twice is once. */
+void trp_datagram_peer_confirm(trp_datagram_peer_t *peer);
 /* Takes it out of the table: what comes from its address from now on is another session's. */
 void trp_datagram_peer_close(trp_datagram_peer_t *peer);
 /* Frees it unless its actor lives, or something of it is still to be sent. */
 void trp_datagram_peer_release(trp_datagram_peer_t *peer);
+/* Its heartbeat begins, if it has one, and ends when it is closed. (datagram_beat.c) */
+void trp_datagram_peer_beat(trp_datagram_peer_t *peer);
 /* The door goes: open or not, it can send and receive no more. */
 void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
 
@@ -134,11 +156,6 @@ void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
 
 /* Handles what has come, up to the door's share. Outside callbacks. (datagram_read.c) */
 void trp_datagram_read(trp_datagram_door_t *door);
-
-/* A transport's put. (datagram_write.c) */
-troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
-/* The queue's first `len` datagrams of its first run have left, or are lost. (datagram_write.c) */
-void trp_datagram_consume(trp_datagram_door_t *door, uint32_t len, bool is_sent);
 
 /* Gives the kernel what it takes. (datagram_send.c) */
 void trp_datagram_flush(trp_datagram_door_t *door);

@@ -1,16 +1,18 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actor of a datagram door, its descriptor, and the time that silent sessions have. */
+/* A datagram door: its descriptor, its counters, and the time that silent sessions have. */
 
+#include <errno.h>
+#include <poll.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
 #include "base/assert.h"
 #include "base/random.h"
-#include "net/gateway/datagram.h"
 #include "net/gateway/datagram_socket.h"
-#include "net/gateway/door.h"
+#include "net/gateway/datagram_write.h"
+#include "net/gateway/drain.h"
 #include "net/gateway/limits.h"
 
 /* ---- what is waited for ---------------------------------------------------------------------- */
@@ -61,6 +63,7 @@ static void door_on_rest(trp_dispatcher_t *d, trp_alarm_t *alarm)
     door->is_full = false;
     trp_datagram_door_watch(door);
     trp_datagram_flush(door);
+    trp_datagram_door_report(door);
 }
 
 static void door_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
@@ -89,27 +92,47 @@ static void door_add(_Atomic uint64_t *counter, uint64_t count)
 
 void trp_datagram_door_report(trp_datagram_door_t *door)
 {
-    trp_gateway_listener_t *listener = door->listener;
+    const trp_datagram_plan_t *plan = &door->plan;
     const trp_datagram_tally_t *tally = &door->tally;
-    door_add(&listener->refused, tally->refused);
-    door_add(&listener->errors, tally->errors);
-    door_add(&listener->drops.busy, tally->drops.busy);
-    door_add(&listener->drops.bad, tally->drops.bad);
-    door_add(&listener->drops.truncated, tally->drops.truncated);
-    door_add(&listener->drops.overrun, tally->drops.overrun);
-    door_add(&listener->drops.unsent, tally->drops.unsent);
+    door_add(&plan->source->refused, tally->refused);
+    door_add(&plan->source->refused_full, tally->refused_full);
+    door_add(plan->refused_address, tally->refused_address);
+    door_add(plan->refused_rate, tally->refused_rate);
+    door_add(plan->errors, tally->errors);
+    door_add(&plan->drops->busy, tally->drops.busy);
+    door_add(&plan->drops->bad, tally->drops.bad);
+    door_add(&plan->drops->truncated, tally->drops.truncated);
+    door_add(&plan->drops->overrun, tally->drops.overrun);
+    door_add(&plan->drops->hasty, tally->drops.hasty);
+    door_add(&plan->drops->unsent, tally->drops.unsent);
+    door_add(&plan->drops->unconfirmed, tally->drops.unconfirmed);
     door->tally = (trp_datagram_tally_t){.refused = 0};
+}
+
+void trp_datagram_door_note(trp_datagram_door_t *door, int error)
+{
+    door->tally.errors++;
+    if (error == ECONNREFUSED && door->plan.refused != NULL) {
+        door->plan.refused(door);
+    }
 }
 
 /* ---- silence --------------------------------------------------------------------------------- */
 
+/* When the peer's silence has lasted too long, if it is the oldest; TRP_CLOCK_NEVER. */
+static uint64_t door_idle_due(const trp_datagram_door_t *door, const trp_datagram_peer_t *peer)
+{
+    return trp_clock_add(trp_clock_add(peer->session.peer.seen, door->slack_ns), door->idle_ns);
+}
+
 void trp_datagram_door_arm(trp_datagram_door_t *door)
 {
     trp_node_link_t *oldest = trp_list_first(&door->open);
-    if (oldest != NULL && !trp_wheel_is_armed(&door->idle.timer)) {
-        const trp_datagram_peer_t *peer =
-            TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link);
-        trp_alarm_set(door->front->d, &door->idle, peer->seen + door->slack_ns + door->idle_ns);
+    if (oldest != NULL && door->idle_ns != TRP_CLOCK_NEVER &&
+        !trp_wheel_is_armed(&door->idle.timer)) {
+        trp_alarm_set(
+            door->front->d, &door->idle,
+            door_idle_due(door, TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link)));
     }
 }
 
@@ -123,7 +146,7 @@ static void door_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
             return;
         }
         trp_datagram_peer_t *peer = TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link);
-        if (peer->seen + door->slack_ns + door->idle_ns > d->now) {
+        if (door_idle_due(door, peer) > d->now) {
             break;
         }
         trp_datagram_peer_close(peer);
@@ -132,71 +155,101 @@ static void door_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_datagram_door_arm(door);
 }
 
-/* ---- the actor ------------------------------------------------------------------------------- */
+/* ---- draining -------------------------------------------------------------------------------- */
 
-static void door_prepare(trp_datagram_door_t *door, trp_dispatcher_t *d,
-                         const trp_door_args_t *args)
+static bool door_has_unread(const trp_datagram_door_t *door)
 {
-    trp_gateway_listener_t *listener = args->listener;
-    /* Pairs with the same in listener_close: one of the two has it. */
-    int fd = atomic_exchange_explicit(&listener->sockets[args->index], -1, memory_order_acq_rel);
-    door->poll = (trp_poll_t){door_on_event, fd};
-    door->front = trp_front_of(d);
-    door->listener = trp_gateway_listener_ref(listener);
-    door->can_cut = trp_datagram_socket_can_cut(door->poll.fd);
+    struct pollfd poll_fd = {door->poll.fd, POLLIN, 0};
+    return poll(&poll_fd, 1, 0) > 0;
+}
+
+/* What had come is handled, unless it never ends; then the sessions leave. What comes from now on is of
+ * nobody. */
+static void door_on_closing(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_datagram_door_t *door = TRP_CONTAINER_OF(alarm, trp_datagram_door_t, idle);
+    if (d->now < door->closing_ns && door_has_unread(door)) {
+        trp_alarm_set(d, &door->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (at, &door->open) {
+        trp_datagram_peer_close(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+    }
+    bool must_look = false;
+    TRP_LIST_FOREACH (at, &door->leaving) {
+        must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
+    }
+    if (must_look) {
+        trp_alarm_set(d, &door->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+    }
+}
+
+static void door_close_entrance(trp_entrance_t *entrance)
+{
+    trp_datagram_door_t *door = TRP_CONTAINER_OF(entrance, trp_datagram_door_t, entrance);
+    trp_dispatcher_t *d = door->front->d;
+    if (door->closing_ns == 0) {
+        door->closing_ns = d->now + trp_clock_from_ms(TRP_GATEWAY_CLOSING_MS);
+        door->idle.fn = door_on_closing;
+        trp_alarm_set(d, &door->idle, d->now);
+    }
+}
+
+static void door_visit(trp_entrance_t *entrance, trp_session_fn fn, void *context)
+{
+    trp_datagram_door_t *door = TRP_CONTAINER_OF(entrance, trp_datagram_door_t, entrance);
+    TRP_LIST_FOREACH_SAFE (at, &door->open) {
+        fn(TRP_CONTAINER_OF(at, trp_gateway_session_t, link), context);
+    }
+    TRP_LIST_FOREACH_SAFE (at, &door->leaving) {
+        fn(TRP_CONTAINER_OF(at, trp_gateway_session_t, link), context);
+    }
+}
+
+/* ---- life -------------------------------------------------------------------------------------- */
+
+static void door_prepare(trp_datagram_door_t *door, troupe_actor_t *self,
+                         const trp_datagram_plan_t *plan)
+{
+    door->poll = (trp_poll_t){door_on_event, plan->fd};
+    door->id = troupe_self(self).id;
+    door->front = trp_front_of(self->dispatcher);
+    door->plan = *plan;
+    door->can_cut = trp_datagram_socket_can_cut(plan->fd);
     door->outbox.send = trp_datagram_flush_late;
     door->rest.fn = door_on_rest;
     door->idle.fn = door_on_idle;
-    door->idle_ns = trp_clock_from_ms(listener->config.idle_ms);
-    door->slack_ns = door->idle_ns / TRP_GATEWAY_IDLE_SLACK;
+    door->idle_ns = plan->source->rules.patience.idle_ns;
+    door->slack_ns = plan->is_exact ? 0 : door->idle_ns / TRP_GATEWAY_IDLE_SLACK;
     trp_list_init(&door->open);
     trp_list_init(&door->leaving);
+    trp_list_init(&door->aside);
+    trp_list_init(&door->unconfirmed);
 }
 
-static void door_close(trp_datagram_door_t *door)
+troupe_err_t trp_datagram_door_open(trp_datagram_door_t *door, troupe_actor_t *self,
+                                    const trp_datagram_plan_t *plan)
 {
-    if (door->poll.fd >= 0) {
-        (void)close(door->poll.fd);
-    }
-    trp_gateway_listener_unref(&door->listener);
-}
-
-static troupe_err_t door_init(troupe_actor_t *self, void *state, const void *args)
-{
-    trp_datagram_door_t *door = state;
-    const trp_door_args_t *wish = args;
-    door_prepare(door, self->dispatcher, wish);
-    door->id = troupe_self(self).id;
-    troupe_err_t err =
-        door->poll.fd < 0 ? TROUPE_ESTOPPED : trp_random_system(&door->seed, sizeof(door->seed));
+    troupe_err_t err = trp_random_system(&door->seed, sizeof(door->seed));
     if (err != TROUPE_OK) {
-        door_close(door);
+        (void)close(plan->fd);
         return err;
     }
-    atomic_store_explicit(&door->listener->doors[wish->index], door->id, memory_order_release);
+    door_prepare(door, self, plan);
+    (void)trp_source_ref(plan->source);
+    door->entrance =
+        (trp_entrance_t){.source = plan->source, .close = door_close_entrance, .visit = door_visit};
+    trp_list_push_back(&door->front->entrances, &door->entrance.link);
     trp_datagram_door_watch(door);
     return TROUPE_OK;
 }
 
-static troupe_err_t door_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+void trp_datagram_door_shut(trp_datagram_door_t *door)
 {
-    (void)self;
-    (void)state;
-    (void)message;
-    return TROUPE_OK;
-}
-
-/* The sessions have ended before, unless the dispatcher ends without asking anybody: then not even the
- * listener need be there any more, so the door has a reference to it, and its own socket. What that
- * does not take at once now is lost. */
-static void door_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
-{
-    (void)reason;
-    trp_dispatcher_t *d = self->dispatcher;
-    trp_datagram_door_t *door = state;
+    trp_dispatcher_t *d = door->front->d;
     trp_datagram_flush(door);
-    while (door->run_first != NULL) {
-        trp_datagram_consume(door, door->run_first->len, false);
+    while (door->queue.run_first != NULL) {
+        trp_datagram_consume(door, door->queue.run_first->len, false);
     }
     TRP_LIST_FOREACH_SAFE (at, &door->open) {
         trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
@@ -204,8 +257,11 @@ static void door_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     TRP_LIST_FOREACH_SAFE (at, &door->leaving) {
         trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
     }
+    door->is_full = false;
+    trp_datagram_lag(door); /* It has nothing, and goes. */
     trp_datagram_door_report(door);
     trp_peer_table_fini(&door->peers);
+    trp_list_remove(&door->entrance.link);
     if (door->events != 0) {
         trp_dispatcher_poll_remove(d, &door->poll);
     }
@@ -214,14 +270,6 @@ static void door_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     }
     trp_alarm_cancel(d, &door->rest);
     trp_alarm_cancel(d, &door->idle);
-    door_close(door);
+    (void)close(door->poll.fd);
+    trp_source_unref(door->plan.source);
 }
-
-const troupe_behavior_t trp_datagram_door_behavior = {
-    .size = sizeof(troupe_behavior_t),
-    .name = "door",
-    .state_size = sizeof(trp_datagram_door_t),
-    .init = door_init,
-    .receive = door_receive,
-    .stop = door_stop,
-};

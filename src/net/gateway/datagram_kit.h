@@ -11,6 +11,8 @@
 #include <stdint.h>
 #include <sys/socket.h>
 
+#include "net/gateway/place.h"
+
 /* Entries of one recvmmsg. As the kernel puts 64 datagrams together at most, one client can't fill an
  * empty mailbox beyond its mark in one go. */
 #define TRP_DATAGRAM_IN_LEN 16u
@@ -18,12 +20,6 @@
 #define TRP_DATAGRAM_BUFFER_SIZE 65536u
 /* Buffers are not a power of two apart: their first bytes would all fall into one set of the cache. */
 #define TRP_DATAGRAM_BUFFER_STRIDE (TRP_DATAGRAM_BUFFER_SIZE + 192u)
-
-typedef union trp_datagram_address {
-    struct sockaddr any;
-    struct sockaddr_in in;
-    struct sockaddr_in6 in6;
-} trp_datagram_address_t;
 
 /* An address of this machine, as the control message of IP_PKTINFO or IPV6_PKTINFO has it. */
 typedef union trp_datagram_local {
@@ -42,7 +38,7 @@ typedef union trp_datagram_control {
 typedef struct trp_datagram_kit {
     struct mmsghdr in[TRP_DATAGRAM_IN_LEN];
     struct iovec in_buffers[TRP_DATAGRAM_IN_LEN];
-    trp_datagram_address_t in_addresses[TRP_DATAGRAM_IN_LEN];
+    trp_gateway_address_t in_addresses[TRP_DATAGRAM_IN_LEN];
     trp_datagram_control_t in_controls[TRP_DATAGRAM_IN_LEN];
     struct mmsghdr out[TRP_DATAGRAM_OUT_LEN];
     struct iovec out_pieces[TRP_DATAGRAM_OUT_LEN];

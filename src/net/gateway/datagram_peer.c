@@ -8,7 +8,8 @@
 #include "actor/deliver.h"
 #include "base/assert.h"
 #include "base/hash.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/datagram_credit.h"
+#include "net/gateway/datagram_write.h"
 
 #define PEER_CLASS 3u /* Of the pool: 512 bytes. */
 
@@ -16,7 +17,7 @@ _Static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + P
                "a peer fits its block");
 
 typedef struct peer_key {
-    const trp_datagram_address_t *address;
+    const trp_gateway_address_t *address;
     socklen_t size;
 } peer_key_t;
 
@@ -28,6 +29,37 @@ static bool peer_is(const void *peer, const void *key)
     const peer_key_t *wanted = key;
     return own->session.client_size == wanted->size &&
            memcmp(&own->session.client, wanted->address, wanted->size) == 0;
+}
+
+/* ---- forged addresses ------------------------------------------------------------------------ */
+
+/* Before its actor is there, which may have something to say at once. */
+static void peer_begin_credit(trp_datagram_door_t *door, trp_datagram_peer_t *peer)
+{
+    const trp_datagram_plan_t *plan = &door->plan;
+    if (plan->admits == NULL) { /* A connector's: it was not asked to send to that address. */
+        peer->session.peer.credit = TRP_CREDIT_ANY;
+        return;
+    }
+    trp_list_push_back(&door->unconfirmed, &peer->session.peer.unconfirmed_link);
+    door->unconfirmed_len++;
+    peer->session.peer.credit =
+        plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_CREDIT_ANY : 0;
+    trp_credit_earn(peer, door->credit);
+}
+
+static void peer_forget_doubt(trp_datagram_peer_t *peer)
+{
+    if (trp_list_is_linked(&peer->session.peer.unconfirmed_link)) {
+        trp_list_remove(&peer->session.peer.unconfirmed_link);
+        peer->door->unconfirmed_len--;
+    }
+}
+
+void trp_datagram_peer_confirm(trp_datagram_peer_t *peer)
+{
+    peer_forget_doubt(peer);
+    peer->session.peer.credit = TRP_CREDIT_ANY;
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
@@ -45,11 +77,13 @@ static trp_datagram_peer_t *peer_new(trp_datagram_door_t *door, const peer_key_t
     peer->session.poll.fd = -1;
     peer->session.transport = &trp_transport_datagram;
     peer->session.front = front;
-    peer->session.listener = trp_gateway_listener_ref(door->listener);
+    peer->session.since_ns = front->d->now;
+    peer->session.source = trp_source_ref(door->plan.source);
     memcpy(&peer->session.client, key->address, key->size);
     peer->session.client_size = key->size;
     trp_list_push_back(&door->leaving, &peer->session.link);
-    trp_gateway_listener_count(door->listener, 1);
+    trp_source_enter(door->plan.source);
+    peer_begin_credit(door, peer);
     return peer;
 }
 
@@ -57,22 +91,21 @@ static trp_datagram_peer_t *peer_new(trp_datagram_door_t *door, const peer_key_t
 static void peer_enter(trp_datagram_door_t *door, trp_datagram_peer_t *peer, uint64_t hash)
 {
     peer->is_open = true;
-    peer->hash = hash;
-    peer->seen = door->front->d->now;
+    peer->session.peer.hash = hash;
+    peer->session.peer.seen = door->front->d->now;
     trp_peer_table_add(&door->peers, hash, peer);
     trp_list_remove(&peer->session.link);
     trp_list_push_back(&door->open, &peer->session.link);
     trp_datagram_door_arm(door);
-    atomic_fetch_add_explicit(&door->listener->accepted, 1, memory_order_relaxed);
+    trp_datagram_peer_beat(peer);
+    atomic_fetch_add_explicit(door->plan.accepted, 1, memory_order_relaxed);
 }
 
 static trp_datagram_peer_t *peer_open(trp_datagram_door_t *door, const peer_key_t *key,
                                       uint64_t hash)
 {
-    trp_gateway_listener_t *listener = door->listener;
     troupe_actor_t *cell = trp_cell_find(door->front->d, door->id);
-    uint64_t connections = atomic_load_explicit(&listener->connections, memory_order_relaxed);
-    if (cell == NULL || connections >= listener->config.connections_max ||
+    if (cell == NULL || door->closing_ns != 0 ||
         trp_peer_table_reserve(&door->peers) != TROUPE_OK) {
         return NULL;
     }
@@ -81,6 +114,7 @@ static trp_datagram_peer_t *peer_open(trp_datagram_door_t *door, const peer_key_
         return NULL;
     }
     if (trp_gateway_session_spawn(&peer->session, cell) != TROUPE_OK) {
+        peer_forget_doubt(peer);
         trp_datagram_peer_release(peer);
         return NULL;
     }
@@ -88,21 +122,46 @@ static trp_datagram_peer_t *peer_open(trp_datagram_door_t *door, const peer_key_
     return peer;
 }
 
-trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_door_t *door,
-                                          const trp_datagram_address_t *address, socklen_t size)
+static trp_datagram_peer_t *peer_let_in(trp_datagram_door_t *door, const peer_key_t *key,
+                                        uint64_t hash)
+{
+    const trp_datagram_plan_t *plan = &door->plan;
+    const struct sockaddr *address = &key->address->any;
+    if (plan->admits == NULL || !plan->admits(door, address, key->size)) {
+        return NULL;
+    }
+    trp_datagram_peer_t *peer = peer_open(door, key, hash);
+    if (peer == NULL) {
+        plan->dismiss(door, address);
+    } else {
+        peer->session.is_counted = true;
+    }
+    return peer;
+}
+
+trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_door_t *door,
+                                            const trp_gateway_address_t *address, socklen_t size)
 {
     const peer_key_t key = {address, size};
-    if (door->last != NULL && peer_is(door->last, &key)) {
-        return door->last;
-    }
-    uint64_t hash = trp_hash_bytes(address, size, door->seed);
-    trp_datagram_peer_t *peer = trp_peer_table_find(&door->peers, hash, peer_is, &key);
-    if (peer == NULL) {
-        peer = peer_open(door, &key, hash);
+    return peer_open(door, &key, trp_hash_bytes(address, size, door->seed));
+}
+
+trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_door_t *door,
+                                          const trp_gateway_address_t *address, socklen_t size)
+{
+    const peer_key_t key = {address, size};
+    uint64_t hash = 0;
+    trp_datagram_peer_t *peer = door->last;
+    if (peer == NULL || !peer_is(peer, &key)) {
+        hash = trp_hash_bytes(address, size, door->seed);
+        peer = trp_peer_table_find(&door->peers, hash, peer_is, &key);
     }
     if (peer != NULL) {
-        door->last = peer;
+        trp_credit_earn(peer, door->credit);
+    } else {
+        peer = peer_let_in(door, &key, hash);
     }
+    door->last = peer != NULL ? peer : door->last;
     return peer;
 }
 
@@ -115,10 +174,16 @@ void trp_datagram_peer_close(trp_datagram_peer_t *peer)
         return;
     }
     peer->is_open = false;
+    peer_forget_doubt(peer);
+    trp_alarm_cancel(door->front->d, &peer->session.deadline);
+    if (peer->session.is_counted) {
+        peer->session.is_counted = false;
+        door->plan.dismiss(door, &peer->session.client.any);
+    }
     if (door->last == peer) {
         door->last = NULL;
     }
-    trp_peer_table_remove(&door->peers, peer->hash, peer);
+    trp_peer_table_remove(&door->peers, peer->session.peer.hash, peer);
     trp_list_remove(&peer->session.link);
     trp_list_push_back(&door->leaving, &peer->session.link);
 }
@@ -129,9 +194,13 @@ static void peer_free(trp_datagram_peer_t *peer)
     if (trp_list_is_linked(&peer->session.link)) {
         trp_list_remove(&peer->session.link);
     }
-    trp_gateway_listener_count(peer->session.listener, -1);
-    trp_gateway_listener_unref(&peer->session.listener);
-    trp_pool_put(&peer->session.front->d->endpoint.pool, PEER_CLASS, peer);
+    trp_dispatcher_t *d = peer->session.front->d;
+    trp_source_t *source = peer->session.source;
+    const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
+    trp_source_remember(source, &traffic, peer->session.end);
+    trp_pool_put(&d->endpoint.pool, PEER_CLASS, peer);
+    trp_source_leave(source);
+    trp_source_unref(source);
 }
 
 void trp_datagram_peer_release(trp_datagram_peer_t *peer)
@@ -145,6 +214,7 @@ void trp_datagram_peer_release(trp_datagram_peer_t *peer)
 void trp_datagram_peer_leave(trp_datagram_peer_t *peer)
 {
     trp_datagram_peer_close(peer);
+    trp_datagram_forget(peer);
     trp_list_remove(&peer->session.link);
     peer->door = NULL;
     peer->session.is_broken = true;
@@ -154,6 +224,9 @@ void trp_datagram_peer_leave(trp_datagram_peer_t *peer)
 static void peer_ended(trp_gateway_session_t *session)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) {
+        trp_datagram_forget(peer);
+    }
     session->cell = NULL;
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
@@ -164,5 +237,8 @@ static void peer_ended(trp_gateway_session_t *session)
 
 const trp_transport_t trp_transport_datagram = {
     .put = trp_datagram_put,
+    .put_latest = trp_datagram_put_latest,
+    .put_round = trp_datagram_put_round,
+    .frames = trp_datagram_frames,
     .ended = peer_ended,
 };

@@ -10,8 +10,9 @@
 #include "actor/activation.h"
 #include "actor/deliver.h"
 #include "base/assert.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/datagram_credit.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/source.h"
 
 /* One entry of a batch: datagrams of one peer, which the kernel may have put together (UDP_GRO). */
 typedef struct entry {
@@ -20,7 +21,7 @@ typedef struct entry {
     size_t cut;        /* Bytes of each datagram but the last. */
     uint32_t left;     /* Datagrams that were not looked at. */
     trp_view_t frames; /* What is left of the one that is being cut into frames. */
-    const trp_datagram_address_t *address;
+    const trp_gateway_address_t *address;
     socklen_t address_size;
     uint16_t local_size;
     trp_datagram_local_t local;
@@ -40,7 +41,7 @@ static inline trp_view_t entry_next_datagram(entry_t *entry)
 
 static void peer_count_bad(trp_datagram_peer_t *peer)
 {
-    peer->drops.bad++;
+    peer->session.peer.bad++;
     peer->door->tally.drops.bad++;
 }
 
@@ -49,7 +50,7 @@ static void peer_count_bad(trp_datagram_peer_t *peer)
 static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *entry,
                                           trp_view_t *ret_body)
 {
-    const trp_framer_t *framer = &peer->door->listener->framer;
+    const trp_framer_t *framer = &peer->door->plan.source->framer;
     while (entry->frames.size > 0 || entry->left > 0) {
         trp_framer_state_t state = {0, 0};
         trp_framed_t frame;
@@ -72,7 +73,7 @@ static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *en
 
 static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view_t *ret_body)
 {
-    const trp_framer_t *framer = &peer->door->listener->framer;
+    const trp_framer_t *framer = &peer->door->plan.source->framer;
     if (framer->kind != TROUPE_FRAMING_NONE) {
         return peer_next_framed(peer, entry, ret_body);
     }
@@ -114,8 +115,8 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
     const troupe_actor_t *cell = peer->session.cell;
     trp_view_t body;
     while (peer_next(peer, entry, &body)) {
-        if (cell->mail_len >= TRP_GATEWAY_MAIL_LEN || cell->mail_size >= TRP_GATEWAY_MAIL_SIZE) {
-            peer->drops.busy++;
+        if (!trp_mail_mark_has_room(&peer->session.source->rules.mail, cell)) {
+            peer->session.peer.busy++;
             peer->door->tally.drops.busy++;
             continue;
         }
@@ -123,6 +124,7 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
                              .data = body.data,
                              .size = body.size,
                              .type = TROUPE_TYPE_BYTES.id,
+                             .is_frame = true,
                              .origin = TRP_ORIGIN_RECEIVED};
         peer->session.frames_in++;
         trp_deliver_user(d, &in);
@@ -149,16 +151,36 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
 static void peer_touch(trp_datagram_door_t *door, trp_datagram_peer_t *peer)
 {
     uint64_t now = door->front->d->now;
-    if (now - peer->seen >= door->slack_ns) {
-        peer->seen = now;
+    if (now - peer->session.peer.seen >= door->slack_ns) {
+        peer->session.peer.seen = now;
         trp_list_remove(&peer->session.link);
         trp_list_push_back(&door->open, &peer->session.link);
     }
 }
 
-/* When the actor ends in between, what is left is for the next session of that address. */
+/* What a client sends beyond its rate is dropped before anybody looks at it. */
+static TRP_NOINLINE void peer_meter(trp_datagram_peer_t *peer, entry_t *entry)
+{
+    const trp_bucket_t *rate = &peer->session.source->rules.frames;
+    const uint64_t now = peer->session.front->d->now;
+    const uint64_t level = trp_bucket_level(rate, &peer->session.meter, now) / TRP_NS_PER_S;
+    const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
+    (void)trp_bucket_take(rate, &peer->session.meter, taken, now);
+    if (taken == entry->left) {
+        return;
+    }
+    peer->session.peer.hasty += entry->left - taken;
+    peer->door->tally.drops.hasty += entry->left - taken;
+    entry->left = taken;
+    entry->size = entry->cut * taken; /* Only the last of them can be shorter, and is not taken. */
+}
+
+/* When the actor ends in between, what is left is for the next session of that address, and so is the credit that the
+ * first one has not used. */
 static void door_handle(trp_datagram_door_t *door, entry_t *entry)
 {
+    door->credit =
+        door->plan.amplification_max * trp_credit_cost(entry->address, entry->size, entry->left);
     while (entry->left > 0 || entry->frames.size > 0) {
         trp_datagram_peer_t *peer = trp_datagram_peer_at(door, entry->address, entry->address_size);
         if (peer == NULL) {
@@ -168,9 +190,15 @@ static void door_handle(trp_datagram_door_t *door, entry_t *entry)
         peer_touch(door, peer);
         peer->local = entry->local;
         peer->local_size = entry->local_size;
+        if (TRP_UNLIKELY(peer->session.source->rules.frames.per_s != 0)) {
+            peer_meter(peer, entry);
+        }
         door->current = peer;
         peer_handle(peer, entry);
         door->current = NULL;
+        if (door->credit > peer->session.peer.credit) {
+            door->credit = peer->session.peer.credit;
+        }
         trp_datagram_peer_release(peer);
     }
 }
@@ -257,7 +285,9 @@ static bool door_receive_batch(trp_datagram_door_t *door, trp_datagram_kit_t *ki
     int len = recvmmsg(door->poll.fd, kit->in, TRP_DATAGRAM_IN_LEN, MSG_DONTWAIT, NULL);
     if (len < 0) {
         bool is_error = errno != EAGAIN && errno != EINTR;
-        door->tally.errors += is_error ? 1 : 0;
+        if (is_error) {
+            trp_datagram_door_note(door, errno);
+        }
         return is_error;
     }
     uint32_t taken = 0;

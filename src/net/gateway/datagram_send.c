@@ -8,8 +8,9 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/datagram_write.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/writer.h"
 
 /* ---- entries of a batch ---------------------------------------------------------------------- */
 
@@ -66,7 +67,7 @@ static bool run_is_cut_by_kernel(const trp_datagram_door_t *door, const trp_data
 static uint32_t door_gather(const trp_datagram_door_t *door, trp_datagram_kit_t *kit)
 {
     uint32_t at = 0;
-    for (const trp_datagram_run_t *run = door->run_first; run != NULL; run = run->next) {
+    for (const trp_datagram_run_t *run = door->queue.run_first; run != NULL; run = run->next) {
         uint32_t step = run_is_cut_by_kernel(door, run) ? run->len : 1;
         for (uint32_t skipped = 0; skipped < run->len; skipped += step) {
             if (at == TRP_DATAGRAM_OUT_LEN) {
@@ -89,7 +90,7 @@ static bool error_is_of_cutting(int error)
 /* The kernel won't cut: for this peer datagrams so large, as they don't fit its path; or for nobody. */
 static void door_stop_cutting(trp_datagram_door_t *door, int error)
 {
-    const trp_datagram_run_t *run = door->run_first;
+    const trp_datagram_run_t *run = door->queue.run_first;
     if (error == EINVAL || error == EMSGSIZE) {
         run->peer->cut_max = run->cut - 1;
     } else {
@@ -103,6 +104,28 @@ static void door_wait(trp_datagram_door_t *door)
     trp_datagram_door_watch(door);
 }
 
+/* The first entry is lost. */
+static void door_give_up(trp_datagram_door_t *door, uint32_t len, int error)
+{
+    door->refusals = 0;
+    trp_datagram_door_note(door, error);
+    trp_datagram_consume(door, len, false);
+}
+
+/* The kernel has no memory for it, and may well say that the socket has room. Others are not to wait for one
+ * that never finds any. */
+static bool door_on_shortage(trp_datagram_door_t *door, uint32_t len, int error)
+{
+    if (door->refusals >= TRP_GATEWAY_REFUSALS_MAX) {
+        door_give_up(door, len, error);
+        return true;
+    }
+    door->refusals++;
+    door->is_full = true;
+    trp_datagram_door_rest(door);
+    return false;
+}
+
 /* The first entry was refused. False: no more can be sent now. */
 static bool door_on_error(trp_datagram_door_t *door, uint32_t len, int error)
 {
@@ -113,10 +136,8 @@ static bool door_on_error(trp_datagram_door_t *door, uint32_t len, int error)
         door_wait(door);
         return false;
     }
-    if (error == ENOBUFS || error == ENOMEM) { /* The socket may well say that there is room. */
-        door->is_full = true;
-        trp_datagram_door_rest(door);
-        return false;
+    if (error == ENOBUFS || error == ENOMEM) {
+        return door_on_shortage(door, len, error);
     }
     if (len > 1 && error_is_of_cutting(error)) {
         door_stop_cutting(door, error);
@@ -124,8 +145,7 @@ static bool door_on_error(trp_datagram_door_t *door, uint32_t len, int error)
     }
     /* Of this datagram or of an earlier one: what an unreachable peer costs is a datagram, not the
      * door. */
-    door->tally.errors++;
-    trp_datagram_consume(door, len, false);
+    door_give_up(door, len, error);
     return true;
 }
 
@@ -139,24 +159,40 @@ static bool door_send_batch(trp_datagram_door_t *door, trp_datagram_kit_t *kit)
     if (sent < 0) {
         return door_on_error(door, kit->out_lens[0], errno);
     }
+    door->refusals = 0;
     for (int i = 0; i < sent; i++) {
         trp_datagram_consume(door, kit->out_lens[i], true);
     }
     return true;
 }
 
-void trp_datagram_flush(trp_datagram_door_t *door)
+static inline bool door_has_more(trp_datagram_door_t *door)
 {
-    if (door->run_first == NULL || door->is_full) {
-        return;
-    }
+    return door->queue.run_first != NULL ||
+           (!trp_list_is_empty(&door->aside) && trp_datagram_join_next(door));
+}
+
+static void door_send(trp_datagram_door_t *door)
+{
     trp_datagram_kit_t *kit = trp_front_kit(door->front);
     if (kit == NULL) {
         door->is_full = true;
         trp_datagram_door_rest(door);
         return;
     }
-    while (door->run_first != NULL && door_send_batch(door, kit)) {
+    while (door_has_more(door) && door_send_batch(door, kit)) {
+    }
+}
+
+/* What the socket doesn't take counts among all that waits for clients. */
+void trp_datagram_flush(trp_datagram_door_t *door)
+{
+    if (!door->is_full && door_has_more(door)) {
+        door_send(door);
+    }
+    if (TRP_UNLIKELY(door->is_full || door->laggard_rank > 0)) {
+        trp_datagram_lag(door);
+        trp_writer_judge_crowd(door->front);
     }
 }
 
@@ -167,7 +203,7 @@ void trp_datagram_flush_late(trp_outbox_t *outbox)
     trp_datagram_door_t *door = TRP_CONTAINER_OF(outbox, trp_datagram_door_t, outbox);
     const trp_dispatcher_t *d = door->front->d;
     if (d->run_first != NULL && door->delays < TRP_GATEWAY_DELAYS_MAX &&
-        door->runs_len < TRP_DATAGRAM_OUT_LEN) {
+        door->queue.runs_len < TRP_DATAGRAM_OUT_LEN) {
         door->delays++;
         trp_front_send_soon(door->front, &door->outbox);
         return;

@@ -3,6 +3,7 @@
 
 #include "net/gateway/datagram_socket.h"
 
+#include <errno.h>
 #include <netinet/in.h>
 #include <netinet/udp.h>
 #include <string.h>
@@ -30,27 +31,31 @@ static void socket_set_wildcard(const trp_gateway_place_t *place, int fd)
 }
 
 /* None of these is needed: what the kernel has not, it does without. */
-static void socket_set_options(const trp_gateway_place_t *place, int fd)
+static void socket_set_buffers(int fd, uint32_t size)
 {
-    socket_set(fd, SOL_SOCKET, SO_RCVBUF, TRP_GATEWAY_DATAGRAMS_SIZE);
-    socket_set(fd, SOL_SOCKET, SO_SNDBUF, TRP_GATEWAY_DATAGRAMS_SIZE);
+    trp_gateway_place_set_buffers(fd, size != 0 ? size : TRP_GATEWAY_DATAGRAMS_SIZE);
     socket_set(fd, SOL_SOCKET, SO_RXQ_OVFL, 1);
     socket_set(fd, SOL_UDP, UDP_GRO, 1);
+}
+
+static void socket_set_options(const trp_gateway_place_t *place, uint32_t buffer_size, int fd)
+{
+    socket_set_buffers(fd, buffer_size);
     if (place->address.ss_family == AF_INET6) {
         socket_set(fd, IPPROTO_IPV6, IPV6_V6ONLY, place->is_dual ? 0 : 1);
     }
     socket_set_wildcard(place, fd);
 }
 
-troupe_err_t trp_datagram_socket_open(trp_gateway_place_t *place, bool shares, bool is_first,
-                                      int *ret_fd)
+troupe_err_t trp_datagram_socket_open(trp_gateway_place_t *place, uint32_t buffer_size, bool shares,
+                                      bool is_first, int *ret_fd)
 {
     socklen_t size = sizeof(place->address);
     int fd = socket(place->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
     if (fd < 0) {
         return trp_gateway_place_error();
     }
-    socket_set_options(place, fd);
+    socket_set_options(place, buffer_size, fd);
     if (shares && !is_first) {
         socket_set(fd, SOL_SOCKET, SO_REUSEPORT, 1);
     }
@@ -66,6 +71,22 @@ troupe_err_t trp_datagram_socket_open(trp_gateway_place_t *place, bool shares, b
     place->size = size;
     *ret_fd = fd;
     return TROUPE_OK;
+}
+
+int trp_datagram_socket_connect(const trp_gateway_place_t *place, uint32_t buffer_size)
+{
+    int fd = socket(place->address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (fd < 0) {
+        return -1;
+    }
+    socket_set_buffers(fd, buffer_size);
+    if (connect(fd, (const struct sockaddr *)&place->address, place->size) != 0) {
+        int error = errno;
+        (void)close(fd);
+        errno = error;
+        return -1;
+    }
+    return fd;
 }
 
 bool trp_datagram_socket_can_cut(int fd)

@@ -1,98 +1,68 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The queue of a datagram door: what sessions send becomes runs. */
+/* What sessions send becomes datagrams in the queue of their door. */
+
+#include "net/gateway/datagram_write.h"
 
 #include "base/assert.h"
-#include "net/gateway/datagram.h"
-#include "net/gateway/limits.h"
+#include "net/gateway/datagram_credit.h"
+#include "net/gateway/writer.h"
 
-#define RUN_CLASS 0u    /* Of the pool: 64 bytes. */
-#define PIECE_CLASS 10u /* 64 KiB: the largest datagram fits. An idle door has none. */
-#define PIECE_SIZE                                                                                 \
-    (((size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + PIECE_CLASS)) - sizeof(trp_datagram_piece_t))
+/* ---- room ------------------------------------------------------------------------------------ */
 
-_Static_assert(sizeof(trp_datagram_run_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + RUN_CLASS),
-               "a run fits its block");
-_Static_assert(PIECE_SIZE >= TRP_DATAGRAM_SIZE_MAX, "a datagram fits a piece");
+static bool peer_has_room(const trp_datagram_peer_t *peer, size_t size)
+{
+    size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
+    return waiting == 0 || waiting + size <= peer->session.source->rules.send_size_max;
+}
+
+TRP_NOINLINE troupe_err_t trp_datagram_make_room(trp_datagram_peer_t *peer, size_t size)
+{
+    const trp_session_rules_t *rules = &peer->session.source->rules;
+    trp_datagram_flush(peer->door); /* Within a turn the socket has not been asked yet. */
+    if (!peer_has_room(peer, size) && rules->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        return TROUPE_EFULL;
+    }
+    while (!peer_has_room(peer, size)) {
+        trp_datagram_overtake(peer);
+    }
+    return TROUPE_OK;
+}
+
+bool trp_datagram_relieve(trp_datagram_door_t *door)
+{
+    if (!trp_front_is_crowded(door->front)) {
+        return false;
+    }
+    trp_datagram_flush(door);
+    trp_writer_relieve(door->front);
+    return true;
+}
+
+void trp_datagram_thin(trp_datagram_door_t *door, size_t size)
+{
+    while (trp_datagram_waiting(door) > size && door->queue.run_first != NULL) {
+        trp_datagram_overtake(door->queue.run_first->peer);
+    }
+    trp_datagram_thin_aside(door, size);
+    trp_datagram_lag(door);
+}
+
+void trp_datagram_lag(trp_datagram_door_t *door)
+{
+    door->laggard_rank =
+        trp_laggards_place(&door->front->laggards, TRP_LAGGARD_DOOR, &door->laggard_link,
+                           door->laggard_rank, door->is_full ? trp_datagram_waiting(door) : 0);
+}
 
 /* ---- putting --------------------------------------------------------------------------------- */
 
-static bool piece_reserve(trp_datagram_door_t *door, size_t size)
+static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *parts, size_t size)
 {
-    trp_datagram_piece_t *last = door->piece_last;
-    if (last != NULL && PIECE_SIZE - last->end >= size) {
-        return true;
-    }
-    trp_datagram_piece_t *piece = trp_pool_take(&door->front->d->endpoint.pool, PIECE_CLASS, false);
-    if (piece == NULL) {
-        return false;
-    }
-    *piece = (trp_datagram_piece_t){.next = NULL};
-    if (last == NULL) {
-        door->piece_first = piece;
-    } else {
-        last->next = piece;
-    }
-    door->piece_last = piece;
-    return true;
-}
-
-static uint32_t run_room(const trp_datagram_piece_t *piece, size_t size)
-{
-    if (size == 0) { /* There is nothing to cut. */
-        return 1;
-    }
-    size_t bytes = PIECE_SIZE - piece->end;
-    bytes = bytes < TRP_DATAGRAM_SIZE_MAX ? bytes : TRP_DATAGRAM_SIZE_MAX;
-    size_t len = bytes / size;
-    return len < TRP_DATAGRAM_RUN_LEN ? (uint32_t)len : TRP_DATAGRAM_RUN_LEN;
-}
-
-/* An empty run of the peer at the end of the queue. */
-static bool run_begin(trp_datagram_door_t *door, trp_datagram_peer_t *peer, size_t size)
-{
-    trp_datagram_run_t *run = trp_pool_take(&door->front->d->endpoint.pool, RUN_CLASS, false);
-    if (run == NULL) {
-        return false;
-    }
-    trp_datagram_piece_t *piece = door->piece_last;
-    *run = (trp_datagram_run_t){.peer = peer,
-                                .piece = piece,
-                                .data = piece->data + piece->end,
-                                .cut = (uint32_t)size,
-                                .room = run_room(piece, size)};
-    if (door->run_last == NULL) {
-        door->run_first = run;
-    } else {
-        door->run_last->next = run;
-    }
-    door->run_last = run;
-    door->runs_len++;
-    piece->runs_len++;
-    peer->runs_len++;
-    return true;
-}
-
-/* Room for a datagram in a run; NULL: no memory. */
-static TRP_NOINLINE trp_datagram_run_t *door_begin(trp_datagram_door_t *door,
-                                                   trp_datagram_peer_t *peer, size_t size)
-{
-    trp_datagram_run_t *last = door->run_last;
-    if (last != NULL && last->peer == peer && last->room > 0 && size > 0 && size < last->cut) {
-        last->room = 1;
-        return last;
-    }
-    return piece_reserve(door, size) && run_begin(door, peer, size) ? door->run_last : NULL;
-}
-
-static inline bool door_append(trp_datagram_door_t *door, trp_datagram_peer_t *peer,
-                               const trp_parts_t *parts)
-{
-    size_t size = parts->head.size + parts->body.size + parts->tail.size;
-    trp_datagram_run_t *run = door->run_last;
+    trp_datagram_run_t *run = peer->door->queue.run_last;
     if (TRP_UNLIKELY(run == NULL || run->peer != peer || run->room == 0 || run->cut != size)) {
-        run = door_begin(door, peer, size);
+        run = trp_datagram_run_for(peer, size);
     }
     if (TRP_UNLIKELY(run == NULL)) {
         return false;
@@ -105,117 +75,103 @@ static inline bool door_append(trp_datagram_door_t *door, trp_datagram_peer_t *p
     run->len++;
     run->room--;
     peer->session.output.size += size;
+    peer->door->queue.size += size;
     return true;
 }
 
-static inline troupe_err_t peer_frame(const trp_datagram_peer_t *peer,
-                                      uint8_t head[TRP_FRAMER_HEAD_MAX], trp_parts_t *parts)
+/* There was no memory. If too much waits for all clients somebody pays for it, who need not be this one. */
+static TRP_NOINLINE troupe_err_t peer_append_late(trp_datagram_peer_t *peer,
+                                                  const trp_parts_t *parts, size_t size)
 {
-    const trp_framer_t *framer = &peer->session.listener->framer;
-    size_t head_size = 0;
-    if (framer->kind == TROUPE_FRAMING_NONE) {
-        return parts->body.size <= framer->frame_size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+    return trp_datagram_relieve(peer->door) && peer_append(peer, parts, size) ? TROUPE_OK
+                                                                              : TROUPE_EOVERLOAD;
+}
+
+static inline troupe_err_t peer_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts)
+{
+    size_t size = parts->head.size + parts->body.size + parts->tail.size;
+    if (TRP_UNLIKELY(size > TRP_DATAGRAM_SIZE_MAX)) {
+        return TROUPE_ETOOBIG;
     }
-    troupe_err_t err = trp_framer_wrap(framer, parts->body, head, &head_size, &parts->tail);
-    parts->head = trp_view_make(head, head_size);
+    if (TRP_UNLIKELY(!trp_credit_allows(peer, size, 1))) {
+        return TROUPE_EPERM;
+    }
+    troupe_err_t err = trp_datagram_check_room(peer, size);
+    if (err == TROUPE_OK && TRP_UNLIKELY(!peer_append(peer, parts, size))) {
+        err = peer_append_late(peer, parts, size);
+    }
+    if (err == TROUPE_OK) {
+        trp_credit_spend(peer, size, 1);
+    }
     return err;
 }
 
-static inline troupe_err_t peer_check(const trp_datagram_peer_t *peer, const trp_parts_t *parts)
+troupe_err_t trp_datagram_put_parts(trp_datagram_peer_t *peer, const trp_parts_t *parts)
 {
-    size_t size = parts->head.size + parts->body.size + parts->tail.size;
-    if (size > TRP_DATAGRAM_SIZE_MAX) {
-        return TROUPE_ETOOBIG;
-    }
-    /* Runs count, too: datagrams may be empty. */
-    size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
-    bool is_full = waiting > 0 && waiting + size > peer->session.listener->config.send_size_max;
-    return is_full ? TROUPE_EFULL : TROUPE_OK;
+    return peer_put_parts(peer, parts);
 }
 
-static inline troupe_err_t peer_put(trp_datagram_peer_t *peer, trp_view_t body)
+static TRP_NOINLINE troupe_err_t peer_put_framed(trp_datagram_peer_t *peer, trp_view_t body)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     trp_parts_t parts = {.body = body};
-    if (peer->door == NULL) {
+    size_t head_size = 0;
+    troupe_err_t err =
+        trp_framer_wrap(&peer->session.source->framer, body, head, &head_size, &parts.tail);
+    parts.head = trp_view_make(head, head_size);
+    return err == TROUPE_OK ? peer_put_parts(peer, &parts) : err;
+}
+
+/* Mostly a datagram is a frame: nothing goes before or behind the body, and the compiler knows. */
+static inline troupe_err_t peer_put(trp_datagram_peer_t *peer, trp_view_t body)
+{
+    const trp_framer_t *framer = &peer->session.source->framer;
+    const trp_parts_t parts = {.body = body};
+    if (TRP_UNLIKELY(peer->door == NULL)) {
         return TROUPE_ESTOPPED;
     }
-    troupe_err_t err = peer_frame(peer, head, &parts);
-    if (err == TROUPE_OK) {
-        err = peer_check(peer, &parts);
+    if (framer->kind != TROUPE_FRAMING_NONE) {
+        return peer_put_framed(peer, body);
     }
-    if (err == TROUPE_OK && !door_append(peer->door, peer, &parts)) {
-        err = TROUPE_EOVERLOAD;
+    return body.size <= framer->frame_size_max ? peer_put_parts(peer, &parts) : TROUPE_ETOOBIG;
+}
+
+/* What was sent before comes first: to the audiences that the session is in, and with keys. */
+static TRP_NOINLINE troupe_err_t peer_settle(trp_datagram_peer_t *peer)
+{
+    if (peer->session.company != NULL) {
+        peer->session.company->settle(&peer->session);
     }
-    return err;
+    return trp_datagram_join(peer, SIZE_MAX);
 }
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
-    troupe_err_t err = peer_put(peer, body);
+    troupe_err_t err = TROUPE_OK;
+    if (TRP_UNLIKELY(session->latest != NULL || session->company != NULL)) {
+        err = peer_settle(peer);
+    }
+    if (TRP_LIKELY(err == TROUPE_OK)) {
+        err = peer_put(peer, body);
+    }
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
         session->frames_refused++;
         return err;
     }
     session->frames_out++;
-    if (!peer->door->is_reading) {
-        trp_front_send_soon(session->front, &peer->door->outbox);
-    }
+    trp_datagram_leave(peer);
     return TROUPE_OK;
 }
 
-/* ---- taking off ------------------------------------------------------------------------------ */
+/* ---- counting -------------------------------------------------------------------------------- */
 
-/* Of the pieces the first is the first run's; the last one stays while it is written to. */
-static void door_drop_pieces(trp_datagram_door_t *door)
+uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
 {
-    trp_pool_t *pool = &door->front->d->endpoint.pool;
-    while (door->piece_first != NULL && door->piece_first->runs_len == 0) {
-        trp_datagram_piece_t *piece = door->piece_first;
-        door->piece_first = piece->next;
-        trp_pool_put(pool, PIECE_CLASS, piece);
+    uint64_t frames = trp_latest_len(session->latest);
+    for (const trp_datagram_run_t *run = session->peer.run_first; run != NULL;
+         run = run->own_next) {
+        frames += run->len;
     }
-    if (door->piece_first == NULL) {
-        door->piece_last = NULL;
-    }
-}
-
-static void door_drop_run(trp_datagram_door_t *door)
-{
-    trp_datagram_run_t *run = door->run_first;
-    trp_datagram_peer_t *peer = run->peer;
-    door->run_first = run->next;
-    if (door->run_first == NULL) {
-        door->run_last = NULL;
-    }
-    door->runs_len--;
-    run->piece->runs_len--;
-    peer->runs_len--;
-    if (run->piece->runs_len == 0) {
-        door_drop_pieces(door);
-    }
-    trp_pool_put(&door->front->d->endpoint.pool, RUN_CLASS, run);
-    trp_datagram_peer_release(peer);
-}
-
-void trp_datagram_consume(trp_datagram_door_t *door, uint32_t len, bool is_sent)
-{
-    trp_datagram_run_t *run = door->run_first;
-    trp_datagram_peer_t *peer = run->peer;
-    TRP_ASSERT(len <= run->len);
-    uint32_t size = len == run->len ? run->size : len * run->cut;
-    run->data += size;
-    run->size -= size;
-    run->len -= len;
-    peer->session.output.size -= size;
-    if (is_sent) {
-        peer->session.bytes_out += size;
-    } else {
-        peer->drops.unsent += len;
-        door->tally.drops.unsent += len;
-    }
-    if (run->len == 0) {
-        door_drop_run(door);
-    }
+    return frames;
 }

@@ -87,9 +87,13 @@ static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_st
 
 /* The program can't tell yet. What it can't tell from a whole frame's worth of bytes it never will. */
 static trp_framer_result_t custom_more(const trp_framer_t *framer, trp_framer_state_t *state,
-                                       trp_view_t bytes)
+                                       trp_view_t bytes, size_t searched)
 {
     size_t enough = framer->frame_size_max + trp_framer_overhead(framer);
+    if (searched > bytes.size) {
+        return TRP_FRAMER_FAULT;
+    }
+    state->searched = bytes.size < enough ? (uint32_t)searched : 0;
     return bytes.size < enough ? framer_more(state, bytes, bytes.size + 1) : TRP_FRAMER_TOO_LARGE;
 }
 
@@ -111,7 +115,7 @@ static trp_framer_result_t custom_check(const trp_framer_t *framer, const troupe
 static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_state_t *state,
                                        trp_view_t bytes, trp_framed_t *ret_frame)
 {
-    troupe_frame_cut_t cut = {0, 0, 0};
+    troupe_frame_cut_t cut = {.searched = state->searched};
     if (bytes.size == 0) {
         return framer_more(state, bytes, 1);
     }
@@ -120,7 +124,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     }
     troupe_err_t err = framer->cut(framer->context, bytes.data, bytes.size, &cut);
     if (err == TROUPE_EAGAIN) {
-        return custom_more(framer, state, bytes);
+        return custom_more(framer, state, bytes, cut.searched);
     }
     trp_framer_result_t result = err == TROUPE_OK ? custom_check(framer, &cut) : TRP_FRAMER_BAD;
     if (result != TRP_FRAMER_FRAME) {
@@ -130,7 +134,7 @@ static trp_framer_result_t next_custom(const trp_framer_t *framer, trp_framer_st
     if (bytes.size < whole) {
         return framer_more(state, bytes, whole);
     }
-    state->needed = 0;
+    *state = (trp_framer_state_t){0, 0};
     *ret_frame = (trp_framed_t){{bytes.data + cut.head_size, cut.body_size}, whole};
     return TRP_FRAMER_FRAME;
 }

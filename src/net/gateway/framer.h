@@ -47,7 +47,7 @@ typedef struct trp_framer {
 
 /* Zeroed memory is the beginning of a stream. */
 typedef struct trp_framer_state {
-    uint32_t searched; /* Bytes at the front that hold no delimiter: not looked at again. */
+    uint32_t searched; /* Bytes at the front that are not looked at again; CUSTOM: the program's. */
     /* Written with TRP_FRAMER_MORE: with fewer bytes, from where these began, there is no frame. At
      * most `frame_size_max` and the overhead, whatever the peer claims. */
     uint32_t needed;
@@ -69,6 +69,9 @@ typedef enum trp_framer_result {
 /* EINVAL: `ret_text` says which field is wrong and why; nothing else is written. */
 troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer,
                              const char **ret_text);
+
+/* Whether frames of the one are frames of the other. */
+bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other);
 
 /* The most bytes that a frame takes besides its body. */
 size_t trp_framer_overhead(const trp_framer_t *framer);

@@ -157,3 +157,13 @@ size_t trp_framer_overhead(const trp_framer_t *framer)
     }
     return 0;
 }
+
+bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other)
+{
+    return one->kind == other->kind && one->frame_size_max == other->frame_size_max &&
+           one->length_size == other->length_size && one->counted_size == other->counted_size &&
+           one->is_big_endian == other->is_big_endian && one->fixed_size == other->fixed_size &&
+           one->delimiter_size == other->delimiter_size &&
+           memcmp(one->delimiter, other->delimiter, one->delimiter_size) == 0 &&
+           one->cut == other->cut && one->head == other->head && one->context == other->context;
+}

@@ -19,10 +19,14 @@ troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_f
     front->d = d;
     front->gateway = gateway;
     trp_list_init(&front->sessions);
+    trp_list_init(&front->leaving);
+    trp_list_init(&front->entrances);
     trp_list_init(&front->dirty);
     trp_list_init(&front->resumes);
-    trp_tls_cooler_init(&front->cooler, d);
     trp_list_init(&front->outboxes);
+    trp_list_init(&front->gatherers);
+    trp_tls_cooler_init(&front->cooler, d);
+    front->memory.pool = &d->endpoint.pool;
     front->buffer = trp_alloc(TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE);
     if (front->buffer == NULL) {
         trp_front_destroy(&front);
@@ -32,6 +36,18 @@ troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_f
     return TROUPE_OK;
 }
 
+static void front_drop(trp_front_t *front)
+{
+    trp_node_link_t *link = NULL;
+    trp_list_append(&front->outboxes, &front->gatherers);
+    while ((link = trp_list_pop_front(&front->outboxes)) != NULL) {
+        trp_outbox_t *outbox = TRP_CONTAINER_OF(link, trp_outbox_t, link);
+        if (outbox->drop != NULL) {
+            outbox->drop(outbox);
+        }
+    }
+}
+
 void trp_front_destroy(trp_front_t **front_p)
 {
     trp_front_t *front = *front_p;
@@ -39,10 +55,16 @@ void trp_front_destroy(trp_front_t **front_p)
     if (front == NULL) {
         return;
     }
+    trp_list_append(&front->sessions, &front->leaving);
     TRP_LIST_FOREACH_SAFE (at, &front->sessions) {
         trp_gateway_session_free(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
     }
+    front_drop(front);
     trp_alarm_cancel(front->d, &front->retry);
+    trp_alarm_cancel(front->d, &front->step);
+    if (front->steps > 0) { /* Nobody is to wait for them. */
+        trp_turnstile_step(front->turnstile, -(int32_t)front->steps);
+    }
     trp_tls_cooler_fini(&front->cooler);
     trp_datagram_kit_destroy(&front->kit);
     trp_free(front->buffer);
@@ -50,6 +72,8 @@ void trp_front_destroy(trp_front_t **front_p)
 }
 
 /* ---- the end of a turn ----------------------------------------------------------------------- */
+
+static void front_post(trp_front_t *front);
 
 static void front_flush(trp_front_t *front)
 {
@@ -60,12 +84,12 @@ static void front_flush(trp_front_t *front)
 }
 
 /* Up to the last that is there now: one may put itself off. */
-static void front_send(trp_front_t *front)
+static void front_send(trp_list_t *outboxes)
 {
     trp_list_t now;
     trp_node_link_t *link = NULL;
     trp_list_init(&now);
-    trp_list_append(&now, &front->outboxes);
+    trp_list_append(&now, outboxes);
     while ((link = trp_list_pop_front(&now)) != NULL) {
         trp_outbox_t *outbox = TRP_CONTAINER_OF(link, trp_outbox_t, link);
         outbox->send(outbox);
@@ -84,6 +108,30 @@ static void front_resume(trp_front_t *front)
     }
 }
 
+/* What is to be written waits for more, which the same system calls take: while others wait for their turn, and
+ * no longer than writing took the last time. So a flood for many costs half of the time at most, a lone answer
+ * waits no longer than one write takes, and on an idle dispatcher nothing waits. */
+static bool front_may_gather(trp_front_t *front, uint64_t now)
+{
+    if (front->d->run_first == NULL || front->has_enough) {
+        return false;
+    }
+    if (front->gather_until == 0) {
+        front->gather_until = now + front->write_ns;
+    }
+    return now < front->gather_until;
+}
+
+static void front_write(trp_front_t *front, uint64_t now)
+{
+    front->gather_until = 0;
+    front->has_enough = false;
+    front_send(&front->gatherers);
+    front_flush(front);
+    uint64_t took = trp_clock_now() - now;
+    front->write_ns = took < front->gather_ns_max ? took : front->gather_ns_max;
+}
+
 static void front_turn(trp_front_t *front)
 {
     front->has_task = false;
@@ -92,8 +140,16 @@ static void front_turn(trp_front_t *front)
         return;
     }
     front_resume(front);
-    front_flush(front);
-    front_send(front);
+    front_send(&front->outboxes);
+    if (trp_list_is_empty(&front->dirty) && trp_list_is_empty(&front->gatherers)) {
+        return;
+    }
+    uint64_t now = trp_clock_now();
+    if (front_may_gather(front, now)) {
+        front_post(front);
+    } else {
+        front_write(front, now);
+    }
 }
 
 static void front_task(trp_dispatcher_t *d, void *payload, size_t size)
@@ -142,10 +198,14 @@ void trp_front_leave(trp_front_t *front)
 
 void trp_front_flush_soon(trp_gateway_session_t *session)
 {
+    trp_front_t *front = session->front;
     if (!trp_list_is_linked(&session->dirty_link)) {
-        trp_list_push_back(&session->front->dirty, &session->dirty_link);
+        trp_list_push_back(&front->dirty, &session->dirty_link);
     }
-    front_post(session->front);
+    if (session->output.size >= TRP_GATEWAY_GATHER_SIZE) {
+        front->has_enough = true;
+    }
+    front_post(front);
 }
 
 void trp_front_resume_soon(trp_gateway_session_t *session)
@@ -156,11 +216,43 @@ void trp_front_resume_soon(trp_gateway_session_t *session)
     front_post(session->front);
 }
 
-void trp_front_send_soon(trp_front_t *front, trp_outbox_t *outbox)
+static void front_add(trp_front_t *front, trp_list_t *outboxes, trp_outbox_t *outbox)
 {
     if (!trp_list_is_linked(&outbox->link)) {
-        trp_list_push_back(&front->outboxes, &outbox->link);
+        trp_list_push_back(outboxes, &outbox->link);
         front_post(front);
+    }
+}
+
+void trp_front_send_soon(trp_front_t *front, trp_outbox_t *outbox)
+{
+    front_add(front, &front->outboxes, outbox);
+}
+
+void trp_front_gather(trp_front_t *front, trp_outbox_t *outbox, uint64_t write_ns)
+{
+    if (write_ns > front->write_ns) {
+        front->write_ns = write_ns < front->gather_ns_max ? write_ns : front->gather_ns_max;
+    }
+    front_add(front, &front->gatherers, outbox);
+}
+
+static void front_visit_list(trp_list_t *sessions, trp_session_fn fn, void *context)
+{
+    TRP_LIST_FOREACH_SAFE (at, sessions) {
+        fn(TRP_CONTAINER_OF(at, trp_gateway_session_t, link), context);
+    }
+}
+
+void trp_front_visit(trp_front_t *front, trp_session_fn fn, void *context)
+{
+    front_visit_list(&front->leaving, fn, context); /* First: a visit may put others there. */
+    front_visit_list(&front->sessions, fn, context);
+    TRP_LIST_FOREACH (at, &front->entrances) {
+        trp_entrance_t *entrance = TRP_CONTAINER_OF(at, trp_entrance_t, link);
+        if (entrance->visit != NULL) {
+            entrance->visit(entrance, fn, context);
+        }
     }
 }
 

@@ -9,32 +9,63 @@
 
 #include "base/log.h"
 #include "net/gateway/datagram_kit.h"
+#include "net/gateway/laggards.h"
+#include "net/gateway/news.h"
 #include "net/gateway/session.h"
 #include "net/gateway/tls_cooler.h"
+#include "net/gateway/turnstile.h"
 
 typedef struct trp_gateway trp_gateway_t;
+
+typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 
 /* What leaves for many sessions together: embedded in its owner. */
 typedef struct trp_outbox {
     trp_node_link_t link; /* In the front's list. */
     void (*send)(struct trp_outbox *outbox);
+    void (*drop)(
+        struct trp_outbox *outbox); /* The front ends before that. NULL: nothing is to be done. */
 } trp_outbox_t;
+
+/* Where sessions come in on this dispatcher: embedded in a door or a connector. */
+typedef struct trp_entrance {
+    trp_node_link_t link; /* In the front's list. */
+    trp_source_t *source;
+    /* Lets nobody in any more. Twice is once. */
+    void (*close)(struct trp_entrance *entrance);
+    /* Visits its sessions that are in no list of the front; the one visited may go. NULL: there are none. */
+    void (*visit)(struct trp_entrance *entrance, trp_session_fn fn, void *context);
+} trp_entrance_t;
 
 struct trp_front {
     trp_dispatcher_t *d;
     trp_gateway_t *gateway;
+    trp_turnstile_t *turnstile;     /* The gateway's. */
     trp_gateway_session_t *current; /* Whose input is being handled. */
-    trp_list_t sessions;
+    trp_list_t sessions;            /* Of streams. */
+    trp_list_t leaving;             /* The same, those that drain.c sees through to their end. */
+    trp_list_t entrances;
     trp_list_t dirty;
     trp_list_t resumes;
-    trp_list_t outboxes;     /* That have something to send. */
+    trp_list_t outboxes;     /* That have something to send, */
+    trp_list_t gatherers;    /* and those that wait for more of it, as `dirty` does. */
+    uint64_t gather_until;   /* So long; 0: nothing was put off. */
+    uint64_t gather_ns_max;  /* The gateway's. */
+    uint64_t write_ns;       /* What writing took the last time, or that. */
+    bool has_enough;         /* Waits for a session: nothing is put off. */
     trp_datagram_kit_t *kit; /* NULL: no datagrams so far. */
     trp_alarm_t retry;       /* When there was no memory for the task. */
     bool has_task;           /* Posted, to look at the lists above. */
-    bool is_late; /* It came while a session was being handled, and comes again after that. */
+    bool is_late;     /* It came while a session was being handled, and comes again after that. */
+    trp_alarm_t step; /* Of drains: see drain.c. */
+    uint32_t steps;
     trp_tls_cooler_t cooler;
+    trp_output_memory_t memory; /* Of all that waits here for clients. */
+    trp_laggards_t laggards;    /* The gateway begins them. */
     trp_log_limit_t log_limit;
-    uint8_t *buffer; /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */
+    trp_news_t handshakes; /* That failed, of clients; */
+    trp_news_t attempts;   /* and those of connectors. */
+    uint8_t *buffer;       /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */
 };
 
 troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_front_t **ret_front);
@@ -46,17 +77,28 @@ static inline trp_front_t *trp_front_of(const trp_dispatcher_t *d)
     return d->ext[TRP_EXT_GATEWAY];
 }
 
+/* Whether too much waits for all clients of the node together. */
+static inline bool trp_front_is_crowded(const trp_front_t *front)
+{
+    return trp_output_memory_is_over(&front->memory);
+}
+
 /* The session's input is handled between these. Tasks may run meanwhile, at the end of an activation: the
  * lists are left alone then, since the session itself could be on them. */
 void trp_front_enter(trp_gateway_session_t *session);
 void trp_front_leave(trp_front_t *front);
 
-/* The session's output leaves soon. */
+/* The session's output leaves soon: at the end of this activation, or with what the next ones add to it. */
 void trp_front_flush_soon(trp_gateway_session_t *session);
 /* The session's input is looked at soon. */
 void trp_front_resume_soon(trp_gateway_session_t *session);
 /* The outbox is asked to send soon. */
 void trp_front_send_soon(trp_front_t *front, trp_outbox_t *outbox);
+/* The same, together with the output of sessions. What it sends takes other dispatchers so long to write. */
+void trp_front_gather(trp_front_t *front, trp_outbox_t *outbox, uint64_t write_ns);
+
+/* Visits all sessions; the one visited may go. */
+void trp_front_visit(trp_front_t *front, trp_session_fn fn, void *context);
 
 /* What datagrams are received and sent with; NULL: no memory. */
 trp_datagram_kit_t *trp_front_kit(trp_front_t *front);

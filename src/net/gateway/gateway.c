@@ -6,7 +6,9 @@
 #include "actor/dispatcher.h"
 #include "base/memory.h"
 #include "net/gateway/front.h"
+#include "net/gateway/limits.h"
 #include "net/gateway/listener.h"
+#include "net/gateway/reader.h"
 
 /* ---- fronts ---------------------------------------------------------------------------------- */
 
@@ -15,6 +17,10 @@ static troupe_err_t gateway_attach(void *context, trp_dispatcher_t *d)
     trp_front_t *front = NULL;
     troupe_err_t err = trp_front_create(context, d, &front);
     if (err == TROUPE_OK) {
+        front->turnstile = &front->gateway->turnstile;
+        trp_laggards_init(&front->laggards, &front->gateway->laggards, d->index);
+        front->memory.size_max = front->gateway->output_size_max;
+        front->gather_ns_max = front->gateway->gather_ns_max;
         d->ext[TRP_EXT_GATEWAY] = front;
     }
     return err;
@@ -37,8 +43,7 @@ troupe_err_t trp_gateway_create(trp_runtime_t *runtime, trp_gateway_t **ret_gate
         return TROUPE_ENOMEM;
     }
     trp_runtime_hook_t hook = {gateway, gateway_attach, gateway_detach};
-    trp_attach_port_t port = {gateway, trp_gateway_session_on_ended,
-                              trp_gateway_session_on_drained};
+    trp_attach_port_t port = {gateway, trp_gateway_session_on_ended, trp_reader_on_eased};
     troupe_err_t err = trp_runtime_add_hook(runtime, &hook);
     if (err != TROUPE_OK) {
         trp_free(gateway);
@@ -46,8 +51,12 @@ troupe_err_t trp_gateway_create(trp_runtime_t *runtime, trp_gateway_t **ret_gate
     }
     runtime->attach = port;
     gateway->runtime = runtime;
+    gateway->output_size_max = runtime->options.ceiling / TRP_GATEWAY_OUTPUT_SHARE;
+    gateway->gather_ns_max = (uint64_t)TRP_GATEWAY_GATHER_US * TRP_NS_PER_US;
     (void)pthread_mutex_init(&gateway->mutex, NULL);
+    trp_turnstile_init(&gateway->turnstile, runtime);
     trp_list_init(&gateway->listeners);
+    trp_list_init(&gateway->connectors);
     *ret_gateway = gateway;
     return TROUPE_OK;
 }
@@ -59,6 +68,7 @@ void trp_gateway_destroy(trp_gateway_t **gateway_p)
     if (gateway == NULL) {
         return;
     }
+    trp_turnstile_fini(&gateway->turnstile);
     (void)pthread_mutex_destroy(&gateway->mutex);
     trp_free(gateway);
 }
@@ -82,6 +92,7 @@ void trp_gateway_leave(trp_gateway_t *gateway, trp_gateway_listener_t *listener)
     pthread_mutex_lock(&gateway->mutex);
     trp_list_remove(&listener->link);
     pthread_mutex_unlock(&gateway->mutex);
+    trp_source_close(&listener->source);
 }
 
 trp_gateway_listener_t *trp_gateway_find(trp_gateway_t *gateway, uint64_t id)

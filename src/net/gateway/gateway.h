@@ -10,13 +10,25 @@
 
 #include "actor/runtime.h"
 #include "base/list.h"
+#include "net/gateway/laggards.h"
+#include "net/gateway/turnstile.h"
 
 typedef struct trp_gateway_listener trp_gateway_listener_t;
+struct troupe_protocol;
 
 typedef struct trp_gateway {
     trp_runtime_t *runtime;
     pthread_mutex_t mutex;
     trp_list_t listeners; /* Those that listen. */
+    trp_list_t connectors;
+    trp_turnstile_t turnstile;
+    /* Reads the counters of a protocol, by troupe_outcome_t; set by the node before the start, since
+     * protocols are above this room. NULL: nobody does. */
+    void (*read_protocol)(const struct troupe_protocol *protocol, uint64_t *ret_counts);
+    trp_laggards_board_t laggards;
+    /* Before the runtime's start: */
+    size_t output_size_max; /* Bytes that may wait for all clients. */
+    uint64_t gather_ns_max; /* What clients are sent waits for more, at most. */
 } trp_gateway_t;
 
 /* Before the runtime's start; after its stop. */
@@ -25,6 +37,10 @@ void trp_gateway_destroy(trp_gateway_t **gateway);
 
 /* The gateway of a node; NULL: it has none. Any thread. */
 trp_gateway_t *trp_gateway_of(const trp_runtime_t *runtime);
+
+/* For the end of the node: nobody comes in any more, and all sessions end in order. ETIMEOUT: some were cut
+ * off. Any thread but a dispatcher's. */
+troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns);
 
 /* A listener begins and ends to listen. Any thread. */
 void trp_gateway_enter(trp_gateway_t *gateway, trp_gateway_listener_t *listener);

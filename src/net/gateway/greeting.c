@@ -4,11 +4,12 @@
 #include "net/gateway/greeting.h"
 
 #include "actor/cell.h"
+#include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/listener.h"
 #include "net/gateway/place.h"
 #include "net/gateway/reader.h"
+#include "net/gateway/source.h"
 #include "net/gateway/tls.h"
 
 /* ---- failing --------------------------------------------------------------------------------- */
@@ -17,12 +18,15 @@ static void greeting_note(trp_gateway_session_t *session, const char *text)
 {
     trp_front_t *front = session->front;
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
-    atomic_fetch_add_explicit(&session->listener->handshakes_failed, 1, memory_order_relaxed);
-    trp_gateway_place_format(&session->client, session->client_size, client, sizeof(client));
+    atomic_fetch_add_explicit(&session->source->handshakes_failed, 1, memory_order_relaxed);
+    trp_gateway_place_format(&session->client.any, session->client_size, client, sizeof(client));
     TRP_LOG_LIMITED(front->d->endpoint.runtime->log, &front->log_limit,
                     trp_dispatcher_now(front->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                    "tls.handshake.failed", "client=%s listener=%s text=\"%s\"", client,
-                    session->listener->address, text);
+                    "tls.handshake.failed", "peer=%s at=%s text=\"%s\"", client,
+                    session->source->address, text);
+    if (session->source->ops->failed != NULL) {
+        session->source->ops->failed(session->source, session, text);
+    }
 }
 
 /* The client may still read why: the connection ends as one whose actor has ended. */
@@ -32,8 +36,7 @@ static void greeting_fail(trp_gateway_session_t *session, const char *text)
     trp_gateway_session_dismiss(session);
 }
 
-/* Waits for the client. */
-static void greeting_wait(trp_gateway_session_t *session)
+void trp_greeting_wait(trp_gateway_session_t *session)
 {
     trp_gateway_session_watch(session);
     if (session->is_broken) { /* The kernel has no memory to wait with. */
@@ -43,16 +46,17 @@ static void greeting_wait(trp_gateway_session_t *session)
 
 /* ---- passing --------------------------------------------------------------------------------- */
 
-static void greeting_pass(trp_gateway_session_t *session)
+void trp_greeting_pass(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->front->d;
-    troupe_actor_t *door = trp_gateway_listener_door(session->listener, d);
-    if (door == NULL || trp_gateway_session_start(session, door) != TROUPE_OK) {
-        atomic_fetch_add_explicit(&session->listener->refused, 1, memory_order_relaxed);
+    trp_source_t *source = session->source;
+    troupe_actor_t *parent = source->ops->parent(source, d);
+    if (parent == NULL || trp_gateway_session_start(session, parent) != TROUPE_OK) {
+        atomic_fetch_add_explicit(&source->refused, 1, memory_order_relaxed);
         trp_gateway_session_dismiss(session);
         return;
     }
-    trp_reader_run(session); /* What came with the handshake's last bytes. */
+    trp_reader_run(session); /* What came with the last bytes of the greeting. */
 }
 
 static void greeting_run(trp_gateway_session_t *session)
@@ -60,10 +64,10 @@ static void greeting_run(trp_gateway_session_t *session)
     const char *text = NULL;
     switch (trp_tls_greet(session, &text)) {
     case TRP_TLS_DONE:
-        greeting_pass(session);
+        trp_greeting_pass(session);
         break;
     case TRP_TLS_WAIT:
-        greeting_wait(session);
+        trp_greeting_wait(session);
         break;
     case TRP_TLS_FAILED:
         greeting_fail(session, text);
@@ -71,13 +75,73 @@ static void greeting_run(trp_gateway_session_t *session)
     }
 }
 
+/* ---- waiting for their turn ------------------------------------------------------------------ */
+
+static void queue_arm(trp_greeting_queue_t *queue)
+{
+    const uint64_t now = trp_dispatcher_now(queue->d);
+    if (!trp_list_is_empty(&queue->waiting)) {
+        trp_alarm_set(queue->d, &queue->alarm, now + trp_allowance_wait(queue->allowance, now));
+    }
+}
+
+static void queue_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_greeting_queue_t *queue = TRP_CONTAINER_OF(alarm, trp_greeting_queue_t, alarm);
+    while (!trp_list_is_empty(&queue->waiting) &&
+           trp_allowance_take(queue->allowance, trp_dispatcher_now(d))) {
+        trp_node_link_t *link = trp_list_pop_front(&queue->waiting);
+        trp_gateway_session_t *session = TRP_CONTAINER_OF(link, trp_gateway_session_t, resume_link);
+        session->is_paused = false;
+        greeting_run(session);
+    }
+    queue_arm(queue);
+}
+
+void trp_greeting_queue_init(trp_greeting_queue_t *queue, trp_dispatcher_t *d,
+                             trp_allowance_t *allowance)
+{
+    *queue = (trp_greeting_queue_t){.d = d, .allowance = allowance, .alarm.fn = queue_on_alarm};
+    trp_list_init(&queue->waiting);
+}
+
+void trp_greeting_queue_fini(trp_greeting_queue_t *queue)
+{
+    TRP_ASSERT(trp_list_is_empty(&queue->waiting));
+    trp_alarm_cancel(queue->d, &queue->alarm);
+}
+
+/* Whether the client, whose first bytes are there, is greeted at once. */
+static bool greeting_is_admitted(trp_gateway_session_t *session)
+{
+    trp_greeting_queue_t *queue = session->tls->queue;
+    session->tls->queue = NULL;
+    if (queue == NULL || (trp_list_is_empty(&queue->waiting) &&
+                          trp_allowance_take(queue->allowance, queue->d->now))) {
+        return true;
+    }
+    bool is_first = trp_list_is_empty(&queue->waiting);
+    trp_source_count(&session->source->handshakes_delayed);
+    trp_list_push_back(&queue->waiting, &session->resume_link);
+    session->is_paused = true;
+    trp_gateway_session_watch(session);
+    if (is_first) {
+        queue_arm(queue);
+    }
+    return false;
+}
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
 static void greeting_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
 {
     (void)d;
     (void)events;
     trp_gateway_session_t *session = TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll);
     session->wants_out = false;
-    greeting_run(session);
+    if (greeting_is_admitted(session)) {
+        greeting_run(session);
+    }
 }
 
 static void greeting_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -88,32 +152,30 @@ static void greeting_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_gateway_session_free(session);
 }
 
-troupe_err_t trp_greeting_begin(trp_gateway_session_t *session)
+troupe_err_t trp_greeting_begin(trp_gateway_session_t *session, trp_greeting_queue_t *queue)
 {
     trp_dispatcher_t *d = session->front->d;
-    trp_tls_context_t *context = trp_gateway_listener_tls(session->listener);
-    troupe_err_t err = context != NULL ? trp_tls_attach(session, context) : TROUPE_EOVERLOAD;
-    trp_tls_context_unref(&context);
+    troupe_err_t err = session->source->ops->encrypt(session->source, session);
     if (err != TROUPE_OK) {
         return err;
     }
+    session->tls->queue = queue;
     session->is_greeting = true;
     session->poll.fn = greeting_on_event;
     session->deadline.fn = greeting_on_deadline;
     trp_alarm_set(d, &session->deadline,
-                  trp_dispatcher_now(d) +
-                      trp_clock_from_ms(session->listener->config.handshake_ms));
-    greeting_wait(session);
+                  trp_dispatcher_now(d) + trp_clock_from_ms(session->source->rules.handshake_ms));
+    trp_greeting_wait(session);
     return TROUPE_OK;
 }
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
-void trp_greetings_end(trp_front_t *front, const trp_gateway_listener_t *listener)
+void trp_greetings_end(trp_front_t *front, const trp_source_t *source)
 {
     TRP_LIST_FOREACH_SAFE (at, &front->sessions) {
         trp_gateway_session_t *session = TRP_CONTAINER_OF(at, trp_gateway_session_t, link);
-        if (session->is_greeting && session->listener == listener) {
+        if (session->is_greeting && session->source == source) {
             trp_gateway_session_free(session);
         }
     }

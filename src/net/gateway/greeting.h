@@ -2,16 +2,41 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What comes before a session's actor: the TLS handshake, bounded in time. Who does not get through it
- * never costs an actor. Thread rule: the session's dispatcher. */
+ * never costs an actor.
+ *
+ * A handshake costs the server a thousand times what it costs to accept a connection. With a bound for them
+ * those that come too early wait in a queue, in the order of their first bytes; their time goes on.
+ * Thread rule: the session's dispatcher. */
 
 #ifndef TROUPE_GATEWAY_GREETING_H
 #define TROUPE_GATEWAY_GREETING_H
 
+#include "net/gateway/allowance.h"
 #include "net/gateway/session.h"
 
-/* Begins it; when it is through the session starts. EOVERLOAD: no memory; nothing has changed. */
-troupe_err_t trp_greeting_begin(trp_gateway_session_t *session);
-/* The listener ends: nobody who still greets gets in. */
-void trp_greetings_end(trp_front_t *front, const trp_gateway_listener_t *listener);
+/* Who waits at a door until the listener may begin one more handshake. */
+typedef struct trp_greeting_queue {
+    trp_dispatcher_t *d;
+    trp_allowance_t *allowance;
+    trp_list_t waiting; /* Sessions, by their resume_link. */
+    trp_alarm_t alarm;  /* Set while there are any. */
+} trp_greeting_queue_t;
+
+/* The allowance lives as long. */
+void trp_greeting_queue_init(trp_greeting_queue_t *queue, trp_dispatcher_t *d,
+                             trp_allowance_t *allowance);
+/* Nobody waits any more: see trp_greetings_end. */
+void trp_greeting_queue_fini(trp_greeting_queue_t *queue);
+
+/* Begins it, by way of the queue unless that is NULL; when it is through the session starts. EOVERLOAD: no
+ * memory; nothing has changed. */
+troupe_err_t trp_greeting_begin(trp_gateway_session_t *session, trp_greeting_queue_t *queue);
+
+/* Steps of whatever comes before a session's actor: waits for the client; lets it in. The session may be gone then. */
+void trp_greeting_wait(trp_gateway_session_t *session);
+void trp_greeting_pass(trp_gateway_session_t *session);
+
+/* The source ends: nobody who still greets gets in. */
+void trp_greetings_end(trp_front_t *front, const trp_source_t *source);
 
 #endif

@@ -8,12 +8,12 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-static uint8_t *block_take(trp_pool_t *pool, size_t capacity)
+static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool is_pressing)
 {
     if (capacity <= TRP_POOL_BLOCK_MAX) {
-        return trp_pool_take(pool, trp_pool_class(capacity), false);
+        return trp_pool_take(pool, trp_pool_class(capacity), is_pressing);
     }
-    if (!trp_depot_charge(pool->depot, capacity, false)) {
+    if (!trp_depot_charge(pool->depot, capacity, is_pressing)) {
         return NULL;
     }
     uint8_t *block = trp_alloc(capacity);
@@ -46,13 +46,13 @@ static size_t capacity_for(size_t size)
     return capacity;
 }
 
-bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room)
+static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room, bool is_pressing)
 {
     if (input->capacity - input->size >= room) {
         return true;
     }
     size_t capacity = capacity_for(input->size + room);
-    uint8_t *block = block_take(pool, capacity);
+    uint8_t *block = block_take(pool, capacity, is_pressing);
     if (block == NULL) {
         return false;
     }
@@ -65,9 +65,14 @@ bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room)
     return true;
 }
 
-bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes)
+bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room)
 {
-    if (!trp_input_reserve(input, pool, bytes.size)) {
+    return input_reserve(input, pool, room, false);
+}
+
+bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing)
+{
+    if (!input_reserve(input, pool, bytes.size, is_pressing)) {
         return false;
     }
     if (bytes.size > 0) {

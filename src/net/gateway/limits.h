@@ -14,22 +14,44 @@
 #define TRP_GATEWAY_READS_MAX 4u
 /* Pieces of output that one system call takes. */
 #define TRP_GATEWAY_PIECES_MAX 16u
+/* What may wait for all clients together, by default: this part of the node's message memory. */
+#define TRP_GATEWAY_OUTPUT_SHARE 2u
+/* What is shorter is copied into a session's output, also where it is shared: as cheap as a reference, and a
+ * slow client keeps no large block for a few bytes. */
+#define TRP_GATEWAY_SHARED_SIZE 2048u
+/* Of what waits aside with a key, so much joins the output at a time: the rest may still be replaced. */
+#define TRP_GATEWAY_LATEST_SIZE (16u * 1024u)
+/* What sessions are sent waits for more while actors have their turn, by default for so long at most, and until one
+ * session has so much. */
+#define TRP_GATEWAY_GATHER_US 200u
+#define TRP_GATEWAY_GATHER_SIZE (64u * 1024u)
 /* Connections taken from one listening socket in a row. */
 #define TRP_GATEWAY_ACCEPTS_MAX 64u
 /* Mail of a session's actor at which its socket is no longer read, until the mailbox is empty. */
 #define TRP_GATEWAY_MAIL_LEN 1024u
 #define TRP_GATEWAY_MAIL_SIZE (1024u * 1024u)
+/* Without memory for what a client sent its session is not read for so long, so many times in a row. */
+#define TRP_GATEWAY_STARVED_MS 100u
+#define TRP_GATEWAY_STARVED_MAX 300u
 /* How long a closing session may take to send what is left, and then waits for the client to close. */
 #define TRP_GATEWAY_FLUSH_MS 10000u
 #define TRP_GATEWAY_LINGER_MS 2000u
 /* How long a client may take for the rest of a frame, by default. */
 #define TRP_GATEWAY_FRAME_MS 30000u
-/* How long what was sent may wait for a client's kernel, by default; and silence after which that is asked
- * whether it still lives. */
+/* How long a listener's client may be silent from the beginning, by default, if it is told nothing. */
+#define TRP_GATEWAY_FIRST_MS 60000u
+/* How long what was sent may wait for a client's kernel, by default. */
 #define TRP_GATEWAY_STALL_MS 30000u
-#define TRP_GATEWAY_KEEPALIVE_S 60
+/* Questions whether a silent client lives, from the first until it is given up: some may get lost. */
+#define TRP_GATEWAY_KEEPALIVES 5u
+/* How long a client's first bytes are waited for where they tell which dispatcher suits it. */
+#define TRP_GATEWAY_HEARING_MS 1000u
 /* How long a client may take for its TLS handshake. */
 #define TRP_GATEWAY_HANDSHAKE_MS 10000u
+/* A client of TLS 1.3 may ask for new keys so often, and once a second after that. */
+#define TRP_GATEWAY_KEY_UPDATES 32u
+/* A key seals clients' tickets for so long, and opens them for as long again: as OpenSSL lets sessions live. */
+#define TRP_GATEWAY_TICKETS_MS 7200000u
 /* Buffers of a TLS connection that is quiet are given back after this, or twice. */
 #define TRP_GATEWAY_COOL_MS 1000u
 /* Listening is paused for so long when there is no descriptor left. */
@@ -37,14 +59,47 @@
 
 /* Buffers of a datagram socket, as far as the system allows: bursts wait there while actors work. */
 #define TRP_GATEWAY_DATAGRAMS_SIZE (4 * 1024 * 1024)
+/* What a client that is not confirmed may be sent, by default: so many times what came from its address. */
+#define TRP_GATEWAY_AMPLIFICATION 3u
 /* Silent sessions that are ended in a row. */
 #define TRP_GATEWAY_IDLE_LEN 256u
 /* A silent session lives longer by up to this part of its time: so seldom is a busy one's time noted. */
 #define TRP_GATEWAY_IDLE_SLACK 16u
 /* Datagrams of a batch after which the answers leave: their clients can work on them meanwhile. */
 #define TRP_GATEWAY_ANSWER_LEN 128u
+/* Times in a row that the kernel may have no memory for a datagram, a rest apart, before that is given up. */
+#define TRP_GATEWAY_REFUSALS_MAX 100u
 /* Activations for which datagrams wait so that more of them leave together. */
 #define TRP_GATEWAY_DELAYS_MAX 64u
+
+/* Bytes that wait for a member of a paced audience from which on it is behind, and the time, by default, in
+ * which it has to take something so that senders wait for it: the others get nothing meanwhile. */
+#define TRP_GATEWAY_BEHIND_SIZE ((size_t)256 * 1024)
+#define TRP_GATEWAY_PACE_MS 100u
+
+/* Of a drain: a session that still reads, or has asked somebody, is looked at again after this; mail that
+ * others go on sending to it is waited for this long; and so long what is cut off has to go. */
+#define TRP_GATEWAY_LOOK_MS 5u
+#define TRP_GATEWAY_LEAVE_MS 1000u
+#define TRP_GATEWAY_CUT_MS 1000u
+/* Datagrams that go on coming are taken for so long then. */
+#define TRP_GATEWAY_CLOSING_MS 100u
+
+/* Between two looks at a listener's counters; and so many without news end an episode. */
+#define TRP_GATEWAY_LOOKOUT_MS 1000u
+#define TRP_GATEWAY_QUIET_LEN 10u
+
+/* Between two looks at the files of a listener's certificates, and between two tries to use the same ones. */
+#define TRP_GATEWAY_FILES_MS 1000u
+#define TRP_GATEWAY_FILES_AGAIN_MS 60000u
+
+/* Single failures of a kind that a dispatcher tells of in a second. */
+#define TRP_GATEWAY_NEWS_PER_S 10u
+
+/* Of a connector: for one address, and between two attempts, by default. */
+#define TRP_GATEWAY_CONNECT_MS 10000u
+#define TRP_GATEWAY_BACKOFF_MIN_MS 100u
+#define TRP_GATEWAY_BACKOFF_MAX_MS 10000u
 
 /* When there was no memory to go on. */
 #define TRP_GATEWAY_RETRY_MS 10u
@@ -53,5 +108,6 @@
 #define TRP_GATEWAY_SEND_SIZE (12u * 1024u * 1024u) /* Default bytes that wait, a session. */
 #define TRP_GATEWAY_CONNECTIONS_MAX 1000000u        /* Default, a listener. */
 #define TRP_GATEWAY_IDLE_MS 60000u                  /* Default, sessions of datagrams. */
+#define TRP_GATEWAY_SILENCE_MS 600000u              /* Default, of both sides of a stream. */
 
 #endif

@@ -4,135 +4,225 @@
 #include "net/gateway/listener.h"
 
 #include <string.h>
+#include <unistd.h>
 
 #include "actor/deliver.h"
 #include "actor/dispatcher.h"
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "net/gateway/drain.h"
+#include "net/gateway/front.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/place.h"
+#include "net/gateway/session.h"
+#include "net/gateway/tls.h"
 
 /* ---- options --------------------------------------------------------------------------------- */
 
-static bool options_are_for_streams(const troupe_listener_options_t *options)
+static const char *stream_complain(const troupe_listener_options_t *options)
 {
-    return options->tls != NULL || options->handshake_ms != 0 || options->frame_ms != 0 ||
-           options->stall_ms != 0 || options->connections_per_address_max != 0 ||
-           options->accepts_per_second_max != 0 ||
-           options->slow_client != TROUPE_SLOW_CLIENT_REFUSE;
+    if (options->amplification_max != 0 || options->unconfirmed_max != 0) {
+        return "amplification_max and unconfirmed_max are of datagrams: a stream's client has "
+               "answered";
+    }
+    return options->replaces_silent
+               ? "replaces_silent is of datagrams: a stream says when its client goes"
+               : NULL;
 }
 
+/* Which option can't mean anything for the transport, and why; NULL: none. */
 static const char *transport_complain(const troupe_listener_options_t *options,
                                       const trp_gateway_place_t *place)
 {
-    if (options->transport != TROUPE_TRANSPORT_STREAM &&
-        options->transport != TROUPE_TRANSPORT_DATAGRAM) {
-        return "transport is none";
+    if (options->session.transport != TROUPE_TRANSPORT_DATAGRAM) {
+        return stream_complain(options);
     }
-    if (options->transport == TROUPE_TRANSPORT_DATAGRAM && trp_gateway_place_is_unix(place)) {
+    if (trp_gateway_place_is_unix(place)) {
         return "address is a unix socket, and there are no datagrams over those";
     }
-    if (options->transport == TROUPE_TRANSPORT_DATAGRAM && options_are_for_streams(options)) {
-        return "tls, handshake_ms, frame_ms, stall_ms, connections_per_address_max, "
-               "accepts_per_second_max and slow_client are of streams alone";
+    if (options->tls != NULL) {
+        return "tls is of streams: datagrams are not encrypted";
     }
-    return NULL;
+    if (options->backlog != 0) {
+        return "backlog is of streams: datagrams wait in the socket's buffer";
+    }
+    return options->spread != TROUPE_SPREAD_BY_KERNEL
+               ? "spread is of streams: it is the kernel that spreads datagrams"
+               : NULL;
 }
 
-/* NULL: they are all right. */
+/* NULL: they are all right, as far as they are not those of its sessions. */
 static const char *options_complain(const troupe_listener_options_t *options)
 {
     trp_gateway_place_t place;
-    if (options->size != sizeof(*options)) {
-        return "size is not that of the options";
+    troupe_err_t err = TROUPE_EINVAL;
+    if (options->address != NULL && strlen(options->address) < TROUPE_CLIENT_ADDRESS_SIZE) {
+        err = trp_gateway_place_parse(options->address, &place);
     }
-    if (options->address == NULL || strlen(options->address) >= TROUPE_CLIENT_ADDRESS_SIZE ||
-        trp_gateway_place_parse(options->address, &place) != TROUPE_OK) {
-        return "address is none, such as 127.0.0.1:7000, [::1]:7000, *:7000 or unix:/path";
+    if (err == TROUPE_ENOENT) {
+        return "address names an interface that is not there";
     }
-    if (options->behavior == NULL || options->behavior->size != sizeof(*options->behavior) ||
-        options->behavior->receive == NULL) {
-        return "behavior is none, or has no receive";
+    if (err != TROUPE_OK) {
+        return "address is none, such as 127.0.0.1:7000, [::1]:7000, [fe80::1%eth0]:7000, *:7000 "
+               "or unix:/path";
     }
-    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX ||
-        (options->args == NULL && options->args_size > 0)) {
-        return "args are too large, or missing";
+    if (options->handshakes_per_second_max != 0 && options->tls == NULL) {
+        return "handshakes_per_second_max is of listeners with tls";
     }
-    if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_CLOSE) {
-        return "slow_client is none";
-    }
-    return transport_complain(options, &place);
+    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN ? "spread is none"
+                                                             : transport_complain(options, &place);
 }
 
-static void configure_limits(const troupe_listener_options_t *options,
-                             trp_gateway_listener_config_t *config)
+/* A listener's clients come unasked: by default those who are there for nothing have to go. Where there is a
+ * heartbeat, it finds out. */
+static void config_set_patience(const troupe_session_options_t *options,
+                                trp_patience_limits_t *patience)
 {
-    config->idle_ms = options->idle_ms != 0 ? options->idle_ms : TRP_GATEWAY_IDLE_MS;
-    uint32_t frame_ms = options->frame_ms != 0 ? options->frame_ms : TRP_GATEWAY_FRAME_MS;
-    config->patience.idle_ns =
-        options->idle_ms != 0 ? trp_clock_from_ms(options->idle_ms) : TRP_CLOCK_NEVER;
-    config->patience.frame_ns =
-        frame_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(frame_ms) : TRP_CLOCK_NEVER;
-    config->stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_GATEWAY_STALL_MS;
+    if (options->idle_ms != 0) {
+        return;
+    }
+    if (options->transport == TROUPE_TRANSPORT_DATAGRAM) {
+        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_IDLE_MS);
+    } else if (options->heartbeat.after_ms == 0) {
+        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_SILENCE_MS);
+        patience->is_mutual = true;
+        if (options->first_frame_ms == 0) {
+            patience->first_ns = trp_clock_from_ms(TRP_GATEWAY_FIRST_MS);
+            patience->lets_listen = true;
+        }
+    }
+}
+
+/* The options are good. */
+static void config_set(const troupe_listener_options_t *options,
+                       trp_gateway_listener_config_t *config)
+{
+    (void)trp_text_copy(config->address, sizeof(config->address), options->address);
+    config->backlog = options->backlog != 0 ? options->backlog : TRP_GATEWAY_BACKLOG;
+    config->connections_max =
+        options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
     config->connections_per_address_max = options->connections_per_address_max;
     config->accepts_per_second_max = options->accepts_per_second_max;
-    config->slow_client = options->slow_client;
+    config->handshakes_per_second_max = options->handshakes_per_second_max;
+    config->spread = options->spread;
+    config->usher = options->usher;
+    config->usher_context = options->usher_context;
+    config->replaces_silent = options->replaces_silent;
+    config->amplification_max =
+        options->amplification_max != 0 ? options->amplification_max : TRP_GATEWAY_AMPLIFICATION;
+    config->unconfirmed_max = options->unconfirmed_max;
+    config->protocol = options->protocol;
+    config->rules.has_tls = options->tls != NULL;
+    config_set_patience(&options->session, &config->rules.patience);
 }
 
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
                                             trp_gateway_listener_args_t *ret_args,
                                             const char **ret_text)
 {
-    trp_gateway_listener_config_t *ret_config = &ret_args->config;
-    trp_framer_t framer;
-    *ret_text = options_complain(options);
+    memset(ret_args, 0, sizeof(*ret_args));
+    *ret_text = options->size != sizeof(*options) ? "size is not that of the options"
+                                                  : options_complain(options);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_framer_init(&options->framing, &framer, ret_text);
+    troupe_err_t err = trp_session_rules_init(&options->session, &ret_args->config.rules, ret_text);
     if (err != TROUPE_OK) {
         return err;
     }
-    memset(ret_args, 0, sizeof(*ret_args));
-    (void)trp_text_copy(ret_config->address, sizeof(ret_config->address), options->address);
-    ret_config->behavior = options->behavior;
-    ret_config->args_size = (uint32_t)options->args_size;
-    if (options->args_size > 0) {
-        memcpy(ret_config->args, options->args, options->args_size);
-    }
-    ret_config->framing = options->framing;
-    ret_config->backlog = options->backlog != 0 ? options->backlog : TRP_GATEWAY_BACKLOG;
-    ret_config->connections_max =
-        options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
-    ret_config->send_size_max =
-        options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
-    ret_config->transport = options->transport;
-    configure_limits(options, ret_config);
-    ret_config->handshake_ms =
-        options->handshake_ms != 0 ? options->handshake_ms : TRP_GATEWAY_HANDSHAKE_MS;
-    ret_config->has_tls = options->tls != NULL;
+    config_set(options, &ret_args->config);
     return options->tls != NULL ? trp_tls_config_init(options->tls, &ret_args->tls, ret_text)
                                 : TROUPE_OK;
 }
+
+/* ---- as a source ---------------------------------------------------------------------------- */
+
+/* Its door on that dispatcher; NULL: not there (any more). */
+static troupe_actor_t *listener_parent(trp_source_t *source, trp_dispatcher_t *d)
+{
+    const trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    for (uint32_t i = 0; i < listener->doors_len; i++) {
+        uint64_t id = atomic_load_explicit(&listener->doors[i], memory_order_acquire);
+        if (id != 0 && trp_id_dispatcher(id) == d->index) {
+            return trp_cell_find(d, id);
+        }
+    }
+    return NULL;
+}
+
+static troupe_err_t listener_encrypt(trp_source_t *source, trp_gateway_session_t *session)
+{
+    trp_tls_context_t *context = trp_gateway_listener_tls(trp_gateway_listener_of(source));
+    troupe_err_t err = TROUPE_EOVERLOAD;
+    if (context != NULL) {
+        err = trp_tls_attach(session, trp_tls_context_accept(context), context);
+    }
+    trp_tls_context_unref(&context);
+    return err;
+}
+
+static void listener_failed(trp_source_t *source, trp_gateway_session_t *session, const char *text)
+{
+    trp_front_t *front = session->front;
+    char client[TROUPE_CLIENT_ADDRESS_SIZE];
+    trp_gateway_place_format(&session->client.any, session->client_size, client, sizeof(client));
+    const trp_news_item_t item = {TROUPE_NEWS_HANDSHAKE_FAILED, trp_gateway_listener_of(source)->id,
+                                  client, text};
+    trp_news_tell(&front->handshakes, front->d, &item);
+}
+
+/* It came in by a door that has closed since. */
+static void listener_opened(trp_source_t *source, trp_gateway_session_t *session)
+{
+    if (trp_source_is_draining(source)) {
+        trp_drain_session(session);
+    }
+}
+
+static void listener_left(trp_source_t *source, trp_gateway_session_t *session)
+{
+    if (session->is_counted) {
+        trp_crowd_leave(&trp_gateway_listener_of(source)->crowd, &session->client.any);
+    }
+}
+
+static void listener_free(trp_source_t *source)
+{
+    trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    trp_crowd_fini(&listener->crowd);
+    trp_tls_context_unref(&listener->tls);
+    (void)pthread_mutex_destroy(&listener->tls_mutex);
+    trp_free(listener);
+}
+
+static const trp_source_ops_t listener_ops = {
+    .parent = listener_parent,
+    .encrypt = listener_encrypt,
+    .failed = listener_failed,
+    .opened = listener_opened,
+    .left = listener_left,
+    .free = listener_free,
+};
 
 /* ---- what is shared -------------------------------------------------------------------------- */
 
 troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
                                          trp_gateway_listener_t **ret_listener)
 {
-    const char *text = NULL;
+    troupe_err_t err = TROUPE_OK;
     trp_gateway_listener_t *listener = trp_calloc(1, sizeof(*listener));
     if (listener == NULL) {
         return TROUPE_ENOMEM;
     }
     listener->config = args->config;
-    troupe_err_t err = trp_framer_init(&listener->config.framing, &listener->framer, &text);
-    TRP_ASSERT(err == TROUPE_OK); /* It was checked with the options. */
-    atomic_store(&listener->refs, 1);
+    trp_source_init(&listener->source, args->config.turnstile, &listener_ops, &args->config.rules);
     (void)pthread_mutex_init(&listener->tls_mutex, NULL);
     trp_crowd_init(&listener->crowd, args->config.connections_per_address_max);
-    if (args->config.has_tls) {
+    listener->accepts.per_s = args->config.accepts_per_second_max;
+    listener->handshakes.per_s = args->config.handshakes_per_second_max;
+    if (args->config.rules.has_tls) {
         err = trp_gateway_listener_renew_tls(listener, &args->tls);
     }
     if (err != TROUPE_OK) {
@@ -143,29 +233,31 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
     return TROUPE_OK;
 }
 
-void trp_gateway_listener_unref(trp_gateway_listener_t **listener_p)
+int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index)
 {
-    trp_gateway_listener_t *listener = *listener_p;
-    *listener_p = NULL;
-    /* Acquire and release: whoever ends it sees all that the others did with it. */
-    if (listener != NULL &&
-        atomic_fetch_sub_explicit(&listener->refs, 1, memory_order_acq_rel) == 1) {
-        trp_crowd_fini(&listener->crowd);
-        trp_tls_context_unref(&listener->tls);
-        (void)pthread_mutex_destroy(&listener->tls_mutex);
-        trp_free(listener);
-    }
+    /* Pairs with itself: of a door and the listener one has it. */
+    return atomic_exchange_explicit(&listener->sockets[index], -1, memory_order_acq_rel);
 }
 
-troupe_actor_t *trp_gateway_listener_door(trp_gateway_listener_t *listener, trp_dispatcher_t *d)
+/* A unix socket's file goes first: after that its name is free for another listener's. */
+void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
 {
-    for (uint32_t i = 0; i < listener->doors_len; i++) {
-        uint64_t id = atomic_load_explicit(&listener->doors[i], memory_order_acquire);
-        if (id != 0 && trp_id_dispatcher(id) == d->index) {
-            return trp_cell_find(d, id);
-        }
+    if (fd < 0) {
+        return;
     }
-    return NULL;
+    if (listener->path[0] != '\0') {
+        (void)unlink(listener->path);
+    }
+    (void)close(fd);
+}
+
+void trp_gateway_listener_unref(trp_gateway_listener_t **listener)
+{
+    trp_gateway_listener_t *old = *listener;
+    *listener = NULL;
+    if (old != NULL) {
+        trp_source_unref(&old->source);
+    }
 }
 
 /* ---- certificates ---------------------------------------------------------------------------- */
@@ -178,23 +270,54 @@ trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener)
     return tls;
 }
 
-troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
-                                            const trp_tls_config_t *config)
+static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
+                                      const trp_tls_config_t *config,
+                                      const trp_tls_context_t *before,
+                                      trp_tls_context_t **ret_context)
 {
     char text[TRP_TLS_TEXT_SIZE] = "";
-    trp_tls_context_t *before = trp_gateway_listener_tls(listener);
-    trp_tls_context_t *next = NULL;
-    troupe_err_t err = trp_tls_context_create(config, before, text, &next);
-    trp_tls_context_unref(&before);
+    troupe_err_t err = trp_tls_context_create(config, before, text, ret_context);
     if (err != TROUPE_OK) {
         TRP_LOG(listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "tls.options",
                 "listener=%s text=\"%s\"", listener->config.address, text);
-        return err;
     }
+    return err;
+}
+
+/* In the place of `before`; NULL: of whichever is there. */
+static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before,
+                             trp_tls_context_t *next)
+{
+    trp_tls_context_t *old = next;
     pthread_mutex_lock(&listener->tls_mutex);
-    before = listener->tls;
-    listener->tls = next;
+    if (before == NULL || before == listener->tls) {
+        old = listener->tls;
+        listener->tls = next;
+    }
     pthread_mutex_unlock(&listener->tls_mutex);
+    trp_tls_context_unref(&old);
+}
+
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
+                                            const trp_tls_config_t *config)
+{
+    trp_tls_context_t *before = trp_gateway_listener_tls(listener);
+    trp_tls_context_t *next = NULL;
+    troupe_err_t err = listener_make_tls(listener, config, before, &next);
     trp_tls_context_unref(&before);
-    return TROUPE_OK;
+    if (err == TROUPE_OK) {
+        listener_set_tls(listener, NULL, next);
+    }
+    return err;
+}
+
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
+                                             const trp_tls_context_t *before)
+{
+    trp_tls_context_t *next = NULL;
+    troupe_err_t err = listener_make_tls(listener, &before->config, before, &next);
+    if (err == TROUPE_OK) {
+        listener_set_tls(listener, before, next);
+    }
+    return err;
 }

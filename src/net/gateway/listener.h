@@ -15,9 +15,10 @@
 
 #include "actor/runtime.h"
 #include "base/list.h"
+#include "net/gateway/allowance.h"
 #include "net/gateway/crowd.h"
-#include "net/gateway/framer.h"
-#include "net/gateway/patience.h"
+#include "net/gateway/hearing.h"
+#include "net/gateway/source.h"
 #include "net/gateway/tls_context.h"
 
 typedef struct trp_gateway trp_gateway_t;
@@ -26,23 +27,22 @@ typedef struct trp_gateway trp_gateway_t;
 typedef struct trp_gateway_listener_config {
     trp_gateway_t *gateway;
     trp_runtime_t *runtime;
+    trp_turnstile_t *turnstile;
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
-    const troupe_behavior_t *behavior;
-    uint32_t args_size;
-    unsigned char args[TROUPE_SESSION_ARGS_SIZE_MAX];
-    troupe_framing_t framing;
+    trp_session_rules_t rules;
     uint32_t backlog;
     uint32_t connections_max;
-    size_t send_size_max;
-    bool has_tls;
-    uint32_t handshake_ms;
-    troupe_transport_t transport;
-    uint32_t idle_ms;               /* Of datagrams. */
-    trp_patience_limits_t patience; /* Of streams. */
-    uint32_t stall_ms;
     uint32_t connections_per_address_max;
     uint32_t accepts_per_second_max;
-    troupe_slow_client_t slow_client;
+    const struct troupe_protocol *protocol; /* Borrowed; NULL: none. */
+    uint32_t handshakes_per_second_max;
+    troupe_spread_t spread;
+    troupe_usher_fn usher;
+    void *usher_context;
+    bool replaces_silent;
+    uint32_t amplification_max; /* TROUPE_AMPLIFICATION_ANY. */
+    uint32_t unconfirmed_max;   /* 0: no bound. */
+    trp_hearing_t hearing;
 } trp_gateway_listener_config_t;
 
 /* The args of the listener's actor. Without TLS they end before its part, which is large. */
@@ -53,24 +53,13 @@ typedef struct trp_gateway_listener_args {
 
 static inline size_t trp_gateway_listener_args_size(const trp_gateway_listener_args_t *args)
 {
-    return args->config.has_tls ? sizeof(*args) : offsetof(trp_gateway_listener_args_t, tls);
+    return args->config.rules.has_tls ? sizeof(*args) : offsetof(trp_gateway_listener_args_t, tls);
 }
 
-/* As troupe_datagram_drops_t. */
-typedef struct trp_gateway_drops {
-    _Atomic uint64_t busy;
-    _Atomic uint64_t bad;
-    _Atomic uint64_t unsent;
-    _Atomic uint64_t truncated;
-    _Atomic uint64_t overrun;
-} trp_gateway_drops_t;
-
 typedef struct trp_gateway_listener {
-    _Atomic uint32_t refs;
+    trp_source_t source;
     trp_gateway_listener_config_t config;
-    trp_framer_t framer;
-    char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* With the real port. */
-    char path[TROUPE_CLIENT_ADDRESS_SIZE];    /* Of its unix socket; "": it has none. */
+    char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* Of its unix socket; "": it has none. */
     uint32_t doors_len;
     uint32_t sockets_len; /* One a door, or one for all: then the first door hands out. */
     _Atomic int sockets[TRP_DISPATCHERS_MAX];    /* -1: a door has taken it over. */
@@ -80,13 +69,19 @@ typedef struct trp_gateway_listener {
     pthread_mutex_t tls_mutex;
     trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
     trp_crowd_t crowd;
+    trp_allowance_t accepts; /* Of its doors together, as the next one. */
+    trp_allowance_t handshakes;
     _Atomic uint64_t accepted;
-    _Atomic uint64_t refused;
-    _Atomic uint64_t handshakes_failed;
-    _Atomic uint64_t connections;
+    _Atomic uint64_t refused_address;
+    _Atomic uint64_t refused_rate;
     trp_gateway_drops_t drops;
     _Atomic uint64_t errors;
 } trp_gateway_listener_t;
+
+static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_source_t *source)
+{
+    return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
+}
 
 /* EINVAL: `ret_text` says what is wrong with the options. */
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
@@ -98,26 +93,29 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
                                          trp_gateway_listener_t **ret_listener);
 static inline trp_gateway_listener_t *trp_gateway_listener_ref(trp_gateway_listener_t *listener)
 {
-    atomic_fetch_add_explicit(&listener->refs, 1, memory_order_relaxed);
+    (void)trp_source_ref(&listener->source);
     return listener;
 }
-/* Any thread. */
+/* Nulls the pointer; NULL is allowed. Any thread. */
 void trp_gateway_listener_unref(trp_gateway_listener_t **listener);
+
+/* Its socket of that number, which is the caller's from now on; -1: somebody has taken it, or there is none.
+ * Any thread. */
+int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index);
+/* Closes a socket of its streams that was taken; -1 is allowed. Any thread. */
+void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
+
+/* Any thread. */
+void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
+                              troupe_listener_info_t *ret_info);
 
 /* A reference to what the next connection's TLS is made of; NULL: it has none. Any thread. */
 trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
 /* Connections to come use these certificates. Any thread. */
 troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
                                             const trp_tls_config_t *config);
-
-/* Its door on that dispatcher; NULL: not there (yet). On the dispatcher. */
-troupe_actor_t *trp_gateway_listener_door(trp_gateway_listener_t *listener, trp_dispatcher_t *d);
-
-/* Connections more, or fewer. */
-static inline void trp_gateway_listener_count(trp_gateway_listener_t *listener, int change)
-{
-    atomic_fetch_add_explicit(&listener->connections, (uint64_t)(int64_t)change,
-                              memory_order_relaxed);
-}
+/* The same with what the files of `before` say now, unless another one has taken its place meanwhile. */
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
+                                             const trp_tls_context_t *before);
 
 #endif

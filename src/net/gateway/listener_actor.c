@@ -3,50 +3,49 @@
 
 #include "net/gateway/listener_actor.h"
 
-#include <unistd.h>
-
+#include "actor/cell.h"
 #include "actor/dispatcher.h"
 #include "base/text.h"
 #include "net/gateway/datagram_socket.h"
 #include "net/gateway/door.h"
 #include "net/gateway/gateway.h"
+#include "net/gateway/lookout.h"
 #include "net/gateway/place.h"
+#include "net/gateway/tls_watch.h"
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
+/* Those that no door has taken over. */
 static void listener_close(trp_gateway_listener_t *listener)
 {
     for (uint32_t i = 0; i < listener->sockets_len; i++) {
-        /* Pairs with the same in a datagram door: one of the two has it. */
-        int fd = atomic_exchange_explicit(&listener->sockets[i], -1, memory_order_acq_rel);
-        if (fd >= 0) {
-            (void)close(fd);
-        }
-    }
-    listener->sockets_len = 0;
-    if (listener->path[0] != '\0') {
-        (void)unlink(listener->path);
+        trp_gateway_listener_close_socket(listener, trp_gateway_listener_take_socket(listener, i));
     }
 }
 
 static bool listener_is_datagram(const trp_gateway_listener_t *listener)
 {
-    return listener->config.transport == TROUPE_TRANSPORT_DATAGRAM;
+    return listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM;
 }
 
-/* One socket a door, among which the kernel spreads the connections; a unix socket can't be shared. */
+/* One socket a door, among which the kernel spreads the connections, or one for all; a unix socket can't be
+ * shared. */
 static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
 {
     trp_gateway_place_t place;
     troupe_err_t err = trp_gateway_place_parse(listener->config.address, &place);
-    uint32_t len = trp_gateway_place_is_unix(&place) ? 1 : listener->doors_len;
-    const trp_gateway_listening_t how = {listener->config.backlog, listener->config.stall_ms,
-                                         len > 1};
+    bool is_one =
+        trp_gateway_place_is_unix(&place) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
+    uint32_t len = is_one ? 1 : listener->doors_len;
+    const trp_session_rules_t *rules = &listener->config.rules;
+    const trp_gateway_listening_t how = {listener->config.backlog, rules->stall_ms,
+                                         rules->keepalive_ms, rules->socket_buffer_size, len > 1};
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         int fd = -1;
-        err = listener_is_datagram(listener)
-                  ? trp_datagram_socket_open(&place, len > 1, i == 0, &fd)
-                  : trp_gateway_place_listen(&place, &how, &fd);
+        err =
+            listener_is_datagram(listener)
+                ? trp_datagram_socket_open(&place, rules->socket_buffer_size, len > 1, i == 0, &fd)
+                : trp_gateway_place_listen(&place, &how, &fd);
         atomic_store_explicit(&listener->sockets[i], fd, memory_order_relaxed);
         listener->sockets_len += err == TROUPE_OK ? 1 : 0;
     }
@@ -57,8 +56,8 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
     if (trp_gateway_place_is_unix(&place)) {
         (void)trp_text_copy(listener->path, sizeof(listener->path), listener->config.address + 5);
     }
-    trp_gateway_place_format(&place.address, place.size, listener->address,
-                             sizeof(listener->address));
+    trp_gateway_place_format((const void *)&place.address, place.size, listener->source.address,
+                             sizeof(listener->source.address));
     return TROUPE_OK;
 }
 
@@ -66,6 +65,8 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
 
 typedef struct listener_state {
     trp_gateway_listener_t *listener; /* Reference. */
+    trp_lookout_t lookout;
+    trp_tls_watch_t files; /* With TLS. */
 } listener_state_t;
 
 static troupe_err_t listener_spawn_doors(troupe_actor_t *self, trp_gateway_listener_t *listener)
@@ -76,7 +77,7 @@ static troupe_err_t listener_spawn_doors(troupe_actor_t *self, trp_gateway_liste
     for (uint32_t i = 0; i < listener->doors_len && err == TROUPE_OK; i++) {
         char name[16];
         troupe_ref_t door;
-        trp_door_args_t args = {listener, i};
+        trp_door_args_t args = {listener->config.gateway, listener->id, i};
         troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
         (void)trp_text_format(name, sizeof(name), "%u", (unsigned)i);
         options.name = name;
@@ -89,12 +90,22 @@ static troupe_err_t listener_spawn_doors(troupe_actor_t *self, trp_gateway_liste
     return err;
 }
 
+/* Doors that are there, or on their way, have references, or find that there is none to be had. */
+static void listener_end(trp_gateway_listener_t *listener)
+{
+    listener_close(listener);
+    trp_gateway_listener_unref(&listener);
+}
+
 static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void *args)
 {
     listener_state_t *own = state;
     const trp_gateway_listener_args_t *wish = args;
     const trp_gateway_listener_config_t *config = &wish->config;
     trp_gateway_listener_t *listener = NULL;
+    if (atomic_load_explicit(&config->gateway->turnstile.is_closed, memory_order_relaxed)) {
+        return TROUPE_ESTOPPED;
+    }
     troupe_err_t err = trp_gateway_listener_create(wish, &listener);
     if (err != TROUPE_OK) {
         return err;
@@ -102,16 +113,22 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     listener->id = troupe_self(self).id;
     listener->doors_len = config->gateway->runtime->groups[0].len;
     err = listener_listen(listener);
-    if (err == TROUPE_OK) {
-        err = listener_spawn_doors(self, listener);
-    }
     if (err != TROUPE_OK) {
-        listener_close(listener);
         trp_gateway_listener_unref(&listener);
         return err;
     }
-    trp_gateway_enter(config->gateway, listener);
+    trp_gateway_enter(config->gateway, listener); /* Where its doors look for it. */
+    err = listener_spawn_doors(self, listener);
+    if (err != TROUPE_OK) {
+        trp_gateway_leave(config->gateway, listener);
+        listener_end(listener);
+        return err;
+    }
     own->listener = listener;
+    trp_lookout_begin(&own->lookout, self->dispatcher, listener);
+    if (config->rules.has_tls) {
+        trp_tls_watch_begin(&own->files, self, listener);
+    }
     return TROUPE_OK;
 }
 
@@ -124,15 +141,51 @@ static troupe_err_t listener_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
+static bool listener_had_door(const trp_gateway_listener_t *listener, uint64_t id)
+{
+    for (uint32_t i = 0; i < listener->doors_len; i++) {
+        if (atomic_load_explicit(&listener->doors[i], memory_order_relaxed) == id) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Without a door that never opened its socket would take clients whom nobody lets in: the listener fails, and
+ * its supervisor lets it begin anew. */
+static troupe_err_t listener_signal(troupe_actor_t *self, void *state,
+                                    const troupe_signal_t *signal)
+{
+    (void)self;
+    const listener_state_t *own = state;
+    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
+        listener_had_door(own->listener, signal->who.id)) {
+        return TROUPE_OK;
+    }
+    return signal->reason != TROUPE_OK ? signal->reason : TROUPE_ESTOPPED;
+}
+
+/* A restart begins with the same args: with the options of TLS that it had last, not with the first ones. */
+static void listener_keep_tls(troupe_actor_t *self, trp_gateway_listener_t *listener)
+{
+    trp_gateway_listener_args_t *args = trp_cell_args(self);
+    trp_tls_context_t *tls = trp_gateway_listener_tls(listener);
+    if (tls != NULL) {
+        args->tls = tls->config;
+    }
+    trp_tls_context_unref(&tls);
+}
+
 /* The doors, and with them the sessions, have ended before. */
 static void listener_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
-    (void)self;
     (void)reason;
     listener_state_t *own = state;
+    trp_lookout_end(&own->lookout);
     trp_gateway_leave(own->listener->config.gateway, own->listener);
-    listener_close(own->listener);
-    trp_gateway_listener_unref(&own->listener);
+    listener_keep_tls(self, own->listener);
+    trp_alarm_cancel(self->dispatcher, &own->files.alarm);
+    listener_end(own->listener);
 }
 
 const troupe_behavior_t trp_gateway_listener_behavior = {
@@ -141,5 +194,6 @@ const troupe_behavior_t trp_gateway_listener_behavior = {
     .state_size = sizeof(listener_state_t),
     .init = listener_init,
     .receive = listener_receive,
+    .signal = listener_signal,
     .stop = listener_stop,
 };

@@ -3,13 +3,18 @@
 
 #include "net/gateway/place.h"
 
+#include <troupe/session.h>
+
 #include "net/gateway/limits.h"
 
 #include <arpa/inet.h>
 #include <errno.h>
+#include <limits.h>
+#include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <stddef.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -51,13 +56,38 @@ static troupe_err_t place_parse_port(const char *text, uint16_t *ret_port)
     return TROUPE_OK;
 }
 
-static troupe_err_t place_set_6(const char *host, uint16_t port, trp_gateway_place_t *ret_place)
+/* An interface by its name or, as RFC 4007 has it, its number; 0: there is none. */
+static uint32_t place_find_interface(const char *zone)
+{
+    char name[IF_NAMESIZE];
+    uint32_t index = if_nametoindex(zone);
+    if (index == 0 && strspn(zone, "0123456789") == strlen(zone)) {
+        index = (uint32_t)strtoul(zone, NULL, 10);
+        index = if_indextoname(index, name) != NULL ? index : 0;
+    }
+    return index;
+}
+
+/* An address that is good on one link alone says on which one. */
+static troupe_err_t place_set_6(char *host, uint16_t port, trp_gateway_place_t *ret_place)
 {
     struct sockaddr_in6 *address = (struct sockaddr_in6 *)&ret_place->address;
+    char *zone = strchr(host, '%');
+    if (zone != NULL) {
+        *zone++ = '\0';
+    }
     address->sin6_family = AF_INET6;
     address->sin6_port = htons(port);
     ret_place->size = sizeof(*address);
-    return inet_pton(AF_INET6, host, &address->sin6_addr) == 1 ? TROUPE_OK : TROUPE_EINVAL;
+    if (inet_pton(AF_INET6, host, &address->sin6_addr) != 1 ||
+        (zone == NULL ? IN6_IS_ADDR_LINKLOCAL(&address->sin6_addr) : *zone == '\0')) {
+        return TROUPE_EINVAL;
+    }
+    if (zone != NULL) {
+        address->sin6_scope_id = place_find_interface(zone);
+        return address->sin6_scope_id != 0 ? TROUPE_OK : TROUPE_ENOENT;
+    }
+    return TROUPE_OK;
 }
 
 static troupe_err_t place_set_4(const char *host, uint16_t port, trp_gateway_place_t *ret_place)
@@ -72,7 +102,7 @@ static troupe_err_t place_set_4(const char *host, uint16_t port, trp_gateway_pla
 
 troupe_err_t trp_gateway_place_parse(const char *text, trp_gateway_place_t *ret_place)
 {
-    char host[INET6_ADDRSTRLEN + 3];
+    char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 3];
     uint16_t port = 0;
     memset(ret_place, 0, sizeof(*ret_place));
     if (strncmp(text, "unix:", 5) == 0) {
@@ -87,7 +117,8 @@ troupe_err_t trp_gateway_place_parse(const char *text, trp_gateway_place_t *ret_
     host[size] = '\0';
     if (strcmp(host, "*") == 0) {
         ret_place->is_dual = true;
-        return place_set_6("::", port, ret_place);
+        (void)trp_text_copy(host, sizeof(host), "::");
+        return place_set_6(host, port, ret_place);
     }
     if (host[0] == '[' && host[size - 1] == ']') {
         host[size - 1] = '\0';
@@ -96,26 +127,61 @@ troupe_err_t trp_gateway_place_parse(const char *text, trp_gateway_place_t *ret_
     return place_set_4(host, port, ret_place);
 }
 
-void trp_gateway_place_format(const struct sockaddr_storage *address, socklen_t size,
-                              char *ret_text, size_t capacity)
+static void place_format_6(const struct sockaddr_in6 *in, char *ret_text, size_t capacity)
 {
     char host[INET6_ADDRSTRLEN] = "?";
-    if (address->ss_family == AF_INET) {
-        const struct sockaddr_in *in = (const struct sockaddr_in *)address;
+    char zone[IF_NAMESIZE + 1] = "";
+    (void)inet_ntop(AF_INET6, &in->sin6_addr, host, sizeof(host));
+    if (in->sin6_scope_id != 0) {
+        zone[0] = '%';
+        if (if_indextoname(in->sin6_scope_id, zone + 1) == NULL) { /* It has gone. */
+            (void)trp_text_format(zone, sizeof(zone), "%%%u", (unsigned)in->sin6_scope_id);
+        }
+    }
+    (void)trp_text_format(ret_text, capacity, "[%s%s]:%u", host, zone,
+                          (unsigned)ntohs(in->sin6_port));
+}
+
+void trp_gateway_place_format(const struct sockaddr *address, socklen_t size, char *ret_text,
+                              size_t capacity)
+{
+    if (address->sa_family == AF_INET) {
+        char host[INET_ADDRSTRLEN] = "?";
+        const struct sockaddr_in *in = (const void *)address;
         (void)inet_ntop(AF_INET, &in->sin_addr, host, sizeof(host));
         (void)trp_text_format(ret_text, capacity, "%s:%u", host, (unsigned)ntohs(in->sin_port));
         return;
     }
-    if (address->ss_family == AF_INET6) {
-        const struct sockaddr_in6 *in = (const struct sockaddr_in6 *)address;
-        (void)inet_ntop(AF_INET6, &in->sin6_addr, host, sizeof(host));
-        (void)trp_text_format(ret_text, capacity, "[%s]:%u", host, (unsigned)ntohs(in->sin6_port));
+    if (address->sa_family == AF_INET6) {
+        place_format_6((const void *)address, ret_text, capacity);
         return;
     }
-    const struct sockaddr_un *un = (const struct sockaddr_un *)address;
+    const struct sockaddr_un *un = (const void *)address;
     bool has_path = size > offsetof(struct sockaddr_un, sun_path) && un->sun_path[0] != '\0';
     (void)trp_text_format(ret_text, capacity, "unix%s%.*s", has_path ? ":" : "",
                           has_path ? (int)sizeof(un->sun_path) : 0, un->sun_path);
+}
+
+void trp_gateway_place_format_own(int fd, const void *host, char *ret_text, size_t capacity)
+{
+    union {
+        struct sockaddr any;
+        struct sockaddr_in in;
+        struct sockaddr_in6 in6;
+        struct sockaddr_storage room;
+    } own;
+    socklen_t size = sizeof(own);
+    memset(&own, 0, sizeof(own));
+    ret_text[0] = '\0';
+    if (getsockname(fd, &own.any, &size) != 0) {
+        return;
+    }
+    if (host != NULL && own.any.sa_family == AF_INET) {
+        memcpy(&own.in.sin_addr, host, sizeof(own.in.sin_addr));
+    } else if (host != NULL && own.any.sa_family == AF_INET6) {
+        memcpy(&own.in6.sin6_addr, host, sizeof(own.in6.sin6_addr));
+    }
+    trp_gateway_place_format(&own.any, size, ret_text, capacity);
 }
 
 /* ---- sockets --------------------------------------------------------------------------------- */
@@ -158,15 +224,39 @@ static void place_clear_unix(const trp_gateway_place_t *place)
     }
 }
 
-/* Bytes that the client's kernel does not take break the connection off after `stall_ms`; a client that is
- * silent is asked now and then whether it still lives, and has as long to answer. */
-static void place_set_timeouts(uint32_t stall_ms, int fd)
+/* As the kernel takes them: whole seconds, at least one (MAX_TCP_KEEPIDLE, MAX_TCP_KEEPINTVL). */
+static int place_seconds(uint32_t ms)
+{
+    const uint32_t most = 32767;
+    uint32_t seconds = ms / 1000 + (ms % 1000 != 0 ? 1 : 0);
+    return (int)(seconds == 0 ? 1 : seconds < most ? seconds : most);
+}
+
+/* Bytes that the client's kernel does not take break the connection off after `stall_ms`. So does silence,
+ * once it was asked whether it lives: the kernel compares TCP_USER_TIMEOUT with it each time that another
+ * question is due, and does not count them (TCP_KEEPCNT) then. */
+static void place_set_timeouts(uint32_t stall_ms, uint32_t keepalive_ms, int fd)
 {
     int on = 1;
-    int idle_s = TRP_GATEWAY_KEEPALIVE_S;
+    int idle_s = place_seconds(keepalive_ms);
+    int timeout_ms = stall_ms < INT_MAX ? (int)stall_ms : INT_MAX; /* It would refuse more. */
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout_ms, sizeof(timeout_ms));
+    if (keepalive_ms == TROUPE_KEEPALIVE_NEVER) {
+        return;
+    }
+    int interval_s = place_seconds((stall_ms - keepalive_ms) / TRP_GATEWAY_KEEPALIVES);
     (void)setsockopt(fd, SOL_SOCKET, SO_KEEPALIVE, &on, sizeof(on));
     (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle_s, sizeof(idle_s));
-    (void)setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &stall_ms, sizeof(stall_ms));
+    (void)setsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval_s, sizeof(interval_s));
+}
+
+void trp_gateway_place_set_buffers(int fd, uint32_t size)
+{
+    int wish = size < INT_MAX / 2 ? (int)size : INT_MAX / 2; /* The kernel doubles it. */
+    if (size > 0) {
+        (void)setsockopt(fd, SOL_SOCKET, SO_RCVBUF, &wish, sizeof(wish));
+        (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &wish, sizeof(wish));
+    }
 }
 
 static void place_set_options(const trp_gateway_place_t *place, const trp_gateway_listening_t *how,
@@ -183,7 +273,8 @@ static void place_set_options(const trp_gateway_place_t *place, const trp_gatewa
     }
     /* Connections inherit it: what an activation sends leaves as a whole anyway. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
-    place_set_timeouts(how->stall_ms, fd);
+    place_set_timeouts(how->stall_ms, how->keepalive_ms, fd);
+    trp_gateway_place_set_buffers(fd, how->buffer_size); /* Before TCP agrees on a window. */
     if (place->address.ss_family == AF_INET6) {
         (void)setsockopt(fd, IPPROTO_IPV6, IPV6_V6ONLY, &only, sizeof(only));
     }
@@ -212,4 +303,27 @@ troupe_err_t trp_gateway_place_listen(trp_gateway_place_t *place,
     place->size = size;
     *ret_fd = fd;
     return TROUPE_OK;
+}
+
+int trp_gateway_place_connect(const trp_gateway_place_t *place, uint32_t stall_ms,
+                              uint32_t keepalive_ms, uint32_t buffer_size)
+{
+    int on = 1;
+    int fd = socket(place->address.ss_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
+    if (fd < 0) {
+        return -1;
+    }
+    if (!trp_gateway_place_is_unix(place)) {
+        (void)setsockopt(fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on));
+        place_set_timeouts(stall_ms, keepalive_ms, fd);
+    }
+    trp_gateway_place_set_buffers(fd, buffer_size);
+    if (connect(fd, (const struct sockaddr *)&place->address, place->size) == 0 ||
+        errno == EINPROGRESS) {
+        return fd;
+    }
+    int error = errno;
+    (void)close(fd);
+    errno = error;
+    return -1;
 }

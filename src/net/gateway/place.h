@@ -7,6 +7,7 @@
 #ifndef TROUPE_GATEWAY_PLACE_H
 #define TROUPE_GATEWAY_PLACE_H
 
+#include <netinet/in.h>
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -20,19 +21,32 @@ typedef struct trp_gateway_place {
     bool is_dual; /* "*": IPv6 that takes IPv4 as well. */
 } trp_gateway_place_t;
 
-/* "127.0.0.1:7000", "[::1]:7000", "*:7000", "localhost:7000", "unix:/path". EINVAL. Names are not looked
- * up: that would block. */
+/* "127.0.0.1:7000", "[::1]:7000", "[fe80::1%eth0]:7000", "*:7000", "localhost:7000", "unix:/path". EINVAL; ENOENT:
+ * there is no such interface (now). Names are not looked up: that would block. */
 troupe_err_t trp_gateway_place_parse(const char *text, trp_gateway_place_t *ret_place);
 
+/* A client's: unix sockets' clients have none worth keeping. */
+typedef union trp_gateway_address {
+    struct sockaddr any;
+    struct sockaddr_in in;
+    struct sockaddr_in6 in6;
+} trp_gateway_address_t;
+
 /* Writes it as text, cut off to fit. */
-void trp_gateway_place_format(const struct sockaddr_storage *address, socklen_t size,
-                              char *ret_text, size_t capacity);
+void trp_gateway_place_format(const struct sockaddr *address, socklen_t size, char *ret_text,
+                              size_t capacity);
+
+/* The same with the socket's own side, asked of the kernel; "": there is no socket. Where that is bound to all
+ * addresses, `host` is the one in question, an in_addr or in6_addr as its family has it; NULL: its own. */
+void trp_gateway_place_format_own(int fd, const void *host, char *ret_text, size_t capacity);
 
 /* How a socket listens; connections inherit it. */
 typedef struct trp_gateway_listening {
     uint32_t backlog;
     uint32_t stall_ms; /* What was sent may wait so long. */
-    bool shares;       /* Others may listen at the same port (SO_REUSEPORT). */
+    uint32_t keepalive_ms;
+    uint32_t buffer_size; /* As below. */
+    bool shares;          /* Others may listen at the same port (SO_REUSEPORT). */
 } trp_gateway_listening_t;
 
 /* A socket that listens there. Port 0 is
@@ -40,6 +54,13 @@ typedef struct trp_gateway_listening {
  * EINVAL (no such address here), ESYSTEM. */
 troupe_err_t trp_gateway_place_listen(trp_gateway_place_t *place,
                                       const trp_gateway_listening_t *how, int *ret_fd);
+
+/* A socket on its way to a listener: connected, or it is when it can be written to. -1: errno says why not. */
+int trp_gateway_place_connect(const trp_gateway_place_t *place, uint32_t stall_ms,
+                              uint32_t keepalive_ms, uint32_t buffer_size);
+
+/* How much the kernel keeps of what comes to the socket, and of what leaves it. 0: nothing is set. */
+void trp_gateway_place_set_buffers(int fd, uint32_t size);
 
 /* What errno says of a socket that can't be had there. */
 troupe_err_t trp_gateway_place_error(void);

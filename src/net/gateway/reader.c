@@ -12,7 +12,7 @@
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/source.h"
 #include "net/gateway/writer.h"
 
 /* What became of the bytes that were looked at. */
@@ -35,7 +35,7 @@ static reader_verdict_t reader_next(trp_gateway_session_t *session, trp_view_t *
 {
     trp_framed_t frame;
     trp_framer_result_t result =
-        trp_framer_next(&session->listener->framer, &session->framing, *bytes, &frame);
+        trp_framer_next(&session->source->framer, &session->framing, *bytes, &frame);
     if (TRP_LIKELY(result == TRP_FRAMER_FRAME)) {
         bytes->data += frame.consumed;
         bytes->size -= frame.consumed;
@@ -67,27 +67,82 @@ static reader_verdict_t reader_hand_over(trp_gateway_session_t *session, trp_vie
     return reader_is_over(session) ? READER_OVER : verdict;
 }
 
-/* The actor is busy or blocked: frames wait in its mailbox, up to a mark. */
-static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t *bytes)
+/* There is no memory for what has come: reading goes on when there may be some. */
+static reader_verdict_t reader_starve(trp_gateway_session_t *session)
+{
+    if (session->starved == TRP_GATEWAY_STARVED_MAX) {
+        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
+        return READER_OVER;
+    }
+    session->starved++;
+    trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+    return READER_LATER;
+}
+
+/* Puts a frame into the actor's mailbox. False: there is no memory for it. */
+static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_dispatcher_t *d = session->front->d;
-    trp_view_t body;
-    reader_verdict_t verdict = READER_LATER;
-    while ((verdict = reader_next(session, bytes, &body)) == READER_LATER) {
-        troupe_actor_t *cell = session->cell;
-        trp_incoming_t in = {.target = cell->id,
-                             .data = body.data,
-                             .size = body.size,
-                             .type = TROUPE_TYPE_BYTES.id,
-                             .origin = TRP_ORIGIN_RECEIVED};
-        trp_deliver_user(d, &in);
-        if (cell->mail_len >= TRP_GATEWAY_MAIL_LEN || cell->mail_size >= TRP_GATEWAY_MAIL_SIZE) {
-            session->is_paused = true;
-            cell->flags |= TRP_CELL_DRAIN;
-            return READER_LATER;
+    const trp_incoming_t in = {.target = session->cell->id,
+                               .data = body.data,
+                               .size = body.size,
+                               .type = TROUPE_TYPE_BYTES.id,
+                               .is_frame = true};
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return false;
+    }
+    session->starved = 0;
+    d->user.received++;
+    trp_deliver(d, message);
+    return true;
+}
+
+/* Whether frames have to wait outside the mailbox. The socket is not read meanwhile. */
+static bool reader_holds_back(trp_gateway_session_t *session)
+{
+    const trp_mail_mark_t *mark = &session->source->rules.mail;
+    troupe_actor_t *cell = session->cell;
+    if (TRP_LIKELY(trp_mail_mark_has_room(mark, cell))) {
+        return false;
+    }
+    if (trp_mail_mark_is_reached(mark, cell)) {
+        session->is_paused = true;
+        cell->flags |= TRP_CELL_AWAITED;
+    } else { /* There may be no mail for which the actor will have a turn. */
+        trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+    }
+    return true;
+}
+
+void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
+{
+    trp_gateway_session_t *session = attachment;
+    (void)d;
+    if (trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
+        session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
+        trp_gateway_session_resume(session);
+    }
+}
+
+/* The actor is busy or blocked: frames wait in its mailbox, up to a mark. Those that find no room there, or no
+ * memory, stay where they are, since a stream has no holes. */
+static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t *bytes)
+{
+    while (!reader_holds_back(session)) {
+        const trp_view_t before = *bytes;
+        trp_view_t body;
+        reader_verdict_t verdict = reader_next(session, bytes, &body);
+        if (verdict != READER_LATER) {
+            return verdict;
+        }
+        if (!reader_mail(session, body)) {
+            *bytes = before;
+            session->frames_in--;
+            return reader_starve(session);
         }
     }
-    return verdict;
+    return READER_LATER;
 }
 
 /* Handles frames until there are no more, or others wait for the dispatcher. */
@@ -110,6 +165,66 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
     return verdict;
 }
 
+/* ---- the rate of frames ---------------------------------------------------------------------- */
+
+/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
+ *
+ *     bytes:  [frame][frame][frame][frame][fra
+ *             metered------>|                     these have their tokens, and may be handled
+ *
+ * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of them, or 0
+ * when nothing is held back. */
+static trp_view_t reader_meter(trp_gateway_session_t *session, trp_view_t bytes,
+                               uint64_t *ret_wait_ns)
+{
+    const trp_source_t *source = session->source;
+    const trp_bucket_t *rate = &source->rules.frames;
+    const uint64_t now = session->front->d->now;
+    size_t size = session->metered_size;
+    trp_framer_state_t state = size == 0 ? session->framing : (trp_framer_state_t){0, 0};
+    trp_framed_t frame;
+    TRP_ASSERT(size <= bytes.size);
+    *ret_wait_ns = 0;
+    while (trp_framer_next(&source->framer, &state,
+                           trp_view_make(bytes.data + size, bytes.size - size),
+                           &frame) == TRP_FRAMER_FRAME) {
+        if (!trp_bucket_take(rate, &session->meter, 1, now)) {
+            *ret_wait_ns = trp_bucket_wait(rate, &session->meter, now);
+            break;
+        }
+        size += frame.consumed;
+    }
+    session->metered_size = size;
+    return trp_view_make(bytes.data, *ret_wait_ns > 0 ? size : bytes.size);
+}
+
+/* As reader_handle, no faster than the client may send. */
+static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session,
+                                                           trp_view_t *bytes)
+{
+    uint64_t wait_ns = 0;
+    trp_view_t part = reader_meter(session, *bytes, &wait_ns);
+    const size_t size = part.size;
+    reader_verdict_t verdict =
+        size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
+    const size_t taken = size - part.size;
+    session->metered_size -= taken;
+    bytes->data += taken;
+    bytes->size -= taken;
+    if (verdict == READER_MORE && wait_ns > 0) {
+        trp_gateway_session_rest(session, wait_ns);
+        return READER_LATER;
+    }
+    return verdict;
+}
+
+static reader_verdict_t reader_serve(trp_gateway_session_t *session, trp_view_t *bytes)
+{
+    return TRP_UNLIKELY(session->source->rules.frames.per_s != 0)
+               ? reader_handle_metered(session, bytes)
+               : reader_handle(session, bytes);
+}
+
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
 /* Where the next read goes, behind what is left of the last one. */
@@ -128,15 +243,40 @@ static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
     return true;
 }
 
-/* Handles what the session's own input holds, and takes it off. When the session is over there is none any
- * more: it has gone with the actor, or nobody wants it. */
+/* Frames that came and will not be handled are dead letters as those are that waited in the mailbox. */
+static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
+{
+    trp_dispatcher_t *d = session->front->d;
+    const troupe_ref_t target = trp_dispatcher_ref(d, session->actor);
+    trp_framed_t frame;
+    while (trp_framer_next(&session->source->framer, &session->framing, bytes, &frame) ==
+           TRP_FRAMER_FRAME) {
+        bytes.data += frame.consumed;
+        bytes.size -= frame.consumed;
+        session->frames_in++;
+        d->user.received++;
+        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, target, troupe_ref_none(), TROUPE_TYPE_BYTES.id,
+                            NULL);
+    }
+    session->framing = (trp_framer_state_t){0, 0}; /* Of bytes that are gone now. */
+}
+
+void trp_reader_write_off(trp_gateway_session_t *session)
+{
+    trp_input_t *input = &session->input;
+    reader_drop(session, trp_view_make(input->data, input->size));
+    trp_input_clear(input, &session->front->d->endpoint.pool);
+}
+
+/* Handles what the session's own input holds, and takes it off. */
 static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 {
     trp_pool_t *pool = &session->front->d->endpoint.pool;
     trp_input_t *input = &session->input;
     trp_view_t bytes = trp_view_make(input->data, input->size);
-    reader_verdict_t verdict = reader_handle(session, &bytes);
+    reader_verdict_t verdict = reader_serve(session, &bytes);
     if (verdict == READER_OVER) {
+        reader_drop(session, bytes);
         trp_input_clear(input, pool);
     } else {
         trp_input_consume(input, pool, input->size - bytes.size);
@@ -159,10 +299,16 @@ static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *pla
         memcpy(place - input->size, input->data, input->size);
         trp_input_clear(input, pool);
     }
-    reader_verdict_t verdict = reader_handle(session, &bytes);
-    if (verdict != READER_OVER && bytes.size > 0 && !trp_input_append(input, pool, bytes)) {
+    reader_verdict_t verdict = reader_serve(session, &bytes);
+    /* Frames that are there wait for a moment. The beginning of one waits for as long as its client likes,
+     * and gets nothing of what is kept for system messages. */
+    if (verdict != READER_OVER && bytes.size > 0 &&
+        !trp_input_append(input, pool, bytes, verdict == READER_LATER)) {
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
-        return READER_OVER;
+        verdict = READER_OVER;
+    }
+    if (verdict == READER_OVER) {
+        reader_drop(session, bytes);
     }
     return verdict;
 }
@@ -178,12 +324,12 @@ static reader_verdict_t reader_read(trp_gateway_session_t *session, bool *ret_ma
     *ret_may_read = false;
     uint8_t *place = NULL;
     if (!reader_place(session, &place)) {
-        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
-        return READER_OVER;
+        return reader_starve(session);
     }
     ssize_t got = session->transport->read(session, place, TRP_GATEWAY_READ_SIZE);
     if (got > 0) {
         session->bytes_in += (uint64_t)got;
+        session->starved = 0; /* It is not read while it starves. */
         *ret_may_read = (size_t)got == TRP_GATEWAY_READ_SIZE || reader_is_pending(session);
         return reader_take(session, place, (size_t)got);
     }
@@ -202,6 +348,46 @@ static reader_verdict_t reader_handle_rest(trp_gateway_session_t *session)
 
 /* ---- a turn ---------------------------------------------------------------------------------- */
 
+/* Whether what a read has caused leaves before the next one. A client that is alone works on it meanwhile,
+ * where it would wait for the end of the turn; among many, others work, and fewer system calls are worth
+ * more. */
+static bool reader_sends_early(const trp_gateway_session_t *session)
+{
+    return session->front->d->ready_len <= 1;
+}
+
+/* Reads until nothing is there, or others must have their turn. */
+static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *ret_may_read)
+{
+    reader_verdict_t verdict = READER_MORE;
+    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && verdict == READER_MORE && *ret_may_read;
+         i++) {
+        if (i > 0 && reader_sends_early(session)) {
+            trp_writer_send(session);
+        }
+        verdict = reader_read(session, ret_may_read);
+    }
+    return verdict;
+}
+
+static bool reader_is_amid(const trp_gateway_session_t *session)
+{
+    return session->transport->is_amid != NULL && session->transport->is_amid(session);
+}
+
+/* For the client's patience. What is left when all was read is the beginning of a frame, or, below that, of a
+ * record of TLS, which gives no byte until it is whole. The former may have come long ago, and have waited behind
+ * frames that were to be handled later. */
+static void reader_note(trp_gateway_session_t *session, bool has_bytes, bool has_frame, bool is_all)
+{
+    bool is_partial = is_all && (session->input.size > 0 || reader_is_amid(session));
+    if (has_bytes) {
+        trp_gateway_session_heard(session, has_frame, is_partial);
+    } else if (is_all) {
+        trp_gateway_session_note(session, is_partial);
+    }
+}
+
 /* A socket that has more to give is told of again: only frames that are left, and what the transport holds,
  * must not be forgotten. */
 static void reader_turn(trp_gateway_session_t *session)
@@ -210,15 +396,13 @@ static void reader_turn(trp_gateway_session_t *session)
     uint64_t bytes_in = session->bytes_in;
     uint64_t frames_in = session->frames_in;
     reader_verdict_t verdict = reader_handle_rest(session);
-    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && may_read && verdict == READER_MORE; i++) {
-        verdict = reader_read(session, &may_read);
+    if (verdict == READER_MORE) {
+        verdict = reader_read_some(session, &may_read);
     }
     bool is_left = verdict == READER_LATER ||
                    (verdict == READER_MORE && may_read && reader_is_pending(session));
-    if (session->bytes_in != bytes_in) {
-        trp_gateway_session_heard(session, session->frames_in != frames_in,
-                                  verdict == READER_MORE && session->input.size > 0);
-    }
+    reader_note(session, session->bytes_in != bytes_in, session->frames_in != frames_in,
+                verdict == READER_MORE && !is_left);
     if (is_left && !session->is_paused) {
         trp_front_resume_soon(session);
     }
@@ -231,9 +415,12 @@ void trp_reader_run(trp_gateway_session_t *session)
         trp_reader_discard(session);
         return;
     }
-    trp_front_enter(session);
-    reader_turn(session);
-    trp_front_leave(front);
+    /* Another read would give the client's end once more, and the second one ends an actor that goes on. */
+    if (TRP_LIKELY(!session->is_ended)) {
+        trp_front_enter(session);
+        reader_turn(session);
+        trp_front_leave(front);
+    }
     trp_writer_flush(session);
 }
 

@@ -16,4 +16,10 @@ void trp_reader_run(trp_gateway_session_t *session);
  * connection off, and the client lose what is under way to it. The session may be gone then. */
 void trp_reader_discard(trp_gateway_session_t *session);
 
+/* The actor room's hook: it may have less mail than when its client had to wait. */
+void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
+
+/* The actor has ended: frames that were read and that it has not taken become dead letters. */
+void trp_reader_write_off(trp_gateway_session_t *session);
+
 #endif

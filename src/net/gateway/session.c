@@ -12,8 +12,8 @@
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/listener.h"
 #include "net/gateway/reader.h"
+#include "net/gateway/source.h"
 #include "net/gateway/writer.h"
 
 #define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
@@ -25,9 +25,9 @@ _Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS +
 
 static uint32_t session_wants(const trp_gateway_session_t *session)
 {
-    bool reads = session->cell != NULL
-                     ? !session->is_paused && !session->is_ended
-                     : session->is_greeting || (session->is_shut && !session->is_ended);
+    bool reads = session->cell != NULL ? !session->is_paused && !session->is_ended
+                                       : (session->is_greeting && !session->is_paused) ||
+                                             (session->is_shut && !session->is_ended);
     bool writes = (session->output.size > 0 || session->wants_out) && !session->is_broken;
     return (reads ? (uint32_t)EPOLLIN : 0) | (writes ? (uint32_t)EPOLLOUT : 0);
 }
@@ -74,68 +74,33 @@ static void session_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t eve
     trp_reader_run(session);
 }
 
+void trp_gateway_session_lag(trp_gateway_session_t *session)
+{
+    session->laggard_rank =
+        trp_laggards_place(&session->front->laggards, TRP_LAGGARD_SESSION, &session->laggard_link,
+                           session->laggard_rank, trp_gateway_session_waiting(session));
+}
+
 static void session_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_gateway_session_free(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline));
-}
-
-/* ---- the client's patience ------------------------------------------------------------------- */
-
-/* The alarm is left alone when it fires early enough. */
-static void session_arm(trp_gateway_session_t *session)
-{
-    uint64_t due = trp_patience_due(&session->patience, &session->listener->config.patience);
-    if (due < session->alarm_ns) {
-        session->alarm_ns = due;
-        trp_alarm_set(session->front->d, &session->deadline, due);
-    }
-}
-
-static void session_judge_patience(trp_gateway_session_t *session, uint64_t now)
-{
-    const trp_patience_limits_t *limits = &session->listener->config.patience;
-    if (trp_patience_due(&session->patience, limits) > now) {
-        session_arm(session);
-        return;
-    }
-    bool is_frame = trp_patience_frame_due(&session->patience, limits) <= now;
-    trp_gateway_session_end(session, is_frame ? TROUPE_SESSION_FRAME_SLOW : TROUPE_SESSION_IDLE);
-    trp_gateway_session_watch(session);
-}
-
-static void session_on_patience(trp_dispatcher_t *d, trp_alarm_t *alarm)
-{
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
-    session->alarm_ns = TRP_CLOCK_NEVER;
-    if (session->is_ended) {
-        return; /* Its actor is about to end. */
-    }
-    if (session->is_paused) { /* Nothing was read, for the actor's sake. */
-        trp_patience_forgive(&session->patience, d->now);
-    }
-    session_judge_patience(session, d->now);
+    trp_gateway_session_discard(session, TROUPE_UNSENT_LATE);
+    trp_gateway_session_free(session);
 }
 
-static void session_begin_patience(trp_gateway_session_t *session)
+static void session_set_deadline(trp_gateway_session_t *session,
+                                 void (*fn)(trp_dispatcher_t *d, trp_alarm_t *alarm),
+                                 uint32_t after_ms)
 {
-    session->deadline.fn = session_on_patience;
-    session->alarm_ns = TRP_CLOCK_NEVER;
-    trp_patience_forgive(&session->patience, session->front->d->now);
-    session_arm(session);
-}
-
-void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial)
-{
-    if (trp_patience_heard(&session->patience, session->front->d->now, has_frame, is_partial)) {
-        session_arm(session);
-    }
+    trp_dispatcher_t *d = session->front->d;
+    session->deadline.fn = fn;
+    trp_alarm_set(d, &session->deadline, trp_dispatcher_now(d) + trp_clock_from_ms(after_ms));
 }
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
-static trp_gateway_session_t *session_new(trp_front_t *front, trp_gateway_listener_t *listener,
-                                          int fd)
+static trp_gateway_session_t *session_new(trp_front_t *front, trp_source_t *source, int fd)
 {
     trp_gateway_session_t *session = trp_pool_take(&front->d->endpoint.pool, SESSION_CLASS, false);
     if (session == NULL) {
@@ -145,30 +110,37 @@ static trp_gateway_session_t *session_new(trp_front_t *front, trp_gateway_listen
     session->poll = (trp_poll_t){session_on_event, fd};
     session->transport = &trp_transport_stream;
     session->front = front;
-    session->listener = trp_gateway_listener_ref(listener);
+    session->source = trp_source_ref(source);
     session->deadline.fn = session_on_deadline;
+    session->since_ns = front->d->now;
+    if (source->rules.slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        trp_output_keep_units(&session->output, source->rules.send_size_max);
+    }
     trp_list_push_back(&front->sessions, &session->link);
-    trp_gateway_listener_count(listener, 1);
+    trp_source_enter(source);
     return session;
 }
 
 /* The actor's args are the user's, and behind them the pointer that attaches the session. */
 troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *door)
 {
-    const trp_gateway_listener_config_t *config = &session->listener->config;
+    const trp_session_rules_t *rules = &session->source->rules;
     unsigned char args[TROUPE_SESSION_ARGS_SIZE_MAX + sizeof(session)];
-    size_t size = (config->args_size + sizeof(session) - 1) & ~(sizeof(session) - 1);
-    memcpy(args, config->args, size);
+    size_t size = (rules->args_size + sizeof(session) - 1) & ~(sizeof(session) - 1);
+    memcpy(args, rules->args, size);
     memcpy(args + size, &session, sizeof(session));
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.place = TROUPE_PLACE_SAME;
     options.args = args;
     options.args_size = size + sizeof(session);
+    options.mailbox_len_max = rules->mail_len_max;
+    options.mailbox_size_max = rules->mail_size_max;
     troupe_ref_t who = troupe_ref_none();
-    troupe_err_t err = trp_spawn(door, config->behavior, &options, NULL, &who);
+    troupe_err_t err = trp_spawn(door, rules->behavior, &options, NULL, &who);
     if (err == TROUPE_OK) {
         session->cell = trp_cell_find(session->front->d, who.id);
         TRP_ASSERT(session->cell != NULL);
+        session->actor = who.id;
         session->cell->flags |= TRP_CELL_ATTACHED;
     }
     return err;
@@ -188,22 +160,29 @@ troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_ac
     session_take_over(session);
     troupe_err_t err = trp_gateway_session_spawn(session, door);
     if (err == TROUPE_OK) {
-        session_begin_patience(session);
+        trp_gateway_session_begin_patience(session);
         trp_gateway_session_watch(session);
+        if (session->source->ops->opened != NULL) {
+            session->source->ops->opened(session->source, session);
+        }
     }
     return err;
 }
 
-troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_gateway_listener_t *listener,
+troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_source_t *source,
                                       const trp_gateway_client_t *client,
                                       trp_gateway_session_t **ret_session)
 {
-    trp_gateway_session_t *session = session_new(front, listener, client->fd);
+    trp_gateway_session_t *session = session_new(front, source, client->fd);
     if (session == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    memcpy(&session->client, &client->address, client->size);
-    session->client_size = client->size;
+    bool is_unix = client->address.ss_family == AF_UNIX;
+    session->client_size = is_unix ? sizeof(session->client.any.sa_family) : client->size;
+    memcpy(&session->client, &client->address, session->client_size);
+    if (is_unix) { /* Others have them of their listener, or of the connector. */
+        trp_gateway_place_set_buffers(client->fd, source->rules.socket_buffer_size);
+    }
     *ret_session = session;
     return TROUPE_OK;
 }
@@ -222,54 +201,99 @@ void trp_gateway_session_forget(trp_gateway_session_t *session)
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
+/* Behind the frames that came before. */
+static void session_tell(trp_gateway_session_t *session, trp_system_kind_t kind)
+{
+    trp_dispatcher_t *d = session->front->d;
+    trp_system_send(d, trp_dispatcher_ref(d, session->actor), kind, 0, NULL, 0);
+}
+
+static void session_on_half_closed(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_gateway_session_end(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline),
+                            TROUPE_SESSION_BY_CLIENT);
+}
+
+/* The client may still read what the actor has to say. */
+static void session_half_close(trp_gateway_session_t *session)
+{
+    session->is_half_closed = true;
+    session_tell(session, TRP_SYSTEM_CLIENT_ENDED);
+    session_set_deadline(session, session_on_half_closed, session->source->rules.half_closed_ms);
+}
+
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end)
 {
+    bool was_ended = session->is_ended && !session->is_half_closed;
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = end;
     }
-    if (session->is_ended) {
+    if (was_ended) {
         return;
     }
+    bool is_first = !session->is_ended;
     session->is_ended = true;
+    session->is_half_closed = false;
     if (end == TROUPE_SESSION_LOST) {
         trp_gateway_session_break(session);
     }
-    if (session->cell != NULL) { /* What came before is handled first. */
-        trp_dispatcher_t *d = session->front->d;
-        trp_system_send(d, trp_dispatcher_ref(d, session->cell->id), TRP_SYSTEM_POISON, 0, NULL, 0);
+    if (session->cell == NULL) {
+        return;
+    }
+    if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0) {
+        session_half_close(session);
+    } else {
+        session_tell(session, TRP_SYSTEM_POISON);
     }
 }
 
 void trp_gateway_session_break(trp_gateway_session_t *session)
 {
     session->is_broken = true;
-    trp_output_clear(&session->output, &session->front->d->endpoint.pool);
+    session->is_mute = true;
+    trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
     if (session->cell != NULL) {
         trp_gateway_session_end(session, TROUPE_SESSION_LOST);
     }
 }
 
-static void session_set_deadline(trp_gateway_session_t *session, uint32_t after_ms)
+void trp_gateway_session_send_away(trp_gateway_session_t *session)
 {
-    trp_dispatcher_t *d = session->front->d;
-    session->deadline.fn = session_on_deadline;
-    trp_alarm_set(d, &session->deadline, trp_dispatcher_now(d) + trp_clock_from_ms(after_ms));
+    trp_gateway_session_discard(session, TROUPE_UNSENT_SLOW);
+    trp_gateway_session_end(session, TROUPE_SESSION_SLOW);
+    trp_gateway_session_break(session);
 }
 
-/* The client is told that all was sent. Until it has closed its side, too, the socket stays: closing it
- * with unread bytes would break the connection off and could cost the client the last of them. */
-static void session_shut(trp_gateway_session_t *session)
+/* Said once: OpenSSL, asked again, would take what the client still sends for a fault. So what the transport
+ * waited for before, and may have had since, must not look like a good-bye that is still to be written. */
+static void session_say_end(trp_gateway_session_t *session)
 {
+    session->wants_out = false;
     session->is_broken = !session->transport->shut(session);
     session->is_shut = !session->wants_out;
-    session_set_deadline(session, TRP_GATEWAY_LINGER_MS);
+}
+
+void trp_gateway_session_shut(trp_gateway_session_t *session)
+{
+    session->is_mute = true;
+    if (session->output.size > 0 || session->is_broken || session->is_shut) {
+        return;
+    }
+    session_say_end(session);
+    if (session->is_broken) {
+        trp_gateway_session_break(session);
+    }
 }
 
 void trp_gateway_session_finish(trp_gateway_session_t *session)
 {
     TRP_ASSERT(session->cell == NULL);
+    /* Until the client has closed its side, too, the socket stays: closing it with unread bytes would break
+     * the connection off and could cost the client the last of what it was sent. */
     if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
-        session_shut(session);
+        session_say_end(session);
+        session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
     }
     bool is_read = session->is_shut && session->is_ended;
     if (session->is_broken || is_read) {
@@ -295,7 +319,7 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
     }
     trp_alarm_cancel(d, &session->deadline);
     trp_input_clear(&session->input, pool);
-    trp_output_clear(&session->output, pool);
+    trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
     if (trp_list_is_linked(&session->dirty_link)) {
         trp_list_remove(&session->dirty_link);
     }
@@ -303,44 +327,59 @@ void trp_gateway_session_free(trp_gateway_session_t *session)
         trp_list_remove(&session->resume_link);
     }
     trp_list_remove(&session->link);
-    if (session->is_counted) {
-        trp_crowd_leave(&session->listener->crowd, &session->client);
-    }
-    trp_gateway_listener_count(session->listener, -1);
-    trp_gateway_listener_unref(&session->listener);
+    trp_source_t *source = session->source;
+    const troupe_traffic_t traffic = trp_gateway_session_traffic(session);
+    trp_source_remember(source, &traffic, session->end);
+    source->ops->left(source, session);
     trp_pool_put(pool, SESSION_CLASS, session);
+    trp_source_leave(source);
+    trp_source_unref(source);
 }
 
 /* ---- hooks of the actor room ----------------------------------------------------------------- */
 
+/* Its actor was killed: the client gets what its kernel takes now, and is not waited for. Only one that got all is told
+ * that this was the end. */
+static void session_cut_off(trp_gateway_session_t *session)
+{
+    trp_writer_push(session);
+    if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
+        session_say_end(session);
+    }
+    trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
+    session->is_broken = true;
+}
+
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
 {
-    (void)d;
     trp_gateway_session_t *session = attachment;
+    trp_attributes_end(&session->attributes, &d->endpoint.pool);
+    bool was_ended = session->is_ended;
+    if (session->company != NULL) {
+        session->company->ended(session);
+    }
     if (session->transport->ended != NULL) {
         session->transport->ended(session);
         return;
     }
-    bool was_ended = session->is_ended;
+    const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
     session->cell = NULL;
-    trp_input_clear(&session->input, &session->front->d->endpoint.pool);
+    if (session->front->current != session) {
+        trp_reader_write_off(session);
+    }
+    if (is_killed) {
+        session_cut_off(session);
+    }
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
     }
     /* From here on `is_ended` says that the client has closed its side. */
     session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT;
-    session_set_deadline(session, TRP_GATEWAY_FLUSH_MS);
+    session->is_shut = false; /* Whoever shut its side only is closed now. */
+    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
     if (session->front->current != session) {
         trp_writer_flush(session);
     }
-}
-
-void trp_gateway_session_on_drained(trp_dispatcher_t *d, void *attachment)
-{
-    (void)d;
-    trp_gateway_session_t *session = attachment;
-    session->is_paused = false;
-    trp_front_resume_soon(session);
 }
 
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)

@@ -20,52 +20,107 @@
 #include <stdint.h>
 #include <sys/socket.h>
 
-#include <troupe/gateway.h>
+#include <troupe/session.h>
+#include <troupe/traffic.h>
 
 #include "actor/dispatcher.h"
+#include "base/bucket.h"
 #include "base/list.h"
+#include "net/gateway/attributes.h"
 #include "net/gateway/framer.h"
 #include "net/gateway/input.h"
+#include "net/gateway/latest.h"
 #include "net/gateway/output.h"
 #include "net/gateway/patience.h"
+#include "net/gateway/place.h"
 #include "net/gateway/transport.h"
 
 typedef struct trp_front trp_front_t;
-typedef struct trp_gateway_listener trp_gateway_listener_t;
+typedef struct trp_source trp_source_t;
 typedef struct trp_tls trp_tls_t;
+typedef struct trp_membership trp_membership_t;
+
+/* Who has to do with the session's output besides its actor: the audiences that it is in. */
+typedef struct trp_company {
+    void (*settle)(trp_gateway_session_t *session); /* The actor is about to send. */
+    void (*sent)(trp_gateway_session_t *session);   /* The kernel has taken what it takes now. */
+    void (*ended)(trp_gateway_session_t *session);  /* So has the actor. */
+} trp_company_t;
+
+/* Of a session of datagrams: see datagram.h. */
+typedef struct trp_peer_facts {
+    uint64_t hash;                          /* Of its address. */
+    uint64_t seen;                          /* When it became the youngest of the door's list. */
+    uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
+    uint64_t credit;                        /* Bytes that it may be sent: see datagram_credit.h. */
+    trp_node_link_t unconfirmed_link;       /* Of its door, until it is confirmed. */
+    struct trp_datagram_run *run_first;     /* What it sends: see datagram_queue.h. */
+    struct trp_datagram_run *run_last;
+    trp_node_link_t aside_link; /* Something waits in `latest`. */
+    uint32_t heard; /* These are of datagram_beat.c: what had come and gone at the last look. */
+    uint32_t said;
+    uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */
+} trp_peer_facts_t;
 
 struct trp_gateway_session {
     trp_poll_t poll;
     const trp_transport_t *transport;
     trp_tls_t *tls;       /* Of an encrypted one. */
     troupe_actor_t *cell; /* NULL: its actor has ended. */
+    uint64_t actor;       /* Its id, also then. */
     trp_front_t *front;
-    trp_gateway_listener_t *listener; /* Reference. */
-    uint32_t events;                  /* That the dispatcher waits for; 0: not in its epoll set. */
-    bool is_greeting;                 /* Its handshake is on; it has no actor yet. */
-    bool wants_out;                   /* The transport waits until it can write. */
-    bool is_paused;                   /* Enough mail waits in the mailbox. */
-    bool is_ended;                    /* Nothing is read for the actor any more. */
-    bool is_counted;                  /* In the listener's crowd. */
-    bool is_broken;                   /* Nothing can be sent any more. */
-    bool is_shut;                     /* All was sent, and the client was told so. */
+    trp_source_t *source;  /* Reference. */
+    uint32_t events;       /* That the dispatcher waits for; 0: not in its epoll set. */
+    bool is_greeting;      /* Its handshake is on; it has no actor yet. */
+    bool wants_out;        /* The transport waits until it can write. */
+    bool is_paused;        /* Enough mail waits in the mailbox. */
+    bool is_ended;         /* Nothing is read for the actor any more. */
+    bool is_half_closed;   /* The client has ended its side, and the actor goes on. */
+    bool is_mute;          /* Nothing more is taken from the actor. */
+    bool is_counted;       /* In a listener's crowd. */
+    bool is_broken;        /* Nothing can be sent any more. */
+    bool is_shut;          /* The client was told that all was sent. */
+    bool is_leaving;       /* drain.c ends it, in order, */
+    bool is_read_out;      /* and has read what its client had sent by then. */
+    uint16_t starved;      /* Times in a row that there was no memory for what it reads. */
+    uint8_t laggard_rank;  /* 0: none. */
+    uint8_t discarded_for; /* The reason; a troupe_unsent_t. */
     troupe_session_end_t end;
     trp_framer_state_t framing;
-    trp_input_t input;
     trp_output_queue_t output;
-    trp_node_link_t link;        /* In the front's list of all. */
-    trp_node_link_t dirty_link;  /* Has output that nobody flushes yet. */
-    trp_node_link_t resume_link; /* Has input to be looked at without an event. */
+    trp_latest_t *latest;          /* Waits aside; NULL: nothing does. */
+    const trp_company_t *company;  /* NULL: none. */
+    trp_membership_t *memberships; /* In audiences: its company. */
+    trp_attribute_value_t *attributes;
+    trp_node_link_t link; /* In the front's list of all. */
+    union {
+        struct { /* Of streams. */
+            trp_input_t input;
+            size_t metered_size; /* Bytes at its front whose frames were counted by `meter`. */
+            trp_node_link_t dirty_link;   /* Has output that nobody flushes yet. */
+            trp_node_link_t resume_link;  /* Has input to be looked at without an event. */
+            trp_node_link_t laggard_link; /* The kernel does not take all: see laggards.h. */
+            uint64_t alarm_ns; /* When `deadline` fires while there is an actor; TRP_CLOCK_NEVER. */
+            /* Nothing is read until then; TRP_CLOCK_NEVER: that has another reason. */
+            uint64_t resume_ns;
+            trp_patience_t patience;
+        };
+        trp_peer_facts_t peer; /* Of datagrams, which have nothing of that. */
+    };
     trp_alarm_t deadline; /* Of greeting, of the client's patience, of flushing and lingering. */
-    uint64_t alarm_ns;    /* When it fires for the client's patience; TRP_CLOCK_NEVER. */
-    trp_patience_t patience;
+    uint64_t since_ns;    /* It was opened. */
+    uint64_t leave; /* Leaving: the bytes up to which it reads; then how long mail is waited for. */
+    trp_bucket_fill_t meter; /* Of frames, where the client has a rate. */
     uint64_t frames_in;
     uint64_t frames_out;
     uint64_t frames_refused;
+    uint64_t frames_overtaken;
+    uint64_t frames_replaced;
+    uint64_t frames_discarded; /* What waited when nothing could be sent any more. */
     uint64_t bytes_in;
     uint64_t bytes_out;
     socklen_t client_size;
-    struct sockaddr_storage client;
+    trp_gateway_address_t client;
 };
 
 /* A connection that was taken. */
@@ -76,7 +131,7 @@ typedef struct trp_gateway_client {
 } trp_gateway_client_t;
 
 /* Makes a session of a connection, without an actor. EOVERLOAD: no memory. */
-troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_gateway_listener_t *listener,
+troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_source_t *source,
                                       const trp_gateway_client_t *client,
                                       trp_gateway_session_t **ret_session);
 /* Makes its actor, as a child of `door`, and reads. */
@@ -93,13 +148,41 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end);
 /* Nothing can be sent any more. */
 void trp_gateway_session_break(trp_gateway_session_t *session);
+/* The actor has nothing more to say: the client is told so once all has left. */
+void trp_gateway_session_shut(trp_gateway_session_t *session);
+/* What waits for the client is thrown away, for that reason. */
+void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason);
+/* Nothing can be sent any more, as the client does not read; it goes on with ending when its output is flushed next. */
+void trp_gateway_session_send_away(trp_gateway_session_t *session);
 /* Goes on with closing when the actor has ended; the session may be gone then. */
 void trp_gateway_session_finish(trp_gateway_session_t *session);
 /* Closes the connection at once. Its actor has ended. */
 void trp_gateway_session_free(trp_gateway_session_t *session);
 
-/* Bytes have come from the client: see trp_patience_heard. */
+/* The client's silence is judged from now on. Bytes have come from it, and none has: see patience.h. */
+void trp_gateway_session_begin_patience(trp_gateway_session_t *session);
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial);
+void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
+/* Nothing is read for so long; it is read again. */
+void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns);
+void trp_gateway_session_resume(trp_gateway_session_t *session);
+
+/* Bytes that wait for the client. */
+static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *session)
+{
+    return session->output.size + (session->latest == NULL ? 0 : session->latest->size);
+}
+/* Whether the client had not taken all of what it was sent when it was asked last. */
+static inline bool trp_gateway_session_lags(const trp_gateway_session_t *session)
+{
+    return session->laggard_rank > 0;
+}
+/* Puts it among the laggards, or takes it out, by what waits for it. */
+void trp_gateway_session_lag(trp_gateway_session_t *session);
+/* What it has done so far. The last is of one that has an actor, and leaves the address in text out. */
+troupe_traffic_t trp_gateway_session_traffic(const trp_gateway_session_t *session);
+troupe_datagram_drops_t trp_gateway_session_drops(const trp_gateway_session_t *session);
+troupe_session_info_t trp_gateway_session_info(const trp_gateway_session_t *session);
 
 /* Brings what the dispatcher waits for in line with the session's state. */
 void trp_gateway_session_watch(trp_gateway_session_t *session);
@@ -109,6 +192,5 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self);
 /* ---- hooks of the actor room ----------------------------------------------------------------- */
 
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment);
-void trp_gateway_session_on_drained(trp_dispatcher_t *d, void *attachment);
 
 #endif

@@ -15,6 +15,10 @@ static ssize_t stream_read(trp_gateway_session_t *session, void *to, size_t capa
 
 static ssize_t stream_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
 {
+    if (len == 1) { /* Cheaper than a message of one piece, by a tenth of a small write. */
+        return send(session->poll.fd, pieces->iov_base, pieces->iov_len,
+                    MSG_NOSIGNAL | MSG_DONTWAIT);
+    }
     struct msghdr message = {.msg_iov = pieces, .msg_iovlen = len};
     return sendmsg(session->poll.fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
 }

@@ -10,10 +10,17 @@
 #include <openssl/err.h>
 #include <openssl/x509.h>
 
-#include "base/memory.h"
+#include "actor/pool.h"
 #include "base/text.h"
 #include "net/gateway/front.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/tls_peer.h"
 #include "net/gateway/tls_socket.h"
+
+#define TLS_CLASS 1u /* Of the pool: 128 bytes. */
+
+_Static_assert(sizeof(trp_tls_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + TLS_CLASS),
+               "it fits its block");
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
@@ -24,7 +31,7 @@ static void tls_release(trp_gateway_session_t *session)
     trp_tls_chill(&session->front->cooler, &tls->warmth);
     SSL_free(tls->ssl);
     trp_tls_context_unref(&tls->context);
-    trp_free(tls);
+    trp_pool_put(&session->front->d->endpoint.pool, TLS_CLASS, tls);
 }
 
 /* ---- OpenSSL's answers ----------------------------------------------------------------------- */
@@ -57,6 +64,36 @@ static ssize_t tls_explain(trp_gateway_session_t *session)
     return error == 0 ? 0 : -1;
 }
 
+/* ---- new keys -------------------------------------------------------------------------------- */
+
+/* TLS 1.3 has no renegotiation, but a client may change its keys at any time and ask for the same, which costs
+ * it a record of a few bytes. OpenSSL goes on for as long as there are such records, and would never come
+ * back to us: with the stream cut off it does. */
+static void tls_on_message(int is_written, int version, int type, const void *data, size_t size,
+                           SSL *ssl, void *argument)
+{
+    static const trp_bucket_t rate = {1, TRP_GATEWAY_KEY_UPDATES};
+    trp_gateway_session_t *session = argument;
+    (void)version;
+    (void)ssl;
+    if (is_written == 0 && type == SSL3_RT_HANDSHAKE && size > 0 &&
+        *(const unsigned char *)data == SSL3_MT_KEY_UPDATE &&
+        !trp_bucket_take(&rate, &session->tls->key_updates, 1, session->front->d->now)) {
+        (void)shutdown(session->poll.fd, SHUT_RDWR);
+    }
+}
+
+static void tls_watch_keys(trp_gateway_session_t *session)
+{
+    SSL *ssl = session->tls->ssl;
+    if (SSL_version(ssl) == TLS1_3_VERSION) {
+        SSL_set_msg_callback(ssl, tls_on_message);
+        SSL_set_msg_callback_arg(ssl, session);
+    }
+}
+
+/* ---- the handshake --------------------------------------------------------------------------- */
+
 trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text)
 {
     trp_tls_t *tls = session->tls;
@@ -65,9 +102,13 @@ trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_
     int result = SSL_do_handshake(tls->ssl);
     if (result == 1) {
         tls->is_greeted = true;
+        tls_watch_keys(session);
         return TRP_TLS_DONE;
     }
-    const char *reason = ERR_reason_error_string(ERR_peek_error());
+    bool is_verified = SSL_get_verify_mode(tls->ssl) != SSL_VERIFY_NONE;
+    long verdict = is_verified ? SSL_get_verify_result(tls->ssl) : X509_V_OK;
+    const char *reason = verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
+                                              : ERR_reason_error_string(ERR_peek_error());
     if (tls_explain(session) < 0 && errno == EAGAIN) {
         return TRP_TLS_WAIT;
     }
@@ -105,6 +146,11 @@ static bool tls_is_pending(const trp_gateway_session_t *session)
     return session->tls->is_over || SSL_has_pending(session->tls->ssl) != 0;
 }
 
+static bool tls_is_amid(const trp_gateway_session_t *session)
+{
+    return trp_tls_is_amid(session->tls->ssl);
+}
+
 /* A record at a time. One that the socket did not take is encrypted already: OpenSSL is shown the same
  * bytes again, as they are still in front. */
 static ssize_t tls_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
@@ -133,12 +179,16 @@ static bool tls_shut(trp_gateway_session_t *session)
             return true; /* It is asked again. */
         }
     }
+    if (session->cell != NULL) {
+        return true; /* It goes on reading, for which OpenSSL may have to write. */
+    }
     return shutdown(session->poll.fd, SHUT_WR) == 0;
 }
 
 static const trp_transport_t tls_transport = {
     .read = tls_read,
     .is_pending = tls_is_pending,
+    .is_amid = tls_is_amid,
     .write = tls_write,
     .shut = tls_shut,
     .release = tls_release,
@@ -146,52 +196,29 @@ static const trp_transport_t tls_transport = {
 
 /* ---- beginning ------------------------------------------------------------------------------- */
 
-troupe_err_t trp_tls_attach(trp_gateway_session_t *session, trp_tls_context_t *context)
+troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context)
 {
-    trp_tls_t *tls = trp_calloc(1, sizeof(*tls));
-    if (tls == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
+    trp_pool_t *pool = &session->front->d->endpoint.pool;
+    trp_tls_t *tls = trp_pool_take(pool, TLS_CLASS, false);
     BIO *bio = trp_tls_socket_new(session->poll.fd);
-    tls->ssl = bio != NULL ? trp_tls_context_accept(context) : NULL;
-    if (tls->ssl == NULL) {
+    if (tls == NULL || bio == NULL || ssl == NULL) {
+        SSL_free(ssl);
         BIO_free(bio);
-        trp_free(tls);
+        if (tls != NULL) {
+            trp_pool_put(pool, TLS_CLASS, tls);
+        }
         ERR_clear_error();
         return TROUPE_EOVERLOAD;
     }
-    SSL_set_bio(tls->ssl, bio, bio);
-    tls->warmth.ssl = tls->ssl;
-    tls->context = trp_tls_context_ref(context);
+    SSL_set_bio(ssl, bio, bio);
+    *tls = (trp_tls_t){.ssl = ssl, .warmth = {.ssl = ssl}};
+    tls->context = context != NULL ? trp_tls_context_ref(context) : NULL;
     session->tls = tls;
     session->transport = &tls_transport;
     return TROUPE_OK;
 }
 
 /* ---- facts ----------------------------------------------------------------------------------- */
-
-static void tls_get_client(const SSL *ssl, troupe_tls_info_t *info)
-{
-    unsigned char hash[32];
-    unsigned int size = sizeof(hash);
-    X509 *certificate = SSL_get1_peer_certificate(ssl);
-    if (certificate == NULL) {
-        return;
-    }
-    BIO *text = BIO_new(BIO_s_mem());
-    if (text != NULL &&
-        X509_NAME_print_ex(text, X509_get_subject_name(certificate), 0, XN_FLAG_RFC2253) >= 0) {
-        int got = BIO_read(text, info->subject, (int)sizeof(info->subject) - 1);
-        info->subject[got > 0 ? got : 0] = '\0';
-    }
-    BIO_free(text);
-    if (X509_digest(certificate, EVP_sha256(), hash, &size) == 1) {
-        for (unsigned int i = 0; i < size; i++) {
-            (void)trp_text_format(info->fingerprint + (size_t)2 * i, 3, "%02x", hash[i]);
-        }
-    }
-    X509_free(certificate);
-}
 
 void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
 {
@@ -200,6 +227,7 @@ void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
     const char *name = SSL_get_servername(tls->ssl, TLSEXT_NAMETYPE_host_name);
     const char *cipher = SSL_get_cipher_name(tls->ssl);
     memset(ret_info, 0, sizeof(*ret_info));
+    ret_info->size = sizeof(*ret_info);
     (void)trp_text_copy(ret_info->version, sizeof(ret_info->version), SSL_get_version(tls->ssl));
     (void)trp_text_copy(ret_info->cipher, sizeof(ret_info->cipher), cipher != NULL ? cipher : "");
     (void)trp_text_copy(ret_info->server_name, sizeof(ret_info->server_name),
@@ -209,5 +237,10 @@ void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
         memcpy(ret_info->protocol, protocol, size);
     }
     ret_info->is_resumed = SSL_session_reused(tls->ssl) == 1;
-    tls_get_client(tls->ssl, ret_info);
+    X509 *certificate = SSL_get1_peer_certificate(tls->ssl);
+    if (certificate != NULL) {
+        trp_tls_peer_name(X509_get_subject_name(certificate), ret_info->subject);
+        trp_tls_peer_fingerprint(certificate, ret_info->fingerprint);
+        X509_free(certificate);
+    }
 }

@@ -8,9 +8,12 @@
 #ifndef TROUPE_GATEWAY_TLS_H
 #define TROUPE_GATEWAY_TLS_H
 
+#include "base/bucket.h"
 #include "net/gateway/tls_context.h"
 #include "net/gateway/tls_cooler.h"
 #include "net/gateway/transport.h"
+
+typedef struct trp_greeting_queue trp_greeting_queue_t;
 
 typedef struct trp_tls {
     SSL *ssl;
@@ -18,6 +21,9 @@ typedef struct trp_tls {
     trp_tls_warmth_t warmth;
     bool is_greeted; /* The handshake is through. */
     bool is_over;    /* What comes next from OpenSSL is the end or an error. */
+    trp_bucket_fill_t key_updates;
+    trp_greeting_queue_t
+        *queue; /* That its handshake has to pass; NULL: it has, or there is none. */
 } trp_tls_t;
 
 /* What became of a handshake. */
@@ -27,8 +33,9 @@ typedef enum trp_tls_result {
     TRP_TLS_FAILED,
 } trp_tls_result_t;
 
-/* Makes the session an encrypted one. EOVERLOAD: no memory. */
-troupe_err_t trp_tls_attach(trp_gateway_session_t *session, trp_tls_context_t *context);
+/* Makes the session an encrypted one, by a connection of OpenSSL that it takes over (NULL: no memory), and
+ * keeps a reference of what that was made of, or NULL. EOVERLOAD: no memory. */
+troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context);
 
 /* Goes on with the handshake; `ret_text` says why it has failed, static. */
 trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text);

@@ -66,22 +66,40 @@ static const char *config_copy_identities(const troupe_tls_options_t *options,
 /* ---- protocols ------------------------------------------------------------------------------- */
 
 /* "a,bc" to 1 a 2 b c. */
-static const char *config_copy_protocols(const char *list, trp_tls_config_t *config)
+const char *trp_tls_config_protocols(const char *list,
+                                     uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
+                                     uint32_t *ret_size)
 {
     while (list != NULL && *list != '\0') {
         size_t size = strcspn(list, ",");
-        if (size == 0 || size > UINT8_MAX ||
-            config->protocols_size + size + 1 > sizeof(config->protocols)) {
+        if (size == 0 || size > UINT8_MAX || *ret_size + size + 1 > TROUPE_TLS_PROTOCOLS_SIZE) {
             return "tls.protocols: one is empty, or they are too long";
         }
-        config->protocols[config->protocols_size] = (uint8_t)size;
-        memcpy(config->protocols + config->protocols_size + 1, list, size);
-        config->protocols_size += (uint32_t)size + 1;
+        ret_protocols[*ret_size] = (uint8_t)size;
+        memcpy(ret_protocols + *ret_size + 1, list, size);
+        *ret_size += (uint32_t)size + 1;
         list += size;
         if (*list == ',' && *++list == '\0') {
             return "tls.protocols: one is empty, or they are too long";
         }
     }
+    return NULL;
+}
+
+/* ---- beyond the authorities ------------------------------------------------------------------ */
+
+const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
+                                 bool is_verifying, trp_tls_judge_t *ret_judge)
+{
+    if (!is_verifying && (crl_file != NULL || fn != NULL)) {
+        return "tls.crl_file and tls.verify_fn are for certificates that are verified";
+    }
+    if (crl_file != NULL &&
+        !config_text(ret_judge->crl_file, sizeof(ret_judge->crl_file), crl_file)) {
+        return "tls.crl_file is too long";
+    }
+    ret_judge->fn = fn;
+    ret_judge->context = context;
     return NULL;
 }
 
@@ -100,7 +118,8 @@ static const char *config_copy_verify(const troupe_tls_options_t *options, trp_t
         return "tls.ca_file is too long";
     }
     config->verify = options->verify;
-    return NULL;
+    return trp_tls_config_judge(options->crl_file, options->verify_fn, options->verify_context,
+                                config->verify != TROUPE_TLS_VERIFY_NONE, &config->judge);
 }
 
 static const char *config_copy(const troupe_tls_options_t *options, trp_tls_config_t *config)
@@ -116,7 +135,9 @@ static const char *config_copy(const troupe_tls_options_t *options, trp_tls_conf
     if (text == NULL) {
         text = config_copy_verify(options, config);
     }
-    return text != NULL ? text : config_copy_protocols(options->protocols, config);
+    return text != NULL ? text
+                        : trp_tls_config_protocols(options->protocols, config->protocols,
+                                                   &config->protocols_size);
 }
 
 troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_config_t *ret_config,

@@ -14,22 +14,30 @@
 #include <openssl/ssl.h>
 
 #include "net/gateway/tls_config.h"
+#include "net/gateway/tls_files.h"
+#include "net/gateway/tls_tickets.h"
 
 typedef struct trp_tls_context {
     _Atomic uint32_t refs;
     trp_tls_config_t config;
     SSL_CTX *identities[TROUPE_TLS_IDENTITIES_MAX];
-    uint32_t fallback; /* The identity for names that are nobody's. */
+    uint32_t fallback;          /* The identity for names that are nobody's. */
+    trp_tls_tickets_t *tickets; /* Reference; of all identities. */
+    uint64_t stamp;             /* Of its files, before they were read. */
 } trp_tls_context_t;
 
-#define TRP_TLS_TEXT_SIZE 1024 /* Room for what is wrong, with the file and OpenSSL's words. */
+/* Of TLS 1.2: forward secrecy and authenticated encryption only. Those of 1.3 are all good. */
+#define TRP_TLS_CIPHERS "ECDHE+AESGCM:ECDHE+CHACHA20"
 
 /* Reads the files. ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong), ENOMEM;
  * `ret_text` says what and where. `before`, or NULL, is the one whose place it takes: clients' tickets
- * stay good if they may. */
+ * stay good if they may. Without one, a list of revoked certificates that has expired is no error: a door that
+ * lets nobody in can be given a new list, and one that isn't there can't. */
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
                                     char ret_text[TRP_TLS_TEXT_SIZE],
                                     trp_tls_context_t **ret_context);
+/* That of its files now. */
+uint64_t trp_tls_context_stamp(const trp_tls_config_t *config);
 trp_tls_context_t *trp_tls_context_ref(trp_tls_context_t *context);
 void trp_tls_context_unref(trp_tls_context_t **context);
 

@@ -3,6 +3,8 @@
 
 #include "net/gateway/tls_cooler.h"
 
+#include <string.h>
+
 #include "net/gateway/limits.h"
 
 static void cooler_set(trp_tls_cooler_t *cooler)
@@ -11,12 +13,18 @@ static void cooler_set(trp_tls_cooler_t *cooler)
                   trp_dispatcher_now(cooler->d) + trp_clock_from_ms(TRP_GATEWAY_COOL_MS));
 }
 
-/* OpenSSL refuses while something is in them. */
+/* OpenSSL refuses while something is in them, but did not notice all that may be before 3.0.14
+ * (CVE-2024-4741): a record of which only the head has come, or a part was read. */
 static bool cooler_try(trp_tls_warmth_t *warmth)
 {
     bool was_used = warmth->was_used;
     warmth->was_used = false;
-    return !was_used && SSL_free_buffers(warmth->ssl) == 1;
+    return !was_used && !trp_tls_is_amid(warmth->ssl) && SSL_free_buffers(warmth->ssl) == 1;
+}
+
+bool trp_tls_is_amid(const SSL *ssl)
+{
+    return SSL_has_pending(ssl) != 0 || strcmp(SSL_rstate_string(ssl), "RB") == 0;
 }
 
 static void cooler_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)

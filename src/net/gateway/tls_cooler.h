@@ -30,6 +30,9 @@ typedef struct trp_tls_warmth {
     bool was_used; /* Since the last look. */
 } trp_tls_warmth_t;
 
+/* Whether OpenSSL holds bytes that were not read, or the beginning of a record. */
+bool trp_tls_is_amid(const SSL *ssl);
+
 void trp_tls_cooler_init(trp_tls_cooler_t *cooler, trp_dispatcher_t *d);
 void trp_tls_cooler_fini(trp_tls_cooler_t *cooler);
 

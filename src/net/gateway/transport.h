@@ -16,6 +16,7 @@
 #include "base/view.h"
 
 typedef struct trp_gateway_session trp_gateway_session_t;
+typedef struct trp_round trp_round_t;
 
 /* A stream has what reads and writes, and nothing of the datagrams'; datagrams have only that. */
 typedef struct trp_transport {
@@ -24,6 +25,8 @@ typedef struct trp_transport {
     ssize_t (*read)(trp_gateway_session_t *session, void *to, size_t capacity);
     /* Whether it holds bytes that the kernel does not tell of. NULL: it never does. */
     bool (*is_pending)(const trp_gateway_session_t *session);
+    /* Whether a part of something has come that gives no byte before its rest is there. NULL: never. */
+    bool (*is_amid)(const trp_gateway_session_t *session);
     /* Like writev(2); may take fewer bytes than there are. What it refused comes again in front. */
     ssize_t (*write)(trp_gateway_session_t *session, struct iovec *pieces, size_t len);
     /* Tells the client that all was sent. False: the connection is broken. */
@@ -32,6 +35,12 @@ typedef struct trp_transport {
     void (*release)(trp_gateway_session_t *session);
     /* Datagrams: sends a frame; as troupe_session_send. */
     troupe_err_t (*put)(trp_gateway_session_t *session, trp_view_t body);
+    /* Datagrams: the same as troupe_session_send_latest. */
+    troupe_err_t (*put_latest)(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
+    /* Datagrams: sends what an audience was sent; returns how many frames were taken. */
+    uint32_t (*put_round)(trp_gateway_session_t *session, const trp_round_t *round);
+    /* Datagrams: frames that wait, counted. */
+    uint64_t (*frames)(const trp_gateway_session_t *session);
     /* Datagrams: the actor has ended; the session may be gone then. */
     void (*ended)(trp_gateway_session_t *session);
 } trp_transport_t;

@@ -5,54 +5,226 @@
 
 #include <errno.h>
 
-#include "net/gateway/front.h"
-#include "net/gateway/limits.h"
-#include "net/gateway/listener.h"
+#include <troupe/send.h>
 
-/* The client does not read what it is sent. */
-static void writer_judge_slow(trp_gateway_session_t *session)
+#include "base/assert.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/source.h"
+
+/* ---- room ------------------------------------------------------------------------------------ */
+
+/* What waits aside joins the output, until that has `size` bytes. */
+static void writer_join(trp_gateway_session_t *session, size_t size)
 {
-    if (session->listener->config.slow_client == TROUPE_SLOW_CLIENT_CLOSE) {
-        trp_gateway_session_end(session, TROUPE_SESSION_SLOW);
-        trp_gateway_session_break(session);
+    trp_latest_join(&session->latest, &session->output, &session->front->memory, size);
+}
+
+/* There is no room for `size` bytes more. Whether that is the client's fault is known only once the kernel was asked:
+ * what a turn has sent so far was shown to none, and who lagged may have read meanwhile. OK: there is room now. */
+static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *session, size_t size)
+{
+    const trp_session_rules_t *rules = &session->source->rules;
+    trp_writer_push(session);
+    if (session->is_mute) {
+        return TROUPE_ESTOPPED;
+    }
+    const size_t waiting = trp_gateway_session_waiting(session);
+    if (waiting == 0 || waiting + size <= rules->send_size_max) {
+        return TROUPE_OK;
+    }
+    switch (rules->slow_client) {
+    case TROUPE_SLOW_CLIENT_DROP_OLDEST:
+        if (session->latest != NULL) { /* They are the newest, but not for ever. */
+            writer_join(session, SIZE_MAX);
+        }
+        session->frames_overtaken +=
+            trp_output_drop(&session->output, &session->front->memory,
+                            session->output.size + size - rules->send_size_max);
+        return TROUPE_OK;
+    case TROUPE_SLOW_CLIENT_CLOSE:
+        trp_gateway_session_send_away(session);
+        return TROUPE_EFULL;
+    case TROUPE_SLOW_CLIENT_REFUSE:
+        break;
+    }
+    return TROUPE_EFULL;
+}
+
+static inline troupe_err_t writer_check(trp_gateway_session_t *session, size_t size)
+{
+    if (session->is_mute) {
+        return TROUPE_ESTOPPED;
+    }
+    if (TRP_LIKELY(session->output.size + size <= session->source->rules.send_size_max ||
+                   session->output.size == 0)) {
+        return TROUPE_OK;
+    }
+    return writer_judge_slow(session, size);
+}
+
+/* ---- putting --------------------------------------------------------------------------------- */
+
+/* What was sent before comes first: to the audiences that the session is in, and with keys. */
+static inline void writer_settle(trp_gateway_session_t *session)
+{
+    if (TRP_UNLIKELY(session->company != NULL)) {
+        session->company->settle(session);
+    }
+    if (TRP_UNLIKELY(session->latest != NULL)) {
+        writer_join(session, SIZE_MAX);
     }
 }
 
-static troupe_err_t writer_check(trp_gateway_session_t *session, trp_view_t body)
+static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_err_t err,
+                                        uint32_t frames)
 {
-    if (session->is_broken) {
-        return TROUPE_ESTOPPED;
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        session->frames_refused += frames;
+        return err;
     }
-    if (session->output.size + body.size > session->listener->config.send_size_max &&
-        session->output.size > 0) {
-        writer_judge_slow(session);
-        return TROUPE_EFULL;
-    }
+    session->frames_out += frames;
     return TROUPE_OK;
+}
+
+/* A copy of the body, or a reference of the one that is `shared`. It is wrapped first: what can't be sent must neither
+ * make room for itself nor count against the client. */
+static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_view_t body,
+                                      trp_body_t *shared)
+{
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    size_t head_size = 0;
+    trp_parts_t parts = {.body = body, .frames = 1};
+    trp_output_memory_t *memory = &session->front->memory;
+    troupe_err_t err =
+        trp_framer_wrap(&session->source->framer, body, head, &head_size, &parts.tail);
+    parts.head = trp_view_make(head, head_size);
+    if (err == TROUPE_OK) {
+        writer_settle(session);
+        err = writer_check(session, trp_parts_size(&parts));
+    }
+    if (err == TROUPE_OK &&
+        !(shared == NULL ? trp_output_append(&session->output, memory, &parts)
+                         : trp_output_append_shared(&session->output, memory, &parts, shared))) {
+        err = TROUPE_EOVERLOAD;
+    }
+    return writer_count(session, err, 1);
 }
 
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
 {
-    const trp_framer_t *framer = &session->listener->framer;
+    return writer_put(session, body, NULL);
+}
+
+troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
+{
+    return writer_put(session, trp_view_make(trp_body_bytes(body), body->size),
+                      body->size >= TRP_GATEWAY_SHARED_SIZE ? body : NULL);
+}
+
+troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
+                                  size_t len)
+{
+    const trp_framer_t *framer = &session->source->framer;
     uint8_t head[TRP_FRAMER_HEAD_MAX];
+    trp_view_t all[1 + TROUPE_PARTS_MAX];
     size_t head_size = 0;
-    trp_parts_t parts = {.body = body};
-    troupe_err_t err = writer_check(session, body);
-    if (err == TROUPE_OK) {
-        err = trp_framer_wrap(framer, body, head, &head_size, &parts.tail);
+    size_t size = 0;
+    TRP_ASSERT(len <= TROUPE_PARTS_MAX && framer->delimiter_size == 0);
+    for (size_t i = 0; i < len; i++) {
+        all[1 + i] = views[i];
+        size += views[i].size;
     }
-    parts.head = trp_view_make(head, head_size);
+    troupe_err_t err = trp_framer_head(framer, size, head, &head_size);
+    all[0] = trp_view_make(head, head_size);
+    if (err == TROUPE_OK) {
+        writer_settle(session);
+        err = writer_check(session, head_size + size);
+    }
     if (err == TROUPE_OK &&
-        !trp_output_append(&session->output, &session->front->d->endpoint.pool, &parts)) {
+        !trp_output_append_views(&session->output, &session->front->memory, all, 1 + len)) {
         err = TROUPE_EOVERLOAD;
     }
-    if (err != TROUPE_OK) {
-        session->frames_refused++;
-        return err;
-    }
-    session->frames_out++;
-    return TROUPE_OK;
+    return writer_count(session, err, 1);
 }
+
+troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
+                                   uint32_t frames)
+{
+    trp_output_memory_t *memory = &session->front->memory;
+    const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size),
+                               .frames = frames};
+    if (TRP_UNLIKELY(session->latest != NULL)) {
+        writer_join(session, SIZE_MAX);
+    }
+    troupe_err_t err = writer_check(session, body->size);
+    if (err == TROUPE_OK &&
+        !(body->size < TRP_GATEWAY_SHARED_SIZE
+              ? trp_output_append(&session->output, memory, &parts)
+              : trp_output_append_shared(&session->output, memory, &parts, body))) {
+        err = TROUPE_EOVERLOAD;
+    }
+    return writer_count(session, err, frames);
+}
+
+/* ---- aside ----------------------------------------------------------------------------------- */
+
+/* Only what is more than the frame that it replaces needs room. */
+static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t key,
+                                     const trp_parts_t *parts)
+{
+    size_t size = trp_parts_size(parts);
+    size_t before = trp_latest_size(session->latest, key);
+    size_t more = size > before ? size - before : 0;
+    troupe_err_t err = session->is_mute ? TROUPE_ESTOPPED : TROUPE_OK;
+    if (err == TROUPE_OK && size == 0) { /* Without framing there is nothing to be kept. */
+        session->output.frames_written++;
+        return TROUPE_OK;
+    }
+    if (err == TROUPE_OK &&
+        trp_gateway_session_waiting(session) + more > session->source->rules.send_size_max) {
+        err = more > 0 ? writer_judge_slow(session, more) : TROUPE_OK;
+    }
+    if (err == TROUPE_OK && !trp_gateway_session_lags(session)) { /* All has left by now. */
+        return trp_output_append(&session->output, &session->front->memory, parts)
+                   ? TROUPE_OK
+                   : TROUPE_EOVERLOAD;
+    }
+    if (err == TROUPE_OK) { /* The one before may have joined the output to make room. */
+        before = trp_latest_size(session->latest, key);
+        err = trp_latest_put(&session->latest, &session->front->memory, &session->front->d->random,
+                             key, parts);
+        session->frames_replaced += err == TROUPE_OK && before > 0 ? 1 : 0;
+    }
+    return err;
+}
+
+troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame)
+{
+    const trp_parts_t parts = {.body = frame, .frames = 1};
+    return writer_count(session, writer_put_aside(session, key, &parts), 1);
+}
+
+troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
+{
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    size_t head_size = 0;
+    trp_parts_t parts = {.body = body, .frames = 1};
+    if (session->company != NULL) {
+        session->company->settle(session);
+    }
+    if (!trp_gateway_session_lags(session)) {
+        return trp_writer_put(session, body);
+    }
+    troupe_err_t err =
+        trp_framer_wrap(&session->source->framer, body, head, &head_size, &parts.tail);
+    parts.head = trp_view_make(head, head_size);
+    if (err == TROUPE_OK) {
+        err = writer_put_aside(session, key, &parts);
+    }
+    return writer_count(session, err, 1);
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
 
 static bool writer_send(trp_gateway_session_t *session)
 {
@@ -66,17 +238,48 @@ static bool writer_send(trp_gateway_session_t *session)
         return false;
     }
     session->bytes_out += (uint64_t)sent;
-    trp_output_consume(&session->output, &session->front->d->endpoint.pool, (size_t)sent);
+    trp_output_consume(&session->output, &session->front->memory, (size_t)sent);
     return true;
+}
+
+/* What waits aside follows when all else has left. */
+static bool writer_has_more(trp_gateway_session_t *session)
+{
+    if (TRP_UNLIKELY(session->output.size == 0 && session->latest != NULL)) {
+        writer_join(session, TRP_GATEWAY_LATEST_SIZE);
+    }
+    return session->output.size > 0;
+}
+
+void trp_writer_push(trp_gateway_session_t *session)
+{
+    while (writer_has_more(session) && writer_send(session)) {
+    }
+    if (TRP_UNLIKELY(session->output.size > 0 || session->laggard_rank > 0)) {
+        trp_gateway_session_lag(session);
+    }
+}
+
+void trp_writer_send(trp_gateway_session_t *session)
+{
+    trp_writer_push(session);
+    if (TRP_UNLIKELY(session->output.size > 0)) {
+        trp_writer_judge_crowd(session->front);
+    }
+    if (TRP_UNLIKELY(session->company != NULL)) {
+        session->company->sent(session);
+    }
 }
 
 void trp_writer_flush(trp_gateway_session_t *session)
 {
-    while (session->output.size > 0 && writer_send(session)) {
-    }
+    trp_writer_send(session);
     if (session->cell == NULL) {
         trp_gateway_session_finish(session);
-    } else {
-        trp_gateway_session_watch(session);
+        return;
     }
+    if (TRP_UNLIKELY(session->is_mute)) {
+        trp_gateway_session_shut(session);
+    }
+    trp_gateway_session_watch(session);
 }

@@ -6,10 +6,58 @@
 #ifndef TROUPE_GATEWAY_WRITER_H
 #define TROUPE_GATEWAY_WRITER_H
 
+#include "net/gateway/front.h"
 #include "net/gateway/session.h"
 
 /* Puts a frame into the session's output. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
+/* The same, by reference unless it is short. */
+troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body);
+/* The same from up to TROUPE_PARTS_MAX views; the framing has no delimiter that could be in them. */
+troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
+                                  size_t len);
+/* The same, or aside while the client takes nothing: see latest.h. */
+troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
+/* Puts a frame that is wrapped already aside. The client lags: trp_gateway_session_lags. */
+troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame);
+
+/* Puts what an audience was sent into the output: all of the body, which is so many frames, by reference
+ * unless it is short. Errors as troupe_session_send. */
+troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
+                                   uint32_t frames);
+
+/* Too much waits for all clients of the node together, as taking memory has shown: the kernel gets what it takes,
+ * and if that is not enough, somebody pays. That may be any session of the front, which is broken then, and
+ * stays. (writer_crowd.c) */
+void trp_writer_relieve(trp_front_t *front);
+
+/* After something was put: what waits for all clients stays within its bound also during a turn. */
+static inline void trp_writer_keep_bound(trp_front_t *front)
+{
+    if (TRP_UNLIKELY(front->memory.is_crowded)) {
+        trp_writer_relieve(front);
+    }
+}
+
+/* What was put leaves when the session has handled its input, or at the end of the turn. Returns `err`, with
+ * which putting it has ended. */
+static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, troupe_err_t err)
+{
+    if (err == TROUPE_OK && session->front->current != session) {
+        trp_front_flush_soon(session);
+    }
+    trp_writer_keep_bound(session->front);
+    return err;
+}
+
+/* Gives the kernel what it takes now; the session stays, and so does what the kernel doesn't take. */
+void trp_writer_send(trp_gateway_session_t *session);
+/* The same, and nobody else is told or pays. */
+void trp_writer_push(trp_gateway_session_t *session);
+
+/* A kernel has not taken all: it is looked at whether too much waits for all clients, and somebody pays for
+ * it. That may be any session of the front, which is broken then. (writer_crowd.c) */
+void trp_writer_judge_crowd(trp_front_t *front);
 
 /* Gives the kernel what it takes, and waits for the socket when it doesn't take all; goes on with
  * closing when the session is. The session may be gone then. */

@@ -16,8 +16,6 @@
 #include "net/link/router.h"
 #include "net/link/state.h"
 
-#define API_WAIT_MS 1000u /* How long a caller waits for the link thread's count. */
-
 /* ---- commands -------------------------------------------------------------------------------- */
 
 static troupe_err_t api_command(trp_link_t *link, trp_command_kind_t kind, const char *address,
@@ -43,7 +41,7 @@ troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid)
     if (uid != 0) {
         /* Known from now on, so that the caller may send at once. */
         trp_peer_t *peer = NULL;
-        troupe_err_t err = trp_peers_get(&link->registry, link, uid, &peer);
+        troupe_err_t err = trp_peers_want(&link->registry, link, uid, &peer);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -64,28 +62,30 @@ void trp_link_redial(trp_link_t *link, const char *address)
 
 void trp_link_forget(trp_link_t *link, uint64_t uid)
 {
-    (void)api_command(link, TRP_COMMAND_FORGET, "", uid);
+    trp_peer_t *peer = trp_peers_find_or_ban(&link->registry, uid);
+    if (peer == NULL || atomic_exchange(&peer->is_forgotten, true)) {
+        trp_peer_unref(&peer);
+        return;
+    }
+    peer->forget = (trp_item_t){NULL, TRP_ITEM_FORGET};
+    trp_handover_push(&link->handover, &peer->forget);
 }
 
 /* ---- in flight ------------------------------------------------------------------------------- */
 
-static struct timespec api_deadline(void)
-{
-    uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(API_WAIT_MS));
-    return (struct timespec){(time_t)(end / TRP_NS_PER_S), (long)(end % TRP_NS_PER_S)};
-}
-
 /* Lets the link thread count, and waits for it: what it walks is its own. */
-static void api_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system)
+static troupe_err_t api_count(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
+                              uint64_t *ret_system)
 {
     trp_command_t *command = trp_calloc(1, sizeof(*command));
     if (command == NULL) {
-        return;
+        return TROUPE_ENOMEM;
     }
     command->item = (trp_item_t){NULL, TRP_ITEM_COMMAND};
     command->kind = TRP_COMMAND_COUNT;
     trp_handover_push(&link->handover, &command->item);
-    struct timespec end = api_deadline();
+    struct timespec end = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                           (long)(deadline_ns % TRP_NS_PER_S)};
     (void)pthread_mutex_lock(&link->wait_mutex);
     int rc = 0;
     while (!command->is_done && rc == 0) {
@@ -99,25 +99,34 @@ static void api_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system
     if (is_done) {
         trp_free(command);
     }
+    return is_done ? TROUPE_OK : TROUPE_ETIMEOUT;
 }
 
-void trp_link_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system)
+troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
+                                uint64_t *ret_system)
 {
     *ret_user = 0;
     *ret_system = 0;
     if (atomic_load(&link->is_running)) {
-        api_count(link, ret_user, ret_system);
-    } else {
-        trp_count_in_flight(link, ret_user, ret_system);
+        return api_count(link, deadline_ns, ret_user, ret_system);
     }
+    trp_turn_begin(&link->turn); /* Dispatchers may look for theirs. */
+    trp_count_in_flight(link, ret_user, ret_system);
+    trp_turn_end(&link->turn);
+    return TROUPE_OK;
 }
 
 void trp_link_count(trp_link_t *link, troupe_flow_t *user, troupe_flow_t *system)
 {
     troupe_flow_t *flows[2] = {user, system};
+    if (link->doors.doors != NULL) {
+        user->made += link->doors.count_made(link->doors.doors);
+    }
     for (uint32_t kind = 0; kind < 2; kind++) {
         flows[kind]->handed_over +=
             atomic_load_explicit(&link->handed_over[kind], memory_order_relaxed);
+        flows[kind]->received += atomic_load_explicit(&link->received[kind], memory_order_relaxed);
+        flows[kind]->taken += atomic_load_explicit(&link->taken[kind], memory_order_relaxed);
         for (uint32_t reason = 0; reason < TROUPE_DROP_LEN; reason++) {
             flows[kind]->dropped[reason] +=
                 atomic_load_explicit(&link->dropped[kind][reason], memory_order_relaxed);
@@ -153,6 +162,8 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->unknown_types = api_read(&peer->unknown_types);
     info->queue_full = api_read(&peer->queue_full);
     info->protocol_errors = api_read(&peer->protocol_errors);
+    info->strays = api_read(&peer->strays);
+    info->unknown_frames = api_read(&peer->unknown_frames);
 }
 
 typedef struct api_list {
@@ -199,7 +210,7 @@ troupe_err_t trp_link_listen(trp_link_t *link, uint32_t dispatcher_index, trp_li
     if (link->listeners_len == TRP_LINK_LISTENERS_MAX) {
         return TROUPE_EFULL;
     }
-    link->listeners[link->listeners_len++] = (trp_listener_t){fn, context, dispatcher_index};
+    link->listeners[link->listeners_len++] = (trp_listener_t){fn, context, dispatcher_index, 0};
     return TROUPE_OK;
 }
 

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/share.h"
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -123,9 +124,12 @@ void trp_bulk_queue_rewind(trp_bulk_queue_t *queue)
 
 /* ---- receiving ------------------------------------------------------------------------------- */
 
-void trp_bulk_set_init(trp_bulk_set_t *set)
+void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed)
 {
-    *set = (trp_bulk_set_t){NULL, 0, 0};
+    trp_table_init(&set->table, seed, TRP_LINK_BULK_OPEN_MAX);
+    set->size = 0;
+    set->whole = 0;
+    set->look = 1;
 }
 
 /* Gives back the memory that the body has reserved; its bytes go, unless they were taken. */
@@ -137,28 +141,30 @@ static void bulk_release(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bul
     TRP_ASSERT(budget->used >= bulk->size && set->size >= bulk->size);
     budget->used -= (size_t)bulk->size;
     set->size -= (size_t)bulk->size;
+    set->whole -= bulk->state == TRP_BULK_WHOLE ? (size_t)bulk->size : 0;
     trp_body_unref(bulk->body);
     bulk->body = NULL;
 }
 
+static void bulk_set_drop(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk)
+{
+    trp_table_remove(&set->table, &bulk->entry);
+    bulk_release(set, budget, bulk);
+    trp_free(bulk);
+}
+
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget)
 {
-    while (set->first != NULL) {
-        trp_bulk_in_t *bulk = set->first;
-        set->first = bulk->next;
-        bulk_release(set, budget, bulk);
-        trp_free(bulk);
+    TRP_TABLE_FOREACH (entry, &set->table) {
+        bulk_set_drop(set, budget, TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry));
     }
-    set->len = 0;
+    trp_table_fini(&set->table);
 }
 
 trp_bulk_in_t *trp_bulk_set_find(const trp_bulk_set_t *set, uint64_t id)
 {
-    trp_bulk_in_t *bulk = set->first;
-    while (bulk != NULL && bulk->id != id) {
-        bulk = bulk->next;
-    }
-    return bulk;
+    trp_table_entry_t *entry = trp_table_find(&set->table, &id, sizeof(id));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry) : NULL;
 }
 
 static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size,
@@ -169,9 +175,6 @@ static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size
         *ret_bulk = bulk;
         return bulk->size == size ? TROUPE_OK : TROUPE_EPROTOCOL;
     }
-    if (set->len >= TRP_LINK_BULK_OPEN_MAX) {
-        return TROUPE_EFULL;
-    }
     bulk = trp_calloc(1, sizeof(*bulk));
     if (bulk == NULL) {
         return TROUPE_ENOMEM;
@@ -179,33 +182,32 @@ static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size
     bulk->id = id;
     bulk->size = size;
     bulk->state = size <= TROUPE_BULK_SIZE_MAX ? TRP_BULK_OPEN : TRP_BULK_FAILED;
-    bulk->next = set->first;
-    set->first = bulk;
-    set->len++;
+    troupe_err_t err = trp_table_add(&set->table, &bulk->entry, &bulk->id, sizeof(bulk->id));
+    if (err != TROUPE_OK) {
+        trp_free(bulk);
+        return err;
+    }
     *ret_bulk = bulk;
     return TROUPE_OK;
 }
 
-/* Forgets those that are done and that the sender is done with too. */
-static void bulk_set_forget(trp_bulk_set_t *set, uint64_t floor)
+/* Forgets those that are done and that the sender is done with too, from the oldest on: one that must stay
+ * is looked at again with each chunk, not all behind it. */
+static void bulk_set_forget(trp_bulk_set_t *set, trp_bulk_budget_t *budget, uint64_t floor)
 {
-    trp_bulk_in_t **at = &set->first;
-    while (*at != NULL) {
-        trp_bulk_in_t *bulk = *at;
-        if (bulk->state == TRP_BULK_DONE && bulk->id < floor) {
-            *at = bulk->next;
-            set->len--;
-            trp_free(bulk);
-        } else {
-            at = &bulk->next;
+    TRP_TABLE_FOREACH (entry, &set->table) {
+        trp_bulk_in_t *bulk = TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry);
+        if (bulk->state != TRP_BULK_DONE || bulk->id >= floor) {
+            return;
         }
+        bulk_set_drop(set, budget, bulk);
     }
 }
 
-/* Reserves the memory of a body at its first chunk. */
+/* Reserves the memory of a body at its first chunk, when its sender may have so much more. */
 static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk)
 {
-    if (bulk->size <= budget->size_max - budget->used) {
+    if (trp_share_allows(set->size, budget->used, budget->size_max, bulk->size)) {
         bulk->body = trp_body_new(budget->depot, (size_t)bulk->size, false);
     }
     if (bulk->body == NULL) {
@@ -243,7 +245,7 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
         chunk->offset > chunk->size - bytes.size) {
         return TROUPE_EPROTOCOL;
     }
-    bulk_set_forget(set, chunk->floor < chunk->bulk_id ? chunk->floor : chunk->bulk_id);
+    bulk_set_forget(set, budget, chunk->floor < chunk->bulk_id ? chunk->floor : chunk->bulk_id);
     trp_bulk_in_t *bulk = NULL;
     troupe_err_t err = bulk_set_get(set, chunk->bulk_id, chunk->size, &bulk);
     if (err != TROUPE_OK) {
@@ -254,9 +256,30 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
     }
     if (bulk->state == TRP_BULK_OPEN) {
         err = bulk_add(bulk, chunk, bytes);
+        set->whole += bulk->state == TRP_BULK_WHOLE ? (size_t)bulk->size : 0;
     }
     if (err == TROUPE_OK && bulk->state != TRP_BULK_OPEN) {
         *ret_bulk = bulk;
+    }
+    return err;
+}
+
+static troupe_err_t bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *standin,
+                                    trp_bulk_in_t **ret_bulk)
+{
+    troupe_err_t err = bulk_set_get(set, standin->bulk_id, standin->size, ret_bulk);
+    return err == TROUPE_OK && (*ret_bulk)->has_standin ? TROUPE_EPROTOCOL : err;
+}
+
+troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *standin)
+{
+    trp_bulk_in_t *bulk = NULL;
+    troupe_err_t err = bulk_set_expect(set, standin, &bulk);
+    if (err == TROUPE_OK && bulk->look == set->look) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (err == TROUPE_OK) {
+        bulk->look = set->look;
     }
     return err;
 }
@@ -267,12 +290,9 @@ troupe_err_t trp_bulk_set_standin(trp_bulk_set_t *set, const trp_standin_t *stan
 {
     *ret_bulk = NULL;
     trp_bulk_in_t *bulk = NULL;
-    troupe_err_t err = bulk_set_get(set, standin->bulk_id, standin->size, &bulk);
+    troupe_err_t err = bulk_set_expect(set, standin, &bulk);
     if (err != TROUPE_OK) {
         return err;
-    }
-    if (bulk->has_standin) {
-        return TROUPE_EPROTOCOL;
     }
     bulk->has_standin = true;
     bulk->type = type;

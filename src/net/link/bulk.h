@@ -17,6 +17,7 @@
 #include <troupe/error.h>
 
 #include "actor/body.h"
+#include "base/table.h"
 #include "net/link/handover.h"
 #include "net/link/topic.h"
 #include "net/link/wire.h"
@@ -68,31 +69,43 @@ typedef enum trp_bulk_state {
 } trp_bulk_state_t;
 
 typedef struct trp_bulk_in {
-    struct trp_bulk_in *next;
+    trp_table_entry_t entry; /* By id. */
     uint64_t id;
     uint64_t size;
     uint64_t have;    /* Bytes from its start. */
     trp_body_t *body; /* Reference. NULL before the first chunk and after it was given away. */
     trp_bulk_state_t state;
     bool has_standin;                   /* Its envelope has been seen. */
+    uint64_t look;                      /* At which its stand-in was last found; 0: never. */
     uint16_t type;                      /* As the envelope says. */
     uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that wait for it. */
 } trp_bulk_in_t;
 
 typedef struct trp_bulk_set {
-    trp_bulk_in_t *first;
-    uint32_t len;
-    size_t size; /* Bytes reserved by open and whole bodies. */
+    trp_table_t table; /* In the order in which they were heard of. */
+    size_t size;       /* Bytes reserved by open and whole bodies. */
+    size_t whole;      /* Of these, by whole ones, whose stand-ins are still to come. */
+    uint64_t look;     /* Number of the frame that is looked at for stand-ins. */
 } trp_bulk_set_t;
 
-/* Where the memory of bodies comes from, and how much of it all peers may take. */
+/* Whole bodies of a peer that were given to dispatchers, which have yet to take them. */
+typedef struct trp_bulk_late {
+    _Atomic uint64_t size;   /* Of them all. */
+    _Atomic bool wants_room; /* Who takes one next gives `room` to the link thread. */
+    trp_item_t room;         /* With a reference to the peer. */
+    bool is_asked; /* wants_room was set, and `room` has not come yet. The link thread's. */
+    uint64_t kept; /* Bytes of chunks that get no credit meanwhile. The same. */
+} trp_bulk_late_t;
+
+/* Where the memory of bodies comes from, and how much of it all peers may take: each gets its share of it
+ * (base/share.h). */
 typedef struct trp_bulk_budget {
     trp_depot_t *depot;
     size_t size_max;
     size_t used;
 } trp_bulk_budget_t;
 
-void trp_bulk_set_init(trp_bulk_set_t *set);
+void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed);
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 
 trp_bulk_in_t *trp_bulk_set_find(const trp_bulk_set_t *set, uint64_t id);
@@ -103,8 +116,18 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 const trp_chunk_t *chunk, trp_view_t bytes,
                                 trp_bulk_in_t **ret_bulk);
 
-/* A stand-in was seen; its dispatchers are noted. ret_bulk is set when the body is whole or has failed
- * already. EFULL; ENOMEM. */
+/* Another frame is looked at, or the same one again. */
+static inline void trp_bulk_set_look(trp_bulk_set_t *set)
+{
+    set->look++;
+}
+
+/* A stand-in is in a frame that may be taken: makes room for its body, so that nothing can fail once the
+ * frame is. EPROTOCOL: the body has one, maybe in this frame, or another size; EFULL; ENOMEM. */
+troupe_err_t trp_bulk_set_expect(trp_bulk_set_t *set, const trp_standin_t *standin);
+
+/* The frame was taken: the stand-in's dispatchers are noted. ret_bulk is set when the body is whole or has
+ * failed already. Errors as above. */
 troupe_err_t trp_bulk_set_standin(trp_bulk_set_t *set, const trp_standin_t *standin, uint16_t type,
                                   const uint64_t mask[TRP_LINK_MASK_WORDS],
                                   trp_bulk_in_t **ret_bulk);

@@ -124,6 +124,7 @@ static void bulk_lane_finish(trp_link_t *link, trp_peer_t *peer, trp_bulk_in_t *
     }
     trp_body_t *body = trp_bulk_set_take(&peer->bulk_in, &link->budget, bulk);
     trp_deliver_post_bulk(link, peer, bulk->id, body, bulk->mask);
+    trp_credit_look_for_room(link, peer);
     if (body != NULL) {
         trp_body_unref(body);
     }
@@ -143,19 +144,20 @@ troupe_err_t trp_bulk_lane_on_chunk(trp_link_t *link, trp_peer_t *peer, trp_view
         return err;
     }
     trp_counter_add(&peer->bytes_in, bytes.size);
-    trp_credit_chunk_released(link, peer, (uint32_t)bytes.size);
-    if (bulk == NULL) {
-        return TROUPE_OK;
+    err = trp_credit_chunk_came(link, peer, (uint32_t)bytes.size);
+    if (bulk == NULL || err != TROUPE_OK) {
+        return err;
     }
     /* Said when it is whole, and again when the sender, who has not heard it, begins anew. */
     bool is_first = bulk->state != TRP_BULK_DONE && chunk.offset + bytes.size == chunk.size;
     if (is_first || chunk.offset == 0) {
         bulk_lane_send_end(peer, bulk);
+        err = trp_credit_answered(peer);
     }
     if (bulk->state != TRP_BULK_DONE) {
         bulk_lane_finish(link, peer, bulk);
     }
-    return TROUPE_OK;
+    return err;
 }
 
 troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
@@ -172,11 +174,19 @@ troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
 
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer)
 {
-    for (trp_bulk_in_t *bulk = peer->bulk_in.first; bulk != NULL; bulk = bulk->next) {
+    TRP_TABLE_FOREACH (entry, &peer->bulk_in.table) {
+        trp_bulk_in_t *bulk = TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry);
         if (bulk->has_standin && bulk->state != TRP_BULK_DONE) {
             bulk->state = bulk->state == TRP_BULK_WHOLE ? TRP_BULK_WHOLE : TRP_BULK_FAILED;
             bulk_lane_finish(link, peer, bulk);
         }
     }
     trp_bulk_set_fini(&peer->bulk_in, &link->budget);
+}
+
+void trp_bulk_lane_renew(trp_link_t *link, trp_peer_t *peer)
+{
+    uint64_t seed = peer->bulk_in.table.seed;
+    trp_bulk_lane_abandon(link, peer);
+    trp_bulk_set_init(&peer->bulk_in, seed);
 }

@@ -31,5 +31,7 @@ troupe_err_t trp_bulk_lane_on_standin(trp_link_t *link, trp_peer_t *peer,
                                       const uint64_t mask[TRP_LINK_MASK_WORDS]);
 /* The peer is gone: whoever waits for a body of it is told that it will not come. */
 void trp_bulk_lane_abandon(trp_link_t *link, trp_peer_t *peer);
+/* The same, of a peer that has forgotten this node and begins anew. */
+void trp_bulk_lane_renew(trp_link_t *link, trp_peer_t *peer);
 
 #endif

@@ -62,6 +62,8 @@ void trp_dial_start(trp_link_t *link, trp_dial_t *dial);
 void trp_dial_later(trp_link_t *link, trp_dial_t *dial);
 /* Gives up the attempt that is on, and makes no more. */
 void trp_dial_stop(trp_link_t *link, trp_dial_t *dial);
+/* The same, but a peer that is lost has as long to come back as if it were dialled. */
+void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial);
 
 /* The address led to that peer, with which a session stands: rests until the peer is gone. */
 void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer);

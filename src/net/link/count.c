@@ -19,10 +19,10 @@ static void count_frames(const trp_stream_t *stream, count_flight_t *flight)
     }
 }
 
-/* What lies in the dispatchers' open frames for a peer. */
+/* What lies in the open frames of dispatchers and doors for a peer. */
 static void count_open(trp_peer_t *peer, count_flight_t *flight)
 {
-    for (uint32_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(peer->outs); i++) {
         /* Acquire: pairs with the release in outbox_add. It can't go while the mutex is held. */
         trp_out_t *out = atomic_load_explicit(&peer->outs[i], memory_order_acquire);
         if (out != NULL) {

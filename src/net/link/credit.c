@@ -32,7 +32,7 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
     trp_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
-                     session->chunk_bytes};
+                     session->chunk_bytes, peer->late.kept > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
     session->frame_bytes_told = session->frame_bytes;
@@ -77,14 +77,71 @@ void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id
     }
 }
 
-void trp_credit_chunk_released(trp_link_t *link, trp_peer_t *peer, uint32_t size)
+/* ---- large bodies that wait for dispatchers -------------------------------------------------- */
+
+/* Whether few enough whole bodies of the peer wait for their stand-ins and for dispatchers. */
+static bool credit_has_room(const trp_link_t *link, trp_peer_t *peer)
+{
+    uint64_t max = TRP_LINK_BULK_WAIT_MAX(link->budget.size_max);
+    return peer->bulk_in.whole + atomic_load(&peer->late.size) <= max;
+}
+
+static void credit_ask_for_room(trp_peer_t *peer)
+{
+    if (!peer->late.is_asked) {
+        peer->late.is_asked = true;
+        /* Sequentially consistent, as are the changes of what waits: either we see what a dispatcher has just
+         * taken, or it sees the wish. */
+        atomic_store(&peer->late.wants_room, true);
+    }
+}
+
+static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
-    session->chunk_bytes += size;
+    if (!credit_has_room(link, peer)) {
+        credit_ask_for_room(peer);
+    }
+    if (credit_has_room(link, peer)) {
+        session->chunk_bytes += peer->late.kept;
+        peer->late.kept = 0;
+    }
     if (session->chunk_bytes - session->chunk_bytes_told >= TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
         credit_ack(link, peer);
     } else {
         credit_owe(link, peer);
+    }
+}
+
+troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size)
+{
+    peer->late.kept += size;
+    credit_release_chunks(link, peer);
+    /* The last chunk may go beyond the window. */
+    return peer->late.kept <= TRP_LINK_BULK_WINDOW + TRP_LINK_CHUNK_SIZE ? TROUPE_OK
+                                                                         : TROUPE_EPROTOCOL;
+}
+
+void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
+{
+    atomic_fetch_sub(&peer->late.size, size);
+    if (atomic_load(&peer->late.wants_room) && atomic_exchange(&peer->late.wants_room, false)) {
+        (void)trp_peer_ref(peer);
+        peer->late.room = (trp_item_t){NULL, TRP_ITEM_ROOM};
+        trp_handover_push(&peer->link->handover, &peer->late.room);
+    }
+}
+
+void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer)
+{
+    peer->late.is_asked = false;
+    trp_credit_look_for_room(link, peer);
+}
+
+void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up && peer->late.kept > 0) {
+        credit_release_chunks(link, peer);
     }
 }
 
@@ -98,11 +155,36 @@ static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t m
     credit_send(peer, frame, sizeof(frame));
 }
 
+/* Whether the peer takes nothing of a lane though it answers. A link thread takes what comes whatever its
+ * dispatchers do, or says that it keeps the credit for chunks: so that lane's connection leads nowhere, and
+ * only another session helps. */
+static bool credit_is_deaf(const trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    const bool owes[TRP_WAIT_LEN] = {peer->ordinary.first != peer->ordinary.unsent,
+                                     session->bulk_sent > session->bulk_released &&
+                                         !session->keeps_bulk};
+    const uint64_t taken[TRP_WAIT_LEN] = {peer->ordinary.acked, session->bulk_released};
+    bool is_deaf = false;
+    for (uint32_t lane = 0; lane < TRP_WAIT_LEN; lane++) {
+        if (!owes[lane] || taken[lane] != session->taken[lane]) {
+            session->taken[lane] = taken[lane];
+            session->taken_ns[lane] = link->now;
+        }
+        is_deaf = is_deaf || link->now - session->taken_ns[lane] > link->silent_ns;
+    }
+    return is_deaf;
+}
+
 static void credit_on_ping_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
-    if (link->now - peer->session.heard_ns > trp_clock_from_ms(TRP_LINK_SILENT_MS)) {
+    if (link->now - peer->session.heard_ns > link->silent_ns) {
         trp_session_end(link, peer, TROUPE_ETIMEOUT, "nothing was heard of the peer");
+        return;
+    }
+    if (credit_is_deaf(link, peer)) {
+        trp_session_end(link, peer, TROUPE_ETIMEOUT, "the peer takes nothing of a lane");
         return;
     }
     peer->ping_ns = link->now;
@@ -111,10 +193,16 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
     trp_timer_set(link, &peer->ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
 }
 
-void trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
+troupe_err_t trp_credit_answered(trp_peer_t *peer)
+{
+    return ++peer->session.answered <= TRP_LINK_ANSWERED_MAX ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
 {
     (void)link;
     credit_send_mark(peer, TRP_FRAME_PONG, mark);
+    return trp_credit_answered(peer);
 }
 
 void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
@@ -122,8 +210,10 @@ void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
     if (mark != peer->ping_ns || mark == 0) {
         return;
     }
+    peer->session.answered = 0;
     atomic_store_explicit(&peer->rtt_ns, trp_clock_now() - mark, memory_order_relaxed);
-    atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_relaxed);
+    /* Release: pairs with the acquire in service_admit. */
+    atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);
     (void)link;
 }
 
@@ -201,13 +291,15 @@ void trp_credit_wait(trp_link_t *link, trp_peer_t *peer)
 troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
                              uint64_t control)
 {
+    uint64_t waiting = peer->ordinary.waiting_size;
     trp_stream_tally_t tally = {0, 0, 0};
     troupe_err_t err = trp_stream_ack(&peer->ordinary, ordinary, &tally);
     trp_stream_tally_t urgent = {0, 0, 0};
     troupe_err_t urgent_err = trp_stream_ack(&peer->control, control, &urgent);
     trp_counter_add(&link->handed_over[false], tally.user + urgent.user);
     trp_counter_add(&link->handed_over[true], tally.system + urgent.system);
-    atomic_fetch_sub(&peer->outstanding, urgent.size); /* Nobody gives credit for them. */
+    /* Nobody gives credit for what has overtaken, nor for what an older session had brought over. */
+    atomic_fetch_sub(&peer->outstanding, urgent.size + (waiting - peer->ordinary.waiting_size));
     return err != TROUPE_OK ? err : urgent_err;
 }
 
@@ -230,7 +322,8 @@ static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
     uint64_t size = released - session->released;
     session->released = released;
     atomic_fetch_sub(&peer->outstanding, size);
-    atomic_store_explicit(&peer->credit, session->window - (session->sent - released),
+    uint64_t used = session->sent - released; /* The last frame may go beyond the window. */
+    atomic_store_explicit(&peer->credit, used < session->window ? session->window - used : 0,
                           memory_order_relaxed);
     credit_moves(link, peer, TRP_WAIT_FRAMES);
 }
@@ -246,6 +339,10 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack
     if (err != TROUPE_OK) {
         return err;
     }
+    if (session->sent - ack->released < peer->ordinary.sent_size) {
+        return TROUPE_EPROTOCOL; /* It has let go what it has not taken. */
+    }
+    session->keeps_bulk = ack->keeps_bulk;
     if (ack->bulk_released > session->bulk_released) {
         session->bulk_released = ack->bulk_released;
         credit_moves(link, peer, TRP_WAIT_BULK);
@@ -262,15 +359,19 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack
 
 static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_wait_t wait)
 {
+    uint64_t mask[TRP_LINK_MASK_WORDS] = {0};
+    uint64_t any = 0;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        if (atomic_load(&peer->parked[wait][word]) == 0) {
-            continue;
+        if (atomic_load(&peer->parked[wait][word]) != 0) {
+            mask[word] = atomic_exchange(&peer->parked[wait][word], 0);
+            any |= mask[word];
         }
-        uint64_t bits = atomic_exchange(&peer->parked[wait][word], 0);
-        for (; bits != 0; bits &= bits - 1) {
-            uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(bits);
-            trp_outbox_post_release(link, peer, wait, index);
-        }
+    }
+    if (any == 0 || trp_outbox_post_release(link, peer, wait, mask) == TROUPE_OK) {
+        return;
+    }
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        atomic_fetch_or(&peer->parked[wait][word], mask[word]); /* The next ack tries again. */
     }
 }
 
@@ -283,10 +384,12 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
      * just set its bit sees the room, or we see the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_WAIT_FRAMES]) ||
         atomic_load(&peer->outstanding) <= link->park_low) {
+        trp_room_tell(&link->room);
         credit_release(link, peer, TRP_WAIT_FRAMES);
     }
     if (atomic_load(&peer->is_stalled[TRP_WAIT_BULK]) ||
         !trp_credit_is_short(link, peer, TRP_WAIT_BULK)) {
+        trp_room_tell(&link->room);
         credit_release(link, peer, TRP_WAIT_BULK);
     }
 }
@@ -316,7 +419,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     /* What was under way on the session before is gone. */
     atomic_store_explicit(&peer->service_seen,
                           atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
-                          memory_order_relaxed);
+                          memory_order_release);
     credit_on_ping_timer(link, peer);
 }
 
@@ -325,5 +428,6 @@ void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
     trp_timer_cancel(link, &peer->ack_timer);
     trp_timer_cancel(link, &peer->ping_timer);
     trp_timer_set(link, &peer->stall_timer, link->stall_ns);
+    peer->late.kept = 0; /* On the next session the peer may send a whole window again. */
     atomic_store_explicit(&peer->credit, 0, memory_order_relaxed);
 }

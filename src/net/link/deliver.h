@@ -16,8 +16,8 @@
 
 /* Takes over the message, which holds a frame that the walk has checked, and gives it to the dispatchers
  * in its mask. ENOMEM: nothing was given, and the message is still the caller's. */
-troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *message,
-                                    const trp_walk_t *walk);
+troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
+                                    zmq_msg_t *message, const trp_walk_t *walk);
 
 /* Gives a bulk body (NULL: it will not come) to the dispatchers that wait for it. */
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
@@ -32,10 +32,14 @@ void trp_deliver_fini(trp_link_t *link);
 
 /* What a dispatcher gets of a bulk body. */
 typedef struct trp_deliver_bulk {
-    uint64_t uid;
+    trp_peer_t *peer; /* Reference. */
     uint64_t bulk_id;
     trp_body_t *body; /* Reference; NULL: it will not come. */
+    uint64_t share;   /* Of what waits (trp_credit_bulk_waits): the same for each dispatcher. */
 } trp_deliver_bulk_t;
+
+/* A dispatcher has taken it, or never will. Any thread. */
+void trp_deliver_bulk_fini(trp_deliver_bulk_t *bulk);
 
 /* Tasks. The payloads: a pointer to a trp_received_t; a trp_deliver_bulk_t. */
 void trp_deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size);

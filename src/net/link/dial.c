@@ -15,9 +15,22 @@
 
 #define DIAL_JITTER 0.5 /* Of a delay that is drawn at random, so that nodes don't dial in step. */
 
+/* The peer whose own dial it is; NULL: it is one of the link's list. */
+static trp_peer_t *dial_owner(trp_dial_t *dial)
+{
+    return dial->expect != 0 ? TRP_CONTAINER_OF(dial, trp_peer_t, dial) : NULL;
+}
+
+/* A peer is let go after some attempts, made or not, unless a room above wants it. */
 static void dial_on_retry(trp_link_t *link, void *owner)
 {
-    trp_dial_start(link, owner);
+    trp_dial_t *dial = owner;
+    trp_peer_t *peer = dial_owner(dial);
+    bool is_vain = peer != NULL && dial->backoff.attempts > link->options.tries_max;
+    if (is_vain && (trp_session_let_go(link, peer) || dial->is_hung_up)) {
+        return;
+    }
+    trp_dial_start(link, dial);
 }
 
 void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect)
@@ -35,6 +48,10 @@ void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint
 void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
 {
     if (!dial->is_wanted || dial->conn != NULL || dial->address[0] == '\0' || link->is_ending) {
+        return;
+    }
+    if (dial->is_hung_up) {
+        trp_dial_later(link, dial);
         return;
     }
     trp_timer_cancel(link, &dial->retry);
@@ -60,10 +77,9 @@ void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
     }
 }
 
-void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
+/* Gives up the attempt that is on. */
+static void dial_drop(trp_link_t *link, trp_dial_t *dial)
 {
-    dial->is_wanted = false;
-    trp_timer_cancel(link, &dial->retry);
     trp_conn_t *conn = dial->conn;
     if (conn == NULL) {
         return;
@@ -75,6 +91,27 @@ void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
     }
 }
 
+void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
+{
+    dial->is_wanted = false;
+    trp_timer_cancel(link, &dial->retry);
+    dial_drop(link, dial);
+}
+
+void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial)
+{
+    const trp_peer_t *peer = dial_owner(dial);
+    if (peer == NULL) {
+        trp_dial_stop(link, dial);
+        return;
+    }
+    dial->is_hung_up = true;
+    dial_drop(link, dial);
+    if (!peer->session.is_up) {
+        trp_dial_later(link, dial);
+    }
+}
+
 void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
 {
     trp_timer_cancel(link, &dial->retry);
@@ -83,6 +120,7 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
     if (dial == &peer->dial) {
         return;
     }
+    peer->dial.is_hung_up = false;
     if (dial->peer != peer) {
         trp_peer_unref(&dial->peer);
         dial->peer = trp_peer_ref(peer);
@@ -119,13 +157,13 @@ static trp_dial_t *dials_find(trp_link_t *link, const char *address)
 static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid)
 {
     trp_peer_t *peer = NULL;
-    if (trp_peers_get(&link->registry, link, uid, &peer) != TROUPE_OK) {
+    if (trp_peers_want(&link->registry, link, uid, &peer) != TROUPE_OK) {
         return;
     }
     trp_session_prepare(link, peer);
     if (!peer->session.is_up) {
         trp_session_set_address(link, peer, trp_view_from_string(address));
-        peer->dial.is_wanted = true;
+        peer->dial.is_hung_up = false;
         trp_dial_start(link, &peer->dial);
     }
     trp_peer_unref(&peer);
@@ -137,13 +175,14 @@ void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid)
         dials_add_peer(link, address, uid);
         return;
     }
-    trp_dial_t *dial = dials_find(link, address);
-    if (dial != NULL || strcmp(address, link->advertise) == 0 ||
-        link->dials_len >= TRP_LINK_DIALS_MAX) {
+    if (dials_find(link, address) != NULL || strcmp(address, link->advertise) == 0) {
         return;
     }
-    dial = trp_alloc(sizeof(*dial));
+    trp_dial_t *dial = link->dials_len < TRP_LINK_DIALS_MAX ? trp_alloc(sizeof(*dial)) : NULL;
     if (dial == NULL) {
+        bool is_full = link->dials_len >= TRP_LINK_DIALS_MAX;
+        trp_events_failed(link, address, is_full ? TROUPE_EFULL : TROUPE_ENOMEM,
+                          trp_view_from_string("it is not dialled"));
         return;
     }
     trp_dial_init(link, dial, address, 0);
@@ -170,7 +209,7 @@ static void dials_hangup_peer(trp_peer_t *peer, void *context)
 {
     const dials_hangup_t *hangup = context;
     if (strcmp(peer->dial.address, hangup->address) == 0) {
-        trp_dial_stop(hangup->link, &peer->dial);
+        trp_dial_hang_up(hangup->link, &peer->dial);
     }
 }
 

@@ -9,7 +9,7 @@
  * Items are embedded in what they carry, so nothing is allocated. What one producer pushes is taken in
  * its order. A batch is 32 KiB, so producers meet here about once in 20 us.
  *
- * Thread rule: push on any thread, take on the link thread. */
+ * Thread rule: push on any thread; take and peek on the link thread, or with its turn (turn.h). */
 
 #ifndef TROUPE_LINK_HANDOVER_H
 #define TROUPE_LINK_HANDOVER_H
@@ -28,6 +28,9 @@ typedef enum trp_item_kind {
     TRP_ITEM_SERVICE,   /* trp_service_out_t: a message of a control service. */
     TRP_ITEM_RECEIVED,  /* trp_received_t: a frame that all dispatchers have dropped. */
     TRP_ITEM_COMMAND,   /* trp_command_t: a call of another thread. */
+    TRP_ITEM_FORGET,    /* trp_peer_t: it is gone for good. */
+    TRP_ITEM_DOOR,      /* trp_door_t: plain threads have written something. */
+    TRP_ITEM_ROOM,      /* trp_peer_t: dispatchers have taken large bodies of it. */
 } trp_item_kind_t;
 
 typedef struct trp_item {
@@ -67,6 +70,13 @@ static inline void trp_handover_push(trp_handover_t *handover, trp_item_t *item)
 static inline bool trp_handover_is_empty(trp_handover_t *handover)
 {
     return atomic_load_explicit(&handover->head, memory_order_relaxed) == NULL;
+}
+
+/* The newest item, with the others behind it, to be looked at; NULL when there are none. */
+static inline const trp_item_t *trp_handover_peek(trp_handover_t *handover)
+{
+    /* Acquire: pairs with the release in trp_handover_put. */
+    return atomic_load_explicit(&handover->head, memory_order_acquire);
 }
 
 /* Takes all items, oldest first, linked by `next`; NULL when there are none. */

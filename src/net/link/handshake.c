@@ -15,6 +15,7 @@
 #include "net/link/ins.h"
 #include "net/link/session.h"
 #include "net/link/socket.h"
+#include "net/link/strangers.h"
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -137,6 +138,7 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 {
     handshake_refuse(link, routing_id, reason,
                      reason == TROUPE_ESTOPPED ? "this incarnation is no member any more"
+                     : reason == TROUPE_EFULL  ? "too many nodes come at once"
                                                : "the session does not stand any more");
 }
 
@@ -147,8 +149,7 @@ void trp_handshake_unreachable(trp_link_t *link, const trp_conn_t *conn)
         return;
     }
     char text[TRP_LINK_TEXT_SIZE_MAX];
-    (void)trp_text_format(text, sizeof(text), "%s can't be dialled back at %s", "your node",
-                          conn->address);
+    (void)trp_text_format(text, sizeof(text), "you can't be dialled back at %s", conn->address);
     handshake_refuse(link, trp_view_make(in->routing_id, in->routing_id_size), TROUPE_EUNREACHABLE,
                      text);
 }
@@ -232,7 +233,7 @@ static void handshake_self(trp_link_t *link, const trp_hello_t *hello)
     trp_conn_t *conn = trp_conn_find(link, hello->pair.nonce);
     if (conn != NULL && conn->dial != NULL) {
         trp_events_dialled(link, conn->dial->address, link->options.uid);
-        trp_dial_stop(link, conn->dial);
+        trp_dial_hang_up(link, conn->dial);
     }
 }
 
@@ -305,8 +306,8 @@ static void handshake_prove(trp_link_t *link, trp_conn_t *conn, trp_in_t *in,
 static bool handshake_may_pair(trp_link_t *link, const trp_conn_t *conn, const trp_in_t *in)
 {
     if (conn->is_session || (conn->peer != NULL && conn->peer != in->peer) ||
-        conn->nonce == in->nonce) {
-        return false; /* Their id, both nonces combined, must not be 0. */
+        conn->nonce == in->nonce || trp_in_is_taken(link, conn->nonce ^ in->nonce, in->nonce)) {
+        return false; /* Their id, both nonces combined, must not be 0, nor another's. */
     }
     /* The leader has given it away at most once, and does not change its mind. */
     return !handshake_leads(link, in->peer) || conn->partner == 0 || conn->partner == in->nonce;
@@ -327,7 +328,7 @@ static void handshake_answered(trp_link_t *link, trp_in_t *in, const trp_hello_t
 static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const trp_hello_t *hello)
 {
     trp_peer_t *peer = NULL;
-    if (trp_peers_get(&link->registry, link, hello->uid, &peer) != TROUPE_OK) {
+    if (trp_strangers_greet(link, hello->uid, &peer) != TROUPE_OK) {
         handshake_refuse(link, sender->routing_id, TROUPE_EFULL, "no room for another peer");
         return;
     }
@@ -342,6 +343,7 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
     }
     if (!peer->session.is_up) {
         trp_peers_describe(&link->registry, peer, hello->name, hello->address);
+        trp_peer_set_capabilities(peer, hello->capabilities);
     }
     trp_session_set_address(link, peer, hello->address);
     if (sender->user_id != NULL) {
@@ -394,6 +396,18 @@ void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender)
 
 /* ---- a WELCOME has come ---------------------------------------------------------------------- */
 
+static void handshake_lost_lane(trp_link_t *link, const trp_in_t *control, troupe_err_t reason)
+{
+    trp_peer_t *peer = trp_peer_ref(control->peer);
+    if (peer->session.is_up && peer->session.id == control->session) {
+        trp_session_end(link, peer, reason, "a lane of the peer can't be taken");
+    } else {
+        trp_handshake_dismiss(link, trp_view_make(control->routing_id, control->routing_id_size),
+                              TROUPE_EUNREACHABLE);
+    }
+    trp_peer_unref(&peer);
+}
+
 void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
                               trp_view_t body)
 {
@@ -412,14 +426,19 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
         return;
     }
     trp_in_t *in = trp_in_find(link, sender->routing_id);
-    if (lane == TRP_LANE_CONTROL ? in != control : in != NULL) {
+    if (lane == TRP_LANE_CONTROL ? in != control
+                                 : in != NULL || trp_in_find_lane(link, pair.nonce, lane) != NULL) {
         return;
     }
-    if (lane != TRP_LANE_CONTROL &&
-        trp_in_add(link, sender, lane, control->peer, pair.nonce, &in) != TROUPE_OK) {
-        return;
+    if (lane != TRP_LANE_CONTROL) {
+        troupe_err_t err = trp_in_add(link, sender, lane, control->peer, pair.nonce, &in);
+        if (err != TROUPE_OK) {
+            /* What is sent on it would be nobody's, and the peer wait for ever. */
+            handshake_lost_lane(link, control, err);
+            return;
+        }
     }
-    in->session = conn->nonce ^ pair.nonce;
+    trp_in_join(link, in, conn->nonce ^ pair.nonce);
     if (!is_proved) {
         handshake_prove(link, conn, control, &pair);
     }
@@ -466,7 +485,7 @@ void trp_handshake_refused(trp_link_t *link, trp_conn_t *conn, trp_view_t frame)
     if (refusal.uid == link->options.uid) {
         if (dial != NULL) {
             trp_events_dialled(link, dial->address, link->options.uid);
-            trp_dial_stop(link, dial); /* Closes the connection. */
+            trp_dial_hang_up(link, dial); /* Closes the connection. */
         }
         return;
     }

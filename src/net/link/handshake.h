@@ -34,7 +34,8 @@ troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_conn_t *conn, trp_socke
 /* Tells the peer that it can't be dialled back on `conn`. */
 void trp_handshake_unreachable(trp_link_t *link, const trp_conn_t *conn);
 
-/* Tells a peer, on its own connection, that its session doesn't stand here any more. */
+/* Tells a peer, on its own connection, that its session doesn't stand here any more, or (EFULL) that its
+ * handshake is given up. */
 void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason);
 
 /* ---- receiving ------------------------------------------------------------------------------- */
@@ -43,6 +44,7 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
 typedef struct trp_sender {
     trp_view_t routing_id;
     const char *user_id; /* NULL: none. */
+    int fd;              /* The connection's descriptor. */
 } trp_sender_t;
 
 void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);

@@ -24,7 +24,11 @@
 #define TRP_LINK_CAP_BULK UINT64_C(1)
 #define TRP_LINK_CAP_TOPICS UINT64_C(2)
 #define TRP_LINK_CAP_TRACE UINT64_C(4)
-#define TRP_LINK_CAPS (TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE)
+#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8) /* Takes them with definitions of types. */
+#define TRP_LINK_CAP_COPIES UINT64_C(16)      /* Takes the number of copies of its questions. */
+#define TRP_LINK_CAPS                                                                              \
+    (TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS |    \
+     TRP_LINK_CAP_COPIES)
 
 typedef struct trp_hello_section {
     trp_view_t name;

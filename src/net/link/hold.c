@@ -10,12 +10,13 @@
 #include "actor/dispatcher.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/share.h"
 #include "net/link/state.h"
 
 void trp_holds_init(trp_holds_t *holds)
 {
     trp_list_init(&holds->list);
-    trp_list_init(&holds->arrived);
+    trp_list_init(&holds->standins);
     holds->len = 0;
 }
 
@@ -30,7 +31,7 @@ static void hold_count_lost(trp_dispatcher_t *d, const trp_envelope_t *envelope,
     flow->dropped[TROUPE_DROP_STOPPED]++;
 }
 
-void trp_holds_fini(trp_holds_t *holds, trp_dispatcher_t *d, trp_link_t *link)
+void trp_holds_fini(trp_holds_t *holds, trp_dispatcher_t *d)
 {
     trp_node_link_t *at = NULL;
     while ((at = trp_list_pop_front(&holds->list)) != NULL) {
@@ -39,16 +40,9 @@ void trp_holds_fini(trp_holds_t *holds, trp_dispatcher_t *d, trp_link_t *link)
         trp_held_t *held = NULL;
         while ((held = trp_hold_next(hold)) != NULL) {
             hold_count_lost(d, &held->envelope, held->is_first);
-            trp_held_free(link, held);
+            trp_held_free(held);
         }
         trp_free(hold);
-    }
-    while ((at = trp_list_pop_front(&holds->arrived)) != NULL) {
-        trp_arrived_t *arrived = TRP_CONTAINER_OF(at, trp_arrived_t, link);
-        if (arrived->body != NULL) {
-            trp_body_unref(arrived->body);
-        }
-        trp_free(arrived);
     }
     holds->len = 0;
 }
@@ -98,26 +92,58 @@ troupe_err_t trp_holds_begin(trp_holds_t *holds, uint64_t uid, const trp_envelop
     return TROUPE_OK;
 }
 
-troupe_err_t trp_holds_add(trp_link_t *link, trp_hold_t *hold, const trp_envelope_t *envelope,
-                           trp_view_t body, bool is_first)
+static void held_discharge(trp_peer_t *peer, uint64_t size)
+{
+    atomic_fetch_sub_explicit(&peer->held_size, size, memory_order_relaxed);
+    atomic_fetch_sub_explicit(&peer->link->held_size, size, memory_order_relaxed);
+}
+
+/* Counts what is to be held back; false: the peer may not have so much more. Several dispatchers that come
+ * to the bound at once may all be refused. */
+static bool held_charge(trp_peer_t *peer, uint64_t size)
+{
+    trp_link_t *link = peer->link;
+    uint64_t own = atomic_fetch_add_explicit(&peer->held_size, size, memory_order_relaxed);
+    uint64_t used = atomic_fetch_add_explicit(&link->held_size, size, memory_order_relaxed);
+    if (trp_share_allows(own, used, link->budget.size_max, size)) {
+        return true;
+    }
+    held_discharge(peer, size);
+    return false;
+}
+
+troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
+                          trp_held_t **ret_held)
 {
     size_t size = sizeof(trp_held_t) + body.size;
-    uint64_t before = atomic_fetch_add_explicit(&link->held_size, size, memory_order_relaxed);
-    trp_held_t *held = before < TRP_LINK_REASSEMBLY_SIZE_MAX ? trp_alloc(size) : NULL;
-    if (held == NULL) {
-        atomic_fetch_sub_explicit(&link->held_size, size, memory_order_relaxed);
-        return before < TRP_LINK_REASSEMBLY_SIZE_MAX ? TROUPE_ENOMEM : TROUPE_EFULL;
+    if (!held_charge(peer, size)) {
+        return TROUPE_EFULL;
     }
-    trp_list_link_init(&held->link);
+    trp_held_t *held = trp_alloc(size);
+    if (held == NULL) {
+        held_discharge(peer, size);
+        return TROUPE_ENOMEM;
+    }
+    memset(held, 0, sizeof(*held));
+    held->peer = trp_peer_ref(peer);
     held->envelope = *envelope;
-    held->is_first = is_first;
     held->size = (uint32_t)body.size;
     if (body.size > 0) {
         memcpy(held->body, body.data, body.size);
     }
-    trp_list_push_back(&hold->held, &held->link);
-    hold->is_wide = hold->is_wide || envelope->kind == TRP_ENVELOPE_TOPIC;
+    *ret_held = held;
     return TROUPE_OK;
+}
+
+void trp_holds_add(trp_holds_t *holds, trp_hold_t *hold, trp_held_t *held)
+{
+    bool is_standin = (held->envelope.flags & TRP_ENVELOPE_STANDIN) != 0;
+    held->uid = hold->uid;
+    trp_list_push_back(&hold->held, &held->link);
+    if (is_standin && !trp_list_is_linked(&held->standin)) {
+        trp_list_push_back(&holds->standins, &held->standin);
+    }
+    hold->is_wide = hold->is_wide || held->envelope.kind == TRP_ENVELOPE_TOPIC;
 }
 
 trp_hold_t *trp_holds_end(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id)
@@ -140,35 +166,31 @@ trp_held_t *trp_hold_next(trp_hold_t *hold)
     return at != NULL ? TRP_CONTAINER_OF(at, trp_held_t, link) : NULL;
 }
 
-void trp_held_free(trp_link_t *link, trp_held_t *held)
+void trp_held_free(trp_held_t *held)
 {
-    atomic_fetch_sub_explicit(&link->held_size, sizeof(*held) + held->size, memory_order_relaxed);
+    held_discharge(held->peer, sizeof(*held) + held->size);
+    if (trp_list_is_linked(&held->standin)) {
+        trp_list_remove(&held->standin);
+    }
+    if (held->bulk != NULL) {
+        held_discharge(held->peer, held->bulk->size);
+        trp_body_unref(held->bulk);
+    }
+    trp_peer_unref(&held->peer);
     trp_free(held);
 }
 
-troupe_err_t trp_holds_keep(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body)
+void trp_holds_arrive(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body)
 {
-    trp_arrived_t *arrived = trp_calloc(1, sizeof(*arrived));
-    if (arrived == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    arrived->uid = uid;
-    arrived->bulk_id = bulk_id;
-    arrived->body = body != NULL ? trp_body_ref(body) : NULL;
-    trp_list_push_back(&holds->arrived, &arrived->link);
-    return TROUPE_OK;
-}
-
-bool trp_holds_take(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t **ret_body)
-{
-    TRP_LIST_FOREACH_SAFE (at, &holds->arrived) {
-        trp_arrived_t *arrived = TRP_CONTAINER_OF(at, trp_arrived_t, link);
-        if (arrived->uid == uid && arrived->bulk_id == bulk_id) {
-            *ret_body = arrived->body;
-            trp_list_remove(&arrived->link);
-            trp_free(arrived);
-            return true;
+    TRP_LIST_FOREACH (at, &holds->standins) {
+        trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, standin);
+        if (held->uid == uid && !held->has_arrived &&
+            trp_wire_get_standin(held->body).bulk_id == bulk_id) {
+            held->has_arrived = true;
+            if (body != NULL && held_charge(held->peer, body->size)) {
+                held->bulk = trp_body_ref(body);
+            }
+            return;
         }
     }
-    return false;
 }

@@ -5,8 +5,9 @@
  * actors has its body still under way in the bulk lane. Only that pair waits; everyone else's mail goes
  * on. A hold that begins while its pair is held already waits its turn behind it.
  *
- *     holds:   [stand-in 7, S -> T] -- held: S->T, S->T, stand-in 9 (S->T)
- *     arrived: [body 9]                     (came while its stand-in was held itself)
+ *     hold: [stand-in 7, S -> T] -- held: S->T, S->T, stand-in 9 (S->T) + body 9
+ *
+ * A body whose stand-in is held itself is put beside that stand-in.
  *
  * Thread rule: the owner dispatcher. */
 
@@ -23,15 +24,20 @@
 #include "base/view.h"
 #include "net/link/wire.h"
 
-typedef struct trp_link trp_link_t;
+typedef struct trp_peer trp_peer_t;
 typedef struct trp_dispatcher trp_dispatcher_t;
 
 /* An envelope put aside, with its body. */
 typedef struct trp_held {
     trp_node_link_t link;
+    trp_node_link_t standin; /* Among all held stand-ins, when it is one. */
+    uint64_t uid;            /* The sending link's node. */
+    trp_peer_t *peer;        /* The same; whose share of the memory it is counted in. Reference. */
     trp_envelope_t envelope;
-    bool is_first; /* See trp_link_topic_in_t. */
-    uint32_t size; /* Of the body. */
+    trp_body_t *bulk; /* A stand-in's: reference; NULL: not there, or it will not come. */
+    bool has_arrived; /* What is to be known of it is known. */
+    bool is_first;    /* See trp_link_topic_in_t. */
+    uint32_t size;    /* Of the body. */
     uint8_t body[];
 } trp_held_t;
 
@@ -46,22 +52,15 @@ typedef struct trp_hold {
     trp_list_t held; /* Behind it, in order. */
 } trp_hold_t;
 
-typedef struct trp_arrived {
-    trp_node_link_t link;
-    uint64_t uid;
-    uint64_t bulk_id;
-    trp_body_t *body; /* Reference; NULL: it failed. */
-} trp_arrived_t;
-
 typedef struct trp_holds {
     trp_list_t list;
-    trp_list_t arrived;
+    trp_list_t standins; /* Those that are held themselves. */
     uint32_t len;
 } trp_holds_t;
 
 void trp_holds_init(trp_holds_t *holds);
 /* Counts what is still held as dropped. */
-void trp_holds_fini(trp_holds_t *holds, trp_dispatcher_t *d, trp_link_t *link);
+void trp_holds_fini(trp_holds_t *holds, trp_dispatcher_t *d);
 
 /* The hold that an envelope has to wait behind; NULL: none. */
 trp_hold_t *trp_holds_match(trp_holds_t *holds, uint64_t uid, const trp_envelope_t *envelope);
@@ -69,19 +68,21 @@ trp_hold_t *trp_holds_match(trp_holds_t *holds, uint64_t uid, const trp_envelope
 /* Begins one. ENOMEM. */
 troupe_err_t trp_holds_begin(trp_holds_t *holds, uint64_t uid, const trp_envelope_t *envelope,
                              uint64_t bulk_id, bool is_first);
-/* Puts an envelope behind a hold. ENOMEM; EFULL: the node holds back too much. */
-troupe_err_t trp_holds_add(trp_link_t *link, trp_hold_t *hold, const trp_envelope_t *envelope,
-                           trp_view_t body, bool is_first);
+/* An envelope of that peer with its body, to be put aside. ENOMEM; EFULL: too much of the peer is held
+ * back (base/share.h). */
+troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
+                          trp_held_t **ret_held);
+/* Puts it behind a hold of its pair. */
+void trp_holds_add(trp_holds_t *holds, trp_hold_t *hold, trp_held_t *held);
 
 /* Takes out the hold that waits for that body; NULL: none does (yet). Free with trp_free. */
 trp_hold_t *trp_holds_end(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id);
-/* The next envelope that was held behind it; NULL: no more. Free with trp_held_free. */
+/* The next envelope that was held behind it; NULL: no more. To be freed, or held anew. */
 trp_held_t *trp_hold_next(trp_hold_t *hold);
-void trp_held_free(trp_link_t *link, trp_held_t *held);
+void trp_held_free(trp_held_t *held);
 
-/* A body has come before its stand-in was delivered: keeps a reference. ENOMEM. */
-troupe_err_t trp_holds_keep(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body);
-/* Whether it has; gives the reference away. */
-bool trp_holds_take(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t **ret_body);
+/* A body has come (NULL: it will not) whose stand-in is held: puts a reference beside that, unless too much
+ * of the peer is held back; then it is lost. Nobody waits for one whose stand-in was dropped. */
+void trp_holds_arrive(trp_holds_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body);
 
 #endif

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "net/link/router.h"
 
 trp_in_t *trp_in_find(trp_link_t *link, trp_view_t routing_id)
 {
@@ -18,15 +19,31 @@ trp_in_t *trp_in_find(trp_link_t *link, trp_view_t routing_id)
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_in_t, entry) : NULL;
 }
 
-trp_in_t *trp_in_find_nonce(trp_link_t *link, uint64_t nonce)
+trp_in_t *trp_in_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
         trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
-        if (in->nonce == nonce && in->lane == TRP_LANE_CONTROL) {
+        if (in->nonce == nonce && in->lane == lane) {
             return in;
         }
     }
     return NULL;
+}
+
+trp_in_t *trp_in_find_nonce(trp_link_t *link, uint64_t nonce)
+{
+    return trp_in_find_lane(link, nonce, TRP_LANE_CONTROL);
+}
+
+bool trp_in_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
+{
+    TRP_LIST_FOREACH (at, &link->ins_order) {
+        const trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->session == session_id && in->nonce != nonce) {
+            return true;
+        }
+    }
+    return false;
 }
 
 bool trp_in_is_same_user(const trp_in_t *in, const trp_sender_t *sender)
@@ -34,8 +51,15 @@ bool trp_in_is_same_user(const trp_in_t *in, const trp_sender_t *sender)
     return strcmp(in->user_id, sender->user_id != NULL ? sender->user_id : "") == 0;
 }
 
+void trp_in_join(trp_link_t *link, trp_in_t *in, uint64_t session_id)
+{
+    in->session = session_id;
+    trp_router_hold(link, in);
+}
+
 void trp_in_drop(trp_link_t *link, trp_in_t *in)
 {
+    trp_router_release(link, in);
     trp_table_remove(&link->ins, &in->entry);
     trp_list_remove(&in->link);
     trp_peer_unref(&in->peer);
@@ -76,6 +100,7 @@ troupe_err_t trp_in_add(trp_link_t *link, const trp_sender_t *sender, uint8_t la
     (void)trp_text_copy(in->user_id, sizeof(in->user_id),
                         sender->user_id != NULL ? sender->user_id : "");
     in->lane = lane;
+    in->fd = sender->fd;
     in->nonce = nonce;
     in->since_ns = link->now;
     troupe_err_t err = trp_table_add(&link->ins, &in->entry, in->routing_id, in->routing_id_size);
@@ -114,6 +139,9 @@ void trp_in_retire_session(trp_link_t *link, uint64_t session_id)
 {
     TRP_LIST_FOREACH (at, &link->ins_order) {
         trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
-        in->session = in->session == session_id ? 0 : in->session;
+        if (in->session == session_id) {
+            in->session = 0;
+            trp_router_release(link, in);
+        }
     }
 }

@@ -16,11 +16,19 @@ troupe_err_t trp_in_add(trp_link_t *link, const trp_sender_t *sender, uint8_t la
                         trp_peer_t *peer, uint64_t nonce, trp_in_t **ret_in);
 
 trp_in_t *trp_in_find(trp_link_t *link, trp_view_t routing_id);
-/* The control connection with that nonce. */
+/* The lane's connection that belongs to the control connection with that nonce, and that one itself. There is one
+ * for each lane, or one peer could have all connections. */
+trp_in_t *trp_in_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane);
 trp_in_t *trp_in_find_nonce(trp_link_t *link, uint64_t nonce);
+
+/* Whether a session has that id whose control connection has another nonce. */
+bool trp_in_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce);
 
 /* Whether the sender has the key of the connection's owner. */
 bool trp_in_is_same_user(const trp_in_t *in, const trp_sender_t *sender);
+
+/* The connection belongs to that session from now on. */
+void trp_in_join(trp_link_t *link, trp_in_t *in, uint64_t session_id);
 
 void trp_in_drop(trp_link_t *link, trp_in_t *in);
 /* Drops all of a peer, or (peer NULL) of everyone. */

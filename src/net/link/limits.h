@@ -16,8 +16,16 @@
 /* While so much is under way to a peer, a batch that isn't full at the end of a round waits one round
  * more: sent now, it would only stand in line. */
 #define TRP_LINK_BUSY_SIZE (2u * TRP_LINK_BATCH_SIZE)
-/* Room of a frame: a batch that is just below its mark and the largest envelope. */
-#define TRP_LINK_FRAME_SIZE_MAX (TRP_LINK_BATCH_SIZE + 72u * 1024u)
+/* The largest frame that a dispatcher sends itself while the link thread sleeps, and how many a round:
+ * who has more to send has better use for its time. */
+#define TRP_LINK_TURN_SIZE_MAX (16u * 1024u)
+#define TRP_LINK_TURN_FRAMES_MAX 4u
+/* The description of a message type that goes with its definition, so that versions can be compared: enough for some
+ * 1,000 fields. */
+#define TRP_LINK_DESCRIPTION_SIZE_MAX (32u * 1024u)
+
+/* Room of a frame: a batch that is just below its mark, the largest envelope, and what has to be defined for it. */
+#define TRP_LINK_FRAME_SIZE_MAX (TRP_LINK_BATCH_SIZE + 72u * 1024u + TRP_LINK_DESCRIPTION_SIZE_MAX)
 /* One chunk of a bulk body: large enough to cost little, small enough not to delay other lanes. */
 #define TRP_LINK_CHUNK_SIZE (64u * 1024u)
 /* The largest message of a control service. */
@@ -38,11 +46,22 @@
 #define TRP_LINK_SECTION_SIZE_MAX (16u * 1024u)
 #define TRP_LINK_SERVICES_MAX 64u
 
+/* Outboxes that plain threads share: as many as may write at once on a small machine. */
+#define TRP_LINK_DOORS 4u
+
 /* ---- tables ---------------------------------------------------------------------------------- */
 
 #define TRP_LINK_TYPES_MAX 4096u      /* Type numbers of a peer. */
 #define TRP_LINK_NAMES_MAX (1u << 23) /* Topic numbers of a peer. */
+/* Descriptions of a peer's types that are kept until the program registers these. */
+#define TRP_LINK_DESCRIPTIONS_MAX (1024u * 1024u)
+/* Descriptions of a peer's types that are compared with this node's, which the link thread does: 1 KiB for each type. */
+#define TRP_LINK_COMPARED_MAX (4096u * 1024u)
 #define TRP_LINK_PEERS_MAX 4096u
+/* Nodes that have said HELLO and proved nothing yet. They have room of their own, which the oldest leaves when
+ * another comes; fewer where descriptors are few, as each is dialled back. */
+#define TRP_LINK_STRANGERS_MAX 1024u
+#define TRP_LINK_STRANGERS_MIN 16u
 #define TRP_LINK_DIALS_MAX 4096u
 #define TRP_LINK_DEAD_MAX 1024u     /* Uids remembered as gone for good. */
 #define TRP_LINK_INBOUND_MAX 16384u /* Connections of peers that are told apart. */
@@ -57,14 +76,31 @@
 #define TRP_LINK_BULK_WINDOW (1024u * 1024u)
 /* Bytes a stalled peer's queue may hold; more is dropped as "link queue full". */
 #define TRP_LINK_QUEUE_SIZE_MAX (16u * 1024u * 1024u)
+/* Bytes that may wait beyond that, of what a peer's actors wait for and nobody says twice: 10 million ends of
+ * actors that they watch. No more than bulk bodies may take. */
+#define TRP_LINK_NEWS_QUEUE_MAX (512u * 1024u * 1024u)
 /* Bulk bodies queued for one peer at which its senders are parked, and at which more is dropped. */
 #define TRP_LINK_BULK_QUEUE_MARK (64u * 1024u * 1024u)
 #define TRP_LINK_BULK_QUEUE_MAX (512u * 1024u * 1024u)
-/* Bulk bodies being put together on a node, and mail held back behind them. */
-#define TRP_LINK_REASSEMBLY_SIZE_MAX ((size_t)512 * 1024 * 1024)
-#define TRP_LINK_BULK_OPEN_MAX 1024u /* Bulk bodies of one peer being put together. */
+/* Whole bodies of one peer that may wait for their dispatchers, of the memory for bodies being put together;
+ * with more its chunks get no credit. 192 MiB: with 64, a stream of bodies of 64 MiB stopped after each. */
+#define TRP_LINK_BULK_WAIT_MAX(size_max) ((size_max) / 4u)
+/* Bulk bodies being put together on a node; and, counted apart, mail held back behind them. No peer can use
+ * it up (base/share.h): alone it gets 512 MiB, and the largest body still has room beside that. */
+#define TRP_LINK_REASSEMBLY_SIZE_MAX ((size_t)768 * 1024 * 1024)
+/* Of the node's ceiling for message memory, when that is less: what comes in leaves a quarter. */
+#define TRP_LINK_REASSEMBLY_SHARE(ceiling) ((ceiling) / 4u * 3u)
+/* Bulk bodies of one peer that are known. A sender may have as many under way as fit its queue, and of a
+ * large one's turns with smaller ones as many more are done and not yet forgotten. */
+#define TRP_LINK_BULK_OPEN_MAX (4u * (TRP_LINK_BULK_QUEUE_MAX / TRP_LINK_ORDINARY_SIZE_MAX))
+/* Frames of a peer that were answered since it last answered a ping: who hears nothing of what it has us
+ * say would fill the memory with it. */
+#define TRP_LINK_ANSWERED_MAX (256u * 1024u)
 /* Service messages waiting for one peer's control lane. */
 #define TRP_LINK_CONTROL_QUEUE_MAX (16u * 1024u * 1024u)
+/* What one peer has sent on the control lane, where there is no credit, and waits for a dispatcher here:
+ * bytes of memory, not of the wire. More ends the session, so that it is sent again or repaired. */
+#define TRP_LINK_CONTROL_HELD_MAX (4u * TRP_LINK_CONTROL_QUEUE_MAX)
 
 /* ---- times ----------------------------------------------------------------------------------- */
 
@@ -73,10 +109,15 @@
     32u /* The sender keeps frames, small ones too, until they are acknowledged. */
 #define TRP_LINK_STALL_MS 2000u
 #define TRP_LINK_HANDSHAKE_MS 3000u
+/* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */
+#define TRP_LINK_STRANGER_MS (4u * TRP_LINK_HANDSHAKE_MS)
 #define TRP_LINK_PING_MS 1000u
-#define TRP_LINK_SILENT_MS 20000u /* Nothing from a peer for so long ends the session. */
+/* Nothing from a peer for so long, or nothing taken of what was sent on a lane, ends the session. */
+#define TRP_LINK_SILENT_MS 20000u
 #define TRP_LINK_BACKOFF_MIN_MS 50u
 #define TRP_LINK_BACKOFF_MAX_MS 5000u
+/* Attempts to reach a peer that was lost and that no room above has asked for: one to four minutes. */
+#define TRP_LINK_TRIES_MAX 30u
 #define TRP_LINK_FLUSH_MS 1000u /* Stop waits so long for what is queued. */
 
 #endif

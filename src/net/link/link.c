@@ -21,6 +21,7 @@
 #include "net/link/outbox.h"
 #include "net/link/router.h"
 #include "net/link/socket.h"
+#include "net/link/strangers.h"
 
 /* Of the window: outstanding bytes at which senders are parked, and at which they go on. Twice the
  * window keeps one on its way while the next is filled. */
@@ -76,6 +77,7 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     trp_link_options_t *own = &link->options;
     own->version = own->version != 0 ? own->version : TRP_LINK_VERSION;
     own->version_min = own->version_min != 0 ? own->version_min : TRP_LINK_VERSION_MIN;
+    own->tries_max = own->tries_max != 0 ? own->tries_max : TRP_LINK_TRIES_MAX;
     link->runtime = options->runtime;
     link->log = options->log;
     (void)trp_text_copy(link->cluster, sizeof(link->cluster), options->cluster);
@@ -90,7 +92,21 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     link->park_low = LINK_LOW_SHARE * link->window;
     uint32_t stall_ms = options->stall_ms != 0 ? options->stall_ms : TRP_LINK_STALL_MS;
     link->stall_ns = trp_clock_from_ms(stall_ms);
-    link->connections_max = trp_router_connections_max(options->connections_max);
+    link->silent_ns =
+        trp_clock_from_ms(options->silent_ms != 0 ? options->silent_ms : TRP_LINK_SILENT_MS);
+    link->stranger_ns =
+        trp_clock_from_ms(options->stranger_ms != 0 ? options->stranger_ms : TRP_LINK_STRANGER_MS);
+}
+
+/* What bodies may take that are put together here. */
+static trp_bulk_budget_t link_budget(trp_runtime_t *runtime)
+{
+    if (runtime == NULL) {
+        return (trp_bulk_budget_t){NULL, 0, 0};
+    }
+    size_t share = TRP_LINK_REASSEMBLY_SHARE(runtime->depot.ceiling);
+    size_t size_max = share < TRP_LINK_REASSEMBLY_SIZE_MAX ? share : TRP_LINK_REASSEMBLY_SIZE_MAX;
+    return (trp_bulk_budget_t){&runtime->depot, size_max, 0};
 }
 
 /* ---- making ---------------------------------------------------------------------------------- */
@@ -114,20 +130,30 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
     trp_handover_init(&link->handover, &link->own_waker);
     trp_listener_init(&link->listener_fd);
+    trp_owed_init(&link->owed, &link->endpoint);
+    trp_router_init(link);
+    trp_strangers_init(link);
     link->epoll_fd = -1;
     link->own_waker.fd = -1;
     trp_memory_keep(link->window);
-    link->budget.size_max = TRP_LINK_REASSEMBLY_SIZE_MAX;
-    link->budget.depot = link->runtime != NULL ? &link->runtime->depot : NULL;
+    link->budget = link_budget(link->runtime);
+    err = trp_room_init(&link->room);
+    if (err != TROUPE_OK) {
+        return err;
+    }
     err = trp_frame_pool_init(&link->frames);
     if (err != TROUPE_OK) {
+        trp_room_fini(&link->room);
         return err;
     }
     err = trp_peers_init(&link->registry, seed ^ 2u);
     if (err != TROUPE_OK) {
         trp_frame_pool_fini(&link->frames);
+        trp_room_fini(&link->room);
         return err;
     }
+    trp_turn_init(&link->turn);
+    trp_objects_init(&link->objects, link->runtime != NULL ? &link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);
     pthread_condattr_t monotonic;
     (void)pthread_condattr_init(&monotonic);
@@ -143,20 +169,25 @@ static void link_free(trp_link_t *link)
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
     trp_buf_fini(&link->scratch);
+    trp_turn_fini(&link->turn);
+    trp_objects_fini(&link->objects);
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
+    trp_room_fini(&link->room);
     memset(&link->secret_key, 0, sizeof(link->secret_key));
     trp_free(link->keys);
     trp_free(link);
 }
 
-static void link_account(void *context, troupe_flow_t *user, troupe_flow_t *system)
+static troupe_err_t link_account(void *context, uint64_t deadline_ns, troupe_flow_t *user,
+                                 troupe_flow_t *system)
 {
     uint64_t in_flight[2] = {0, 0};
-    trp_link_in_flight(context, &in_flight[0], &in_flight[1]);
+    troupe_err_t err = trp_link_in_flight(context, deadline_ns, &in_flight[0], &in_flight[1]);
     user->in_flight += in_flight[0];
     system->in_flight += in_flight[1];
     trp_link_count(context, user, system);
+    return err;
 }
 
 /* Registers with the runtime as its way to other nodes. */
@@ -168,7 +199,16 @@ static troupe_err_t link_join_runtime(trp_link_t *link)
     trp_runtime_hook_t hook = {link, trp_outbox_attach, trp_outbox_detach};
     troupe_err_t err = trp_runtime_add_hook(link->runtime, &hook);
     if (err == TROUPE_OK) {
-        trp_remote_port_t port = {link, trp_outbox_send, trp_outbox_flush, link_account};
+        trp_remote_port_t port = {
+            .context = link,
+            .send = trp_outbox_send,
+            .flush = trp_outbox_flush,
+            .account = link_account,
+            .is_waiting = trp_outbox_is_waiting,
+            .counts_copies = trp_outbox_counts_copies,
+            .reserve = trp_outbox_reserve,
+            .vacate = trp_outbox_vacate,
+        };
         trp_runtime_set_remote(link->runtime, &port);
     }
     return err;
@@ -245,6 +285,7 @@ static void link_close(trp_link_t *link)
 {
     trp_in_drop_peer(link, NULL);
     trp_router_close(link);
+    trp_seats_fini(&link->seats);
     trp_listener_close(&link->listener_fd);
     if (link->epoll_fd >= 0) {
         (void)close(link->epoll_fd);

@@ -10,7 +10,8 @@
  * both directions; when the session is lost the link dials again, and nothing that was sent is lost or
  * doubled by that, as both sides number what they send and keep it until it is acknowledged. Only
  * trp_link_forget, or another incarnation at the peer's address, ends a peer for good: what was not
- * acknowledged by then is counted as lost.
+ * acknowledged by then is counted as lost. So it is with a peer that was never dialled by its uid and can't be
+ * reached any more; but that one may come again.
  *
  * Thread rule: each function says so. Hooks run on the dispatcher they were registered for, or on the
  * link's own thread (then `d` is NULL, and they must not block). */
@@ -64,6 +65,9 @@ typedef struct trp_link_options {
     uint32_t connections_max; /* Inbound; 0: by the descriptor limit. */
     uint32_t version;         /* Protocol version to claim; 0: ours. For tests. */
     uint32_t version_min;     /* Oldest to accept; 0: ours. For tests. */
+    uint32_t silent_ms;       /* 0: TRP_LINK_SILENT_MS. For tests. */
+    uint32_t stranger_ms;     /* 0: TRP_LINK_STRANGER_MS. For tests. */
+    uint32_t tries_max;       /* 0: TRP_LINK_TRIES_MAX. For tests. */
 } trp_link_options_t;
 
 #define TRP_LINK_OPTIONS_INIT                                                                      \
@@ -86,9 +90,8 @@ troupe_err_t trp_link_start(trp_link_t *link);
  * dispatchers still run; sending afterwards drops as "node unreachable". Any thread but a dispatcher's. */
 void trp_link_stop(trp_link_t *link);
 
-/* "host:port" under which peers reach it. After start. Valid as long as the link. */
+/* "host:port" under which peers reach it, and at which it listens. After start; as long as the link. */
 const char *trp_link_address(const trp_link_t *link);
-/* "host:port" at which it listens. After start. Valid as long as the link. */
 const char *trp_link_bound(const trp_link_t *link);
 
 /* ---- peers: any thread ----------------------------------------------------------------------- */
@@ -108,13 +111,6 @@ void trp_link_redial(trp_link_t *link, const char *address);
  * is dropped as `node unreachable`. */
 void trp_link_forget(trp_link_t *link, uint64_t uid);
 
-typedef enum trp_link_state {
-    TRP_LINK_CONNECTING = 1, /* Known, never was up. */
-    TRP_LINK_UP,
-    TRP_LINK_LOST, /* Was up; being dialled again. */
-    TRP_LINK_DEAD, /* Gone for good. */
-} trp_link_state_t;
-
 typedef struct trp_link_peer_info {
     uint64_t uid;
     trp_link_state_t state;
@@ -123,13 +119,14 @@ typedef struct trp_link_peer_info {
     bool is_stalled;
     uint64_t bytes_out, frames_out, messages_out;
     uint64_t bytes_in, frames_in, messages_in;
-    uint64_t queue_bytes;   /* Accepted and not yet released by the peer. */
-    uint64_t credit_bytes;  /* What may be sent before the peer must release something. */
-    uint64_t rtt_ns;        /* Of the last ping; 0 before the first. */
-    uint64_t sessions;      /* That were up, ever. */
-    uint64_t unknown_types; /* Messages refused because their type isn't known here. */
-    uint64_t queue_full;    /* Messages dropped for want of room. */
-    uint64_t protocol_errors;
+    uint64_t queue_bytes;             /* Accepted and not yet released by the peer. */
+    uint64_t credit_bytes;            /* What may be sent before the peer must release something. */
+    uint64_t rtt_ns;                  /* Of the last ping; 0 before the first. */
+    uint64_t sessions;                /* That were up, ever. */
+    uint64_t unknown_types;           /* Messages refused because their type isn't known here. */
+    uint64_t queue_full;              /* Messages dropped for want of room. */
+    uint64_t protocol_errors, strays; /* Frames in its name on no session of its own. */
+    uint64_t unknown_frames;          /* Skipped, as their kind or service isn't known here. */
 } trp_link_peer_info_t;
 
 /* Copies up to `capacity` peers; returns how many there are. */
@@ -176,7 +173,7 @@ enum {
     TRP_SERVICE_CLUSTER = 1,
     TRP_SERVICE_PUBSUB = 2,
     TRP_SERVICE_LOOKUP = 3,
-    TRP_SERVICE_NODE = 4,
+    TRP_SERVICE_RPC = 5,
     TRP_SERVICE_TEST = 63, /* Below TRP_LINK_SERVICES_MAX. */
 };
 

@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Listening on Linux: newcomers are kept out by a time-to-live that no packet has any more when it gets
- * here (IP_MINTTL, of RFC 5082's GTSM). Their requests are dropped by the kernel, at no cost to us, and
- * tried again by them. A socket filter would do the same; but each is a program that the kernel
- * compiles, and it frees those at leisure. */
+/* Listening, and turning newcomers away. */
+
+#include "net/link/listener.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,11 +16,9 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "net/link/limits.h"
-#include "net/link/listener.h"
 
 #define LISTENER_BACKLOG 256
 #define LISTENER_TURN_AWAY_MAX 1024 /* Of a backlog, in one go. */
-#define LISTENER_HOPS_NONE 255      /* Linux sends with 64; a packet of a router can't have more. */
 
 /* ---- opening --------------------------------------------------------------------------------- */
 
@@ -150,6 +147,14 @@ void trp_listener_close(trp_listener_fd_t *listener)
 
 /* ---- refusing -------------------------------------------------------------------------------- */
 
+bool trp_listener_restock(trp_listener_fd_t *listener)
+{
+    if (listener->fd >= 0 && listener->reserve < 0) {
+        listener->reserve = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    }
+    return listener->fd < 0 || listener->reserve >= 0;
+}
+
 bool trp_listener_turn_away(trp_listener_fd_t *listener)
 {
     if (listener->fd < 0) {
@@ -157,6 +162,7 @@ bool trp_listener_turn_away(trp_listener_fd_t *listener)
     }
     if (listener->reserve >= 0) {
         (void)close(listener->reserve);
+        listener->reserve = -1;
     }
     bool is_out = false;
     for (int i = 0; i < LISTENER_TURN_AWAY_MAX; i++) {
@@ -167,7 +173,6 @@ bool trp_listener_turn_away(trp_listener_fd_t *listener)
         }
         (void)close(fd);
     }
-    listener->reserve = open("/dev/null", O_RDONLY | O_CLOEXEC);
     return !is_out;
 }
 

@@ -35,7 +35,9 @@ void trp_listener_close(trp_listener_fd_t *listener);
  * try in vain again and again. False: there was none for that either, as ZeroMQ, which tries all the
  * time, has got the reserve. */
 bool trp_listener_turn_away(trp_listener_fd_t *listener);
-/* Shuts down a connection that ZeroMQ has just accepted. */
+/* Has a descriptor in reserve again. False: there is none yet. */
+bool trp_listener_restock(trp_listener_fd_t *listener);
+/* Shuts down a connection that ZeroMQ has accepted: it notices that, and closes it. */
 void trp_listener_refuse(const trp_listener_fd_t *listener, int fd);
 
 #endif

@@ -62,8 +62,12 @@ static void loop_fire(trp_wheel_t *wheel, trp_wheel_timer_t *at, void *user)
 
 static void loop_answer(trp_link_t *link, trp_command_t *command)
 {
-    trp_count_in_flight(link, &command->user, &command->system);
+    uint64_t user = 0;
+    uint64_t system = 0;
+    trp_count_in_flight(link, &user, &system);
     (void)pthread_mutex_lock(&link->wait_mutex);
+    command->user = user;
+    command->system = system;
     bool is_abandoned = command->is_abandoned;
     command->is_done = true;
     (void)pthread_cond_broadcast(&link->wait_cond);
@@ -73,14 +77,18 @@ static void loop_answer(trp_link_t *link, trp_command_t *command)
     }
 }
 
-static void loop_forget(trp_link_t *link, uint64_t uid)
+static void loop_forget(trp_link_t *link, trp_peer_t *peer)
 {
-    trp_peer_t *peer = trp_peers_find(&link->registry, uid);
-    if (peer != NULL) {
-        trp_session_bury(link, peer, TROUPE_DROP_NODE_UNREACHABLE);
-    } else {
-        trp_peers_ban(&link->registry, uid);
+    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
+        trp_link_forget(link, peer->uid); /* It was let go meanwhile, and may come again. */
     }
+    trp_session_bury(link, peer, TROUPE_DROP_NODE_UNREACHABLE);
+    trp_peer_unref(&peer);
+}
+
+static void loop_room(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_credit_on_room(link, peer);
     trp_peer_unref(&peer);
 }
 
@@ -95,9 +103,6 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
         break;
     case TRP_COMMAND_REDIAL:
         trp_dials_renew(link, command->address);
-        break;
-    case TRP_COMMAND_FORGET:
-        loop_forget(link, command->uid);
         break;
     case TRP_COMMAND_COUNT:
         loop_answer(link, command);
@@ -124,17 +129,38 @@ static void loop_item(trp_link_t *link, trp_item_t *item)
     case TRP_ITEM_COMMAND:
         loop_command(link, TRP_CONTAINER_OF(item, trp_command_t, item));
         break;
+    case TRP_ITEM_DOOR:
+        link->doors.take(item);
+        break;
+    case TRP_ITEM_ROOM:
+        loop_room(link, TRP_CONTAINER_OF(item, trp_peer_t, late.room));
+        break;
+    case TRP_ITEM_FORGET:
+        loop_forget(link, TRP_CONTAINER_OF(item, trp_peer_t, forget));
+        break;
     }
+}
+
+/* Returns whether doors have handed over frames, which are to be taken, too. */
+static bool loop_take_once(trp_link_t *link, bool *has_done)
+{
+    trp_item_t *item = trp_handover_take(&link->handover);
+    bool has_door = false;
+    *has_done = *has_done || item != NULL;
+    while (item != NULL) {
+        trp_item_t *next = item->next;
+        has_door = has_door || item->kind == TRP_ITEM_DOOR;
+        loop_item(link, item);
+        item = next;
+    }
+    return has_door;
 }
 
 bool trp_loop_take(trp_link_t *link)
 {
-    trp_item_t *item = trp_handover_take(&link->handover);
-    bool has_done = item != NULL;
-    while (item != NULL) {
-        trp_item_t *next = item->next;
-        loop_item(link, item);
-        item = next;
+    bool has_done = false;
+    if (loop_take_once(link, &has_done)) {
+        (void)loop_take_once(link, &has_done);
     }
     return has_done;
 }
@@ -148,14 +174,6 @@ static void loop_drain_waker(trp_link_t *link)
     (void)size; /* Nothing to read is as good. */
 }
 
-static void loop_listener(trp_link_t *link)
-{
-    trp_monitor_event_t event;
-    while (trp_monitor_next(link->listener, &event)) {
-        trp_router_on_event(link, &event);
-    }
-}
-
 static void loop_watch(trp_link_t *link, trp_watch_t *watch)
 {
     switch (watch->kind) {
@@ -165,7 +183,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
     case TRP_WATCH_ROUTER:
         break; /* Every round looks at it. */
     case TRP_WATCH_LISTENER:
-        loop_listener(link);
+        trp_router_take_events(link);
         break;
     case TRP_WATCH_ZAP:
         trp_curve_answer_zap(link);
@@ -179,11 +197,23 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
     }
 }
 
+/* Who only looks keeps its turn. */
+static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_ms)
+{
+    if (timeout_ms == 0) {
+        return epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, 0);
+    }
+    trp_turn_end(&link->turn);
+    int len = epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, timeout_ms);
+    trp_turn_begin(&link->turn);
+    return len;
+}
+
 /* A watch whose connection is closed meanwhile is still there, as connections are freed later. */
 static void loop_poll(trp_link_t *link, int timeout_ms)
 {
     struct epoll_event events[TRP_LINK_POLL_MAX];
-    int len = epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, timeout_ms);
+    int len = loop_wait(link, events, timeout_ms);
     atomic_store_explicit(&link->handover.waker->is_sleeping, false, memory_order_relaxed);
     link->now = trp_clock_now();
     for (int i = 0; i < len; i++) {
@@ -195,16 +225,17 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 
 static int loop_timeout_ms(trp_link_t *link)
 {
+    int max_ms = link->owed.len > 0 ? TRP_OWED_RETRY_MS : LOOP_SLEEP_MS_MAX;
     uint64_t next = trp_wheel_next(&link->wheel);
     uint64_t now = trp_clock_now();
     if (next == TRP_CLOCK_NEVER) {
-        return LOOP_SLEEP_MS_MAX;
+        return max_ms;
     }
     if (next <= now) {
         return 0;
     }
     uint64_t wait_ms = (next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    return wait_ms > LOOP_SLEEP_MS_MAX ? LOOP_SLEEP_MS_MAX : (int)wait_ms;
+    return wait_ms > (uint64_t)max_ms ? max_ms : (int)wait_ms;
 }
 
 static void loop_sleep(trp_link_t *link)
@@ -220,6 +251,18 @@ static void loop_sleep(trp_link_t *link)
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
+/* Gives dispatchers what is for them. Who is woken may run before this thread goes on, and have an answer:
+ * so it finds the turn free. */
+static void loop_tell(trp_link_t *link)
+{
+    (void)trp_owed_run(&link->owed);
+    if (link->endpoint.dirty_len > 0) {
+        trp_turn_end(&link->turn);
+        (void)trp_endpoint_flush(&link->endpoint);
+        trp_turn_begin(&link->turn);
+    }
+}
+
 static bool loop_round(trp_link_t *link)
 {
     link->now = trp_clock_now();
@@ -228,7 +271,7 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_pump_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     if (link->has_endpoint) {
-        (void)trp_endpoint_flush(&link->endpoint);
+        loop_tell(link);
     }
     trp_conn_bury(link);
     return has_done;
@@ -324,6 +367,13 @@ static void loop_say_bye(trp_link_t *link)
     }
 }
 
+/* Whether dispatchers still have to get something, once there is room and memory. */
+static bool loop_owes(trp_link_t *link)
+{
+    bool has_given = trp_owed_run(&link->owed);
+    return trp_endpoint_flush(&link->endpoint) || !has_given;
+}
+
 static void loop_finish(trp_link_t *link)
 {
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(TRP_LINK_FLUSH_MS));
@@ -336,7 +386,7 @@ static void loop_finish(trp_link_t *link)
     loop_bury_peers(link);
     trp_conn_close_peer(link, NULL);
     trp_conn_bury(link);
-    while (link->has_endpoint && trp_endpoint_flush(&link->endpoint) && trp_clock_now() < end) {
+    while (link->has_endpoint && loop_owes(link) && trp_clock_now() < end) {
         loop_poll(link, 1);
     }
 }
@@ -346,6 +396,11 @@ void trp_link_end(trp_link_t *link)
     (void)trp_loop_take(link);
     loop_bury_peers(link);
     trp_conn_bury(link);
+    trp_owed_fini(&link->owed);
+    if (link->has_endpoint) {
+        trp_endpoint_abandon(&link->endpoint);
+        (void)trp_loop_take(link); /* Frames that dispatchers had not come to. */
+    }
     trp_deliver_fini(link);
 }
 
@@ -354,6 +409,7 @@ void *trp_loop_main(void *argument)
     trp_link_t *link = argument;
     (void)pthread_setname_np(pthread_self(), "troupe-link");
     uint32_t busy = 0;
+    trp_turn_begin(&link->turn);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {
         if (!loop_round(link)) {
             loop_sleep(link);
@@ -364,5 +420,6 @@ void *trp_loop_main(void *argument)
         }
     }
     loop_finish(link);
+    trp_turn_end(&link->turn);
     return NULL;
 }

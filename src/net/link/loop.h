@@ -18,8 +18,9 @@ bool trp_loop_take(trp_link_t *link);
 /* Lets go of all that is left, after the thread and the dispatchers have ended. */
 void trp_link_end(trp_link_t *link);
 
-/* In flight, from any thread: waits for the link thread's count. */
-void trp_link_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
+/* In flight, from any thread: waits for the link thread's count. ETIMEOUT, ENOMEM: there is none. */
+troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
+                                uint64_t *ret_system);
 
 /* Counts what waits for peers, in all places. The link thread, or while there is none. */
 void trp_count_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);

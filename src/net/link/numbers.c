@@ -10,6 +10,8 @@
 #include "actor/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/text.h"
+#include "net/link/version.h"
 #include "net/link/wire.h"
 
 void trp_numbers_init(trp_numbers_t *numbers, uint64_t uid, trp_types_t *types,
@@ -45,22 +47,65 @@ void trp_numbers_fini(trp_numbers_t *numbers)
     }
     trp_free(numbers->type_unknown);
     trp_free(numbers->type_ids);
+    trp_free(numbers->type_named);
     numbers->type_unknown = NULL;
     numbers->type_ids = NULL;
+    numbers->type_named = NULL;
 }
 
 /* ---- types ----------------------------------------------------------------------------------- */
 
-/* The node's own type of that name, if it has the same version; 0 otherwise. */
-static uint16_t numbers_find_type(const trp_numbers_t *numbers, const char *name, size_t size,
-                                  uint64_t version)
+static void numbers_tell(const trp_numbers_t *numbers, const trp_type_t *own, uint64_t version,
+                         const char *reason)
+{
+    char text[TROUPE_TYPE_NAME_SIZE_MAX + TRP_VERSION_REASON_SIZE + 64];
+    (void)trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
+                          own->name, (unsigned long long)own->version, (unsigned long long)version,
+                          reason);
+    TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.refused", "peer=%016llx text=%s",
+            (unsigned long long)numbers->uid, text);
+}
+
+/* Compares two versions, for a peer no more than it may cost. */
+static troupe_err_t numbers_compare(trp_numbers_t *numbers, const trp_type_t *own,
+                                    const trp_definition_t *definition)
+{
+    char reason[TRP_VERSION_REASON_SIZE];
+    size_t size = own->version != definition->version ? definition->description.size : 0;
+    if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
+        numbers_tell(numbers, own, definition->version, "the peer has too much to compare");
+        return TROUPE_EVERSION;
+    }
+    troupe_err_t err = trp_version_check(own, definition, reason);
+    numbers->compared_size += err != TROUPE_ENOMEM ? size : 0;
+    if (err == TROUPE_EVERSION) {
+        numbers_tell(numbers, own, definition->version, reason);
+    }
+    return err;
+}
+
+/* The node's own type that a definition names, as far as bodies of the one are understood as the other. ENOENT: there is
+ * none so far; EVERSION: it is not the same; EPROTOCOL: the name has another number, so that each is compared once;
+ * ENOMEM: nobody can tell now. */
+static troupe_err_t numbers_find_type(trp_numbers_t *numbers, uint16_t number,
+                                      const trp_definition_t *definition)
 {
     troupe_type_t type = {0};
-    if (numbers->types == NULL || trp_types_find(numbers->types, name, size, &type) != TROUPE_OK) {
-        return 0;
+    const char *name = (const char *)definition->name.data;
+    if (numbers->types == NULL ||
+        trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
+        return TROUPE_ENOENT;
     }
-    const trp_type_t *found = trp_types_at(numbers->types, type.id);
-    return found != NULL && found->version == version ? type.id : 0;
+    uint16_t *named = &numbers->type_named[type.id];
+    if (*named != 0 && *named != number) {
+        return TROUPE_EPROTOCOL;
+    }
+    *named = number;
+    troupe_err_t err = numbers_compare(numbers, trp_types_at(numbers->types, type.id), definition);
+    if (err == TROUPE_OK) {
+        numbers->type_ids[number] = type.id;
+    }
+    return err;
 }
 
 static troupe_err_t numbers_make_types(trp_numbers_t *numbers)
@@ -71,15 +116,39 @@ static troupe_err_t numbers_make_types(trp_numbers_t *numbers)
     if (numbers->type_unknown == NULL) {
         numbers->type_unknown = trp_calloc(TRP_LINK_TYPES_MAX, sizeof(*numbers->type_unknown));
     }
-    return numbers->type_ids != NULL && numbers->type_unknown != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    if (numbers->type_named == NULL) {
+        numbers->type_named = trp_calloc(TROUPE_TYPES_MAX, sizeof(*numbers->type_named));
+    }
+    bool are_there = numbers->type_ids != NULL && numbers->type_unknown != NULL;
+    return are_there && numbers->type_named != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+/* Keeps what can't be found. Without room for its description only the same version will do. */
+static troupe_err_t numbers_keep_type(trp_numbers_t *numbers, uint16_t number, trp_view_t body,
+                                      const trp_definition_t *definition, bool is_refused)
+{
+    size_t described = definition->description.size;
+    if (is_refused || described > TRP_LINK_DESCRIPTIONS_MAX - numbers->described_size) {
+        body.size -= described;
+        described = 0;
+    }
+    trp_unknown_type_t *unknown = trp_alloc(sizeof(*unknown) + body.size);
+    if (unknown == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    unknown->is_refused = is_refused;
+    unknown->size = (uint32_t)body.size;
+    memcpy(unknown->definition, body.data, body.size);
+    numbers->described_size += described;
+    numbers->type_unknown[number] = unknown;
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_numbers_define_type(trp_numbers_t *numbers, uint16_t number, trp_view_t body)
 {
-    uint64_t version = 0;
-    troupe_err_t err = trp_view_take_u64(&body, &version);
-    if (err != TROUPE_OK || number == 0 || number >= TRP_LINK_TYPES_MAX || body.size == 0 ||
-        body.size > TROUPE_TYPE_NAME_SIZE_MAX) {
+    trp_definition_t definition;
+    troupe_err_t err = trp_definition_get(body, &definition);
+    if (err != TROUPE_OK || number == 0 || number >= TRP_LINK_TYPES_MAX) {
         return TROUPE_EPROTOCOL;
     }
     err = numbers_make_types(numbers);
@@ -87,39 +156,34 @@ troupe_err_t trp_numbers_define_type(trp_numbers_t *numbers, uint16_t number, tr
         numbers->type_unknown[number] != NULL) {
         return err; /* A repeated definition: types never change their number. */
     }
-    const char *name = (const char *)body.data;
-    numbers->type_ids[number] = numbers_find_type(numbers, name, body.size, version);
-    if (numbers->type_ids[number] != 0) {
-        return TROUPE_OK;
-    }
-    trp_unknown_type_t *unknown = trp_alloc(sizeof(*unknown) + body.size);
-    if (unknown == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    unknown->version = version;
-    unknown->size = (uint32_t)body.size;
-    memcpy(unknown->name, body.data, body.size);
-    numbers->type_unknown[number] = unknown;
-    return TROUPE_OK;
+    err = numbers_find_type(numbers, number, &definition);
+    return err == TROUPE_ENOENT || err == TROUPE_EVERSION
+               ? numbers_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
+               : err;
 }
 
 uint16_t trp_numbers_type_slow(trp_numbers_t *numbers, uint16_t number)
 {
+    trp_definition_t definition;
     if (number == TROUPE_TYPE_BYTES.id || number == TROUPE_TYPE_TEXT.id) {
         return number;
     }
     if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == NULL ||
-        numbers->type_unknown[number] == NULL) {
+        numbers->type_unknown[number] == NULL || numbers->type_unknown[number]->is_refused) {
         return 0;
     }
     trp_unknown_type_t *unknown = numbers->type_unknown[number];
-    uint16_t id = numbers_find_type(numbers, unknown->name, unknown->size, unknown->version);
-    if (id != 0) {
-        numbers->type_ids[number] = id;
+    troupe_err_t err =
+        trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
+    TRP_ASSERT(err == TROUPE_OK); /* It was read before. */
+    err = numbers_find_type(numbers, number, &definition);
+    unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
+    if (err == TROUPE_OK) {
         numbers->type_unknown[number] = NULL;
+        numbers->described_size -= definition.description.size;
         trp_free(unknown);
     }
-    return id;
+    return numbers->type_ids[number];
 }
 
 /* ---- names ----------------------------------------------------------------------------------- */

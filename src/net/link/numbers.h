@@ -15,18 +15,19 @@
 
 #include <troupe/error.h>
 
+#include "base/log.h"
 #include "base/view.h"
 #include "net/link/limits.h"
 #include "net/link/topic.h"
 
 typedef struct trp_types trp_types_t;
 
-/* A type of the peer that this node doesn't have; asked for again at each use, as it may be registered
- * later. */
+/* A type of the peer that this node doesn't have; asked for again at each use, as it may be registered later. One that it
+ * has otherwise is refused for good: types never change. */
 typedef struct trp_unknown_type {
-    uint64_t version;
+    bool is_refused;
     uint32_t size;
-    char name[];
+    uint8_t definition[]; /* As it came, or without the description. */
 } trp_unknown_type_t;
 
 #define TRP_NUMBERS_PAGE 4096u /* Topic numbers a page. */
@@ -34,9 +35,13 @@ typedef struct trp_unknown_type {
 typedef struct trp_numbers {
     uint64_t uid;       /* The peer's. */
     trp_types_t *types; /* Borrowed; NULL: no type is known. */
+    trp_log_t *log; /* Where refused types are told; NULL: nowhere. Set after trp_numbers_init. */
     const trp_link_topic_hooks_t *hooks;
-    uint16_t *type_ids; /* By the peer's number; 0: unknown. Made on first use. */
+    uint16_t *type_ids;   /* By the peer's number; 0: unknown. Made on first use. */
+    uint16_t *type_named; /* By this node's id: the peer's number of that name, which is one. */
     trp_unknown_type_t **type_unknown;
+    size_t described_size; /* Of their descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
+    size_t compared_size;  /* Of all that were compared: TRP_LINK_COMPARED_MAX at most. */
     uint32_t *pages[TRP_LINK_NAMES_MAX / TRP_NUMBERS_PAGE]; /* Ids of names; made when used. */
     uint32_t names_len;
 } trp_numbers_t;
@@ -47,7 +52,7 @@ void trp_numbers_init(trp_numbers_t *numbers, uint64_t uid, trp_types_t *types,
 void trp_numbers_fini(trp_numbers_t *numbers);
 
 /* Takes a definition; the same one again changes nothing. EPROTOCOL when it is malformed or out of
- * bounds; ENOMEM. */
+ * bounds, or a type's name has another number; ENOMEM. */
 troupe_err_t trp_numbers_define_type(trp_numbers_t *numbers, uint16_t number, trp_view_t body);
 troupe_err_t trp_numbers_define_name(trp_numbers_t *numbers, uint64_t number, trp_view_t body);
 

@@ -18,7 +18,9 @@
 #include "net/link/handover.h"
 #include "net/link/key.h"
 #include "net/link/link.h"
+#include "net/link/object.h"
 #include "net/link/peer.h"
+#include "net/link/tally.h"
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
@@ -76,10 +78,12 @@ typedef struct trp_in {
     uint8_t routing_id[TRP_ROUTING_ID_SIZE_MAX];
     uint8_t routing_id_size;
     uint8_t lane;
+    int fd;           /* ZeroMQ's, which may be closed since. */
     trp_peer_t *peer; /* Reference. */
     uint64_t nonce;   /* Of the peer's control connection that it belongs to. */
     uint64_t session; /* Id of its session; 0: not proved yet. */
     uint64_t since_ns;
+    bool is_proved;                      /* A session has begun with it, though it may be over. */
     bool has_strayed;                    /* A ping came on it, though no session stands on it. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* The peer's public key, with CURVE. */
 } trp_in_t;
@@ -87,8 +91,6 @@ typedef struct trp_in {
 /* ---- received frames ------------------------------------------------------------------------- */
 
 /* A frame that dispatchers share. The last to drop it gives it back to the link thread. */
-#define TRP_RECEIVED_TOPICS_MAX 8192u /* Publishes of a frame that are told apart. */
-
 typedef struct trp_received {
     trp_item_t item;
     _Atomic uint32_t refs;
@@ -96,15 +98,27 @@ typedef struct trp_received {
     trp_peer_t *peer;    /* Reference. */
     uint64_t session_id; /* On which credit for it is given. */
     uint32_t size;
-    uint32_t first; /* The dispatcher that counts what is nobody's. */
+    uint32_t credit; /* Bytes that the peer gets back for it: none on the control lane. */
+    uint32_t first;  /* The dispatcher that counts what is nobody's. */
     uint8_t *data;
     zmq_msg_t message;
     struct trp_received *next_free;
-    uint32_t topics; /* Publishes in it. */
-    /* A bit for each that some dispatcher has accounted for. What is left when all are done with the
-     * frame came to nobody: no single dispatcher can know that. */
-    _Atomic uint64_t seen[TRP_RECEIVED_TOPICS_MAX / 64u];
+    /* Of its publishes that are not for one dispatcher. What is left when all are done with the frame came
+     * to nobody: no single dispatcher can know that. */
+    trp_seen_t seen;
+    trp_object_row_t objects; /* Those that have been decoded, by the number of their publish. */
 } trp_received_t;
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+/* An event on its way to a listener's dispatcher. */
+typedef struct trp_event_task {
+    trp_link_event_fn fn;
+    void *context;
+    trp_link_event_t event;
+    bool is_spare;         /* One of the link's own. */
+    _Atomic bool is_taken; /* Of a spare one: the dispatcher gives it back. */
+} trp_event_task_t;
 
 /* ---- other threads' wishes ------------------------------------------------------------------- */
 
@@ -112,7 +126,6 @@ typedef enum trp_command_kind {
     TRP_COMMAND_DIAL,
     TRP_COMMAND_HANGUP,
     TRP_COMMAND_REDIAL,
-    TRP_COMMAND_FORGET,
     TRP_COMMAND_COUNT, /* In flight; the caller waits. */
 } trp_command_kind_t;
 

@@ -23,11 +23,14 @@
 #include "base/table.h"
 #include "base/wheel.h"
 #include "net/link/bulk.h"
-#include "net/link/link.h"
+#include "net/link/event.h"
+#include "net/link/hello.h"
+#include "net/link/key.h"
 #include "net/link/numbers.h"
 #include "net/link/stream.h"
 #include "net/link/wait.h"
 
+typedef struct trp_link trp_link_t;
 typedef struct trp_conn trp_conn_t;
 typedef struct trp_out trp_out_t;
 
@@ -50,30 +53,31 @@ typedef struct trp_dial {
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
     uint32_t keys_failed; /* One after the other. */
     bool is_wanted;
+    bool is_hung_up;   /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
     troupe_err_t told; /* Why attempts fail, once an episode; TROUPE_OK: nothing yet. */
 } trp_dial_t;
 
 /* The session that stands. */
 typedef struct trp_session {
-    bool is_up;
-    bool is_closing; /* The peer said good-bye. */
+    bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
+    bool is_closing;       /* The peer said good-bye. */
     uint64_t id;
     uint64_t generation;
     uint64_t peer_nonce;
     trp_conn_t *conn;
-    uint64_t window; /* What the peer grants. */
-    uint64_t sent;   /* Bytes of frames sent on it, and of these released by the peer. */
-    uint64_t released;
-    uint64_t bulk_sent;
-    uint64_t bulk_released;
+    uint64_t window;         /* What the peer grants. */
+    uint64_t sent, released; /* Bytes of frames sent on it, and of these released by the peer. */
+    uint64_t bulk_sent, bulk_released;
+    bool keeps_bulk; /* The peer gives no credit for chunks: its dispatchers are late. */
     uint64_t heard_ns;
     uint64_t credit_ns[TRP_WAIT_LEN]; /* When the peer last released something, or owed nothing. */
+    uint64_t taken[TRP_WAIT_LEN], taken_ns[TRP_WAIT_LEN]; /* At the last ping; since when. */
     /* What we owe the peer. */
-    uint64_t frame_bytes; /* Released by our dispatchers. */
-    uint64_t chunk_bytes;
-    uint64_t frame_bytes_told; /* Of these, what the last ack said. */
-    uint64_t chunk_bytes_told;
-    uint32_t frames_owed; /* Taken since the last ack. */
+    uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
+    uint64_t frame_bytes_told, chunk_bytes_told; /* Of these, what the last ack said. */
+    uint64_t frame_came;                         /* Bytes of frames with credit that came on it. */
+    uint32_t frames_owed;                        /* Taken since the last ack. */
+    uint32_t answered; /* Frames answered since the peer last answered a ping. */
 } trp_session_t;
 
 struct trp_peer {
@@ -81,11 +85,16 @@ struct trp_peer {
     uint64_t uid;
     trp_link_t *link;
     _Atomic uint32_t refs;
-    _Atomic uint32_t state;       /* trp_link_state_t; the link thread writes. */
-    _Atomic uint32_t drop_reason; /* troupe_drop_t of what is sent to the dead. */
-    _Atomic uint32_t epoch;       /* Definitions made under another one are void. */
-    _Atomic uint64_t bulk_next;   /* Id for the next bulk body. */
-    _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX]; /* Each dispatcher's; for counting only. */
+    _Atomic uint32_t state;               /* trp_link_state_t; the link thread writes. */
+    _Atomic uint32_t drop_reason;         /* troupe_drop_t of what is sent to the dead. */
+    _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
+    _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
+    _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
+    _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
+    _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
+    trp_item_t forget;                    /* With a reference. */
+    trp_bulk_late_t late;                 /* Its large bodies that wait for dispatchers here. */
+    _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX + TRP_LINK_DOORS]; /* For counting only. */
     /* Bytes accepted from dispatchers and not yet released by the peer or dropped. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t outstanding;
     _Atomic uint64_t bulk_outstanding;
@@ -98,15 +107,19 @@ struct trp_peer {
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t bytes_out;
     _Atomic uint64_t frames_out, messages_out;
     _Atomic uint64_t bytes_in, frames_in, messages_in;
-    _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, credit;
+    _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
+    _Atomic uint64_t credit;
     _Atomic uint64_t queue_full; /* Dispatchers write too. */
-    /* Bytes of service messages: given to the link, and known to have reached the peer. */
-    _Atomic uint64_t service_sent;
-    _Atomic uint64_t service_seen;
+    /* Bytes of services, sent and come there; its memory here, without credit and behind bodies. */
+    _Atomic uint64_t service_sent, service_seen, control_held, held_size;
+    _Atomic uint64_t reserved[TRP_WAIT_LEN]; /* Bytes from plain threads to dispatchers. */
     /* ---- under the registry's mutex ---- */
     trp_table_entry_t entry;
     char name[TRP_LINK_NAME_SIZE_MAX + 1];
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    trp_node_link_t stranger; /* In the registry's list, while it has proved nothing. */
+    uint64_t greeted_ns;      /* When it last said HELLO as a stranger. */
+    bool is_wanted;           /* A room above has asked for it by its uid. */
     /* ---- the link thread's own ---- */
     trp_dial_t dial;
     trp_session_t session;
@@ -116,17 +129,14 @@ struct trp_peer {
     uint64_t tables_theirs;              /* The same of the peer's; 0: not yet known. */
     trp_stream_t ordinary;
     trp_stream_t control;
-    uint64_t next_ordinary; /* First sequences not taken yet. */
-    uint64_t next_control;
-    trp_numbers_t numbers; /* What the peer's type and topic numbers mean here. */
+    uint64_t next_ordinary, next_control; /* First sequences not taken yet. */
+    trp_numbers_t numbers;                /* What the peer's type and topic numbers mean here. */
     trp_bulk_queue_t bulk_out;
     trp_bulk_set_t bulk_in;
     uint64_t ping_ns;      /* When the last ping left, which is its mark. */
     uint64_t ping_service; /* service_sent at that time. */
     trp_node_link_t pump;  /* In the link's list of peers with something to send. */
-    trp_timer_t ack_timer;
-    trp_timer_t ping_timer;
-    trp_timer_t stall_timer;
+    trp_timer_t ack_timer, ping_timer, stall_timer;
 };
 
 /* ---- references ------------------------------------------------------------------------------ */
@@ -141,6 +151,9 @@ static inline trp_peer_t *trp_peer_ref(trp_peer_t *peer)
 /* Drops one and nulls the pointer. NULL is allowed. */
 void trp_peer_unref(trp_peer_t **peer_p);
 
+/* A peer that was never up, with one reference; NULL without memory. */
+trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed);
+
 static inline trp_link_state_t trp_peer_state(trp_peer_t *peer)
 {
     /* Acquire: pairs with the release in trp_peer_set_state; who sees DEAD sees the reason. */
@@ -152,48 +165,18 @@ static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
     atomic_store_explicit(&peer->state, (uint32_t)state, memory_order_release);
 }
 
+/* What it said in its HELLO; see hello.h. */
+static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
+{
+    atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
+    atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
+}
+
 static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)
 {
     /* One writer: no need for an atomic addition. */
     atomic_store_explicit(counter, atomic_load_explicit(counter, memory_order_relaxed) + n,
                           memory_order_relaxed);
 }
-
-/* ---- the registry ---------------------------------------------------------------------------- */
-
-typedef struct trp_peers {
-    pthread_mutex_t mutex;
-    trp_table_t peers;                /* By uid. */
-    uint64_t dead[TRP_LINK_DEAD_MAX]; /* Ring of uids that are gone for good. */
-    uint32_t dead_len;
-    uint32_t dead_at;
-} trp_peers_t;
-
-troupe_err_t trp_peers_init(trp_peers_t *registry, uint64_t seed);
-/* All peers must have been removed. */
-void trp_peers_fini(trp_peers_t *registry);
-
-/* A reference to the peer of that uid, or NULL. */
-trp_peer_t *trp_peers_find(trp_peers_t *registry, uint64_t uid);
-
-/* The same, made when there is none. ESTOPPED: it is gone for good; EFULL; ENOMEM. */
-troupe_err_t trp_peers_get(trp_peers_t *registry, trp_link_t *link, uint64_t uid,
-                           trp_peer_t **ret_peer);
-
-bool trp_peers_is_dead(trp_peers_t *registry, uint64_t uid);
-
-/* Takes the peer out, remembers that it is gone for good, and drops the registry's reference. */
-void trp_peers_bury(trp_peers_t *registry, trp_peer_t *peer);
-
-/* Remembers a uid as gone for good that is not in the registry. */
-void trp_peers_ban(trp_peers_t *registry, uint64_t uid);
-
-/* Calls fn with each peer and the mutex held; fn must not call back. */
-void trp_peers_visit(trp_peers_t *registry, void (*fn)(trp_peer_t *peer, void *context),
-                     void *context);
-
-/* Sets what is shown of it. */
-void trp_peers_describe(trp_peers_t *registry, trp_peer_t *peer, trp_view_t name,
-                        trp_view_t address);
 
 #endif

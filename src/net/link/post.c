@@ -13,6 +13,8 @@
 
 /* Of the window: so many released bytes are worth waking the link thread. */
 #define POST_WAKE_SHARE 4u
+/* Messages up to this size may share a block with others: ZeroMQ reads as much of a connection at once. */
+#define POST_COPY_MAX 8192u
 
 /* ---- received frames ------------------------------------------------------------------------- */
 
@@ -25,14 +27,23 @@ bool trp_received_done(trp_received_t *received)
 void trp_received_give_back(trp_received_t *received)
 {
     trp_link_t *link = received->link;
+    if (TRP_UNLIKELY(received->objects.items != NULL)) {
+        trp_object_row_fini(&received->objects);
+    }
     uint64_t mark = link->window / POST_WAKE_SHARE;
-    uint64_t size = received->size;
-    uint64_t before = atomic_fetch_add_explicit(&received->peer->due, size, memory_order_relaxed);
-    if (before + size >= mark) {
+    uint64_t credit = received->credit;
+    uint64_t before = atomic_fetch_add_explicit(&received->peer->due, credit, memory_order_relaxed);
+    if (before + credit >= mark) {
         trp_handover_push(&link->handover, &received->item);
     } else {
         trp_handover_put(&link->handover, &received->item);
     }
+}
+
+/* What a frame without credit counts for. */
+static size_t received_cost(const trp_received_t *received)
+{
+    return sizeof(*received) + received->size;
 }
 
 static trp_received_t *received_take(trp_link_t *link)
@@ -54,8 +65,12 @@ static void received_put(trp_link_t *link, trp_received_t *received)
 void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
 {
     trp_peer_t *peer = received->peer;
-    atomic_fetch_sub_explicit(&peer->due, received->size, memory_order_relaxed);
-    trp_credit_released(link, peer, received->session_id, received->size);
+    atomic_fetch_sub_explicit(&peer->due, received->credit, memory_order_relaxed);
+    if (received->credit > 0) {
+        trp_credit_released(link, peer, received->session_id, received->credit);
+    } else {
+        trp_credit_let_go(peer, received_cost(received));
+    }
     (void)zmq_msg_close(&received->message);
     trp_peer_unref(&received->peer);
     TRP_ASSERT(link->received_out > 0);
@@ -95,11 +110,11 @@ static void post_free(trp_link_t *link, trp_message_t *first)
 
 /* Makes the tasks for all dispatchers in the mask before any is sent: all or none. */
 static trp_message_t *post_make(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
-                                trp_task_fn fn, const void *payload, size_t size)
+                                const trp_task_t *task)
 {
     trp_message_t *first = NULL;
     for (uint32_t left = mask_len(mask); left > 0; left--) {
-        trp_message_t *message = trp_task_new(&link->endpoint.pool, fn, payload, size);
+        trp_message_t *message = trp_task_make(&link->endpoint.pool, task);
         if (message == NULL) {
             post_free(link, first);
             return NULL;
@@ -125,16 +140,45 @@ static void post_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
     TRP_ASSERT(first == NULL);
 }
 
-static void received_clear(trp_received_t *received, uint32_t topics)
+/* A dispatcher has ended before it came to the frame. */
+static void post_abandon_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    received->topics = topics < TRP_RECEIVED_TOPICS_MAX ? topics : TRP_RECEIVED_TOPICS_MAX;
-    for (uint32_t i = 0; i * 64u < received->topics; i++) {
-        atomic_store_explicit(&received->seen[i], 0, memory_order_relaxed);
+    trp_received_t *received = NULL;
+    (void)d;
+    (void)size;
+    memcpy(&received, payload, sizeof(received));
+    if (trp_received_done(received)) {
+        trp_received_give_back(received);
     }
 }
 
-troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *message,
-                                    const trp_walk_t *walk)
+/* Takes over a frame for which no credit is given back: what it takes of the memory is counted instead. A
+ * small one is copied, as it would keep the whole block that ZeroMQ has read it into. */
+static void received_hold(trp_received_t *received, zmq_msg_t *message)
+{
+    size_t size = zmq_msg_size(message);
+    if (size <= POST_COPY_MAX && zmq_msg_init_size(&received->message, size) == 0) {
+        memcpy(zmq_msg_data(&received->message), zmq_msg_data(message), size);
+    } else {
+        (void)zmq_msg_init(&received->message);
+        (void)zmq_msg_move(&received->message, message);
+    }
+    received->credit = 0;
+    received->size = (uint32_t)size;
+    trp_credit_hold(received->peer, received_cost(received));
+}
+
+/* Takes over a frame whose bytes are given back as credit. */
+static void received_lend(trp_received_t *received, zmq_msg_t *message)
+{
+    (void)zmq_msg_init(&received->message);
+    (void)zmq_msg_move(&received->message, message);
+    received->size = (uint32_t)zmq_msg_size(&received->message);
+    received->credit = received->size;
+}
+
+troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
+                                    zmq_msg_t *message, const trp_walk_t *walk)
 {
     const uint64_t *mask = walk->mask;
     TRP_ASSERT(mask_len(mask) > 0);
@@ -142,7 +186,8 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, zmq_msg_
     if (received == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_message_t *tasks = post_make(link, mask, trp_deliver_on_frame, &received, sizeof(received));
+    const trp_task_t task = {trp_deliver_on_frame, post_abandon_frame, &received, sizeof(received)};
+    trp_message_t *tasks = post_make(link, mask, &task);
     if (tasks == NULL) {
         received_put(link, received);
         return TROUPE_ENOMEM;
@@ -153,31 +198,58 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, zmq_msg_
     received->peer = trp_peer_ref(peer);
     received->session_id = peer->session.id;
     received->first = trp_walk_first(mask);
-    received_clear(received, walk->topics);
-    (void)zmq_msg_init(&received->message);
-    (void)zmq_msg_move(&received->message, message);
-    received->size = (uint32_t)zmq_msg_size(&received->message);
+    trp_seen_init(&received->seen, walk->topics);
+    received->objects = (trp_object_row_t){NULL, received->seen.len};
+    if (TRP_LIKELY(lane == TRP_LANE_ORDINARY)) {
+        received_lend(received, message);
+    } else {
+        received_hold(received, message);
+    }
     received->data = zmq_msg_data(&received->message);
     link->received_out++;
     post_put(link, mask, tasks);
     return TROUPE_OK;
 }
 
+/* ---- bulk bodies ----------------------------------------------------------------------------- */
+
+void trp_deliver_bulk_fini(trp_deliver_bulk_t *bulk)
+{
+    if (bulk->body != NULL) {
+        trp_body_unref(bulk->body);
+    }
+    trp_credit_bulk_taken(bulk->peer, bulk->share);
+    trp_peer_unref(&bulk->peer);
+}
+
+static void post_abandon_bulk(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_deliver_bulk_t bulk;
+    (void)d;
+    (void)size;
+    memcpy(&bulk, payload, sizeof(bulk));
+    trp_deliver_bulk_fini(&bulk);
+}
+
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
                            const uint64_t mask[TRP_LINK_MASK_WORDS])
 {
-    trp_deliver_bulk_t bulk = {peer->uid, bulk_id, body};
-    if (mask_len(mask) == 0) {
+    uint32_t len = mask_len(mask);
+    uint64_t share = body != NULL && len > 0 ? body->size / len : 0;
+    const trp_deliver_bulk_t bulk = {peer, bulk_id, body, share};
+    const trp_task_t task = {trp_deliver_on_bulk, post_abandon_bulk, &bulk, sizeof(bulk)};
+    for (uint32_t i = 0; i < len; i++) {
+        (void)trp_peer_ref(peer);
+        (void)(body != NULL ? trp_body_ref(body) : NULL);
+    }
+    trp_credit_bulk_waits(peer, share * len);
+    if (trp_owed_post(&link->owed, mask, &task) == TROUPE_OK) {
         return;
     }
-    trp_message_t *tasks = post_make(link, mask, trp_deliver_on_bulk, &bulk, sizeof(bulk));
-    if (tasks == NULL) {
-        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_ERROR,
-                        "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
-        return;
+    TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_ERROR,
+                    "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
+    for (uint32_t i = 0; i < len; i++) {
+        trp_deliver_bulk_t lost = bulk;
+        trp_deliver_bulk_fini(&lost);
     }
-    for (uint32_t i = mask_len(mask); body != NULL && i > 0; i--) {
-        (void)trp_body_ref(body);
-    }
-    post_put(link, mask, tasks);
 }

@@ -6,11 +6,15 @@
 #include "net/link/pump.h"
 
 #include "base/assert.h"
+#include "base/clock.h"
 #include "net/link/bulk_lane.h"
 #include "net/link/credit.h"
 #include "net/link/handshake.h"
 #include "net/link/session.h"
 #include "net/link/socket.h"
+
+/* Items looked at in the hand-over: when more wait, the link thread may as well come. */
+#define PUMP_ITEMS_MAX 8u
 
 void trp_pump_add(trp_link_t *link, trp_peer_t *peer)
 {
@@ -44,6 +48,18 @@ trp_socket_t *trp_pump_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)
     return socket;
 }
 
+/* Gives a frame to its socket. False: that has lost its connection. */
+static bool pump_put(trp_peer_t *peer, trp_socket_t *socket, trp_frame_t *frame)
+{
+    if (!trp_socket_send_frame(socket, frame)) {
+        return false;
+    }
+    trp_counter_add(&peer->bytes_out, frame->size);
+    trp_counter_add(&peer->frames_out, 1);
+    trp_counter_add(&peer->messages_out, trp_frame_len(frame));
+    return true;
+}
+
 /* Sends one frame of a stream. False: the session has ended. */
 static bool pump_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, trp_frame_t *frame)
 {
@@ -51,13 +67,10 @@ static bool pump_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, trp_f
     if (socket == NULL) {
         return false;
     }
-    if (!trp_socket_send_frame(socket, frame)) {
+    if (!pump_put(peer, socket, frame)) {
         trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
         return false;
     }
-    trp_counter_add(&peer->bytes_out, frame->size);
-    trp_counter_add(&peer->frames_out, 1);
-    trp_counter_add(&peer->messages_out, trp_frame_len(frame));
     return true;
 }
 
@@ -73,25 +86,96 @@ static bool pump_control(trp_link_t *link, trp_peer_t *peer)
     return true;
 }
 
-static bool pump_ordinary(trp_link_t *link, trp_peer_t *peer)
+/* The next frame of the ordinary lane, taken off the credit. */
+static trp_frame_t *pump_next(const trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
+    trp_frame_t *frame = trp_stream_next(&peer->ordinary);
+    if (session->sent == session->released) {
+        session->credit_ns[TRP_WAIT_FRAMES] =
+            link->now; /* From here on the peer owes us something. */
+    }
+    session->sent += frame->size;
+    return frame;
+}
+
+static bool pump_ordinary(trp_link_t *link, trp_peer_t *peer)
+{
     while (peer->ordinary.unsent != NULL) {
-        if (!trp_credit_has(session)) {
+        if (!trp_credit_has(&peer->session)) {
             trp_credit_wait(link, peer);
             return true;
         }
-        trp_frame_t *frame = trp_stream_next(&peer->ordinary);
-        if (session->sent == session->released) {
-            session->credit_ns[TRP_WAIT_FRAMES] =
-                link->now; /* From here on the peer owes us something. */
-        }
-        session->sent += frame->size;
-        if (!pump_send(link, peer, TRP_LANE_ORDINARY, frame)) {
+        if (!pump_send(link, peer, TRP_LANE_ORDINARY, pump_next(link, peer))) {
             return false;
         }
     }
     return true;
+}
+
+/* ---- in the link thread's place -------------------------------------------------------------- */
+
+/* Whether nothing was handed over before that has to be done first: frames that came back can wait. Only
+ * who has the turn takes items, so they stay while they are looked at. */
+static bool pump_is_next(trp_link_t *link)
+{
+    uint32_t len = 0;
+    for (const trp_item_t *item = trp_handover_peek(&link->handover); item != NULL;
+         item = item->next) {
+        if (item->kind != TRP_ITEM_RECEIVED || ++len > PUMP_ITEMS_MAX) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether sending the frame at once does all that a run of the pump would do for its peer: nothing is
+ * before it, and nothing has to be opened, waited for or told. */
+static bool pump_is_clear(const trp_peer_t *peer, const trp_frame_t *frame)
+{
+    const trp_session_t *session = &peer->session;
+    return session->is_up && !session->is_broken &&
+           session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL &&
+           peer->ordinary.unsent == NULL && trp_credit_has(session) &&
+           peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
+           frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed);
+}
+
+static void pump_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
+{
+    trp_session_t *session = &peer->session;
+    atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
+    trp_stream_push(&peer->ordinary, frame);
+    if (!pump_put(peer, &session->conn->lanes[TRP_LANE_ORDINARY], pump_next(link, peer))) {
+        session->is_broken = true; /* The link thread ends it; then the frame waits again. */
+        trp_pump_add(link, peer);
+        trp_waker_wake(link->handover.waker);
+    }
+}
+
+bool trp_pump_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
+{
+    if (frame->size > TRP_LINK_TURN_SIZE_MAX || !trp_turn_try(&link->turn)) {
+        return false;
+    }
+    bool is_sent = pump_is_next(link) && pump_is_clear(peer, frame);
+    if (is_sent) {
+        link->now = trp_clock_now(); /* It was set when the link thread began to wait. */
+        pump_at_once(link, peer, frame);
+    }
+    trp_turn_end(&link->turn);
+    return is_sent;
+}
+
+/* ---- the link thread ------------------------------------------------------------------------- */
+
+/* Whether the peer has a session, after one that a dispatcher has found broken is ended. */
+static bool pump_has_session(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up && peer->session.is_broken) {
+        trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
+    }
+    return peer->session.is_up;
 }
 
 bool trp_pump_run(trp_link_t *link)
@@ -100,7 +184,7 @@ bool trp_pump_run(trp_link_t *link)
     bool has_done = at != NULL;
     for (; at != NULL; at = trp_list_pop_front(&link->pump)) {
         trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, pump);
-        if (peer->session.is_up && pump_control(link, peer) && pump_ordinary(link, peer)) {
+        if (pump_has_session(link, peer) && pump_control(link, peer) && pump_ordinary(link, peer)) {
             trp_bulk_lane_pump(link, peer);
         }
     }
@@ -116,6 +200,18 @@ static void pump_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame, tr
     trp_frame_unref(frame);
 }
 
+/* Queues a frame. While the peer takes nothing small ones become one; else they are on their way at once. */
+static void pump_queue(trp_peer_t *peer, trp_frame_t *frame)
+{
+    trp_stream_t *stream = frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
+    bool must_wait = !peer->session.is_up || !trp_credit_has(&peer->session);
+    if (must_wait && trp_stream_join(stream, frame)) {
+        atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
+    } else {
+        trp_stream_push(stream, frame);
+    }
+}
+
 void trp_pump_frame(trp_link_t *link, trp_frame_t *frame)
 {
     trp_peer_t *peer = frame->peer; /* The frame's reference is now ours. */
@@ -128,7 +224,7 @@ void trp_pump_frame(trp_link_t *link, trp_frame_t *frame)
         pump_drop(link, peer, frame, TROUPE_DROP_LINK_LOST);
         trp_credit_unpark(link, peer); /* No ack will come for it. */
     } else {
-        trp_stream_push(frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary, frame);
+        pump_queue(peer, frame);
         trp_pump_add(link, peer);
     }
     trp_peer_unref(&peer);

@@ -3,7 +3,7 @@
 
 /* The pump: from the streams of peers to their sockets, as far as credit goes.
  *
- * Thread rule: the link thread. */
+ * Thread rule: the link thread, unless a function says otherwise. */
 
 #ifndef TROUPE_LINK_PUMP_H
 #define TROUPE_LINK_PUMP_H
@@ -19,6 +19,10 @@ bool trp_pump_run(trp_link_t *link);
 
 /* Takes over a batch of a dispatcher. */
 void trp_pump_frame(trp_link_t *link, trp_frame_t *frame);
+
+/* Sends a small frame in the link thread's place, if its turn is free and nothing is in the way. True: it
+ * was taken over. False: it is still the caller's, to be handed over. A dispatcher. */
+bool trp_pump_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame);
 
 /* The socket of a lane of the session that stands, opened on first use; NULL when that fails (the
  * session has then ended). */

@@ -2,17 +2,21 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The listening socket: where it listens, and for how many. ZeroMQ accepts whatever comes, and tries
- * again and again when descriptors run out; so the link counts connections, ends those beyond its bound,
+ * again and again when descriptors run out; so the link gives out the places for connections (seats.h),
  * and turns newcomers away itself when there are no descriptors. */
+
+#include "net/link/router.h"
 
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/text.h"
-#include "net/link/router.h"
 #include "net/link/socket.h"
+
+#define ROUTER_RESTOCK_MS 20u /* Between attempts to have a descriptor in reserve again. */
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
@@ -75,7 +79,8 @@ troupe_err_t trp_router_bind(trp_link_t *link)
 
 /* ---- how many -------------------------------------------------------------------------------- */
 
-uint32_t trp_router_connections_max(uint32_t wanted)
+/* Inbound connections to take: as wanted, and never more than descriptors allow. */
+static uint32_t router_connections_max(uint32_t wanted)
 {
     struct rlimit limit = {0, 0};
     uint64_t files = 1024;
@@ -87,39 +92,87 @@ uint32_t trp_router_connections_max(uint32_t wanted)
     return wanted != 0 && wanted < max ? wanted : (uint32_t)max;
 }
 
-/* One connection more than there is room for. */
-static void router_refuse(trp_link_t *link, int fd)
+/* Sends who has been waiting for a session for longest away. ZeroMQ has no call for that; it notices when the
+ * connection is shut down, and closes it. */
+static void router_end_first(trp_link_t *link)
 {
-    trp_listener_refuse(&link->listener_fd, fd);
-    TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
-                    "link.full", "connections=%u max=%u", link->connections, link->connections_max);
-}
-
-static void router_closed(trp_link_t *link)
-{
-    if (link->connections > 0) {
-        link->connections--;
+    int fd = trp_seats_end_first(&link->seats);
+    if (fd >= 0) {
+        trp_listener_refuse(&link->listener_fd, fd);
     }
 }
 
-void trp_router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
+static void router_on_timer(trp_link_t *link, void *owner)
+{
+    const uint64_t patience = link->stranger_ns;
+    (void)owner;
+    trp_router_take_events(link); /* A descriptor may be another's by now. */
+    uint64_t end = trp_clock_add(trp_seats_first(&link->seats), patience);
+    while (end <= link->now) {
+        router_end_first(link);
+        end = trp_clock_add(trp_seats_first(&link->seats), patience);
+    }
+    if (end != TRP_CLOCK_NEVER) {
+        trp_timer_set(link, &link->seats_timer, end - link->now);
+    }
+}
+
+static void router_watch_seats(trp_link_t *link)
+{
+    if (!trp_timer_is_set(&link->seats_timer)) {
+        trp_timer_set(link, &link->seats_timer, link->stranger_ns);
+    }
+}
+
+/* Others may be faster than we are when a descriptor is free: tries until there is one in reserve again, as
+ * without it nobody can be turned away. */
+static bool router_restock(trp_link_t *link)
+{
+    bool is_stocked = trp_listener_restock(&link->listener_fd);
+    if (!is_stocked && !trp_timer_is_set(&link->reserve_timer)) {
+        trp_timer_set(link, &link->reserve_timer, trp_clock_from_ms(ROUTER_RESTOCK_MS));
+    }
+    return is_stocked;
+}
+
+static void router_on_reserve_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    (void)router_restock(link);
+}
+
+static void router_accepted(trp_link_t *link, int fd)
+{
+    if (trp_seats_come(&link->seats, fd, link->now) != TROUPE_OK) {
+        trp_listener_refuse(&link->listener_fd, fd);
+        return;
+    }
+    router_watch_seats(link);
+    if (trp_seats_is_full(&link->seats)) {
+        router_end_first(link); /* It may be the newcomer, when all others have sessions. */
+        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
+                        "link.full", "connections=%u max=%u", link->seats.len, link->seats.len_max);
+    }
+    if (!router_restock(link)) {
+        router_end_first(link); /* ZeroMQ has let somebody in with the reserve. */
+    }
+}
+
+static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
 {
     switch (event->event) {
     case ZMQ_EVENT_ACCEPTED:
-        link->connections++;
-        link->last_accepted = (int)event->value;
-        if (link->connections > link->connections_max) {
-            router_refuse(link, (int)event->value);
-        }
+        router_accepted(link, (int)event->value);
         break;
     case ZMQ_EVENT_ACCEPT_FAILED:
-        /* Who came last makes room for the next, and so on until nobody waits. */
+        /* Who is without a session makes room for the next, and so on until nobody waits. */
         if (!trp_listener_turn_away(&link->listener_fd)) {
-            trp_listener_refuse(&link->listener_fd, link->last_accepted);
+            router_end_first(link);
         }
+        (void)router_restock(link);
         break;
     case ZMQ_EVENT_DISCONNECTED:
-        router_closed(link);
+        trp_seats_leave(&link->seats, (int)event->value);
         break;
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
@@ -131,4 +184,31 @@ void trp_router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
     default:
         break;
     }
+}
+
+void trp_router_take_events(trp_link_t *link)
+{
+    trp_monitor_event_t event;
+    while (trp_monitor_next(link->listener, &event)) {
+        router_on_event(link, &event);
+    }
+}
+
+void trp_router_hold(trp_link_t *link, const trp_in_t *in)
+{
+    trp_router_take_events(link); /* That it was accepted may still have to be told. */
+    trp_seats_hold(&link->seats, in->fd, in);
+}
+
+void trp_router_release(trp_link_t *link, const trp_in_t *in)
+{
+    trp_seats_release(&link->seats, in->fd, in, link->now);
+    router_watch_seats(link);
+}
+
+void trp_router_init(trp_link_t *link)
+{
+    trp_seats_init(&link->seats, router_connections_max(link->options.connections_max));
+    trp_timer_init(&link->seats_timer, router_on_timer, NULL);
+    trp_timer_init(&link->reserve_timer, router_on_reserve_timer, NULL);
 }

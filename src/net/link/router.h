@@ -14,14 +14,19 @@
 bool trp_address_is_valid(const char *address);
 bool trp_router_is_loopback(const char *address);
 
-/* Inbound connections to take: as wanted, and never more than descriptors allow. */
-uint32_t trp_router_connections_max(uint32_t wanted);
-
 /* Listens at the address in `listen`; sets the ports there and in `advertise` that were 0. Errors of
  * trp_listener_open. */
 troupe_err_t trp_router_bind(trp_link_t *link);
 
-/* The ROUTER's monitor has told something. */
-void trp_router_on_event(trp_link_t *link, const trp_monitor_event_t *event);
+/* Before all else. */
+void trp_router_init(trp_link_t *link);
+
+/* Takes what the ROUTER's monitor has told. */
+void trp_router_take_events(trp_link_t *link);
+
+/* A connection of a peer belongs to a session from now on, or to that no more: who belongs to none for long is
+ * sent away. */
+void trp_router_hold(trp_link_t *link, const trp_in_t *in);
+void trp_router_release(trp_link_t *link, const trp_in_t *in);
 
 #endif

@@ -9,10 +9,11 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/credit.h"
+#include "net/link/define.h"
 #include "net/link/outbox.h"
 #include "net/link/system_code.h"
 
-/* System messages may go this many times further than users' before they are dropped too. */
+/* System messages may go this many times further than users' before they are dropped too; news further still. */
 #define SEND_SYSTEM_SHARE 4u
 
 static const trp_remote_verdict_t send_taken = {true, TROUPE_DROP_NO_ACTOR, NULL};
@@ -24,20 +25,45 @@ static trp_remote_verdict_t send_refused(troupe_drop_t reason)
 
 /* ---- admission ------------------------------------------------------------------------------- */
 
-/* Whether a body goes, or may go, through the bulk lane: an object's size shows when it is encoded. */
-static inline bool send_is_bulk(const trp_outgoing_t *what)
+static troupe_drop_t send_encode(trp_outbox_t *outbox, trp_body_t *object, trp_body_t **ret_bytes)
+{
+    const trp_type_t *type = trp_types_at(outbox->types, object->type);
+    return type != NULL && type->encode != NULL
+               ? trp_object_encode(&outbox->link->objects, type, object, ret_bytes)
+               : TROUPE_DROP_UNKNOWN_TYPE;
+}
+
+/* Whether a body may go through the bulk lane: an object's size shows when it is encoded. */
+static inline bool send_may_be_bulk(const trp_outgoing_t *what)
 {
     return what->size > TRP_LINK_ORDINARY_SIZE_MAX ||
            (what->shared != NULL && what->shared->is_object);
 }
 
+/* Whether it does. Asked only when that lane is short, for an object is encoded for it. */
+static TRP_NOINLINE bool send_is_bulk(trp_outbox_t *outbox, const trp_outgoing_t *what)
+{
+    if (what->shared == NULL || !what->shared->is_object) {
+        return what->size > TRP_LINK_ORDINARY_SIZE_MAX;
+    }
+    const trp_type_t *type = trp_types_at(outbox->types, what->shared->type);
+    trp_body_t *bytes = NULL;
+    if (type == NULL || type->size_max <= TRP_LINK_ORDINARY_SIZE_MAX ||
+        send_encode(outbox, what->shared, &bytes) != TROUPE_DROP_LEN) {
+        return false;
+    }
+    bool is_bulk = bytes->size > TRP_LINK_ORDINARY_SIZE_MAX;
+    trp_body_unref(bytes);
+    return is_bulk;
+}
+
 /* Whether the peer is short of what the message takes; ret_wait gets which. Large bodies that wait slow
  * only those who send more of them. */
-static inline bool send_is_short(const trp_outbox_t *outbox, trp_peer_t *peer,
-                                 const trp_outgoing_t *what, trp_wait_t *ret_wait)
+static inline bool send_is_short(trp_outbox_t *outbox, trp_peer_t *peer, const trp_outgoing_t *what,
+                                 trp_wait_t *ret_wait)
 {
-    if (TRP_UNLIKELY(send_is_bulk(what)) &&
-        trp_credit_is_short(outbox->link, peer, TRP_WAIT_BULK)) {
+    if (TRP_UNLIKELY(send_may_be_bulk(what)) &&
+        trp_credit_is_short(outbox->link, peer, TRP_WAIT_BULK) && send_is_bulk(outbox, what)) {
         *ret_wait = TRP_WAIT_BULK;
         return true;
     }
@@ -49,7 +75,7 @@ static inline bool send_is_short(const trp_outbox_t *outbox, trp_peer_t *peer,
 static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_wait_t wait)
 {
     trp_peer_t *peer = out->peer;
-    uint32_t index = outbox->d->index;
+    uint32_t index = outbox->index;
     atomic_fetch_or(&peer->parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
     /* Sequentially consistent: pairs with trp_credit_unpark. */
     bool has_room =
@@ -57,27 +83,46 @@ static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_wait_t
     return has_room ? NULL : &out->parking[wait];
 }
 
+/* Whether somebody there waits for it and nobody says it again: that an actor has ended, or that an ask has
+ * failed. */
+static bool send_is_news(const trp_outgoing_t *what)
+{
+    return what->is_system &&
+           (what->type == TRP_SYSTEM_TERMINATED || what->type == TRP_SYSTEM_ASK_FAILED);
+}
+
+/* Bytes that may wait for the peer before such a message is dropped. There is one piece of news for each watch
+ * and each ask that the peer has open, so what it waits for bounds them, and it would need ten million to miss
+ * one. The bound is for a peer that asks on and on and never takes the answers. */
+static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *what)
+{
+    uint64_t max = what->is_system ? SEND_SYSTEM_SHARE * link->queue_max : link->queue_max;
+    return send_is_news(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
+}
+
 /* What to do with a message to a peer that is not simply up with room: false drops it. */
 static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
                                          const trp_outgoing_t *what, trp_remote_verdict_t *verdict)
 {
-    trp_peer_t *peer = out->peer;
-    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
-        *verdict = send_refused((troupe_drop_t)atomic_load(&peer->drop_reason));
-        return false;
+    if (trp_peer_state(out->peer) == TRP_LINK_DEAD) {
+        troupe_drop_t reason = (troupe_drop_t)atomic_load(&out->peer->drop_reason);
+        if (reason != TROUPE_DROP_UNKNOWN_NODE || !trp_outbox_meet_again(outbox, out)) {
+            *verdict = send_refused(reason);
+            return false;
+        }
     }
-    uint64_t max = outbox->link->queue_max;
-    uint64_t outstanding = atomic_load(&peer->outstanding);
-    bool is_bulk_full =
-        send_is_bulk(what) && atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX;
-    if (is_bulk_full || outstanding >= (what->is_system ? SEND_SYSTEM_SHARE * max : max)) {
+    trp_peer_t *peer = out->peer;
+    bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
+                        send_is_bulk(outbox, what);
+    if (is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, what)) {
         atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
         *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
         return false;
     }
     *verdict = send_taken;
     trp_wait_t wait;
-    if (!what->is_system && send_is_short(outbox, peer, what, &wait)) {
+    bool may_park = !what->is_system && outbox->d != NULL; /* Who sends at a door has waited. */
+    if (may_park && send_is_short(outbox, peer, what, &wait)) {
         verdict->parking = send_park(outbox, out, wait);
     }
     return true;
@@ -95,122 +140,13 @@ static inline bool send_admit(trp_outbox_t *outbox, trp_out_t *out, const trp_ou
     return send_admit_slow(outbox, out, what, verdict);
 }
 
-/* ---- definitions ----------------------------------------------------------------------------- */
-
-static inline bool send_knows_type(const trp_out_t *out, uint16_t type)
-{
-    return (out->types[type / 64u % TRP_ARRAY_LEN(out->types)] >> (type % 64u) & 1u) != 0;
-}
-
-/* Writes a definition envelope and returns its size. `head_size` bytes of head, then the name. */
-static size_t send_definition(uint8_t *at, const trp_envelope_t *envelope, const uint8_t *head,
-                              size_t head_size, trp_view_t name)
-{
-    uint8_t *body = trp_wire_put_envelope(at, envelope);
-    memcpy(body, head, head_size);
-    memcpy(body + head_size, name.data, name.size);
-    return trp_wire_envelope_size(0, head_size + name.size);
-}
-
-static TRP_NOINLINE size_t send_define_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at,
-                                            uint16_t id)
-{
-    const trp_type_t *type = trp_types_at(outbox->d->types, id);
-    if (type == NULL || id >= TRP_LINK_TYPES_MAX) {
-        return 0; /* The peer will not know it: counted there. */
-    }
-    out->types[id / 64u] |= UINT64_C(1) << (id % 64u);
-    trp_view_t name = trp_view_from_string(type->name);
-    uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
-    trp_store_le64(head, type->version);
-    trp_envelope_t envelope = {
-        .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size)};
-    return send_definition(at, &envelope, head, sizeof(head), name);
-}
-
-/* The generation that the peer knows under the id; NULL without memory or out of bounds. */
-static uint32_t *send_known_name(trp_out_t *out, uint32_t id)
-{
-    if (id >= TRP_LINK_NAMES_MAX) {
-        return NULL;
-    }
-    uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
-    if (TRP_UNLIKELY(*page == NULL)) {
-        *page = trp_calloc(TRP_OUTBOX_NAME_PAGE, sizeof(**page));
-    }
-    return *page != NULL ? &(*page)[id % TRP_OUTBOX_NAME_PAGE] : NULL;
-}
-
-/* Whether a name can be defined, if it must be. */
-static bool send_can_define(trp_out_t *out, const trp_link_name_t *name)
-{
-    return name->id == 0 || (send_known_name(out, name->id) != NULL &&
-                             name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
-}
-
-/* Defines a name if the peer doesn't know it; it can be. */
-static void send_define_name(trp_out_t *out, uint8_t **at_p, const trp_link_name_t *name)
-{
-    uint32_t *known = name->id != 0 ? send_known_name(out, name->id) : NULL;
-    if (TRP_LIKELY(known == NULL || *known == name->generation)) {
-        return;
-    }
-    *known = name->generation;
-    uint8_t head[TRP_WIRE_NAME_DEFINITION_SIZE];
-    trp_store_le32(head, name->generation);
-    head[4] = name->space;
-    trp_envelope_t envelope = {.kind = TRP_ENVELOPE_NAME,
-                               .target = name->id,
-                               .size = (uint32_t)(sizeof(head) + name->bytes.size)};
-    *at_p += send_definition(*at_p, &envelope, head, sizeof(head), name->bytes);
-}
-
 /* ---- bodies ---------------------------------------------------------------------------------- */
 
-/* The bytes to send: the caller's, a shared body's, or an object's encoding as a new body. */
+/* The bytes to send: the caller's, a shared body's, or an object's encoding. */
 typedef struct send_bytes {
     trp_view_t view;
     trp_body_t *body; /* Reference to what holds them; NULL: the caller does. */
 } send_bytes_t;
-
-/* Encodes an object into a body of its own. */
-static troupe_drop_t send_encode_body(trp_outbox_t *outbox, const trp_type_t *type,
-                                      const trp_body_t *object, size_t size, send_bytes_t *bytes)
-{
-    trp_depot_t *depot = &outbox->link->runtime->depot;
-    bytes->body = trp_body_new(depot, size, false);
-    if (bytes->body == NULL) {
-        return TROUPE_DROP_OVERLOAD;
-    }
-    size_t written = 0;
-    if (type->encode(object->object, bytes->body->data, size, &written) != TROUPE_OK ||
-        written > size) {
-        trp_body_unref(bytes->body);
-        bytes->body = NULL;
-        return TROUPE_DROP_BAD_BODY;
-    }
-    bytes->view = trp_view_make(bytes->body->data, written);
-    return TROUPE_DROP_LEN;
-}
-
-/* Finds how large an object's encoding is. TROUPE_DROP_LEN: it went well. */
-static troupe_drop_t send_encode(trp_outbox_t *outbox, const trp_body_t *object,
-                                 send_bytes_t *bytes)
-{
-    const trp_type_t *type = trp_types_at(outbox->d->types, object->type);
-    if (type == NULL || type->encode == NULL) {
-        return TROUPE_DROP_UNKNOWN_TYPE;
-    }
-    uint8_t probe[256];
-    size_t size = 0;
-    if (type->encode(object->object, probe, sizeof(probe), &size) != TROUPE_OK) {
-        return TROUPE_DROP_BAD_BODY;
-    }
-    if (size > type->size_max || size > TROUPE_BULK_SIZE_MAX) {
-        return TROUPE_DROP_OVERSIZE;
-    }
-    return send_encode_body(outbox, type, object, size, bytes);
-}
 
 static troupe_drop_t send_gather(trp_outbox_t *outbox, const trp_outgoing_t *what,
                                  send_bytes_t *bytes)
@@ -218,10 +154,14 @@ static troupe_drop_t send_gather(trp_outbox_t *outbox, const trp_outgoing_t *wha
     *bytes = (send_bytes_t){trp_view_make(what->data, what->size), NULL};
     if (what->shared != NULL) {
         if (what->shared->is_object) {
-            return send_encode(outbox, what->shared, bytes);
+            troupe_drop_t reason = send_encode(outbox, what->shared, &bytes->body);
+            if (reason != TROUPE_DROP_LEN) {
+                return reason;
+            }
+        } else {
+            bytes->body = trp_body_ref(what->shared);
         }
-        bytes->body = trp_body_ref(what->shared);
-        bytes->view = trp_view_make(trp_body_bytes(what->shared), what->shared->size);
+        bytes->view = trp_view_make(trp_body_bytes(bytes->body), bytes->body->size);
     }
     return bytes->view.size > TROUPE_BULK_SIZE_MAX ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_LEN;
 }
@@ -293,7 +233,7 @@ static void send_set_sender(const trp_outbox_t *outbox, trp_envelope_t *envelope
                             troupe_ref_t sender)
 {
     envelope->sender = sender.id;
-    if (sender.node != outbox->d->uid && sender.node != 0) {
+    if (sender.node != outbox->uid && sender.node != 0) {
         envelope->flags |= TRP_ENVELOPE_FOREIGN;
         envelope->sender_node = sender.node;
     }
@@ -305,11 +245,11 @@ static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publ
 {
     uint8_t *at = out->frame->data + out->frame->size;
     if (publish != NULL) {
-        send_define_name(out, &at, &publish->topic);
-        send_define_name(out, &at, &publish->group);
+        at += trp_define_name(out, at, &publish->topic);
+        at += trp_define_name(out, at, &publish->group);
     }
-    if (envelope->kind != TRP_ENVELOPE_SYSTEM && !send_knows_type(out, envelope->type)) {
-        at += send_define_type(outbox, out, at, envelope->type);
+    if (envelope->kind != TRP_ENVELOPE_SYSTEM) {
+        at += trp_define_type(outbox, out, at, envelope->type);
     }
     send_finish(outbox, out, at, envelope, body);
 }
@@ -323,8 +263,8 @@ static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
     if (trp_outbox_open(outbox, out) == NULL) {
         return TROUPE_DROP_NO_MEMORY;
     }
-    if (publish != NULL &&
-        (!send_can_define(out, &publish->topic) || !send_can_define(out, &publish->group))) {
+    if (publish != NULL && (!trp_define_can_name(out, &publish->topic) ||
+                            !trp_define_can_name(out, &publish->group))) {
         return TROUPE_DROP_OVERSIZE;
     }
     send_bytes_t bytes;
@@ -388,24 +328,16 @@ static inline bool send_is_plain(const trp_outbox_t *outbox, const trp_out_t *ou
                                  const trp_outgoing_t *what)
 {
     return what->shared == NULL && !what->is_system && what->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
-           out->frame != NULL && what->sender.node == outbox->d->uid &&
-           send_knows_type(out, what->type);
+           out->frame != NULL && what->sender.node == outbox->uid &&
+           trp_define_knows_type(out, what->type);
 }
 
-trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *what)
+trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what)
 {
-    (void)context;
-    trp_outbox_t *outbox = trp_outbox_of(d);
-    if (TRP_UNLIKELY(outbox == NULL)) {
-        return send_refused(TROUPE_DROP_NODE_UNREACHABLE);
-    }
-    trp_out_t *out = outbox->last;
-    if (TRP_UNLIKELY(out == NULL || out->uid != what->to.node)) {
-        troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
-        out = trp_outbox_find_slow(outbox, what->to.node, &reason);
-        if (out == NULL) {
-            return send_refused(reason);
-        }
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = trp_outbox_find(outbox, what->to.node, &reason);
+    if (TRP_UNLIKELY(out == NULL)) {
+        return send_refused(reason);
     }
     trp_remote_verdict_t verdict;
     if (!send_admit(outbox, out, what, &verdict)) {
@@ -420,8 +352,38 @@ trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const t
         trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, what->size), false);
         return verdict;
     }
-    troupe_drop_t reason = send_slow(outbox, out, what);
+    reason = send_slow(outbox, out, what);
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *what)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    (void)context;
+    return TRP_LIKELY(outbox != NULL) ? trp_outbox_put(outbox, what)
+                                      : send_refused(TROUPE_DROP_NODE_UNREACHABLE);
+}
+
+bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    if (out == NULL || trp_peer_state(out->peer) == TRP_LINK_DEAD) {
+        return false; /* It is refused. */
+    }
+    return trp_peer_state(out->peer) != TRP_LINK_UP ||
+           trp_credit_is_short(outbox->link, out->peer, TRP_WAIT_FRAMES);
+}
+
+bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    return out != NULL && atomic_load(&out->peer->counts_copies);
 }
 
 /* ---- publishes ------------------------------------------------------------------------------- */
@@ -429,12 +391,7 @@ trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const t
 /* Whether the peer knows a name already. */
 static inline bool send_knows_name(const trp_out_t *out, const trp_link_name_t *name)
 {
-    if (name->id == 0) {
-        return true;
-    }
-    const uint32_t *page =
-        name->id < TRP_LINK_NAMES_MAX ? out->names[name->id / TRP_OUTBOX_NAME_PAGE] : NULL;
-    return page != NULL && page[name->id % TRP_OUTBOX_NAME_PAGE] == name->generation;
+    return name->id == 0 || trp_define_knows_name(out, name->id, name->generation);
 }
 
 /* A publish of few bytes of which nothing has to be defined. */
@@ -449,7 +406,7 @@ static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_pu
     return out->frame != NULL && ret_bytes->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
            (body->shared == NULL || !body->shared->is_object) &&
            send_knows_name(out, &publish->topic) && send_knows_name(out, &publish->group) &&
-           send_knows_type(out, body->type);
+           trp_define_knows_type(out, body->type);
 }
 
 trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uint64_t uid,
@@ -461,13 +418,10 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
     if (outbox == NULL) {
         return send_refused(TROUPE_DROP_NODE_UNREACHABLE);
     }
-    trp_out_t *out = outbox->last;
-    if (out == NULL || out->uid != uid) {
-        troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
-        out = trp_outbox_find_slow(outbox, uid, &reason);
-        if (out == NULL) {
-            return send_refused(reason);
-        }
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = trp_outbox_find(outbox, uid, &reason);
+    if (out == NULL) {
+        return send_refused(reason);
     }
     trp_remote_verdict_t verdict;
     if (!send_admit(outbox, out, &publish->body, &verdict)) {
@@ -487,6 +441,27 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
         send_finish(outbox, out, out->frame->data + out->frame->size, &envelope, bytes);
         return verdict;
     }
-    troupe_drop_t reason = send_any(outbox, out, &publish->body, publish, &envelope);
+    reason = send_any(outbox, out, &publish->body, publish, &envelope);
     return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_brief_t *brief)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    if (TRP_UNLIKELY(out == NULL || out->frame == NULL ||
+                     !trp_define_knows_name(out, brief->topic, brief->generation) ||
+                     !trp_define_knows_type(out, brief->type) ||
+                     brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
+                     trp_peer_state(out->peer) != TRP_LINK_UP ||
+                     trp_credit_is_short(outbox->link, out->peer, TRP_WAIT_FRAMES))) {
+        return false;
+    }
+    uint8_t *at = out->frame->data + out->frame->size;
+    trp_wire_put_fixed(at, brief->size, trp_wire_kind_word(TRP_ENVELOPE_TOPIC, 0, brief->type),
+                       brief->topic, brief->sender);
+    send_copy(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(brief->data, brief->size));
+    trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, brief->size), false);
+    return true;
 }

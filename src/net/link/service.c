@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "net/link/credit.h"
 #include "net/link/receive.h"
 #include "net/link/socket.h"
 
@@ -17,8 +18,9 @@ static troupe_err_t service_admit(trp_peer_t *peer, size_t size)
     if (trp_peer_state(peer) != TRP_LINK_UP) {
         return TROUPE_EUNREACHABLE;
     }
+    /* In this order, or more might be seen than was sent. Acquire: pairs with the releases in credit.c. */
+    uint64_t seen = atomic_load_explicit(&peer->service_seen, memory_order_acquire);
     uint64_t sent = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
-    uint64_t seen = atomic_load_explicit(&peer->service_seen, memory_order_relaxed);
     return sent - seen + size <= TRP_LINK_CONTROL_QUEUE_MAX ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -78,51 +80,94 @@ void trp_service_send(trp_link_t *link, trp_service_out_t *out)
 typedef struct service_task {
     trp_link_service_fn fn;
     void *context;
-    uint64_t uid;
+    trp_peer_t *peer; /* Reference. */
     size_t size;
     uint8_t data[];
 } service_task_t;
+
+/* What a message counts for while it waits: with the cell that brings it to the dispatcher. */
+static size_t service_cost(const service_task_t *task)
+{
+    return sizeof(*task) + TRP_CACHE_LINE + task->size;
+}
+
+static void service_free(service_task_t *task)
+{
+    trp_credit_let_go(task->peer, service_cost(task));
+    trp_peer_unref(&task->peer);
+    trp_free(task);
+}
 
 static void service_run(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)size;
     service_task_t *task = NULL;
     memcpy(&task, payload, sizeof(task));
-    task->fn(task->context, d, task->uid, trp_view_make(task->data, task->size));
-    trp_free(task);
+    task->fn(task->context, d, task->peer->uid, trp_view_make(task->data, task->size));
+    service_free(task);
 }
 
-static void service_post(trp_link_t *link, const trp_service_t *service, uint64_t uid,
-                         trp_view_t data)
+static void service_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    (void)size;
+    service_task_t *task = NULL;
+    memcpy(&task, payload, sizeof(task));
+    service_free(task);
+}
+
+/* A copy for the service's dispatcher; NULL without memory. */
+static service_task_t *service_copy(const trp_service_t *service, trp_peer_t *peer, trp_view_t data)
 {
     service_task_t *task = trp_alloc(sizeof(*task) + data.size);
     if (task == NULL) {
-        return; /* As if the connection had lost it: services repair that. */
+        return NULL;
     }
     task->fn = service->fn;
     task->context = service->context;
-    task->uid = uid;
+    task->peer = trp_peer_ref(peer);
     task->size = data.size;
     if (data.size > 0) {
         memcpy(task->data, data.data, data.size);
     }
-    if (trp_endpoint_post(&link->endpoint, service->dispatcher_index, service_run, &task,
-                          sizeof(task)) != TROUPE_OK) {
-        trp_free(task);
-    }
+    trp_credit_hold(peer, service_cost(task));
+    return task;
 }
 
-void trp_service_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service, trp_view_t data)
+static troupe_err_t service_post(trp_link_t *link, const trp_service_t *service, trp_peer_t *peer,
+                                 trp_view_t data)
+{
+    if (!trp_credit_may_hold(peer)) {
+        return TROUPE_EFULL;
+    }
+    service_task_t *copy = service_copy(service, peer, data);
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const trp_task_t task = {service_run, service_abandon, &copy, sizeof(copy)};
+    trp_message_t *message = trp_task_make(&link->endpoint.pool, &task);
+    if (message == NULL) {
+        service_free(copy);
+        return TROUPE_ENOMEM;
+    }
+    message->target = trp_id_make(service->dispatcher_index, TRP_SLOT_DISPATCHER, 0);
+    (void)trp_endpoint_put(&link->endpoint, service->dispatcher_index, message);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_service_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service,
+                                  trp_view_t data)
 {
     if (service >= TRP_LINK_SERVICES_MAX || link->services[service].fn == NULL) {
+        trp_counter_add(&peer->unknown_frames, 1);
         TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG,
                         "link.service.unknown", "service=%llu", (unsigned long long)service);
-        return;
+        return TROUPE_OK;
     }
     const trp_service_t *handler = &link->services[service];
     if (handler->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_endpoint) {
         handler->fn(handler->context, NULL, peer->uid, data);
-    } else {
-        service_post(link, handler, peer->uid, data);
+        return TROUPE_OK;
     }
+    return service_post(link, handler, peer, data);
 }

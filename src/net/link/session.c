@@ -16,6 +16,7 @@
 #include "net/link/events.h"
 #include "net/link/handshake.h"
 #include "net/link/ins.h"
+#include "net/link/outbox.h"
 #include "net/link/pump.h"
 #include "net/link/socket.h"
 
@@ -34,6 +35,7 @@ void trp_session_prepare(trp_link_t *link, trp_peer_t *peer)
     } while (peer->tables == 0);
     trp_types_t *types = link->runtime != NULL ? &link->runtime->types : NULL;
     trp_numbers_init(&peer->numbers, peer->uid, types, &link->topics);
+    peer->numbers.log = link->log;
     trp_dial_init(link, &peer->dial, "", peer->uid);
     trp_credit_prepare(peer);
     trp_list_link_init(&peer->pump);
@@ -76,7 +78,25 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
     trp_bulk_lane_clear(link, peer);
 }
 
-/* The peer does not know what was defined for it: all that was encoded so far can't be read. */
+/* Gives all dispatchers a task about the peer: it comes to them after all that they gave to the link before.
+ * False: there are none, or they end. */
+static bool session_post(trp_link_t *link, const trp_peer_t *peer, const trp_task_t *task)
+{
+    if (!link->has_endpoint || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
+        return false;
+    }
+    uint64_t all[TRP_LINK_MASK_WORDS] = {0};
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
+        all[i / 64u] |= UINT64_C(1) << (i % 64u);
+    }
+    if (trp_owed_post(&link->owed, all, task) != TROUPE_OK) {
+        TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_ERROR, "link.watchers.lost", "uid=%016llx",
+                (unsigned long long)peer->uid);
+    }
+    return true;
+}
+
+/* The peer does not know what was defined for it, or can't: all that was encoded so far can't be read. */
 static void session_reset(trp_link_t *link, trp_peer_t *peer, const trp_hello_pair_t *theirs)
 {
     session_clear(link, peer, TROUPE_DROP_LINK_LOST);
@@ -85,6 +105,8 @@ static void session_reset(trp_link_t *link, trp_peer_t *peer, const trp_hello_pa
     peer->control.next_sequence = theirs->next_control;
     peer->control.acked = theirs->next_control;
     atomic_fetch_add(&peer->epoch, 1);
+    const trp_task_t task = {trp_outbox_on_reset, NULL, &peer->uid, sizeof(peer->uid)};
+    (void)session_post(link, peer, &task);
 }
 
 /* Goes on where the peer says it is. */
@@ -92,14 +114,16 @@ static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_p
 {
     bool is_known = peer->tables_theirs == 0 || peer->tables_theirs == theirs->tables;
     peer->tables_theirs = theirs->tables;
-    uint64_t before = peer->ordinary.waiting_size;
-    if (!is_known ||
+    if (!is_known) {
+        trp_bulk_lane_renew(link, peer); /* With this node it forgot what it was sending. */
+    }
+    /* An older node ends the session at a definition that was written before its HELLO came. */
+    bool is_readable =
+        !atomic_load(&peer->is_terse) || !atomic_exchange(&peer->was_described, false);
+    if (!is_known || !is_readable ||
         trp_credit_take(link, peer, theirs->next_ordinary, theirs->next_control) != TROUPE_OK) {
         session_reset(link, peer, theirs);
-        return;
     }
-    /* Nobody will give credit for what the old session had brought over. */
-    atomic_fetch_sub(&peer->outstanding, before - peer->ordinary.waiting_size);
 }
 
 static void session_stand(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session)
@@ -143,7 +167,9 @@ typedef struct session_rivals {
 static void session_is_rival(trp_peer_t *peer, void *context)
 {
     session_rivals_t *rivals = context;
+    /* A stranger may name any address. */
     if (peer != rivals->peer && rivals->rival == NULL && peer->tables != 0 &&
+        !trp_list_is_linked(&peer->stranger) &&
         strcmp(rivals->peer->dial.address, peer->dial.address) == 0) {
         rivals->rival = trp_peer_ref(peer);
     }
@@ -208,20 +234,19 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     trp_dial_later(link, &peer->dial);
 }
 
-/* What was accepted for the peer may have been the watch of one of its actors, or an ask: this comes to
- * the dispatchers after all that they gave to the link while the peer was not dead. */
+/* What was accepted for the peer may have been the watch of one of its actors, or an ask. */
 static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
 {
-    if (link->has_endpoint && !atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
-        trp_endpoint_node_down(&link->endpoint, peer->uid, TROUPE_EUNREACHABLE);
+    const trp_node_down_t down = {peer->uid, TROUPE_EUNREACHABLE};
+    const trp_task_t task = {trp_node_down_task, NULL, &down, sizeof(down)};
+    if (session_post(link, peer, &task)) {
+        trp_runtime_tell_callers(link->runtime, peer->uid, TROUPE_EUNREACHABLE);
     }
 }
 
-void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+/* Ends all that there is between the peer and this node. */
+static void session_part(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
 {
-    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
-        return;
-    }
     trp_session_prepare(link, peer);
     if (peer->session.is_up) {
         /* The end of this node says nothing about the peer. */
@@ -238,11 +263,37 @@ void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
     trp_in_drop_peer(link, peer);
     trp_conn_close_peer(link, peer);
     trp_credit_bury(link, peer);
+}
+
+void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+{
+    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
+        return;
+    }
+    session_part(link, peer, reason);
     (void)trp_peer_ref(peer); /* The caller's pointer stays good until the end of this. */
     trp_peers_bury(&link->registry, peer);
     trp_dials_release(link, peer);
     session_tell_watchers(link, peer);
     trp_peer_unref(&peer);
+}
+
+bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer)
+{
+    (void)trp_peer_ref(peer);
+    bool is_dropped = trp_peers_drop(&link->registry, peer);
+    if (is_dropped) {
+        session_part(link, peer, TROUPE_DROP_UNKNOWN_NODE);
+        trp_dials_release(link, peer);
+    }
+    /* Nobody knows a stranger. */
+    if (is_dropped && atomic_load_explicit(&peer->sessions, memory_order_relaxed) > 0) {
+        trp_events_peer(link, TRP_LINK_EVENT_GONE, peer, TROUPE_EUNREACHABLE,
+                        "it can't be reached, and is no member");
+        session_tell_watchers(link, peer);
+    }
+    trp_peer_unref(&peer);
+    return is_dropped;
 }
 
 /* ---- a pair is proved ------------------------------------------------------------------------ */
@@ -263,7 +314,8 @@ void trp_session_prove(trp_link_t *link, trp_conn_t *conn, trp_in_t *in,
         .heard_ns = link->now,
         .credit_ns = {link->now, link->now},
     };
-    in->session = session.id;
+    trp_in_join(link, in, session.id);
+    in->is_proved = true;
     const trp_session_t *present = &peer->session;
     if (present->is_up &&
         !trp_session_is_better(session.generation, session.id, present->generation, present->id)) {
@@ -279,6 +331,7 @@ void trp_session_prove(trp_link_t *link, trp_conn_t *conn, trp_in_t *in,
         session_close(link, peer);
     }
     (void)trp_text_copy(peer->user_id, sizeof(peer->user_id), in->user_id);
+    trp_peers_admit(&link->registry, peer);
     session_replace(link, peer);
     session_begin(link, peer, &session, theirs);
     trp_peer_unref(&peer);

@@ -31,4 +31,7 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
  * acknowledged is lost. */
 void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason);
 
+/* Forgets a peer that no room above has asked for; it may come again, as if it were new. False: one has. */
+bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer);
+
 #endif

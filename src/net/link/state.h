@@ -3,7 +3,8 @@
 
 /* The inside of a link: what the files of this room share. Private to the room.
  *
- * Thread rule: the link thread, unless a field or function says otherwise. */
+ * Thread rule: the link thread, unless a field or function says otherwise; while it waits, who has its
+ * turn (turn.h). */
 
 #ifndef TROUPE_LINK_STATE_H
 #define TROUPE_LINK_STATE_H
@@ -16,19 +17,33 @@
 #include "actor/runtime.h"
 #include "base/log.h"
 #include "base/random.h"
+#include "base/room.h"
 #include "base/wheel.h"
 #include "net/link/frame.h"
 #include "net/link/handover.h"
 #include "net/link/hello.h"
 #include "net/link/link.h"
 #include "net/link/listener.h"
+#include "net/link/owed.h"
 #include "net/link/parts.h"
-#include "net/link/peer.h"
+#include "net/link/peers.h"
+#include "net/link/seats.h"
+#include "net/link/timed.h"
+#include "net/link/turn.h"
 
 #define TRP_LINK_LISTENERS_MAX 8u
-#define TRP_LINK_POLL_MAX 64 /* Descriptors looked at in one go. */
+#define TRP_LINK_SPARE_EVENTS 32u /* Kept for when there is no memory. */
+#define TRP_LINK_POLL_MAX 64      /* Descriptors looked at in one go. */
 
 /* ---- the link -------------------------------------------------------------------------------- */
+
+/* Outboxes that plain threads share (door.h), when some room has opened them. */
+typedef struct trp_door_port {
+    struct trp_doors *doors; /* NULL: there are none. */
+    /* An item of theirs has come. The link thread. */
+    void (*take)(trp_item_t *item);
+    uint64_t (*count_made)(const struct trp_doors *doors); /* Any thread. */
+} trp_door_port_t;
 
 typedef struct trp_service {
     trp_link_service_fn fn;
@@ -40,6 +55,7 @@ typedef struct trp_listener {
     trp_link_event_fn fn;
     void *context;
     uint32_t dispatcher_index;
+    uint64_t missed; /* Events that were not told, since the last one. */
 } trp_listener_t;
 
 typedef struct trp_key_entry {
@@ -67,25 +83,34 @@ struct trp_link {
     uint64_t park_mark; /* Outstanding bytes that park, and at which they go on. */
     uint64_t park_low;
     uint64_t stall_ns;
+    uint64_t silent_ns;
+    uint64_t stranger_ns;
     trp_service_t services[TRP_LINK_SERVICES_MAX];
     trp_listener_t listeners[TRP_LINK_LISTENERS_MAX];
     uint32_t listeners_len;
     trp_link_section_t sections[TRP_LINK_SECTIONS_MAX];
     uint32_t sections_len;
     trp_link_topic_hooks_t topics;
+    trp_timed_t timed;
     /* ---- any thread ---- */
     trp_handover_t handover;
     trp_frame_pool_t frames;
     trp_peers_t registry;
+    trp_door_port_t doors;
+    trp_room_t room; /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t held_size;      /* Mail held back behind bulk bodies, all dispatchers. */
     _Atomic uint64_t handed_over[2]; /* User and system; the link thread writes. */
     _Atomic uint64_t dropped[2][TROUPE_DROP_LEN];
+    _Atomic uint64_t received[2]; /* For callers, and of these what somebody waited for. */
+    _Atomic uint64_t taken[2];
+    trp_objects_t objects;
     pthread_mutex_t wait_mutex; /* For callers that wait for a command. */
     pthread_cond_t wait_cond;
     pthread_t thread;
     bool has_thread;
+    trp_turn_t turn; /* Who has it may touch what follows (turn.h). */
     /* ---- the link thread's own ---- */
     trp_waker_t own_waker; /* Without a runtime. */
     trp_endpoint_t endpoint;
@@ -101,6 +126,8 @@ struct trp_link {
     uint64_t monitor_next; /* For monitors' names. */
     uint64_t now;
     trp_wheel_t wheel;
+    trp_owed_t owed; /* To dispatchers. */
+    trp_event_task_t spare_events[TRP_LINK_SPARE_EVENTS];
     trp_random_t random;
     trp_list_t conns;
     trp_list_t graveyard; /* Closed, to be freed at the end of the round. */
@@ -112,10 +139,13 @@ struct trp_link {
     trp_received_t *received_free;
     uint32_t received_out; /* With dispatchers. */
     trp_bulk_budget_t budget;
-    uint32_t connections; /* Inbound TCP connections. */
-    uint32_t connections_max;
-    int last_accepted; /* Descriptor of the last of them, which may be closed since. */
+    trp_seats_t seats; /* Inbound TCP connections. */
+    trp_timer_t seats_timer, reserve_timer;
     trp_log_limit_t log_limit;
+    uint64_t refusals_since_ns; /* Of strangers, in the present second. */
+    uint32_t refusals;
+    uint32_t strangers_max;
+    trp_timer_t strangers_timer;
     trp_buf_t scratch; /* For handshakes. */
 };
 

@@ -5,11 +5,16 @@
 
 #include "net/link/stream.h"
 
+#include <string.h>
+
 #include "base/assert.h"
+
+/* The largest frame that is copied behind another one: larger ones are worth their pages. */
+#define STREAM_JOIN_SIZE_MAX 4096u
 
 void trp_stream_init(trp_stream_t *stream)
 {
-    *stream = (trp_stream_t){NULL, NULL, NULL, 0, 0, 0, 0, 0};
+    *stream = (trp_stream_t){NULL, NULL, NULL, 0, 0, 0, 0, 0, 0};
 }
 
 void trp_stream_push(trp_stream_t *stream, trp_frame_t *frame)
@@ -28,6 +33,25 @@ void trp_stream_push(trp_stream_t *stream, trp_frame_t *frame)
     stream->waiting_size += frame->size;
     stream->user_len += frame->user_len;
     stream->system_len += frame->system_len;
+}
+
+bool trp_stream_join(trp_stream_t *stream, trp_frame_t *frame)
+{
+    trp_frame_t *last = stream->last;
+    const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
+    if (stream->unsent == NULL || last->has_sequence || last->epoch != frame->epoch ||
+        size > STREAM_JOIN_SIZE_MAX || last->size + size > TRP_LINK_BATCH_SIZE) {
+        return false;
+    }
+    memcpy(last->data + last->size, frame->data + TRP_WIRE_FRAME_SIZE, size);
+    last->size += size;
+    last->user_len += frame->user_len;
+    last->system_len += frame->system_len;
+    stream->waiting_size += size;
+    stream->user_len += frame->user_len;
+    stream->system_len += frame->system_len;
+    trp_frame_unref(frame);
+    return true;
 }
 
 trp_frame_t *trp_stream_next(trp_stream_t *stream)
@@ -51,6 +75,7 @@ trp_frame_t *trp_stream_next(trp_stream_t *stream)
     stream->unsent = frame->next;
     TRP_ASSERT(stream->waiting_size >= frame->size);
     stream->waiting_size -= frame->size;
+    stream->sent_size += frame->size;
     return frame;
 }
 
@@ -61,6 +86,8 @@ static void stream_drop_first(trp_stream_t *stream, trp_stream_tally_t *tally)
     if (stream->unsent == frame) {
         stream->unsent = frame->next;
         stream->waiting_size -= frame->size;
+    } else {
+        stream->sent_size -= frame->size;
     }
     stream->first = frame->next;
     if (stream->first == NULL) {
@@ -94,11 +121,9 @@ troupe_err_t trp_stream_ack(trp_stream_t *stream, uint64_t taken, trp_stream_tal
 
 uint64_t trp_stream_rewind(trp_stream_t *stream)
 {
-    uint64_t size = 0;
-    for (trp_frame_t *frame = stream->first; frame != stream->unsent; frame = frame->next) {
-        size += frame->size;
-    }
+    uint64_t size = stream->sent_size;
     stream->unsent = stream->first;
+    stream->sent_size = 0;
     stream->waiting_size += size;
     return size;
 }
@@ -109,7 +134,7 @@ void trp_stream_clear(trp_stream_t *stream, trp_stream_tally_t *sent, trp_stream
         /* A number means that the frame was sent once, on this session or another. */
         stream_drop_first(stream, stream->first->has_sequence ? sent : unsent);
     }
-    TRP_ASSERT(stream->waiting_size == 0);
+    TRP_ASSERT(stream->waiting_size == 0 && stream->sent_size == 0);
     TRP_ASSERT(stream->user_len == 0 && stream->system_len == 0);
     stream->acked = stream->next_sequence;
 }

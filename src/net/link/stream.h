@@ -27,6 +27,7 @@ typedef struct trp_stream {
     trp_frame_t *unsent;    /* The first that was not sent on this session; NULL: all were. */
     uint64_t next_sequence; /* For the next frame that gets a number. */
     uint64_t acked;         /* The peer has taken all envelopes below it. */
+    uint64_t sent_size;     /* Bytes before `unsent`: under way on this session. */
     uint64_t waiting_size;  /* Bytes from `unsent` on. */
     uint64_t user_len;      /* Envelopes in it, by kind. */
     uint64_t system_len;
@@ -43,6 +44,11 @@ void trp_stream_init(trp_stream_t *stream);
 
 /* Takes over the caller's reference. */
 void trp_stream_push(trp_stream_t *stream, trp_frame_t *frame);
+
+/* Adds the envelopes of a small frame to the last one, if that waits and was never sent, and takes over the
+ * caller's reference. A frame takes pages of memory however little is in it, so what comes bit by bit for a peer
+ * that takes nothing would take a hundred times its size. False: it has to be pushed. */
+bool trp_stream_join(trp_stream_t *stream, trp_frame_t *frame);
 
 /* The next frame to send, numbered; it stays in the stream. NULL when nothing waits. */
 trp_frame_t *trp_stream_next(trp_stream_t *stream);

@@ -5,11 +5,39 @@
 
 #include "net/link/tally.h"
 
+void trp_seen_init(trp_seen_t *seen, uint32_t publishes)
+{
+    seen->len = publishes < TRP_SEEN_LEN_MAX ? publishes : TRP_SEEN_LEN_MAX;
+    for (uint32_t i = 0; i * 64u < seen->len; i++) {
+        atomic_store_explicit(&seen->words[i], 0, memory_order_relaxed);
+    }
+}
+
+bool trp_seen_has(const trp_seen_t *seen, uint32_t at)
+{
+    uint64_t word = atomic_load_explicit(&seen->words[at / 64u], memory_order_relaxed);
+    return (word >> (at % 64u) & 1u) != 0;
+}
+
+bool trp_seen_has_all(const trp_seen_t *seen)
+{
+    uint32_t at = 0;
+    for (; at + 64u <= seen->len; at += 64u) {
+        if (atomic_load_explicit(&seen->words[at / 64u], memory_order_relaxed) != UINT64_MAX) {
+            return false;
+        }
+    }
+    while (at < seen->len && trp_seen_has(seen, at)) {
+        at++;
+    }
+    return at >= seen->len;
+}
+
 static void tally_tell(trp_tally_t *tally, uint32_t word)
 {
     if (tally->bits != 0) {
         /* Relaxed: read by whoever is last with the frame, after the acquire in trp_received_done. */
-        atomic_fetch_or_explicit(&tally->received->seen[word], tally->bits, memory_order_relaxed);
+        atomic_fetch_or_explicit(&tally->seen->words[word], tally->bits, memory_order_relaxed);
         tally->bits = 0;
     }
 }
@@ -17,7 +45,7 @@ static void tally_tell(trp_tally_t *tally, uint32_t word)
 void trp_tally_add(trp_tally_t *tally, bool is_seen)
 {
     uint32_t at = tally->len++;
-    if (at < TRP_RECEIVED_TOPICS_MAX) {
+    if (at < TRP_SEEN_LEN_MAX) {
         tally->bits |= (uint64_t)is_seen << (at % 64u);
         if (at % 64u == 63u) {
             tally_tell(tally, at / 64u);
@@ -27,27 +55,7 @@ void trp_tally_add(trp_tally_t *tally, bool is_seen)
 
 void trp_tally_end(trp_tally_t *tally)
 {
-    if (tally->len % 64u != 0 && tally->len < TRP_RECEIVED_TOPICS_MAX) {
+    if (tally->len % 64u != 0 && tally->len < TRP_SEEN_LEN_MAX) {
         tally_tell(tally, tally->len / 64u);
     }
-}
-
-bool trp_tally_is_seen(const trp_received_t *received, uint32_t at)
-{
-    uint64_t word = atomic_load_explicit(&received->seen[at / 64u], memory_order_relaxed);
-    return (word >> (at % 64u) & 1u) != 0;
-}
-
-bool trp_tally_all_seen(const trp_received_t *received)
-{
-    uint32_t at = 0;
-    for (; at + 64u <= received->topics; at += 64u) {
-        if (atomic_load_explicit(&received->seen[at / 64u], memory_order_relaxed) != UINT64_MAX) {
-            return false;
-        }
-    }
-    while (at < received->topics && trp_tally_is_seen(received, at)) {
-        at++;
-    }
-    return at >= received->topics;
 }

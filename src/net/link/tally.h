@@ -5,16 +5,33 @@
  * had subscribers when it came; each of them may find that its own have left since, and none can know of
  * the others. So each notes what it has accounted for, and who is last with the frame counts the rest.
  *
- * Thread rule: a tally belongs to one dispatcher; the frame's bits are shared. */
+ * Thread rule: a tally belongs to one dispatcher; what has been seen is shared. */
 
 #ifndef TROUPE_LINK_TALLY_H
 #define TROUPE_LINK_TALLY_H
 
-#include "net/link/parts.h"
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#define TRP_SEEN_LEN_MAX 8192u /* Publishes of a frame that are told apart. */
+
+/* A bit for each publish that some dispatcher has accounted for. */
+typedef struct trp_seen {
+    uint32_t len; /* Publishes, of those that are told apart. */
+    _Atomic uint64_t words[TRP_SEEN_LEN_MAX / 64u];
+} trp_seen_t;
+
+/* Before the frame is given to dispatchers. */
+void trp_seen_init(trp_seen_t *seen, uint32_t publishes);
+
+/* For whoever is last with the frame. */
+bool trp_seen_has(const trp_seen_t *seen, uint32_t at);
+bool trp_seen_has_all(const trp_seen_t *seen);
 
 /* One dispatcher's way through a frame: its bits are given to the frame a word at a time. */
 typedef struct trp_tally {
-    trp_received_t *received;
+    trp_seen_t *seen;
     uint32_t len; /* Publishes come by so far: the same number on all dispatchers. */
     uint64_t bits;
 } trp_tally_t;
@@ -22,9 +39,5 @@ typedef struct trp_tally {
 void trp_tally_add(trp_tally_t *tally, bool is_seen);
 /* At the end of the frame. */
 void trp_tally_end(trp_tally_t *tally);
-
-/* For whoever is last with the frame. */
-bool trp_tally_is_seen(const trp_received_t *received, uint32_t at);
-bool trp_tally_all_seen(const trp_received_t *received);
 
 #endif

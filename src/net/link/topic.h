@@ -50,6 +50,20 @@ typedef struct trp_link_publish {
 trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uint64_t uid,
                                       const trp_link_publish_t *publish);
 
+/* A plain publish of few bytes by an actor of this node, to a topic that the peer has heard of. */
+typedef struct trp_link_brief {
+    uint32_t topic; /* As in trp_link_name_t. */
+    uint32_t generation;
+    uint64_t sender;
+    const void *data;
+    uint32_t size;
+    uint16_t type;
+} trp_link_brief_t;
+
+/* The quick way of trp_link_publish. False: it has done nothing, as the publish isn't that simple, or the
+ * peer not simply there with room. On d's thread. */
+bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_brief_t *brief);
+
 /* A publish that has come. Borrowed for the call. */
 typedef struct trp_link_topic_in {
     uint64_t uid;   /* The node it came from. */
@@ -89,6 +103,10 @@ typedef struct trp_link_topic_hooks {
     bool (*deliver)(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in);
     /* No dispatcher that got it has accounted for it: counts a drop. On d's thread. May be NULL. */
     void (*unwanted)(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in);
+    /* The only subscriber that a topic has on this dispatcher, if plain publishes go straight into its
+     * mailbox: then the link puts them there, and counts them. 0: `deliver` sees to it. On d's thread. May
+     * be NULL. */
+    uint64_t (*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
 } trp_link_topic_hooks_t;
 
 /* Before start. */

@@ -5,10 +5,15 @@
 
 #include "net/link/walk.h"
 
+#include <string.h>
+
 #include <troupe/events.h>
 
-#include "actor/message.h"
 #include "base/attr.h"
+#include "base/clock.h"
+
+#define TRP_WALK_SENDER_OFFSET 16u /* In an envelope. */
+#define TRP_WALK_TIME_OFFSET 8u    /* Of a timed type's time in the body. */
 
 /* Writes over an envelope that can't be delivered; the first dispatcher counts it for that reason. The
  * flags stay, as its size depends on them. */
@@ -23,6 +28,52 @@ static void walk_set(uint64_t mask[TRP_LINK_MASK_WORDS], uint32_t index)
     mask[index / 64u] |= UINT64_C(1) << (index % 64u);
 }
 
+/* What was left when it was sent is left now: the end of that time is noted. Unknown types come here, too, where there
+ * is no timed one. */
+static TRP_NOINLINE void walk_note_time(const trp_walk_t *walk, uint8_t *at)
+{
+    uint8_t *body = at + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(at[5]);
+    if (walk->timed_type == 0 || trp_load_le32(at) < TRP_WALK_TIME_OFFSET + sizeof(uint64_t) ||
+        (at[5] & TRP_ENVELOPE_STANDIN) != 0) {
+        return;
+    }
+    uint64_t left = trp_load_le64(body + TRP_WALK_TIME_OFFSET);
+    uint64_t end = left != 0 ? trp_clock_add(walk->now_ns, left) : 0;
+    trp_store_le64(body + TRP_WALK_TIME_OFFSET, end);
+    if (TRP_UNLIKELY(body[0] == walk->timed->early)) {
+        bool is_foreign = (at[5] & TRP_ENVELOPE_FOREIGN) != 0;
+        uint64_t node = is_foreign ? trp_load_le64(at + TRP_WIRE_ENVELOPE_SIZE) : walk->peer;
+        const troupe_ref_t sender = {node, trp_load_le64(at + TRP_WALK_SENDER_OFFSET)};
+        walk->timed->on_early(walk->timed->context, sender, end);
+    }
+}
+
+static inline void walk_type(trp_walk_t *walk, uint8_t *at)
+{
+    uint16_t type = trp_numbers_type(walk->numbers, trp_load_le16(at + 6));
+    trp_store_le16(at + 6, type);
+    walk->unknown_types += type == 0;
+    if (TRP_UNLIKELY(type == walk->timed_type)) {
+        walk_note_time(walk, at);
+    }
+}
+
+/* A message for no dispatcher: an answer for a caller, or nobody's. Who watches nobody is answered. */
+static TRP_NOINLINE void walk_stranger(trp_walk_t *walk, uint8_t *at, bool is_user)
+{
+    if (trp_walk_is_answer(at[4], at[5], trp_load_le16(at + 6), trp_load_le64(at + 8))) {
+        walk->callers++;
+        if (is_user) {
+            walk_type(walk, at);
+        }
+        return;
+    }
+    if (is_user) {
+        walk_void(at, TROUPE_DROP_NO_ACTOR);
+    }
+    walk_set(walk->mask, 0);
+}
+
 /* A message to an actor: its type becomes ours, its dispatcher is noted. */
 static inline void walk_message(trp_walk_t *walk, uint8_t *at, bool is_user)
 {
@@ -30,23 +81,21 @@ static inline void walk_message(trp_walk_t *walk, uint8_t *at, bool is_user)
     uint32_t index = trp_id_dispatcher(target);
     walk->numbered++;
     if (TRP_UNLIKELY(index >= walk->dispatchers || trp_id_slot(target) == TRP_SLOT_DISPATCHER)) {
-        walk_void(at, TROUPE_DROP_NO_ACTOR);
-        walk_set(walk->mask, 0);
+        walk_stranger(walk, at, is_user);
         return;
     }
     walk_set(walk->mask, index);
     if (is_user) {
-        uint16_t type = trp_numbers_type(walk->numbers, trp_load_le16(at + 6));
-        trp_store_le16(at + 6, type);
-        walk->unknown_types += type == 0;
+        walk_type(walk, at);
     }
 }
 
-static void walk_topic_mask(const trp_walk_t *walk, uint64_t target, uint8_t flags,
-                            uint64_t mask[TRP_LINK_MASK_WORDS])
+/* The dispatchers that a publish is for; the first, when there is none. Returns their number. */
+static uint32_t walk_topic_mask(const trp_walk_t *walk, uint64_t target, uint8_t flags,
+                                uint64_t found[TRP_LINK_MASK_WORDS])
 {
     const trp_link_topic_hooks_t *hooks = walk->numbers->hooks;
-    uint64_t found[TRP_LINK_MASK_WORDS] = {0};
+    memset(found, 0, TRP_LINK_MASK_WORDS * sizeof(*found));
     if (hooks->mask != NULL) {
         hooks->mask(hooks->context, (uint32_t)target, (uint32_t)(target >> 32),
                     (uint8_t)(flags >> TRP_ENVELOPE_ROUTE_SHIFT), found);
@@ -55,14 +104,24 @@ static void walk_topic_mask(const trp_walk_t *walk, uint64_t target, uint8_t fla
             walk_set(found, i);
         }
     }
-    uint64_t any = 0;
+    uint32_t len = 0;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        any |= found[word];
-        mask[word] |= found[word];
+        len += (uint32_t)__builtin_popcountll(found[word]);
     }
-    if (any == 0) {
-        walk_set(mask, 0);
+    if (len == 0) {
+        walk_set(found, 0);
+        len = 1;
     }
+    return len;
+}
+
+/* A publish of the same topic as the last one that was placed. */
+static inline void walk_placed(trp_walk_t *walk, uint8_t *at)
+{
+    walk->numbered++;
+    at[4] = TRP_ENVELOPE_PLACED;
+    trp_store_le64(at + 8, walk->placed_to);
+    walk_type(walk, at);
 }
 
 /* A publish: its names become ours. */
@@ -72,19 +131,37 @@ static void walk_topic(trp_walk_t *walk, uint8_t *at)
     uint32_t topic = trp_numbers_name(walk->numbers, (uint32_t)target);
     uint32_t group = (uint32_t)(target >> 32);
     uint32_t our_group = group != 0 ? trp_numbers_name(walk->numbers, group) : 0;
-    walk->numbered++;
     if (topic == 0 || (group != 0 && our_group == 0) || walk->numbers->hooks->deliver == NULL) {
+        walk->numbered++;
         walk_void(at, TROUPE_DROP_NO_SUBSCRIBER);
         walk_set(walk->mask, 0);
         return;
     }
+    uint64_t found[TRP_LINK_MASK_WORDS];
+    uint64_t our_target = topic | (uint64_t)our_group << 32;
+    uint32_t len = walk_topic_mask(walk, our_target, at[5], found);
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        walk->mask[word] |= found[word];
+    }
+    if (len == 1 && group == 0 && at[5] == 0) {
+        walk->placed_from = target;
+        walk->placed_to = trp_walk_place(topic, trp_walk_first(found));
+        walk_placed(walk, at);
+        return;
+    }
+    walk->numbered++;
     walk->topics++;
-    target = topic | (uint64_t)our_group << 32;
-    trp_store_le64(at + 8, target);
-    uint16_t type = trp_numbers_type(walk->numbers, trp_load_le16(at + 6));
-    trp_store_le16(at + 6, type);
-    walk->unknown_types += type == 0;
-    walk_topic_mask(walk, target, at[5], walk->mask);
+    trp_store_le64(at + 8, our_target);
+    walk_type(walk, at);
+}
+
+/* An envelope of a newer node's. All kinds that come after NAME are numbered. */
+static void walk_newer(trp_walk_t *walk, uint8_t *at)
+{
+    walk->numbered++;
+    walk->unknown_types++;
+    walk_void(at, TROUPE_DROP_UNKNOWN_TYPE);
+    walk_set(walk->mask, 0);
 }
 
 /* Everything but a plain message. */
@@ -92,7 +169,9 @@ static TRP_NOINLINE troupe_err_t walk_other(trp_walk_t *walk, uint8_t *at, size_
 {
     uint8_t flags = at[5];
     if ((flags & TRP_ENVELOPE_STANDIN) != 0) {
-        if (size != TRP_WIRE_STANDIN_SIZE || at[4] == TRP_ENVELOPE_SYSTEM) {
+        bool has_body =
+            at[4] == TRP_ENVELOPE_USER || at[4] == TRP_ENVELOPE_TOPIC || at[4] > TRP_ENVELOPE_NAME;
+        if (size != TRP_WIRE_STANDIN_SIZE || !has_body) {
             return TROUPE_EPROTOCOL;
         }
         walk->has_standins = true;
@@ -110,10 +189,14 @@ static TRP_NOINLINE troupe_err_t walk_other(trp_walk_t *walk, uint8_t *at, size_
         return trp_numbers_define_type(walk->numbers, trp_load_le16(at + 6),
                                        trp_view_make(body, size));
     case TRP_ENVELOPE_NAME:
+        walk->placed_to = 0; /* The number may mean another topic now. */
         return trp_numbers_define_name(walk->numbers, trp_load_le64(at + 8),
                                        trp_view_make(body, size));
-    default:
+    case 0:
         return TROUPE_EPROTOCOL;
+    default:
+        walk_newer(walk, at);
+        return TROUPE_OK;
     }
 }
 
@@ -133,6 +216,9 @@ troupe_err_t trp_walk_frame(trp_walk_t *walk, uint8_t *data, size_t size)
         }
         if (TRP_LIKELY(at[4] == TRP_ENVELOPE_USER && at[5] == 0)) {
             walk_message(walk, at, true);
+        } else if (TRP_LIKELY(at[4] == TRP_ENVELOPE_TOPIC && at[5] == 0 && walk->placed_to != 0 &&
+                              trp_load_le64(at + 8) == walk->placed_from)) {
+            walk_placed(walk, at);
         } else {
             troupe_err_t err = walk_other(walk, at, body_size);
             if (err != TROUPE_OK) {
@@ -147,12 +233,11 @@ troupe_err_t trp_walk_frame(trp_walk_t *walk, uint8_t *data, size_t size)
 void trp_walk_mask(const trp_walk_t *walk, const trp_envelope_t *envelope,
                    uint64_t ret_mask[TRP_LINK_MASK_WORDS])
 {
+    bool is_topic = envelope->kind == TRP_ENVELOPE_TOPIC;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        ret_mask[word] = 0;
+        ret_mask[word] = is_topic ? walk->mask[word] : 0;
     }
-    if (envelope->kind == TRP_ENVELOPE_TOPIC) {
-        walk_topic_mask(walk, envelope->target, envelope->flags, ret_mask);
-    } else {
-        walk_set(ret_mask, trp_id_dispatcher(envelope->target));
+    if (!is_topic) {
+        walk_set(ret_mask, trp_walk_index(envelope->target, walk->dispatchers));
     }
 }

@@ -9,6 +9,8 @@
 
 #include "base/assert.h"
 
+#define WIRE_ACK_KEEPS_BULK (1u << 0) /* Of an ack's flags. */
+
 static const uint8_t wire_magic[4] = {'T', 'R', 'P', TRP_WIRE_VERSION};
 
 void trp_wire_put_frame(uint8_t *out, const trp_frame_header_t *header)
@@ -120,7 +122,9 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
 
 void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_ack_t *ack)
 {
-    trp_frame_header_t header = {.kind = TRP_FRAME_ACK, .lane = TRP_LANE_CONTROL};
+    trp_frame_header_t header = {.kind = TRP_FRAME_ACK,
+                                 .lane = TRP_LANE_CONTROL,
+                                 .flags = ack->keeps_bulk ? WIRE_ACK_KEEPS_BULK : 0};
     trp_wire_put_frame(out, &header);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE, ack->taken_ordinary);
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE + 8, ack->taken_control);
@@ -134,8 +138,9 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_ack_t *ret_ack)
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
+    uint16_t flags = trp_load_le16(frame.data + 6);
     *ret_ack = (trp_ack_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
-                           trp_load_le64(in + 24)};
+                           trp_load_le64(in + 24), (flags & WIRE_ACK_KEEPS_BULK) != 0};
     return TROUPE_OK;
 }
 

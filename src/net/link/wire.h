@@ -65,6 +65,7 @@ typedef enum trp_envelope_kind {
     TRP_ENVELOPE_TYPE,   /* Defines `type`. Not numbered. */
     TRP_ENVELOPE_NAME,   /* Defines the number in `target`. Not numbered. */
     TRP_ENVELOPE_VOID,   /* Written by the receiving link over what can't be delivered. */
+    TRP_ENVELOPE_PLACED, /* And over a plain publish for one dispatcher (trp_walk_place). */
     TRP_ENVELOPE_KIND_LEN,
 } trp_envelope_kind_t;
 
@@ -109,10 +110,10 @@ typedef struct trp_chunk {
 
 #define TRP_WIRE_ACK_SIZE (TRP_WIRE_FRAME_SIZE + 32u)
 typedef struct trp_ack {
-    uint64_t taken_ordinary; /* Sequence after the last envelope taken. */
-    uint64_t taken_control;
+    uint64_t taken_ordinary, taken_control; /* Sequences after the last envelopes taken. */
     uint64_t released;      /* Bytes of frames of this session released by dispatchers. */
     uint64_t bulk_released; /* Bytes of chunks of this session. */
+    bool keeps_bulk;        /* More came, and is released when dispatchers have taken what waits. */
 } trp_ack_t;
 
 /* ---- frames ---------------------------------------------------------------------------------- */
@@ -169,12 +170,11 @@ static inline uint32_t trp_wire_kind_word(uint8_t kind, uint8_t flags, uint16_t 
 /* Writes header and optional words; returns where the body goes. The caller has made sure of room. */
 uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope);
 
-/* Reads an envelope off the front of the view; the body is borrowed. EPROTOCOL when it is cut off or
- * of an unknown kind. */
+/* Takes an envelope off the view; the body is borrowed. EPROTOCOL: cut off, or of an unknown kind. */
 troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelope,
                                     trp_view_t *ret_body);
 
-/* Body of a TYPE envelope: version 8, name. Body of a NAME envelope: generation 4, space 1, name. */
+/* Body of a TYPE envelope: version 8, name, and of a contract's message 0 and its description. Body of a NAME envelope: generation 4, space 1, name. */
 #define TRP_WIRE_TYPE_DEFINITION_SIZE 8u
 #define TRP_WIRE_NAME_DEFINITION_SIZE 5u
 

@@ -20,13 +20,28 @@ const char *troupe_outcome_name(troupe_outcome_t outcome)
     return (size_t)outcome < TRP_ARRAY_LEN(outcome_names) ? outcome_names[outcome] : "?";
 }
 
+/* What an actor has told a session is no reason to end its client's connection. */
+static TRP_NOINLINE troupe_err_t dispatch_not_frame(const troupe_protocol_t *protocol,
+                                                    uint32_t dispatcher)
+{
+    trp_counts_row_t *nobody = trp_counts_at(&protocol->counts, dispatcher, protocol->len);
+    atomic_fetch_add_explicit(&nobody->not_frames, 1, memory_order_relaxed);
+    return TROUPE_OK;
+}
+
 troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol, troupe_actor_t *self,
                                       troupe_protocol_session_t *session, void *state,
                                       const troupe_message_t *message)
 {
     if (protocol == NULL || !protocol->is_built || self == NULL || session == NULL ||
-        message == NULL || !troupe_message_is_frame(message)) {
+        message == NULL) {
         return TROUPE_EINVAL;
+    }
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
+    }
+    if (TRP_UNLIKELY(!troupe_message_is_frame(message))) {
+        return dispatch_not_frame(protocol, troupe_dispatcher(self));
     }
     trp_run_site_t site = {self, troupe_dispatcher(self), troupe_now(self)};
     return trp_pipeline_run(protocol, &site, session, state, message);
@@ -37,10 +52,12 @@ troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol, troupe_
 troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
                                  troupe_protocol_info_t *ret_info)
 {
-    if (protocol == NULL || !protocol->is_built || ret_info == NULL) {
+    if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
+        ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     memset(ret_info, 0, sizeof(*ret_info));
+    ret_info->size = sizeof(*ret_info);
     for (uint32_t row = 0; row <= protocol->len; row++) {
         troupe_handler_info_t info;
         uint64_t lost = 0;
@@ -50,6 +67,7 @@ troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
         }
         ret_info->answers_lost += lost;
     }
+    ret_info->not_frames = trp_counts_not_frames(&protocol->counts);
     return TROUPE_OK;
 }
 
@@ -58,6 +76,7 @@ troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t 
 {
     uint64_t lost = 0;
     if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
+        ret_info->size != sizeof(*ret_info) ||
         (!trp_protocol_is_numbered(protocol) && key.name == NULL)) {
         return TROUPE_EINVAL;
     }
@@ -68,5 +87,6 @@ troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t 
         return TROUPE_ENOENT;
     }
     trp_counts_sum(&protocol->counts, row, ret_info, &lost);
+    ret_info->size = sizeof(*ret_info);
     return TROUPE_OK;
 }

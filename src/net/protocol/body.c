@@ -1,11 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Bodies of the three codecs. */
+/* Bodies of the three codecs, and messages of contracts. */
 
 #include "net/protocol/body.h"
 
 #include "net/protocol/json_body.h"
+#include "net/protocol/message_body.h"
 #include "net/protocol/msgpack_body.h"
 #include "net/protocol/msgpack_scan.h"
 #include "net/protocol/zone.h"
@@ -25,15 +26,22 @@ static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
                                                                               : TROUPE_EPROTOCOL;
 }
 
-static troupe_err_t body_take_zone(trp_run_t *run)
+static troupe_err_t body_take_scratch(trp_run_t *run)
 {
     if (run->scratch == NULL) {
         run->scratch = trp_scratch_take(&run->in.protocol->scratches, run->site.dispatcher);
     }
-    if (run->scratch != NULL && run->scratch->zone == NULL) {
+    return run->scratch != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+static troupe_err_t body_take_zone(trp_run_t *run)
+{
+    troupe_err_t err = body_take_scratch(run);
+    if (err == TROUPE_OK && run->scratch->zone == NULL) {
         run->scratch->zone = trp_zone_create();
+        err = run->scratch->zone != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     }
-    return run->scratch != NULL && run->scratch->zone != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    return err;
 }
 
 static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
@@ -53,9 +61,20 @@ static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
                : TROUPE_EPROTOCOL;
 }
 
+static troupe_err_t body_decode_message(trp_run_t *run, trp_view_t body)
+{
+    troupe_err_t err = body_take_scratch(run);
+    return err == TROUPE_OK ? trp_message_decode(&run->row->handler, body, &run->scratch->room,
+                                                 &run->trouble, &run->in.decoded)
+                            : err;
+}
+
 static troupe_err_t body_decode(trp_run_t *run)
 {
     trp_view_t body = trp_view_make(run->in.body, run->in.size);
+    if (run->row->handler.layout != NULL) {
+        return body_decode_message(run, body);
+    }
     switch (run->row->handler.codec) {
     case TROUPE_CODEC_JSON:
         return body_decode_json(run, body);
@@ -89,6 +108,7 @@ void trp_body_release(trp_run_t *run)
         trp_json_free(run->json);
     }
     if (run->scratch != NULL) {
+        trp_message_forget(run->scratch->room);
         trp_scratch_give(&run->in.protocol->scratches, run->site.dispatcher, &run->scratch);
     }
 }

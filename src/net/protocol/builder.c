@@ -105,6 +105,10 @@ bool trp_protocol_can_say(const troupe_protocol_t *protocol, troupe_key_t key,
 
 static const char *builder_check_fields(const troupe_handler_t *handler)
 {
+    if (handler->layout != NULL &&
+        (handler->codec == TROUPE_CODEC_RAW || handler->kinds != 0 || handler->fields != NULL)) {
+        return "a message of a contract is JSON or MessagePack, and has no kinds and fields here";
+    }
     if ((handler->fields == NULL) != (handler->field_len == 0) ||
         handler->field_len > TROUPE_FIELDS_MAX) {
         return "its fields and their number don't fit";

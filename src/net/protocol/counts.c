@@ -80,3 +80,12 @@ void trp_counts_sum(const trp_counts_t *counts, uint32_t row, troupe_handler_inf
         *ret_lost += counts_load(&counts->shards[i][row].answers_lost);
     }
 }
+
+uint64_t trp_counts_not_frames(const trp_counts_t *counts)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
+        sum += counts_load(&counts->shards[i][counts->row_len - 1].not_frames);
+    }
+    return sum;
+}

@@ -24,6 +24,7 @@ typedef struct trp_counts_row {
     _Atomic uint64_t ns_total;
     _Atomic uint64_t ns_max;
     _Atomic uint64_t answers_lost;
+    _Atomic uint64_t not_frames; /* Nobody's row only. */
 } trp_counts_row_t;
 
 /* Zeroed memory is none. */
@@ -53,5 +54,7 @@ void trp_counts_time(trp_counts_row_t *row, uint64_t ns);
 /* Adds up one row of all shards; the lost answers go to ret_lost. */
 void trp_counts_sum(const trp_counts_t *counts, uint32_t row, troupe_handler_info_t *ret_info,
                     uint64_t *ret_lost);
+/* The messages that were no frames. */
+uint64_t trp_counts_not_frames(const trp_counts_t *counts);
 
 #endif

@@ -29,6 +29,10 @@
 
 /* What msgpack-c builds a body in; a larger one costs an allocation. */
 #define TRP_PROTOCOL_ZONE_SIZE (64u * 1024u)
+/* Where messages of contracts lie that a handler gets; larger ones cost allocations, */
+#define TRP_PROTOCOL_ROOM_SIZE (16u * 1024u)
+/* up to so much: lists of a client may be much larger as structs than they were in its frame. */
+#define TRP_PROTOCOL_MEMORY_MAX (16u * 1024u * 1024u)
 /* Frames that are put together up to this size lie on the stack; larger ones in memory that is kept
  * up to the second size. */
 #define TRP_PROTOCOL_FRAME_SIZE 1024u

@@ -15,6 +15,7 @@ static void scratch_destroy(trp_scratch_t *scratch)
 {
     if (scratch != NULL) {
         trp_zone_destroy(&scratch->zone);
+        trp_free(scratch->room);
         trp_buf_fini(&scratch->frame);
         trp_free(scratch);
     }

@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Memory that is kept between messages, so that the next one allocates nothing: where msgpack-c
- * builds bodies, and where frames are put together.
+ * builds bodies, where messages of contracts lie, and where frames are put together.
  *
  * Each dispatcher has a place for one, by its index. It takes what is there, or makes a new one,
  * and puts it back; so it does no harm that dispatchers of two nodes have the same index, or that a
@@ -21,11 +21,13 @@
 #include "base/buf.h"
 #include "net/protocol/limits.h"
 
-typedef struct trp_zone trp_zone_t; /* msgpack-c's; see body_msgpack.c. */
+typedef struct trp_zone trp_zone_t;                 /* msgpack-c's; see body_msgpack.c. */
+typedef struct trp_message_room trp_message_room_t; /* See message_body.h. */
 
 typedef struct trp_scratch {
     trp_buf_t frame;
-    trp_zone_t *zone; /* NULL: not needed so far. */
+    trp_zone_t *zone;         /* NULL: not needed so far. */
+    trp_message_room_t *room; /* The same. */
 } trp_scratch_t;
 
 /* What is written by different dispatchers lies on different lines. */

@@ -83,7 +83,8 @@ troupe_err_t troupe_protocol_send(troupe_actor_t *self, const troupe_protocol_t 
     }
     trp_view_t view = trp_view_make(body, size);
     if (trp_protocol_is_member(protocol) || size > TRP_PROTOCOL_FRAME_SIZE) {
-        return send_put_together(self, protocol, key, view);
+        return troupe_is_inside(self) ? send_put_together(self, protocol, key, view)
+                                      : TROUPE_ETHREAD;
     }
     return send_small(self, protocol, key, view);
 }
@@ -94,6 +95,9 @@ troupe_err_t troupe_protocol_body(troupe_actor_t *self, const troupe_protocol_t 
 {
     if (!send_is_valid(self, protocol, key) || (body == NULL && size > 0) || ret_body == NULL) {
         return TROUPE_EINVAL;
+    }
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
     }
     sending_t sending = sending_begin(self, protocol);
     if (sending.scratch == NULL) {
@@ -183,6 +187,9 @@ troupe_err_t troupe_protocol_send_json(troupe_actor_t *self, const troupe_protoc
 {
     if (!send_is_valid(self, protocol, key) || json == NULL) {
         return TROUPE_EINVAL;
+    }
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
     }
     return trp_protocol_is_member(protocol) ? send_json_around(self, protocol, key, json)
                                             : send_json_behind(self, protocol, key, json);

@@ -132,6 +132,33 @@ static void objects_arrive_as_they_are_and_end_once(void)
     end();
 }
 
+static troupe_err_t share_object(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    void *object = object_new(7);
+    troupe_body_t *body = NULL;
+    (void)probe;
+    (void)argument;
+    CHECK_OK(troupe_body_create_object(self, object_type, &object, &body));
+    CHECK_NULL(object);
+    for (uint32_t i = 0; i < 2; i++) {
+        CHECK_OK(troupe_tell_shared(self, sink_refs[i], body));
+    }
+    troupe_body_unref(&body);
+    return TROUPE_OK;
+}
+
+static void a_shared_object_is_one(void)
+{
+    begin(NULL);
+    CHECK_OK(stage_do(&stage, sender_ref, share_object, NULL));
+    for (uint32_t i = 0; i < 2; i++) {
+        CHECK_EVENTUALLY(probe_count(&sinks[i], PROBE_MESSAGE) == 1, STAGE_PATIENCE_MS);
+        CHECK_EQ_U64(atomic_load(&sinks[i].sum), 7);
+    }
+    CHECK_EVENTUALLY(atomic_load(&objects_freed) == 1, STAGE_PATIENCE_MS);
+    end();
+}
+
 static void objects_to_the_dead_end_too(void)
 {
     begin(NULL);
@@ -158,11 +185,16 @@ static troupe_err_t send_bad_objects(troupe_actor_t *self, probe_t *probe, void 
 {
     void *object = argument;
     void *none = NULL;
+    troupe_body_t *body = NULL;
     (void)probe;
     CHECK_ERR(troupe_tell_object(self, sink_refs[0], (troupe_type_t){999}, &object), TROUPE_ETYPE);
     CHECK_ERR(troupe_tell_object(self, sink_refs[0], TROUPE_TYPE_BYTES, &object), TROUPE_EINVAL);
     CHECK_ERR(troupe_tell_object(self, sink_refs[0], object_type, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_tell_object(self, sink_refs[0], object_type, &none), TROUPE_EINVAL);
+    CHECK_ERR(troupe_body_create_object(self, (troupe_type_t){999}, &object, &body), TROUPE_ETYPE);
+    CHECK_ERR(troupe_body_create_object(self, TROUPE_TYPE_BYTES, &object, &body), TROUPE_EINVAL);
+    CHECK_ERR(troupe_body_create_object(self, object_type, &none, &body), TROUPE_EINVAL);
+    CHECK_NULL(body);
     CHECK_ERR(troupe_tell(self, sink_refs[0], object_type, object, sizeof(object_t)),
               TROUPE_EINVAL);
     CHECK_EQ_PTR(object, argument);
@@ -233,6 +265,40 @@ static void one_body_is_shared_by_many_receivers(void)
         STAGE_QUIET(&stage);
         CHECK_LE_U64(stage_stats(&stage).pool_bytes, used + 64 * 1024); /* Given back. */
     }
+    end();
+}
+
+/* Of all sizes: small ones take another way than large ones, and others than those to other nodes. */
+static troupe_err_t send_nothing(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    static const size_t sizes[] = {1, 32, 33, 100000};
+    troupe_ref_t elsewhere = {sink_refs[0].node + 1, sink_refs[0].id};
+    troupe_body_t *body = NULL;
+    (void)probe;
+    (void)argument;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sizes); i++) {
+        size_t size = sizes[i];
+        CHECK_ERR(troupe_tell(self, sink_refs[0], bulk_type, NULL, size), TROUPE_EINVAL);
+        CHECK_ERR(troupe_tell(self, elsewhere, bulk_type, NULL, size), TROUPE_EINVAL);
+        CHECK_ERR(troupe_ask(self, sink_refs[0], bulk_type, NULL, size, 1000, puppet_reply, NULL),
+                  TROUPE_EINVAL);
+        CHECK_ERR(troupe_body_create(self, bulk_type, NULL, size, &body), TROUPE_EINVAL);
+        CHECK_NULL(body);
+    }
+    CHECK_ERR(troupe_timer_once(self, 1, 1, bulk_type, NULL, 8), TROUPE_EINVAL);
+    CHECK_ERR(troupe_timer_every(self, 1, 1, bulk_type, NULL, 8), TROUPE_EINVAL);
+    CHECK_FALSE(troupe_timer_is_active(self, 1));
+    CHECK_ERR(troupe_body_create(self, bulk_type, NULL, 0, NULL), TROUPE_EINVAL);
+    return troupe_tell(self, sink_refs[0], bulk_type, NULL, 0);
+}
+
+static void a_size_without_a_body_is_refused(void)
+{
+    begin(NULL);
+    CHECK_OK(stage_do(&stage, sender_ref, send_nothing, NULL));
+    STAGE_QUIET(&stage);
+    CHECK_EQ_U64(probe_count(&sinks[0], PROBE_MESSAGE), 1);
+    CHECK_EQ_U64(probe_count(&sender, PROBE_REPLY), 0);
     end();
 }
 
@@ -347,11 +413,13 @@ static void large_bodies_are_charged_to_the_ceiling(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(objects_arrive_as_they_are_and_end_once),
+    CHECK_CASE(a_shared_object_is_one),
     CHECK_CASE(objects_to_the_dead_end_too),
     CHECK_CASE(objects_in_flight_as_the_node_ends_end_too),
     CHECK_CASE(an_object_that_is_refused_stays_the_sender_s),
     CHECK_CASE(a_stashed_object_lives_on),
     CHECK_CASE(one_body_is_shared_by_many_receivers),
+    CHECK_CASE(a_size_without_a_body_is_refused),
     CHECK_CASE(bodies_of_every_size_arrive_whole),
     CHECK_CASE(what_does_not_fit_is_refused_with_a_typed_error_and_counted),
     CHECK_CASE(large_bodies_are_charged_to_the_ceiling),

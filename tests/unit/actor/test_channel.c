@@ -82,6 +82,42 @@ static void parked_senders_go_on_at_the_low_mark_and_not_before(void)
     trp_free(channel);
 }
 
+/* Takes all that is published; how many messages that were, which must be the next ones. */
+static uint32_t channel_take_all(trp_channel_t *channel, uint32_t first)
+{
+    uint32_t next = first;
+    while (trp_channel_poll(channel) > 0) {
+        const trp_message_t *message = channel_take(channel);
+        if (message != NULL) {
+            CHECK_EQ_PTR(message, &messages[next]);
+            next++;
+        }
+    }
+    return next - first;
+}
+
+static void large_bodies_reach_the_marks_by_their_bytes(void)
+{
+    trp_channel_t *channel = channel_make();
+    uint32_t len = 0;
+    for (bool is_high = false; !is_high; len++) {
+        messages[len].size = 1024 * 1024;
+        is_high = trp_channel_put(channel, &messages[len]);
+    }
+    CHECK_EQ_U64(len, TRP_CHANNEL_HIGH / 17 + 1); /* 16 places each, and its own. */
+    messages[len].size = 256 * 1024 * 1024;
+    CHECK_TRUE(trp_channel_put(channel, &messages[len++]));
+    CHECK_TRUE(trp_channel_put(channel, &messages[len++])); /* No place is left. */
+    CHECK_EQ_U64(channel->outbox_len, 1);
+    (void)trp_channel_publish(channel);
+    CHECK_EQ_U64(channel_take_all(channel, 0), len - 1);
+    CHECK_TRUE(trp_channel_outbox_move(channel));
+    (void)trp_channel_publish(channel);
+    CHECK_EQ_U64(channel_take_all(channel, len - 1), 1);
+    CHECK_TRUE(trp_channel_has_room(channel));
+    trp_free(channel);
+}
+
 static void there_is_no_room_while_the_outbox_waits(void)
 {
     trp_channel_t *channel = channel_make();
@@ -192,6 +228,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(what_is_put_is_seen_only_when_published),
     CHECK_CASE(past_the_high_mark_put_says_so_and_keeps_everything),
     CHECK_CASE(parked_senders_go_on_at_the_low_mark_and_not_before),
+    CHECK_CASE(large_bodies_reach_the_marks_by_their_bytes),
     CHECK_CASE(there_is_no_room_while_the_outbox_waits),
     CHECK_CASE(the_counters_may_run_over),
     CHECK_CASE(any_mix_of_steps_keeps_the_order),

@@ -136,6 +136,71 @@ static void a_hold_ends_at_its_deadline_with_a_signal(void)
     stage_close(&stage);
 }
 
+/* A hold and a receive timeout that end in the same round, as their dispatcher has something else to do. */
+static troupe_err_t hold_and_time_out(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    (void)argument;
+    CHECK_OK(troupe_receive_timeout(self, 20));
+    return troupe_hold(self, 20);
+}
+
+static troupe_err_t keep_busy(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    uint64_t from = trp_clock_now();
+    (void)self;
+    (void)probe;
+    (void)argument;
+    while (trp_clock_now() - from < 40 * TRP_NS_PER_MS) {
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t stop_on_signal(troupe_actor_t *self, probe_t *probe,
+                                   const troupe_signal_t *signal)
+{
+    (void)probe;
+    (void)signal;
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+static troupe_err_t fail_on_signal(troupe_actor_t *self, probe_t *probe,
+                                   const troupe_signal_t *signal)
+{
+    (void)self;
+    (void)probe;
+    (void)signal;
+    return TROUPE_EFAILED;
+}
+
+static troupe_err_t wait_longer_on_signal(troupe_actor_t *self, probe_t *probe,
+                                          const troupe_signal_t *signal)
+{
+    (void)probe;
+    (void)signal;
+    return troupe_receive_timeout(self, 3600000);
+}
+
+static void what_the_end_of_a_hold_decides_holds_for_the_receive_timeout(void)
+{
+    static const probe_signal_fn decisions[] = {stop_on_signal, fail_on_signal,
+                                                wait_longer_on_signal};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(decisions); i++) {
+        probe_t busy = {0};
+        begin();
+        held.on_signal = decisions[i];
+        troupe_ref_t other = stage_puppet_at(&stage, &busy, 0);
+        CHECK_OK(stage_do(&stage, who, hold_and_time_out, NULL));
+        CHECK_OK(stage_do(&stage, other, keep_busy, NULL));
+        CHECK_EVENTUALLY(probe_count(&held, PROBE_SIGNAL) > 0, STAGE_PATIENCE_MS);
+        STAGE_QUIET(&stage);
+        CHECK_EQ_U64(probe_at(&held, PROBE_SIGNAL, 0).value, TROUPE_SIGNAL_HOLD_EXPIRED);
+        CHECK_EQ_U64(probe_count(&held, PROBE_SIGNAL), 1);
+        stage_close(&stage);
+    }
+}
+
 static troupe_err_t hold_and_watch(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     (void)probe;
@@ -432,6 +497,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_held_actor_takes_the_answer_first_and_its_mail_after),
     CHECK_CASE(answers_that_were_queued_before_the_hold_overtake_the_mail),
     CHECK_CASE(a_hold_ends_at_its_deadline_with_a_signal),
+    CHECK_CASE(what_the_end_of_a_hold_decides_holds_for_the_receive_timeout),
     CHECK_CASE(a_held_actor_takes_signals),
     CHECK_CASE(a_held_actor_can_be_killed_and_poison_waits),
     CHECK_CASE(answers_behind_a_failure_wait_for_the_supervisor),

@@ -9,6 +9,7 @@
 #include <sys/epoll.h>
 
 #include "base/clock.h"
+#include "base/memory.h"
 #include "support/runtime.h"
 
 static stage_t stage;
@@ -142,6 +143,59 @@ static void more_letters_than_the_queue_holds_are_dead_letters(void)
     end();
 }
 
+static troupe_err_t send_without_memory(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    trp_memory_fail_after(0);
+    return send_batch(self, probe, argument);
+}
+
+static void a_letter_without_memory_is_a_dead_letter(void)
+{
+    troupe_letter_t *letter = NULL;
+    batch_t batch = {1, 1};
+    begin(NULL);
+    send_numbers(0, 1); /* What tells itself need is there from then on. */
+    REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+    troupe_letter_free(&letter);
+    stage_post(&stage, who, send_without_memory, &batch);
+    check_pause(100);
+    (void)trp_memory_fail_off();
+    CHECK_EVENTUALLY(stage_stats(&stage).user.dropped[TROUPE_DROP_MAILBOX_FULL] == 1,
+                     STAGE_PATIENCE_MS);
+    end();
+}
+
+static troupe_err_t send_large(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    static const char body[1000];
+    (void)probe;
+    for (uint64_t i = 0; i < *(const uint64_t *)argument; i++) {
+        CHECK_OK(troupe_tell(self, troupe_inbox_ref(inbox), TROUPE_TYPE_BYTES, body, sizeof(body)));
+    }
+    return TROUPE_OK;
+}
+
+static void more_bytes_than_the_queue_holds_are_dead_letters(void)
+{
+    troupe_inbox_options_t options = TROUPE_INBOX_OPTIONS_INIT;
+    troupe_letter_t *letter = NULL;
+    uint64_t len = 25;
+    options.queue_size_max = 10000;
+    begin(&options);
+    CHECK_OK(stage_do(&stage, who, send_large, &len));
+    CHECK_EVENTUALLY(stage_stats(&stage).user.dropped[TROUPE_DROP_MAILBOX_FULL] == 15,
+                     STAGE_PATIENCE_MS);
+    for (uint64_t i = 0; i < 10; i++) {
+        REQUIRE_OK(troupe_inbox_receive(inbox, 0, &letter));
+        troupe_letter_free(&letter);
+    }
+    send_numbers(7, 1); /* What was read makes room. */
+    REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+    CHECK_EQ_U64(letter_number(letter), 7);
+    troupe_letter_free(&letter);
+    end();
+}
+
 static void an_inbox_may_be_closed_while_it_is_full(void)
 {
     begin(NULL);
@@ -162,6 +216,34 @@ static void a_letter_may_outlive_its_inbox(void)
     CHECK_EQ_U64(letter_number(letter), 7);
     troupe_letter_free(&letter);
     stage_close(&stage);
+}
+
+static void a_letter_may_outlive_its_node(void)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    troupe_letter_t *letters[2] = {NULL};
+    static uint8_t large[100000]; /* In a body of its own. */
+    troupe_type_t bulk = {0};
+    begin(NULL);
+    send_numbers(7, 1);
+    options.name = "bulk";
+    options.size_max = sizeof(large);
+    CHECK_OK(troupe_type_register(&stage.node, &options, &bulk));
+    large[sizeof(large) - 1] = 9;
+    CHECK_OK(troupe_inbox_tell(inbox, troupe_inbox_ref(inbox), bulk, large, sizeof(large),
+                               STAGE_PATIENCE_MS));
+    for (size_t i = 0; i < 2; i++) {
+        REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letters[i]));
+    }
+    troupe_inbox_close(&inbox);
+    troupe_port_close(&stage.port);
+    trp_runtime_destroy(&stage.node.runtime);
+    CHECK_EQ_U64(letter_number(letters[0]), 7);
+    const troupe_message_t *message = troupe_letter_message(letters[1]);
+    CHECK_EQ_U64(((const uint8_t *)message->body)[sizeof(large) - 1], 9);
+    troupe_letter_free(&letters[0]);
+    troupe_letter_free(&letters[1]);
+    CHECK_EQ_I64(trp_memory_live(), stage.memory_before);
 }
 
 /* What flows into an inbox comes back to the senders: no memory is taken for good. */
@@ -236,6 +318,67 @@ static void a_thread_that_asks_is_told_of_failures(void)
     CHECK_ERR(troupe_inbox_ask(inbox, who, TROUPE_TYPE_BYTES, big, sizeof(big), 1, &letter),
               TROUPE_ETOOBIG);
     CHECK_ERR(troupe_inbox_ask(inbox, who, (troupe_type_t){0}, NULL, 0, 1, &letter), TROUPE_ETYPE);
+    end();
+}
+
+static _Atomic bool may_go_on;
+
+static troupe_err_t keep_busy(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)self;
+    (void)argument;
+    probe_note(probe, 0);
+    CHECK_TRUE(CHECK_WAIT(atomic_load(&may_go_on), STAGE_PATIENCE_MS));
+    return TROUPE_OK;
+}
+
+/* An actor holds the dispatcher of the inbox. */
+static void an_ask_ends_in_time_while_the_inboxs_dispatcher_is_busy(void)
+{
+    probe_t other = {.on_message = answer};
+    begin(NULL);
+    atomic_store(&may_go_on, false);
+    uint32_t place = trp_id_dispatcher(troupe_inbox_ref(inbox).id);
+    troupe_ref_t holder = stage_puppet_at(&stage, &probe_, place);
+    troupe_ref_t asked = stage_puppet_at(&stage, &other, 1 - place);
+    stage_post(&stage, holder, keep_busy, NULL);
+    CHECK_EVENTUALLY(probe_count(&probe_, PROBE_NOTE) == 1, STAGE_PATIENCE_MS);
+    CHECK_ERR(ask_number(asked, 1, 20), TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(atomic_load(&may_go_on), false);
+    atomic_store(&may_go_on, true);
+    CHECK_OK(ask_number(asked, 2, STAGE_PATIENCE_MS));
+    CHECK_EQ_U64(probe_count(&other, PROBE_MESSAGE), 1); /* The first was not sent any more. */
+    end();
+}
+
+static _Atomic uint64_t questions;
+
+static troupe_err_t answer_late(troupe_actor_t *self, probe_t *probe,
+                                const troupe_message_t *message)
+{
+    atomic_fetch_add(&questions, 1);
+    CHECK_TRUE(CHECK_WAIT(atomic_load(&may_go_on), STAGE_PATIENCE_MS));
+    return answer(self, probe, message);
+}
+
+/* The answer is there, but the inbox's actor has not had its turn when the time is over. */
+static void an_answer_that_nobody_waits_for_is_counted(void)
+{
+    probe_t other = {.on_message = answer_late};
+    begin(NULL);
+    atomic_store(&may_go_on, false);
+    atomic_store(&questions, 0);
+    uint32_t place = trp_id_dispatcher(troupe_inbox_ref(inbox).id);
+    troupe_ref_t asked = stage_puppet_at(&stage, &other, 1 - place);
+    /* On a busy machine its time may be over before it is sent. */
+    for (uint32_t ms = 20; atomic_load(&questions) == 0 && ms < STAGE_PATIENCE_MS; ms *= 2) {
+        CHECK_ERR(ask_number(asked, 1, ms), TROUPE_ETIMEOUT);
+    }
+    atomic_store(&may_go_on, true);
+    CHECK_EVENTUALLY(stage_stats(&stage).user.dropped[TROUPE_DROP_LATE_REPLY] > 0 &&
+                         stage_stats(&stage).user.dropped[TROUPE_DROP_LATE_REPLY] ==
+                             atomic_load(&questions),
+                     STAGE_PATIENCE_MS);
     end();
 }
 
@@ -414,11 +557,16 @@ static const check_case_t cases[] = {
     CHECK_CASE(receiving_waits_no_longer_than_its_time),
     CHECK_CASE(the_descriptor_is_readable_while_a_letter_waits),
     CHECK_CASE(more_letters_than_the_queue_holds_are_dead_letters),
+    CHECK_CASE(a_letter_without_memory_is_a_dead_letter),
+    CHECK_CASE(more_bytes_than_the_queue_holds_are_dead_letters),
     CHECK_CASE(an_inbox_may_be_closed_while_it_is_full),
     CHECK_CASE(a_letter_may_outlive_its_inbox),
+    CHECK_CASE(a_letter_may_outlive_its_node),
     CHECK_CASE(a_flood_into_an_inbox_takes_no_more_memory),
     CHECK_CASE(a_thread_asks_and_gets_the_answer),
     CHECK_CASE(a_thread_that_asks_is_told_of_failures),
+    CHECK_CASE(an_ask_ends_in_time_while_the_inboxs_dispatcher_is_busy),
+    CHECK_CASE(an_answer_that_nobody_waits_for_is_counted),
     CHECK_CASE(a_large_question_and_answer_arrive_whole),
     CHECK_CASE(what_waits_is_refused_on_a_dispatcher),
     CHECK_CASE(the_inbox_is_the_sender_of_what_it_tells),

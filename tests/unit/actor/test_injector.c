@@ -60,8 +60,8 @@ static void *producer_run(void *argument)
         trp_message_t *message = trp_calloc(1, sizeof(*message));
         message->sender = producer->index;
         message->target = i;
-        if (producer->waits && !trp_injector_has_room(producer->injector)) {
-            CHECK_OK(trp_injector_wait(producer->injector, trp_clock_now() + 60 * TRP_NS_PER_S));
+        if (producer->waits && !trp_injector_has_room(producer->injector, 0)) {
+            CHECK_OK(trp_injector_wait(producer->injector, 0, trp_clock_now() + 60 * TRP_NS_PER_S));
         }
         trp_injector_push(producer->injector, message);
     }
@@ -74,7 +74,7 @@ static uint64_t owner_run(trp_injector_t *injector, uint64_t total, uint32_t *re
     uint64_t next[PRODUCERS] = {0};
     uint64_t faults = 0;
     for (uint64_t taken = 0; taken < total;) {
-        uint32_t len = atomic_load(&injector->len);
+        uint32_t len = atomic_load(&injector->load);
         *ret_len_max = len > *ret_len_max ? len : *ret_len_max;
         trp_message_t *message = trp_injector_pop(injector);
         if (message == NULL) {
@@ -125,16 +125,58 @@ static void waiting_for_room_ends_at_the_deadline(void)
     trp_injector_t injector;
     static trp_message_t messages[TRP_INJECTOR_HIGH];
     REQUIRE_OK(trp_injector_init(&injector));
-    CHECK_OK(trp_injector_wait(&injector, 0));
+    CHECK_OK(trp_injector_wait(&injector, 0, 0));
     for (size_t i = 0; i < TRP_INJECTOR_HIGH; i++) {
         trp_injector_push(&injector, &messages[i]);
     }
     uint64_t begin = trp_clock_now();
-    CHECK_ERR(trp_injector_wait(&injector, begin + 20 * TRP_NS_PER_MS), TROUPE_ETIMEOUT);
+    CHECK_ERR(trp_injector_wait(&injector, 0, begin + 20 * TRP_NS_PER_MS), TROUPE_ETIMEOUT);
     CHECK_GE_U64(trp_clock_now() - begin, 20 * TRP_NS_PER_MS);
-    CHECK_ERR(trp_injector_wait(&injector, 0), TROUPE_ETIMEOUT);
+    CHECK_ERR(trp_injector_wait(&injector, 0, 0), TROUPE_ETIMEOUT);
     CHECK_NOT_NULL(trp_injector_pop(&injector));
-    CHECK_OK(trp_injector_wait(&injector, 0));
+    CHECK_OK(trp_injector_wait(&injector, 0, 0));
+    trp_injector_fini(&injector);
+}
+
+static void large_messages_count_for_more(void)
+{
+    trp_injector_t injector;
+    trp_message_t messages[] = {{.size = TRP_INJECTOR_HIGH / 2 * TRP_MESSAGE_WEIGHT},
+                                {.size = TRP_INJECTOR_HIGH / 2 * TRP_MESSAGE_WEIGHT}};
+    REQUIRE_OK(trp_injector_init(&injector));
+    trp_injector_push(&injector, &messages[0]);
+    CHECK_TRUE(trp_injector_has_room(&injector, 0));
+    trp_injector_push(&injector, &messages[1]);
+    CHECK_FALSE(trp_injector_has_room(&injector, 0));
+    CHECK_NOT_NULL(trp_injector_pop(&injector));
+    CHECK_TRUE(trp_injector_has_room(&injector, 0));
+    CHECK_NOT_NULL(trp_injector_pop(&injector));
+    CHECK_TRUE(trp_injector_is_empty(&injector));
+    trp_injector_fini(&injector);
+}
+
+#define SHUT_WAY 70u
+
+static void *open_run(void *argument)
+{
+    trp_injector_t *injector = argument;
+    CHECK_TRUE(CHECK_WAIT(atomic_load(&injector->room.waiting) > 0, 20000));
+    trp_injector_open_way(injector, SHUT_WAY);
+    return NULL;
+}
+
+static void who_waits_before_a_shut_way_goes_on_when_it_opens(void)
+{
+    trp_injector_t injector;
+    pthread_t thread;
+    REQUIRE_OK(trp_injector_init(&injector));
+    trp_injector_shut_way(&injector, SHUT_WAY);
+    CHECK_TRUE(trp_injector_has_room(&injector, SHUT_WAY - 1));
+    CHECK_FALSE(trp_injector_has_room(&injector, SHUT_WAY));
+    CHECK_ERR(trp_injector_wait(&injector, SHUT_WAY, 0), TROUPE_ETIMEOUT);
+    REQUIRE(pthread_create(&thread, NULL, open_run, &injector) == 0);
+    CHECK_OK(trp_injector_wait(&injector, SHUT_WAY, trp_clock_now() + 60 * TRP_NS_PER_S));
+    (void)pthread_join(thread, NULL);
     trp_injector_fini(&injector);
 }
 
@@ -144,6 +186,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(many_producers_lose_nothing_and_keep_their_order),
     CHECK_CASE(producers_that_wait_keep_it_near_the_high_mark),
     CHECK_CASE(waiting_for_room_ends_at_the_deadline),
+    CHECK_CASE(large_messages_count_for_more),
+    CHECK_CASE(who_waits_before_a_shut_way_goes_on_when_it_opens),
 };
 
 CHECK_MAIN("actor.injector", cases)

@@ -4,10 +4,12 @@
 /* The life of actors: spawning, mail before birth, stopping, killing, poisoning, names. */
 
 #include "actor/deliver.h"
-#include "actor/unborn.h"
 
+#include <stdio.h>
 #include <string.h>
 
+#include "actor/outside.h"
+#include "actor/spawn.h"
 #include "support/runtime.h"
 
 static stage_t stage;
@@ -137,6 +139,58 @@ static void an_actor_knows_its_path_parent_and_children(void)
     stage_close(&stage);
 }
 
+static troupe_err_t spawn_unnamed(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    (void)argument;
+    for (uint32_t i = 0; i < STAGE_DISPATCHERS; i++) {
+        troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+        options.place = TROUPE_PLACE(i);
+        CHECK_OK(puppet_spawn(self, &child, &options, &spawned[i]));
+    }
+    return TROUPE_OK;
+}
+
+/* Looks "<parent>/$<id><rest>" up. */
+static troupe_err_t look_up(const char *parent_path, uint64_t id, const char *rest)
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    troupe_ref_t found = troupe_ref_none();
+    (void)snprintf(path, sizeof(path), "%s/$%" PRIx64 "%s", parent_path, id, rest);
+    troupe_err_t err = troupe_node_lookup(&stage.node, path, &found);
+    CHECK_TRUE(err != TROUPE_OK || found.id == id || rest[0] != '\0');
+    return err;
+}
+
+static void an_actor_without_a_name_is_found_below_its_parent_while_it_lives(void)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = "a";
+    begin(NULL);
+    troupe_ref_t who = stage_puppet(&stage, &parent, &options);
+    troupe_ref_t unnamed = stage_puppet(&stage, &parent, NULL);
+    CHECK_OK(stage_do(&stage, who, spawn_unnamed, NULL));
+    CHECK_EVENTUALLY(probe_count(&child, PROBE_INIT) == STAGE_DISPATCHERS, STAGE_PATIENCE_MS);
+    CHECK_OK(look_up("/user", unnamed.id, ""));
+    for (uint32_t i = 0; i < STAGE_DISPATCHERS; i++) {
+        uint64_t id = spawned[i].id;
+        CHECK_OK(look_up("/user/a", id, ""));
+        CHECK_ERR(look_up("/user", id, ""), TROUPE_ENOENT);
+        CHECK_ERR(look_up("/user/a", id + 1, ""), TROUPE_ENOENT);
+        CHECK_ERR(look_up("/user/a", id, "/b"), TROUPE_ENOENT);
+        troupe_port_kill(stage.port, spawned[i]);
+        CHECK_TRUE(stage_is_gone(&stage, spawned[i]));
+        CHECK_ERR(look_up("/user/a", id, ""), TROUPE_ENOENT);
+    }
+    CHECK_ERR(look_up("/user", who.id, ""), TROUPE_ENOENT); /* It has a name. */
+    for (uint64_t id = 0; id < 10; id++) {
+        CHECK_ERR(look_up("/user", id, ""), TROUPE_ENOENT);
+        CHECK_ERR(look_up("/user", id << 32, ""), TROUPE_ENOENT);
+        CHECK_ERR(look_up("/user", UINT64_MAX - id, ""), TROUPE_ENOENT);
+    }
+    stage_close(&stage);
+}
+
 static void actors_of_the_default_place_are_spread_evenly(void)
 {
     enum { LEN = 100 };
@@ -164,6 +218,84 @@ static void actors_go_to_the_group_that_was_asked_for(void)
     }
     spawn.place = TROUPE_PLACE(1);
     CHECK_EQ_U64(trp_id_dispatcher(stage_puppet(&stage, &child, &spawn).id), STAGE_DISPATCHERS + 1);
+    stage_close(&stage);
+}
+
+static void a_group_is_filled_evenly_whatever_others_get(void)
+{
+    static const trp_group_options_t groups[] = {{"blocking", 2}};
+    trp_runtime_options_t options = {.groups = groups, .groups_len = 1};
+    uint32_t at[2 * STAGE_DISPATCHERS] = {0};
+    begin(&options);
+    for (uint32_t i = 0; i < 20; i++) {
+        troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+        spawn.group = i % 2 == 0 ? "blocking" : NULL;
+        at[trp_id_dispatcher(stage_puppet(&stage, &child, &spawn).id)]++;
+    }
+    for (uint32_t i = 0; i < 2 * STAGE_DISPATCHERS; i++) {
+        CHECK_EQ_U64(at[i], 5);
+    }
+    stage_close(&stage);
+}
+
+static void only_children_are_spread_by_who_spawns_them(void)
+{
+    uint32_t at[STAGE_DISPATCHERS] = {0};
+    begin(NULL);
+    for (uint32_t i = 0; i < STAGE_DISPATCHERS; i++) {
+        troupe_ref_t who = stage_puppet_at(&stage, &parent, i);
+        CHECK_OK(stage_do(&stage, who, spawn_named, NULL));
+        at[trp_id_dispatcher(spawned[0].id)]++;
+    }
+    for (uint32_t i = 0; i < STAGE_DISPATCHERS; i++) {
+        CHECK_EQ_U64(at[i], 1);
+    }
+    stage_close(&stage);
+}
+
+static troupe_err_t spawn_among_the_system(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t ref;
+    (void)probe;
+    (void)argument;
+    options.group = "system";
+    CHECK_ERR(puppet_spawn(self, &child, &options, &ref), TROUPE_EPERM);
+    options.place = TROUPE_PLACE(0);
+    return puppet_spawn(self, &child, &options, &ref);
+}
+
+static troupe_err_t spawn_beside(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    (void)probe;
+    options.place = TROUPE_PLACE_SAME;
+    return puppet_spawn(self, &child, &options, argument);
+}
+
+static void the_system_s_dispatcher_takes_its_own_actors_only(void)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    puppet_args_t args = {&parent};
+    troupe_ref_t ref = troupe_ref_none();
+    troupe_ref_t refused = troupe_ref_none();
+    begin(NULL);
+    uint32_t system = trp_runtime_system_index(stage.node.runtime);
+    options.args = &args;
+    options.args_size = sizeof(args);
+    CHECK_OK(trp_runtime_spawn_system(stage.node.runtime, &puppet_behavior, &options, &ref));
+    CHECK_EQ_U64(trp_id_dispatcher(ref.id), system);
+    CHECK_OK(stage_do(&stage, ref, spawn_beside, &spawned[0]));
+    CHECK_EQ_U64(trp_id_dispatcher(spawned[0].id), system);
+    options.place = TROUPE_PLACE_SAME;
+    CHECK_ERR(troupe_node_spawn(&stage.node, &puppet_behavior, &options, &refused), TROUPE_EPERM);
+    options.place = TROUPE_PLACE_DEFAULT;
+    options.group = "system";
+    CHECK_ERR(troupe_node_spawn(&stage.node, &puppet_behavior, &options, &refused), TROUPE_EPERM);
+    CHECK_ERR(stage_do(&stage, stage_puppet(&stage, &parent, NULL), spawn_among_the_system, NULL),
+              TROUPE_EPERM);
+    CHECK_OK(trp_outside_system(stage.node.runtime, ref, TRP_SYSTEM_KILL));
+    CHECK_TRUE(stage_is_gone(&stage, ref));
     stage_close(&stage);
 }
 
@@ -262,6 +394,40 @@ static void a_plain_thread_gets_the_error_of_init(void)
     stage_close(&stage);
 }
 
+/* The waiter as the child's init finds it: from then on its thread may go on, and its memory end. */
+static troupe_err_t look_at_waiter(troupe_actor_t *self, probe_t *probe)
+{
+    const trp_spawn_waiter_t *waiter = probe->context;
+    CHECK_TRUE(troupe_ref_equal(waiter->ref, troupe_self(self)));
+    return TROUPE_OK;
+}
+
+static troupe_err_t spawn_for_waiter(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    puppet_args_t args = {&child};
+    (void)probe;
+    options.args = &args;
+    options.args_size = sizeof(args);
+    options.place = TROUPE_PLACE(1);
+    return trp_spawn(self, &puppet_behavior, &options, argument, NULL);
+}
+
+static void who_waits_for_an_init_has_the_reference_before_it(void)
+{
+    trp_spawn_waiter_t waiter;
+    begin(NULL);
+    trp_spawn_waiter_init(&waiter);
+    child.context = &waiter;
+    child.on_init = look_at_waiter;
+    troupe_ref_t who = stage_puppet_at(&stage, &parent, 0);
+    CHECK_OK(stage_do(&stage, who, spawn_for_waiter, &waiter));
+    CHECK_OK(trp_spawn_waiter_wait(&waiter));
+    CHECK_EQ_U64(probe_count(&child, PROBE_INIT), 1);
+    trp_spawn_waiter_fini(&waiter);
+    stage_close(&stage);
+}
+
 /* A spawn is on its way from 0 to 1 while a message overtakes it by way of 2. */
 typedef struct race {
     troupe_ref_t third;
@@ -304,63 +470,6 @@ static void mail_that_comes_before_the_spawn_waits_for_it(void)
         CHECK_EQ_U64(probe_entry(&child, 0).kind, PROBE_INIT);
         CHECK_OK(stage_do(&stage, who, kill_child, NULL));
         REQUIRE(stage_is_gone(&stage, spawned[0]));
-    }
-    stage_close(&stage);
-}
-
-/* The same, made to happen: a leased id gets its mail, in order, only when its actor is born. */
-typedef struct unborn_test {
-    uint64_t id;
-    _Atomic int step;
-    uint64_t in_flight;
-} unborn_test_t;
-
-static void unborn_mail_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    unborn_test_t *test = NULL;
-    uint64_t system = 0;
-    (void)size;
-    memcpy(&test, payload, sizeof(test));
-    trp_lease_t *lease = &d->leases[d->index];
-    if (lease->len == 0) {
-        CHECK_OK(trp_slots_lease(&d->slots, lease));
-    }
-    test->id = lease->ids[lease->len - 1]; /* The next that is spawned from here. */
-    for (uint64_t i = 0; i < 5; i++) {
-        trp_deliver_user(d, &(trp_incoming_t){.target = test->id,
-                                              .data = &i,
-                                              .size = sizeof(i),
-                                              .type = TROUPE_TYPE_BYTES.id});
-    }
-    trp_unborn_count(d, &test->in_flight, &system);
-    atomic_store(&test->step, 1);
-}
-
-static troupe_err_t spawn_same(troupe_actor_t *self, probe_t *probe, void *argument)
-{
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    (void)probe;
-    (void)argument;
-    options.place = TROUPE_PLACE_SAME;
-    return puppet_spawn(self, &child, &options, &spawned[0]);
-}
-
-static void waiting_mail_is_counted_as_in_flight_and_keeps_its_order(void)
-{
-    begin(NULL);
-    troupe_ref_t who = stage_puppet_at(&stage, &parent, 0);
-    unborn_test_t test = {0};
-    unborn_test_t *pointer = &test;
-    REQUIRE_OK(
-        trp_runtime_post(stage.node.runtime, 0, unborn_mail_task, &pointer, sizeof(pointer)));
-    CHECK_EVENTUALLY(atomic_load(&test.step) == 1, STAGE_PATIENCE_MS);
-    CHECK_EQ_U64(test.in_flight, 5);
-    CHECK_EQ_U64(stage_stats(&stage).user.in_flight, 5);
-    CHECK_OK(stage_do(&stage, who, spawn_same, NULL));
-    CHECK_EQ_U64(spawned[0].id, test.id);
-    CHECK_EVENTUALLY(probe_count(&child, PROBE_MESSAGE) == 5, STAGE_PATIENCE_MS);
-    for (uint32_t i = 0; i < 5; i++) {
-        CHECK_EQ_U64(probe_at(&child, PROBE_MESSAGE, i).value, i);
     }
     stage_close(&stage);
 }
@@ -572,17 +681,66 @@ static void references_to_nobody_are_dead_letters_and_do_no_harm(void)
     }
 }
 
+/* ---- what is the node's own ------------------------------------------------------------------ */
+
+static troupe_err_t end_other(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    troupe_kill(self, *(troupe_ref_t *)argument);
+    troupe_poison(self, *(troupe_ref_t *)argument);
+    return TROUPE_OK;
+}
+
+/* By an actor and by a thread; each in its turn and at once. */
+static void check_refused(troupe_ref_t who, troupe_ref_t by)
+{
+    uint64_t before = stage_stats(&stage).system.dropped[TROUPE_DROP_PROTOCOL];
+    CHECK_OK(stage_do(&stage, by, end_other, &who));
+    troupe_port_kill(stage.port, who);
+    troupe_port_poison(stage.port, who);
+    STAGE_QUIET(&stage);
+    CHECK_EQ_U64(stage_stats(&stage).system.dropped[TROUPE_DROP_PROTOCOL] - before, 4);
+}
+
+static void nobody_ends_what_is_the_node_s_own(void)
+{
+    begin(NULL);
+    const trp_runtime_t *runtime = stage.node.runtime;
+    const uint64_t guardians[] = {runtime->guardian_user, runtime->guardian_system,
+                                  runtime->guardian_temp, runtime->guardian_remote};
+    troupe_ref_t by = stage_puppet_at(&stage, &parent, 0);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
+        check_refused((troupe_ref_t){runtime->uid, guardians[i]}, by);
+    }
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    puppet_args_t args = {&child};
+    troupe_ref_t own = troupe_ref_none();
+    options.args = &args;
+    options.args_size = sizeof(args);
+    CHECK_OK(trp_runtime_spawn_system(stage.node.runtime, &puppet_behavior, &options, &own));
+    check_refused(own, by);
+    CHECK_EQ_U64(probe_count(&child, PROBE_STOP), 0);
+    CHECK_OK(trp_outside_system(stage.node.runtime, own, TRP_SYSTEM_KILL)); /* The node does. */
+    CHECK_TRUE(stage_is_gone(&stage, own));
+    (void)stage_puppet(&stage, &other, NULL); /* There are still children of /user. */
+    stage_close(&stage);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_message_after_the_spawn_comes_after_init),
     CHECK_CASE(spawns_that_make_no_sense_are_refused_and_leave_nothing),
     CHECK_CASE(an_actor_knows_its_path_parent_and_children),
+    CHECK_CASE(an_actor_without_a_name_is_found_below_its_parent_while_it_lives),
     CHECK_CASE(actors_of_the_default_place_are_spread_evenly),
     CHECK_CASE(actors_go_to_the_group_that_was_asked_for),
+    CHECK_CASE(a_group_is_filled_evenly_whatever_others_get),
+    CHECK_CASE(only_children_are_spread_by_who_spawns_them),
+    CHECK_CASE(the_system_s_dispatcher_takes_its_own_actors_only),
     CHECK_CASE(a_name_is_taken_until_the_end_is_acknowledged),
     CHECK_CASE(mail_of_an_actor_whose_init_fails_is_dropped_and_the_parent_told),
     CHECK_CASE(a_plain_thread_gets_the_error_of_init),
+    CHECK_CASE(who_waits_for_an_init_has_the_reference_before_it),
     CHECK_CASE(mail_that_comes_before_the_spawn_waits_for_it),
-    CHECK_CASE(waiting_mail_is_counted_as_in_flight_and_keeps_its_order),
     CHECK_CASE(a_stopping_actor_takes_nothing_more),
     CHECK_CASE(poison_waits_its_turn),
     CHECK_CASE(kill_overtakes_the_mail),
@@ -590,6 +748,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_actor_may_stop_in_its_init),
     CHECK_CASE(a_stop_callback_may_send_and_what_else_it_asks_for_means_nothing),
     CHECK_CASE(references_to_nobody_are_dead_letters_and_do_no_harm),
+    CHECK_CASE(nobody_ends_what_is_the_node_s_own),
 };
 
 CHECK_MAIN("actor.life", cases)

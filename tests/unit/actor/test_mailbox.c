@@ -156,12 +156,9 @@ static troupe_err_t wait_again(troupe_actor_t *self, probe_t *probe, void *argum
     return keep_busy(self, probe, argument);
 }
 
-static void being_full_is_told_once_an_episode(void)
+static void check_episodes(const troupe_spawn_options_t *options)
 {
-    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    options.name = "slow one";
-    options.mailbox_len_max = 100;
-    begin(NULL, &options, TROUPE_EVENT_MAILBOX_FULL);
+    begin(NULL, options, TROUPE_EVENT_MAILBOX_FULL);
     for (uint64_t round = 1; round <= 3; round++) {
         send_numbers(0, 200, 8);
         let_go();
@@ -174,6 +171,27 @@ static void being_full_is_told_once_an_episode(void)
     }
     let_go();
     stage_close(&stage);
+}
+
+static void being_full_is_told_once_an_episode(void)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = "slow one";
+    options.mailbox_len_max = 100;
+    check_episodes(&options);
+}
+
+/* Half of such a bound is nothing, and all of it more than can be added to. */
+static void an_episode_ends_with_the_smallest_and_the_largest_bound(void)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = "slow one";
+    options.mailbox_size_max = 1;
+    options.mailbox_len_max = UINT32_MAX;
+    check_episodes(&options);
+    options.mailbox_size_max = SIZE_MAX;
+    options.mailbox_len_max = 1;
+    check_episodes(&options);
 }
 
 static troupe_err_t ask_sink(troupe_actor_t *self, probe_t *probe, void *argument)
@@ -328,6 +346,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(bytes_bound_a_mailbox_too),
     CHECK_CASE(the_bound_of_bytes_holds_when_the_oldest_are_dropped),
     CHECK_CASE(being_full_is_told_once_an_episode),
+    CHECK_CASE(an_episode_ends_with_the_smallest_and_the_largest_bound),
     CHECK_CASE(an_ask_that_a_full_mailbox_refuses_fails_at_once),
     CHECK_CASE(a_timer_goes_on_though_its_firing_was_the_oldest_of_a_full_mailbox),
     CHECK_CASE(at_the_ceiling_sends_are_refused_counted_and_told_once),

@@ -19,9 +19,23 @@ static trp_name_t *user;
 static trp_name_t *chat;
 static trp_name_t *room;
 
+/* The one actor without a name, and whose child it is. */
+static uint64_t unnamed_parent;
+static uint64_t unnamed_id;
+
+static bool has_unnamed(void *context, uint64_t parent_id, uint64_t id)
+{
+    CHECK_EQ_PTR(context, &names);
+    return parent_id == unnamed_parent && id == unnamed_id;
+}
+
 static void open_names(void)
 {
     REQUIRE_OK(trp_names_init(&names, 1));
+    names.has_unnamed = has_unnamed;
+    names.context = &names;
+    unnamed_parent = 0;
+    unnamed_id = 0;
     REQUIRE_OK(trp_names_add(&names, NULL, 1, "user", &user));
     REQUIRE_OK(trp_names_add(&names, user, 2, "chat", &chat));
     REQUIRE_OK(trp_names_add(&names, chat, 3, "room-7", &room));
@@ -58,8 +72,14 @@ static void an_unnamed_child_is_called_by_its_id(void)
     open_names();
     CHECK_OK(trp_names_format(chat, 0xabc123, path, sizeof(path)));
     CHECK_EQ_STR(path, "/user/chat/$abc123");
+    CHECK_ERR(trp_names_resolve(&names, path, &id), TROUPE_ENOENT); /* There is no such actor. */
+    unnamed_parent = 2;
+    unnamed_id = 0xabc123;
     CHECK_OK(trp_names_resolve(&names, path, &id));
     CHECK_EQ_U64(id, 0xabc123);
+    CHECK_ERR(trp_names_resolve(&names, "/user/$abc123", &id), TROUPE_ENOENT);
+    CHECK_ERR(trp_names_resolve(&names, "/user/chat/room-7/$abc123", &id), TROUPE_ENOENT);
+    CHECK_ERR(trp_names_resolve(&names, "/user/chat/$3", &id), TROUPE_ENOENT); /* It has a name. */
     close_names();
 }
 
@@ -74,6 +94,9 @@ static void a_named_child_of_an_unnamed_one_has_a_path(void)
     REQUIRE_OK(trp_names_add(&names, nameless, 0x51, "c", &child));
     CHECK_OK(trp_names_format(child, 0, path, sizeof(path)));
     CHECK_EQ_STR(path, "/user/chat/$50/c");
+    CHECK_ERR(trp_names_resolve(&names, path, &id), TROUPE_ENOENT);
+    unnamed_parent = 2;
+    unnamed_id = 0x50;
     CHECK_OK(trp_names_resolve(&names, path, &id));
     CHECK_EQ_U64(id, 0x51);
     trp_names_remove(&names, &child);
@@ -135,6 +158,7 @@ static void malformed_paths_are_told_from_unknown_ones(void)
         {"/user/$xyz", TROUPE_EINVAL},
         {"/user/$12345678123456789", TROUPE_EINVAL},
         {"/user/nobody", TROUPE_ENOENT},
+        {"/user/$1", TROUPE_ENOENT},
         {"/nobody", TROUPE_ENOENT},
         {"/user/chat/room-7/x", TROUPE_ENOENT},
     };
@@ -254,6 +278,24 @@ static void wildcards_match_as_a_plain_model_says(void)
     }
 }
 
+static void what_is_encoded_in_a_pattern_is_no_wildcard(void)
+{
+    static const struct {
+        const char *pattern;
+        const char *text;
+        bool is_match;
+    } cases[] = {
+        {"%2A", "*", true},    {"%2A", "a", false},    {"%3F", "?", true},     {"%3F", "a", false},
+        {"*%2a", "ab*", true}, {"*%2a", "abc", false}, {"%61%2F", "a/", true}, {"%25", "%", true},
+        {"a/b", "a", true},    {"a*/b", "ab", true},   {"a/b", "a/b", false},  {"%", "%", true},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(cases); i++) {
+        if (trp_names_match(cases[i].pattern, cases[i].text) != cases[i].is_match) {
+            CHECK_FAIL("\"%s\" against \"%s\"", cases[i].pattern, cases[i].text);
+        }
+    }
+}
+
 static void a_hostile_pattern_takes_no_time(void)
 {
     char pattern[200];
@@ -323,6 +365,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(paths_have_a_greatest_depth),
     CHECK_CASE(a_child_is_found_by_its_id),
     CHECK_CASE(wildcards_match_as_a_plain_model_says),
+    CHECK_CASE(what_is_encoded_in_a_pattern_is_no_wildcard),
     CHECK_CASE(a_hostile_pattern_takes_no_time),
     CHECK_CASE(without_memory_a_name_is_not_added_and_nothing_leaks),
     CHECK_CASE(the_limbo_is_freed_by_the_sweep),

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/offload.h"
 #include "support/runtime.h"
 
 static stage_t stage;
@@ -232,6 +233,87 @@ static void a_node_that_ends_gives_all_contexts_back(void)
     }
 }
 
+/* ---- the node's end ---------------------------------------------------------------------------- */
+
+/* The work goes on until the log has said that it is waited for. */
+static void note_awaited(const troupe_log_record_t *record, void *user)
+{
+    if (strcmp(record->event, "offload.awaited") == 0) {
+        CHECK_EQ_STR(record->fields[0].value, puppet_behavior.name);
+        atomic_store((_Atomic bool *)user, true);
+    }
+}
+
+static void the_log_says_whose_work_holds_up_the_end(void)
+{
+    _Atomic bool is_said = false;
+    trp_log_t log;
+    trp_log_init(&log, note_awaited, &is_said, TROUPE_LOG_WARN);
+    const trp_runtime_options_t options = {.slow_receive_ns = 1000000, .log = &log};
+    begin(&options);
+    uint64_t run = atomic_load(&works_run);
+    offer_t offer = {.len = 1, .pattern = {.may_end = &is_said}};
+    CHECK_OK(stage_do(&stage, who, offload, &offer));
+    CHECK_EVENTUALLY(atomic_load(&works_run) == run + 1, STAGE_PATIENCE_MS);
+    stage_close_hard(&stage);
+    CHECK_TRUE(atomic_load(&is_said));
+}
+
+static _Atomic bool errand_may_end;
+static _Atomic uint64_t errands_ended;
+
+static troupe_err_t errand_run(void *context)
+{
+    work_t *work = context;
+    work->number = 8;
+    atomic_fetch_add(&works_run, 1);
+    CHECK_TRUE(CHECK_WAIT(atomic_load(&errand_may_end), STAGE_PATIENCE_MS));
+    atomic_fetch_add(&errands_ended, 1);
+    return TROUPE_EBODY;
+}
+
+static troupe_err_t offload_errand(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    work_t *work = calloc(1, sizeof(*work));
+    (void)argument;
+    REQUIRE_NOT_NULL(work);
+    work->probe = probe;
+    work->caller = pthread_self();
+    work->number = 7;
+    return trp_offload_errand(self, errand_run, work_done, work, sizeof(*work));
+}
+
+static void begin_errand(bool may_end)
+{
+    begin(NULL);
+    atomic_store(&errands_ended, 0);
+    atomic_store(&errand_may_end, may_end);
+    CHECK_OK(stage_do(&stage, who, offload_errand, NULL));
+    CHECK_EVENTUALLY(atomic_load(&works_run) == 1, STAGE_PATIENCE_MS);
+}
+
+static void an_errand_brings_its_context_back(void)
+{
+    begin_errand(true);
+    CHECK_EVENTUALLY(probe_count(&probe_, PROBE_DONE) == 1, STAGE_PATIENCE_MS);
+    CHECK_ERR(probe_at(&probe_, PROBE_DONE, 0).error, TROUPE_EBODY);
+    CHECK_EQ_U64(probe_at(&probe_, PROBE_DONE, 0).value, 8);
+    stage_close(&stage);
+}
+
+static void the_end_does_not_wait_for_an_errand(void)
+{
+    begin_errand(false);
+    stage.memory_before++; /* Its thread still has it. */
+    stage_close_hard(&stage);
+    CHECK_EQ_U64(atomic_load(&errands_ended), 0);
+    CHECK_EQ_U64(atomic_load(&works_ended), 1);
+    CHECK_ERR(probe_at(&probe_, PROBE_DONE, 0).error, TROUPE_ECANCELED);
+    CHECK_EQ_U64(probe_at(&probe_, PROBE_DONE, 0).value, 7);
+    atomic_store(&errand_may_end, true);
+    CHECK_EVENTUALLY(trp_memory_live() == stage.memory_before - 1, STAGE_PATIENCE_MS);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(results_come_back_on_the_actor_s_dispatcher),
     CHECK_CASE(a_full_queue_refuses),
@@ -241,6 +323,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_error_of_the_end_is_a_failure),
     CHECK_CASE(work_that_makes_no_sense_is_refused),
     CHECK_CASE(a_node_that_ends_gives_all_contexts_back),
+    CHECK_CASE(the_log_says_whose_work_holds_up_the_end),
+    CHECK_CASE(an_errand_brings_its_context_back),
+    CHECK_CASE(the_end_does_not_wait_for_an_errand),
 };
 
 CHECK_MAIN("actor.offload", cases)

@@ -80,6 +80,23 @@ static void blocks_are_aligned_and_never_overlap(void)
     }
 }
 
+/* Each message changes the length of a magazine: on a line with another thread's it would go to and fro. */
+static void magazines_share_no_cache_line(void)
+{
+    pair_t pair;
+    trp_pool_t other;
+    pair_open(&pair, BIG);
+    REQUIRE_OK(trp_pool_open(&other, &pair.depot));
+    CHECK_EQ_U64(sizeof(trp_magazine_t) % TRP_CACHE_LINE, 0);
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        CHECK_EQ_U64((uintptr_t)pair.pool.loaded[i] % TRP_CACHE_LINE, 0);
+        CHECK_EQ_U64((uintptr_t)pair.pool.spare[i] % TRP_CACHE_LINE, 0);
+        CHECK_EQ_U64((uintptr_t)other.loaded[i] % TRP_CACHE_LINE, 0);
+    }
+    trp_pool_close(&other);
+    pair_close(&pair);
+}
+
 static void taking_and_giving_back_at_random_keeps_the_account(void)
 {
     enum { LEN = 2000 };
@@ -225,6 +242,29 @@ static void threads_may_pass_blocks_to_each_other(void)
 
 /* ---- the ceiling ----------------------------------------------------------------------------- */
 
+static void what_was_used_at_once_is_kept_for_each_size(void)
+{
+    static void *blocks[64];
+    pair_t pair;
+    pair_open(&pair, BIG);
+    CHECK_EQ_U64(trp_depot_kept(&pair.depot), 0);
+    for (uint32_t class_index = 9; class_index <= 10; class_index++) { /* 32 and 64 KiB. */
+        size_t before = trp_depot_kept(&pair.depot);
+        for (uint32_t round = 0; round < 3; round++) {
+            for (size_t i = 0; i < TRP_ARRAY_LEN(blocks); i++) {
+                blocks[i] = trp_pool_take(&pair.pool, class_index, false);
+                REQUIRE(blocks[i] != NULL);
+            }
+            for (size_t i = 0; i < TRP_ARRAY_LEN(blocks); i++) {
+                trp_pool_put(&pair.pool, class_index, blocks[i]);
+            }
+        }
+        CHECK_EQ_U64(trp_depot_kept(&pair.depot) - before,
+                     TRP_ARRAY_LEN(blocks) * trp_pool_block_size(class_index));
+    }
+    pair_close(&pair);
+}
+
 static void the_ceiling_refuses_and_ends_at_four_fifths(void)
 {
     trp_depot_t depot;
@@ -342,11 +382,13 @@ static void without_memory_nothing_leaks(void)
 static const check_case_t cases[] = {
     CHECK_CASE(the_class_of_a_size_is_the_smallest_that_holds_it),
     CHECK_CASE(blocks_are_aligned_and_never_overlap),
+    CHECK_CASE(magazines_share_no_cache_line),
     CHECK_CASE(taking_and_giving_back_at_random_keeps_the_account),
     CHECK_CASE(a_one_way_flow_takes_no_more_memory),
     CHECK_CASE(blocks_given_back_one_by_one_are_taken_again_by_pools),
     CHECK_CASE(blocks_of_pools_are_taken_one_by_one_again),
     CHECK_CASE(threads_may_pass_blocks_to_each_other),
+    CHECK_CASE(what_was_used_at_once_is_kept_for_each_size),
     CHECK_CASE(the_ceiling_refuses_and_ends_at_four_fifths),
     CHECK_CASE(system_messages_have_a_sixteenth_more),
     CHECK_CASE(a_pool_takes_up_to_the_ceiling_and_again_after_it_sank),

@@ -77,6 +77,114 @@ static void a_busy_dispatcher_does_not_hold_up_sends_to_others(void)
     stage_close(&stage);
 }
 
+static troupe_err_t flood_itself(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    uint64_t *sent = argument;
+    (void)self;
+    (void)probe;
+    while (*sent < 2 * TRP_INJECTOR_HIGH && tell(*sent, 3600000) == TROUPE_OK) {
+        (*sent)++;
+    }
+    return TROUPE_OK;
+}
+
+static void a_dispatcher_does_not_wait_for_itself(void)
+{
+    uint64_t sent = 0;
+    begin(false);
+    CHECK_OK(stage_do(&stage, who, flood_itself, &sent));
+    CHECK_EQ_U64(sent, TRP_INJECTOR_HIGH);
+    CHECK_EVENTUALLY(probe_count(&probe_, PROBE_MESSAGE) == sent, STAGE_PATIENCE_MS);
+    stage_close(&stage);
+}
+
+/* ---- in an actor's name ---------------------------------------------------------------------- */
+
+/* How a plain thread sends what goes by the dispatcher of its sender. */
+typedef troupe_err_t (*detour_fn)(uint64_t number, size_t size, uint32_t timeout_ms);
+
+static troupe_ref_t other_ref;
+static troupe_inbox_t *inbox;
+static char filler[TROUPE_BODY_SIZE_MAX];
+
+static const void *numbered(uint64_t number)
+{
+    memcpy(filler, &number, sizeof(number));
+    return filler;
+}
+
+static troupe_err_t tell_from(uint64_t number, size_t size, uint32_t timeout_ms)
+{
+    return troupe_port_tell(stage.port, who, other_ref, TROUPE_TYPE_BYTES, numbered(number), size,
+                            timeout_ms);
+}
+
+static troupe_err_t tell_by_inbox(uint64_t number, size_t size, uint32_t timeout_ms)
+{
+    return troupe_inbox_tell(inbox, who, TROUPE_TYPE_BYTES, numbered(number), size, timeout_ms);
+}
+
+static troupe_err_t check_next(troupe_actor_t *self, probe_t *probe,
+                               const troupe_message_t *message)
+{
+    uint64_t number = 0;
+    (void)self;
+    memcpy(&number, message->body, sizeof(number));
+    atomic_fetch_add(&probe->sum, number != atomic_fetch_add(&probe->number, 1));
+    return TROUPE_OK;
+}
+
+#define DETOUR_LEN_MAX 100000u
+#define DETOUR_WAIT_MS 50 /* Longer than what is between needs to be worked off. */
+/* Bodies that may be on their way: in the injector, in the channel, and behind it what was in the injector. */
+#define DETOUR_SIZE_MAX ((size_t)100 * 1024 * 1024)
+
+/* The receiver's dispatcher is busy, the sender's is not. */
+static void flood_by_detour(detour_fn detour, size_t size)
+{
+    probe_t other = {0};
+    uint64_t sent = 0;
+    probe_ = (probe_t){.on_message = check_next};
+    atomic_store(&may_go_on, false);
+    stage_open(&stage, NULL);
+    REQUIRE_OK(troupe_inbox_open(&stage.node, NULL, &inbox));
+    uint32_t inbox_place = trp_id_dispatcher(troupe_inbox_ref(inbox).id);
+    who = stage_puppet_at(&stage, &probe_, 1 - inbox_place);
+    other_ref = stage_puppet_at(&stage, &other, inbox_place);
+    stage_post(&stage, who, keep_busy, NULL);
+    CHECK_EVENTUALLY(probe_count(&probe_, PROBE_NOTE) == 1, STAGE_PATIENCE_MS);
+    while (sent < DETOUR_LEN_MAX && detour(sent, size, DETOUR_WAIT_MS) == TROUPE_OK) {
+        sent++;
+    }
+    CHECK_LE_U64(sent, DETOUR_LEN_MAX - 1);
+    CHECK_LE_U64(atomic_load(&stage.node.runtime->depot.used), DETOUR_SIZE_MAX);
+    stage_tell(&stage, other_ref, 0); /* The sender's dispatcher is free for others. */
+    CHECK_EVENTUALLY(probe_count(&other, PROBE_MESSAGE) == 1, STAGE_PATIENCE_MS);
+    atomic_store(&may_go_on, true);
+    CHECK_OK(detour(sent, size, STAGE_PATIENCE_MS)); /* Waits for room, and gets it. */
+    CHECK_EVENTUALLY(atomic_load(&probe_.number) == sent + 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(atomic_load(&probe_.sum), 0);
+    troupe_inbox_close(&inbox);
+    stage_close(&stage);
+}
+
+static void what_is_sent_for_an_actor_waits_for_the_receivers_dispatcher(void)
+{
+    flood_by_detour(tell_from, sizeof(uint64_t));
+}
+
+static void what_an_inbox_tells_waits_for_the_receivers_dispatcher(void)
+{
+    flood_by_detour(tell_by_inbox, sizeof(uint64_t));
+}
+
+static void large_messages_wait_before_they_fill_the_memory(void)
+{
+    flood_by_detour(tell_by_inbox, TROUPE_BODY_SIZE_MAX);
+}
+
+/* ---- many threads ---------------------------------------------------------------------------- */
+
 typedef struct sender {
     uint64_t index;
     uint64_t len;
@@ -195,6 +303,10 @@ static void a_large_body_arrives_whole(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_port_that_may_not_wait_is_told_that_there_is_no_room),
     CHECK_CASE(a_busy_dispatcher_does_not_hold_up_sends_to_others),
+    CHECK_CASE(a_dispatcher_does_not_wait_for_itself),
+    CHECK_CASE(what_is_sent_for_an_actor_waits_for_the_receivers_dispatcher),
+    CHECK_CASE(what_an_inbox_tells_waits_for_the_receivers_dispatcher),
+    CHECK_CASE(large_messages_wait_before_they_fill_the_memory),
     CHECK_CASE(many_threads_send_each_in_order),
     CHECK_CASE(sends_that_make_no_sense_are_refused),
     CHECK_CASE(poison_by_a_port_waits_its_turn),

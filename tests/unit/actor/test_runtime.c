@@ -6,6 +6,7 @@
 #include "actor/runtime.h"
 
 #include <poll.h>
+#include <sched.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -104,6 +105,43 @@ static void hooks_are_attached_and_detached_on_each_dispatcher(void)
     CHECK_EQ_U64(atomic_load(&hooked.attached), 2 * (STAGE_DISPATCHERS + 1));
     stage_close(&stage);
     CHECK_EQ_U64(atomic_load(&hooked.detached), 2 * (STAGE_DISPATCHERS + 1));
+}
+
+/* Counts a task that came, or is told that it never will. */
+static void farewell_end(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    _Atomic uint32_t *ended = NULL;
+    (void)d;
+    REQUIRE(size == sizeof(ended));
+    memcpy(&ended, payload, size);
+    atomic_fetch_add(ended, 1);
+}
+
+static troupe_err_t farewell_attach(void *context, trp_dispatcher_t *d)
+{
+    (void)context;
+    (void)d;
+    return TROUPE_OK;
+}
+
+static void farewell_detach(void *context, trp_dispatcher_t *d)
+{
+    const trp_task_t task = {farewell_end, farewell_end, &context, sizeof(context)};
+    for (uint32_t to = 0; to < d->endpoint.runtime->len; to++) {
+        CHECK_OK(trp_dispatcher_post_task(d, to, &task));
+    }
+}
+
+static void what_a_dispatcher_posts_as_it_ends_comes_or_is_abandoned(void)
+{
+    enum { ALL = STAGE_DISPATCHERS + 1 };
+    _Atomic uint32_t ended = 0;
+    trp_runtime_hook_t hook = {&ended, farewell_attach, farewell_detach};
+    stage_create(&stage, NULL);
+    CHECK_OK(trp_runtime_add_hook(stage.node.runtime, &hook));
+    stage_start(&stage);
+    stage_close(&stage);
+    CHECK_EQ_U64(atomic_load(&ended), ALL * ALL);
 }
 
 static void a_hook_that_fails_ends_the_start(void)
@@ -513,10 +551,51 @@ static void stopping_the_users_gives_up_at_its_deadline(void)
     stage_close(&stage);
 }
 
+/* ---- processors -------------------------------------------------------------------------------- */
+
+static troupe_err_t take_affinity(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)self;
+    (void)probe;
+    return sched_getaffinity(0, sizeof(cpu_set_t), argument) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+/* Keeps this thread, and those that it starts, on the last processor that it may use. */
+static void keep_to_last_processor(const cpu_set_t *allowed, cpu_set_t *ret_last)
+{
+    unsigned last = 0;
+    for (unsigned i = 0; i < CPU_SETSIZE; i++) {
+        last = CPU_ISSET(i, allowed) ? i : last;
+    }
+    CPU_ZERO(ret_last);
+    CPU_SET(last, ret_last);
+    CHECK_EQ_I64(sched_setaffinity(0, sizeof(*ret_last), ret_last), 0);
+}
+
+static void pinned_dispatchers_stay_on_processors_that_are_allowed(void)
+{
+    const trp_runtime_options_t options = {.dispatchers = STAGE_DISPATCHERS, .pin_threads = true};
+    cpu_set_t allowed;
+    cpu_set_t last;
+    REQUIRE(sched_getaffinity(0, sizeof(allowed), &allowed) == 0);
+    keep_to_last_processor(&allowed, &last);
+    probe_clear(&probe_);
+    stage_open(&stage, &options);
+    for (uint32_t i = 0; i < STAGE_DISPATCHERS; i++) {
+        cpu_set_t found;
+        CPU_ZERO(&found);
+        CHECK_OK(stage_do(&stage, stage_puppet_at(&stage, &probe_, i), take_affinity, &found));
+        CHECK_TRUE(CPU_EQUAL(&found, &last));
+    }
+    stage_close(&stage);
+    CHECK_EQ_I64(sched_setaffinity(0, sizeof(allowed), &allowed), 0);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(options_that_make_no_sense_are_refused),
     CHECK_CASE(without_memory_there_is_no_runtime_and_nothing_leaks),
     CHECK_CASE(hooks_are_attached_and_detached_on_each_dispatcher),
+    CHECK_CASE(what_a_dispatcher_posts_as_it_ends_comes_or_is_abandoned),
     CHECK_CASE(a_hook_that_fails_ends_the_start),
     CHECK_CASE(there_is_a_greatest_number_of_hooks),
     CHECK_CASE(two_runtimes_live_in_one_process_and_know_nothing_of_each_other),
@@ -530,6 +609,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(threads_that_wait_as_the_node_stops_are_told),
     CHECK_CASE(after_the_stop_everything_says_stopped),
     CHECK_CASE(stopping_the_users_gives_up_at_its_deadline),
+    CHECK_CASE(pinned_dispatchers_stay_on_processors_that_are_allowed),
 };
 
 CHECK_MAIN("actor.runtime", cases)

@@ -101,6 +101,7 @@ static void all_whose_path_matches_get_the_message(void)
     check_selection("/user/[ns]outh", 0);
     check_selection("/user/south/", 1);
     check_selection("/us*/*th/b?b", 2);
+    CHECK_EQ_U64(stage_stats(&stage).user.dropped[TROUPE_DROP_NO_MATCH], 1); /* [ns]outh */
     stage_close(&stage);
 }
 
@@ -109,18 +110,40 @@ static void nobody_matching_is_a_dead_letter_that_names_the_pattern(void)
     static const char *const patterns[] = {"/nobody", "/user/nobody*", "/user/north/anna/x",
                                            "/user/*/nobody", "/system/x"};
     begin();
-    uint64_t dropped = 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(patterns); i++) {
         check_selection(patterns[i], 0);
-        /* One for each branch that came to its end in vain. */
-        uint64_t now = stage_stats(&stage).user.dropped[TROUPE_DROP_NO_MATCH];
-        CHECK_GT_U64(now, dropped);
-        dropped = now;
+        /* One, however many branches came to their end in vain. */
+        CHECK_EQ_U64(stage_stats(&stage).user.dropped[TROUPE_DROP_NO_MATCH], i + 1);
         probe_entry_t event =
             probe_at(&other, PROBE_EVENT, (uint32_t)probe_count(&other, PROBE_EVENT) - 1);
         CHECK_EQ_U64(event.type, TROUPE_DROP_NO_MATCH);
         CHECK_EQ_STR(event.text, patterns[i]);
     }
+    stage_close(&stage);
+}
+
+/* North has another child, whose name a star of "b*b" would match. */
+static troupe_err_t spawn_bob(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t ref;
+    (void)probe;
+    (void)argument;
+    options.name = "bob";
+    return puppet_spawn(self, &kids[0][0], &options, &ref);
+}
+
+static void what_is_encoded_in_a_pattern_stands_for_itself(void)
+{
+    troupe_ref_t north = troupe_ref_none();
+    begin();
+    CHECK_OK(troupe_node_lookup(&stage.node, "/user/north", &north));
+    CHECK_OK(stage_do(&stage, north, spawn_bob, NULL));
+    check_selection("/user/north/b*b", 2);
+    check_selection("/user/north/b%2Ab", 1); /* As troupe_path writes it. */
+    CHECK_EQ_U64(probe_count(&kids[0][2], PROBE_MESSAGE), 2);
+    check_selection("/user/north/b%3Fb", 0);
+    check_selection("/user/nort%68/?%2a*", 1);
     stage_close(&stage);
 }
 
@@ -136,6 +159,7 @@ static troupe_err_t select_bad(troupe_actor_t *self, probe_t *probe, void *argum
         CHECK_ERR(troupe_tell_selection(self, bad[i], TROUPE_TYPE_BYTES, NULL, 0), TROUPE_EINVAL);
     }
     CHECK_ERR(troupe_tell_selection(self, "/user", (troupe_type_t){0}, NULL, 0), TROUPE_ETYPE);
+    CHECK_ERR(troupe_tell_selection(self, "/user", TROUPE_TYPE_BYTES, NULL, 1), TROUPE_EINVAL);
     return TROUPE_OK;
 }
 
@@ -173,6 +197,7 @@ static void a_selection_under_way_to_one_that_dies_leaks_nothing(void)
 static const check_case_t cases[] = {
     CHECK_CASE(all_whose_path_matches_get_the_message),
     CHECK_CASE(nobody_matching_is_a_dead_letter_that_names_the_pattern),
+    CHECK_CASE(what_is_encoded_in_a_pattern_stands_for_itself),
     CHECK_CASE(malformed_patterns_are_refused),
     CHECK_CASE(a_selection_under_way_to_one_that_dies_leaks_nothing),
 };

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Slots and their generations: leasing, reuse first in first out, retirement. */
+/* Slots and their generations: leasing, reuse first in first out, retirement, whose child an actor without a
+ * name is. */
 
 #include "actor/slots.h"
 
@@ -153,6 +154,64 @@ static void when_all_slots_are_in_use_leasing_says_full(void)
     trp_slots_fini(&slots);
 }
 
+static void a_child_without_a_name_is_its_parents_until_its_slot_is_freed(void)
+{
+    const uint64_t parent = trp_id_make(3, 77, 5);
+    trp_lease_t lease = {0};
+    open_slots();
+    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    for (uint32_t i = 0; i < lease.len; i++) {
+        uint64_t id = lease.ids[i];
+        CHECK_FALSE(trp_slots_has_child(&slots, id, parent));
+        trp_slots_set_parent(trp_slots_entry(&slots, trp_id_slot(id)), parent);
+        CHECK_TRUE(trp_slots_has_child(&slots, id, parent));
+        CHECK_FALSE(trp_slots_has_child(&slots, id, trp_id_make(4, 77, 5)));
+        CHECK_FALSE(trp_slots_has_child(&slots, id, trp_id_make(3, 78, 5)));
+        CHECK_FALSE(trp_slots_has_child(&slots, id + 1, parent));
+        trp_slots_free(&slots, trp_id_slot(id));
+        CHECK_FALSE(trp_slots_has_child(&slots, id, parent));
+        CHECK_FALSE(trp_slots_has_child(&slots, id + 1, parent));
+    }
+    trp_slots_fini(&slots);
+}
+
+/* The owner gives two slots to two parents in turn: who looks on sees no child of the wrong one. */
+static _Atomic bool has_ended;
+static const uint64_t parents[2] = {UINT64_C(0x0100000500000001), UINT64_C(0x0100000600000001)};
+
+static void *look_on(void *argument)
+{
+    uint64_t first = *(const uint64_t *)argument;
+    for (uint64_t i = 0; !atomic_load(&has_ended); i++) {
+        uint32_t generation = trp_slot_generation(trp_slots_entry(&slots, trp_id_slot(first)));
+        uint64_t id = (first & ~(uint64_t)UINT32_MAX) | (generation - i % 2);
+        CHECK_FALSE(trp_slots_has_child(&slots, id, parents[(id + 1) % 2]));
+    }
+    return NULL;
+}
+
+static void who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent(void)
+{
+    trp_lease_t lease = {0};
+    pthread_t thread;
+    open_slots();
+    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    uint64_t first = lease.ids[0];
+    atomic_store(&has_ended, false);
+    REQUIRE(pthread_create(&thread, NULL, look_on, &first) == 0);
+    for (uint64_t i = 0; i < check_count(200000, 20000000); i++) {
+        if (lease.len == 0) {
+            REQUIRE_OK(trp_slots_lease(&slots, &lease));
+        }
+        uint64_t id = lease.ids[--lease.len];
+        trp_slots_set_parent(trp_slots_entry(&slots, trp_id_slot(id)), parents[id % 2]);
+        trp_slots_free(&slots, trp_id_slot(id));
+    }
+    atomic_store(&has_ended, true);
+    (void)pthread_join(thread, NULL);
+    trp_slots_fini(&slots);
+}
+
 static troupe_err_t lease_step(void *user)
 {
     trp_lease_t lease = {0};
@@ -175,6 +234,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slot_whose_generations_are_used_up_is_retired),
     CHECK_CASE(what_was_leased_and_not_used_can_be_given_back),
     CHECK_CASE(no_id_is_ever_given_out_twice),
+    CHECK_CASE(a_child_without_a_name_is_its_parents_until_its_slot_is_freed),
+    CHECK_CASE(who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent),
     CHECK_CASE(when_all_slots_are_in_use_leasing_says_full),
     CHECK_CASE(without_memory_leasing_fails_and_leaks_nothing),
 };

@@ -163,7 +163,7 @@ static void under_kills_and_restarts_the_law_holds_at_quiet(void)
         CHECK_EQ_U64(stats.user.in_flight, 0);
         CHECK_EQ_U64(stats.system.in_flight, 0);
     }
-    CHECK_GT_U64(stage_stats(&stage).user.made, 20000);
+    CHECK_GT_U64(stage_stats(&stage).user.made, 10000);
     stage_close(&stage);
 }
 

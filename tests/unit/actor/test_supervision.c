@@ -240,6 +240,7 @@ static troupe_err_t spawn_on_stop(troupe_actor_t *self, probe_t *probe)
     CHECK_ERR(troupe_timer_every(self, 1, 1, TROUPE_TYPE_BYTES, NULL, 0), TROUPE_ESTOPPED);
     CHECK_OK(troupe_become(self, puppet_behavior.receive));
     (void)!troupe_ask(self, troupe_self(self), TROUPE_TYPE_BYTES, NULL, 0, 1, puppet_reply, NULL);
+    troupe_stop(self);
     return TROUPE_OK;
 }
 
@@ -251,6 +252,42 @@ static void the_stop_of_a_restart_can_not_begin_anything(void)
     CHECK_EVENTUALLY(probe_count(&kids[0], PROBE_INIT) == 2, STAGE_PATIENCE_MS);
     CHECK_OK(stage_do(&stage, refs[0], nothing, NULL));
     CHECK_EQ_U64(probe_count(&kids[0], PROBE_REPLY), 0);
+    stage_close(&stage);
+}
+
+static troupe_directive_t count_failures(troupe_actor_t *self, probe_t *probe,
+                                         const troupe_failure_t *failure)
+{
+    (void)self;
+    (void)failure;
+    atomic_fetch_add(&probe->number, 1);
+    return TROUPE_RESTART;
+}
+
+static troupe_err_t stop_and_fail(troupe_actor_t *self, probe_t *probe,
+                                  const troupe_signal_t *signal)
+{
+    (void)probe;
+    (void)signal;
+    troupe_stop(self);
+    return TROUPE_EFAILED;
+}
+
+static troupe_err_t hold_shortly(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    (void)argument;
+    return troupe_hold(self, 1);
+}
+
+static void the_error_of_a_signal_that_stops_is_no_failure(void)
+{
+    begin(NULL, count_failures);
+    kids[0].on_signal = stop_and_fail;
+    CHECK_OK(stage_do(&stage, refs[0], hold_shortly, NULL));
+    CHECK_EVENTUALLY(probe_count(&boss, PROBE_SIGNAL) == 1, STAGE_PATIENCE_MS);
+    CHECK_OK(probe_at(&boss, PROBE_SIGNAL, 0).error);
+    CHECK_EQ_U64(atomic_load(&boss.number), 0);
     stage_close(&stage);
 }
 
@@ -393,6 +430,52 @@ static void siblings_that_fail_together_are_restarted_together(void)
     stage_close(&stage);
 }
 
+static void each_restart_of_all_is_one_whoever_failed(void)
+{
+    begin(&(troupe_supervision_t){.all_for_one = true, .restarts_max = 2}, NULL);
+    for (uint64_t i = 0; i < 2; i++) {
+        CHECK_ERR(stage_do(&stage, refs[i], fail, NULL), TROUPE_EFAILED);
+        CHECK_EVENTUALLY(kids_count(PROBE_INIT) == (i + 2) * CHILDREN, STAGE_PATIENCE_MS);
+    }
+    CHECK_ERR(stage_do(&stage, refs[2], fail, NULL), TROUPE_EFAILED);
+    CHECK_EVENTUALLY(probe_count(&boss, PROBE_SIGNAL) == CHILDREN, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(kids_count(PROBE_INIT), 3 * CHILDREN);
+    stage_close(&stage);
+}
+
+static troupe_err_t spawn_kids_here(troupe_actor_t *self, probe_t *probe)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    (void)probe;
+    options.place = TROUPE_PLACE_SAME;
+    for (uint32_t i = 0; i < CHILDREN; i++) {
+        CHECK_OK(puppet_spawn(self, &kids[i], &options, &refs[i]));
+    }
+    return TROUPE_OK;
+}
+
+/* On one dispatcher all have failed before their supervisor hears of the first. */
+static void siblings_that_fail_together_take_one_restart(void)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    probe_t other = {0};
+    boss = (probe_t){.on_init = spawn_kids_here};
+    memset(kids, 0, sizeof(kids));
+    options.place = TROUPE_PLACE(0);
+    options.supervision.all_for_one = true;
+    options.supervision.restarts_max = 1;
+    stage_open(&stage, NULL);
+    boss_ref = stage_puppet(&stage, &boss, &options);
+    REQUIRE(CHECK_WAIT(kids_count(PROBE_INIT) == CHILDREN, STAGE_PATIENCE_MS));
+    CHECK_OK(stage_do(&stage, stage_puppet_at(&stage, &other, 0), fail_all, NULL));
+    CHECK_EVENTUALLY(kids_count(PROBE_INIT) == 2 * CHILDREN, STAGE_PATIENCE_MS);
+    for (uint32_t i = 0; i < CHILDREN; i++) {
+        CHECK_OK(stage_do(&stage, refs[i], nothing, NULL));
+    }
+    CHECK_EQ_U64(kids_count(PROBE_STOP), CHILDREN);
+    stage_close(&stage);
+}
+
 /* One sibling is killed just as another fails. */
 static troupe_err_t fail_and_kill(troupe_actor_t *self, probe_t *probe, void *argument)
 {
@@ -496,6 +579,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_init_that_fails_at_a_restart_counts_as_a_failure),
     CHECK_CASE(a_restart_stops_the_children_first_and_makes_new_ones),
     CHECK_CASE(the_stop_of_a_restart_can_not_begin_anything),
+    CHECK_CASE(the_error_of_a_signal_that_stops_is_no_failure),
     CHECK_CASE(an_escalated_failure_restarts_the_supervisor),
     CHECK_CASE(children_that_escalate_together_restart_the_supervisor_once),
     CHECK_CASE(a_resumed_supervisor_resumes_those_it_escalated_for),
@@ -504,6 +588,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(all_are_stopped_when_one_fails),
     CHECK_CASE(all_go_on_when_the_failed_one_is_resumed),
     CHECK_CASE(siblings_that_fail_together_are_restarted_together),
+    CHECK_CASE(each_restart_of_all_is_one_whoever_failed),
+    CHECK_CASE(siblings_that_fail_together_take_one_restart),
     CHECK_CASE(a_sibling_that_dies_meanwhile_does_not_hold_up_the_decision),
     CHECK_CASE(a_sibling_in_its_back_off_comes_back),
     CHECK_CASE(a_sibling_that_is_not_born_yet_is_born_once),

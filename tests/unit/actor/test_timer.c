@@ -196,26 +196,49 @@ static void all_can_be_cancelled_at_once(void)
 /* ---- periodic -------------------------------------------------------------------------------- */
 
 #define PERIOD_MS 50u
+#define PERIOD_NS (PERIOD_MS * TRP_NS_PER_MS)
+#define WITNESS_MS 5u /* How often the witness looks, and how far into a period it must be. */
 
-static _Atomic uint64_t period_begin_ns;
+/* The present life of the actor with the timer. Its dispatcher's own. */
+static struct {
+    uint64_t begin_ns;
+    uint64_t seen_last; /* The last period in which the witness saw its dispatcher run. */
+    uint64_t seen;      /* How many there were. */
+} life;
 
 static troupe_err_t begin_period(troupe_actor_t *self, probe_t *probe)
 {
     (void)probe;
-    atomic_store(&period_begin_ns, trp_clock_now());
+    memset(&life, 0, sizeof(life));
+    life.begin_ns = troupe_now(self);
     return troupe_timer_every(self, 1, PERIOD_MS, TROUPE_TYPE_BYTES, NULL, 0);
 }
 
-/* Each life's ticks, by the time it had: never more than its periods, and the last is not long ago. */
+/* On the same dispatcher. A machine that is busy may keep that from running for whole periods, whose
+ * ticks are skipped; but in a period in which it ran there must be a tick. */
+static troupe_err_t witness(troupe_actor_t *self, probe_t *probe, const troupe_message_t *message)
+{
+    uint64_t lived_ns = troupe_now(self) - life.begin_ns;
+    (void)message;
+    if (lived_ns / PERIOD_NS > life.seen_last &&
+        lived_ns % PERIOD_NS >= WITNESS_MS * TRP_NS_PER_MS) {
+        life.seen_last = lived_ns / PERIOD_NS;
+        life.seen++;
+        atomic_fetch_add(&probe->sum, 1);
+    }
+    return TROUPE_OK;
+}
+
+/* Each life's ticks, by the time it had: never more than its periods, and one for each that the witness
+ * saw; the last may still be queued. */
 static troupe_err_t end_period(troupe_actor_t *self, probe_t *probe)
 {
     (void)self;
-    uint64_t lived_ns = trp_clock_now() - atomic_load(&period_begin_ns);
+    uint64_t lived_ns = trp_clock_now() - life.begin_ns;
     uint64_t ticks = atomic_exchange(&probe->number, 0);
-    uint64_t periods = lived_ns / (PERIOD_MS * TRP_NS_PER_MS);
-    CHECK_LE_U64(ticks, periods);
+    CHECK_LE_U64(ticks, lived_ns / PERIOD_NS);
+    CHECK_GE_U64(ticks + 1, life.seen);
     atomic_fetch_add(&probe->sum, ticks);
-    probe_note(probe, periods);
     return TROUPE_OK;
 }
 
@@ -239,25 +262,24 @@ static troupe_err_t fail(troupe_actor_t *self, probe_t *probe, void *argument)
 /* The rate must not double with a restart, nor may a tick of an earlier life reach the next. */
 static void a_periodic_timer_keeps_its_rate_over_ten_restarts(void)
 {
+    static probe_t witnessing;
+    wish_t look = {2, WITNESS_MS, 0, true};
     timed = (probe_t){.on_init = begin_period, .on_stop = end_period, .on_message = count_tick};
+    witnessing = (probe_t){.on_message = witness};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     stage_open(&stage, NULL);
     options.place = TROUPE_PLACE(0);
     who = stage_puppet(&stage, &timed, &options);
+    CHECK_OK(stage_do(&stage, stage_puppet_at(&stage, &witnessing, 0), start, &look));
     uint64_t ticks_per_life = check_count(3, 10);
-    for (uint64_t life = 0; life < 10; life++) {
+    for (uint64_t i = 0; i < 10; i++) {
         CHECK_EVENTUALLY(atomic_load(&timed.number) >= ticks_per_life, STAGE_PATIENCE_MS);
         CHECK_ERR(stage_do(&stage, who, fail, NULL), TROUPE_EFAILED);
-        CHECK_EVENTUALLY(probe_count(&timed, PROBE_INIT) == life + 2, STAGE_PATIENCE_MS);
+        CHECK_EVENTUALLY(probe_count(&timed, PROBE_INIT) == i + 2, STAGE_PATIENCE_MS);
     }
-    uint64_t periods = 0;
-    for (uint32_t i = 0; i < 10; i++) {
-        periods += probe_at(&timed, PROBE_NOTE, i).value;
-    }
-    /* A tick may be late on a busy machine, but only that of the period that is on can be missing. */
     CHECK_GE_U64(atomic_load(&timed.sum), 10 * ticks_per_life);
-    CHECK_GE_U64(atomic_load(&timed.sum) * 2, periods);
-    CHECK_EQ_U64(stage_stats(&stage).timers, 2);
+    CHECK_GT_U64(atomic_load(&witnessing.sum), 0);
+    CHECK_EQ_U64(stage_stats(&stage).timers, 3);
     stage_close(&stage);
 }
 

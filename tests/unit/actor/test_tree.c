@@ -30,7 +30,8 @@ typedef struct node {
     bool is_alive;
     uint64_t model_inits;
     uint64_t model_stops;
-    uint32_t restarts; /* In its supervisor's book. */
+    uint32_t restarts;        /* In its supervisor's book. */
+    uint32_t restarts_of_all; /* Of its children, with all-for-one. */
 } node_t;
 
 static stage_t stage;
@@ -106,6 +107,7 @@ static void model_born(uint32_t index)
 {
     nodes[index].is_alive = true;
     nodes[index].model_inits++;
+    nodes[index].restarts_of_all = 0;
     for (uint32_t i = 0; i < nodes[index].children_len; i++) {
         nodes[nodes[index].children[i]].restarts = 0; /* A new child, unknown to the books. */
         model_born(nodes[index].children[i]);
@@ -152,7 +154,9 @@ static void model_fail(uint32_t index)
         model_fail(node->parent);
         return;
     }
-    if (directive == TROUPE_RESTART && ++node->restarts > RESTARTS_MAX) {
+    uint32_t *restarts =
+        parent->supervision.all_for_one ? &parent->restarts_of_all : &node->restarts;
+    if (directive == TROUPE_RESTART && ++*restarts > RESTARTS_MAX) {
         directive = TROUPE_STOP;
     }
     if (!parent->supervision.all_for_one) {

@@ -37,6 +37,12 @@ static void no_free(void *object)
     (void)object;
 }
 
+static size_t no_weigh(const void *object)
+{
+    (void)object;
+    return 0;
+}
+
 static troupe_type_options_t named(const char *name)
 {
     troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
@@ -60,11 +66,27 @@ static void the_built_in_types_are_there(void)
     trp_types_fini(&types);
 }
 
+/* Neither another node nor people can say that they send one. */
+static void a_local_type_is_found_by_nobody(void)
+{
+    troupe_type_options_t options = named("some.local");
+    troupe_type_t local = {0};
+    troupe_type_t type = {0};
+    REQUIRE_OK(trp_types_init(&types, 1));
+    CHECK_OK(trp_types_register_local(&types, "some.local", 100, &local));
+    CHECK_ERR(trp_types_find(&types, "some.local", 10, &type), TROUPE_ENOENT);
+    CHECK(trp_types_fits(&types, local, 0) && trp_types_fits(&types, local, 100));
+    CHECK(!trp_types_fits(&types, local, 101));
+    CHECK_OK(trp_types_register(&types, &options, &type)); /* The name is still free. */
+    CHECK(type.id != local.id);
+    trp_types_fini(&types);
+}
+
 static void options_that_make_no_sense_are_refused(void)
 {
     char long_name[TROUPE_TYPE_NAME_SIZE_MAX + 2];
     troupe_type_t type = {0};
-    troupe_type_options_t bad[14];
+    troupe_type_options_t bad[15];
     memset(long_name, 'x', sizeof(long_name));
     long_name[sizeof(long_name) - 1] = '\0';
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
@@ -90,6 +112,7 @@ static void options_that_make_no_sense_are_refused(void)
     bad[13].decode = no_decode;
     bad[13].free_object = no_free;
     bad[13].fixed_size = 8;
+    bad[14].weigh = no_weigh;
     REQUIRE_OK(trp_types_init(&types, 1));
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
         troupe_err_t err = trp_types_register(&types, &bad[i], &type);
@@ -221,6 +244,7 @@ static void without_memory_nothing_is_registered_and_nothing_leaks(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(the_built_in_types_are_there),
+    CHECK_CASE(a_local_type_is_found_by_nobody),
     CHECK_CASE(options_that_make_no_sense_are_refused),
     CHECK_CASE(the_same_registration_gives_the_same_type_and_another_is_refused),
     CHECK_CASE(bodies_fit_their_type_or_are_told_why_not),

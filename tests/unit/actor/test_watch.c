@@ -221,11 +221,14 @@ static trp_remote_verdict_t swallow(void *context, trp_dispatcher_t *d, const tr
     return (trp_remote_verdict_t){.is_sent = true};
 }
 
-static void swallow_account(void *context, troupe_flow_t *user, troupe_flow_t *system)
+static troupe_err_t swallow_account(void *context, uint64_t deadline_ns, troupe_flow_t *user,
+                                    troupe_flow_t *system)
 {
+    (void)deadline_ns;
     uint64_t sent = atomic_load((_Atomic uint64_t *)context);
     user->handed_over += (uint32_t)sent;
     system->handed_over += sent >> 32;
+    return TROUPE_OK;
 }
 
 static troupe_err_t deal_with_far(troupe_actor_t *self, probe_t *probe, void *argument)
@@ -242,7 +245,7 @@ static troupe_err_t deal_with_far(troupe_actor_t *self, probe_t *probe, void *ar
 static void when_a_node_goes_its_watchers_are_told_and_asks_to_it_fail(void)
 {
     static _Atomic uint64_t sent;
-    trp_remote_port_t port = {&sent, swallow, NULL, swallow_account};
+    trp_remote_port_t port = {.context = &sent, .send = swallow, .account = swallow_account};
     troupe_ref_t far = {4711, trp_id_make(0, 5, 1)};
     atomic_store(&sent, 0);
     watcher = (probe_t){0};

@@ -4,12 +4,15 @@
 /* The core at its edges: what it takes from whom, what it refuses, and how it bears want of memory. Its
  * behavior among others is tested in simulated worlds (tests/sim). */
 
+#include <stdio.h>
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/core.h"
+#include "cluster/limits.h"
 #include "cluster/suspicion.h"
+#include "cluster/uids.h"
 #include "cluster/wire.h"
 #include "support/check.h"
 
@@ -23,6 +26,7 @@ typedef struct wanted {
     size_t events[16];
     size_t notes[16];
     size_t connects;
+    size_t hangups;
     trp_stop_reason_t stop;
 } wanted_t;
 
@@ -49,6 +53,9 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
             break;
         case TRP_OUTPUT_STOP_SELF:
             wanted->stop = output.stop;
+            break;
+        case TRP_OUTPUT_HANGUP:
+            wanted->hangups++;
             break;
         case TRP_OUTPUT_DISCONNECT:
         case TRP_OUTPUT_DOWNED:
@@ -186,6 +193,31 @@ static void malformed_and_unknown_messages_are_counted(void)
     trp_wire_t wire = {.type = (trp_wire_type_t)(TRP_WIRE_TYPE_LAST + 1)};
     say(core, START, 7, wire, NULL);
     CHECK_EQ_U64(trp_cluster_core_stats(core)->unknown, 1);
+    trp_cluster_core_destroy(&core);
+}
+
+/* The next epoch would be 0, and none follows on that. */
+static void a_settled_set_from_the_end_of_time_is_refused(void)
+{
+    wanted_t wanted;
+    trp_cluster_core_t *core = formed();
+    let_in(core, START, 7, "c:1", &wanted);
+    trp_uids_t set = {0};
+    CHECK_OK(trp_uids_add(&set, SELF));
+    trp_item_t item = {.kind = TRP_ITEM_UID, .uid = SELF};
+    say(core, START, 7,
+        (trp_wire_t){.type = TRP_WIRE_SET,
+                     .cluster = trp_cluster_core_cluster(core),
+                     .epoch = UINT64_MAX,
+                     .digest = trp_uids_hash(&set),
+                     .to = 1},
+        &item);
+    trp_uids_fini(&set);
+    CHECK_EQ_U64(trp_cluster_core_stats(core)->malformed, 1);
+    let_in(core, START + 10 * MS, 8, "d:1", &wanted);
+    trp_cluster_core_tick(core, START + 100 * MS);
+    drain(core, &wanted);
+    CHECK_TRUE(trp_cluster_core_is_member(core));
     trp_cluster_core_destroy(&core);
 }
 
@@ -366,6 +398,105 @@ static void a_node_that_knows_peers_but_no_seeds_asks_them_and_then_forms(void)
     trp_cluster_core_destroy(&core);
 }
 
+/* ---- lists of seeds that change --------------------------------------------------------------- */
+
+static void who_is_struck_off_the_seeds_is_forgotten_once_silent(void)
+{
+    wanted_t wanted;
+    trp_cluster_core_t *core = NULL;
+    const char *before[] = {"a:1", "b:1", "c:1"};
+    const char *after[] = {"c:1", "b:1"};
+    trp_cluster_options_t options = {
+        .uid = SELF, .random_seed = 1, .address = "b:1", .seeds = before, .seeds_len = 3};
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    trp_cluster_core_seeds(core, START + 1000 * MS, after, 2);
+    drain(core, &wanted);
+    CHECK_EQ_U64(wanted.hangups, 0);
+    CHECK(trp_cluster_core_seeks(core, "a:1")); /* It may yet answer. */
+    trp_cluster_core_seeds(core, START + 1200 * MS, after, 2);
+    for (uint64_t now = START + 1200 * MS; now < START + 6000 * MS; now += 100 * MS) {
+        trp_cluster_core_tick(core, now);
+    }
+    trp_cluster_core_seeds(core, START + 6000 * MS, after, 2);
+    drain(core, &wanted);
+    CHECK_EQ_U64(wanted.hangups, 1);
+    CHECK(!trp_cluster_core_seeks(core, "a:1"));
+    CHECK(trp_cluster_core_seeks(core, "c:1"));
+    trp_cluster_core_destroy(&core);
+}
+
+static void contacts_that_are_silent_make_room_for_new_seeds(void)
+{
+    wanted_t wanted;
+    trp_cluster_core_t *core = NULL;
+    char texts[TRP_CONTACTS_MAX][16];
+    const char *peers[TRP_CONTACTS_MAX];
+    const char *seeds[] = {"c:1", "d:1"};
+    for (size_t i = 0; i < TRP_CONTACTS_MAX; i++) {
+        (void)snprintf(texts[i], sizeof(texts[i]), "peer%zu:1", i);
+        peers[i] = texts[i];
+    }
+    trp_cluster_options_t options = {.uid = SELF,
+                                     .address = "b:1",
+                                     .seeds = seeds,
+                                     .seeds_len = 1,
+                                     .peers = peers,
+                                     .peers_len = TRP_CONTACTS_MAX};
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    trp_cluster_core_seeds(core, START, seeds, 2);
+    CHECK(!trp_cluster_core_seeks(core, "d:1"));
+    for (uint64_t now = START; now < START + 6000 * MS; now += 100 * MS) {
+        trp_cluster_core_tick(core, now);
+    }
+    trp_cluster_core_seeds(core, START + 6000 * MS, seeds, 2);
+    drain(core, &wanted);
+    CHECK(trp_cluster_core_seeks(core, "d:1"));
+    CHECK_EQ_U64(wanted.hangups, 1);
+    trp_cluster_core_destroy(&core);
+}
+
+/* ---- the quorum that forms a cluster --------------------------------------------------------- */
+
+/* Whether node b forms a cluster within ten seconds when it needs three that agree: itself, node 7, which
+ * is at c:1, and node 8 if its seeds have it, at d:1. All of them answer that they do. */
+static bool forms_by_three(const char *const *seeds, size_t len)
+{
+    trp_cluster_core_t *core = NULL;
+    trp_cluster_options_t options = {.uid = SELF,
+                                     .random_seed = 1,
+                                     .address = "b:1",
+                                     .seeds = seeds,
+                                     .seeds_len = len,
+                                     .form_quorum = 3};
+    REQUIRE_OK(trp_cluster_core_create(&options, START, &core));
+    trp_cluster_core_tick(core, START);
+    trp_cluster_core_peer_connected(core, START, 7, "c:1");
+    trp_cluster_core_peer_alias(core, START, 7, "name-of-c:1");
+    for (uint64_t now = START; now < START + 10000 * MS; now += 100 * MS) {
+        wanted_t wanted;
+        trp_wire_t answer = {.type = TRP_WIRE_ANSWER, .seq = now, .code = 1};
+        if (now == START + 1000 * MS && len == 4) {
+            trp_cluster_core_peer_connected(core, now, 8, "d:1");
+        }
+        trp_cluster_core_tick(core, now);
+        say(core, now, 7, answer, NULL);
+        say(core, now, 8, answer, NULL);
+        drain(core, &wanted);
+    }
+    bool is_member = trp_cluster_core_is_member(core);
+    trp_cluster_core_destroy(&core);
+    return is_member;
+}
+
+static void a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says(void)
+{
+    const char *seeds[] = {"b:1", "c:1", "name-of-c:1", "d:1"};
+    CHECK(forms_by_three(seeds, 4));
+    CHECK(!forms_by_three(seeds, 2));
+    CHECK(!forms_by_three(seeds, 3)); /* One node under two names has one voice. */
+    CHECK(!forms_by_three(NULL, 0));  /* Who is told of nobody is still only one. */
+}
+
 static void the_public_view_shows_a_member(void)
 {
     wanted_t wanted;
@@ -437,7 +568,7 @@ static void a_running_core_survives_want_of_memory(void)
             wanted_t wanted;
             char address[8] = {(char)('c' + uid), ':', '1', 0};
             now += 60 * MS;
-            trp_cluster_core_tick(core, now);
+            trp_cluster_core_seeds(core, now, (const char *[]){"b:1", address}, 2);
             let_in(core, now, uid, address, &wanted);
         }
         uint64_t seen = trp_memory_fail_off();
@@ -461,6 +592,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(who_speaks_for_another_is_refused_and_counted),
     CHECK_CASE(another_clusters_messages_change_nothing),
     CHECK_CASE(malformed_and_unknown_messages_are_counted),
+    CHECK_CASE(a_settled_set_from_the_end_of_time_is_refused),
     CHECK_CASE(a_removed_node_is_fenced_and_can_not_come_back),
     CHECK_CASE(a_new_process_at_an_address_replaces_the_old_one),
     CHECK_CASE(only_a_member_can_fence),
@@ -471,6 +603,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_alone_leaves_at_once),
     CHECK_CASE(an_idle_node_alone_sleeps),
     CHECK_CASE(a_node_that_knows_peers_but_no_seeds_asks_them_and_then_forms),
+    CHECK_CASE(who_is_struck_off_the_seeds_is_forgotten_once_silent),
+    CHECK_CASE(contacts_that_are_silent_make_room_for_new_seeds),
+    CHECK_CASE(a_cluster_is_formed_by_as_many_nodes_as_the_quorum_says),
     CHECK_CASE(the_public_view_shows_a_member),
     CHECK_CASE(suspicion_shortens_with_each_voice),
     CHECK_CASE(creation_survives_want_of_memory),

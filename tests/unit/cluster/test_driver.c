@@ -12,7 +12,7 @@
 #include "actor/runtime.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "cluster/driver.h"
+#include "cluster/driver_state.h"
 #include "net/link/link.h"
 #include "support/check.h"
 
@@ -330,6 +330,39 @@ static void another_clusters_seed_refuses(void)
     fleet_sink(fleet, 2);
 }
 
+static _Atomic size_t dials_left;
+
+/* Dials where nobody is, and looks what is left of all dials before and after their time. */
+static void dial_nobody(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_cluster_t *cluster = NULL;
+    char address[] = "127.0.0.1:1";
+    const trp_output_t output = {.kind = TRP_OUTPUT_CONNECT, .address = address};
+    const uint64_t keep = trp_clock_from_ms(TRP_DRIVER_DIAL_KEEP_MS);
+    REQUIRE(size == sizeof(cluster));
+    memcpy(&cluster, payload, sizeof(cluster));
+    CHECK_EQ_U64(cluster->dials_len, 1); /* The seed. */
+    trp_driver_act(cluster, d, &output);
+    uint64_t now = trp_clock_now();
+    CHECK(trp_driver_forget_dials(cluster, now) > now);
+    CHECK_EQ_U64(cluster->dials_len, 2);
+    CHECK_EQ_U64(trp_driver_forget_dials(cluster, now + keep), now + 2 * keep);
+    CHECK_EQ_STR(cluster->dials[0].address, cluster->options.core.seeds[0]);
+    atomic_store(&dials_left, cluster->dials_len);
+}
+
+static void an_address_where_nobody_is_sought_any_more_is_not_dialled_for_ever(void)
+{
+    static ship_t fleet[2];
+    fleet_launch(fleet, 2);
+    REQUIRE(CHECK_WAIT(fleet_is_up(fleet, 2), 10000));
+    REQUIRE_OK(trp_runtime_post(fleet[1].node.runtime,
+                                trp_runtime_system_index(fleet[1].node.runtime), dial_nobody,
+                                &fleet[1].cluster, sizeof(fleet[1].cluster)));
+    CHECK_EVENTUALLY(atomic_load(&dials_left) == 1, 10000);
+    fleet_sink(fleet, 2);
+}
+
 static void an_operator_downs_and_lets_leave(void)
 {
     static ship_t fleet[4];
@@ -403,14 +436,19 @@ static void an_actor_is_told_the_present_and_what_changes(void)
     CHECK_EVENTUALLY(atomic_load(&seen[TROUPE_MEMBER_EVENT_OLDEST_CHANGED]) == 1, 5000);
     CHECK_EQ_U64(atomic_load(&seen[TROUPE_MEMBER_EVENT_JOINED]), 2);
     CHECK_EQ_U64(atomic_load(&seen[TROUPE_MEMBER_EVENT_UP]), 2);
+    /* Another node may subscribe nobody; the others' subscriptions stand. */
+    troupe_port_t *port = NULL;
+    const trp_subscribe_message_t nobody = {.node = fleet[0].uid, .mask = 1};
+    REQUIRE_OK(troupe_port_open(&fleet[0].node, &port));
+    CHECK_OK(troupe_port_tell(port, trp_cluster_actor(fleet[0].cluster), troupe_ref_none(),
+                              trp_cluster_subscribe_type(fleet[0].cluster), &nobody, sizeof(nobody),
+                              1000));
     ship_prepare(&fleet[2], "127.0.0.1:0");
     fleet[2].seeds[0] = fleet[0].address;
     fleet[2].seeds_len = 1;
     ship_launch(&fleet[2]);
     CHECK_EVENTUALLY(atomic_load(&seen[TROUPE_MEMBER_EVENT_UP]) == 3, 10000);
     /* A subscription ends with its actor: no dead letters follow. */
-    troupe_port_t *port = NULL;
-    REQUIRE_OK(troupe_port_open(&fleet[0].node, &port));
     CHECK_OK(troupe_port_tell(port, ref, troupe_ref_none(), TROUPE_TYPE_BYTES, "x", 1, 1000));
     ship_sink(&fleet[2], true);
     CHECK_EVENTUALLY(fleet_is_up(fleet, 2), 10000);
@@ -464,6 +502,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_seed_may_be_named_differently),
     CHECK_CASE(a_seed_recognizes_itself_under_another_name),
     CHECK_CASE(another_clusters_seed_refuses),
+    CHECK_CASE(an_address_where_nobody_is_sought_any_more_is_not_dialled_for_ever),
     CHECK_CASE(an_operator_downs_and_lets_leave),
     CHECK_CASE(a_held_node_is_up_when_it_is_ready),
     CHECK_CASE(an_actor_is_told_the_present_and_what_changes),

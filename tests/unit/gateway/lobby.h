@@ -17,7 +17,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include <troupe/gateway.h>
+#include <troupe/traffic.h>
 
 #include "base/memory.h"
 #include "net/gateway/gateway.h"
@@ -26,10 +26,36 @@
 
 #define LOBBY_PATIENCE_S 20
 
+/* Says what it hears: the receive of the plainest session. */
+static inline troupe_err_t lobby_echo(troupe_actor_t *self, void *state,
+                                      const troupe_message_t *message)
+{
+    (void)state;
+    return troupe_session_send(self, message->body, message->size);
+}
+
+/* The latest actor of a kind: any dispatcher says which it is, and the test asks. */
+typedef struct latest {
+    _Atomic uint64_t node, id;
+} latest_t;
+
+static inline void latest_set(latest_t *latest, troupe_ref_t ref)
+{
+    atomic_store(&latest->node, ref.node);
+    atomic_store(&latest->id, ref.id);
+}
+
+static inline troupe_ref_t latest_ref(latest_t *latest)
+{
+    return (troupe_ref_t){.node = atomic_load(&latest->node), .id = atomic_load(&latest->id)};
+}
+
 typedef struct lobby {
     stage_t stage;
+    trp_runtime_options_t runtime; /* Zeroed: the defaults. */
     trp_gateway_t *gateway;
     troupe_listener_options_t options;
+    size_t output_size_max; /* For all clients together; 0: the default. */
     troupe_ref_t listener;
     int64_t memory_before;
 } lobby_t;
@@ -39,19 +65,22 @@ static void lobby_prepare(lobby_t *lobby, const troupe_behavior_t *behavior)
     memset(lobby, 0, sizeof(*lobby));
     lobby->options = (troupe_listener_options_t)TROUPE_LISTENER_OPTIONS_INIT;
     lobby->options.address = "127.0.0.1:0";
-    lobby->options.behavior = behavior;
-    lobby->options.framing.kind = TROUPE_FRAMING_LENGTH;
-    lobby->options.framing.length_size = 4;
+    lobby->options.session.behavior = behavior;
+    lobby->options.session.framing.kind = TROUPE_FRAMING_LENGTH;
+    lobby->options.session.framing.length_size = 4;
 }
 
 /* A runtime with a gateway that does not listen yet. */
 static void lobby_begin(lobby_t *lobby)
 {
     lobby->memory_before = trp_memory_live();
-    stage_create(&lobby->stage, NULL);
+    stage_create(&lobby->stage, &lobby->runtime);
     int64_t before = trp_memory_live();
     REQUIRE_OK(trp_gateway_create(lobby->stage.node.runtime, &lobby->gateway));
     lobby->stage.memory_before += trp_memory_live() - before;
+    if (lobby->output_size_max > 0) {
+        lobby->gateway->output_size_max = lobby->output_size_max;
+    }
     stage_start(&lobby->stage);
 }
 
@@ -69,9 +98,17 @@ static inline void lobby_open(lobby_t *lobby, const troupe_behavior_t *behavior)
 
 static inline troupe_listener_info_t lobby_info(lobby_t *lobby)
 {
-    troupe_listener_info_t info = {0};
+    troupe_listener_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_listener_get(&lobby->stage.node, lobby->listener, &info));
     return info;
+}
+
+static inline troupe_traffic_t lobby_traffic(lobby_t *lobby)
+{
+    troupe_traffic_t traffic = {.size = sizeof(traffic)};
+    CHECK_OK(
+        troupe_listener_count(&lobby->stage.node, lobby->listener, STAGE_PATIENCE_MS, &traffic));
+    return traffic;
 }
 
 static void lobby_close(lobby_t *lobby)
@@ -93,7 +130,7 @@ typedef struct lobby_book {
 /* In a session's stop. */
 static inline void lobby_note_end(lobby_book_t *book, troupe_actor_t *self)
 {
-    troupe_session_info_t info;
+    troupe_session_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_session_get(self, &info));
     atomic_store(&book->last_end, (int)info.end);
     atomic_fetch_add(&book->closed, 1);

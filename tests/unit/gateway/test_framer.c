@@ -187,7 +187,7 @@ static troupe_err_t custom_cut(void *context, const void *data, size_t size,
     if (bytes[0] < 100) {
         return TROUPE_EPROTOCOL;
     }
-    *ret_cut = (troupe_frame_cut_t){1, bytes[0] - 100u, 0};
+    *ret_cut = (troupe_frame_cut_t){1, bytes[0] - 100u, 0, 0};
     return TROUPE_OK;
 }
 
@@ -534,7 +534,7 @@ static trp_framer_t framer_wanted(wanted_t *wanted)
 static trp_framer_result_t first_wanted(troupe_err_t err, size_t head, size_t body, size_t tail)
 {
     static const char text[84]; /* The limit, the longest head and the longest tail. */
-    wanted_t wanted = {.err = err, .cut = {head, body, tail}};
+    wanted_t wanted = {.err = err, .cut = {head, body, tail, 0}};
     trp_framer_t framer = framer_wanted(&wanted);
     trp_framer_state_t state = {0};
     trp_framed_t frame;
@@ -560,7 +560,7 @@ static void a_framing_of_the_program_that_errs_does_no_harm(void)
 static void the_program_is_asked_again_when_the_frame_that_it_found_is_there(void)
 {
     static const uint8_t bytes[30];
-    wanted_t wanted = {.cut = {5, 20, 5}};
+    wanted_t wanted = {.cut = {5, 20, 5, 0}};
     trp_framer_t framer = framer_wanted(&wanted);
     trp_framer_state_t state = {0};
     trp_framed_t frame;
@@ -572,6 +572,56 @@ static void the_program_is_asked_again_when_the_frame_that_it_found_is_there(voi
         CHECK_EQ_I64(look(&framer, &state, trp_view_make(bytes, 30), &frame), TRP_FRAMER_FRAME);
         CHECK_EQ_U64(wanted.calls, 2 * frames);
     }
+}
+
+/* Frames end with a semicolon. `context` counts the bytes that were searched. */
+static troupe_err_t semicolon_cut(void *context, const void *data, size_t size,
+                                  troupe_frame_cut_t *cut)
+{
+    const uint8_t *bytes = data;
+    const uint8_t *end = memchr(bytes + cut->searched, ';', size - cut->searched);
+    *(size_t *)context += (end == NULL ? size : (size_t)(end - bytes)) - cut->searched;
+    cut->searched = size;
+    if (end == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    cut->body_size = (size_t)(end - bytes);
+    cut->tail_size = 1;
+    return TROUPE_OK;
+}
+
+static void the_program_goes_on_searching_where_it_has_left_off(void)
+{
+    static const uint8_t text[] = "a frame;another;";
+    size_t searched = 0;
+    troupe_framing_t framing = framing_of(TROUPE_FRAMING_CUSTOM);
+    framing.cut = semicolon_cut;
+    framing.context = &searched;
+    trp_framer_t framer = framer_of(&framing);
+    trp_framer_state_t state = {0};
+    trp_framed_t frame;
+    for (size_t size = 1; size < 8; size++) {
+        CHECK_EQ_I64(look(&framer, &state, trp_view_make(text, size), &frame), TRP_FRAMER_MORE);
+    }
+    REQUIRE(look(&framer, &state, trp_view_make(text, 8), &frame) == TRP_FRAMER_FRAME);
+    CHECK_EQ_U64(frame.body.size, 7);
+    CHECK_EQ_U64(searched, 7); /* Each byte once. */
+    for (size_t size = 1; size < 8; size++) {
+        CHECK_EQ_I64(look(&framer, &state, trp_view_make(text + 8, size), &frame), TRP_FRAMER_MORE);
+    }
+    REQUIRE(look(&framer, &state, trp_view_make(text + 8, 8), &frame) == TRP_FRAMER_FRAME);
+    CHECK_EQ_U64(frame.body.size, 7);
+    CHECK_EQ_U64(searched, 14);
+}
+
+static void who_has_searched_more_than_there_is_errs(void)
+{
+    static const uint8_t bytes[5];
+    wanted_t wanted = {.err = TROUPE_EAGAIN, .cut = {.searched = 6}};
+    trp_framer_t framer = framer_wanted(&wanted);
+    trp_framer_state_t state = {0};
+    trp_framed_t frame;
+    CHECK_EQ_I64(look(&framer, &state, trp_view_make(bytes, 5), &frame), TRP_FRAMER_FAULT);
 }
 
 /* ---- sending --------------------------------------------------------------------------------- */
@@ -727,6 +777,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(nothing_is_searched_twice),
     CHECK_CASE(a_framing_of_the_program_that_errs_does_no_harm),
     CHECK_CASE(the_program_is_asked_again_when_the_frame_that_it_found_is_there),
+    CHECK_CASE(the_program_goes_on_searching_where_it_has_left_off),
+    CHECK_CASE(who_has_searched_more_than_there_is_errs),
     CHECK_CASE(a_body_that_would_not_come_out_again_is_refused),
     CHECK_CASE(a_body_that_its_length_can_not_say_is_refused),
     CHECK_CASE(head_and_tail_are_those_of_the_kind),

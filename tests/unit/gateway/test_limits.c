@@ -3,7 +3,9 @@
 
 /* Clients that take their time, come in crowds, or do not read: each has a bound, and nobody else feels it. */
 
+#include "base/clock.h"
 #include "lobby.h"
+#include "net/gateway/listener.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 
@@ -41,8 +43,13 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
     const uint8_t *body = message->body;
     atomic_fetch_add(&record.frames, 1);
     switch (message->size == 0 ? 'e' : body[0]) {
+    case 'n':
+        return TROUPE_OK;
     case 'f':
         return speaker_flood(self);
+    case 'w': /* Longer than a client may be silent. */
+        check_pause(600);
+        return TROUPE_OK;
     case 'h': /* Longer than any patience of these tests. */
         return troupe_hold(self, 3500);
     default:
@@ -106,7 +113,8 @@ static bool is_served(int client)
 static void who_is_silent_for_too_long_is_sent_away_and_who_speaks_stays(void)
 {
     prepare();
-    lobby.options.idle_ms = 2500; /* A machine that is busy may keep the client from speaking. */
+    lobby.options.session.idle_ms =
+        2500; /* A machine that is busy may keep the client from speaking. */
     lobby_start(&lobby);
     int silent = client_connect(&lobby);
     int speaking = client_connect(&lobby);
@@ -124,10 +132,68 @@ static void who_is_silent_for_too_long_is_sent_away_and_who_speaks_stays(void)
     finish();
 }
 
+/* The other may be silent for as long as it likes after that. */
+/* What it said meanwhile lies in the socket. */
+static void who_speaks_while_its_dispatcher_is_busy_was_not_silent(void)
+{
+    prepare();
+    lobby.runtime.dispatchers = 1;
+    lobby.options.session.idle_ms = 400;
+    lobby_start(&lobby);
+    int busy = client_connect(&lobby);
+    int speaking = client_connect(&lobby);
+    check_echo(speaking);
+    CHECK_TRUE(client_send(busy, "w", 1));
+    for (uint32_t i = 0; i < 4; i++) {
+        check_pause(150);
+        CHECK_TRUE(client_send(speaking, "n", 1));
+    }
+    check_pause(100);
+    check_echo(speaking);
+    (void)close(busy);
+    (void)close(speaking);
+    finish();
+}
+
+static void who_never_says_anything_is_sent_away(void)
+{
+    prepare();
+    lobby.options.session.first_frame_ms = 2500;
+    lobby_start(&lobby);
+    int speaking = client_connect(&lobby);
+    check_echo(speaking);
+    int silent = client_connect(&lobby);
+    CHECK_TRUE(client_is_closed(silent));
+    CHECK_EVENTUALLY(atomic_load(&record.book.closed) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_IDLE);
+    check_echo(speaking);
+    (void)close(silent);
+    (void)close(speaking);
+    finish();
+}
+
+/* By default both sides have to be silent; for 10 min, which nobody waits for here. */
+static void who_neither_speaks_nor_listens_any_more_is_sent_away(void)
+{
+    prepare();
+    lobby_start(&lobby);
+    trp_gateway_listener_t *listener = trp_gateway_find(lobby.gateway, lobby.listener.id);
+    REQUIRE(listener != NULL);
+    listener->source.rules.patience.idle_ns = 1500 * TRP_NS_PER_MS;
+    trp_gateway_listener_unref(&listener);
+    int client = client_connect(&lobby);
+    check_echo(client);
+    CHECK_TRUE(client_is_closed(client));
+    CHECK_EVENTUALLY(atomic_load(&record.book.closed) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_IDLE);
+    (void)close(client);
+    finish();
+}
+
 static void a_stream_without_an_idle_time_may_be_silent(void)
 {
     prepare();
-    lobby.options.frame_ms = 1500;
+    lobby.options.session.frame_ms = 1500;
     lobby_start(&lobby);
     int client = client_connect(&lobby);
     check_echo(client);
@@ -142,7 +208,7 @@ static void a_frame_that_drips_in_ends_the_session(void)
 {
     static const uint8_t head[4] = {200, 0, 0, 0};
     prepare();
-    lobby.options.frame_ms = 2000;
+    lobby.options.session.frame_ms = 2000;
     lobby_start(&lobby);
     int slow = client_connect(&lobby);
     int other = client_connect(&lobby);
@@ -165,12 +231,29 @@ static void a_frame_that_drips_in_ends_the_session(void)
 static void half_a_head_is_the_beginning_of_a_frame(void)
 {
     prepare();
-    lobby.options.frame_ms = 300;
+    lobby.options.session.frame_ms = 300;
     lobby_start(&lobby);
     int slow = client_connect(&lobby);
     CHECK_TRUE(client_write(slow, "\4", 1));
     CHECK_TRUE(client_is_closed(slow));
     CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_FRAME_SLOW);
+    (void)close(slow);
+    finish();
+}
+
+/* The client may send one frame a second: the beginning of the third waits behind the second, unread. */
+static void half_a_frame_is_not_forgotten_when_its_client_was_held_back(void)
+{
+    static const uint8_t frames[] = {1, 0, 0, 0, 'n', 1, 0, 0, 0, 'n', 1, 0};
+    prepare();
+    lobby.options.session.frames_per_second_max = 1;
+    lobby.options.session.frame_ms = 300;
+    lobby_start(&lobby);
+    int slow = client_connect(&lobby);
+    CHECK_TRUE(client_write(slow, frames, sizeof(frames)));
+    CHECK_TRUE(client_is_closed(slow));
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_FRAME_SLOW);
+    CHECK_EQ_U64(atomic_load(&record.frames), 2);
     (void)close(slow);
     finish();
 }
@@ -181,7 +264,7 @@ static void frames_that_come_in_time_may_go_on_for_ever(void)
     static const uint8_t one[] = {4, 0, 0, 0, 'e', 'c', 'h', 'o'};
     char body[8];
     prepare();
-    lobby.options.frame_ms = 2500;
+    lobby.options.session.frame_ms = 2500;
     lobby_start(&lobby);
     int client = client_connect(&lobby);
     CHECK_TRUE(client_write(client, one, 3));
@@ -201,8 +284,8 @@ static void a_client_is_not_blamed_for_a_busy_actor(void)
 {
     static uint8_t block[5 * 3000];
     prepare();
-    lobby.options.idle_ms = 2500;
-    lobby.options.frame_ms = 2500;
+    lobby.options.session.idle_ms = 2500;
+    lobby.options.session.frame_ms = 2500;
     lobby_start(&lobby);
     int client = client_connect(&lobby);
     for (size_t i = 0; i < sizeof(block); i += 5) {
@@ -216,12 +299,53 @@ static void a_client_is_not_blamed_for_a_busy_actor(void)
     finish();
 }
 
+/* ---- heartbeats ------------------------------------------------------------------------------ */
+
+static void who_answers_heartbeats_stays_and_who_does_not_has_to_go(void)
+{
+    char body[8];
+    prepare();
+    lobby.options.session.heartbeat = (troupe_heartbeat_t){100, 4000, "beat", 4};
+    lobby_start(&lobby);
+    int silent = client_connect(&lobby);
+    int answering = client_connect(&lobby);
+    for (uint64_t end = check_now_ms() + STAGE_PATIENCE_MS;
+         check_now_ms() < end && atomic_load(&record.book.closed) == 0;) {
+        CHECK_EQ_I64(client_receive(answering, body, sizeof(body)), 4);
+        CHECK_EQ_BYTES(body, 4, "beat", 4);
+        CHECK_TRUE(client_send(answering, "n", 1));
+    }
+    CHECK_EQ_I64(client_receive(silent, body, sizeof(body)), 4);
+    CHECK_TRUE(client_is_closed(silent)); /* It was asked once. */
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_UNANSWERED);
+    CHECK_EQ_U64(atomic_load(&record.book.closed), 1);
+    (void)close(silent);
+    (void)close(answering);
+    finish();
+}
+
+static void a_heartbeat_must_be_a_frame(void)
+{
+    static const char large[TROUPE_HEARTBEAT_SIZE_MAX + 1];
+    const troupe_heartbeat_t wrong[] = {
+        {0, 100, NULL, 0}, {100, 0, NULL, 1}, {100, 0, large, sizeof(large)}, {100, 0, "12345", 5}};
+    prepare();
+    lobby.options.session.framing.frame_size_max = 4;
+    lobby_begin(&lobby);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
+        lobby.options.session.heartbeat = wrong[i];
+        CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &lobby.listener),
+                  TROUPE_EINVAL);
+    }
+    lobby_close(&lobby);
+}
+
 /* ---- clients that do not read ---------------------------------------------------------------- */
 
 static void a_client_that_takes_nothing_for_too_long_is_lost(void)
 {
     prepare();
-    lobby.options.stall_ms = 1000;
+    lobby.options.session.stall_ms = 1000;
     lobby_start(&lobby);
     int stalled = client_connect(&lobby);
     int other = client_connect(&lobby);
@@ -238,7 +362,7 @@ static void a_client_that_takes_nothing_for_too_long_is_lost(void)
 static void a_slow_client_may_be_sent_away_instead(void)
 {
     prepare();
-    lobby.options.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    lobby.options.session.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
     lobby_start(&lobby);
     int slow = client_connect(&lobby);
     int other = client_connect(&lobby);
@@ -315,17 +439,44 @@ static void connections_that_come_too_fast_wait_and_all_get_in(void)
     finish();
 }
 
+/* The kernel spreads them over all dispatchers, each of which might let one in. */
+static void fewer_may_come_in_a_second_than_there_are_dispatchers(void)
+{
+    int fds[16];
+    prepare();
+    lobby.runtime.dispatchers = 4;
+    lobby.options.accepts_per_second_max = 2;
+    lobby_start(&lobby);
+    uint64_t begin = check_now_ms();
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(fds); i++) {
+        fds[i] = client_connect(&lobby);
+    }
+    CHECK_EVENTUALLY(lobby_info(&lobby).accepted >= 4, STAGE_PATIENCE_MS);
+    CHECK_GE_U64(check_now_ms() - begin, 990); /* Two at once, and one each half second. */
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(fds); i++) {
+        (void)close(fds[i]);
+    }
+    lobby_close(&lobby);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(who_is_silent_for_too_long_is_sent_away_and_who_speaks_stays),
+    CHECK_CASE(who_speaks_while_its_dispatcher_is_busy_was_not_silent),
+    CHECK_CASE(who_never_says_anything_is_sent_away),
+    CHECK_CASE(who_neither_speaks_nor_listens_any_more_is_sent_away),
     CHECK_CASE(a_stream_without_an_idle_time_may_be_silent),
     CHECK_CASE(a_frame_that_drips_in_ends_the_session),
     CHECK_CASE(half_a_head_is_the_beginning_of_a_frame),
+    CHECK_CASE(half_a_frame_is_not_forgotten_when_its_client_was_held_back),
     CHECK_CASE(frames_that_come_in_time_may_go_on_for_ever),
     CHECK_CASE(a_client_is_not_blamed_for_a_busy_actor),
+    CHECK_CASE(who_answers_heartbeats_stays_and_who_does_not_has_to_go),
+    CHECK_CASE(a_heartbeat_must_be_a_frame),
     CHECK_CASE(a_client_that_takes_nothing_for_too_long_is_lost),
     CHECK_CASE(a_slow_client_may_be_sent_away_instead),
     CHECK_CASE(an_address_has_so_many_connections_and_no_more),
     CHECK_CASE(connections_that_come_too_fast_wait_and_all_get_in),
+    CHECK_CASE(fewer_may_come_in_a_second_than_there_are_dispatchers),
 };
 
 CHECK_MAIN("gateway.limits", cases)

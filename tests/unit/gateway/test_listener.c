@@ -19,7 +19,7 @@ static troupe_err_t echo_init(troupe_actor_t *self, void *state, const void *arg
 {
     (void)state;
     (void)args;
-    troupe_session_info_t info;
+    troupe_session_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_session_get(self, &info));
     (void)pthread_mutex_lock(&last_client_mutex);
     (void)snprintf(last_client, sizeof(last_client), "%s", info.client);
@@ -29,17 +29,11 @@ static troupe_err_t echo_init(troupe_actor_t *self, void *state, const void *arg
     return TROUPE_OK;
 }
 
-static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
-{
-    (void)state;
-    return troupe_session_send(self, message->body, message->size);
-}
-
 static const troupe_behavior_t echo_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "echo",
     .init = echo_init,
-    .receive = echo_receive,
+    .receive = lobby_echo,
 };
 
 static lobby_t lobby;
@@ -145,7 +139,7 @@ static void a_port_is_one_listener_s(void)
     REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:0", &place));
     REQUIRE_OK(trp_gateway_place_listen(
         &place, &(trp_gateway_listening_t){.backlog = 1, .shares = false}, &other));
-    trp_gateway_place_format(&place.address, place.size, address, sizeof(address));
+    trp_gateway_place_format((const void *)&place.address, place.size, address, sizeof(address));
     begin_at("127.0.0.1:0");
     lobby.options.address = address;
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &second), TROUPE_EADDRINUSE);
@@ -200,13 +194,13 @@ static void options_that_make_no_sense_are_refused(void)
     troupe_ref_t who;
     begin_at("127.0.0.1:0");
     troupe_listener_options_t good = lobby.options;
-    lobby.options.behavior = NULL;
+    lobby.options.session.behavior = NULL;
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &who), TROUPE_EINVAL);
     lobby.options = good;
-    lobby.options.args_size = 4;
+    lobby.options.session.args_size = 4;
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &who), TROUPE_EINVAL);
     lobby.options = good;
-    lobby.options.framing.length_size = 5;
+    lobby.options.session.framing.length_size = 5;
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &who), TROUPE_EINVAL);
     lobby.options = good;
     lobby.options.size = 1;
@@ -284,7 +278,37 @@ static void sessions_come_and_go_without_a_trace(void)
     end();
 }
 
+/* What accepted connections inherit is what the kernel says of the listening socket. */
+static void check_keepalive(uint32_t stall_ms, uint32_t keepalive_ms, int idle_s, int interval_s)
+{
+    int timeout = 0;
+    trp_gateway_place_t place;
+    const trp_gateway_listening_t how = {1, stall_ms, keepalive_ms, 0, false};
+    int fd = -1;
+    int idle = 0;
+    int interval = 0;
+    socklen_t size = sizeof(int);
+    REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:0", &place));
+    REQUIRE_OK(trp_gateway_place_listen(&place, &how, &fd));
+    CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, &size), 0);
+    CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval, &size), 0);
+    CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, &size), 0);
+    CHECK_EQ_I64(timeout, stall_ms < INT32_MAX ? stall_ms : INT32_MAX);
+    CHECK_EQ_I64(idle, idle_s);
+    CHECK_EQ_I64(interval, interval_s);
+    (void)close(fd);
+}
+
+static void a_silent_client_is_asked_several_times_before_it_is_given_up(void)
+{
+    check_keepalive(30000, 15000, 15, 3);
+    check_keepalive(3000, 1500, 2, 1);
+    check_keepalive(1000, 500, 1, 1);
+    check_keepalive(UINT32_MAX, UINT32_MAX / 2, 32767, 32767);
+}
+
 static const check_case_t cases[] = {
+    CHECK_CASE(a_silent_client_is_asked_several_times_before_it_is_given_up),
     CHECK_CASE(both_families_are_served_at_a_star),
     CHECK_CASE(a_unix_socket_s_clients_are_handed_out),
     CHECK_CASE(a_dead_listener_s_unix_socket_is_taken_over_and_a_living_one_s_is_not),

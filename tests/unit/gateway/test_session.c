@@ -8,6 +8,7 @@
 
 #include "base/clock.h"
 #include "lobby.h"
+#include "net/gateway/limits.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 
@@ -19,7 +20,7 @@ typedef struct record {
     _Atomic uint64_t last_size;
     _Atomic uint64_t refused;
     _Atomic uint64_t waiting;
-    troupe_ref_t who; /* Of the last that opened; read after `opened`. */
+    latest_t who; /* Session that opened. */
 } record_t;
 
 static record_t record;
@@ -32,7 +33,7 @@ static troupe_err_t speaker_init(troupe_actor_t *self, void *state, const void *
 {
     (void)state;
     CHECK_EQ_I64(memcmp(args, "args", 4), 0);
-    record.who = troupe_self(self);
+    latest_set(&record.who, troupe_self(self));
     atomic_fetch_add(&record.book.opened, 1);
     return TROUPE_OK;
 }
@@ -47,7 +48,7 @@ static troupe_err_t speaker_flood(troupe_actor_t *self, const uint8_t *body)
         troupe_err_t err = troupe_session_send(self, block, sizeof(block));
         atomic_fetch_add(&record.refused, err == TROUPE_EFULL ? 1 : 0);
     }
-    troupe_session_info_t info;
+    troupe_session_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_session_get(self, &info));
     atomic_store(&record.waiting, info.waiting_size);
     return TROUPE_OK;
@@ -127,8 +128,8 @@ static void prepare(void)
 {
     memset(&record, 0, sizeof(record));
     lobby_prepare(&lobby, &speaker_behavior);
-    lobby.options.args = "args";
-    lobby.options.args_size = 4;
+    lobby.options.session.args = "args";
+    lobby.options.session.args_size = 4;
 }
 
 static void begin(void)
@@ -347,7 +348,7 @@ static void reading_pauses_while_the_actor_is_held_and_nothing_is_lost(void)
     }
     CHECK_LT_U64(stage_stats(&lobby.stage).user.in_flight, 3000);
     client_reset(client);
-    troupe_port_kill(lobby.stage.port, record.who);
+    troupe_port_kill(lobby.stage.port, latest_ref(&record.who));
     check_all_gone();
     lobby_close(&lobby);
 }
@@ -374,7 +375,7 @@ static void who_sends_too_much_is_told_and_the_rest_leaves(void)
     uint8_t order[5] = {'f', 0, 0, 0, 0};
     uint32_t len = 20000;
     prepare();
-    lobby.options.send_size_max = 1000000;
+    lobby.options.session.send_size_max = 1000000;
     lobby_start(&lobby);
     int client = enter();
     int other = enter();
@@ -385,11 +386,13 @@ static void who_sends_too_much_is_told_and_the_rest_leaves(void)
     CHECK_GT_U64(atomic_load(&record.refused), 0);
     check_echo(other, "e"); /* The others don't notice. */
     uint64_t got = len - atomic_load(&record.refused);
-    for (uint64_t i = 0; i < got; i++) {
+    int64_t last = -1;
+    for (uint64_t i = 0; i < got; i++) { /* There are gaps: a kernel may have room again. */
         uint32_t number = 0;
         REQUIRE(client_receive(client, body, sizeof(body)) == sizeof(body));
         memcpy(&number, body, sizeof(number));
-        CHECK_EQ_U64(number, i);
+        CHECK_TRUE(number > last);
+        last = number;
     }
     check_echo(client, "e");
     (void)close(client);
@@ -498,7 +501,48 @@ static void a_killed_session_s_client_is_told(void)
     begin();
     int client = enter();
     check_echo(client, "e");
-    troupe_port_kill(lobby.stage.port, record.who);
+    troupe_port_kill(lobby.stage.port, latest_ref(&record.who));
+    CHECK_TRUE(client_is_closed(client));
+    (void)close(client);
+    check_all_gone();
+    lobby_close(&lobby);
+}
+
+static void flood(int client, uint32_t len)
+{
+    uint8_t order[5] = {'f', 0, 0, 0, 0};
+    memcpy(order + 1, &len, sizeof(len));
+    CHECK_TRUE(client_send(client, order, sizeof(order)));
+}
+
+static void a_killed_session_waits_for_no_client(void)
+{
+    begin();
+    int client = enter();
+    flood(client, 12000); /* More than a kernel takes for a client that does not read. */
+    CHECK_EVENTUALLY(atomic_load(&record.waiting) > 0, STAGE_PATIENCE_MS);
+    uint64_t before = check_now_ms();
+    troupe_port_kill(lobby.stage.port, latest_ref(&record.who));
+    CHECK_EVENTUALLY(lobby_info(&lobby).connections == 0, STAGE_PATIENCE_MS);
+    CHECK_LT_U64(check_now_ms() - before, TRP_GATEWAY_LINGER_MS);
+    const troupe_frames_sent_t sent = lobby_traffic(&lobby).sent;
+    CHECK_GT_U64(sent.unsent[TROUPE_UNSENT_STOPPED], 0);
+    CHECK_EQ_U64(sent.written + sent.unsent[TROUPE_UNSENT_STOPPED], 12000);
+    (void)close(client);
+    lobby_close(&lobby);
+}
+
+static void what_a_killed_session_sent_before_is_there_for_who_reads(void)
+{
+    static uint8_t body[1000];
+    begin();
+    int client = enter();
+    flood(client, 100);
+    CHECK_TRUE(client_receive(client, body, sizeof(body)) == sizeof(body));
+    troupe_port_kill(lobby.stage.port, latest_ref(&record.who));
+    for (uint32_t i = 1; i < 100; i++) {
+        REQUIRE(client_receive(client, body, sizeof(body)) == sizeof(body));
+    }
     CHECK_TRUE(client_is_closed(client));
     (void)close(client);
     check_all_gone();
@@ -521,7 +565,7 @@ static void a_listener_that_stops_ends_its_sessions(void)
     }
     CHECK_TRUE(stage_is_gone(&lobby.stage, lobby.listener));
     CHECK_EQ_U64(atomic_load(&record.book.closed), TRP_ARRAY_LEN(clients));
-    troupe_listener_info_t info;
+    troupe_listener_info_t info = {.size = sizeof(info)};
     CHECK_ERR(troupe_listener_get(&lobby.stage.node, lobby.listener, &info), TROUPE_ENOENT);
     trp_gateway_place_t place;
     REQUIRE_OK(trp_gateway_place_parse(address, &place));
@@ -554,7 +598,7 @@ static void any_actor_can_tell_a_session(void)
     begin();
     int client = enter();
     for (int i = 0; i < 100; i++) {
-        tell(record.who, "news");
+        tell(latest_ref(&record.who), "news");
         CHECK_EQ_I64(client_receive(client, body, sizeof(body)), 4);
         CHECK_EQ_BYTES(body, 4, "news", 4);
     }
@@ -565,7 +609,7 @@ static void any_actor_can_tell_a_session(void)
 
 static troupe_err_t try_session_calls(troupe_actor_t *self, probe_t *probe, void *argument)
 {
-    troupe_session_info_t info;
+    troupe_session_info_t info = {.size = sizeof(info)};
     (void)probe;
     (void)argument;
     CHECK_ERR(troupe_session_send(self, "x", 1), TROUPE_EINVAL);
@@ -602,6 +646,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_frame_that_is_none_ends_only_its_session),
     CHECK_CASE(an_actor_that_fails_is_stopped_and_its_client_told),
     CHECK_CASE(a_killed_session_s_client_is_told),
+    CHECK_CASE(a_killed_session_waits_for_no_client),
+    CHECK_CASE(what_a_killed_session_sent_before_is_there_for_who_reads),
     CHECK_CASE(a_listener_that_stops_ends_its_sessions),
     CHECK_CASE(a_node_that_stops_ends_all),
     CHECK_CASE(any_actor_can_tell_a_session),

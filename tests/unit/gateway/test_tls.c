@@ -3,18 +3,23 @@
 
 /* Encrypted sessions, with clients that are OpenSSL's own. */
 
+#include <fcntl.h>
+
 #include "net/gateway/front.h"
+#include "net/gateway/listener.h"
 #include "tls_client.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 
 typedef struct record {
     lobby_book_t book;
+    _Atomic uint64_t numbers;
     _Atomic uint64_t unordered;
     _Atomic uint64_t looks;
     _Atomic bool is_warm;
+    _Atomic bool may_shut;
     troupe_tls_info_t info; /* Of the last that was asked 'i'; read after the answer. */
-    troupe_ref_t who;       /* Read after `opened`. */
+    latest_t who;           /* Session that opened. */
 } record_t;
 
 static record_t record;
@@ -27,7 +32,7 @@ static troupe_err_t speaker_init(troupe_actor_t *self, void *state, const void *
 {
     (void)state;
     (void)args;
-    record.who = troupe_self(self);
+    latest_set(&record.who, troupe_self(self));
     atomic_fetch_add(&record.book.opened, 1);
     return TROUPE_OK;
 }
@@ -50,13 +55,25 @@ static troupe_err_t speaker_number(speaker_t *speaker, const uint8_t *body)
     memcpy(&number, body + 1, sizeof(number));
     atomic_fetch_add(&record.unordered, number != speaker->next ? 1 : 0);
     speaker->next = number + 1;
+    atomic_fetch_add(&record.numbers, 1);
     return TROUPE_OK;
+}
+
+/* Once it may; as if the socket had just refused something, and then taken it without a word from epoll. */
+static troupe_err_t speaker_shut_late(troupe_actor_t *self)
+{
+    CHECK_EVENTUALLY(atomic_load(&record.may_shut), STAGE_PATIENCE_MS);
+    trp_gateway_session_of(self)->wants_out = true;
+    return troupe_session_shut(self);
 }
 
 static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
     const uint8_t *body = message->body;
+    if (message->type.id == TROUPE_TYPE_TEXT.id && body[0] == 's') {
+        return speaker_shut_late(self);
+    }
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
         atomic_store(&record.is_warm,
                      !trp_list_is_empty(&trp_front_of(self->dispatcher)->cooler.warm));
@@ -69,8 +86,12 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
     case 'n':
         return speaker_number(state, body);
     case 'i':
+        record.info.size = sizeof(record.info);
         CHECK_OK(troupe_session_get_tls(self, &record.info));
         break;
+    case 'x':
+        CHECK_OK(troupe_session_send(self, "so", 2));
+        return troupe_session_shut(self);
     case 'q':
         CHECK_OK(troupe_session_send(self, "bye", 3));
         return troupe_session_close(self);
@@ -157,6 +178,29 @@ static bool may_enter(const tls_wish_t *wish)
     bool is_in = enter(&client, wish);
     tls_client_leave(&client);
     return is_in;
+}
+
+/* ---- places ---------------------------------------------------------------------------------- */
+
+/* The first clients may come before the other dispatcher has its door. */
+static void connections_are_spread_in_turn(void)
+{
+    uint64_t before = 0;
+    uint32_t changes = 0;
+    prepare();
+    lobby.options.spread = TROUPE_SPREAD_IN_TURN;
+    lobby_start(&lobby);
+    for (uint32_t i = 0; i < 10 || (changes < 8 && i < 100000); i++) {
+        tls_client_t client;
+        REQUIRE(enter(&client, &plain_wish));
+        check_echo(&client, "echo");
+        uint64_t place = trp_id_dispatcher(latest_ref(&record.who).id);
+        changes = i > 0 && place != before ? changes + 1 : 0; /* In a row. */
+        before = place;
+        tls_client_leave(&client);
+    }
+    CHECK_GE_U64(changes, 8);
+    finish();
 }
 
 /* ---- frames ---------------------------------------------------------------------------------- */
@@ -292,6 +336,59 @@ static void either_side_ends_in_order(void)
     finish();
 }
 
+static void tell_speaker(const char *text)
+{
+    REQUIRE_OK(troupe_port_tell(lobby.stage.port, latest_ref(&record.who), troupe_ref_none(),
+                                TROUPE_TYPE_TEXT, text, strlen(text), 0));
+}
+
+/* Its end came long before there was room for all that it had asked for. */
+static void a_client_that_has_ended_its_side_may_read_slowly(void)
+{
+    static uint8_t block[1000];
+    uint32_t len = 8000;
+    uint8_t order[5] = {'f'};
+    tls_client_t client;
+    prepare();
+    lobby.options.session.half_closed_ms = 600000;
+    lobby_start(&lobby);
+    REQUIRE(enter(&client, &plain_wish));
+    memcpy(order + 1, &len, sizeof(len));
+    CHECK_TRUE(tls_client_send(&client, order, sizeof(order)));
+    CHECK_EQ_I64(SSL_shutdown(client.ssl), 0);
+    for (uint32_t i = 0; i < len; i++) {
+        REQUIRE(tls_client_receive(&client, block, sizeof(block)) == (ssize_t)sizeof(block));
+    }
+    tell_speaker("look"); /* It may still have something to say. */
+    CHECK_EVENTUALLY(atomic_load(&record.looks) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(atomic_load(&record.book.closed), 0);
+    troupe_port_kill(lobby.stage.port, latest_ref(&record.who));
+    tls_client_leave(&client);
+    finish();
+}
+
+static void what_a_client_is_sending_comes_after_the_good_bye_to_it(void)
+{
+    enum { LEN = 40000 };
+    static uint8_t block[LEN * 9];
+    tls_client_t client;
+    begin();
+    REQUIRE(enter(&client, &plain_wish));
+    for (uint32_t i = 0; i < LEN; i++) {
+        const uint8_t head[5] = {5, 0, 0, 0, 'n'};
+        memcpy(block + (size_t)i * 9, head, sizeof(head));
+        memcpy(block + (size_t)i * 9 + sizeof(head), &i, sizeof(i));
+    }
+    tell_speaker("shut");
+    REQUIRE(SSL_write(client.ssl, block, sizeof(block)) == (int)sizeof(block));
+    atomic_store(&record.may_shut, true);
+    CHECK_EVENTUALLY(atomic_load(&record.numbers) == LEN, STAGE_PATIENCE_MS);
+    CHECK_TRUE(tls_client_is_closed(&client));
+    tls_client_leave(&client);
+    finish();
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_BY_CLIENT);
+}
+
 /* Without a good-bye nobody knows whether that was all: somebody may have cut the stream. */
 static void a_stream_that_ends_without_a_good_bye_is_lost(void)
 {
@@ -354,7 +451,7 @@ static void what_is_no_handshake_never_becomes_a_session(void)
 static void who_is_silent_has_to_go(void)
 {
     prepare();
-    lobby.options.handshake_ms = 200;
+    lobby.options.session.handshake_ms = 200;
     lobby_start(&lobby);
     tls_client_t other;
     REQUIRE(enter(&other, &plain_wish));
@@ -401,6 +498,63 @@ static void nobody_renegotiates(void)
     finish();
 }
 
+/* Each costs the server new keys, and an answer, if the client likes. */
+static bool update_keys(tls_client_t *client, uint32_t len)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        if (SSL_key_update(client->ssl, SSL_KEY_UPDATE_REQUESTED) != 1 ||
+            SSL_do_handshake(client->ssl) != 1) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void new_keys_now_and_then_are_fine_and_a_flood_of_them_ends_the_session(void)
+{
+    tls_client_t client;
+    tls_client_t other;
+    char body[8];
+    begin();
+    REQUIRE(enter(&other, &plain_wish));
+    REQUIRE(enter(&client, &plain_wish));
+    CHECK_TRUE(update_keys(&client, 10));
+    check_echo(&client, "echo");
+    for (uint32_t i = 0; i < 100 && update_keys(&client, 1000); i++) {
+    }
+    (void)tls_client_receive(&client, body, sizeof(body));
+    CHECK_EVENTUALLY(atomic_load(&record.book.closed) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_LOST);
+    check_echo(&other, "echo");
+    tls_client_leave(&client);
+    tls_client_leave(&other);
+    finish();
+}
+
+/* Also when its client's bytes are such that OpenSSL has to write in order to read. */
+static void an_actor_that_has_ended_its_side_goes_on_reading(void)
+{
+    tls_client_t client;
+    char body[8];
+    begin();
+    REQUIRE(enter(&client, &plain_wish));
+    CHECK_TRUE(tls_client_send(&client, "x", 1));
+    CHECK_EQ_I64(tls_client_receive(&client, body, sizeof(body)), 2);
+    CHECK_TRUE(tls_client_is_closed(&client));
+    CHECK_TRUE(update_keys(&client, 3));
+    for (uint32_t i = 0; i < 100; i++) {
+        uint8_t frame[5] = {'n'};
+        memcpy(frame + 1, &i, sizeof(i));
+        CHECK_TRUE(tls_client_send(&client, frame, sizeof(frame)));
+    }
+    CHECK_EVENTUALLY(atomic_load(&record.numbers) == 100, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(atomic_load(&record.unordered), 0);
+    CHECK_EQ_U64(atomic_load(&record.book.closed), 0);
+    tls_client_leave(&client);
+    finish();
+    CHECK_EQ_I64(atomic_load(&record.book.last_end), TROUPE_SESSION_BY_CLIENT);
+}
+
 static void a_listener_of_1_3_alone_refuses_1_2(void)
 {
     const tls_wish_t middle = {.version = TLS1_2_VERSION};
@@ -409,6 +563,34 @@ static void a_listener_of_1_3_alone_refuses_1_2(void)
     lobby_start(&lobby);
     CHECK_FALSE(may_enter(&middle));
     CHECK_TRUE(may_enter(&plain_wish));
+    finish();
+}
+
+/* The first bytes of all are there before the first has its turn. */
+static void handshakes_that_come_too_fast_wait_and_all_get_in(void)
+{
+    tls_client_t clients[5];
+    char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    prepare();
+    lobby.options.handshakes_per_second_max = 2;
+    lobby_start(&lobby);
+    (void)snprintf(address, sizeof(address), "%s", lobby_info(&lobby).address);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(clients); i++) {
+        memset(&clients[i], 0, sizeof(clients[i]));
+        tls_client_prepare(&clients[i], address, &plain_wish);
+        (void)fcntl(clients[i].fd, F_SETFL, O_NONBLOCK);
+        (void)SSL_connect(clients[i].ssl); /* Its first bytes; the answer may be there at once. */
+        (void)fcntl(clients[i].fd, F_SETFL, 0);
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(clients); i++) {
+        CHECK_EQ_I64(SSL_connect(clients[i].ssl), 1);
+        check_echo(&clients[i], "echo");
+    }
+    CHECK_GT_U64(lobby_info(&lobby).handshakes_delayed, 0);
+    CHECK_EQ_U64(lobby_info(&lobby).handshakes_failed, 0);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(clients); i++) {
+        tls_client_leave(&clients[i]);
+    }
     finish();
 }
 
@@ -561,6 +743,23 @@ static void tickets_are_good_also_after_the_certificate_is_renewed(void)
     finish();
 }
 
+static void a_key_of_tickets_is_followed_by_another_and_then_forgotten(void)
+{
+    SSL_SESSION *first = NULL;
+    begin();
+    CHECK_FALSE(enter_with_ticket(&first));
+    SSL_SESSION *second = first;
+    (void)SSL_SESSION_up_ref(first);
+    tickets_turn(&lobby, TICKETS_PERIOD_MS + 1000);
+    CHECK_TRUE(enter_with_ticket(&second)); /* And gets one of the new key. */
+    tickets_turn(&lobby, 2 * TICKETS_PERIOD_MS + 2000);
+    CHECK_FALSE(enter_with_ticket(&first));
+    CHECK_TRUE(enter_with_ticket(&second));
+    SSL_SESSION_free(first);
+    SSL_SESSION_free(second);
+    finish();
+}
+
 static void a_renewed_certificate_is_for_connections_to_come(void)
 {
     paper_t next;
@@ -578,8 +777,83 @@ static void a_renewed_certificate_is_for_connections_to_come(void)
     identities[0].key_file = server.key_file;
     CHECK_ERR(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls), TROUPE_EINVAL);
     check_shown(NULL, "next.test");
-    CHECK_ERR(troupe_listener_renew_tls(&lobby.stage.node, record.who, &tls), TROUPE_ENOENT);
+    CHECK_ERR(troupe_listener_renew_tls(&lobby.stage.node, latest_ref(&record.who), &tls),
+              TROUPE_ENOENT);
     tls_client_leave(&before);
+    paper_free(&next);
+    finish();
+}
+
+/* ---- a listener that restarts ---------------------------------------------------------------- */
+
+static troupe_err_t faulty_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_ESYSTEM;
+}
+
+static const troupe_behavior_t faulty_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "faulty",
+    .receive = faulty_receive,
+};
+
+static latest_t faulty;
+static latest_t housed;
+
+/* The listener's parent. What is the matter with one of its children is with all. */
+static troupe_err_t house_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t who;
+    (void)state;
+    (void)args;
+    REQUIRE_OK(troupe_spawn(self, &faulty_behavior, &options, &who));
+    latest_set(&faulty, who);
+    REQUIRE_OK(troupe_listen(self, &lobby.options, &who));
+    latest_set(&housed, who);
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t house_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "house",
+    .init = house_init,
+    .receive = faulty_receive,
+};
+
+/* A listener counts from its beginning. */
+static bool has_just_begun(void)
+{
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    lobby.listener = latest_ref(&housed);
+    return troupe_listener_get(&lobby.stage.node, lobby.listener, &info) == TROUPE_OK &&
+           info.accepted == 0;
+}
+
+static void a_listener_that_restarts_has_its_latest_certificate(void)
+{
+    paper_t next;
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t house;
+    prepare();
+    lobby_begin(&lobby);
+    options.supervision.all_for_one = true;
+    REQUIRE_OK(troupe_node_spawn(&lobby.stage.node, &house_behavior, &options, &house));
+    CHECK_EVENTUALLY(has_just_begun(), STAGE_PATIENCE_MS);
+    check_shown(NULL, "chat.test");
+    paper_make(&next, "next", "next.test", &authority);
+    identities[0].certificate_file = next.certificate_file;
+    identities[0].key_file = next.key_file;
+    CHECK_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
+    CHECK_EQ_I64(unlink(server.certificate_file), 0);
+    REQUIRE_OK(troupe_port_tell(lobby.stage.port, latest_ref(&faulty), troupe_ref_none(),
+                                TROUPE_TYPE_TEXT, "fail", 4, 0));
+    CHECK_EVENTUALLY(has_just_begun(), STAGE_PATIENCE_MS);
+    check_shown(NULL, "next.test");
     paper_free(&next);
     finish();
 }
@@ -639,8 +913,8 @@ static void options_that_can_t_be_used_are_refused(void)
 static bool is_warm(void)
 {
     uint64_t before = atomic_load(&record.looks);
-    REQUIRE_OK(troupe_port_tell(lobby.stage.port, record.who, troupe_ref_none(), TROUPE_TYPE_TEXT,
-                                "look", 4, 0));
+    REQUIRE_OK(troupe_port_tell(lobby.stage.port, latest_ref(&record.who), troupe_ref_none(),
+                                TROUPE_TYPE_TEXT, "look", 4, 0));
     CHECK_EVENTUALLY(atomic_load(&record.looks) == before + 1, STAGE_PATIENCE_MS);
     return atomic_load(&record.is_warm);
 }
@@ -659,25 +933,33 @@ static void a_quiet_connection_gives_its_buffers_back(void)
 }
 
 static const check_case_t cases[] = {
+    CHECK_CASE(connections_are_spread_in_turn),
     CHECK_CASE(frames_come_back_by_each_version),
     CHECK_CASE(frames_may_come_a_byte_a_record),
     CHECK_CASE(many_frames_keep_their_order),
     CHECK_CASE(large_frames_come_as_a_whole),
     CHECK_CASE(a_flood_waits_for_a_client_that_reads_late),
     CHECK_CASE(either_side_ends_in_order),
+    CHECK_CASE(a_client_that_has_ended_its_side_may_read_slowly),
+    CHECK_CASE(what_a_client_is_sending_comes_after_the_good_bye_to_it),
     CHECK_CASE(a_stream_that_ends_without_a_good_bye_is_lost),
     CHECK_CASE(bytes_that_are_no_record_end_the_session),
     CHECK_CASE(what_is_no_handshake_never_becomes_a_session),
     CHECK_CASE(who_is_silent_has_to_go),
     CHECK_CASE(old_versions_and_weak_ciphers_are_refused),
     CHECK_CASE(nobody_renegotiates),
+    CHECK_CASE(new_keys_now_and_then_are_fine_and_a_flood_of_them_ends_the_session),
+    CHECK_CASE(an_actor_that_has_ended_its_side_goes_on_reading),
     CHECK_CASE(a_listener_of_1_3_alone_refuses_1_2),
+    CHECK_CASE(handshakes_that_come_too_fast_wait_and_all_get_in),
     CHECK_CASE(a_listener_that_ends_sends_home_who_still_greets),
     CHECK_CASE(only_clients_that_an_authority_knows_get_in),
     CHECK_CASE(the_name_that_a_client_asks_for_chooses_the_certificate),
     CHECK_CASE(the_best_protocol_that_both_know_is_chosen),
     CHECK_CASE(tickets_are_good_also_after_the_certificate_is_renewed),
+    CHECK_CASE(a_key_of_tickets_is_followed_by_another_and_then_forgotten),
     CHECK_CASE(a_renewed_certificate_is_for_connections_to_come),
+    CHECK_CASE(a_listener_that_restarts_has_its_latest_certificate),
     CHECK_CASE(options_that_can_t_be_used_are_refused),
     CHECK_CASE(a_quiet_connection_gives_its_buffers_back),
 };

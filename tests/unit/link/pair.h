@@ -16,6 +16,9 @@
 
 #define PAIR_WAIT_MS 10000u
 
+struct pair_end;
+typedef void (*pair_fn_t)(struct pair_end *end);
+
 typedef struct pair_end {
     trp_link_t *link;
     trp_link_options_t options;
@@ -25,6 +28,7 @@ typedef struct pair_end {
     _Atomic bool last_by_us;
     _Atomic uint32_t verdicts; /* That this end is no member any more, from others. */
     bool dials_at_bye;
+    _Atomic(pair_fn_t) on_link; /* Once, at the next event; on the link's thread. */
     uint32_t pause_ms; /* For which a message of the test service holds the link thread up. */
     _Atomic uint64_t received; /* Messages of the test service. */
     _Atomic uint64_t received_uid;
@@ -55,6 +59,10 @@ static void pair_on_event(void *context, trp_dispatcher_t *d, const trp_link_eve
                event->text, event->by_us);
     }
     atomic_fetch_add(&end->events[event->kind], 1);
+    pair_fn_t on_link = atomic_exchange(&end->on_link, NULL);
+    if (on_link != NULL) {
+        on_link(end);
+    }
 }
 
 static void pair_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)

@@ -32,6 +32,7 @@ typedef struct proxy {
     char address[64];
     _Atomic uint16_t target_port;
     _Atomic bool is_held;     /* Nothing is read: what the peers send backs up. */
+    _Atomic int64_t allowed;  /* Bytes until it is held by itself; 0: it isn't. */
     _Atomic uint32_t cuts;    /* Wanted. */
     _Atomic uint32_t cut;     /* Done. */
     _Atomic bool is_refusing; /* New connections are closed at once. */
@@ -85,8 +86,17 @@ static void proxy_accept(proxy_t *proxy)
     (void)close(far);
 }
 
+static void proxy_count(proxy_t *proxy, ssize_t size)
+{
+    int64_t allowed = atomic_load(&proxy->allowed);
+    if (allowed > 0) {
+        atomic_store(&proxy->allowed, allowed > size ? allowed - size : 0);
+        atomic_store(&proxy->is_held, allowed <= size);
+    }
+}
+
 /* Forwards what is there; false when one side has ended. */
-static bool proxy_forward(int from, int to)
+static bool proxy_forward(proxy_t *proxy, int from, int to)
 {
     static _Thread_local char bytes[65536];
     ssize_t size = recv(from, bytes, sizeof(bytes), MSG_DONTWAIT);
@@ -100,6 +110,7 @@ static bool proxy_forward(int from, int to)
         }
         at += sent;
     }
+    proxy_count(proxy, size);
     return true;
 }
 
@@ -121,13 +132,13 @@ static void proxy_round(proxy_t *proxy)
     if (poll(fds, len, 5) <= 0) {
         return;
     }
-    for (nfds_t i = 1; i < len; i++) {
+    for (nfds_t i = 1; i < len && !atomic_load(&proxy->is_held); i++) {
         proxy_pair_t *pair = owners[i];
         if (fds[i].revents == 0 || pair->near < 0) {
             continue;
         }
         int to = fds[i].fd == pair->near ? pair->far : pair->near;
-        if (!proxy_forward(fds[i].fd, to)) {
+        if (!proxy_forward(proxy, fds[i].fd, to)) {
             proxy_close(pair);
         }
     }

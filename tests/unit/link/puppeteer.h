@@ -19,11 +19,16 @@
 typedef struct puppet_frame {
     uint8_t kind;
     uint64_t sequence;
+    uint32_t count;
+    uint64_t size;         /* Bytes with the header. */
     trp_hello_pair_t pair; /* Of a HELLO or WELCOME. */
 } puppet_frame_t;
 
 typedef struct puppet {
     uint64_t uid;
+    uint64_t generation; /* What it says of these in its handshakes. */
+    uint64_t window;
+    uint64_t lacks; /* Capabilities. */
     char address[80];
     void *context;
     void *router;
@@ -33,12 +38,13 @@ typedef struct puppet {
     uint32_t passed_over_len;
 } puppet_t;
 
-static void puppet_open(puppet_t *puppet, uint64_t uid)
+static inline void puppet_open(puppet_t *puppet, uint64_t uid)
 {
     char endpoint[80] = "";
     size_t size = sizeof(endpoint);
     memset(puppet, 0, sizeof(*puppet));
     puppet->uid = uid;
+    puppet->window = 1u << 20;
     puppet->context = zmq_ctx_new();
     puppet->router = zmq_socket(puppet->context, ZMQ_ROUTER);
     int zero = 0;
@@ -50,7 +56,7 @@ static void puppet_open(puppet_t *puppet, uint64_t uid)
     (void)snprintf(puppet->address, sizeof(puppet->address), "%s", endpoint + strlen("tcp://"));
 }
 
-static void puppet_close(puppet_t *puppet)
+static inline void puppet_close(puppet_t *puppet)
 {
     for (uint32_t i = 0; i < puppet->conns_len; i++) {
         (void)zmq_close(puppet->conns[i]);
@@ -61,8 +67,8 @@ static void puppet_close(puppet_t *puppet)
 
 /* ---- saying ---------------------------------------------------------------------------------- */
 
-static void puppet_say(puppet_t *puppet, uint32_t conn, trp_frame_header_t header,
-                       const trp_buf_t *body)
+static inline void puppet_say(puppet_t *puppet, uint32_t conn, trp_frame_header_t header,
+                              const trp_buf_t *body)
 {
     uint8_t bytes[1024];
     trp_wire_put_frame(bytes, &header);
@@ -75,21 +81,25 @@ static void puppet_say(puppet_t *puppet, uint32_t conn, trp_frame_header_t heade
     CHECK_EQ_I64(zmq_send(puppet->conns[conn], bytes, size, 0), (int64_t)size);
 }
 
-static void puppet_ping(puppet_t *puppet, uint32_t conn, uint64_t mark)
+static inline void puppet_ping(puppet_t *puppet, uint32_t conn, uint64_t mark)
 {
     trp_frame_header_t header = {
         .kind = TRP_FRAME_PING, .lane = TRP_LANE_CONTROL, .sequence = mark};
     puppet_say(puppet, conn, header, NULL);
 }
 
-static trp_hello_pair_t puppet_pair(uint64_t nonce, uint64_t echo)
+static inline trp_hello_pair_t puppet_pair(const puppet_t *puppet, uint64_t nonce, uint64_t echo)
 {
-    trp_hello_pair_t pair = {.nonce = nonce, .echo = echo, .tables = 1, .window = 1u << 20};
+    trp_hello_pair_t pair = {.nonce = nonce,
+                             .echo = echo,
+                             .generation = puppet->generation,
+                             .tables = 1,
+                             .window = puppet->window};
     return pair;
 }
 
 /* Connects and says nothing; returns the connection. */
-static uint32_t puppet_connect(puppet_t *puppet, trp_link_t *link)
+static inline uint32_t puppet_connect(puppet_t *puppet, trp_link_t *link)
 {
     char endpoint[96];
     uint32_t conn = puppet->conns_len++;
@@ -104,18 +114,19 @@ static uint32_t puppet_connect(puppet_t *puppet, trp_link_t *link)
 }
 
 /* Connects and says HELLO; returns the connection. */
-static uint32_t puppet_hello(puppet_t *puppet, trp_link_t *link, uint64_t nonce, uint64_t echo)
+static inline uint32_t puppet_hello(puppet_t *puppet, trp_link_t *link, uint64_t nonce,
+                                    uint64_t echo)
 {
     uint32_t conn = puppet_connect(puppet, link);
     trp_frame_header_t header = {.kind = TRP_FRAME_HELLO, .lane = TRP_LANE_CONTROL};
     trp_hello_t hello = {.version = TRP_LINK_VERSION,
                          .version_min = TRP_LINK_VERSION_MIN,
                          .uid = puppet->uid,
-                         .capabilities = TRP_LINK_CAPS,
+                         .capabilities = TRP_LINK_CAPS & ~puppet->lacks,
                          .cluster = trp_view_from_string("test"),
                          .name = trp_view_from_string("puppet"),
                          .address = trp_view_from_string(puppet->address),
-                         .pair = puppet_pair(nonce, echo)};
+                         .pair = puppet_pair(puppet, nonce, echo)};
     trp_buf_t body;
     trp_buf_init(&body, TRP_LINK_HELLO_SIZE_MAX);
     CHECK_OK(trp_hello_put(&hello, &body));
@@ -124,11 +135,11 @@ static uint32_t puppet_hello(puppet_t *puppet, trp_link_t *link, uint64_t nonce,
     return conn;
 }
 
-static void puppet_welcome_lane(puppet_t *puppet, uint32_t conn, uint8_t lane,
-                                const uint64_t nonces[2])
+static inline void puppet_welcome_lane(puppet_t *puppet, uint32_t conn, uint8_t lane,
+                                       const uint64_t nonces[2])
 {
     trp_frame_header_t header = {.kind = TRP_FRAME_WELCOME, .lane = lane};
-    trp_hello_pair_t pair = puppet_pair(nonces[0], nonces[1]);
+    trp_hello_pair_t pair = puppet_pair(puppet, nonces[0], nonces[1]);
     trp_buf_t body;
     trp_buf_init(&body, TRP_LINK_HELLO_SIZE_MAX);
     CHECK_OK(trp_hello_put_pair(&pair, &body));
@@ -136,14 +147,14 @@ static void puppet_welcome_lane(puppet_t *puppet, uint32_t conn, uint8_t lane,
     trp_buf_fini(&body);
 }
 
-static void puppet_welcome(puppet_t *puppet, uint32_t conn, uint64_t nonce, uint64_t echo)
+static inline void puppet_welcome(puppet_t *puppet, uint32_t conn, uint64_t nonce, uint64_t echo)
 {
     puppet_welcome_lane(puppet, conn, TRP_LANE_CONTROL, (const uint64_t[]){nonce, echo});
 }
 
 /* ---- hearing --------------------------------------------------------------------------------- */
 
-static puppet_frame_t puppet_read(zmq_msg_t *part)
+static inline puppet_frame_t puppet_read(zmq_msg_t *part)
 {
     puppet_frame_t frame = {.kind = 0};
     trp_frame_header_t header;
@@ -154,6 +165,8 @@ static puppet_frame_t puppet_read(zmq_msg_t *part)
     trp_hello_t hello;
     frame.kind = header.kind;
     frame.sequence = header.sequence;
+    frame.count = header.count;
+    frame.size = view.size;
     if (header.kind == TRP_FRAME_HELLO && trp_hello_get(body, &hello) == TROUPE_OK) {
         frame.pair = hello.pair;
     } else if (header.kind == TRP_FRAME_WELCOME) {
@@ -162,7 +175,7 @@ static puppet_frame_t puppet_read(zmq_msg_t *part)
     return frame;
 }
 
-static bool puppet_listen(puppet_t *puppet, puppet_frame_t *ret_frame)
+static inline bool puppet_listen(puppet_t *puppet, puppet_frame_t *ret_frame)
 {
     zmq_msg_t part;
     (void)zmq_msg_init(&part);
@@ -176,7 +189,7 @@ static bool puppet_listen(puppet_t *puppet, puppet_frame_t *ret_frame)
 }
 
 /* One of that kind that was passed over: frames of several connections come in any order. */
-static bool puppet_recall(puppet_t *puppet, trp_frame_kind_t kind, puppet_frame_t *ret_frame)
+static inline bool puppet_recall(puppet_t *puppet, trp_frame_kind_t kind, puppet_frame_t *ret_frame)
 {
     for (uint32_t i = 0; i < puppet->passed_over_len; i++) {
         if (puppet->passed_over[i].kind == kind) {
@@ -191,7 +204,7 @@ static bool puppet_recall(puppet_t *puppet, trp_frame_kind_t kind, puppet_frame_
 }
 
 /* The next frame of that kind on any of the link's connections; its kind is 0 when none comes. */
-static puppet_frame_t puppet_hear(puppet_t *puppet, trp_frame_kind_t kind)
+static inline puppet_frame_t puppet_hear(puppet_t *puppet, trp_frame_kind_t kind)
 {
     puppet_frame_t frame = {.kind = 0};
     if (puppet_recall(puppet, kind, &frame)) {
@@ -206,8 +219,28 @@ static puppet_frame_t puppet_hear(puppet_t *puppet, trp_frame_kind_t kind)
     return (puppet_frame_t){.kind = 0};
 }
 
+/* A session that the link begins; returns the puppet's control connection. */
+static inline uint32_t puppet_meet(puppet_t *puppet, pair_end_t *end, uint64_t nonce,
+                                   uint64_t *ret_theirs)
+{
+    CHECK_OK(trp_link_dial(end->link, puppet->address, 0));
+    *ret_theirs = puppet_hear(puppet, TRP_FRAME_HELLO).pair.nonce;
+    uint32_t conn = puppet_hello(puppet, end->link, nonce, *ret_theirs);
+    REQUIRE(CHECK_WAIT(pair_is_up(end, puppet->uid), PAIR_WAIT_MS));
+    return conn;
+}
+
+/* Another lane of a session, by the nonces of both; returns its connection. */
+static inline uint32_t puppet_open_lane(puppet_t *puppet, trp_link_t *link, uint8_t lane,
+                                        const uint64_t nonces[2])
+{
+    uint32_t conn = puppet_connect(puppet, link);
+    puppet_welcome_lane(puppet, conn, lane, nonces);
+    return conn;
+}
+
 /* What comes back on a connection of the puppet's: refusals and dismissals. */
-static uint8_t puppet_hear_reply(puppet_t *puppet, uint32_t conn)
+static inline uint8_t puppet_hear_reply(puppet_t *puppet, uint32_t conn)
 {
     zmq_msg_t part;
     (void)zmq_msg_init(&part);

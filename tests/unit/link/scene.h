@@ -15,20 +15,29 @@ typedef struct scene {
     stage_t stage; /* First: puppets work on it. */
     pair_end_t end;
     const trp_link_topic_hooks_t *hooks; /* NULL: none. */
+    void (*on_made)(
+        struct scene *scene); /* Its link was made and has not started. NULL: nothing. */
 } scene_t;
 
 #define SCENE_DISPATCHERS 2u
 
-/* Prepares a node; its link's options may be changed before scene_start. */
-static void scene_prepare(scene_t *scene, uint64_t uid)
+/* Prepares a node with that ceiling for message memory (0: the default); its link's options may be changed
+ * before scene_start. */
+static void scene_prepare_below(scene_t *scene, uint64_t uid, size_t ceiling)
 {
     memset(scene, 0, sizeof(*scene));
     scene->stage.memory_before = trp_memory_live();
     pair_prepare(&scene->end, uid);
-    trp_runtime_options_t options = {.uid = uid, .dispatchers = SCENE_DISPATCHERS};
+    trp_runtime_options_t options = {
+        .uid = uid, .dispatchers = SCENE_DISPATCHERS, .ceiling = ceiling};
     REQUIRE_OK(trp_runtime_create(&options, &scene->stage.node.runtime));
     scene->stage.node.runtime->node = &scene->stage.node;
     scene->end.options.runtime = scene->stage.node.runtime;
+}
+
+static inline void scene_prepare(scene_t *scene, uint64_t uid)
+{
+    scene_prepare_below(scene, uid, 0);
 }
 
 /* The first type that is registered must be that of the puppets' orders. */
@@ -49,6 +58,9 @@ static void scene_start(scene_t *scene)
     REQUIRE_OK(trp_link_service_register(scene->end.link, TRP_SERVICE_TEST,
                                          SCENE_DISPATCHERS /* the system's */, pair_on_service,
                                          &scene->end));
+    if (scene->on_made != NULL) {
+        scene->on_made(scene);
+    }
     if (scene->hooks != NULL) {
         trp_link_set_topic_hooks(scene->end.link, scene->hooks);
     }

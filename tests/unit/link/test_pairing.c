@@ -116,12 +116,30 @@ static void nonces_that_a_peer_must_not_choose_make_no_session(void)
     finish();
 }
 
+/* A pair's id is made of both nonces, so the peer can have it be that of the session that stands. */
+static void a_pair_with_the_id_of_the_present_session_makes_none(void)
+{
+    uint64_t ours = begin(HIGH, LOW);
+    uint32_t one = puppet_hello(&puppet, end.link, 77, ours);
+    CHECK_TRUE(is_standing(one));
+    (void)puppet_hello(&puppet, end.link, 78, 0);
+    uint64_t other = puppet_hear(&puppet, TRP_FRAME_HELLO).pair.nonce;
+    puppet.generation = 9;
+    uint32_t three = puppet_hello(&puppet, end.link, other ^ ours ^ 77, other);
+    puppet_ping(&puppet, three, 1);
+    puppet_ping(&puppet, three, 2);
+    CHECK_EQ_U64(puppet_hear_reply(&puppet, three), TRP_FRAME_REFUSE);
+    CHECK_TRUE(is_standing(one));
+    CHECK_EQ_U64(pair_events(&end, TRP_LINK_EVENT_LOST), 0);
+    finish();
+}
+
 /* The lane's WELCOME is the first that comes after the control connection could have been given up. */
 static void a_lane_that_comes_late_does_not_sweep_its_control_connection_away(void)
 {
     (void)begin(HIGH, LOW);
     (void)puppet_hello(&puppet, end.link, 77, 0);
-    (void)CHECK_WAIT(false, 2 * TRP_LINK_HANDSHAKE_MS + 500);
+    check_pause(2 * TRP_LINK_HANDSHAKE_MS + 500);
     int patience = 0;
     (void)zmq_setsockopt(puppet.router, ZMQ_RCVTIMEO, &patience, sizeof(patience));
     while (puppet_hear(&puppet, TRP_FRAME_HELLO).kind != 0) {
@@ -165,6 +183,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_peer_that_believes_in_another_session_hears_of_it),
     CHECK_CASE(a_better_pair_takes_over),
     CHECK_CASE(nonces_that_a_peer_must_not_choose_make_no_session),
+    CHECK_CASE(a_pair_with_the_id_of_the_present_session_makes_none),
     CHECK_CASE(a_lane_that_comes_late_does_not_sweep_its_control_connection_away),
     CHECK_CASE(attempts_to_dial_back_are_bounded),
 };

@@ -3,6 +3,7 @@
 
 /* Who is let in: keys, cluster names, versions, sections; and strangers who only hold connections. */
 
+#include <errno.h>
 #include <fcntl.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -127,7 +128,8 @@ static void keys_are_found_where_their_nodes_have_moved_to(void)
     CHECK_OK(trp_link_dial(a.link, address, 0));
     CHECK_OK(trp_link_dial(a.link, trp_link_address(b.link), 0));
     CHECK_EVENTUALLY(pair_is_up(&a, UID_B + 1) && pair_is_up(&a, UID_B + 2), PAIR_WAIT_MS);
-    CHECK_EQ_U64(pair_events(&a, TRP_LINK_EVENT_FAILED), 0);
+    /* That nobody was at the address for a moment may be told; but no key was the wrong one. */
+    CHECK_TRUE(atomic_load(&a.last_reason) != TROUPE_EAUTH);
     trp_link_destroy(&a.link);
     trp_link_destroy(&b.link);
     trp_link_destroy(&c.link);
@@ -306,16 +308,29 @@ static void an_address_in_use_is_told(void)
 
 /* ---- strangers ------------------------------------------------------------------------------- */
 
-static int stranger_connect(const char *address)
+static void stranger_knock(int fd, const char *address)
 {
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     struct sockaddr_in to = {.sin_family = AF_INET,
                              .sin_port = htons(proxy_port_of(address)),
                              .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    (void)!connect(fd, (struct sockaddr *)&to, sizeof(to));
+}
+
+static int stranger_connect(const char *address)
+{
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK, 0);
     if (fd >= 0) {
-        (void)!connect(fd, (struct sockaddr *)&to, sizeof(to));
+        stranger_knock(fd, address);
     }
     return fd;
+}
+
+/* Whether the node has ended the connection; what it said before is skipped. */
+static bool stranger_is_sent_away(int fd)
+{
+    char bytes[256];
+    ssize_t size = recv(fd, bytes, sizeof(bytes), MSG_DONTWAIT);
+    return size == 0 || (size < 0 && errno != EAGAIN);
 }
 
 static void silent_strangers_do_not_keep_a_node_out(void)
@@ -401,6 +416,56 @@ static void running_out_of_descriptors_is_survived(void)
     trp_link_destroy(&b.link);
 }
 
+/* Descriptors below `end` that lead nowhere, as the one that a link keeps in reserve. */
+static uint32_t descriptors_idle(int end)
+{
+    uint32_t len = 0;
+    for (int fd = 0; fd < end; fd++) {
+        char name[32];
+        char target[16] = "";
+        (void)snprintf(name, sizeof(name), "/proc/self/fd/%d", fd);
+        ssize_t size = readlink(name, target, sizeof(target) - 1);
+        len += size > 0 && strcmp(target, "/dev/null") == 0 ? 1 : 0;
+    }
+    return len;
+}
+
+/* The link gives its reserve up to send a newcomer away, and ZeroMQ may be faster and let him in with it. */
+static void who_gets_the_last_descriptor_gives_it_back(void)
+{
+    pair_end_t a;
+    pair_open(&a, UID_A);
+    int strangers[50];
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(strangers); i++) {
+        strangers[i] = socket(AF_INET, SOCK_STREAM, 0);
+    }
+    int taken[100];
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(taken); i++) {
+        taken[i] = dup(strangers[0]);
+    }
+    struct rlimit before;
+    REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
+    const int end = taken[TRP_ARRAY_LEN(taken) - 1] + 1;
+    const struct rlimit tight = {(rlim_t)end, before.rlim_max};
+    const uint32_t idle = descriptors_idle(end);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &tight) == 0);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(strangers); i++) {
+        stranger_knock(strangers[i], trp_link_address(a.link));
+    }
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(strangers); i++) {
+        CHECK_EVENTUALLY(stranger_is_sent_away(strangers[i]), PAIR_WAIT_MS);
+    }
+    CHECK_EVENTUALLY(descriptors_idle(end) == idle, PAIR_WAIT_MS);
+    REQUIRE(setrlimit(RLIMIT_NOFILE, &before) == 0);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(taken); i++) {
+        (void)close(taken[i]);
+    }
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(strangers); i++) {
+        (void)close(strangers[i]);
+    }
+    trp_link_destroy(&a.link);
+}
+
 static void bytes_of_no_protocol_are_ignored(void)
 {
     pair_end_t a, b;
@@ -466,6 +531,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(silent_strangers_do_not_keep_a_node_out),
     CHECK_CASE(a_flood_of_connections_is_refused_and_peers_stay),
     CHECK_CASE(running_out_of_descriptors_is_survived),
+    CHECK_CASE(who_gets_the_last_descriptor_gives_it_back),
     CHECK_CASE(bytes_of_no_protocol_are_ignored),
     CHECK_CASE(a_key_file_keeps_its_key_and_is_private),
 };

@@ -82,6 +82,43 @@ static void a_rewound_stream_sends_the_same_numbers_again(void)
     trp_frame_pool_fini(&pool);
 }
 
+static void small_frames_become_one_until_it_was_sent(void)
+{
+    REQUIRE_OK(trp_frame_pool_init(&pool));
+    trp_stream_t stream;
+    trp_stream_init(&stream);
+    trp_frame_t *frame = frame_of(2, 0);
+    CHECK_FALSE(trp_stream_join(&stream, frame)); /* There is none yet. */
+    trp_stream_push(&stream, frame);
+    frame = frame_of(1, 1);
+    memset(frame->data + TRP_WIRE_FRAME_SIZE, 7, 20);
+    CHECK_TRUE(trp_stream_join(&stream, frame));
+    CHECK_EQ_U64(pool.out_len, 1);
+    CHECK_EQ_U64(stream.waiting_size, TRP_WIRE_FRAME_SIZE + 40);
+    frame = frame_of(1, 0);
+    frame->epoch = 1;
+    CHECK_FALSE(trp_stream_join(&stream, frame)); /* It builds on other definitions. */
+    frame->epoch = 0;
+    frame->size = TRP_LINK_BATCH_SIZE;
+    CHECK_FALSE(trp_stream_join(&stream, frame)); /* It is large. */
+    frame->size = TRP_WIRE_FRAME_SIZE + 10;
+    const trp_frame_t *sent = trp_stream_next(&stream);
+    CHECK_EQ_U64(trp_frame_len(sent), 4);
+    CHECK_EQ_U64(sent->data[TRP_WIRE_FRAME_SIZE + 20], 7);
+    CHECK_FALSE(trp_stream_join(&stream, frame));
+    (void)trp_stream_rewind(&stream);
+    CHECK_FALSE(trp_stream_join(&stream, frame)); /* The peer may have it as it was. */
+    trp_stream_push(&stream, frame);
+    trp_stream_tally_t tally = {0, 0, 0};
+    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 0);
+    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 4);
+    CHECK_OK(trp_stream_ack(&stream, 5, &tally));
+    CHECK_EQ_U64(tally.user, 4);
+    CHECK_EQ_U64(tally.system, 1);
+    CHECK_EQ_U64(pool.out_len, 0);
+    trp_frame_pool_fini(&pool);
+}
+
 static void frames_are_judged_by_their_numbers(void)
 {
     CHECK_EQ_U64(trp_stream_judge(10, 10, 5), TRP_TAKE_NEW);
@@ -111,7 +148,7 @@ typedef struct bulk_bench {
 static void bulk_open(bulk_bench_t *bench, size_t size_max)
 {
     REQUIRE_OK(trp_depot_init(&bench->depot, 64u << 20));
-    trp_bulk_set_init(&bench->set);
+    trp_bulk_set_init(&bench->set, 1);
     bench->budget = (trp_bulk_budget_t){&bench->depot, size_max, 0};
 }
 
@@ -182,7 +219,7 @@ static void contradictions_of_chunks_are_refused(void)
 static void a_body_beyond_the_budget_fails_and_takes_nothing(void)
 {
     bulk_bench_t bench;
-    bulk_open(&bench, 5000);
+    bulk_open(&bench, 6000);
     trp_bulk_in_t *bulk = NULL;
     CHECK_OK(bulk_chunk(&bench, 1, 4000, 0, 100, &bulk));
     CHECK_NULL(bulk);
@@ -262,7 +299,7 @@ static void walk_mask(void *context, uint32_t topic, uint32_t group, uint8_t rou
     (void)context;
     (void)group;
     (void)route;
-    ret_mask[0] = topic == 103 ? 6 : 0;
+    ret_mask[0] = topic == 103 ? 6 : topic == 104 ? 4 : 0;
 }
 
 static bool walk_deliver(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
@@ -283,7 +320,8 @@ typedef struct walk_bench {
 static void walk_open(walk_bench_t *bench)
 {
     memset(bench, 0, sizeof(*bench));
-    bench->hooks = (trp_link_topic_hooks_t){NULL, walk_define, NULL, walk_mask, walk_deliver, NULL};
+    bench->hooks =
+        (trp_link_topic_hooks_t){.define = walk_define, .mask = walk_mask, .deliver = walk_deliver};
     trp_numbers_init(&bench->numbers, 9, NULL, &bench->hooks);
 }
 
@@ -344,6 +382,37 @@ static void a_walk_writes_our_numbers_over_the_peers(void)
     trp_numbers_fini(&bench.numbers);
 }
 
+static void a_plain_publish_for_one_dispatcher_is_placed_there(void)
+{
+    walk_bench_t bench;
+    walk_open(&bench);
+    trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+    const trp_envelope_t name = {.kind = TRP_ENVELOPE_NAME, .target = 7};
+    const trp_envelope_t plain = {.kind = TRP_ENVELOPE_TOPIC, .type = 1, .target = 7};
+    const trp_envelope_t routed = {
+        .kind = TRP_ENVELOPE_TOPIC, .flags = 1 << TRP_ENVELOPE_ROUTE_SHIFT, .type = 1, .target = 7};
+    const trp_envelope_t nameless = {.kind = TRP_ENVELOPE_TOPIC, .type = 1, .target = 0};
+    uint8_t *at_nameless = walk_put(&bench, nameless, "", 0);
+    (void)walk_put(&bench, name, "\1\0\0\0\0abcd", 9);
+    uint8_t *at_first = walk_put(&bench, plain, "x", 1);
+    uint8_t *at_second = walk_put(&bench, plain, "x", 1);
+    uint8_t *at_routed = walk_put(&bench, routed, "x", 1);
+    (void)walk_put(&bench, name, "\2\0\0\0\0abc", 8);
+    uint8_t *at_renamed = walk_put(&bench, plain, "x", 1);
+    CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+    CHECK_EQ_U64(at_nameless[4], TRP_ENVELOPE_VOID);
+    CHECK_EQ_U64(at_first[4], TRP_ENVELOPE_PLACED);
+    CHECK_EQ_U64(at_second[4], TRP_ENVELOPE_PLACED);
+    CHECK_EQ_U64(trp_load_le64(at_first + 8), trp_walk_place(104, 2));
+    CHECK_EQ_U64(trp_load_le64(at_second + 8), trp_walk_place(104, 2));
+    CHECK_EQ_U64(at_routed[4], TRP_ENVELOPE_TOPIC);
+    CHECK_EQ_U64(at_renamed[4], TRP_ENVELOPE_TOPIC);
+    CHECK_EQ_U64(trp_load_le64(at_renamed + 8), 103);
+    CHECK_EQ_U64(walk.numbered, 5);
+    CHECK_EQ_U64(walk.topics, 2);
+    trp_numbers_fini(&bench.numbers);
+}
+
 static void a_malformed_frame_is_refused_by_the_walk(void)
 {
     walk_bench_t bench;
@@ -354,12 +423,33 @@ static void a_malformed_frame_is_refused_by_the_walk(void)
     for (size_t cut = 1; cut < bench.size; cut++) {
         CHECK_ERR(trp_walk_frame(&walk, bench.bytes, cut), TROUPE_EPROTOCOL);
     }
-    bench.bytes[4] = TRP_ENVELOPE_VOID;
+    bench.bytes[4] = 0;
     CHECK_ERR(trp_walk_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
     bench.bytes[4] = TRP_ENVELOPE_USER;
     bench.bytes[5] = TRP_ENVELOPE_STANDIN;
     CHECK_ERR(trp_walk_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
     trp_numbers_fini(&bench.numbers);
+}
+
+/* Also of kinds that only this node writes. */
+static void envelopes_of_unknown_kinds_become_void(void)
+{
+    const uint8_t kinds[] = {TRP_ENVELOPE_VOID, TRP_ENVELOPE_PLACED, 255};
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(kinds); i++) {
+        walk_bench_t bench;
+        walk_open(&bench);
+        trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+        const trp_envelope_t user = {.kind = TRP_ENVELOPE_USER, .type = 1, .target = 5};
+        uint8_t *at = walk_put(&bench, user, "hello", 5);
+        at[4] = kinds[i];
+        CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+        CHECK_EQ_U64(at[4], TRP_ENVELOPE_VOID);
+        CHECK_EQ_U64(trp_load_le16(at + 6), TROUPE_DROP_UNKNOWN_TYPE);
+        CHECK_EQ_U64(walk.numbered, 1);
+        CHECK_EQ_U64(walk.unknown_types, 1);
+        CHECK_EQ_U64(walk.mask[0], 1);
+        trp_numbers_fini(&bench.numbers);
+    }
 }
 
 static void definitions_out_of_bounds_are_refused(void)
@@ -380,6 +470,26 @@ static void definitions_out_of_bounds_are_refused(void)
     CHECK_ERR(trp_numbers_define_name(numbers, 6, trp_view_make(name.data, 4)), TROUPE_EPROTOCOL);
     CHECK_EQ_U64(trp_numbers_name(numbers, 5), 104);
     CHECK_EQ_U64(trp_numbers_name(numbers, UINT32_MAX), 0);
+    trp_numbers_fini(numbers);
+}
+
+/* Descriptions of types that the program has not registered yet: what a peer may have us keep is bounded. */
+static void descriptions_are_kept_up_to_a_bound(void)
+{
+    static uint8_t definition[8 + 5 + TRP_LINK_DESCRIPTION_SIZE_MAX] = "12345678name";
+    walk_bench_t bench;
+    walk_open(&bench);
+    trp_numbers_t *numbers = &bench.numbers;
+    const trp_view_t nameless = trp_view_make("12345678\0name", 13);
+    CHECK_ERR(trp_numbers_define_type(numbers, 1, nameless), TROUPE_EPROTOCOL);
+    uint32_t fitting = TRP_LINK_DESCRIPTIONS_MAX / TRP_LINK_DESCRIPTION_SIZE_MAX;
+    for (uint16_t i = 1; i <= 2 * fitting; i++) {
+        CHECK_OK(trp_numbers_define_type(numbers, (uint16_t)(i + 10),
+                                         trp_view_make(definition, sizeof(definition))));
+        CHECK_EQ_U64(numbers->described_size,
+                     (i < fitting ? i : fitting) * (uint64_t)TRP_LINK_DESCRIPTION_SIZE_MAX);
+        CHECK_EQ_U64(trp_numbers_type(numbers, (uint16_t)(i + 10)), 0);
+    }
     trp_numbers_fini(numbers);
 }
 
@@ -405,6 +515,7 @@ static void definitions_without_memory_fail_cleanly(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_stream_numbers_keeps_and_lets_go),
     CHECK_CASE(a_rewound_stream_sends_the_same_numbers_again),
+    CHECK_CASE(small_frames_become_one_until_it_was_sent),
     CHECK_CASE(frames_are_judged_by_their_numbers),
     CHECK_CASE(both_sides_choose_the_same_of_two_sessions),
     CHECK_CASE(a_body_is_put_together_and_given_away_once),
@@ -414,8 +525,11 @@ static const check_case_t cases[] = {
     CHECK_CASE(bodies_take_turns_and_start_again_after_a_rewind),
     CHECK_CASE(a_walk_notes_who_must_see_the_frame),
     CHECK_CASE(a_walk_writes_our_numbers_over_the_peers),
+    CHECK_CASE(a_plain_publish_for_one_dispatcher_is_placed_there),
     CHECK_CASE(a_malformed_frame_is_refused_by_the_walk),
+    CHECK_CASE(envelopes_of_unknown_kinds_become_void),
     CHECK_CASE(definitions_out_of_bounds_are_refused),
+    CHECK_CASE(descriptions_are_kept_up_to_a_bound),
     CHECK_CASE(definitions_without_memory_fail_cleanly),
 };
 

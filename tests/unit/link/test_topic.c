@@ -24,6 +24,10 @@ typedef struct topic_room {
     _Atomic uint32_t route;
     _Atomic uint32_t group;
     _Atomic uint32_t dispatcher;
+    _Atomic uint64_t unwanted;
+    _Atomic uint64_t
+        subscriber;       /* Who takes plain publishes straight into its mailbox; 0: nobody. */
+    _Atomic bool is_deaf; /* It has nobody for what comes. */
 } topic_room_t;
 
 static uint32_t room_define(void *context, uint64_t uid, uint8_t space, trp_view_t name)
@@ -69,6 +73,9 @@ static bool room_deliver(void *context, trp_dispatcher_t *d, const trp_link_topi
         atomic_fetch_add(&room->dropped, 1);
         return true;
     }
+    if (d->index != 1) {
+        return false; /* A frame may come by for other reasons: the subscribers are there. */
+    }
     uint64_t number = trp_load_le64(in->body.data);
     if (number != atomic_load(&room->next)) {
         atomic_fetch_add(&room->disorder, 1);
@@ -80,7 +87,23 @@ static bool room_deliver(void *context, trp_dispatcher_t *d, const trp_link_topi
     atomic_store(&room->group, in->group);
     atomic_store(&room->dispatcher, d->index);
     atomic_fetch_add(&room->received, 1);
-    return true;
+    return !atomic_load(&room->is_deaf);
+}
+
+static void room_unwanted(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
+{
+    topic_room_t *room = context;
+    (void)d;
+    CHECK_EQ_U64(in->topic, 700);
+    atomic_fetch_add(&room->unwanted, 1);
+}
+
+static uint64_t room_direct(void *context, trp_dispatcher_t *d, uint32_t topic)
+{
+    topic_room_t *room = context;
+    CHECK_EQ_U64(topic, 700);
+    CHECK_EQ_U64(d->index, 1);
+    return atomic_load(&room->subscriber);
 }
 
 /* What the sending actor publishes. */
@@ -135,8 +158,15 @@ static void topic_open(topic_stage_t *stage, bool has_hooks)
     memset(stage, 0, sizeof(*stage));
     scene_open(&stage->a, UID_A);
     scene_prepare(&stage->b, UID_B);
-    const trp_link_topic_hooks_t hooks = {&stage->room, room_define,  room_undefine,
-                                          room_mask,    room_deliver, NULL};
+    const trp_link_topic_hooks_t hooks = {
+        .context = &stage->room,
+        .define = room_define,
+        .undefine = room_undefine,
+        .mask = room_mask,
+        .deliver = room_deliver,
+        .unwanted = room_unwanted,
+        .direct = room_direct,
+    };
     stage->b.hooks = has_hooks ? &hooks : NULL;
     scene_start(&stage->b);
     scene_connect(&stage->a, &stage->b, NULL);
@@ -188,6 +218,100 @@ static void large_publishes_keep_their_place(void)
     topic_close(&stage);
 }
 
+typedef struct topic_company {
+    topic_plan_t plan;
+    troupe_ref_t to;
+} topic_company_t;
+
+/* One frame: a publish, and a message behind it. */
+static troupe_err_t act_publish_and_tell(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    topic_company_t *company = argument;
+    uint64_t number = 7;
+    CHECK_OK(act_publish(self, probe, &company->plan));
+    return troupe_tell(self, company->to, TROUPE_TYPE_BYTES, &number, sizeof(number));
+}
+
+/* Dispatcher 0 has no subscriber, but sees the publish, as mail for an actor of its own came with it. */
+static void a_large_publish_lets_mail_go_on_where_nobody_subscribes(void)
+{
+    static topic_stage_t stage;
+    static probe_t probe;
+    topic_open(&stage, true);
+    memset(&probe, 0, sizeof(probe));
+    troupe_type_t type = scene_type(&stage.a, "large", 1u << 20);
+    (void)scene_type(&stage.b, "large", 1u << 20);
+    static topic_company_t company;
+    company = (topic_company_t){{stage.a.end.link, 0, 1, 300000, "news", NULL, type.id},
+                                stage_puppet_at(&stage.b.stage, &probe, 0)};
+    CHECK_OK(stage_do(&stage.a.stage, stage.from, act_publish_and_tell, &company));
+    CHECK_EVENTUALLY(probe_count(&probe, PROBE_MESSAGE) == 1, PAIR_WAIT_MS);
+    CHECK_EQ_U64(stage_stats(&stage.b.stage).user.dropped[TROUPE_DROP_LINK_LOST], 0);
+    topic_close(&stage);
+}
+
+/* ---- plain publishes ------------------------------------------------------------------------- */
+
+/* As the room above publishes them: the short way if that will do. */
+static troupe_err_t act_publish_plain(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    const topic_plan_t *plan = argument;
+    uint64_t briefly = 0;
+    for (uint64_t i = 0; i < plan->len; i++) {
+        const scene_word_t word = {0, plan->first + i};
+        const trp_link_brief_t brief = {11, 1, self->id, &word, sizeof(word), plan->type};
+        const trp_link_publish_t publish = {
+            .topic = {11, 1, 3, trp_view_from_string(plan->topic)},
+            .body = {.sender = troupe_self(self),
+                     .data = &word,
+                     .size = sizeof(word),
+                     .type = plan->type},
+        };
+        if (trp_link_publish_brief(self->dispatcher, UID_B, &brief)) {
+            briefly++;
+        } else {
+            CHECK_TRUE(trp_link_publish(plan->link, self->dispatcher, UID_B, &publish).is_sent);
+        }
+        self->dispatcher->user.made++;
+    }
+    CHECK_TRUE(briefly > 0 && briefly < plan->len);
+    return TROUPE_OK;
+}
+
+static void plain_publishes_go_straight_to_the_only_subscriber(void)
+{
+    static topic_stage_t stage;
+    static probe_t receiver;
+    static scene_ledger_t ledger;
+    topic_open(&stage, true);
+    atomic_store(&stage.room.subscriber, scene_receiver(&stage.b, &receiver, &ledger, 1).id);
+    topic_plan_t plan = {stage.a.end.link, 0, TOPIC_LEN, 0, "news", NULL, 1};
+    CHECK_OK(stage_do(&stage.a.stage, stage.from, act_publish_plain, &plan));
+    CHECK_EVENTUALLY(atomic_load(&ledger.total) == TOPIC_LEN, PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&ledger.disorder), 0);
+    CHECK_EQ_U64(atomic_load(&stage.room.received), 0);
+    topic_close(&stage);
+}
+
+static void plain_publishes_that_need_a_look_are_given_to_the_room(void)
+{
+    static topic_stage_t stage;
+    topic_open(&stage, true);
+    topic_plan_t plan = {stage.a.end.link, 0, TOPIC_LEN, 0, "news", NULL, 1};
+    CHECK_OK(stage_do(&stage.a.stage, stage.from, act_publish_plain, &plan));
+    CHECK_EVENTUALLY(atomic_load(&stage.room.received) == TOPIC_LEN, PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&stage.room.unwanted), 0);
+    atomic_store(&stage.room.is_deaf, true);
+    plan.first = TOPIC_LEN;
+    CHECK_OK(stage_do(&stage.a.stage, stage.from, act_publish_plain, &plan));
+    CHECK_EVENTUALLY(atomic_load(&stage.room.unwanted) == TOPIC_LEN, PAIR_WAIT_MS);
+    CHECK_EQ_U64(atomic_load(&stage.room.received), 2 * TOPIC_LEN);
+    topic_close(&stage);
+}
+
+/* ---- what can't be delivered ----------------------------------------------------------------- */
+
 static void a_publish_nobody_knows_is_counted(void)
 {
     static topic_stage_t stage;
@@ -222,6 +346,9 @@ static void a_publish_of_an_unknown_type_tells_the_room(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_topics_name_crosses_once),
     CHECK_CASE(large_publishes_keep_their_place),
+    CHECK_CASE(a_large_publish_lets_mail_go_on_where_nobody_subscribes),
+    CHECK_CASE(plain_publishes_go_straight_to_the_only_subscriber),
+    CHECK_CASE(plain_publishes_that_need_a_look_are_given_to_the_room),
     CHECK_CASE(a_publish_nobody_knows_is_counted),
     CHECK_CASE(a_node_without_topics_counts_publishes_as_dropped),
     CHECK_CASE(a_publish_of_an_unknown_type_tells_the_room),

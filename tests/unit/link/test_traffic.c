@@ -4,6 +4,7 @@
 /* Messages between actors of two nodes: order, counting, what is refused. */
 
 #include "actor/system.h"
+#include "net/link/state.h"
 #include "scene.h"
 
 #define UID_A UINT64_C(0xa1a1a1a1a1)
@@ -42,12 +43,8 @@ static void messages_arrive_in_order_for_each_pair(void)
     memset(ledgers, 0, sizeof(ledgers));
     uint64_t len = check_count(50000, 500000);
     for (uint32_t i = 0; i < 4; i++) {
-        troupe_ref_t to = troupe_ref_none();
-        if (i < 2) {
-            to = scene_receiver(&traffic.b, &sinks[i], &ledgers[i], i);
-        } else {
-            to = plans[i - 2].to;
-        }
+        troupe_ref_t to =
+            i < 2 ? scene_receiver(&traffic.b, &sinks[i], &ledgers[i], i) : plans[i - 2].to;
         plans[i] = scene_plan(to, i, len, 16 + 8 * i);
     }
     for (uint32_t i = 0; i < 4; i++) {
@@ -176,6 +173,33 @@ static void an_actor_of_another_node_can_be_killed(void)
     traffic_close(&traffic);
 }
 
+/* What overtakes goes without credit: nobody may give any back for it. */
+static void a_kill_before_all_else_leaves_the_credit_alone(void)
+{
+    static traffic_t traffic;
+    traffic_open(&traffic);
+    static probe_t killer, victim, sink;
+    memset(&killer, 0, sizeof(killer));
+    memset(&victim, 0, sizeof(victim));
+    memset(&sink, 0, sizeof(sink));
+    troupe_ref_t who = stage_puppet_at(&traffic.b.stage, &victim, 1);
+    troupe_ref_t to = stage_puppet_at(&traffic.b.stage, &sink, 1);
+    troupe_ref_t by = stage_puppet_at(&traffic.a.stage, &killer, 0);
+    CHECK_OK(stage_do(&traffic.a.stage, by, act_kill, &who));
+    CHECK_TRUE(stage_is_gone(&traffic.b.stage, who));
+    static scene_plan_t plan;
+    plan = scene_plan(to, 0, 100, 16);
+    stage_post(&traffic.a.stage, by, scene_send_burst, &plan);
+    CHECK_EVENTUALLY(probe_count(&sink, PROBE_MESSAGE) == 100, PAIR_WAIT_MS);
+    trp_link_peer_info_t info;
+    CHECK_EVENTUALLY(trp_link_peer(traffic.a.end.link, UID_B, &info) == TROUPE_OK &&
+                         info.queue_bytes == 0,
+                     PAIR_WAIT_MS);
+    CHECK_EQ_U64(info.protocol_errors, 0);
+    CHECK_EQ_U64(info.sessions, 1);
+    traffic_close(&traffic);
+}
+
 static void a_type_that_the_peer_lacks_is_refused_and_counted(void)
 {
     static traffic_t traffic;
@@ -202,6 +226,44 @@ static void a_type_that_the_peer_lacks_is_refused_and_counted(void)
     CHECK_EVENTUALLY(probe_count(&sink, PROBE_MESSAGE) == 3, PAIR_WAIT_MS);
     CHECK_EQ_U64(probe_at(&sink, PROBE_MESSAGE, 0).type, type.id);
     CHECK_NE_U64(type.id, plan.type.id);
+    traffic_close(&traffic);
+}
+
+static troupe_type_t type_of_version(scene_t *scene, uint64_t version)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = "price";
+    options.version = version;
+    troupe_type_t type = {0};
+    REQUIRE_OK(troupe_type_register(&scene->stage.node, &options, &type));
+    return type;
+}
+
+static void a_type_of_another_version_at_the_peer_is_refused_and_counted(void)
+{
+    static traffic_t traffic;
+    traffic_open(&traffic);
+    static probe_t source, sink;
+    memset(&source, 0, sizeof(source));
+    memset(&sink, 0, sizeof(sink));
+    troupe_ref_t to = stage_puppet_at(&traffic.b.stage, &sink, 1);
+    troupe_ref_t from = stage_puppet_at(&traffic.a.stage, &source, 0);
+    static scene_plan_t plan;
+    plan = scene_plan(to, 0, 3, 16);
+    plan.type = type_of_version(&traffic.a, 2);
+    (void)type_of_version(&traffic.b, 3);
+    stage_post(&traffic.a.stage, from, scene_send_burst, &plan);
+    CHECK_EVENTUALLY(scene_dropped(&traffic.b, TROUPE_DROP_UNKNOWN_TYPE) == 3, PAIR_WAIT_MS);
+    trp_link_peer_info_t info;
+    CHECK_OK(trp_link_peer(traffic.b.end.link, UID_A, &info));
+    CHECK_EQ_U64(info.unknown_types, 3);
+    CHECK_EQ_U64(info.protocol_errors, 0);
+    /* The link goes on with what both know. */
+    static scene_plan_t known;
+    known = scene_plan(to, 0, 1, 16);
+    stage_post(&traffic.a.stage, from, scene_send_burst, &known);
+    CHECK_EVENTUALLY(probe_count(&sink, PROBE_MESSAGE) == 1, PAIR_WAIT_MS);
+    CHECK_EQ_U64(probe_at(&sink, PROBE_MESSAGE, 0).type, TROUPE_TYPE_BYTES.id);
     traffic_close(&traffic);
 }
 
@@ -235,6 +297,37 @@ static void bodies_of_every_size_arrive_whole(void)
     traffic_close(&traffic);
 }
 
+static void a_falsified_count_of_what_was_handed_over_breaks_the_law(void)
+{
+    static traffic_t traffic;
+    traffic_open(&traffic);
+    static probe_t source, sink;
+    memset(&source, 0, sizeof(source));
+    memset(&sink, 0, sizeof(sink));
+    troupe_ref_t to = stage_puppet_at(&traffic.b.stage, &sink, 1);
+    troupe_ref_t from = stage_puppet_at(&traffic.a.stage, &source, 0);
+    static scene_plan_t plan;
+    plan = scene_plan(to, 0, 100, 16);
+    stage_post(&traffic.a.stage, from, scene_send_burst, &plan);
+    CHECK_OK(stage_do(&traffic.a.stage, from, act_watch, &to)); /* Something of the system's. */
+    CHECK_EVENTUALLY(stage_stats(&traffic.a.stage).user.handed_over == 100, PAIR_WAIT_MS);
+    STAGE_QUIET(&traffic.a.stage);
+    CHECK_GT_U64(stage_stats(&traffic.a.stage).system.handed_over, 0);
+    trp_link_t *link = traffic.a.end.link;
+    _Atomic uint64_t *counters[] = {&link->handed_over[0], &link->handed_over[1],
+                                    &link->dropped[0][TROUPE_DROP_LINK_LOST],
+                                    &link->dropped[1][TROUPE_DROP_LINK_LOST]};
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(counters); i++) {
+        atomic_fetch_add(counters[i], 1);
+        troupe_stats_t stats = stage_stats(&traffic.a.stage);
+        CHECK_FALSE(stats_balance(&stats));
+        atomic_fetch_sub(counters[i], 1);
+        stats = stage_stats(&traffic.a.stage);
+        CHECK_TRUE(stats_balance(&stats));
+    }
+    traffic_close(&traffic);
+}
+
 static void a_service_reaches_the_system_dispatcher(void)
 {
     static traffic_t traffic;
@@ -264,6 +357,31 @@ static void what_waits_for_a_peer_that_goes_is_counted(void)
     CHECK_EVENTUALLY(scene_dropped(&traffic.a, TROUPE_DROP_NODE_UNREACHABLE) == 1000, PAIR_WAIT_MS);
     CHECK_TRUE(stage_is_quiet(&traffic.a.stage, &stats));
     CHECK_EQ_U64(stats.user.in_flight, 0);
+    scene_close(&traffic.a);
+}
+
+static _Atomic bool is_held;
+
+static void hold_link(pair_end_t *end)
+{
+    (void)end;
+    atomic_store(&is_held, true);
+    while (atomic_load(&is_held)) {
+        (void)usleep(1000);
+    }
+}
+
+static void what_the_link_can_not_count_in_time_is_not_said_to_be_nothing(void)
+{
+    static traffic_t traffic;
+    scene_open(&traffic.a, UID_A);
+    traffic.a.end.on_link = hold_link;
+    CHECK_OK(trp_link_dial(traffic.a.end.link, "127.0.0.1:1", 0)); /* Makes an event. */
+    CHECK_EVENTUALLY(atomic_load(&is_held), PAIR_WAIT_MS);
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    CHECK_ERR(troupe_node_stats(&traffic.a.stage.node, 100, &stats), TROUPE_ETIMEOUT);
+    atomic_store(&is_held, false);
+    CHECK_OK(troupe_node_stats(&traffic.a.stage.node, PAIR_WAIT_MS, &stats));
     scene_close(&traffic.a);
 }
 
@@ -317,10 +435,14 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_ask_to_nobody_fails_soon),
     CHECK_CASE(the_end_of_a_watched_actor_is_told_behind_its_mail),
     CHECK_CASE(an_actor_of_another_node_can_be_killed),
+    CHECK_CASE(a_kill_before_all_else_leaves_the_credit_alone),
     CHECK_CASE(a_type_that_the_peer_lacks_is_refused_and_counted),
+    CHECK_CASE(a_type_of_another_version_at_the_peer_is_refused_and_counted),
+    CHECK_CASE(a_falsified_count_of_what_was_handed_over_breaks_the_law),
     CHECK_CASE(bodies_of_every_size_arrive_whole),
     CHECK_CASE(a_service_reaches_the_system_dispatcher),
     CHECK_CASE(what_waits_for_a_peer_that_goes_is_counted),
+    CHECK_CASE(what_the_link_can_not_count_in_time_is_not_said_to_be_nothing),
     CHECK_CASE(who_watches_an_actor_of_a_node_that_goes_is_told),
     CHECK_CASE(the_queue_to_an_absent_peer_is_bounded),
 };

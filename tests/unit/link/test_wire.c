@@ -11,6 +11,7 @@
 #include "net/link/unpack.h"
 #include "net/link/wire.h"
 #include "support/check.h"
+#include "support/document.h"
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
@@ -129,11 +130,13 @@ static void a_standin_of_another_size_is_refused(void)
 static void acks_and_chunks_are_read_as_written(void)
 {
     uint8_t bytes[TRP_WIRE_CHUNK_SIZE];
-    const trp_ack_t ack = {1, 2, UINT64_MAX, 4};
-    trp_ack_t read_ack;
+    const trp_ack_t ack = {1, 2, UINT64_MAX, 4, true};
+    trp_ack_t read_ack = {0};
     trp_wire_put_ack(bytes, &ack);
     CHECK_OK(trp_wire_get_ack(trp_view_make(bytes, TRP_WIRE_ACK_SIZE), &read_ack));
-    CHECK_EQ_BYTES(&read_ack, sizeof(read_ack), &ack, sizeof(ack));
+    CHECK_EQ_BYTES(&read_ack, offsetof(trp_ack_t, keeps_bulk), &ack,
+                   offsetof(trp_ack_t, keeps_bulk));
+    CHECK_TRUE(read_ack.keeps_bulk);
     CHECK_ERR(trp_wire_get_ack(trp_view_make(bytes, TRP_WIRE_ACK_SIZE - 1), &read_ack),
               TROUPE_EPROTOCOL);
     const trp_chunk_t chunk = {9, 100, 50, 3};
@@ -185,6 +188,29 @@ static void a_hello_is_read_as_written(void)
         CHECK_ERR(trp_hello_get(trp_view_make(buf.data, cut), &read), TROUPE_EPROTOCOL);
     }
     trp_buf_fini(&buf);
+}
+
+static void the_documented_hello_is_understood(void)
+{
+    uint8_t frame[512];
+    size_t size =
+        document_example(TROUPE_SOURCE_DIR "/docs/wire.md", "hello", frame, sizeof(frame));
+    trp_frame_header_t header;
+    trp_hello_t hello;
+    REQUIRE_OK(trp_wire_get_frame(trp_view_make(frame, size), &header));
+    CHECK_EQ_U64(header.kind, TRP_FRAME_HELLO);
+    CHECK_EQ_U64(header.lane, TRP_LANE_CONTROL);
+    trp_view_t body = trp_view_make(frame + TRP_WIRE_FRAME_SIZE, size - TRP_WIRE_FRAME_SIZE);
+    REQUIRE_OK(trp_hello_get(body, &hello));
+    CHECK_EQ_U64(hello.version, TRP_LINK_VERSION);
+    CHECK_EQ_U64(hello.version_min, TRP_LINK_VERSION_MIN);
+    CHECK_EQ_U64(hello.uid, UINT64_C(0x99aabbccddeeff00));
+    CHECK_EQ_U64(hello.capabilities, TRP_LINK_CAPS);
+    CHECK(trp_view_equal_string(hello.cluster, "shop"));
+    CHECK(trp_view_equal_string(hello.name, "b"));
+    CHECK(trp_view_equal_string(hello.address, "10.0.0.2:7000"));
+    CHECK_EQ_U64(hello.pair.nonce, UINT64_C(0x0102030405060708));
+    CHECK_EQ_U64(hello.pair.window, TRP_LINK_WINDOW);
 }
 
 static troupe_err_t hello_step(void *user)
@@ -361,6 +387,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_standin_of_another_size_is_refused),
     CHECK_CASE(acks_and_chunks_are_read_as_written),
     CHECK_CASE(a_hello_is_read_as_written),
+    CHECK_CASE(the_documented_hello_is_understood),
     CHECK_CASE(a_hello_without_memory_fails_cleanly),
     CHECK_CASE(a_hello_lacking_what_it_must_say_is_refused),
     CHECK_CASE(texts_over_their_limit_are_refused),

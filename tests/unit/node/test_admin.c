@@ -5,6 +5,7 @@
 
 #include <troupe/troupe.h>
 
+#include <dirent.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -118,6 +119,18 @@ static bool is_closed(int fd)
     return recv(fd, &byte, 1, 0) == 0;
 }
 
+static uint32_t descriptors_len(void)
+{
+    uint32_t len = 0;
+    DIR *folder = opendir("/proc/self/fd");
+    REQUIRE_NOT_NULL(folder);
+    while (readdir(folder) != NULL) {
+        len++;
+    }
+    closedir(folder);
+    return len;
+}
+
 /* ---- good clients ---------------------------------------------------------------------------------- */
 
 static void the_socket_is_for_its_owner_alone(void)
@@ -146,6 +159,19 @@ static void one_client_may_ask_many_things(void)
     fixture_fini(&f);
 }
 
+static void a_client_that_has_gone_is_let_go_before_the_next_one_comes(void)
+{
+    fixture_t f;
+    fixture_init(&f, 4);
+    uint32_t before = descriptors_len();
+    int fd = connect_client(&f);
+    CHECK_HAS(exchange(&f, fd, "{\"op\":\"info\"}"), "\"version\"");
+    CHECK_GT_U64(descriptors_len(), before + 1);
+    close(fd);
+    CHECK_EVENTUALLY(descriptors_len() == before, 10000);
+    fixture_fini(&f);
+}
+
 static void what_is_published_is_passed_on(void)
 {
     fixture_t f;
@@ -165,6 +191,140 @@ static void what_is_published_is_passed_on(void)
     }
     close(sub);
     close(pub);
+    fixture_fini(&f);
+}
+
+static troupe_err_t parrot_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)state;
+    return troupe_reply(self, message->type, message->body, message->size);
+}
+
+/* Nobody waits for what an actor answers to a tell. */
+static void an_answer_belongs_to_its_own_request(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(troupe_behavior_t),
+        .name = "parrot",
+        .receive = parrot_receive,
+    };
+    fixture_t f;
+    troupe_ref_t parrot;
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    fixture_init(&f, 4);
+    options.name = "parrot";
+    REQUIRE_OK(troupe_node_spawn(f.node, &behavior, &options, &parrot));
+    int fd = connect_client(&f);
+    for (int i = 0; i < 100; i++) {
+        const char *reply =
+            exchange(&f, fd, "{\"op\":\"tell\",\"target\":\"/user/parrot\",\"body\":\"told\"}");
+        CHECK_HAS(reply, "\"ok\":true");
+        reply = exchange(&f, fd, "{\"op\":\"ask\",\"target\":\"/user/parrot\",\"body\":\"asked\"}");
+        CHECK_HAS(reply, "\"body\":\"asked\"");
+    }
+    close(fd);
+    fixture_fini(&f);
+}
+
+/* Says something that is too long, too, which is refused. */
+static troupe_err_t echo_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    static const char large[2 * 1024 * 1024];
+    (void)state;
+    CHECK_ERR(troupe_session_send(self, large, sizeof(large)), TROUPE_ETOOBIG);
+    return troupe_session_send(self, message->body, message->size);
+}
+
+/* What the command line says of the node. */
+static const char *tool_says(const fixture_t *f, const char *words)
+{
+    static char text[8192];
+    char command[512];
+    snprintf(command, sizeof(command), "%s %s --socket %s", TROUPE_TOOL, words, f->path);
+    FILE *out = popen(command, "r"); /* NOLINT(cert-env33-c): words of this file. */
+    REQUIRE_NOT_NULL(out);
+    text[fread(text, 1, sizeof(text) - 1, out)] = '\0';
+    CHECK_EQ_I64(pclose(out), 0);
+    return text;
+}
+
+static void clients_of_listeners_are_shown(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(troupe_behavior_t),
+        .name = "echo",
+        .receive = echo_receive,
+    };
+    fixture_t f;
+    char path[128];
+    char text[8];
+    troupe_ref_t listener;
+    troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
+    fixture_init(&f, 4);
+    snprintf(address.sun_path, sizeof(address.sun_path), "%s/door", f.folder);
+    snprintf(path, sizeof(path), "unix:%s/door", f.folder);
+    options.address = path;
+    options.session.behavior = &behavior;
+    REQUIRE_OK(troupe_node_listen(f.node, &options, &listener));
+    int client = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    REQUIRE(connect(client, (struct sockaddr *)&address, sizeof(address)) == 0);
+    CHECK_EQ_I64(send(client, "hello", 5, 0), 5);
+    CHECK_EQ_I64(recv(client, text, sizeof(text), 0), 5);
+    int fd = connect_client(&f);
+    const char *reply = exchange(&f, fd, "{\"op\":\"stats\",\"wait_ms\":5}");
+    CHECK_HAS(reply, "\"sessions\":1,\"frames_in\":1,\"frames_out\":1");
+    CHECK_HAS(reply, "\"bytes_out\":5,\"waiting\":0,\"frames_written\":1,\"frames_waiting\":0");
+    CHECK_HAS(reply, "\"unsent\":{\"overtaken\":0,");
+    CHECK_HAS(reply, "},\"frames_in_per_s\":0");
+    CHECK_HAS(reply, "\"handshakes_failed\":0,\"handshakes_delayed\":0,\"ended\":{}");
+    CHECK_HAS(reply, "\"cut\":0,\"crowded\":0");
+    reply = exchange(&f, fd, "{\"op\":\"sessions\"}");
+    CHECK_HAS(reply, "\"client\":\"unix\"");
+    CHECK_HAS(reply, "\"frames_in\":1");
+    CHECK_HAS(reply, "\"waiting\":0,\"dropped\":{\"refused\":1}");
+    reply = exchange(&f, fd, "{\"op\":\"sessions\",\"wait_ms\":5}");
+    CHECK_HAS(reply, "\"waiting\":0,\"frames_in_per_s\":0,\"frames_out_per_s\":0");
+    CHECK_HAS(tool_says(&f, "sessions"), "  refused: 1\n");
+    close(fd);
+    close(client);
+    fixture_fini(&f);
+}
+
+/* One that calls where nobody listens. */
+static void what_connectors_are_at_is_shown(void)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(troupe_behavior_t),
+        .name = "caller",
+        .receive = echo_receive,
+    };
+    fixture_t f;
+    char path[128];
+    const char *reply = NULL;
+    troupe_ref_t connector;
+    troupe_connector_info_t info = {.size = sizeof(info)};
+    troupe_connect_options_t options = TROUPE_CONNECT_OPTIONS_INIT;
+    fixture_init(&f, 4);
+    snprintf(path, sizeof(path), "unix:%s/nobody", f.folder);
+    options.address = path;
+    options.session.behavior = &behavior;
+    options.backoff_min_ms = 3600000;
+    REQUIRE_OK(troupe_node_connect(f.node, &options, &connector));
+    CHECK_EVENTUALLY(troupe_connector_get(f.node, connector, &info) == TROUPE_OK &&
+                         info.state == TROUPE_CONNECTOR_WAITING,
+                     5000);
+    int fd = connect_client(&f);
+    reply = exchange(&f, fd, "{\"op\":\"stats\"}");
+    CHECK_HAS(reply, "\"state\":\"waiting\",\"attempts\":1,\"connections\":0,\"failed\":1");
+    CHECK_HAS(reply, "\"failed_by\":{\"unresolved\":0,\"refused\":1,\"timeouts\":0,");
+    CHECK_HAS(reply, "},\"error\":\"");
+    reply = tool_says(&f, "stats");
+    CHECK_HAS(reply, "STATE    ATTEMPTS  FAILED");
+    CHECK_HAS(reply, "/nobody failed, refused: 1\n");
+    CHECK_HAS(reply, "/nobody failed last: ");
+    close(fd);
     fixture_fini(&f);
 }
 
@@ -220,7 +380,7 @@ static void clients_that_go_at_any_moment_leave_nothing(void)
 {
     static const char sub[] = "\x1c\0\0\0{\"op\":\"sub\",\"topic\":\"tttt\"}";
     fixture_t f;
-    fixture_init(&f, 16);
+    fixture_init(&f, sizeof(sub)); /* Places for all: who has gone may not be seen to have. */
     for (size_t cut = 0; cut <= sizeof(sub) - 1; cut++) {
         int fd = connect_client(&f);
         CHECK_EQ_I64(send(fd, sub, cut, MSG_NOSIGNAL), (int64_t)cut);
@@ -308,7 +468,11 @@ static void paths_that_can_not_be_are_refused(void)
 static const check_case_t cases[] = {
     CHECK_CASE(the_socket_is_for_its_owner_alone),
     CHECK_CASE(one_client_may_ask_many_things),
+    CHECK_CASE(a_client_that_has_gone_is_let_go_before_the_next_one_comes),
     CHECK_CASE(what_is_published_is_passed_on),
+    CHECK_CASE(an_answer_belongs_to_its_own_request),
+    CHECK_CASE(clients_of_listeners_are_shown),
+    CHECK_CASE(what_connectors_are_at_is_shown),
     CHECK_CASE(wrong_requests_are_refused_and_the_client_goes_on),
     CHECK_CASE(a_frame_beyond_the_limit_ends_the_client),
     CHECK_CASE(clients_beyond_the_bound_are_turned_away),

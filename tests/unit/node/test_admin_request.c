@@ -22,6 +22,23 @@ static troupe_err_t parse(fixture_t *f, const char *text)
     return trp_admin_request_parse(text, strlen(text), &f->store, &f->request, f->problem);
 }
 
+static void lists_of_strings_are_read(void)
+{
+    fixture_t f;
+    REQUIRE_OK(parse(&f, "{\"op\":\"call\",\"target\":\"a.b.c\",\"headers\":[\"a=1\",\"\"]}"));
+    CHECK_EQ_U64(f.request.op, TRP_ADMIN_CALL);
+    REQUIRE(f.request.headers.len == 2);
+    CHECK_EQ_STR(f.request.headers.items[0], "a=1");
+    CHECK_EQ_STR(f.request.headers.items[1], "");
+    trp_store_fini(&f.store);
+    CHECK(parse(&f, "{\"op\":\"call\",\"target\":\"a\",\"headers\":[\"a=1\",2]}") ==
+          TROUPE_EPROTOCOL);
+    CHECK_EQ_STR(f.problem, "field \"headers\" must be a list of strings");
+    trp_store_fini(&f.store);
+    CHECK(parse(&f, "{\"op\":\"call\",\"target\":\"a\",\"headers\":\"a=1\"}") == TROUPE_EPROTOCOL);
+    trp_store_fini(&f.store);
+}
+
 static void a_request_is_read(void)
 {
     fixture_t f;
@@ -107,6 +124,7 @@ static void running_out_of_memory_is_an_error(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_request_is_read),
+    CHECK_CASE(lists_of_strings_are_read),
     CHECK_CASE(what_is_not_given_has_its_default),
     CHECK_CASE(what_is_wrong_is_named),
     CHECK_CASE(deep_nesting_is_refused),

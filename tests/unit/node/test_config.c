@@ -357,6 +357,9 @@ static void options_that_do_not_go_together_are_refused(void)
                   "the members\n");
     CHECK_REFUSED("link.window: 8MiB\n",
                   "configuration: link.queue_size: must be at least four times link.window\n");
+    CHECK_REFUSED("endpoint: {certificate_file: a, key_file: b, crl_file: c}\n",
+                  "configuration: endpoint.crl_file: is of clients' certificates: it needs "
+                  "endpoint.ca_file\n");
     CHECK_REFUSED("dispatchers.groups: {default: 2}\n",
                   "configuration: dispatchers.groups: a group's name is taken; `default` and "
                   "`system` are there\n");

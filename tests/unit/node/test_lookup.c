@@ -10,6 +10,7 @@
 #include <troupe/troupe.h>
 
 #include "support/check.h"
+#include "support/document.h"
 
 static void addresses_are_taken_apart(void)
 {
@@ -73,6 +74,24 @@ static void messages_are_read_and_odd_ones_refused(void)
     CHECK_ERR(read_bytes(request, sizeof(request), &message), TROUPE_EPROTOCOL);
     request[0] = 3;
     CHECK_ERR(read_bytes(request, 16, &message), TROUPE_EPROTOCOL);
+}
+
+static void the_documented_messages_are_understood(void)
+{
+    static const char document[] = TROUPE_SOURCE_DIR "/docs/wire.md";
+    uint8_t bytes[64];
+    trp_lookup_message_t message;
+    size_t size = document_example(document, "look-up request", bytes, sizeof(bytes));
+    REQUIRE_OK(trp_lookup_read(trp_view_make(bytes, size), &message));
+    CHECK_EQ_U64(message.kind, TRP_LOOKUP_REQUEST);
+    CHECK_EQ_U64(message.token, 7);
+    CHECK(trp_view_equal_string(message.path, "/user/shop"));
+    size = document_example(document, "look-up reply", bytes, sizeof(bytes));
+    REQUIRE_OK(trp_lookup_read(trp_view_make(bytes, size), &message));
+    CHECK_EQ_U64(message.kind, TRP_LOOKUP_REPLY);
+    CHECK_EQ_U64(message.token, 7);
+    CHECK_EQ_U64(message.error, TROUPE_OK);
+    CHECK_EQ_U64(message.id, UINT64_C(0x0100000500000003));
 }
 
 /* ---- on a node without links ----------------------------------------------------------------------- */
@@ -143,6 +162,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(addresses_are_taken_apart),
     CHECK_CASE(what_is_no_address_is_refused),
     CHECK_CASE(messages_are_read_and_odd_ones_refused),
+    CHECK_CASE(the_documented_messages_are_understood),
     CHECK_CASE(a_node_without_links_knows_no_members),
 };
 CHECK_MAIN("node.lookup", cases)

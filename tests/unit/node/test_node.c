@@ -10,6 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "../gateway/papers.h"
 #include "support/check.h"
 
 static troupe_node_t *node_new(const troupe_node_options_t *options)
@@ -109,6 +110,39 @@ static void two_threads_may_stop_one_node(void)
         pthread_join(threads[i], NULL);
     }
     troupe_node_destroy(&node);
+}
+
+/* A signal may come before the start. */
+static void a_node_that_was_stopped_or_has_left_does_not_start(void)
+{
+    static const char *const binds[] = {NULL, "127.0.0.1:0"};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(binds) * 2; i++) {
+        troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+        options.bind = binds[i / 2];
+        troupe_node_t *node = node_new(&options);
+        CHECK_OK(i % 2 == 0 ? troupe_node_stop(node, 100) : troupe_node_leave(node));
+        troupe_node_state_t state = troupe_node_state(node);
+        CHECK_ERR(troupe_node_start(node), TROUPE_ESTOPPED);
+        CHECK_EQ_U64(troupe_node_state(node), state);
+        CHECK_OK(troupe_node_stop(node, 100));
+        troupe_node_destroy(&node);
+    }
+}
+
+static void a_stop_waits_for_a_start_under_way(void)
+{
+    for (size_t i = 0; i < 20; i++) {
+        troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+        options.bind = i % 2 == 0 ? NULL : "127.0.0.1:0";
+        troupe_node_t *node = node_new(&options);
+        pthread_t thread;
+        REQUIRE(pthread_create(&thread, NULL, stop_main, node) == 0);
+        troupe_err_t err = troupe_node_start(node);
+        CHECK_TRUE(err == TROUPE_OK || err == TROUPE_ESTOPPED);
+        pthread_join(thread, NULL);
+        CHECK_EQ_U64(troupe_node_state(node), TROUPE_NODE_STOPPED);
+        troupe_node_destroy(&node);
+    }
 }
 
 static void states_have_names(void)
@@ -255,6 +289,77 @@ static void options_that_can_not_work_are_refused(void)
     CHECK_NULL(node);
 }
 
+static void an_empty_text_is_one_that_is_not_set(void)
+{
+    troupe_node_t *node = NULL;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    const char **const texts[] = {
+        &options.name,
+        &options.bind,
+        &options.advertise,
+        &options.secret_key,
+        &options.secret_key_file,
+        &options.allowed_keys_file,
+        &options.cluster_name,
+        &options.seeds_file,
+        &options.seeds_dns,
+        &options.peers_file,
+        &options.pubsub_role,
+        &options.admin_socket,
+        &options.endpoint_address,
+        &options.endpoint_certificate_file,
+        &options.endpoint_key_file,
+        &options.endpoint_ca_file,
+        &options.endpoint_crl_file,
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
+        *texts[i] = "";
+    }
+    CHECK_OK(troupe_node_create(&options, &node));
+    CHECK_EQ_STR(troupe_node_cluster(node), "troupe");
+    CHECK_OK(troupe_node_start(node));
+    troupe_node_destroy(&node);
+}
+
+static void lists_without_elements_are_refused(void)
+{
+    static const char *const nothing[] = {NULL};
+    static const char *const *const items[] = {NULL, nothing};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(items); i++) {
+        troupe_node_t *node = NULL;
+        troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+        options.roles = (troupe_string_list_t){items[i], 1};
+        CHECK_ERR(troupe_node_create(&options, &node), TROUPE_ECONFIG);
+        CHECK_NULL(node);
+    }
+}
+
+/* Without it nobody is revoked, which must not go unnoticed. */
+static void an_endpoint_does_not_open_without_its_list_of_revoked_certificates(void)
+{
+    static const troupe_err_t expected[] = {TROUPE_ENOENT, TROUPE_OK};
+    static const char *const lists[] = {"/nowhere/list.crl", NULL};
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    paper_t authority;
+    paper_t server;
+    papers_open();
+    paper_make(&authority, "authority", "Test Authority", NULL);
+    paper_make(&server, "server", "bank.test", &authority);
+    options.endpoint_address = "127.0.0.1:0";
+    options.endpoint_certificate_file = server.certificate_file;
+    options.endpoint_key_file = server.key_file;
+    options.endpoint_ca_file = authority.certificate_file;
+    for (size_t i = 0; i < 2; i++) {
+        options.endpoint_crl_file = lists[i];
+        troupe_node_t *node = node_new(&options);
+        CHECK_ERR(troupe_node_start(node), expected[i]);
+        troupe_node_destroy(&node);
+    }
+    paper_free(&authority);
+    paper_free(&server);
+    papers_close();
+}
+
 static void options_of_another_size_are_refused(void)
 {
     troupe_node_t *node = NULL;
@@ -326,11 +431,16 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_may_be_destroyed_at_any_time),
     CHECK_CASE(a_node_that_leaves_is_to_be_stopped),
     CHECK_CASE(two_threads_may_stop_one_node),
+    CHECK_CASE(a_node_that_was_stopped_or_has_left_does_not_start),
+    CHECK_CASE(a_stop_waits_for_a_start_under_way),
     CHECK_CASE(states_have_names),
     CHECK_CASE(several_nodes_live_in_one_process),
     CHECK_CASE(an_actor_can_not_stop_its_node),
     CHECK_CASE(groups_of_dispatchers_are_there),
     CHECK_CASE(options_that_can_not_work_are_refused),
+    CHECK_CASE(an_empty_text_is_one_that_is_not_set),
+    CHECK_CASE(lists_without_elements_are_refused),
+    CHECK_CASE(an_endpoint_does_not_open_without_its_list_of_revoked_certificates),
     CHECK_CASE(options_of_another_size_are_refused),
     CHECK_CASE(misuse_is_an_error),
     CHECK_CASE(keys_are_made_in_pairs),

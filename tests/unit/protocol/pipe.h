@@ -168,7 +168,7 @@ static inline troupe_outcome_t pipe_run_as(troupe_protocol_session_t *session, c
     if (size > 0) {
         memcpy(copy, frame, size);
     }
-    troupe_message_t message = {troupe_ref_none(), copy, size, TROUPE_TYPE_BYTES};
+    troupe_message_t message = {troupe_ref_none(), copy, size, TROUPE_TYPE_BYTES, true};
     memcpy(before, session->counts, sizeof(before));
     pipe_now.trace[0] = '\0';
     pipe_now.outcome = TROUPE_OUTCOME_HANDLED;
@@ -199,7 +199,7 @@ static inline troupe_outcome_t pipe_run_text(const char *frame)
 
 static inline troupe_protocol_info_t pipe_info(void)
 {
-    troupe_protocol_info_t info;
+    troupe_protocol_info_t info = {.size = sizeof(info)};
     REQUIRE_OK(troupe_protocol_get(pipe_now.protocol, &info));
     return info;
 }

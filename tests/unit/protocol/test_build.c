@@ -166,10 +166,10 @@ static void a_built_protocol_can_not_be_changed(void)
 
 static void what_is_not_built_can_not_be_used(void)
 {
-    troupe_protocol_info_t info;
-    troupe_handler_info_t handler_info;
+    troupe_protocol_info_t info = {.size = sizeof(info)};
+    troupe_handler_info_t handler_info = {.size = sizeof(handler_info)};
     troupe_protocol_session_t session = {0};
-    troupe_message_t message = {troupe_ref_none(), "a", 1, TROUPE_TYPE_BYTES};
+    troupe_message_t message = {troupe_ref_none(), "a", 1, TROUPE_TYPE_BYTES, true};
     troupe_actor_t *self = (troupe_actor_t *)&session; /* Never looked at. */
     pipe_prepare(TROUPE_KEY_NUMBER);
     pipe_open();
@@ -184,6 +184,24 @@ static void what_is_not_built_can_not_be_used(void)
     troupe_protocol_destroy(NULL);
     pipe_close();
     troupe_protocol_destroy(&pipe_now.protocol);
+}
+
+static void infos_of_another_size_are_refused(void)
+{
+    troupe_protocol_info_t info = {.size = sizeof(info) - 1};
+    troupe_handler_info_t handler_info = {.size = sizeof(handler_info) + 1};
+    troupe_handler_t handler = pipe_handler(3, "three", TROUPE_CODEC_RAW);
+    pipe_prepare(TROUPE_KEY_NUMBER);
+    pipe_open();
+    pipe_add(&handler);
+    pipe_build();
+    CHECK_ERR(troupe_protocol_get(pipe_now.protocol, &info), TROUPE_EINVAL);
+    CHECK_ERR(troupe_handler_get(pipe_now.protocol, troupe_key_number(3), &handler_info),
+              TROUPE_EINVAL);
+    handler_info.size = sizeof(handler_info);
+    CHECK_OK(troupe_handler_get(pipe_now.protocol, troupe_key_number(3), &handler_info));
+    CHECK_EQ_U64(handler_info.size, sizeof(handler_info));
+    pipe_close();
 }
 
 static void builtin_middleware_is_checked(void)
@@ -252,7 +270,7 @@ static void as_many_handlers_as_may_be_are_found(void)
     pipe_build();
     for (uint32_t i = 0; i < TROUPE_HANDLERS_MAX; i++) {
         uint8_t frame[4];
-        troupe_handler_info_t info;
+        troupe_handler_info_t info = {.size = sizeof(info)};
         trp_store_le32(frame, i * 100003u);
         CHECK_EQ_U64(pipe_run(frame, sizeof(frame)), TROUPE_OUTCOME_HANDLED);
         CHECK_OK(troupe_handler_get(pipe_now.protocol, troupe_key_number(i * 100003u), &info));
@@ -316,6 +334,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_protocol_without_handlers_is_refused),
     CHECK_CASE(a_built_protocol_can_not_be_changed),
     CHECK_CASE(what_is_not_built_can_not_be_used),
+    CHECK_CASE(infos_of_another_size_are_refused),
     CHECK_CASE(builtin_middleware_is_checked),
     CHECK_CASE(there_is_a_bound_of_middleware),
     CHECK_CASE(as_many_handlers_as_may_be_are_found),

@@ -207,7 +207,7 @@ static void nothing_is_allocated_for_msgpack_and_bytes(void)
 static void a_body_that_there_is_no_memory_for_has_failed(void)
 {
     open_codecs();
-    troupe_message_t message = {troupe_ref_none(), "\x02\x92\xc0\x09", 4, TROUPE_TYPE_BYTES};
+    troupe_message_t message = {troupe_ref_none(), "\x02\x92\xc0\x09", 4, TROUPE_TYPE_BYTES, true};
     for (uint64_t allocs = 0; allocs < 2; allocs++) {
         trp_memory_fail_after(allocs);
         CHECK_OK(
@@ -407,7 +407,7 @@ static void a_handler_that_fails_is_told_to_its_middleware(void)
 
 static troupe_err_t run_raw(const char *frame)
 {
-    troupe_message_t message = {troupe_ref_none(), frame, strlen(frame), TROUPE_TYPE_BYTES};
+    troupe_message_t message = {troupe_ref_none(), frame, strlen(frame), TROUPE_TYPE_BYTES, true};
     return trp_pipeline_run(pipe_now.protocol, &pipe_now.site, &pipe_now.session, NULL, &message);
 }
 
@@ -489,7 +489,7 @@ static void a_session_is_limited_and_others_are_not(void)
 
 static void counters_are_by_handler_and_in_all(void)
 {
-    troupe_handler_info_t info;
+    troupe_handler_info_t info = {.size = sizeof(info)};
     open_chain(false);
     for (uint32_t i = 0; i < 20; i++) {
         pipe_now.site.dispatcher = i;
@@ -516,7 +516,7 @@ static void counters_are_by_handler_and_in_all(void)
 
 static void metrics_time_frames(void)
 {
-    troupe_handler_info_t info;
+    troupe_handler_info_t info = {.size = sizeof(info)};
     pipe_prepare(TROUPE_KEY_NAME);
     pipe_open();
     REQUIRE_OK(troupe_protocol_use_metrics(pipe_now.protocol));

@@ -24,7 +24,7 @@ static troupe_protocol_t *protocol;
 static _Atomic uint64_t opened;
 static _Atomic uint64_t told;
 static _Atomic int last_end;
-static troupe_ref_t who; /* The last that opened; read after `opened`. */
+static latest_t who; /* Session that opened. */
 
 /* ---- the session ----------------------------------------------------------------------------- */
 
@@ -37,19 +37,19 @@ static troupe_err_t guest_init(troupe_actor_t *self, void *state, const void *ar
 {
     (void)state;
     (void)args;
-    who = troupe_self(self);
+    latest_set(&who, troupe_self(self));
     atomic_fetch_add(&opened, 1);
     return TROUPE_OK;
 }
 
-/* What actors tell goes to the client as it is; frames go through the protocol. */
+/* What actors tell goes to the client as it is; frames go through the protocol, which leaves all else
+ * alone. */
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     guest_t *guest = state;
     if (!troupe_message_is_frame(message)) {
-        CHECK_ERR(troupe_protocol_dispatch(protocol, self, &guest->session, state, message),
-                  TROUPE_EINVAL);
+        CHECK_OK(troupe_protocol_dispatch(protocol, self, &guest->session, state, message));
         atomic_fetch_add(&told, 1);
         return troupe_session_send(self, message->body, message->size);
     }
@@ -60,7 +60,7 @@ static void guest_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)state;
     (void)reason;
-    troupe_session_info_t info;
+    troupe_session_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_session_get(self, &info));
     atomic_store(&last_end, (int)info.end);
 }
@@ -302,7 +302,7 @@ static void leave(int client)
 
 static uint64_t count(troupe_outcome_t outcome)
 {
-    troupe_protocol_info_t info = {{0}, 0};
+    troupe_protocol_info_t info = {.size = sizeof(info)};
     CHECK_OK(troupe_protocol_get(protocol, &info));
     return info.counts[outcome];
 }
@@ -558,13 +558,13 @@ static void a_client_that_reads_no_errors_is_not_sent_more_than_it_may(void)
     static uint8_t block[60000];
     size_t size = 0;
     prepare(TROUPE_KEY_NUMBER);
-    lobby.options.send_size_max = 4096;
+    lobby.options.session.send_size_max = 4096;
     begin();
     int client = enter();
     for (; size + 6 <= sizeof(block); size += 6) {
         memcpy(block + size, "\x02\x00\x00\x00\x99\x99", 6);
     }
-    troupe_protocol_info_t info = {{0}, 0};
+    troupe_protocol_info_t info = {.size = sizeof(info)};
     uint64_t end = check_now_ms() + 60000;
     while (info.answers_lost == 0 && check_now_ms() < end) {
         REQUIRE(client_write(client, block, size));
@@ -664,13 +664,28 @@ static void frames_that_waited_in_the_mailbox_are_handled_in_order(void)
 
 static void what_actors_tell_is_no_frame(void)
 {
+    troupe_protocol_info_t info = {.size = sizeof(info)};
     prepare(TROUPE_KEY_NAME);
     begin();
     int client = enter();
-    REQUIRE_OK(troupe_port_tell(lobby.stage.port, who, troupe_ref_none(), TROUPE_TYPE_TEXT, "hello",
-                                5, 0));
+    REQUIRE_OK(troupe_port_tell(lobby.stage.port, latest_ref(&who), troupe_ref_none(),
+                                TROUPE_TYPE_TEXT, "hello", 5, 0));
     check_text(client, "hello");
-    CHECK_EQ_U64(atomic_load(&told), 1);
+    REQUIRE_OK(troupe_port_tell(lobby.stage.port, latest_ref(&who), troupe_ref_none(),
+                                TROUPE_TYPE_BYTES,
+                                "\x04"
+                                "echo?",
+                                6, 0));
+    check_text(client, "\x04"
+                       "echo?");
+    CHECK_EQ_U64(atomic_load(&told), 2);
+    CHECK_OK(troupe_protocol_get(protocol, &info));
+    CHECK_EQ_U64(info.not_frames, 2);
+    CHECK_EQ_U64(info.counts[TROUPE_OUTCOME_ANSWERED], 0);
+    send_text(client, "\x04"
+                      "echo?");
+    check_text(client, "\x04"
+                       "echo42");
     leave(client);
 }
 
@@ -709,7 +724,7 @@ static void a_body_that_was_made_once_goes_to_all(void)
     begin();
     for (int i = 0; i < LISTENERS; i++) {
         clients[i] = enter();
-        listeners[i] = who;
+        listeners[i] = latest_ref(&who);
     }
     troupe_ref_t puppet = stage_puppet(&lobby.stage, &probe, NULL);
     CHECK_OK(stage_do(&lobby.stage, puppet, tell_all, NULL));
@@ -749,7 +764,7 @@ static void many_sessions_share_a_protocol(void)
 {
     pthread_t threads[CLIENTS];
     uint64_t wrong[CLIENTS] = {0};
-    troupe_handler_info_t info;
+    troupe_handler_info_t info = {.size = sizeof(info)};
     prepare(TROUPE_KEY_NUMBER);
     begin();
     for (int i = 0; i < CLIENTS; i++) {

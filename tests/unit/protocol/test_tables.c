@@ -192,7 +192,7 @@ static void a_scratch_keeps_no_large_buffer(void)
 static void counters_of_all_shards_are_added(void)
 {
     trp_counts_t counts;
-    troupe_handler_info_t info;
+    troupe_handler_info_t info = {.size = sizeof(info)};
     uint64_t lost = 1;
     REQUIRE_OK(trp_counts_init(&counts, 3));
     for (uint32_t i = 0; i < 3 * TRP_PROTOCOL_SHARDS; i++) {

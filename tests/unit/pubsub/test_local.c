@@ -95,7 +95,7 @@ static void a_subscription_is_never_lost_to_one_that_leaves(void)
     citizen_t *publisher = town_citizen(&town, 0, 0);
     citizen_t *pair[2] = {town_citizen(&town, 0, 0), town_citizen(&town, 0, 1)};
     town_call_t call = {.name = "hammer"};
-    uint64_t rounds = check_count(1000, 20000);
+    uint64_t rounds = check_count(1000, 100000);
     town_subscribe(pair[0], &call);
     for (uint64_t i = 1; i <= rounds; i++) {
         citizen_t *comer = pair[i % 2];
@@ -445,6 +445,33 @@ static void a_confirmed_publish_waits_for_a_subscriber(void)
     town_close(&town);
 }
 
+/* It goes where the only subscriber was, who has left meanwhile; by the time it is told so, the next one is
+ * known already, on another dispatcher. */
+static void a_confirmed_publish_that_waits_follows_its_subscribers(void)
+{
+    town_options_t options = {.nodes = 1, .dispatchers = 3};
+    town_open(&town, &options);
+    town_gate_t gate = {.act = act_publish_confirmed, .len = 1};
+    gate.call = (town_call_t){.name = "moving", .wait_ms = TOWN_PATIENCE_MS};
+    gate.citizen = town_citizen(&town, 0, 0);
+    citizen_t *former = town_citizen(&town, 0, 1);
+    citizen_t *next = town_citizen(&town, 0, 2);
+    town_subscribe(gate.citizen, &gate.call); /* So that its dispatcher knows the topic. */
+    town_subscribe(former, &gate.call);
+    CHECK_OK(town_do(gate.citizen, act_unsubscribe, &gate.call));
+    CHECK_EVENTUALLY(citizen_count(gate.citizen, GOT_ACK) == 2, TOWN_PATIENCE_MS);
+    town_gate_shut(&gate);
+    CHECK_OK(town_do(former, act_unsubscribe, &gate.call));
+    CHECK_EVENTUALLY(town_count_here(&town, 0, "moving") == 0, TOWN_PATIENCE_MS);
+    CHECK_OK(town_do(next, act_subscribe, &gate.call));
+    CHECK_EVENTUALLY(town_count_here(&town, 0, "moving") == 1, TOWN_PATIENCE_MS);
+    town_gate_open(&gate);
+    CHECK_EVENTUALLY(citizen_count(gate.citizen, GOT_PUBLISHED) == 1, TOWN_PATIENCE_MS);
+    CHECK_EQ_U64(citizen_last(gate.citizen, GOT_PUBLISHED).published.subscribers, 1);
+    CHECK_EVENTUALLY(citizen_count(next, GOT_NUMBER) == 1, TOWN_PATIENCE_MS);
+    town_close(&town);
+}
+
 static void actors_are_reached_by_path(void)
 {
     open_town();
@@ -664,6 +691,32 @@ static void more_dispatchers_than_fit_into_a_line_all_get_it(void)
     town_close(&town);
 }
 
+static troupe_err_t act_without_bytes(troupe_actor_t *self, citizen_t *citizen, void *call)
+{
+    troupe_topic_t topic = *(const troupe_topic_t *)call;
+    (void)citizen;
+    CHECK_ERR(troupe_publish(self, topic, TROUPE_TYPE_BYTES, NULL, 3), TROUPE_EINVAL);
+    CHECK_ERR(troupe_publish(self, topic, TROUPE_TYPE_BYTES, NULL, 5000), TROUPE_EINVAL);
+    CHECK_ERR(troupe_publish_name(self, "t", 1, TROUPE_TYPE_BYTES, NULL, 3), TROUPE_EINVAL);
+    CHECK_ERR(troupe_publish_name(self, NULL, 3, TROUPE_TYPE_BYTES, "abc", 3), TROUPE_EINVAL);
+    CHECK_ERR(troupe_send(self, "/user/x", NULL, TROUPE_TYPE_BYTES, NULL, 3), TROUPE_EINVAL);
+    CHECK_ERR(troupe_subscribe_pattern(self, NULL, 3, NULL), TROUPE_EINVAL);
+    CHECK_OK(troupe_publish(self, topic, TROUPE_TYPE_BYTES, NULL, 0));
+    return TROUPE_OK;
+}
+
+static void a_size_without_bytes_is_refused(void)
+{
+    open_town();
+    troupe_node_t *node = &town.nodes[0].node;
+    citizen_t *citizen = town_citizen(&town, 0, 0);
+    troupe_topic_t topic;
+    CHECK_OK(troupe_topic_open(node, "t", 1, NULL, &topic));
+    CHECK_OK(town_do(citizen, act_without_bytes, &topic));
+    troupe_topic_close(node, &topic);
+    town_close(&town);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_acknowledgement_comes_before_the_first_message),
     CHECK_CASE(every_publish_after_the_acknowledgement_arrives_in_order),
@@ -681,11 +734,13 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_slow_subscriber_meets_its_policy),
     CHECK_CASE(a_confirmed_publish_tells_how_many_took_it),
     CHECK_CASE(a_confirmed_publish_waits_for_a_subscriber),
+    CHECK_CASE(a_confirmed_publish_that_waits_follows_its_subscribers),
     CHECK_CASE(actors_are_reached_by_path),
     CHECK_CASE(topics_are_listed_while_they_have_subscribers),
     CHECK_CASE(unused_names_are_reclaimed),
     CHECK_CASE(a_handle_publishes_until_its_topic_is_forgotten),
     CHECK_CASE(bad_arguments_are_refused),
+    CHECK_CASE(a_size_without_bytes_is_refused),
     CHECK_CASE(more_dispatchers_than_fit_into_a_line_all_get_it),
 };
 

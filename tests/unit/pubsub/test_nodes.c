@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "pubsub/codec.h"
 #include "town.h"
 
 static town_t town;
@@ -124,6 +125,53 @@ static void patterns_reach_across_nodes(void)
     CHECK_OK(troupe_topic_name(&town.nodes[1].node, citizen_last(subscriber, GOT_NUMBER).topic,
                                name, sizeof(name), &size));
     CHECK_EQ_BYTES(name, size, "far.3.x", 7);
+    town_close(&town);
+}
+
+static bool visit_orders(const troupe_topic_info_t *info, void *context)
+{
+    troupe_topic_info_t *found = context;
+    if (info->name_size == 9 && memcmp(info->name, "orders.eu", 9) == 0) {
+        *found = *info;
+    }
+    return true;
+}
+
+/* What is listed of "orders.eu" on that node. */
+static troupe_topic_info_t listed_orders(uint32_t node)
+{
+    troupe_topic_info_t info;
+    memset(&info, 0, sizeof(info));
+    CHECK_OK(troupe_topics_visit(&town.nodes[node].node, visit_orders, &info));
+    return info;
+}
+
+static void subscribers_of_patterns_count_for_each_topic_that_matches(void)
+{
+    open_town(2);
+    citizen_t *publisher = town_citizen(&town, 0, 0);
+    citizen_t *near = town_citizen(&town, 0, 1);
+    citizen_t *far = town_citizen(&town, 1, 1);
+    town_call_t all = {.name = "orders.>", .cluster = true};
+    town_call_t some = {.name = "*.eu", .cluster = true};
+    CHECK_OK(town_do(far, act_subscribe_pattern, &all));
+    CHECK_EVENTUALLY(citizen_count(far, GOT_ACK) == 1, TOWN_PATIENCE_MS);
+    town_publish(publisher, "orders.eu", 0);
+    CHECK_EQ_U64(town_count_all(&town, 0, "orders.eu"), 1);
+    CHECK_EQ_U64(listed_orders(0).subscribers_others, 1);
+    CHECK_EQ_U64(listed_orders(0).nodes, 1);
+    CHECK_OK(town_do(far, act_subscribe_pattern, &some));
+    CHECK_OK(town_do(near, act_subscribe_pattern, &some));
+    CHECK_EVENTUALLY(citizen_count(far, GOT_ACK) + citizen_count(near, GOT_ACK) == 3,
+                     TOWN_PATIENCE_MS);
+    town_call_t plain = {.name = "orders.eu", .cluster = true};
+    town_subscribe(far, &plain);
+    CHECK_EQ_U64(listed_orders(0).subscribers_here, 1);
+    CHECK_EQ_U64(listed_orders(0).subscribers_others, 3);
+    CHECK_EQ_U64(listed_orders(0).nodes, 2);
+    town_end(&town, far);
+    town_end(&town, near);
+    CHECK_EVENTUALLY(listed_orders(0).nodes == 0, TOWN_PATIENCE_MS);
     town_close(&town);
 }
 
@@ -293,9 +341,25 @@ static void paths_are_reached_on_other_nodes(void)
     town_close(&town);
 }
 
+/* Node 0 tells node 1 of a subscription in the name of node 2. */
+static void forge_bucket(void)
+{
+    trp_gossip_t delta = {
+        .owner = town.nodes[2].uid, .from = 0, .to = 1000, .head = 1000, .len = 1};
+    const trp_gossip_element_t element = {
+        .name = trp_view_from_string("forged"), .version = 1000, .weight = 1};
+    trp_buf_t buf;
+    trp_buf_init(&buf, TRP_GOSSIP_SIZE_MAX);
+    CHECK_OK(trp_gossip_put_delta(&buf, &delta));
+    CHECK_OK(trp_gossip_put_element(&buf, &element));
+    CHECK_OK(trp_link_control_send(town.nodes[0].link, town.nodes[1].uid, TRP_SERVICE_PUBSUB,
+                                   buf.data, buf.size));
+    trp_buf_fini(&buf);
+}
+
 static void a_forged_bucket_and_garbage_are_refused_and_counted(void)
 {
-    open_town(2);
+    open_town(3);
     citizen_t *subscriber = town_citizen(&town, 0, 0);
     town_call_t call = {.name = "mine", .cluster = true};
     town_subscribe(subscriber, &call);
@@ -306,12 +370,18 @@ static void a_forged_bucket_and_garbage_are_refused_and_counted(void)
                          stats.entries == 1,
                      TOWN_PATIENCE_MS);
     uint64_t before = stats.refused;
+    forge_bucket();
+    CHECK_EVENTUALLY(troupe_pubsub_stats(&town.nodes[1].node, &stats) == TROUPE_OK &&
+                         stats.refused == before + 1,
+                     TOWN_PATIENCE_MS);
+    CHECK_EQ_U64(stats.entries, 1);
+    CHECK_EQ_U64(town_count_all(&town, 1, "forged"), 0);
     for (uint32_t i = 0; i < 5; i++) {
         CHECK_OK(trp_link_control_send(town.nodes[0].link, town.nodes[1].uid, TRP_SERVICE_PUBSUB,
                                        "\x95\x05garbage", 9));
     }
     CHECK_EVENTUALLY(troupe_pubsub_stats(&town.nodes[1].node, &stats) == TROUPE_OK &&
-                         stats.refused >= before + 5,
+                         stats.refused == before + 6,
                      TOWN_PATIENCE_MS);
     CHECK_EQ_U64(town_count_all(&town, 1, "mine"), 1);
     town_close(&town);
@@ -345,6 +415,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(bodies_of_all_sizes_cross),
     CHECK_CASE(topics_may_have_any_bytes_across_nodes),
     CHECK_CASE(patterns_reach_across_nodes),
+    CHECK_CASE(subscribers_of_patterns_count_for_each_topic_that_matches),
     CHECK_CASE(one_member_of_a_group_gets_it_wherever_it_is),
     CHECK_CASE(a_member_that_leaves_does_not_take_the_group_with_it),
     CHECK_CASE(a_node_that_is_killed_takes_what_it_registered_with_it),

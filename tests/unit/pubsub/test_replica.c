@@ -210,6 +210,29 @@ static void groups_leave_out_members_that_cannot_be_reached(void)
     world_fini();
 }
 
+static void who_opens_a_topic_last_decides_about_slow_nodes(void)
+{
+    const trp_view_t name = trp_view_from_string("news");
+    troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
+    troupe_topic_t handles[3];
+    REQUIRE_OK(world_init());
+    const trp_replica_topic_t *used = resolve(0, "news");
+    CHECK_OK(place(TRP_SPACE_TOPIC, "news", NULL, NODE_B, 1));
+    options.slow_node = TROUPE_SLOW_NODE_DROP;
+    CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, &options, &handles[0]));
+    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
+    CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, NULL, &handles[1]));
+    CHECK_OK(place(TRP_SPACE_TOPIC, "news", NULL, NODE_C, 1));
+    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
+    options.slow_node = TROUPE_SLOW_NODE_PARK;
+    CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, &options, &handles[2]));
+    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_PARK);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(handles); i++) {
+        CHECK_OK(trp_directory_close(&world.directory, handles[i]));
+    }
+    world_fini();
+}
+
 static void unused_topics_are_forgotten_in_two_steps(void)
 {
     troupe_topic_t handle;
@@ -376,6 +399,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(masks_show_the_dispatchers_with_plain_subscribers),
     CHECK_CASE(patterns_reach_topics_that_come_before_and_after),
     CHECK_CASE(groups_leave_out_members_that_cannot_be_reached),
+    CHECK_CASE(who_opens_a_topic_last_decides_about_slow_nodes),
     CHECK_CASE(unused_topics_are_forgotten_in_two_steps),
     CHECK_CASE(an_older_snapshot_never_replaces_a_newer_one),
     CHECK_CASE(subscriptions_are_found_and_end_with_their_actor),

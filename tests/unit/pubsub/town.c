@@ -9,8 +9,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include <troupe/events.h>
-
 #include "actor/deliver.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -114,6 +112,7 @@ static void citizen_event(const troupe_message_t *message, got_t *got)
     memcpy(&event, message->body, sizeof(event));
     got->kind = GOT_EVENT;
     got->value = event.reason;
+    got->count = event.count;
     (void)snprintf(got->text, sizeof(got->text), "%.63s", event.text);
 }
 
@@ -168,6 +167,12 @@ static const troupe_behavior_t citizen_behavior = {
 
 citizen_t *town_citizen(town_t *town, uint32_t node, uint32_t place)
 {
+    return town_citizen_bounded(town, node, place, 0);
+}
+
+citizen_t *town_citizen_bounded(town_t *town, uint32_t node, uint32_t place,
+                                uint32_t mailbox_len_max)
+{
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     REQUIRE(town->citizen_len < TOWN_CITIZENS_MAX);
     citizen_t *citizen = calloc(1, sizeof(*citizen));
@@ -177,6 +182,7 @@ citizen_t *town_citizen(town_t *town, uint32_t node, uint32_t place)
     options.args = &citizen;
     options.args_size = sizeof(citizen_t *);
     options.place = TROUPE_PLACE(place);
+    options.mailbox_len_max = mailbox_len_max;
     REQUIRE_OK(troupe_node_spawn(&citizen->home->node, &citizen_behavior, &options, &citizen->ref));
     return citizen;
 }
@@ -236,7 +242,8 @@ static void town_start_link(town_node_t *node)
 static void town_start_node(town_t *town, uint32_t index, const town_options_t *options)
 {
     town_node_t *node = &town->nodes[index];
-    trp_runtime_options_t runtime = {.dispatchers = options->dispatchers};
+    trp_runtime_options_t runtime = {.dispatchers = options->dispatchers,
+                                     .ceiling = options->ceiling};
     trp_pubsub_options_t pubsub = options->pubsub;
     memset(node, 0, sizeof(*node));
     REQUIRE_OK(trp_random_system(&node->uid, sizeof(node->uid)));
@@ -569,6 +576,68 @@ void town_publish(citizen_t *citizen, const char *name, uint64_t value)
 {
     town_call_t call = {.name = name, .value = value};
     CHECK_OK(town_do(citizen, act_publish, &call));
+}
+
+typedef struct often {
+    town_act_fn act;
+    town_call_t call;
+    uint32_t len;
+} often_t;
+
+static troupe_err_t act_often(troupe_actor_t *self, citizen_t *citizen, void *argument)
+{
+    often_t *often = argument;
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; i < often->len && err == TROUPE_OK; i++) {
+        often->call.value = i;
+        often->call.tag = i;
+        often->call.key = i;
+        err = often->act(self, citizen, &often->call);
+    }
+    return err;
+}
+
+void town_do_often(citizen_t *citizen, town_act_fn act, const town_call_t *call, uint32_t len)
+{
+    often_t often = {act, *call, len};
+    CHECK_OK(town_do(citizen, act_often, &often));
+}
+
+static troupe_err_t act_behind_gate(troupe_actor_t *self, citizen_t *citizen, void *argument)
+{
+    town_gate_t *gate = argument;
+    atomic_store(&gate->is_reached, true);
+    while (!atomic_load(&gate->is_open)) {
+        check_rest();
+    }
+    often_t often = {gate->act, gate->call, gate->len};
+    return act_often(self, citizen, &often);
+}
+
+static void *gate_run(void *argument)
+{
+    town_gate_t *gate = argument;
+    CHECK_OK(town_do(gate->citizen, act_behind_gate, gate));
+    return NULL;
+}
+
+void town_gate_shut(town_gate_t *gate)
+{
+    REQUIRE(pthread_create(&gate->thread, NULL, gate_run, gate) == 0);
+    REQUIRE(CHECK_EVENTUALLY(atomic_load(&gate->is_reached), TOWN_PATIENCE_MS));
+}
+
+void town_gate_open(town_gate_t *gate)
+{
+    atomic_store(&gate->is_open, true);
+    REQUIRE(pthread_join(gate->thread, NULL) == 0);
+}
+
+uint64_t town_dropped(town_t *town, uint32_t node, troupe_drop_t reason)
+{
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    CHECK_OK(troupe_node_stats(&town->nodes[node].node, TOWN_PATIENCE_MS, &stats));
+    return stats.user.dropped[reason];
 }
 
 static troupe_topic_info_t town_info(town_t *town, uint32_t node, const char *name)

@@ -10,10 +10,12 @@
 #ifndef TROUPE_TESTS_PUBSUB_TOWN_H
 #define TROUPE_TESTS_PUBSUB_TOWN_H
 
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <troupe/events.h>
 #include <troupe/inbox.h>
 #include <troupe/pubsub.h>
 #include <troupe/stats.h>
@@ -42,7 +44,7 @@ typedef enum got_kind {
     GOT_NUMBER = 1, /* value */
     GOT_ACK,        /* value: tag; ack */
     GOT_PUBLISHED,  /* value: tag; published */
-    GOT_EVENT,      /* value: reason of a dead letter; text */
+    GOT_EVENT,      /* value: reason of a dead letter; count, text */
 } got_kind_t;
 
 typedef struct got {
@@ -53,6 +55,7 @@ typedef struct got {
     troupe_topic_t topic; /* When the message knows it. */
     troupe_pubsub_ack_t ack;
     troupe_published_t published;
+    uint64_t count;
     char text[64];
 } got_t;
 
@@ -84,6 +87,7 @@ typedef troupe_err_t (*town_act_fn)(troupe_actor_t *self, citizen_t *citizen, vo
 typedef struct town_options {
     uint32_t nodes;
     uint32_t dispatchers;
+    size_t ceiling; /* Of each node's message memory; 0: the default. */
     trp_pubsub_options_t pubsub;
 } town_options_t;
 
@@ -96,6 +100,9 @@ void town_kill(town_t *town, uint32_t index);
 
 /* A citizen on that dispatcher. */
 citizen_t *town_citizen(town_t *town, uint32_t node, uint32_t place);
+/* One whose mailbox takes so many messages. */
+citizen_t *town_citizen_bounded(town_t *town, uint32_t node, uint32_t place,
+                                uint32_t mailbox_len_max);
 /* Runs the act on it and returns its result. */
 troupe_err_t town_do(citizen_t *citizen, town_act_fn act, void *argument);
 /* Asks it to end, and waits until it has. */
@@ -146,6 +153,26 @@ troupe_err_t act_watch_dead_letters(troupe_actor_t *self, citizen_t *citizen, vo
 void town_subscribe(citizen_t *citizen, const town_call_t *call);
 /* Publishes `value` by name. */
 void town_publish(citizen_t *citizen, const char *name, uint64_t value);
+/* Keeps a citizen's dispatcher busy, so that no news reaches it, until the gate opens; then the citizen runs
+ * the act `len` times. */
+typedef struct town_gate {
+    citizen_t *citizen;
+    town_act_fn act;
+    town_call_t call;
+    uint32_t len;
+    _Atomic bool is_reached;
+    _Atomic bool is_open;
+    pthread_t thread;
+} town_gate_t;
+
+void town_gate_shut(town_gate_t *gate);
+void town_gate_open(town_gate_t *gate);
+
+/* Runs the act `len` times in one go, with values, tags and keys that rise from 0. Nobody else on its
+ * dispatcher runs meanwhile. */
+void town_do_often(citizen_t *citizen, town_act_fn act, const town_call_t *call, uint32_t len);
+/* Messages that the node has dropped for that reason. */
+uint64_t town_dropped(town_t *town, uint32_t node, troupe_drop_t reason);
 /* Subscribers that node knows of, on itself or on all. */
 uint64_t town_count_here(town_t *town, uint32_t node, const char *name);
 uint64_t town_count_all(town_t *town, uint32_t node, const char *name);

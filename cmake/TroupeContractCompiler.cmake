@@ -1,0 +1,34 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# `troupec`, the compiler of contracts. Its scanner and parser are made by flex and bison; all but its
+# main function is an object library, which tests and a fuzzer take in, too.
+
+find_package(FLEX 2.6 REQUIRED)
+find_package(BISON 3.8 REQUIRED)
+
+set(troupec_folder "${PROJECT_SOURCE_DIR}/tools/troupec")
+set(troupec_generated "${PROJECT_BINARY_DIR}/generated/troupec")
+file(MAKE_DIRECTORY "${troupec_generated}")
+flex_target(troupec_scanner "${troupec_folder}/scan.l" "${troupec_generated}/scan.c")
+bison_target(troupec_parser "${troupec_folder}/parse.y" "${troupec_generated}/parse.c"
+             COMPILE_FLAGS "-Wall -Werror")
+
+file(GLOB troupec_sources CONFIGURE_DEPENDS "${troupec_folder}/*.c")
+list(FILTER troupec_sources EXCLUDE REGEX "/main\\.c$")
+add_library(troupec_objects OBJECT ${troupec_sources} "${troupec_generated}/scan.c"
+                                   "${troupec_generated}/parse.c")
+target_include_directories(troupec_objects PUBLIC "${troupec_folder}" "${PROJECT_SOURCE_DIR}/src"
+                                                  "${PROJECT_SOURCE_DIR}/include")
+target_link_libraries(troupec_objects PRIVATE troupe_flags)
+
+add_executable(troupec "${troupec_folder}/main.c" $<TARGET_OBJECTS:troupec_objects>)
+add_executable(troupe::troupec ALIAS troupec)
+target_include_directories(troupec PRIVATE "${troupec_folder}" "${PROJECT_SOURCE_DIR}/src")
+# It needs none of the libraries that a node needs.
+target_link_options(troupec PRIVATE -Wl,--as-needed)
+target_link_libraries(troupec PRIVATE troupe_flags troupe_static ${troupe_dependencies} m)
+if(TROUPE_TOOLS)
+    install(TARGETS troupec EXPORT troupe-tools RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
+endif()
+include(TroupeContract)

@@ -1,0 +1,20 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# test.sh SERVER CLIENT: a small run of each kind, and the server has counted every call.
+
+set -eu
+scratch=$(mktemp -d)
+trap 'kill "$server" 2>/dev/null || true; rm -rf "$scratch"' EXIT
+
+"$1" 127.0.0.1:0 >"$scratch/server" &
+server=$!
+until address=$(sed -n 's/^listening at //p' "$scratch/server") && [ -n "$address" ]; do
+    kill -0 "$server"
+    sleep 0.05
+done
+printf '1000 1 0\n1000 1 1\n1000 0 1\n1000 0 0\n' | "$2" "troupe+tcp://$address"
+kill -TERM "$server"
+wait "$server"
+# Each run ends with one two-way call more.
+grep '2000 one-way, 2004 two-way' "$scratch/server"

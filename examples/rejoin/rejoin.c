@@ -1,0 +1,215 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A service that stays in its cluster. After a long pause or a split the others may have given its node up:
+ * its actors are stopped then, and the service makes a new node with all that belongs to one.
+ *
+ *     rejoin                    beside a node in this process, which gives it up once and then lets it leave
+ *     rejoin ADDRESS [SEED]     one node of a real cluster; try `kill -STOP`, wait 10 s, `kill -CONT`
+ *
+ * In two terminals:   rejoin 127.0.0.1:7001
+ *                     rejoin 127.0.0.1:7002 127.0.0.1:7001  */
+
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <troupe/troupe.h>
+
+static const char topic_name[] = "who.serves";
+
+/* ---- the service's work ----------------------------------------------------------------------------- */
+
+/* Says twice a second that it is there. */
+static troupe_err_t worker_init(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    return troupe_timer_every(self, 1, 500, TROUPE_TYPE_TEXT, "I do", 4);
+}
+
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)state;
+    return troupe_publish_name(self, topic_name, sizeof(topic_name) - 1, message->type,
+                               message->body, message->size);
+}
+
+static const troupe_behavior_t worker_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "worker",
+    .init = worker_init,
+    .receive = worker_receive,
+};
+
+/* ---- a node, and the next one ------------------------------------------------------------------------ */
+
+typedef struct service {
+    const char *address;
+    const char *seed;
+    troupe_node_t *node; /* The present one. */
+    pthread_mutex_t mutex;
+    pthread_cond_t changed;
+    troupe_node_state_t state; /* Of the node, as it has told. */
+} service_t;
+
+/* On a thread of the node, which can't stop itself: the service's own thread is woken for that. */
+static void service_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                             void *user)
+{
+    service_t *service = user;
+    (void)node;
+    (void)reason;
+    pthread_mutex_lock(&service->mutex);
+    service->state = state;
+    pthread_cond_signal(&service->changed);
+    pthread_mutex_unlock(&service->mutex);
+}
+
+/* All that belongs to one node is made here: types, actors, topics, listeners. What is to outlive it is kept
+ * by the program. */
+static troupe_err_t service_open(service_t *service)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.cluster_name = "rejoin";
+    options.bind = service->address;
+    options.seeds = (troupe_string_list_t){&service->seed, 1};
+    options.on_state = service_on_state;
+    options.on_state_user = service;
+    service->state = TROUPE_NODE_CREATED;
+    troupe_err_t err = troupe_node_create(&options, &service->node);
+    if (err == TROUPE_OK) {
+        err = troupe_node_start(service->node);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_node_wait_up(service->node, 60000);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_node_spawn(service->node, &worker_behavior, NULL, NULL);
+    }
+    return err;
+}
+
+/* Waits until the node is no member any more. A node that is told to leave has `left`. */
+static void service_wait(service_t *service)
+{
+    pthread_mutex_lock(&service->mutex);
+    while (service->state != TROUPE_NODE_DOWN && service->state != TROUPE_NODE_LEFT) {
+        pthread_cond_wait(&service->changed, &service->mutex);
+    }
+    pthread_mutex_unlock(&service->mutex);
+}
+
+static int service_run(service_t *service)
+{
+    for (int number = 1;; number++) {
+        troupe_err_t err = service_open(service);
+        if (err == TROUPE_OK) {
+            printf("Node %d serves.\n", number);
+            service_wait(service);
+        }
+        /* It may have been given up at any time, also before all was made. */
+        bool is_down = troupe_node_state(service->node) == TROUPE_NODE_DOWN;
+        if (service->node != NULL) {
+            (void)!troupe_node_stop(service->node, 10000);
+        }
+        troupe_node_destroy(&service->node);
+        if (is_down) {
+            printf("The others have given node %d up.\n", number);
+            continue;
+        }
+        if (err != TROUPE_OK) {
+            fprintf(stderr, "node %d: %s\n", number, troupe_err_text(err));
+            return EXIT_FAILURE;
+        }
+        printf("Node %d was told to leave.\n", number);
+        return EXIT_SUCCESS;
+    }
+}
+
+/* ---- the other node, for a try ------------------------------------------------------------------------- */
+
+/* Gives up the first node that it hears of, and lets the next one leave. */
+typedef struct judge {
+    uint64_t first;
+    uint64_t second;
+} judge_t;
+
+static troupe_err_t judge_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_topic_t topic;
+    (void)state;
+    (void)args;
+    troupe_err_t err = troupe_topic_open(troupe_actor_node(self), topic_name,
+                                         sizeof(topic_name) - 1, NULL, &topic);
+    if (err == TROUPE_OK) {
+        err = troupe_subscribe(self, topic, NULL);
+        troupe_topic_close(troupe_actor_node(self), &topic);
+    }
+    return err;
+}
+
+static troupe_err_t judge_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    judge_t *judge = state;
+    uint64_t who = message->sender.node;
+    if (message->type.id != TROUPE_TYPE_TEXT.id) {
+        return TROUPE_OK; /* That it is subscribed. */
+    }
+    if (judge->first == 0) {
+        judge->first = who;
+        return troupe_cluster_down(troupe_actor_node(self), who);
+    }
+    if (judge->second == 0 && who != judge->first) {
+        judge->second = who;
+        return troupe_cluster_leave(troupe_actor_node(self), who);
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t judge_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "judge",
+    .state_size = sizeof(judge_t),
+    .init = judge_init,
+    .receive = judge_receive,
+};
+
+static int run_beside_a_judge(service_t *service)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *other = NULL;
+    int result = EXIT_FAILURE;
+    options.cluster_name = "rejoin";
+    options.bind = "127.0.0.1:0";
+    troupe_err_t err = troupe_node_create(&options, &other);
+    if (err == TROUPE_OK) {
+        err = troupe_node_start(other);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_node_spawn(other, &judge_behavior, NULL, NULL);
+    }
+    if (err == TROUPE_OK) {
+        service->seed = troupe_node_address(other);
+        result = service_run(service);
+    }
+    troupe_node_destroy(&other);
+    return result;
+}
+
+int main(int argc, char **argv)
+{
+    service_t service = {.address = "127.0.0.1:0",
+                         .mutex = PTHREAD_MUTEX_INITIALIZER,
+                         .changed = PTHREAD_COND_INITIALIZER};
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    if (argc == 1) {
+        return run_beside_a_judge(&service);
+    }
+    service.address = argv[1];
+    service.seed = argc > 2 ? argv[2] : argv[1];
+    return service_run(&service);
+}

@@ -1,0 +1,14 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+cmake_minimum_required(VERSION 3.16)
+project(troupe_telemetry LANGUAGES C)
+find_package(troupe REQUIRED)
+
+add_executable(telemetry telemetry.c)
+target_link_libraries(telemetry PRIVATE troupe::troupe)
+set_target_properties(telemetry PROPERTIES C_STANDARD 11 C_STANDARD_REQUIRED ON)
+
+enable_testing()
+add_test(NAME telemetry COMMAND telemetry)
+set_tests_properties(telemetry PROPERTIES PASS_REGULAR_EXPRESSION "temperature +300 readings")

@@ -1,0 +1,145 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Serving: a *servant* is an actor that implements a contract's service. The program writes a function for each
+ * method; troupec generates the struct that they go into, and what turns calls into calls of them:
+ *
+ *     static troupe_err_t open_account(troupe_actor_t *self, void *state, troupe_call_t *call,
+ *                                      const bank_account_t *request)
+ *     {
+ *         if (request->id == 0) { return bank_no_funds_raise(call, &(bank_no_funds_t){.missing = 5}); }
+ *         return bank_teller_open_reply(call, request);
+ *     }
+ *     static const bank_teller_methods_t methods = {.open = open_account, ...};
+ *
+ *     troupe_servant_t servant = bank_teller_servant(&methods, &behavior);
+ *     err = troupe_serve(node, &servant, NULL, &ref);
+ *
+ * What a function returns: OK, when it has answered, or will (troupe_call_defer); a method without a reply is answered
+ * by that. A condition (an error below 100) is answered to the caller, and the servant goes on. A fault is answered,
+ * too, and is then a failure of the actor, which its supervisor decides about. Since 0.1. */
+
+#ifndef TROUPE_SERVICE_H
+#define TROUPE_SERVICE_H
+
+#include <troupe/intercept.h>
+
+TROUPE_BEGIN_DECLS
+
+/* The call that is being served. Valid in the callback that got it. */
+typedef struct troupe_call troupe_call_t;
+
+/* Calls the program's function of one method. Generated. */
+typedef troupe_err_t (*troupe_method_fn)(troupe_actor_t *self, void *state, troupe_call_t *call,
+                                         const void *request);
+
+/* ---- answering ------------------------------------------------------------------------------- */
+
+/* All copy what they are given and answer at once: it may lie on the stack. Answering twice: EBUSY. Errors of packing
+ * (EBODY, ETOOBIG) leave the call unanswered. What the caller no longer waits for is not sent, and OK. */
+
+/* `reply` is of the method's layout; NULL for a method without. Of a stream: one more, and EFULL when the caller is
+ * behind: send it again after TROUPE_DUE_ROOM. */
+TROUPE_API troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply);
+/* Ends a stream. */
+TROUPE_API troupe_err_t troupe_call_end(troupe_call_t *call);
+/* An error that the contract declares for the method (EINVAL: it doesn't). Returns OK, so that it may be returned. */
+TROUPE_API troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error,
+                                          const void *data);
+/* Any other error, with words for people; NULL: none. */
+TROUPE_API troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text);
+
+/* ---- answering later ------------------------------------------------------------------------- */
+
+/* An answer that is due. A value: it never dangles, and is stale once the call has ended. */
+typedef struct troupe_due {
+    uint64_t id;
+} troupe_due_t;
+
+/* Keeps the call open after the function has returned, with its headers; the request is not kept. A stream must be kept
+ * open to go on. EFULL past the servant's `due_max`; ENOMEM. */
+TROUPE_API troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due);
+/* The call again, in any callback of the same servant; NULL when it has ended. */
+TROUPE_API troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due);
+
+typedef enum troupe_due_event {
+    TROUPE_DUE_ENDED =
+        1, /* The caller has cancelled it, its time is over, or it is gone: stop working for it. */
+    TROUPE_DUE_ROOM = 2, /* A stream that was full takes replies again. */
+} troupe_due_event_t;
+
+typedef troupe_err_t (*troupe_due_fn)(troupe_actor_t *self, void *state, troupe_due_t due,
+                                      troupe_due_event_t event);
+
+/* ---- what a call brings along ---------------------------------------------------------------- */
+
+TROUPE_API const troupe_method_t *troupe_call_method(const troupe_call_t *call);
+/* The program's struct of functions. For generated code. */
+TROUPE_API const void *troupe_call_methods(const troupe_call_t *call);
+/* Texts live as long as the callback; empty when there is none. */
+TROUPE_API troupe_text_t troupe_call_principal(const troupe_call_t *call);
+TROUPE_API troupe_text_t troupe_call_key(const troupe_call_t *call);
+TROUPE_API troupe_text_t troupe_call_header(const troupe_call_t *call, const char *name);
+/* Adds a header to the answer; a stream has them with its end. Copied. ETOOBIG, EINVAL, ENOMEM; EBUSY: it was answered. */
+TROUPE_API troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name,
+                                               troupe_text_t value);
+/* Milliseconds that the caller still waits; 0: no longer; UINT32_MAX: it doesn't wait at all. */
+TROUPE_API uint32_t troupe_call_left_ms(const troupe_call_t *call);
+
+/* ---- servants -------------------------------------------------------------------------------- */
+
+typedef struct troupe_servant {
+    size_t size; /* sizeof(troupe_servant_t) */
+    const troupe_service_t *service;
+    const troupe_method_fn *functions; /* In the order of service->methods; generated. */
+    const void *methods;               /* What these call: the program's. */
+    /* What an instance is besides: state, init, stop ...; `receive` gets what is no call. NULL: it has no state. */
+    const troupe_behavior_t *behavior;
+    troupe_due_fn on_due; /* NULL: it doesn't care. */
+} troupe_servant_t;
+
+/* Who answers. Instances beyond the first are children of the servant that was spawned. */
+typedef enum troupe_instances {
+    TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
+    TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
+    TROUPE_INSTANCE_CALLER,     /* One for each proxy, for as long as it calls. */
+    TROUPE_INSTANCE_KEY, /* One for each key, in the whole cluster, on one of the nodes that serve it. */
+} troupe_instances_t;
+
+/* Whether the principal may call a method with that permission. On the servant's dispatcher. */
+typedef bool (*troupe_permit_fn)(void *context, troupe_text_t principal, const char *permission);
+
+typedef struct troupe_serve_options {
+    size_t size;      /* sizeof(troupe_serve_options_t) */
+    const char *name; /* Of the actor below /user; NULL: the service's. */
+    troupe_instances_t instances;
+    uint32_t
+        idle_ms; /* CALLER, KEY: an instance ends when nobody called it for so long; 0: 300,000. */
+    uint32_t instances_max; /* Beyond that EFULL; 0: 65,536. */
+    uint32_t
+        queue_len_max; /* Calls that may wait for one instance; beyond that EFULL at once; 0: 65,536. */
+    uint32_t due_max;        /* Calls of one instance that may be answered later; 0: 65,536. */
+    bool is_private;         /* Other nodes are not told: it is called by path or reference. */
+    troupe_permit_fn permit; /* NULL: methods with a permission are refused. */
+    void *permit_context;
+    const troupe_interceptor_t *interceptors; /* Copied. */
+    size_t interceptor_len;
+    const troupe_spawn_options_t
+        *spawn; /* Args, place, group, supervision of instances. NULL: defaults. */
+} troupe_serve_options_t;
+
+#define TROUPE_SERVE_OPTIONS_INIT                                                                  \
+    {                                                                                              \
+        sizeof(troupe_serve_options_t), 0, TROUPE_INSTANCE_SINGLE, 0, 0, 0, 0, false, 0, 0, 0, 0,  \
+            0                                                                                      \
+    }
+
+/* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends: stop it as any actor.
+ * The same service may be served several times, under different names. `options` may be NULL. Any thread but a
+ * dispatcher's. EINVAL; the errors of troupe_node_spawn. */
+TROUPE_API troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
+                                     const troupe_serve_options_t *options, troupe_ref_t *ret_ref);
+
+TROUPE_END_DECLS
+
+#endif

@@ -1,0 +1,30 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* How several share a bounded store, so that none of them can use it up: who wants more gets it while he
+ * has then at most twice what is left. Alone he gets two thirds, and whoever comes then two thirds of the
+ * rest.
+ *
+ *     [aaaaaaaaaaaaaaaaaa|bbbbbb|   ]
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_BASE_SHARE_H
+#define TROUPE_BASE_SHARE_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define TRP_SHARE_OF_REST 2u
+
+/* Whether one who has `own` of the `used` may have `more`, when there are `max` for all. */
+static inline bool trp_share_allows(uint64_t own, uint64_t used, uint64_t max, uint64_t more)
+{
+    if (used > max || more > max - used) {
+        return false;
+    }
+    uint64_t left = max - used - more;
+    return own + more <= TRP_SHARE_OF_REST * left;
+}
+
+#endif

@@ -1,0 +1,290 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Images are made by one walk, which counts what it has no room for; without any room it only counts. */
+
+#include "contract/image.h"
+
+#include <stddef.h>
+#include <string.h>
+
+#include <troupe/contract.h>
+#include <troupe/ref.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+#include "contract/problem.h"
+#include "contract/utf8.h"
+#include "contract/value.h"
+
+/* More than these take when they are packed, texts aside: the head of a message; a field's number with the largest value
+ * or head; a value alone. */
+#define PACKED_MESSAGE_MAX 5u
+#define PACKED_FIELD_MAX 21u
+#define PACKED_VALUE_MAX 18u
+
+typedef struct image {
+    char *room; /* NULL: it is only counted. */
+    size_t capacity;
+    size_t size;
+    uint64_t packed_max; /* It is no larger when it is packed. */
+    uint32_t depth;      /* Messages that are open. */
+    bool is_checked;     /* It may be anything, and is to be what its layout allows. */
+    bool is_wrong;
+} image_t;
+
+static void image_message(image_t *image, const troupe_layout_t *layout, const char *from,
+                          char *to);
+
+/* Copies a piece behind the others; returns where it is, NULL when it is only counted. */
+static char *image_put(image_t *image, const void *data, size_t size, size_t align)
+{
+    size_t at = (image->size + align - 1) / align * align;
+    image->size = at + size;
+    if (image->room == NULL || image->size > image->capacity) {
+        return NULL;
+    }
+    if (size > 0) {
+        memcpy(image->room + at, data, size);
+    }
+    return image->room + at;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+static bool text_is_good(const troupe_layout_type_t *type, troupe_text_t text)
+{
+    size_t size_max = type->size_max > 0 ? type->size_max : UINT32_MAX;
+    return text.size <= size_max && (text.data != NULL || text.size == 0) &&
+           (type->value == TROUPE_VALUE_BYTES || trp_utf8_check(text.data, text.size));
+}
+
+/* What has no limits but those of C's own type is always good. */
+static bool value_is_good(const troupe_layout_type_t *type, const char *from)
+{
+    troupe_ref_t ref;
+    switch (type->value) {
+    case TROUPE_VALUE_TEXT:
+    case TROUPE_VALUE_BYTES: /* Both have the pointer first, then the size. */
+        return text_is_good(type, trp_value_text(from));
+    case TROUPE_VALUE_ENUM:
+        return trp_enum_find(type->choices, trp_value_u32(from)) != NULL;
+    case TROUPE_VALUE_REF:
+        memcpy(&ref, from, sizeof(ref));
+        return ref.node != 0 || ref.id == 0;
+    default:
+        return true;
+    }
+}
+
+/* What a value points to; the value itself has been copied to `to` as it is. */
+static void image_value(image_t *image, const troupe_layout_type_t *type, const char *from,
+                        char *to)
+{
+    if (type->value == TROUPE_VALUE_MESSAGE) {
+        image_message(image, type->message, from, to);
+        return;
+    }
+    if (image->is_checked && !value_is_good(type, from)) {
+        image->is_wrong = true;
+        return;
+    }
+    if (!trp_value_points(type->value)) {
+        return;
+    }
+    troupe_text_t text = trp_value_text(from);
+    image->packed_max += text.size;
+    text.data = text.size > 0 ? image_put(image, text.data, text.size, 1) : "";
+    if (to != NULL) {
+        memcpy(to, &text, sizeof(text));
+    }
+}
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+static bool elements_are_good(const troupe_layout_field_t *field, uint32_t len, const char *from)
+{
+    return from != NULL && trp_field_check_len(field, len, NULL);
+}
+
+static void image_elements(image_t *image, const troupe_layout_field_t *field, const char *message,
+                           char *copy)
+{
+    uint32_t len = trp_field_len(field, message);
+    const char *from = trp_value_pointer(message + field->offset);
+    if (image->is_checked && !elements_are_good(field, len, from)) {
+        image->is_wrong = true;
+        return;
+    }
+    char *to = image_put(image, from, (size_t)len * field->element_size, TRP_IMAGE_ALIGN);
+    image->packed_max += (uint64_t)len * 2 * PACKED_VALUE_MAX;
+    if (copy != NULL) {
+        trp_field_set_elements(field, copy, to, len);
+    }
+    if (field->form == TROUPE_FORM_LIST && trp_value_is_free(field->type.value)) {
+        return;
+    }
+    for (uint32_t i = 0; i < len && !image->is_wrong; i++) {
+        if (field->form == TROUPE_FORM_MAP) {
+            image_value(image, field->key, from, to);
+        }
+        image_value(image, &field->type, from + field->value_offset,
+                    to != NULL ? to + field->value_offset : NULL);
+        from += field->element_size;
+        to = to != NULL ? to + field->element_size : NULL;
+    }
+}
+
+static void image_pointed(image_t *image, const troupe_layout_field_t *field, const char *message,
+                          char *copy)
+{
+    const troupe_layout_t *layout = field->type.message;
+    const char *from = trp_value_pointer(message + field->offset);
+    char *to = image_put(image, from, layout->size, TRP_IMAGE_ALIGN);
+    if (copy != NULL) {
+        memcpy(copy + field->offset, &to, sizeof(to));
+    }
+    image_message(image, layout, from, to);
+}
+
+/* What isn't there may be anything, a pointer to what has gone above all. */
+static void image_absent(const troupe_layout_field_t *field, char *copy)
+{
+    bool is_pointer = field->form != TROUPE_FORM_OPTIONAL;
+    size_t size = is_pointer ? sizeof(void *) : trp_value_kinds[field->type.value].size;
+    memset(copy + field->offset, 0, size);
+}
+
+static void image_field(image_t *image, const troupe_layout_field_t *field, const char *message,
+                        char *copy)
+{
+    if (!trp_field_is_there(field, message)) {
+        if (copy != NULL) {
+            image_absent(field, copy);
+        }
+    } else if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
+        image_elements(image, field, message, copy);
+    } else if (field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE) {
+        image_pointed(image, field, message, copy);
+    } else {
+        image_value(image, &field->type, message + field->offset,
+                    copy != NULL ? copy + field->offset : NULL);
+    }
+}
+
+static void image_message(image_t *image, const troupe_layout_t *layout, const char *from, char *to)
+{
+    const troupe_layout_field_t *end = layout->fields + layout->field_len;
+    if (image->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        image->is_wrong = true;
+        return;
+    }
+    image->depth += 1;
+    image->packed_max += PACKED_MESSAGE_MAX + (uint64_t)layout->field_len * PACKED_FIELD_MAX;
+    for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+        if (field->form != TROUPE_FORM_PLAIN || !trp_value_is_free(field->type.value)) {
+            image_field(image, field, from, to);
+        }
+    }
+    image->depth -= 1;
+}
+
+/* ---- images ---------------------------------------------------------------------------------- */
+
+static void image_whole(image_t *image, const troupe_layout_t *layout, const void *message)
+{
+    char *to = image_put(image, message, layout->size, TRP_IMAGE_ALIGN);
+    image_message(image, layout, message, to);
+}
+
+size_t trp_layout_image_size(const troupe_layout_t *layout, const void *message)
+{
+    image_t image = {.room = NULL};
+    image_whole(&image, layout, message);
+    return image.is_wrong ? 0 : image.size;
+}
+
+void trp_layout_image(const troupe_layout_t *layout, const void *message, void *room)
+{
+    image_t image = {.room = room, .capacity = SIZE_MAX};
+    image_whole(&image, layout, message);
+    TRP_ASSERT(!image.is_wrong);
+}
+
+bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *room,
+                              size_t capacity, size_t *ret_size)
+{
+    image_t image = {.room = room, .capacity = capacity, .is_checked = true};
+    image_whole(&image, layout, message);
+    if (image.is_wrong) {
+        return false;
+    }
+    *ret_size = image.size;
+    /* The limit is one of packed bytes: what can't reach it isn't packed to see. */
+    return layout->size_max == 0 || image.packed_max <= layout->size_max ||
+           troupe_layout_check(layout, message, NULL) == TROUPE_OK;
+}
+
+/* ---- copies ---------------------------------------------------------------------------------- */
+
+/* What lies in front of a copy, so that it can be weighed without walking through it again. */
+typedef struct copy_head {
+    _Alignas(max_align_t) size_t size; /* Of the whole block. */
+} copy_head_t;
+
+troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *message, void **ret_copy)
+{
+    if (layout == NULL || message == NULL || ret_copy == NULL) {
+        return TROUPE_EINVAL;
+    }
+    size_t size = trp_layout_image_size(layout, message);
+    if (size == 0) {
+        return TROUPE_EBODY;
+    }
+    copy_head_t *head = trp_alloc(sizeof(*head) + size);
+    if (head == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    head->size = sizeof(*head) + size;
+    trp_layout_image(layout, message, head + 1);
+    *ret_copy = head + 1;
+    return TROUPE_OK;
+}
+
+/* A message that is read on the stack, if it is not too large for that. */
+#define IMAGE_READ_SIZE 1024u
+
+troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void *data, size_t size,
+                                       size_t size_max, void **ret_copy, troupe_problem_t *problem)
+{
+    _Alignas(max_align_t) char room[IMAGE_READ_SIZE];
+    void *message = NULL;
+    trp_problem_clear(problem);
+    if (layout == NULL || ret_copy == NULL) {
+        return TROUPE_EINVAL;
+    }
+    /* The struct itself is no matter of the sender's. */
+    size_t allowed = size_max > SIZE_MAX - layout->size ? SIZE_MAX : size_max + layout->size;
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), allowed);
+    troupe_err_t err = troupe_memory_take(&memory, layout->size, &message);
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack(layout, data, size, &memory, message, problem);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_layout_copy(layout, message, ret_copy);
+    }
+    troupe_memory_free(&memory);
+    return err;
+}
+
+void troupe_layout_free(void *copy)
+{
+    if (copy != NULL) {
+        trp_free((copy_head_t *)copy - 1);
+    }
+}
+
+size_t troupe_layout_weigh(const void *copy)
+{
+    return copy != NULL ? ((const copy_head_t *)copy - 1)->size : 0;
+}

@@ -1,0 +1,98 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* MessagePack, read in place. Each function reads one value at `at`, or the head of one, and
+ * returns where the next one begins; NULL: there is none of that kind, or it goes on beyond `end`.
+ * Any form of a value will do, not the shortest alone: other libraries write others.
+ *
+ * Thread rule: pure, on the caller's memory. */
+
+#ifndef TROUPE_CONTRACT_MSGPACK_READ_H
+#define TROUPE_CONTRACT_MSGPACK_READ_H
+
+#include <stdbool.h>
+
+#include "base/attr.h"
+#include "base/bytes.h"
+
+#define TRP_MSGPACK_NIL 0xc0
+
+typedef struct trp_msgpack_integer {
+    uint64_t bits; /* Of a negative one in two's complement. */
+    bool is_negative;
+} trp_msgpack_integer_t;
+
+/* Near the end of the input, and what is no integer. */
+const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
+                                     trp_msgpack_integer_t *ret_integer);
+
+static inline const uint8_t *trp_msgpack_read_integer(const uint8_t *at, const uint8_t *end,
+                                                      trp_msgpack_integer_t *ret_integer)
+{
+    if (TRP_LIKELY(end - at > (ptrdiff_t)sizeof(uint64_t))) {
+        if (at[0] < 0x80) {
+            ret_integer->bits = at[0];
+            ret_integer->is_negative = false;
+            return at + 1;
+        }
+        /* Unsigned ones from 0xcc, signed ones from 0xd0 on; 1, 2, 4 and 8 bytes behind the head. They are taken off
+         * the front of eight, without a branch for each width. */
+        if (at[0] >= 0xcc && at[0] <= 0xd3) {
+            unsigned width = 1u << (at[0] & 3);
+            uint64_t bits = trp_load_be64(at + 1);
+            bool is_signed = at[0] >= 0xd0;
+            ret_integer->is_negative = is_signed && bits >> 63 != 0;
+            bits >>= 64 - 8 * width;
+            uint64_t sign = ret_integer->is_negative ? UINT64_MAX : 0;
+            ret_integer->bits = bits | (sign << (8 * width - 1));
+            return at + 1 + width;
+        }
+    }
+    return trp_msgpack_read_rare(at, end, ret_integer);
+}
+
+/* A float of either width, or an integer that a double can hold: languages with one kind of numbers
+ * write 1.0 as 1. */
+const uint8_t *trp_msgpack_read_real(const uint8_t *at, const uint8_t *end, double *ret_value);
+
+static inline const uint8_t *trp_msgpack_read_bool(const uint8_t *at, const uint8_t *end,
+                                                   bool *ret_value)
+{
+    if (at == end || (*at & 0xfe) != 0xc2) {
+        return NULL;
+    }
+    *ret_value = *at == 0xc3;
+    return at + 1;
+}
+
+static inline bool trp_msgpack_is_nil(const uint8_t *at, const uint8_t *end)
+{
+    return at < end && *at == TRP_MSGPACK_NIL;
+}
+
+/* Of maps and lists the head alone; they have no more elements than there are bytes behind it. */
+const uint8_t *trp_msgpack_read_map(const uint8_t *at, const uint8_t *end, uint32_t *ret_len);
+const uint8_t *trp_msgpack_read_list(const uint8_t *at, const uint8_t *end, uint32_t *ret_len);
+
+/* The bytes lie before what is returned. */
+const uint8_t *trp_msgpack_read_bytes(const uint8_t *at, const uint8_t *end, size_t *ret_size);
+/* Longer ones than fit into the head. */
+const uint8_t *trp_msgpack_read_long_text(const uint8_t *at, const uint8_t *end, size_t *ret_size);
+
+static inline const uint8_t *trp_msgpack_read_text(const uint8_t *at, const uint8_t *end,
+                                                   size_t *ret_size)
+{
+    if (TRP_LIKELY(at < end && (*at & 0xe0) == 0xa0 && (*at & 0x1f) < end - at)) {
+        *ret_size = *at & 0x1f;
+        return at + 1 + *ret_size;
+    }
+    return trp_msgpack_read_long_text(at, end, ret_size);
+}
+
+/* Passes any value, with all that is in it. Takes neither memory nor stack for levels. */
+const uint8_t *trp_msgpack_skip(const uint8_t *at, const uint8_t *end);
+
+/* What is there, for people: "text", "nothing"... */
+const char *trp_msgpack_what(const uint8_t *at, const uint8_t *end);
+
+#endif

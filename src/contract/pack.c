@@ -1,0 +1,292 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Messages to MessagePack: a map of field numbers, in ascending order, to values. Checking a
+ * message is packing it without any room.
+ *
+ * Functions take the place to write at and return the next one; NULL: the message is not good. */
+
+#include <troupe/contract.h>
+#include <troupe/ref.h>
+
+#include "contract/msgpack_write.h"
+#include "contract/problem.h"
+#include "contract/utf8.h"
+#include "contract/value.h"
+
+typedef struct packer {
+    trp_msgpack_writer_t writer;
+    uint32_t depth; /* Messages that are open. */
+    troupe_problem_t *problem;
+} packer_t;
+
+/* Writes one value of that type. */
+typedef uint8_t *(*pack_fn)(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                            const char *from);
+
+static const pack_fn pack_values[TROUPE_VALUE_MESSAGE + 1];
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+/* Numbers can't be wrong. `bits` is what trp_msgpack_##form takes. */
+#define PACK_DEFINE_NUMBER(name, number_t, form)                                                   \
+    static uint8_t *pack_##name(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,   \
+                                const char *from)                                                  \
+    {                                                                                              \
+        number_t number;                                                                           \
+        uint8_t *room = trp_msgpack_room(&packer->writer, at);                                     \
+        (void)type;                                                                                \
+        memcpy(&number, from, sizeof(number));                                                     \
+        return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_##form(room, number));      \
+    }
+
+PACK_DEFINE_NUMBER(bool, bool, bool)
+PACK_DEFINE_NUMBER(u8, uint8_t, unsigned)
+PACK_DEFINE_NUMBER(u16, uint16_t, unsigned)
+PACK_DEFINE_NUMBER(u32, uint32_t, unsigned)
+PACK_DEFINE_NUMBER(u64, uint64_t, unsigned)
+PACK_DEFINE_NUMBER(i8, int8_t, signed)
+PACK_DEFINE_NUMBER(i16, int16_t, signed)
+PACK_DEFINE_NUMBER(i32, int32_t, signed)
+PACK_DEFINE_NUMBER(i64, int64_t, signed)
+PACK_DEFINE_NUMBER(f32, uint32_t, f32)
+PACK_DEFINE_NUMBER(f64, uint64_t, f64)
+
+/* What texts and bytes both must be. */
+static bool pack_check_size(const packer_t *packer, const troupe_layout_type_t *type,
+                            const void *data, size_t size)
+{
+    size_t size_max = type->size_max > 0 ? type->size_max : UINT32_MAX;
+    if (TRP_LIKELY(size <= size_max && (data != NULL || size == 0))) {
+        return true;
+    }
+    if (size > size_max) {
+        return trp_problem_say(packer->problem, "%zu bytes, at most %zu", size, size_max);
+    }
+    return trp_problem_say(packer->problem, "%zu bytes at NULL", size);
+}
+
+static uint8_t *pack_text(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                          const char *from)
+{
+    troupe_text_t text = trp_value_text(from);
+    if (TRP_UNLIKELY(!pack_check_size(packer, type, text.data, text.size))) {
+        return NULL;
+    }
+    if (TRP_UNLIKELY(!trp_utf8_check(text.data, text.size))) {
+        (void)trp_problem_say(packer->problem, "not UTF-8");
+        return NULL;
+    }
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    size_t head = trp_msgpack_text(room, (uint32_t)text.size);
+    at = trp_msgpack_done(&packer->writer, at, room, head);
+    return trp_msgpack_raw(&packer->writer, at, text.data, text.size);
+}
+
+static uint8_t *pack_bytes(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                           const char *from)
+{
+    troupe_bytes_t bytes = trp_value_bytes(from);
+    if (TRP_UNLIKELY(!pack_check_size(packer, type, bytes.data, bytes.size))) {
+        return NULL;
+    }
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    size_t head = trp_msgpack_bytes(room, (uint32_t)bytes.size);
+    at = trp_msgpack_done(&packer->writer, at, room, head);
+    return trp_msgpack_raw(&packer->writer, at, bytes.data, bytes.size);
+}
+
+static uint8_t *pack_ref(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                         const char *from)
+{
+    troupe_ref_t ref;
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    (void)type;
+    memcpy(&ref, from, sizeof(ref));
+    size_t head = trp_msgpack_bytes(room, sizeof(ref));
+    _Static_assert(sizeof(ref) + 2 == sizeof(packer->writer.spare), "a room holds a reference");
+    trp_store_le64(room + head, ref.node);
+    trp_store_le64(room + head + sizeof(ref.node), ref.id);
+    return trp_msgpack_done(&packer->writer, at, room, head + sizeof(ref));
+}
+
+static uint8_t *pack_enum(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                          const char *from)
+{
+    uint32_t number = trp_value_u32(from);
+    if (TRP_UNLIKELY(trp_enum_find(type->choices, number) == NULL)) {
+        (void)trp_problem_say(packer->problem, "%" PRIu32 " is no %s", number, type->choices->name);
+        return NULL;
+    }
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_unsigned(room, number));
+}
+
+static inline uint8_t *pack_value(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                                  const char *from)
+{
+    return pack_values[type->value](packer, at, type, from);
+}
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+static uint8_t *pack_element(packer_t *packer, uint8_t *at, const troupe_layout_field_t *field,
+                             const char *element)
+{
+    if (field->form == TROUPE_FORM_MAP) {
+        at = pack_value(packer, at, field->key, element);
+    }
+    return at != NULL ? pack_value(packer, at, &field->type, element + field->value_offset) : NULL;
+}
+
+static uint8_t *pack_elements(packer_t *packer, uint8_t *at, const troupe_layout_field_t *field,
+                              const char *message)
+{
+    uint32_t len = trp_field_len(field, message);
+    const char *element = trp_value_pointer(message + field->offset);
+    if (!trp_field_check_len(field, len, packer->problem)) {
+        return NULL;
+    }
+    if (element == NULL) {
+        (void)trp_problem_say(packer->problem, "%" PRIu32 " elements at NULL", len);
+        return NULL;
+    }
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    size_t head =
+        field->form == TROUPE_FORM_MAP ? trp_msgpack_map(room, len) : trp_msgpack_list(room, len);
+    at = trp_msgpack_done(&packer->writer, at, room, head);
+    for (uint32_t i = 0; i < len; i++, element += field->element_size) {
+        at = pack_element(packer, at, field, element);
+        if (TRP_UNLIKELY(at == NULL)) {
+            trp_problem_at(packer->problem, i);
+            return NULL;
+        }
+    }
+    return at;
+}
+
+static inline uint8_t *pack_field(packer_t *packer, uint8_t *at, const troupe_layout_field_t *field,
+                                  const char *message)
+{
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    at = trp_msgpack_done(&packer->writer, at, room, trp_msgpack_unsigned(room, field->number));
+    if (TRP_LIKELY(field->form == TROUPE_FORM_PLAIN)) {
+        return pack_value(packer, at, &field->type, message + field->offset);
+    }
+    if (field->form == TROUPE_FORM_OPTIONAL) {
+        return pack_value(packer, at, &field->type, trp_field_at(field, message));
+    }
+    return pack_elements(packer, at, field, message);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+/* The head of a map; its length stands in the first byte while that is enough. */
+static uint8_t *pack_map_head(packer_t *packer, uint8_t *at, uint32_t len)
+{
+    uint8_t *room = trp_msgpack_room(&packer->writer, at);
+    return trp_msgpack_done(&packer->writer, at, room, trp_msgpack_map(room, len));
+}
+
+static uint32_t pack_count(const troupe_layout_t *layout, const char *message)
+{
+    uint32_t len = 0;
+    for (uint32_t i = 0; i < layout->field_len; i++) {
+        len += trp_field_is_there(&layout->fields[i], message) ? 1 : 0;
+    }
+    return len;
+}
+
+/* Writes all fields that are there; how many, to `ret_len`. */
+static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t *layout,
+                            const char *message, uint32_t *ret_len)
+{
+    const troupe_layout_field_t *end = layout->fields + layout->field_len;
+    uint32_t len = 0;
+    for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+        if (field->form != TROUPE_FORM_PLAIN && !trp_field_is_there(field, message)) {
+            continue;
+        }
+        at = pack_field(packer, at, field, message);
+        if (TRP_UNLIKELY(at == NULL)) {
+            trp_problem_in(packer->problem, field->name);
+            return NULL;
+        }
+        len += 1;
+    }
+    *ret_len = len;
+    return at;
+}
+
+static uint8_t *pack_message(packer_t *packer, uint8_t *at, const troupe_layout_t *layout,
+                             const char *message)
+{
+    bool is_short = layout->field_len < TRP_MSGPACK_SHORT_LEN;
+    uint32_t len = 0;
+    if (packer->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        (void)trp_problem_say(packer->problem, "more than %u levels of messages",
+                              TROUPE_LAYOUT_DEPTH_MAX);
+        return NULL;
+    }
+    packer->depth += 1;
+    /* A short map's head is one byte whatever is there, and is put right afterwards; the fields of a
+     * long one are counted first. */
+    uint8_t *head = at;
+    uint8_t *next = pack_map_head(packer, at, is_short ? 0 : pack_count(layout, message));
+    at = pack_fields(packer, next, layout, message, &len);
+    if (is_short && at != NULL && next > head) {
+        (void)trp_msgpack_map(head, len);
+    }
+    packer->depth -= 1;
+    return at;
+}
+
+static uint8_t *pack_nested(packer_t *packer, uint8_t *at, const troupe_layout_type_t *type,
+                            const char *from)
+{
+    return pack_message(packer, at, type->message, from);
+}
+
+static const pack_fn pack_values[TROUPE_VALUE_MESSAGE + 1] = {
+    [TROUPE_VALUE_BOOL] = pack_bool,   [TROUPE_VALUE_U8] = pack_u8,
+    [TROUPE_VALUE_U16] = pack_u16,     [TROUPE_VALUE_U32] = pack_u32,
+    [TROUPE_VALUE_U64] = pack_u64,     [TROUPE_VALUE_I8] = pack_i8,
+    [TROUPE_VALUE_I16] = pack_i16,     [TROUPE_VALUE_I32] = pack_i32,
+    [TROUPE_VALUE_I64] = pack_i64,     [TROUPE_VALUE_F32] = pack_f32,
+    [TROUPE_VALUE_F64] = pack_f64,     [TROUPE_VALUE_TEXT] = pack_text,
+    [TROUPE_VALUE_BYTES] = pack_bytes, [TROUPE_VALUE_REF] = pack_ref,
+    [TROUPE_VALUE_ENUM] = pack_enum,   [TROUPE_VALUE_MESSAGE] = pack_nested,
+};
+
+troupe_err_t troupe_layout_pack(const troupe_layout_t *layout, const void *message, void *out,
+                                size_t capacity, size_t *ret_size, troupe_problem_t *problem)
+{
+    trp_problem_clear(problem);
+    if (layout == NULL || message == NULL || (out == NULL && capacity > 0) || ret_size == NULL) {
+        return TROUPE_EINVAL;
+    }
+    packer_t packer;
+    uint8_t *from = capacity > 0 ? out : packer.writer.spare;
+    packer.writer.end = from + capacity;
+    packer.writer.over = 0;
+    packer.depth = 0;
+    packer.problem = problem;
+    const uint8_t *at = pack_message(&packer, from, layout, message);
+    if (TRP_UNLIKELY(at == NULL)) {
+        trp_problem_end(problem);
+        return TROUPE_EBODY;
+    }
+    size_t size = (size_t)(at - from) + packer.writer.over;
+    if (!trp_layout_check_size(layout, size, problem)) {
+        return TROUPE_ETOOBIG;
+    }
+    *ret_size = size;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_layout_check(const troupe_layout_t *layout, const void *message,
+                                 troupe_problem_t *problem)
+{
+    size_t size = 0;
+    return troupe_layout_pack(layout, message, NULL, 0, &size, problem);
+}

@@ -1,0 +1,20 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Descriptions in the language of contracts (docs/contracts.md), for people who look at a service. What it writes is
+ * a contract of the same hash; declarations that were imported follow as further contracts.
+ *
+ * Thread rule: a pure function. */
+
+#ifndef TROUPE_CONTRACT_SOURCE_H
+#define TROUPE_CONTRACT_SOURCE_H
+
+#include <troupe/error.h>
+
+#include "base/buf.h"
+#include "contract/description.h"
+
+/* Appends the text. ETOOBIG: beyond the buffer's limit; ENOMEM. */
+troupe_err_t trp_description_write(const trp_description_t *description, trp_buf_t *out);
+
+#endif

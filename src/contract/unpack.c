@@ -1,0 +1,440 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Messages from MessagePack. Fields and the layout's table are both in ascending order, so that
+ * they are walked side by side: what is missing, unknown or there twice shows at once, and no field
+ * is searched.
+ *
+ * Functions take the place to read at and return the next one; NULL: the unpacker's `err` says
+ * why. */
+
+#include <math.h>
+
+#include <troupe/contract.h>
+#include <troupe/ref.h>
+
+#include "contract/msgpack_read.h"
+#include "contract/problem.h"
+#include "contract/utf8.h"
+#include "contract/value.h"
+
+typedef struct unpacker {
+    const uint8_t *end;
+    troupe_memory_t *memory; /* NULL: there is none. */
+    uint32_t depth;          /* Messages that are open. */
+    troupe_err_t err;        /* Of what returns NULL. */
+    troupe_problem_t *problem;
+} unpacker_t;
+
+/* Reads one value of that type. */
+typedef const uint8_t *(*unpack_fn)(unpacker_t *unpacker, const uint8_t *at,
+                                    const troupe_layout_type_t *type, char *to);
+
+static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1];
+
+/* ---- trouble --------------------------------------------------------------------------------- */
+
+/* The value is not of the kind that it must be, or ends too soon. */
+static TRP_COLD const uint8_t *unpack_wrong(const unpacker_t *unpacker, const uint8_t *at,
+                                            const char *wanted)
+{
+    (void)trp_problem_say(unpacker->problem, "no %s, but %s", wanted,
+                          trp_msgpack_what(at, unpacker->end));
+    return NULL;
+}
+
+static TRP_COLD const uint8_t *unpack_beyond(const unpacker_t *unpacker, const char *kind)
+{
+    (void)trp_problem_say(unpacker->problem, "a number beyond %s", kind);
+    return NULL;
+}
+
+static void *unpack_take(unpacker_t *unpacker, uint64_t size)
+{
+    void *data = NULL;
+    troupe_err_t err = TROUPE_ETOOBIG;
+    if (unpacker->memory != NULL && size <= PTRDIFF_MAX) {
+        err = troupe_memory_take(unpacker->memory, (size_t)size, &data);
+    }
+    if (err != TROUPE_OK) {
+        unpacker->err = err;
+        (void)trp_problem_say(unpacker->problem, "no memory for %" PRIu64 " bytes", size);
+    }
+    return data;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+#define UNPACK_DEFINE_INTEGER(name, number_t, fits)                                                \
+    static const uint8_t *unpack_##name(unpacker_t *unpacker, const uint8_t *at,                   \
+                                        const troupe_layout_type_t *type, char *to)                \
+    {                                                                                              \
+        trp_msgpack_integer_t integer;                                                             \
+        const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &integer);               \
+        number_t number = (number_t)integer.bits;                                                  \
+        (void)type;                                                                                \
+        if (TRP_UNLIKELY(next == NULL)) {                                                          \
+            return unpack_wrong(unpacker, at, #name);                                              \
+        }                                                                                          \
+        if (TRP_UNLIKELY(!(fits))) {                                                               \
+            return unpack_beyond(unpacker, #name);                                                 \
+        }                                                                                          \
+        memcpy(to, &number, sizeof(number));                                                       \
+        return next;                                                                               \
+    }
+
+/* Whether the narrow number is still the one that was there. */
+#define UNPACK_FITS_UNSIGNED (number == integer.bits && !integer.is_negative)
+#define UNPACK_FITS_SIGNED                                                                         \
+    ((uint64_t)(int64_t)number == integer.bits && (number < 0) == integer.is_negative)
+
+UNPACK_DEFINE_INTEGER(u8, uint8_t, UNPACK_FITS_UNSIGNED)
+UNPACK_DEFINE_INTEGER(u16, uint16_t, UNPACK_FITS_UNSIGNED)
+UNPACK_DEFINE_INTEGER(u32, uint32_t, UNPACK_FITS_UNSIGNED)
+UNPACK_DEFINE_INTEGER(u64, uint64_t, UNPACK_FITS_UNSIGNED)
+UNPACK_DEFINE_INTEGER(i8, int8_t, UNPACK_FITS_SIGNED)
+UNPACK_DEFINE_INTEGER(i16, int16_t, UNPACK_FITS_SIGNED)
+UNPACK_DEFINE_INTEGER(i32, int32_t, UNPACK_FITS_SIGNED)
+UNPACK_DEFINE_INTEGER(i64, int64_t, UNPACK_FITS_SIGNED)
+
+static const uint8_t *unpack_f64(unpacker_t *unpacker, const uint8_t *at,
+                                 const troupe_layout_type_t *type, char *to)
+{
+    double real = 0;
+    const uint8_t *next = trp_msgpack_read_real(at, unpacker->end, &real);
+    (void)type;
+    if (next == NULL) {
+        return unpack_wrong(unpacker, at, "f64");
+    }
+    memcpy(to, &real, sizeof(real));
+    return next;
+}
+
+static const uint8_t *unpack_f32(unpacker_t *unpacker, const uint8_t *at,
+                                 const troupe_layout_type_t *type, char *to)
+{
+    double real = 0;
+    const uint8_t *next = trp_msgpack_read_real(at, unpacker->end, &real);
+    float narrow = (float)real;
+    (void)type;
+    if (next == NULL) {
+        return unpack_wrong(unpacker, at, "f32");
+    }
+    if (isinf(narrow) && !isinf(real)) {
+        return unpack_beyond(unpacker, "f32");
+    }
+    memcpy(to, &narrow, sizeof(narrow));
+    return next;
+}
+
+static const uint8_t *unpack_bool(unpacker_t *unpacker, const uint8_t *at,
+                                  const troupe_layout_type_t *type, char *to)
+{
+    bool value = false;
+    const uint8_t *next = trp_msgpack_read_bool(at, unpacker->end, &value);
+    (void)type;
+    memcpy(to, &value, sizeof(value));
+    return next != NULL ? next : unpack_wrong(unpacker, at, "bool");
+}
+
+static bool unpack_check_size(const unpacker_t *unpacker, const troupe_layout_type_t *type,
+                              size_t size)
+{
+    return TRP_LIKELY(type->size_max == 0 || size <= type->size_max) ||
+           trp_problem_say(unpacker->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+}
+
+static const uint8_t *unpack_text(unpacker_t *unpacker, const uint8_t *at,
+                                  const troupe_layout_type_t *type, char *to)
+{
+    troupe_text_t text = {NULL, 0};
+    const uint8_t *next = trp_msgpack_read_text(at, unpacker->end, &text.size);
+    if (TRP_UNLIKELY(next == NULL)) {
+        return unpack_wrong(unpacker, at, "text");
+    }
+    text.data = (const char *)next - text.size;
+    memcpy(to, &text, sizeof(text));
+    if (!unpack_check_size(unpacker, type, text.size)) {
+        return NULL;
+    }
+    if (TRP_UNLIKELY(!trp_utf8_check(text.data, text.size))) {
+        (void)trp_problem_say(unpacker->problem, "not UTF-8");
+        return NULL;
+    }
+    return next;
+}
+
+static const uint8_t *unpack_bytes(unpacker_t *unpacker, const uint8_t *at,
+                                   const troupe_layout_type_t *type, char *to)
+{
+    troupe_bytes_t bytes = {NULL, 0};
+    const uint8_t *next = trp_msgpack_read_bytes(at, unpacker->end, &bytes.size);
+    if (next == NULL) {
+        return unpack_wrong(unpacker, at, "bytes");
+    }
+    bytes.data = next - bytes.size;
+    memcpy(to, &bytes, sizeof(bytes));
+    return unpack_check_size(unpacker, type, bytes.size) ? next : NULL;
+}
+
+static const uint8_t *unpack_ref(unpacker_t *unpacker, const uint8_t *at,
+                                 const troupe_layout_type_t *type, char *to)
+{
+    troupe_ref_t ref;
+    size_t size = 0;
+    const uint8_t *next = trp_msgpack_read_bytes(at, unpacker->end, &size);
+    (void)type;
+    if (next == NULL || size != sizeof(ref)) {
+        return unpack_wrong(unpacker, at, "ref");
+    }
+    ref.node = trp_load_le64(next - sizeof(ref));
+    ref.id = trp_load_le64(next - sizeof(ref.id));
+    if (ref.node == 0 && ref.id != 0) {
+        (void)trp_problem_say(unpacker->problem, "a ref without a node");
+        return NULL;
+    }
+    memcpy(to, &ref, sizeof(ref));
+    return next;
+}
+
+/* A value that only newer peers know is read as none. */
+static const uint8_t *unpack_enum(unpacker_t *unpacker, const uint8_t *at,
+                                  const troupe_layout_type_t *type, char *to)
+{
+    const uint8_t *next = unpack_u32(unpacker, at, type, to);
+    if (next != NULL && TRP_UNLIKELY(trp_enum_find(type->choices, trp_value_u32(to)) == NULL)) {
+        memset(to, 0, sizeof(uint32_t));
+    }
+    return next;
+}
+
+static inline const uint8_t *unpack_value(unpacker_t *unpacker, const uint8_t *at,
+                                          const troupe_layout_type_t *type, char *to)
+{
+    return unpack_values[type->value](unpacker, at, type, to);
+}
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+static const uint8_t *unpack_element(unpacker_t *unpacker, const uint8_t *at,
+                                     const troupe_layout_field_t *field, char *element)
+{
+    if (field->form == TROUPE_FORM_MAP) {
+        at = unpack_value(unpacker, at, field->key, element);
+    }
+    return at != NULL ? unpack_value(unpacker, at, &field->type, element + field->value_offset)
+                      : NULL;
+}
+
+static const uint8_t *unpack_elements(unpacker_t *unpacker, const uint8_t *at,
+                                      const troupe_layout_field_t *field, char *message)
+{
+    bool is_map = field->form == TROUPE_FORM_MAP;
+    uint32_t len = 0;
+    const uint8_t *next = is_map ? trp_msgpack_read_map(at, unpacker->end, &len)
+                                 : trp_msgpack_read_list(at, unpacker->end, &len);
+    if (next == NULL) {
+        return unpack_wrong(unpacker, at, is_map ? "map" : "list");
+    }
+    if (!trp_field_check_len(field, len, unpacker->problem)) {
+        return NULL;
+    }
+    char *element = len > 0 ? unpack_take(unpacker, (uint64_t)len * field->element_size) : NULL;
+    if (element == NULL) {
+        return len == 0 ? next : NULL;
+    }
+    trp_field_set_elements(field, message, element, len);
+    for (uint32_t i = 0; i < len; i++, element += field->element_size) {
+        next = unpack_element(unpacker, next, field, element);
+        if (TRP_UNLIKELY(next == NULL)) {
+            trp_problem_at(unpacker->problem, i);
+            return NULL;
+        }
+    }
+    return next;
+}
+
+/* A message that may be absent lies in memory of its own. */
+static const uint8_t *unpack_pointed(unpacker_t *unpacker, const uint8_t *at,
+                                     const troupe_layout_field_t *field, char *message)
+{
+    void *pointed = unpack_take(unpacker, field->type.message->size);
+    if (pointed == NULL) {
+        return NULL;
+    }
+    memcpy(message + field->offset, &pointed, sizeof(pointed));
+    return unpack_value(unpacker, at, &field->type, pointed);
+}
+
+static const uint8_t *unpack_field(unpacker_t *unpacker, const uint8_t *at,
+                                   const troupe_layout_field_t *field, char *message)
+{
+    if (TRP_UNLIKELY(trp_msgpack_is_nil(at, unpacker->end))) {
+        return trp_field_check_missing(field, unpacker->problem) ? at + 1 : NULL;
+    }
+    if (TRP_LIKELY(field->form == TROUPE_FORM_PLAIN)) {
+        return unpack_value(unpacker, at, &field->type, message + field->offset);
+    }
+    if (field->form != TROUPE_FORM_OPTIONAL) {
+        return unpack_elements(unpacker, at, field, message);
+    }
+    if (field->type.value == TROUPE_VALUE_MESSAGE) {
+        return unpack_pointed(unpacker, at, field, message);
+    }
+    message[field->side_offset] = (char)true;
+    return unpack_value(unpacker, at, &field->type, message + field->offset);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+/* Where the walk over a message is. */
+typedef struct unpack_walk {
+    const troupe_layout_field_t *field; /* The next one of the layout. */
+    const troupe_layout_field_t *end;
+    uint64_t number; /* The last one of the message. */
+} unpack_walk_t;
+
+/* Passes fields of the layout below that number, which the message does not have. */
+static bool unpack_pass(const unpacker_t *unpacker, unpack_walk_t *walk, uint64_t number)
+{
+    for (; walk->field < walk->end && walk->field->number < number; walk->field++) {
+        if (!trp_field_check_missing(walk->field, unpacker->problem)) {
+            trp_problem_in(unpacker->problem, walk->field->name);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The number of a field that is not simply the next one of the layout; the walk goes to it, or past
+ * it. */
+static const uint8_t *unpack_number(const unpacker_t *unpacker, const uint8_t *at,
+                                    unpack_walk_t *walk)
+{
+    trp_msgpack_integer_t number;
+    const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &number);
+    if (next == NULL || number.is_negative) {
+        return unpack_wrong(unpacker, at, "number of a field");
+    }
+    if (number.bits <= walk->number) {
+        (void)trp_problem_say(unpacker->problem, "field %" PRIu64 " behind field %" PRIu64,
+                              number.bits, walk->number);
+        return NULL;
+    }
+    walk->number = number.bits;
+    return unpack_pass(unpacker, walk, number.bits) ? next : NULL;
+}
+
+/* One number and its value, whichever comes. */
+static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack_walk_t *walk,
+                                 char *message)
+{
+    at = unpack_number(unpacker, at, walk);
+    if (at == NULL) {
+        return NULL;
+    }
+    const troupe_layout_field_t *field = walk->field;
+    if (field == walk->end || field->number != walk->number) {
+        const uint8_t *next = trp_msgpack_skip(at, unpacker->end);
+        return next != NULL ? next : unpack_wrong(unpacker, at, "value of an unknown field");
+    }
+    walk->field = field + 1;
+    at = unpack_field(unpacker, at, field, message);
+    if (at == NULL) {
+        trp_problem_in(unpacker->problem, field->name);
+    }
+    return at;
+}
+
+/* Up to `len` plain fields that come as the layout has them, one behind the other: most do. */
+static inline const uint8_t *unpack_expected(unpacker_t *unpacker, const uint8_t *at,
+                                             unpack_walk_t *walk, uint32_t *len, char *message)
+{
+    const troupe_layout_field_t *field = walk->field;
+    const uint8_t *end = unpacker->end;
+    uint32_t left = *len;
+    for (; left > 0 && field < walk->end && field->form == TROUPE_FORM_PLAIN; left--, field++) {
+        if (end - at < 2 || at[0] != field->number || at[0] >= 0x80 || at[1] == TRP_MSGPACK_NIL) {
+            break;
+        }
+        at = unpack_value(unpacker, at + 1, &field->type, message + field->offset);
+        if (TRP_UNLIKELY(at == NULL)) {
+            trp_problem_in(unpacker->problem, field->name);
+            return NULL;
+        }
+        walk->number = field->number;
+    }
+    walk->field = field;
+    *len = left;
+    return at;
+}
+
+static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
+                                     const troupe_layout_t *layout, char *message)
+{
+    unpack_walk_t walk = {layout->fields, layout->fields + layout->field_len, 0};
+    uint32_t len = 0;
+    if (unpacker->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        (void)trp_problem_say(unpacker->problem, "more than %u levels of messages",
+                              TROUPE_LAYOUT_DEPTH_MAX);
+        return NULL;
+    }
+    const uint8_t *next = trp_msgpack_read_map(at, unpacker->end, &len);
+    if (next == NULL) {
+        return unpack_wrong(unpacker, at, "message");
+    }
+    unpacker->depth += 1;
+    memcpy(message, layout->defaults, layout->size);
+    while (len > 0 && next != NULL) {
+        next = unpack_expected(unpacker, next, &walk, &len, message);
+        if (len > 0 && next != NULL) {
+            next = unpack_any(unpacker, next, &walk, message);
+            len -= 1;
+        }
+    }
+    unpacker->depth -= 1;
+    return next != NULL && unpack_pass(unpacker, &walk, UINT64_MAX) ? next : NULL;
+}
+
+static const uint8_t *unpack_nested(unpacker_t *unpacker, const uint8_t *at,
+                                    const troupe_layout_type_t *type, char *to)
+{
+    return unpack_message(unpacker, at, type->message, to);
+}
+
+static const unpack_fn unpack_values[TROUPE_VALUE_MESSAGE + 1] = {
+    [TROUPE_VALUE_BOOL] = unpack_bool,   [TROUPE_VALUE_U8] = unpack_u8,
+    [TROUPE_VALUE_U16] = unpack_u16,     [TROUPE_VALUE_U32] = unpack_u32,
+    [TROUPE_VALUE_U64] = unpack_u64,     [TROUPE_VALUE_I8] = unpack_i8,
+    [TROUPE_VALUE_I16] = unpack_i16,     [TROUPE_VALUE_I32] = unpack_i32,
+    [TROUPE_VALUE_I64] = unpack_i64,     [TROUPE_VALUE_F32] = unpack_f32,
+    [TROUPE_VALUE_F64] = unpack_f64,     [TROUPE_VALUE_TEXT] = unpack_text,
+    [TROUPE_VALUE_BYTES] = unpack_bytes, [TROUPE_VALUE_REF] = unpack_ref,
+    [TROUPE_VALUE_ENUM] = unpack_enum,   [TROUPE_VALUE_MESSAGE] = unpack_nested,
+};
+
+troupe_err_t troupe_layout_unpack(const troupe_layout_t *layout, const void *data, size_t size,
+                                  troupe_memory_t *memory, void *ret_message,
+                                  troupe_problem_t *problem)
+{
+    static const uint8_t nothing[1];
+    trp_problem_clear(problem);
+    if (layout == NULL || (data == NULL && size > 0) || ret_message == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_layout_check_size(layout, size, problem)) {
+        return TROUPE_ETOOBIG;
+    }
+    const uint8_t *from = size > 0 ? data : nothing;
+    unpacker_t unpacker = {from + size, memory, 0, TROUPE_EBODY, problem};
+    const uint8_t *next = unpack_message(&unpacker, from, layout, ret_message);
+    if (next != NULL && next < unpacker.end) {
+        (void)trp_problem_say(problem, "%td bytes behind the message", unpacker.end - next);
+        next = NULL;
+    }
+    if (TRP_UNLIKELY(next == NULL)) {
+        trp_problem_end(problem);
+        return unpacker.err;
+    }
+    return TROUPE_OK;
+}

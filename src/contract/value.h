@@ -1,0 +1,179 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Members of messages in memory. They are read and written as bytes of a fixed size, which compile
+ * to one move: the member itself may be any enum or any pointer, and must not be touched through
+ * another type.
+ *
+ * Thread rule: pure, on the caller's memory. */
+
+#ifndef TROUPE_CONTRACT_VALUE_H
+#define TROUPE_CONTRACT_VALUE_H
+
+#include <string.h>
+
+#include <troupe/contract.h>
+
+/* What a kind of value can hold. Of what is no integer `size` alone is set; 0 for messages. */
+typedef struct trp_value_kind {
+    const char *name; /* As in the contract language. */
+    uint8_t size;     /* In memory. */
+    int64_t min;
+    uint64_t max;
+} trp_value_kind_t;
+
+extern const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1];
+
+static inline bool trp_value_is_unsigned(troupe_value_t value)
+{
+    return value >= TROUPE_VALUE_U8 && value <= TROUPE_VALUE_U64;
+}
+
+static inline bool trp_value_is_signed(troupe_value_t value)
+{
+    return value >= TROUPE_VALUE_I8 && value <= TROUPE_VALUE_I64;
+}
+
+/* Whether the value has no limits, and points to nothing. */
+static inline bool trp_value_is_free(troupe_value_t value)
+{
+    return value <= TROUPE_VALUE_F64;
+}
+
+/* Whether there may be more to it than lies in the struct. */
+static inline bool trp_value_points(troupe_value_t value)
+{
+    return value == TROUPE_VALUE_TEXT || value == TROUPE_VALUE_BYTES ||
+           value == TROUPE_VALUE_MESSAGE;
+}
+
+#define TRP_VALUE_DEFINE_LOAD(type, name)                                                          \
+    static inline type trp_value_##name(const void *at)                                            \
+    {                                                                                              \
+        type value;                                                                                \
+        memcpy(&value, at, sizeof(value));                                                         \
+        return value;                                                                              \
+    }
+
+TRP_VALUE_DEFINE_LOAD(uint32_t, u32)
+TRP_VALUE_DEFINE_LOAD(uint64_t, u64)
+TRP_VALUE_DEFINE_LOAD(float, f32)
+TRP_VALUE_DEFINE_LOAD(double, f64)
+TRP_VALUE_DEFINE_LOAD(troupe_text_t, text)
+TRP_VALUE_DEFINE_LOAD(troupe_bytes_t, bytes)
+TRP_VALUE_DEFINE_LOAD(const char *, pointer)
+
+/* An integer of any width: U8 to I64, BOOL, ENUM; signed ones keep their sign. */
+static inline uint64_t trp_value_integer(troupe_value_t value, const void *at)
+{
+    switch (value) {
+    case TROUPE_VALUE_BOOL:
+    case TROUPE_VALUE_U8:
+        return *(const uint8_t *)at;
+    case TROUPE_VALUE_I8:
+        return (uint64_t)(int64_t) * (const int8_t *)at;
+    case TROUPE_VALUE_U16: {
+        uint16_t number;
+        memcpy(&number, at, sizeof(number));
+        return number;
+    }
+    case TROUPE_VALUE_I16: {
+        int16_t number;
+        memcpy(&number, at, sizeof(number));
+        return (uint64_t)(int64_t)number;
+    }
+    case TROUPE_VALUE_I32: {
+        int32_t number;
+        memcpy(&number, at, sizeof(number));
+        return (uint64_t)(int64_t)number;
+    }
+    case TROUPE_VALUE_U32:
+    case TROUPE_VALUE_ENUM:
+        return trp_value_u32(at);
+    default: {
+        uint64_t number;
+        memcpy(&number, at, sizeof(number));
+        return number;
+    }
+    }
+}
+
+/* Writes the low bytes of an integer that fits. */
+static inline void trp_value_set_integer(troupe_value_t value, void *at, uint64_t number)
+{
+    uint8_t byte = (uint8_t)number;
+    uint16_t half = (uint16_t)number;
+    uint32_t word = (uint32_t)number;
+    switch (trp_value_kinds[value].size) {
+    case 1:
+        memcpy(at, &byte, sizeof(byte));
+        break;
+    case 2:
+        memcpy(at, &half, sizeof(half));
+        break;
+    case 4:
+        memcpy(at, &word, sizeof(word));
+        break;
+    default:
+        memcpy(at, &number, sizeof(number));
+        break;
+    }
+}
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+/* Elements of a list, entries of a map. */
+static inline uint32_t trp_field_len(const troupe_layout_field_t *field, const char *message)
+{
+    return trp_value_u32(message + field->side_offset);
+}
+
+/* Whether there is anything to write. */
+static inline bool trp_field_is_there(const troupe_layout_field_t *field, const char *message)
+{
+    switch (field->form) {
+    case TROUPE_FORM_PLAIN:
+        return true;
+    case TROUPE_FORM_OPTIONAL:
+        if (field->type.value == TROUPE_VALUE_MESSAGE) {
+            return trp_value_pointer(message + field->offset) != NULL;
+        }
+        return *(const uint8_t *)(message + field->side_offset) != 0;
+    default:
+        return trp_field_len(field, message) > 0;
+    }
+}
+
+/* Where the value of a plain or an optional field lies. */
+static inline const char *trp_field_at(const troupe_layout_field_t *field, const char *message)
+{
+    const char *at = message + field->offset;
+    bool is_pointer =
+        field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE;
+    return is_pointer ? trp_value_pointer(at) : at;
+}
+
+static inline void trp_field_set_elements(const troupe_layout_field_t *field, char *message,
+                                          const void *elements, uint32_t len)
+{
+    memcpy(message + field->offset, &elements, sizeof(elements));
+    memcpy(message + field->side_offset, &len, sizeof(len));
+}
+
+/* False, and the problem: the field is missing and must be there; or it has too many elements. */
+bool trp_field_check_missing(const troupe_layout_field_t *field, troupe_problem_t *problem);
+bool trp_field_check_len(const troupe_layout_field_t *field, uint32_t len,
+                         troupe_problem_t *problem);
+/* The same: a packed message is larger than it may be. */
+bool trp_layout_check_size(const troupe_layout_t *layout, size_t size, troupe_problem_t *problem);
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+/* The value of that number; NULL: the enum has none. */
+const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices, uint64_t number);
+const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *choices,
+                                                 troupe_text_t name);
+const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout,
+                                                  troupe_text_t name);
+
+#endif

@@ -1,0 +1,180 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Pace: who sends to a paced audience waits for its members. */
+
+#include "actor/deliver.h"
+#include "base/assert.h"
+#include "net/gateway/audience.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/source.h"
+
+/* ---- letting go ------------------------------------------------------------------------------ */
+
+static void part_release(trp_audience_part_t *part)
+{
+    trp_parking_release(part->front->d, &part->parking);
+}
+
+static void release_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    troupe_audience_t **audience = payload;
+    TRP_ASSERT(size == sizeof(*audience));
+    if (trp_front_of(d) != NULL) {
+        part_release(trp_audience_part(*audience, d));
+    }
+    trp_audience_unref(*audience);
+}
+
+static void release_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    troupe_audience_t **audience = payload;
+    (void)d;
+    (void)size;
+    trp_audience_unref(*audience);
+}
+
+/* Without memory now, whoever catches up next tries again. */
+static void audience_release(troupe_audience_t *audience, trp_dispatcher_t *d)
+{
+    for (uint32_t i = 0; i < audience->parts_len; i++) {
+        trp_audience_part_t *part = &audience->parts[i];
+        if (!atomic_load(&part->is_parking) || !atomic_exchange(&part->is_parking, false)) {
+            continue;
+        }
+        if (i == d->index) {
+            part_release(part);
+            continue;
+        }
+        const trp_task_t task = {release_arrive, release_abandon, &audience, sizeof(audience)};
+        (void)trp_audience_ref(audience);
+        if (trp_dispatcher_post_task(d, i, &task) != TROUPE_OK) {
+            atomic_store(&part->is_parking, true);
+            trp_audience_unref(audience);
+        }
+    }
+}
+
+/* ---- measuring ------------------------------------------------------------------------------- */
+
+static size_t member_mark(const trp_membership_t *member)
+{
+    size_t half = member->session->source->rules.send_size_max / 2;
+    return half < TRP_GATEWAY_BEHIND_SIZE ? half : TRP_GATEWAY_BEHIND_SIZE;
+}
+
+/* Nobody waits for it (any more). */
+static void member_let_go(trp_membership_t *member)
+{
+    troupe_audience_t *audience = member->part->audience;
+    if (atomic_fetch_sub(&audience->waited_len, 1) == 1) {
+        audience_release(audience, member->part->front->d);
+    }
+}
+
+static void patience_set(trp_audience_part_t *part)
+{
+    trp_dispatcher_t *d = part->front->d;
+    trp_alarm_set(d, &part->patience, trp_dispatcher_now(d) + part->audience->patience);
+}
+
+/* Who has taken nothing since the last look is not waited for until it has caught up. */
+static void member_judge(trp_membership_t *member)
+{
+    uint64_t bytes_out = member->session->bytes_out;
+    if (member->is_behind && !member->is_given_up && bytes_out == member->bytes_out) {
+        member->is_given_up = true;
+        member_let_go(member);
+    }
+    member->bytes_out = bytes_out;
+}
+
+static void patience_on_end(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_audience_part_t *part = TRP_CONTAINER_OF(alarm, trp_audience_part_t, patience);
+    TRP_LIST_FOREACH (at, &part->members) {
+        member_judge(TRP_CONTAINER_OF(at, trp_membership_t, link));
+    }
+    patience_set(part); /* As long as one is behind. */
+}
+
+static void member_fall_behind(trp_membership_t *member)
+{
+    trp_audience_part_t *part = member->part;
+    member->is_behind = true;
+    member->bytes_out = UINT64_MAX; /* The next look, which may be near, is its first... */
+    atomic_fetch_add(&part->audience->waited_len, 1);
+    if (part->behind_len++ == 0) {
+        member->bytes_out = member->session->bytes_out; /* ...or a whole patience away. */
+        part->patience.fn = patience_on_end;
+        patience_set(part);
+    }
+}
+
+static void member_catch_up(trp_membership_t *member)
+{
+    trp_audience_part_t *part = member->part;
+    bool was_waited_for = !member->is_given_up;
+    member->is_behind = false;
+    member->is_given_up = false;
+    if (--part->behind_len == 0) {
+        trp_alarm_cancel(part->front->d, &part->patience);
+    }
+    if (was_waited_for) {
+        member_let_go(member);
+    }
+}
+
+void trp_audience_measure(trp_membership_t *member)
+{
+    size_t size = member->session->output.size;
+    size_t mark = member_mark(member);
+    if (member->is_behind && size <= mark / 2) {
+        member_catch_up(member);
+    } else if (!member->is_behind && size >= mark && member->part->audience->is_paced) {
+        member_fall_behind(member);
+    }
+}
+
+void trp_audience_forget(trp_membership_t *member)
+{
+    atomic_fetch_sub(&member->part->audience->members_len, 1);
+    if (member->is_behind) {
+        member_catch_up(member);
+    }
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+/* Members are behind, or what they will be behind by is still on its way to them. */
+static bool audience_is_behind(const troupe_audience_t *audience)
+{
+    return atomic_load(&audience->waited_len) > 0 ||
+           atomic_load(&audience->underway_size) > TRP_GATEWAY_BEHIND_SIZE;
+}
+
+void trp_audience_pace(trp_audience_part_t *part)
+{
+    trp_dispatcher_t *d = part->front->d;
+    const troupe_audience_t *audience = part->audience;
+    if (!audience->is_paced || !audience_is_behind(audience)) {
+        return;
+    }
+    atomic_store(&part->is_parking, true);
+    /* Sequentially consistent, as in audience_release: whoever let the last one go before may not have
+     * seen that somebody would wait. */
+    if (audience_is_behind(audience)) {
+        d->park_on = &part->parking;
+        d->attention = true;
+    }
+}
+
+void trp_audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size)
+{
+    size_t before = atomic_fetch_sub(&audience->underway_size, size);
+    if (audience->is_paced && before - size <= TRP_GATEWAY_BEHIND_SIZE / 2 &&
+        atomic_load(&audience->waited_len) == 0) {
+        audience_release(audience, d);
+    }
+}

@@ -1,0 +1,265 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/drain.h"
+
+#include <string.h>
+
+#include "actor/deliver.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "net/gateway/awaiting.h"
+#include "net/gateway/front.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/unread.h"
+
+static bool drain_is_cut(const trp_source_t *source)
+{
+    return atomic_load_explicit(&source->is_cut, memory_order_relaxed) ||
+           atomic_load_explicit(&source->turnstile->is_cut, memory_order_relaxed);
+}
+
+static void front_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+static void front_step_after(trp_front_t *front, uint32_t after_ms)
+{
+    front->step.fn = front_on_step;
+    trp_alarm_set(front->d, &front->step, front->d->now + trp_clock_from_ms(after_ms));
+}
+
+/* ---- a session ------------------------------------------------------------------------------- */
+
+static bool session_is_stream(const trp_gateway_session_t *session)
+{
+    return session->transport->read != NULL;
+}
+
+/* Whether something that had come when the drain began is not with the actor yet. TLS makes fewer bytes of
+ * those in the kernel: then there is nothing left to wait for before so many have come. */
+static bool session_has_more(const trp_gateway_session_t *session)
+{
+    return session_is_stream(session) && session->bytes_in - session->input.size < session->leave &&
+           (session->is_paused || trp_list_is_linked(&session->resume_link) ||
+            trp_unread(session->poll.fd) > 0);
+}
+
+/* Whether the actor still has something to do for its client: it may have asked somebody. Mail alone is
+ * waited for a moment only, as others may go on telling it things; the end comes behind it anyway. A held
+ * actor comes to its end when it is released. */
+static bool session_is_busy(const trp_gateway_session_t *session)
+{
+    const troupe_actor_t *cell = session->cell;
+    return trp_is_awaiting(cell) || (cell->head != NULL && session->front->d->now < session->leave);
+}
+
+static void session_stop_reading(trp_gateway_session_t *session)
+{
+    session->is_read_out = true;
+    session->leave = session->front->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
+    if (session_is_stream(session)) {
+        session->is_paused = true; /* For good: no mailbox and no alarm has anything to tell. */
+        session->resume_ns = TRP_CLOCK_NEVER;
+        session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
+        trp_gateway_session_watch(session);
+        trp_dispatcher_t *d = session->front->d;
+        trp_system_send(d, trp_dispatcher_ref(d, session->actor), TRP_SYSTEM_DRAINED, 0, NULL, 0);
+    }
+}
+
+bool trp_drain_look(trp_gateway_session_t *session)
+{
+    if ((session->is_ended && !session->is_half_closed) || session->cell == NULL) {
+        return false; /* It ends already. */
+    }
+    if (!session->is_read_out && session_has_more(session)) {
+        return true;
+    }
+    if (!session->is_read_out) {
+        session_stop_reading(session);
+    }
+    if (session_is_busy(session)) {
+        return true;
+    }
+    trp_gateway_session_end(session, TROUPE_SESSION_DRAINED);
+    if (session_is_stream(session)) {
+        trp_gateway_session_watch(session);
+    }
+    return false;
+}
+
+void trp_drain_session(trp_gateway_session_t *session)
+{
+    trp_front_t *front = session->front;
+    if (session->is_leaving) {
+        return;
+    }
+    session->is_leaving = true;
+    session->leave = session->bytes_in + trp_unread(session->poll.fd);
+    trp_list_remove(&session->link);
+    trp_list_push_back(&front->leaving, &session->link);
+    front_step_after(front, 0);
+}
+
+/* Time is up. One that has sent all, and waits for its client to close, has lost nothing. */
+static void session_cut(trp_gateway_session_t *session)
+{
+    trp_dispatcher_t *d = session->front->d;
+    const troupe_actor_t *cell = session->cell;
+    if (cell != NULL || session->output.size > 0) {
+        trp_source_count(&session->source->cut);
+    }
+    if (cell == NULL) {
+        if (session_is_stream(session)) {
+            trp_gateway_session_free(session);
+        }
+        return;
+    }
+    trp_gateway_session_end(session, TROUPE_SESSION_DRAINED); /* Before it looks broken. */
+    if (session_is_stream(session)) {
+        trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
+        trp_gateway_session_break(session);
+    }
+    trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_KILL, 0, NULL, 0);
+}
+
+/* Who has not finished the handshake is as good as not let in. */
+static void session_step(trp_gateway_session_t *session, void *context)
+{
+    (void)context;
+    if (!trp_source_is_draining(session->source)) {
+        return;
+    }
+    if (session->is_greeting && session->tls == NULL) {
+        session->deadline.fn(session->front->d,
+                             &session->deadline); /* Heard: it is let in, and leaves. */
+    } else if (session->is_greeting) {
+        trp_source_count(&session->source->refused);
+        trp_gateway_session_free(session);
+    } else if (drain_is_cut(session->source)) {
+        session_cut(session);
+    } else if (session_is_stream(session)) {
+        trp_drain_session(session);
+    }
+}
+
+/* ---- steps ----------------------------------------------------------------------------------- */
+
+static bool front_look(trp_front_t *front)
+{
+    bool must_look = false;
+    TRP_LIST_FOREACH (at, &front->leaving) {
+        must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
+    }
+    return must_look;
+}
+
+static void front_take_steps(trp_front_t *front)
+{
+    uint32_t steps = front->steps;
+    front->steps = 0;
+    TRP_LIST_FOREACH (at, &front->entrances) {
+        trp_entrance_t *entrance = TRP_CONTAINER_OF(at, trp_entrance_t, link);
+        if (trp_source_is_draining(entrance->source)) {
+            entrance->close(entrance);
+        }
+    }
+    trp_front_visit(front, session_step, NULL);
+    trp_turnstile_step(front->turnstile, -(int32_t)steps);
+}
+
+static void front_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_front_t *front = TRP_CONTAINER_OF(alarm, trp_front_t, step);
+    if (front->steps > 0) {
+        front_take_steps(front);
+    }
+    if (front_look(front)) {
+        front_step_after(front, TRP_GATEWAY_LOOK_MS);
+    } else {
+        trp_alarm_cancel(front->d, &front->step); /* Those that have begun to leave set it. */
+    }
+}
+
+/* Tasks may run while a session's input is handled, where nothing may be closed: alarms don't. */
+static void step_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)payload;
+    (void)size;
+    trp_front_t *front = trp_front_of(d);
+    front->steps++;
+    front_step_after(front, 0);
+}
+
+/* The node ends. */
+static void step_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    trp_turnstile_t *turnstile = NULL;
+    TRP_ASSERT(size == sizeof(turnstile));
+    memcpy(&turnstile, payload, sizeof(turnstile));
+    trp_turnstile_step(turnstile, -1);
+}
+
+/* All steps are owed before the first is taken: what is left tells who has not come to it. */
+static troupe_err_t drain_post(trp_turnstile_t *turnstile)
+{
+    const trp_task_t task = {step_arrive, step_abandon, &turnstile, sizeof(turnstile)};
+    const uint32_t len = turnstile->runtime->len;
+    uint32_t posted = 0;
+    troupe_err_t err = TROUPE_OK;
+    trp_turnstile_step(turnstile, (int32_t)len);
+    while (posted < len && err == TROUPE_OK) {
+        err = trp_runtime_post_task(turnstile->runtime, posted, &task);
+        posted += err == TROUPE_OK ? 1 : 0;
+    }
+    trp_turnstile_step(turnstile, (int32_t)posted - (int32_t)len);
+    return err;
+}
+
+/* ---- who waits ------------------------------------------------------------------------------- */
+
+/* Of a source; NULL: of all. */
+static bool drain_is_over(const trp_turnstile_t *turnstile, const void *what)
+{
+    const trp_source_t *source = what;
+    const _Atomic uint64_t *connections =
+        source != NULL ? &source->connections : &turnstile->connections;
+    return turnstile->steps == 0 && atomic_load_explicit(connections, memory_order_seq_cst) == 0;
+}
+
+static bool drain_is_closed(const trp_turnstile_t *turnstile, const void *source)
+{
+    (void)turnstile;
+    return atomic_load_explicit(&((const trp_source_t *)source)->is_closed, memory_order_relaxed);
+}
+
+troupe_err_t trp_drain_wait_closed(trp_source_t *source, uint64_t deadline_ns)
+{
+    return trp_turnstile_wait(source->turnstile, drain_is_closed, source, deadline_ns);
+}
+
+/* What is left is cut off. An actor that does not return can't be waited for. */
+static void drain_cut(trp_turnstile_t *turnstile, const trp_source_t *source)
+{
+    if (drain_post(turnstile) == TROUPE_OK) {
+        uint64_t until = trp_clock_now() + trp_clock_from_ms(TRP_GATEWAY_CUT_MS);
+        (void)!trp_turnstile_wait(turnstile, drain_is_over, source, until);
+    }
+}
+
+troupe_err_t trp_drain(trp_turnstile_t *turnstile, trp_source_t *source, uint64_t deadline_ns)
+{
+    atomic_store_explicit(source != NULL ? &source->is_draining : &turnstile->is_closed, true,
+                          memory_order_seq_cst);
+    troupe_err_t err = drain_post(turnstile);
+    if (err == TROUPE_OK) {
+        err = trp_turnstile_wait(turnstile, drain_is_over, source, deadline_ns);
+    }
+    if (err == TROUPE_ETIMEOUT) {
+        atomic_store_explicit(source != NULL ? &source->is_cut : &turnstile->is_cut, true,
+                              memory_order_relaxed);
+        drain_cut(turnstile, source);
+    }
+    return err;
+}

@@ -1,0 +1,32 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Single failures as events: a client's handshake, an attempt to connect. (The lookout tells of crowds.) Each kind has
+ * its own bound, so that a flood of one does not hide the others. Thread rule: the dispatcher that has them. */
+
+#ifndef TROUPE_GATEWAY_NEWS_H
+#define TROUPE_GATEWAY_NEWS_H
+
+#include <troupe/traffic.h>
+
+#include "actor/dispatcher.h"
+#include "base/bucket.h"
+
+/* Of one kind. Zeroed memory is one of which nothing was told. */
+typedef struct trp_news {
+    trp_bucket_fill_t fill;
+    uint64_t untold; /* Since the last one that was. */
+} trp_news_t;
+
+/* What is told. */
+typedef struct trp_news_item {
+    troupe_gateway_news_t kind;
+    uint64_t who;      /* The actor that it befell. */
+    const char *other; /* The address of the other side, */
+    const char *text;  /* and what is wrong. */
+} trp_news_item_t;
+
+/* Tells it, or counts it if there are too many. `news` NULL: it is too rare to be too many. */
+void trp_news_tell(trp_news_t *news, trp_dispatcher_t *d, const trp_news_item_t *item);
+
+#endif

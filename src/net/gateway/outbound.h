@@ -1,0 +1,45 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A stream's socket on its way to a server, one address after the other. They share the time of an attempt: each has
+ * half of what is left, and the last one all of it. So one that swallows what it is sent does not use up the time of
+ * the others, and what a quick refusal leaves is theirs. Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_GATEWAY_OUTBOUND_H
+#define TROUPE_GATEWAY_OUTBOUND_H
+
+#include "actor/alarm.h"
+#include "actor/dispatcher.h"
+#include "net/gateway/place.h"
+#include "net/gateway/source.h"
+
+typedef struct trp_outbound trp_outbound_t;
+
+/* It is connected: `fd` is the callee's. Or it is not: -1, and `error` is an errno. */
+typedef void (*trp_outbound_fn)(trp_outbound_t *outbound, int fd, int error);
+
+struct trp_outbound {
+    trp_dispatcher_t *d;
+    trp_outbound_fn done;
+    trp_poll_t poll; /* Its descriptor is -1 while nothing is under way. */
+    trp_alarm_t deadline;
+    uint64_t left_ns; /* For the addresses to come. */
+    uint64_t due_ns;  /* Of this one. */
+};
+
+void trp_outbound_init(trp_outbound_t *outbound, trp_dispatcher_t *d, trp_outbound_fn done);
+
+/* The time for all addresses of an attempt; before the first. */
+static inline void trp_outbound_set_time(trp_outbound_t *outbound, uint64_t ns)
+{
+    outbound->left_ns = ns;
+}
+
+/* 0: `done` will be called. Else it is an errno, and it won't. Nothing else is under way. */
+int trp_outbound_begin(trp_outbound_t *outbound, const trp_gateway_place_t *place, bool is_last,
+                       const trp_session_rules_t *rules);
+
+/* `done` won't be called. Nothing may be under way. */
+void trp_outbound_cancel(trp_outbound_t *outbound);
+
+#endif

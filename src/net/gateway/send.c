@@ -1,0 +1,111 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The public ways to send a frame, but for the plain one (api.c). */
+
+#include <troupe/send.h>
+
+#include "actor/dispatcher.h"
+#include "actor/here.h"
+#include "net/gateway/source.h"
+#include "net/gateway/writer.h"
+
+/* ---- shared bodies --------------------------------------------------------------------------- */
+
+static troupe_err_t send_body(trp_gateway_session_t *session, trp_body_t *body)
+{
+    if (session->transport->put != NULL) {
+        return session->transport->put(session, trp_view_make(trp_body_bytes(body), body->size));
+    }
+    return trp_writer_leave(session, trp_writer_put_shared(session, body));
+}
+
+troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *body)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session == NULL || body == NULL || body->is_object) {
+        return TROUPE_EINVAL;
+    }
+    return send_body(session, body);
+}
+
+/* ---- parts ----------------------------------------------------------------------------------- */
+
+/* In one piece first: as a datagram, or since a delimiter could lie across two parts. */
+static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views,
+                                  size_t len, size_t size)
+{
+    trp_body_t *body = trp_body_new(session->front->d->endpoint.pool.depot, size, false);
+    if (body == NULL) {
+        session->frames_refused++;
+        return TROUPE_EOVERLOAD;
+    }
+    uint8_t *to = body->data;
+    for (size_t i = 0; i < len; i++) {
+        to = trp_output_copy(to, views[i]);
+    }
+    troupe_err_t err = send_body(session, body);
+    trp_body_unref(body);
+    return err;
+}
+
+/* False: a part is missing, or they are more than a body can be. */
+static bool parts_view(const troupe_part_t *parts, size_t len, trp_view_t *ret_views,
+                       size_t *ret_size)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < len; i++) {
+        if ((parts[i].data == NULL && parts[i].size > 0) || parts[i].size > SIZE_MAX / 2 - size) {
+            return false;
+        }
+        size += parts[i].size;
+        ret_views[i] = trp_view_make(parts[i].data, parts[i].size);
+    }
+    *ret_size = size;
+    return true;
+}
+
+troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t *parts, size_t len)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    trp_view_t views[TROUPE_PARTS_MAX];
+    size_t size = 0;
+    if (session == NULL || (parts == NULL && len > 0) || len > TROUPE_PARTS_MAX ||
+        !parts_view(parts, len, views, &size)) {
+        return TROUPE_EINVAL;
+    }
+    const trp_framer_t *framer = &session->source->framer;
+    if (size > framer->frame_size_max) { /* Before memory is taken for it. */
+        session->frames_refused++;
+        return TROUPE_ETOOBIG;
+    }
+    if (session->transport->put != NULL || framer->delimiter_size > 0) {
+        return send_gathered(session, views, len, size);
+    }
+    return trp_writer_leave(session, trp_writer_put_views(session, views, len));
+}
+
+/* ---- the latest ------------------------------------------------------------------------------ */
+
+troupe_err_t troupe_session_send_latest(troupe_actor_t *self, uint64_t key, const void *body,
+                                        size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_gateway_session_t *session = trp_gateway_session_of(self);
+    if (session == NULL || (body == NULL && size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    if (session->transport->put_latest != NULL) {
+        return session->transport->put_latest(session, key, trp_view_make(body, size));
+    }
+    return trp_writer_leave(session,
+                            trp_writer_put_latest(session, key, trp_view_make(body, size)));
+}

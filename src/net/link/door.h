@@ -1,0 +1,37 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Doors: how plain threads send without a dispatcher. A door is an outbox that is shared behind a lock; a thread uses
+ * always the same one, so what it sends stays in order.
+ *
+ *     thread --writes--> door's open frame
+ *        `--item, unless one is under way--> link thread: takes all that was written meanwhile
+ *
+ * An idle link is given each message at once, and a busy one whole frames. Thread rule: functions say so. */
+
+#ifndef TROUPE_LINK_DOOR_H
+#define TROUPE_LINK_DOOR_H
+
+#include <stdint.h>
+
+#include <troupe/type.h>
+
+#include "actor/remote.h"
+#include "net/link/link.h"
+#include "net/link/timed.h"
+
+typedef struct trp_doors trp_doors_t;
+
+/* Opens the doors of a link that has a runtime; before it starts. ENOMEM. */
+troupe_err_t trp_doors_create(trp_link_t *link, trp_doors_t **ret_doors);
+/* After dispatchers and link have ended, and before the link is destroyed. NULL is fine. */
+void trp_doors_destroy(trp_doors_t **doors_p);
+
+/* Sends a message, of any sender of this node, and waits for room until the deadline; 0: not at all. Any thread. EFULL;
+ * ENODE, EUNREACHABLE, ETOOBIG ...: it was not made. */
+troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns);
+
+/* What is done with messages of one type as they come in. Before the link starts. */
+void trp_link_set_timed(trp_link_t *link, const trp_timed_t *timed);
+
+#endif

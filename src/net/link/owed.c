@@ -1,0 +1,90 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Giving tasks, at once or when there is memory again. */
+
+#include "net/link/owed.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+
+void trp_owed_init(trp_owed_t *owed, trp_endpoint_t *endpoint)
+{
+    owed->endpoint = endpoint;
+    owed->first = 0;
+    owed->len = 0;
+}
+
+/* Gives the task to those in the mask that there is memory for, and takes them out of it. */
+static bool owed_give(trp_endpoint_t *endpoint, uint64_t mask[TRP_LINK_MASK_WORDS],
+                      const trp_task_t *task)
+{
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        for (; mask[word] != 0; mask[word] &= mask[word] - 1) {
+            uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(mask[word]);
+            trp_message_t *message = trp_task_make(&endpoint->pool, task);
+            if (message == NULL) {
+                return false;
+            }
+            message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
+            (void)trp_endpoint_put(endpoint, index, message);
+        }
+    }
+    return true;
+}
+
+static trp_owed_task_t *owed_first(trp_owed_t *owed)
+{
+    return &owed->ring[owed->first];
+}
+
+static void owed_pop(trp_owed_t *owed)
+{
+    owed->first = (owed->first + 1) % TRP_OWED_LEN_MAX;
+    owed->len--;
+}
+
+troupe_err_t trp_owed_post(trp_owed_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                           const trp_task_t *task)
+{
+    uint64_t left[TRP_LINK_MASK_WORDS];
+    TRP_ASSERT(task->size <= TRP_OWED_SIZE_MAX);
+    memcpy(left, mask, sizeof(left));
+    if (owed->len == 0 && owed_give(owed->endpoint, left, task)) {
+        return TROUPE_OK;
+    }
+    if (owed->len == TRP_OWED_LEN_MAX) {
+        return TROUPE_EFULL;
+    }
+    trp_owed_task_t *last = &owed->ring[(owed->first + owed->len) % TRP_OWED_LEN_MAX];
+    owed->len++;
+    last->task = *task;
+    last->task.payload = last->payload;
+    memcpy(last->mask, left, sizeof(left));
+    memcpy(last->payload, task->payload, task->size);
+    return TROUPE_OK;
+}
+
+bool trp_owed_run(trp_owed_t *owed)
+{
+    while (owed->len > 0 &&
+           owed_give(owed->endpoint, owed_first(owed)->mask, &owed_first(owed)->task)) {
+        owed_pop(owed);
+    }
+    return owed->len == 0;
+}
+
+void trp_owed_fini(trp_owed_t *owed)
+{
+    for (; owed->len > 0; owed_pop(owed)) {
+        trp_owed_task_t *first = owed_first(owed);
+        for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+            for (; first->mask[word] != 0; first->mask[word] &= first->mask[word] - 1) {
+                if (first->task.abandon != NULL) {
+                    first->task.abandon(NULL, first->payload, first->task.size);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,54 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tasks that the link thread owes to dispatchers: events, large bodies, the end of waiting. Somebody waits
+ * for each of them, so none may be lost because there is no memory for its cell just now: it is kept
+ * here, in order, and given later.
+ *
+ *     link thread --task--> dispatchers
+ *               \--no memory--> [task][task][task] --every 10 ms--> dispatchers
+ *
+ * Thread rule: the thread of the endpoint, which is the link's. */
+
+#ifndef TROUPE_LINK_OWED_H
+#define TROUPE_LINK_OWED_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "actor/endpoint.h"
+#include "net/link/topic.h"
+
+#define TRP_OWED_LEN_MAX 256u
+#define TRP_OWED_RETRY_MS 10
+#define TRP_OWED_SIZE_MAX 32u /* Of a payload. */
+
+typedef struct trp_owed_task {
+    trp_task_t task;                    /* Its payload is the one below. */
+    uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that have not got it yet. */
+    uint64_t payload[TRP_OWED_SIZE_MAX / sizeof(uint64_t)];
+} trp_owed_task_t;
+
+typedef struct trp_owed {
+    trp_endpoint_t *endpoint; /* Borrowed. */
+    trp_owed_task_t ring[TRP_OWED_LEN_MAX];
+    uint32_t first;
+    uint32_t len;
+} trp_owed_t;
+
+void trp_owed_init(trp_owed_t *owed, trp_endpoint_t *endpoint);
+
+/* Gives the task to each dispatcher in the mask, now or later, behind those that are owed already. EFULL:
+ * to none; too many are owed. */
+troupe_err_t trp_owed_post(trp_owed_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                           const trp_task_t *task);
+
+/* Gives what there is memory for by now; true when all is given. To be called every TRP_OWED_RETRY_MS. */
+bool trp_owed_run(trp_owed_t *owed);
+
+/* The dispatchers have ended: abandons what they have not got. */
+void trp_owed_fini(trp_owed_t *owed);
+
+#endif

@@ -1,0 +1,306 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Calls with JSON. */
+
+#include <string.h>
+
+#include <troupe/contract.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "node/dynamic.h"
+
+#define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* Of a request, and of an answer as JSON. */
+#define DYNAMIC_NAMES_MAX 64u                         /* Methods that are looked at for a hint. */
+#define DYNAMIC_LOOK_MS 100u   /* So often it is asked whether anybody still waits. */
+#define DYNAMIC_GRACE_MS 5000u /* Streams have more time than who waits: its words are clearer. */
+
+/* A call under way. */
+typedef struct dynamic {
+    const trp_dynamic_call_t *call;
+    const troupe_method_t *method;
+    troupe_proxy_t *proxy;
+    troupe_memory_t memory; /* Of the request. */
+    troupe_result_t result;
+    trp_buf_t json;
+    trp_dynamic_end_t *end;
+} dynamic_t;
+
+static troupe_err_t dynamic_fail(dynamic_t *dynamic, troupe_err_t error, const char *text)
+{
+    trp_text_copy(dynamic->end->text, sizeof(dynamic->end->text), text);
+    return error;
+}
+
+/* ---- the request ----------------------------------------------------------------------------- */
+
+static troupe_err_t dynamic_no_method(dynamic_t *dynamic)
+{
+    const troupe_service_t *service = &dynamic->call->service->service;
+    const char *names[DYNAMIC_NAMES_MAX];
+    char shown[64];
+    size_t len = 0;
+    for (; len < service->method_len && len < DYNAMIC_NAMES_MAX; len++) {
+        names[len] = service->methods[len].name;
+    }
+    const char *name = dynamic->call->method;
+    const char *near = trp_text_suggest(name, names, len);
+    trp_text_escape(shown, sizeof(shown), name, strlen(name));
+    if (near != NULL) {
+        trp_text_format(dynamic->end->text, sizeof(dynamic->end->text),
+                        "%s has no method %s; did you mean %s?", service->name, shown, near);
+    } else {
+        trp_text_format(dynamic->end->text, sizeof(dynamic->end->text),
+                        "%s has no method %s; see `troupe services %s`", service->name, shown,
+                        service->name);
+    }
+    return TROUPE_EINVAL;
+}
+
+static troupe_err_t dynamic_find(dynamic_t *dynamic)
+{
+    const troupe_service_t *service = &dynamic->call->service->service;
+    for (uint32_t i = 0; i < service->method_len; i++) {
+        if (strcmp(service->methods[i].name, dynamic->call->method) == 0) {
+            dynamic->method = &service->methods[i];
+            return TROUPE_OK;
+        }
+    }
+    return dynamic_no_method(dynamic);
+}
+
+/* People mistype names: a member that would be skipped is refused here. */
+static troupe_err_t dynamic_read(dynamic_t *dynamic, void **ret_message)
+{
+    const troupe_layout_t *layout = dynamic->method->request;
+    trp_view_t body = dynamic->call->body;
+    troupe_problem_t problem = {""};
+    void *message = NULL;
+    if (body.size == 0) {
+        body = trp_view_from_string("{}");
+    }
+    if (layout == NULL) {
+        bool is_empty = trp_view_equal_string(body, "{}");
+        return is_empty ? TROUPE_OK
+                        : dynamic_fail(dynamic, TROUPE_EINVAL, "the method takes no message");
+    }
+    troupe_err_t err = troupe_memory_take(&dynamic->memory, layout->size, &message);
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack_json(layout, (const char *)body.data, body.size,
+                                        &dynamic->memory, message, &problem);
+    }
+    if (err == TROUPE_OK && problem.text[0] == '\0') {
+        *ret_message = message;
+        return TROUPE_OK;
+    }
+    trp_text_format(dynamic->end->text, sizeof(dynamic->end->text), "this is no %s: %s",
+                    layout->name, problem.text[0] != '\0' ? problem.text : troupe_err_text(err));
+    return err == TROUPE_ENOMEM ? err : TROUPE_EINVAL;
+}
+
+static troupe_err_t dynamic_connect(dynamic_t *dynamic)
+{
+    const trp_dynamic_call_t *call = dynamic->call;
+    troupe_proxy_options_t options = call->where;
+    bool is_stream = (dynamic->method->flags & TROUPE_METHOD_STREAM) != 0;
+    options.service = &call->service->service;
+    options.timeout_ms = call->timeout_ms + (is_stream ? DYNAMIC_GRACE_MS : 0);
+    troupe_err_t err = troupe_proxy_open(call->node, &options, &dynamic->proxy);
+    return err == TROUPE_OK
+               ? troupe_proxy_wait(dynamic->proxy, trp_clock_left_ms(call->deadline_ns))
+               : err;
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+static troupe_err_t dynamic_write(const troupe_layout_t *layout, const void *message,
+                                  trp_buf_t *out)
+{
+    size_t size = 0;
+    trp_buf_clear(out);
+    troupe_err_t err =
+        troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size, NULL);
+    if (err == TROUPE_OK && size > out->capacity) {
+        err = trp_buf_reserve(out, size);
+        if (err == TROUPE_OK) {
+            err = troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size,
+                                          NULL);
+        }
+    }
+    out->size = err == TROUPE_OK ? size : 0;
+    return err;
+}
+
+static troupe_err_t dynamic_give(dynamic_t *dynamic)
+{
+    const trp_dynamic_call_t *call = dynamic->call;
+    troupe_err_t err = TROUPE_OK;
+    if (dynamic->result.reply == NULL) { /* A receipt. */
+        return TROUPE_OK;
+    }
+    err = dynamic_write(dynamic->method->reply, dynamic->result.reply, &dynamic->json);
+    return err == TROUPE_OK ? call->on_reply(call->context, trp_buf_view(&dynamic->json))
+                            : dynamic_fail(dynamic, err, "the reply can't be shown as JSON");
+}
+
+static void dynamic_note_raised(dynamic_t *dynamic)
+{
+    const troupe_method_t *method = dynamic->method;
+    for (uint32_t i = 0; i < method->error_len; i++) {
+        const troupe_layout_t *layout = method->errors[i];
+        if (layout->error_number == dynamic->result.raised) {
+            dynamic->end->raised = layout->name;
+            if (dynamic->result.reply != NULL) {
+                (void)!dynamic_write(layout, dynamic->result.reply, &dynamic->end->data);
+            }
+        }
+    }
+}
+
+/* Notes what the servant says of its error. */
+static troupe_err_t dynamic_refused(dynamic_t *dynamic, troupe_err_t error)
+{
+    if (error == TROUPE_ERAISED) {
+        dynamic_note_raised(dynamic);
+    }
+    return dynamic_fail(dynamic, error, dynamic->result.text);
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+static bool dynamic_is_over(const dynamic_t *dynamic)
+{
+    const trp_dynamic_call_t *call = dynamic->call;
+    return call->is_over != NULL && call->is_over(call->context);
+}
+
+/* The call's own deadline ends it. */
+static troupe_err_t dynamic_await(dynamic_t *dynamic, troupe_slot_t *slot)
+{
+    while (troupe_slots_wait(&slot, 1, 1, DYNAMIC_LOOK_MS) == TROUPE_ETIMEOUT) {
+        if (dynamic_is_over(dynamic)) {
+            troupe_slot_cancel(&slot);
+            return TROUPE_ECANCELED;
+        }
+    }
+    troupe_err_t err = troupe_slot_take(&slot, &dynamic->result);
+    return err == TROUPE_OK ? dynamic_give(dynamic) : dynamic_refused(dynamic, err);
+}
+
+/* The next reply of a stream. EEND: there are no more. */
+static troupe_err_t dynamic_next(dynamic_t *dynamic, troupe_slot_t *slot, uint64_t end)
+{
+    while (!dynamic_is_over(dynamic)) { /* Before each: replies may come without a pause. */
+        troupe_err_t err = troupe_slot_next(slot, DYNAMIC_LOOK_MS, &dynamic->result);
+        if (err != TROUPE_ETIMEOUT || trp_clock_now() >= end) {
+            return err;
+        }
+    }
+    return TROUPE_ECANCELED;
+}
+
+static troupe_err_t dynamic_stream(dynamic_t *dynamic, troupe_slot_t *slot)
+{
+    uint32_t left = dynamic->call->replies_max;
+    bool is_bounded = left > 0;
+    troupe_err_t err = TROUPE_OK;
+    uint64_t end = dynamic->call->deadline_ns;
+    while (err == TROUPE_OK && (!is_bounded || left > 0)) {
+        err = dynamic_next(dynamic, slot, end);
+        end = trp_clock_now() + trp_clock_from_ms(dynamic->call->timeout_ms);
+        if (err == TROUPE_OK) {
+            err = dynamic_give(dynamic);
+            left--;
+        } else if (err != TROUPE_EEND) {
+            err = dynamic_refused(dynamic, err);
+        }
+    }
+    troupe_slot_cancel(&slot);
+    return err == TROUPE_EEND ? TROUPE_OK : err;
+}
+
+/* ---- calling --------------------------------------------------------------------------------- */
+
+static troupe_err_t dynamic_run(dynamic_t *dynamic, const void *message)
+{
+    troupe_slot_t *slot = NULL;
+    bool is_stream = (dynamic->method->flags & TROUPE_METHOD_STREAM) != 0;
+    troupe_call_options_t options = dynamic->call->options;
+    options.timeout_ms = is_stream ? 0 : trp_clock_left_ms(dynamic->call->deadline_ns);
+    const troupe_request_t request = {dynamic->proxy, dynamic->method, message, &options};
+    if ((dynamic->method->flags & TROUPE_METHOD_ONEWAY) != 0) {
+        return troupe_proxy_send(&request);
+    }
+    troupe_err_t err = troupe_proxy_begin(&request, &slot);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return is_stream ? dynamic_stream(dynamic, slot) : dynamic_await(dynamic, slot);
+}
+
+bool trp_dynamic_read_headers(const char *const *texts, size_t len, troupe_header_t *ret_headers)
+{
+    for (size_t i = 0; i < len && i < TRP_DYNAMIC_HEADERS_MAX; i++) {
+        const char *sign = strchr(texts[i], '=');
+        if (sign == NULL || sign == texts[i]) {
+            return false;
+        }
+        ret_headers[i] =
+            (troupe_header_t){{texts[i], (size_t)(sign - texts[i])}, troupe_text_from(sign + 1)};
+    }
+    return len <= TRP_DYNAMIC_HEADERS_MAX;
+}
+
+bool trp_dynamic_split(const char *target, char ret_service[TRP_DYNAMIC_NAME_SIZE],
+                       const char **ret_method)
+{
+    const char *dot = strrchr(target, '.');
+    size_t size = dot != NULL ? (size_t)(dot - target) : 0;
+    if (size == 0 || size >= TRP_DYNAMIC_NAME_SIZE) {
+        return false;
+    }
+    memcpy(ret_service, target, size);
+    ret_service[size] = '\0';
+    *ret_method = dot + 1;
+    return true;
+}
+
+void trp_dynamic_call(const trp_dynamic_call_t *call, trp_dynamic_end_t *ret_end)
+{
+    TRP_ASSERT(call->service != NULL);
+    TRP_ASSERT(call->on_reply != NULL);
+    void *message = NULL;
+    dynamic_t dynamic = {.call = call,
+                         .memory = TROUPE_MEMORY_INIT(NULL, 0, DYNAMIC_MEMORY_MAX),
+                         .result = TROUPE_RESULT_INIT,
+                         .end = ret_end};
+    memset(ret_end, 0, sizeof(*ret_end));
+    trp_buf_init(&ret_end->data, DYNAMIC_MEMORY_MAX);
+    trp_buf_init(&dynamic.json, DYNAMIC_MEMORY_MAX);
+    troupe_err_t err = dynamic_find(&dynamic);
+    if (err == TROUPE_OK) {
+        err = dynamic_read(&dynamic, &message);
+    }
+    if (err == TROUPE_OK) {
+        err = dynamic_connect(&dynamic);
+    }
+    if (err == TROUPE_OK) {
+        ret_end->is_begun = true;
+        err = dynamic_run(&dynamic, message);
+    }
+    ret_end->error = err;
+    if (err != TROUPE_OK && ret_end->text[0] == '\0') {
+        trp_text_copy(ret_end->text, sizeof(ret_end->text), troupe_err_text(err));
+    }
+    troupe_result_free(&dynamic.result);
+    troupe_proxy_close(&dynamic.proxy);
+    troupe_memory_free(&dynamic.memory);
+    trp_buf_fini(&dynamic.json);
+}
+
+void trp_dynamic_end_fini(trp_dynamic_end_t *end)
+{
+    trp_buf_fini(&end->data);
+}

@@ -1,0 +1,32 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/cancel.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+
+size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TRP_CANCEL_SIZE_MAX])
+{
+    bool is_here = rpc != NULL && cancel->servant.node == rpc->runtime->uid;
+    uint64_t now = trp_clock_now();
+    if (is_here && cancel->stream == 0 && cancel->end_ns > now) {
+        const troupe_ref_t caller = {rpc->runtime->uid, cancel->caller};
+        trp_withdrawn_add(&rpc->withdrawn, caller, cancel->end_ns);
+    }
+    const trp_request_t frame = {
+        .kind = TRP_REQUEST_CANCEL,
+        .headers_size = (uint32_t)cancel->headers.size,
+        .left_ns = cancel->end_ns > now ? cancel->end_ns - now : 1,
+        .contract = cancel->stream,
+        .id = cancel->caller,
+    };
+    TRP_ASSERT(cancel->headers.size <= TROUPE_HEADERS_SIZE_MAX);
+    trp_request_put(out, &frame);
+    if (cancel->headers.size > 0) {
+        memcpy(out + TRP_REQUEST_SIZE, cancel->headers.data, cancel->headers.size);
+    }
+    return TRP_REQUEST_SIZE + cancel->headers.size;
+}

@@ -1,0 +1,105 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reading by carriers: from bytes to answers, and to those who wait for them. */
+
+#include "base/clock.h"
+#include "rpc/carrier_state.h"
+
+#define READ_SIZE ((size_t)4 * 1024)             /* Room for this much at least, */
+#define READ_ROOM_SIZE ((size_t)64 * 1024)       /* or this much to begin with. */
+#define READ_ROOM_KEEP_MAX ((size_t)1024 * 1024) /* What a large answer needed isn't kept. */
+#define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024) /* No answer has more. */
+
+/* Behind what is there already: memory grows with what has come, not with what is announced. */
+troupe_err_t trp_intake_fill(trp_intake_t *in, trp_wire_t *wire, uint64_t deadline_ns)
+{
+    trp_buf_t *buf = &in->buf;
+    size_t got = 0;
+    troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_ROOM_SIZE : READ_SIZE);
+    if (err == TROUPE_OK) {
+        err = trp_wire_read(wire, buf->data + buf->size, buf->capacity - buf->size, deadline_ns,
+                            &got);
+    }
+    buf->size += got;
+    return err;
+}
+
+troupe_err_t trp_intake_next(trp_intake_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame)
+{
+    size_t left = in->buf.size - *at;
+    size_t skipped = in->skip < left ? in->skip : left;
+    in->skip -= skipped;
+    left -= skipped;
+    *at += skipped;
+    if (left < TRP_FRAME_HEAD_SIZE) {
+        return TROUPE_EAGAIN;
+    }
+    size_t size = trp_load_le32(in->buf.data + *at);
+    if (size < TRP_ANSWER_SIZE || size > READ_FRAME_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    size_t wanted = size <= size_max ? size : TRP_ANSWER_SIZE;
+    if (wanted > left - TRP_FRAME_HEAD_SIZE) {
+        return TROUPE_EAGAIN;
+    }
+    *ret_frame = trp_view_make(in->buf.data + *at + TRP_FRAME_HEAD_SIZE, wanted);
+    *at += TRP_FRAME_HEAD_SIZE + wanted;
+    in->skip = size - wanted;
+    return size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+}
+
+void trp_carrier_give(const trp_carrier_t *carrier, trp_view_t frame, troupe_err_t error)
+{
+    bool is_whole = error == TROUPE_OK;
+    const trp_caller_answer_t answer = {
+        .id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET),
+        .error = error,
+        .data = is_whole ? frame.data : NULL,
+        .size = is_whole ? frame.size : 0,
+    };
+    (void)trp_desk_answer(carrier->desk, &answer); /* Else it is late. */
+}
+
+troupe_err_t trp_carrier_take(trp_carrier_t *carrier, trp_intake_t *in)
+{
+    bool is_current = in == &carrier->in;
+    trp_view_t frame;
+    size_t at = 0;
+    troupe_err_t err = TROUPE_OK;
+    while ((err = trp_intake_next(in, carrier->answer_size_max, &at, &frame)) == TROUPE_OK ||
+           err == TROUPE_ETOOBIG) {
+        uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
+        uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
+        if (TRP_LIKELY(id > TRP_CARRIER_ASK_ID && status != TROUPE_EVERSION)) {
+            trp_carrier_give(carrier, frame, err);
+        } else if (is_current) {
+            trp_carrier_heed(carrier, frame);
+        } else {
+            trp_carrier_give(carrier, frame, TROUPE_EVERSION);
+        }
+    }
+    trp_buf_consume(&in->buf, at);
+    if (in->buf.size == 0 && in->buf.capacity > READ_ROOM_KEEP_MAX) {
+        trp_buf_fini(&in->buf);
+    }
+    return err == TROUPE_EAGAIN ? TROUPE_OK : err;
+}
+
+void trp_carrier_read(trp_carrier_t *carrier, uint64_t line, uint64_t deadline_ns)
+{
+    troupe_err_t err = trp_intake_fill(&carrier->in, &carrier->wire, deadline_ns);
+    if (err == TROUPE_ETIMEOUT) {
+        return;
+    }
+    atomic_store_explicit(&carrier->heard_ns, trp_clock_coarse(), memory_order_relaxed);
+    if (err == TROUPE_OK) {
+        err = trp_carrier_take(carrier, &carrier->in);
+    }
+    if (TRP_UNLIKELY(carrier->is_parted)) {
+        trp_carrier_see_off(carrier);
+    }
+    if (err != TROUPE_OK) {
+        trp_carrier_lose(carrier, line, err);
+    }
+}

@@ -1,0 +1,218 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/judge.h"
+
+#include <string.h>
+
+#include <troupe/contract.h>
+
+#include "actor/here.h"
+#include "actor/outside.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "contract/compare.h"
+#include "contract/repeat.h"
+#include "rpc/frame.h"
+#include "rpc/room.h"
+
+#define DESCRIBE_MS 5000u
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
+                                troupe_slot_t **ret_slot)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    const trp_underway_t underway = {.proxy = NULL};
+    const trp_attempt_t attempt = {.servant = servant, .deadline_ns = deadline_ns};
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = trp_desk_take(rpc->desk, &underway, &attempt, &slot);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_request_t request = {
+        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
+    trp_request_put(frame, &request);
+    err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0);
+    if (err != TROUPE_OK) {
+        trp_desk_put(slot);
+        return err;
+    }
+    trp_rpc_watch_deadline(rpc, deadline_ns);
+    *ret_slot = slot;
+    return TROUPE_OK;
+}
+
+/* The description in an answer; empty when it is none. */
+static trp_view_t describe_read(const troupe_slot_t *slot)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body = trp_view_make(NULL, 0);
+    bool is_there = slot->error == TROUPE_OK &&
+                    trp_answer_get(trp_view_make(trp_slot_data(slot), slot->size), &answer,
+                                   &headers, &body) == TROUPE_OK &&
+                    answer.status == TROUPE_OK;
+    return is_there ? body : trp_view_make(NULL, 0);
+}
+
+/* ---- judging --------------------------------------------------------------------------------- */
+
+/* In the slot that waits for the description. */
+typedef struct judge_job {
+    trp_rpc_t *rpc;
+    trp_unjudged_t unjudged;
+} judge_job_t;
+
+/* Tells the other node's people, too. */
+static void judge_tell(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const char *text)
+{
+    uint8_t data[TRP_TELL_REFUSAL_SIZE + TRP_KNOWN_TEXT_SIZE];
+    size_t size = strnlen(text, TRP_KNOWN_TEXT_SIZE);
+    if (rpc->link == NULL || unjudged->servant.node == rpc->runtime->uid) {
+        return;
+    }
+    memset(data, 0, TRP_TELL_REFUSAL_SIZE);
+    data[0] = TRP_TELL_REFUSES;
+    trp_store_le16(data + 4, (uint16_t)size);
+    trp_store_le64(data + 8, unjudged->contract);
+    trp_store_le64(data + 16, unjudged->entry->contract);
+    memcpy(data + TRP_TELL_REFUSAL_SIZE, text, size);
+    /* It is for people, and in this node's log in any case. */
+    (void)!trp_link_control_send(rpc->link, unjudged->servant.node, TRP_SERVICE_RPC, data,
+                                 TRP_TELL_REFUSAL_SIZE + size);
+}
+
+static void judge_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const char *reason)
+{
+    char text[TRP_KNOWN_TEXT_SIZE];
+    trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
+                    unjudged->entry->name, (unsigned long long)unjudged->entry->contract,
+                    (unsigned long long)unjudged->contract, reason);
+    TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused", "peer=%016llx text=%s",
+            (unsigned long long)unjudged->servant.node, text);
+    trp_known_judge(&rpc->known, unjudged, TRP_JUDGEMENT_REFUSED, text);
+    judge_tell(rpc, unjudged, text);
+}
+
+/* Either of the two may be the older one, and nobody can tell: what one side lacks is new on the other, unless its number is
+ * reserved. But who calls is known: what only the caller calls idempotent isn't repeated. */
+static void judge_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, trp_view_t theirs)
+{
+    const trp_entry_t *entry = unjudged->entry;
+    const trp_view_t ours = trp_view_make(entry->description, entry->description_size);
+    char reason[TRP_KNOWN_TEXT_SIZE] = "";
+    char other_reason[TRP_KNOWN_TEXT_SIZE] = "";
+    /* What is judged is kept by the hash: so a description must be the one that it names. */
+    if (troupe_description_hash(theirs.data, theirs.size) != unjudged->contract) {
+        judge_refuse(rpc, unjudged, "its description is of another version");
+        return;
+    }
+    if (trp_contract_goes_with(ours, theirs, reason, sizeof(reason)) ||
+        trp_contract_goes_with(theirs, ours, other_reason, sizeof(other_reason))) {
+        trp_unjudged_t judged = *unjudged;
+        judged.is_once = !trp_contract_may_repeat(ours, theirs);
+        trp_known_judge(&rpc->known, &judged, TRP_JUDGEMENT_GOOD, NULL);
+    } else {
+        judge_refuse(rpc, unjudged, reason);
+    }
+}
+
+static void judge_answered(troupe_slot_t *slot)
+{
+    judge_job_t *job = slot->then_context;
+    trp_view_t theirs = describe_read(slot);
+    if (theirs.size > 0) {
+        judge_compare(job->rpc, &job->unjudged, theirs);
+    } else {
+        trp_known_judge(&job->rpc->known, &job->unjudged, TRP_JUDGEMENT_OPEN, NULL);
+    }
+    trp_free(job);
+    trp_desk_put(slot);
+}
+
+static troupe_err_t judge_begin(trp_rpc_t *rpc, const trp_unjudged_t *unjudged)
+{
+    judge_job_t *job = trp_alloc(sizeof(*job));
+    troupe_slot_t *slot = NULL;
+    if (job == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *job = (judge_job_t){rpc, *unjudged};
+    uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
+    troupe_err_t err = trp_describe_begin(rpc, unjudged->servant, deadline, &slot);
+    if (err != TROUPE_OK) {
+        trp_free(job);
+        return err;
+    }
+    slot->then_context = job;
+    trp_slot_give(slot, judge_answered);
+    return TROUPE_OK;
+}
+
+void trp_rpc_judge(trp_rpc_t *rpc)
+{
+    trp_unjudged_t unjudged;
+    while (trp_known_take_unjudged(&rpc->known, &unjudged)) {
+        if (judge_begin(rpc, &unjudged) != TROUPE_OK) {
+            /* The next one who looks tries again. */
+            trp_known_judge(&rpc->known, &unjudged, TRP_JUDGEMENT_OPEN, NULL);
+            return;
+        }
+    }
+}
+
+void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_choice_t *choice)
+{
+    /* One that isn't told of judges itself: it refuses all versions but its own. */
+    if (!trp_known_look_up(&rpc->known, service->name, choice)) {
+        choice->contract = service->hash;
+        choice->instances = TROUPE_INSTANCE_SINGLE;
+        trp_rpc_look_at_own(rpc, choice);
+    }
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out,
+                                     size_t capacity, size_t *ret_size)
+{
+    uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
+    return trp_describe(node, servant, deadline, out, capacity, ret_size);
+}
+
+troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
+                          void *out, size_t capacity, size_t *ret_size)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (rpc == NULL || ret_size == NULL || (out == NULL && capacity > 0)) {
+        return rpc == NULL && node != NULL ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+    }
+    if (trp_outside_is_inside(rpc->runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = trp_describe_begin(rpc, servant, deadline_ns, &slot);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
+        (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
+    }
+    trp_view_t description = describe_read(slot);
+    err = slot->error != TROUPE_OK      ? slot->error
+          : description.size == 0       ? TROUPE_EPROTOCOL
+          : description.size > capacity ? TROUPE_ETOOBIG
+                                        : TROUPE_OK;
+    if (description.size > 0) {
+        *ret_size = description.size;
+    }
+    if (err == TROUPE_OK) {
+        memcpy(out, description.data, description.size);
+    }
+    trp_desk_put(slot);
+    return err;
+}

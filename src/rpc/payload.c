@@ -1,0 +1,114 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/payload.h"
+
+#include <string.h>
+
+#include <troupe/type.h>
+
+#include "base/assert.h"
+#include "base/bytes.h"
+#include "base/text.h"
+#include "contract/image.h"
+#include "rpc/frame.h"
+
+/* In front of a struct: its address when its pointers were right. */
+#define OBJECT_HEAD_SIZE sizeof(uint64_t)
+
+_Static_assert(OBJECT_HEAD_SIZE % TRP_IMAGE_ALIGN == 0, "a struct behind its head is aligned");
+
+static size_t object_gap(size_t at)
+{
+    return (0 - at) % TRP_IMAGE_ALIGN;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* False: it is no message that may be sent, or too large for an object. Packing says which. */
+static bool payload_write_object(trp_payload_t *payload, trp_payload_room_t *room)
+{
+    size_t head_at = room->size + object_gap(room->size);
+    size_t at = head_at + OBJECT_HEAD_SIZE;
+    bool has_room = at <= room->capacity;
+    size_t size = 0;
+    uint8_t *out = has_room ? room->frame + at : NULL;
+    TRP_ASSERT((uintptr_t)room->frame % TRP_IMAGE_ALIGN == 0);
+    if (!trp_layout_image_checked(payload->layout, payload->message, out,
+                                  has_room ? room->capacity - at : 0, &size) ||
+        size > TRP_OBJECT_SIZE_MAX) {
+        return false;
+    }
+    if (has_room) {
+        uint64_t address = (uint64_t)(uintptr_t)out;
+        memset(room->frame + room->size, 0, head_at - room->size);
+        memcpy(room->frame + head_at, &address, sizeof(address));
+    }
+    room->size = at + size;
+    return true;
+}
+
+troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room)
+{
+    payload->is_object = payload->is_object && payload_write_object(payload, room);
+    if (payload->is_object) {
+        return TROUPE_OK;
+    }
+    size_t size = 0;
+    troupe_err_t err =
+        troupe_layout_pack(payload->layout, payload->message, room->frame + room->size,
+                           room->capacity - room->size, &size, payload->problem);
+    if (err == TROUPE_OK && size > TROUPE_BULK_SIZE_MAX - room->size) {
+        if (payload->problem != NULL) {
+            trp_text_format(payload->problem->text, sizeof(payload->problem->text),
+                            "%zu bytes packed, at most %zu", size,
+                            TROUPE_BULK_SIZE_MAX - room->size);
+        }
+        return TROUPE_ETOOBIG;
+    }
+    room->size += err == TROUPE_OK ? size : 0;
+    return err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+trp_view_t trp_object_find(trp_view_t body)
+{
+    size_t gap = object_gap((uintptr_t)body.data);
+    TRP_ASSERT(body.size > gap + OBJECT_HEAD_SIZE);
+    return trp_view_make(body.data + gap, body.size - gap);
+}
+
+void *trp_object_open(const troupe_layout_t *layout, const void *object)
+{
+    char *head = (char *)(uintptr_t)object;
+    char *message = head + OBJECT_HEAD_SIZE;
+    uint64_t address = (uint64_t)(uintptr_t)message;
+    uint64_t from = 0;
+    memcpy(&from, head, sizeof(from));
+    if (from != address) {
+        trp_layout_image_moved(layout, message, from);
+        memcpy(head, &address, sizeof(address));
+    }
+    return message;
+}
+
+troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
+                              trp_bytes_t *ret_request)
+{
+    size_t at = TRP_REQUEST_SIZE + trp_load_le32(request.data + TRP_REQUEST_HEADERS_OFFSET);
+    trp_view_t object = trp_object_find(trp_view_make(request.data + at, request.size - at));
+    const void *message = trp_object_open(layout, object.data);
+    size_t size = 0;
+    troupe_err_t err = troupe_layout_pack(layout, message, NULL, 0, &size, NULL);
+    TRP_ASSERT(err == TROUPE_OK); /* It has been looked at. */
+    if (trp_bytes_reserve(ret_request, at + size) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memcpy(ret_request->data, request.data, at);
+    ret_request->data[TRP_REQUEST_FLAGS_OFFSET] &=
+        (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
+    err = troupe_layout_pack(layout, message, ret_request->data + at, size, &size, NULL);
+    ret_request->size = (uint32_t)(at + size);
+    return err;
+}

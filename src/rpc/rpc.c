@@ -1,0 +1,314 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The room as a whole: its hooks in runtime and link, its sites, deadlines that nobody watches. */
+
+#include "rpc/rpc.h"
+
+#include <sched.h>
+#include <string.h>
+
+#include <troupe/services.h>
+
+#include "actor/outside.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "rpc/ask.h"
+#include "rpc/frame.h"
+#include "rpc/pieces.h"
+#include "rpc/quiet.h"
+#include "rpc/servant.h"
+#include "rpc/tell.h"
+
+#define REQUEST_TYPE "troupe.call"
+#define ANSWER_TYPE "troupe.answer"
+#define LEAVE_TYPE "troupe.leave"
+#define LOCAL_REQUEST_TYPE "troupe.call.local"
+#define LOCAL_ANSWER_TYPE "troupe.answer.local"
+
+/* ---- sites ----------------------------------------------------------------------------------- */
+
+static troupe_err_t site_attach(void *context, trp_dispatcher_t *d)
+{
+    trp_rpc_site_t *site = trp_calloc(1, sizeof(*site));
+    if (site == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    site->rpc = context;
+    site->d = d;
+    /* A client may still ask for a stream that another dispatcher, or the node before this one, has named. */
+    site->pass_number = trp_hash_u64(d->uid ^ d->index);
+    trp_dues_init(site);
+    trp_pieces_init(site);
+    d->ext[TRP_EXT_RPC] = site;
+    return TROUPE_OK;
+}
+
+static void site_detach(void *context, trp_dispatcher_t *d)
+{
+    trp_rpc_t *rpc = context;
+    trp_rpc_site_t *site = trp_rpc_site_of(d);
+    if (d->index == trp_runtime_system_index(rpc->runtime)) {
+        trp_alarm_cancel(d, &rpc->tell.again);
+        trp_alarm_cancel(d, &rpc->quiet.look);
+        trp_alarm_cancel(d, &rpc->sweep);
+    }
+    d->ext[TRP_EXT_RPC] = NULL;
+    trp_dues_fini(site);
+    trp_pieces_fini(site);
+    trp_asked_free_all(site);
+    trp_passes_fini(site);
+    trp_free(site->out.data);
+    trp_free(site->request);
+    trp_free(site);
+}
+
+/* ---- deadlines that nobody watches ----------------------------------------------------------- */
+
+static void sweep_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_rpc_t *rpc = NULL;
+    TRP_ASSERT(size == sizeof(rpc));
+    memcpy(&rpc, payload, sizeof(rpc));
+    uint64_t at = atomic_load(&rpc->sweep_ns);
+    if (at != TRP_CLOCK_NEVER) {
+        trp_alarm_set(d, &rpc->sweep, at);
+    }
+}
+
+void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns)
+{
+    uint64_t at = atomic_load_explicit(&rpc->sweep_ns, memory_order_relaxed);
+    while (deadline_ns < at) {
+        if (!atomic_compare_exchange_weak(&rpc->sweep_ns, &at, deadline_ns)) {
+            continue;
+        }
+        if (trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), sweep_task, &rpc,
+                             sizeof(rpc)) != TROUPE_OK) {
+            atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER); /* The next call tries again. */
+        }
+        return;
+    }
+}
+
+/* Calls that come meanwhile find no time set, and ask for one of their own. */
+static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_rpc_t *rpc = TRP_CONTAINER_OF(alarm, trp_rpc_t, sweep);
+    atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER);
+    uint64_t next = trp_desk_sweep(rpc->desk, trp_clock_now());
+    uint64_t at = TRP_CLOCK_NEVER;
+    if (next != TRP_CLOCK_NEVER &&
+        (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {
+        trp_alarm_set(d, &rpc->sweep, next);
+    }
+}
+
+/* ---- sending from plain threads -------------------------------------------------------------- */
+
+troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
+                          uint64_t room_deadline_ns)
+{
+    const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
+    if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
+        /* A sender that nobody can answer, but somebody: the link's short way is for messages with one. */
+        const troupe_ref_t nobody = {rpc->runtime->uid, trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
+        const trp_outgoing_t message = {
+            .to = servant,
+            .sender = id != 0 ? caller : nobody,
+            .data = frame.data,
+            .size = frame.size,
+            .type = rpc->request_type.id, /* Objects stay here. */
+        };
+        return trp_doors_send(rpc->doors, &message, room_deadline_ns);
+    }
+    const trp_outside_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
+                                         frame.data, frame.size, room_deadline_ns};
+    return trp_outside_send(rpc->runtime, &letter);
+}
+
+/* ---- callers --------------------------------------------------------------------------------- */
+
+static bool rpc_answer(void *context, const trp_caller_answer_t *answer)
+{
+    const trp_rpc_t *rpc = context;
+    return trp_desk_answer(rpc->desk, answer);
+}
+
+static bool slot_is_at_node(const troupe_slot_t *slot, const void *context)
+{
+    return slot->attempt.servant.node == *(const uint64_t *)context;
+}
+
+static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
+{
+    trp_rpc_t *rpc = context;
+    trp_withdrawn_add_node(&rpc->withdrawn, uid);
+    trp_dues_node_down(rpc, uid);
+    trp_tell_node_down(rpc, uid); /* First: what is tried again goes elsewhere. */
+    trp_desk_end_all(rpc->desk, slot_is_at_node, &uid, reason);
+}
+
+/* A cancel comes in from another node. */
+static void rpc_on_cancel(void *context, troupe_ref_t caller, uint64_t end_ns)
+{
+    trp_rpc_t *rpc = context;
+    trp_withdrawn_add(&rpc->withdrawn, caller, end_ns);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t rpc_register_type(trp_rpc_t *rpc, const char *name, troupe_type_t *ret_type)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = name;
+    options.size_max = TROUPE_BULK_SIZE_MAX;
+    return trp_types_register(&rpc->runtime->types, &options, ret_type);
+}
+
+static troupe_err_t rpc_register_types(trp_rpc_t *rpc)
+{
+    troupe_err_t err = rpc_register_type(rpc, REQUEST_TYPE, &rpc->request_type);
+    if (err == TROUPE_OK) {
+        err = rpc_register_type(rpc, ANSWER_TYPE, &rpc->answer_type);
+    }
+    if (err == TROUPE_OK) {
+        err = rpc_register_type(rpc, LEAVE_TYPE, &rpc->leave_type);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_types_register_local(&rpc->runtime->types, LOCAL_REQUEST_TYPE,
+                                       TROUPE_BULK_SIZE_MAX, &rpc->local_request_type);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_types_register_local(&rpc->runtime->types, LOCAL_ANSWER_TYPE,
+                                       TROUPE_BULK_SIZE_MAX, &rpc->local_answer_type);
+    }
+    return err;
+}
+
+static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
+{
+    uint32_t system = trp_runtime_system_index(rpc->runtime);
+    if (rpc->link == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err =
+        trp_link_service_register(rpc->link, TRP_SERVICE_RPC, system, trp_tell_on_service, rpc);
+    if (err == TROUPE_OK) {
+        err = trp_link_listen(rpc->link, system, trp_tell_on_event, rpc);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_doors_create(rpc->link, &rpc->doors);
+    }
+    const trp_timed_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel, rpc};
+    trp_link_set_timed(rpc->link, &timed);
+    return err;
+}
+
+static troupe_err_t rpc_hook(trp_rpc_t *rpc)
+{
+    const trp_runtime_hook_t hook = {rpc, site_attach, site_detach};
+    const trp_desk_hooks_t desk_hooks = {.context = rpc, .again = trp_slot_again};
+    troupe_err_t err = trp_desk_create(&desk_hooks, &rpc->desk);
+    if (err == TROUPE_OK) {
+        err = rpc_register_types(rpc);
+    }
+    if (err == TROUPE_OK) {
+        err = rpc_hook_link(rpc);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_runtime_add_hook(rpc->runtime, &hook);
+    }
+    if (err == TROUPE_OK) {
+        rpc->runtime->callers = (trp_caller_port_t){rpc, rpc_answer, rpc_node_down};
+    }
+    return err;
+}
+
+troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rpc)
+{
+    trp_rpc_t *rpc = trp_calloc(1, sizeof(*rpc));
+    if (rpc == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    rpc->runtime = options->runtime;
+    rpc->link = options->link;
+    rpc->log = options->log;
+    rpc->clients = options->clients;
+    rpc->client_len = options->client_len;
+    rpc->dispatch_timeout_ms = options->dispatch_timeout_ms;
+    rpc->sweep.fn = sweep_on_alarm;
+    trp_tell_init(&rpc->tell);
+    trp_quiet_init(&rpc->quiet);
+    atomic_init(&rpc->sweep_ns, TRP_CLOCK_NEVER);
+    trp_known_init(&rpc->known);
+    trp_withdrawn_init(&rpc->withdrawn);
+    trp_usages_init(&rpc->usages);
+    (void)pthread_mutex_init(&rpc->mutex, NULL);
+    troupe_err_t err = rpc_hook(rpc);
+    if (err != TROUPE_OK) {
+        trp_rpc_destroy(&rpc);
+        return err;
+    }
+    *ret_rpc = rpc;
+    return TROUPE_OK;
+}
+
+void trp_rpc_stop(trp_rpc_t *rpc)
+{
+    if (rpc != NULL) {
+        atomic_store(&rpc->is_stopped, true);
+        trp_desk_close(rpc->desk);
+    }
+}
+
+void trp_rpc_destroy(trp_rpc_t **rpc_p)
+{
+    trp_rpc_t *rpc = *rpc_p;
+    *rpc_p = NULL;
+    if (rpc == NULL) {
+        return;
+    }
+    /* Their actors have ended, and cancelled them: another thread is about to let go. Acquire: pairs with that. */
+    while (atomic_load_explicit(&rpc->far_asks, memory_order_acquire) > 0) {
+        (void)sched_yield();
+    }
+    if (rpc->runtime->callers.context == rpc) {
+        rpc->runtime->callers.context = NULL;
+    }
+    while (rpc->served != NULL) {
+        trp_served_t *served = rpc->served;
+        rpc->served = served->next;
+        trp_figures_free(served->counts);
+        trp_free(served->args);
+        trp_free(served);
+    }
+    trp_doors_destroy(&rpc->doors);
+    trp_desk_destroy(&rpc->desk);
+    trp_known_fini(&rpc->known);
+    trp_withdrawn_fini(&rpc->withdrawn);
+    trp_usages_fini(&rpc->usages);
+    trp_tell_fini(&rpc->tell);
+    (void)pthread_mutex_destroy(&rpc->mutex);
+    trp_free(rpc);
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (rpc != NULL && fn != NULL) {
+        trp_known_visit(&rpc->known, fn, user);
+    }
+}
+
+void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn, void *user)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (rpc != NULL && fn != NULL) {
+        trp_usages_visit(&rpc->usages, fn, user);
+    }
+}

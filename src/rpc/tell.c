@@ -1,0 +1,399 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/tell.h"
+
+#include <string.h>
+#include <time.h>
+
+#include <troupe/service.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/limits.h"
+#include "rpc/judge.h"
+#include "rpc/quiet.h"
+#include "rpc/room.h"
+
+#define TELL_HEAD_SIZE 8u
+#define TELL_ITEM_SIZE 20u /* Without the name. */
+#define TELL_AGAIN_NS (100 * TRP_NS_PER_MS)
+
+static void tell_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_tell_init(trp_tell_t *tell)
+{
+    pthread_condattr_t attributes;
+    memset(tell, 0, sizeof(*tell));
+    tell->again.fn = tell_on_alarm;
+    (void)pthread_mutex_init(&tell->mutex, NULL);
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(&tell->changed, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
+void trp_tell_fini(trp_tell_t *tell)
+{
+    trp_free(tell->own);
+    trp_free(tell->peers);
+    (void)pthread_cond_destroy(&tell->changed);
+    (void)pthread_mutex_destroy(&tell->mutex);
+}
+
+/* Room for one more element. */
+static troupe_err_t tell_reserve(void **items, size_t len, size_t *capacity, size_t size,
+                                 size_t max)
+{
+    if (len < *capacity) {
+        return TROUPE_OK;
+    }
+    if (len == max) {
+        return TROUPE_EFULL;
+    }
+    size_t wanted = len * 2 + 8;
+    void *grown = trp_realloc(*items, wanted * size);
+    if (grown == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *items = grown;
+    *capacity = wanted;
+    return TROUPE_OK;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* Locked. How many servants others hear of. */
+static size_t tell_len(const trp_tell_t *tell)
+{
+    return tell->is_draining ? 0 : tell->own_len;
+}
+
+/* Locked. */
+static size_t tell_size(const trp_tell_t *tell)
+{
+    size_t size = TELL_HEAD_SIZE;
+    for (size_t i = 0; i < tell_len(tell); i++) {
+        size += TELL_ITEM_SIZE + strlen(tell->own[i].name);
+    }
+    return size;
+}
+
+static uint8_t *tell_put_item(uint8_t *out, const trp_servant_info_t *info)
+{
+    size_t size = strlen(info->name);
+    trp_store_le64(out, info->contract);
+    trp_store_le64(out + 8, info->servant.id);
+    out[16] = info->instances;
+    out[17] = 0;
+    trp_store_le16(out + 18, (uint16_t)size);
+    memcpy(out + TELL_ITEM_SIZE, info->name, size);
+    return out + TELL_ITEM_SIZE + size;
+}
+
+/* All that this node serves. NULL without memory. */
+static uint8_t *tell_write(trp_rpc_t *rpc, size_t *ret_size)
+{
+    trp_tell_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t size = tell_size(tell);
+    uint8_t *data = trp_alloc(size);
+    if (data != NULL) {
+        memset(data, 0, TELL_HEAD_SIZE);
+        data[0] = TRP_TELL_SERVES;
+        data[1] = TRP_TELL_KNOWS_QUIET | (tell->is_draining ? TRP_TELL_STOPS : 0);
+        trp_store_le32(data + 4, (uint32_t)tell_len(tell));
+        uint8_t *at = data + TELL_HEAD_SIZE;
+        for (size_t i = 0; i < tell_len(tell); i++) {
+            at = tell_put_item(at, &tell->own[i]);
+        }
+        TRP_ASSERT(at == data + size);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    *ret_size = size;
+    return data;
+}
+
+/* ---- telling: on the system dispatcher ------------------------------------------------------- */
+
+/* Whether there is no need to tell it again. */
+static bool tell_peer(trp_rpc_t *rpc, uint64_t uid, const uint8_t *data, size_t size)
+{
+    troupe_err_t err = trp_link_control_send(rpc->link, uid, TRP_SERVICE_RPC, data, size);
+    /* Without a session it is told when the next one begins. */
+    return err != TROUPE_EFULL && err != TROUPE_ENOMEM;
+}
+
+static uint64_t tell_peer_at(trp_tell_t *tell, size_t index)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    uint64_t uid = index < tell->peers_len ? tell->peers[index].uid : 0;
+    (void)pthread_mutex_unlock(&tell->mutex);
+    return uid;
+}
+
+static void tell_all(trp_dispatcher_t *d, trp_rpc_t *rpc)
+{
+    size_t size = 0;
+    uint8_t *data = tell_write(rpc, &size);
+    bool is_told = data != NULL;
+    uint64_t uid = 0;
+    for (size_t i = 0; data != NULL && (uid = tell_peer_at(&rpc->tell, i)) != 0; i++) {
+        is_told = tell_peer(rpc, uid, data, size) && is_told;
+    }
+    trp_free(data);
+    if (!is_told) {
+        trp_alarm_set(d, &rpc->tell.again, d->now + TELL_AGAIN_NS);
+    }
+}
+
+static void tell_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    tell_all(d, TRP_CONTAINER_OF(alarm, trp_rpc_t, tell.again));
+}
+
+static void tell_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_rpc_t *rpc = NULL;
+    TRP_ASSERT(size == sizeof(rpc));
+    memcpy(&rpc, payload, sizeof(rpc));
+    tell_all(d, rpc);
+}
+
+troupe_err_t trp_tell_everybody(trp_rpc_t *rpc)
+{
+    return trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), tell_task, &rpc,
+                            sizeof(rpc));
+}
+
+/* ---- own servants: any thread ---------------------------------------------------------------- */
+
+/* Locked. */
+static trp_servant_info_t *tell_find(const trp_tell_t *tell, troupe_ref_t servant)
+{
+    for (size_t i = 0; i < tell->own_len; i++) {
+        if (troupe_ref_equal(tell->own[i].servant, servant)) {
+            return &tell->own[i];
+        }
+    }
+    return NULL;
+}
+
+/* Locked: makes this node's own picture and the others' follow. */
+static troupe_err_t tell_changed(trp_rpc_t *rpc)
+{
+    const trp_tell_t *tell = &rpc->tell;
+    troupe_err_t err = trp_known_set_node(&rpc->known, rpc->runtime->uid, tell->own, tell->own_len);
+    if (err == TROUPE_OK && rpc->link != NULL) {
+        err = trp_tell_everybody(rpc);
+    }
+    return err;
+}
+
+troupe_err_t trp_tell_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
+{
+    trp_tell_t *tell = &rpc->tell;
+    troupe_err_t err = TROUPE_OK;
+    (void)pthread_mutex_lock(&tell->mutex);
+    if (tell_find(tell, info->servant) == NULL) {
+        void *own = tell->own;
+        err = tell_reserve(&own, tell->own_len, &tell->own_capacity, sizeof(*tell->own),
+                           TRP_TELL_OWN_MAX);
+        tell->own = own;
+        if (err == TROUPE_OK) {
+            tell->own[tell->own_len++] = *info;
+            err = tell_changed(rpc);
+            tell->own_len -= err != TROUPE_OK;
+        }
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    return err;
+}
+
+void trp_tell_remove(trp_rpc_t *rpc, troupe_ref_t servant)
+{
+    trp_tell_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    trp_servant_info_t *info = tell_find(tell, servant);
+    if (info != NULL) {
+        *info = tell->own[--tell->own_len];
+        /* Others who aren't told call it in vain, and then another one. */
+        (void)!tell_changed(rpc);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+/* ---- peers ----------------------------------------------------------------------------------- */
+
+/* Locked. Its index; `peers_len`: it isn't there. */
+static size_t tell_find_peer(const trp_tell_t *tell, uint64_t uid)
+{
+    size_t i = 0;
+    while (i < tell->peers_len && tell->peers[i].uid != uid) {
+        i++;
+    }
+    return i;
+}
+
+static void tell_add_peer(trp_tell_t *tell, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    void *peers = tell->peers;
+    if (tell_find_peer(tell, uid) == tell->peers_len &&
+        tell_reserve(&peers, tell->peers_len, &tell->peers_capacity, sizeof(*tell->peers),
+                     TRP_TELL_PEERS_MAX) == TROUPE_OK) {
+        tell->peers = peers;
+        tell->peers[tell->peers_len++] = (trp_tell_peer_t){.uid = uid};
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+/* Whether it says when it has nothing under way here. */
+static void tell_set_knows_quiet(trp_tell_t *tell, uint64_t uid, bool knows)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = tell_find_peer(tell, uid);
+    if (at < tell->peers_len) {
+        tell->peers[at].knows_quiet = knows;
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+void trp_tell_quiet(trp_tell_t *tell, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = tell_find_peer(tell, uid);
+    if (at < tell->peers_len) {
+        tell->peers[at].is_awaited = false;
+        (void)pthread_cond_broadcast(&tell->changed);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+void trp_tell_node_down(trp_rpc_t *rpc, uint64_t node)
+{
+    trp_tell_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = tell_find_peer(tell, node);
+    if (at < tell->peers_len) {
+        tell->peers[at] = tell->peers[--tell->peers_len];
+        (void)pthread_cond_broadcast(&tell->changed);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)!trp_known_set_node(&rpc->known, node, NULL, 0); /* Less never fails. */
+}
+
+void trp_tell_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
+{
+    trp_rpc_t *rpc = context;
+    if (event->kind == TRP_LINK_EVENT_UP) {
+        size_t size = 0;
+        tell_add_peer(&rpc->tell, event->uid);
+        uint8_t *data = tell_write(rpc, &size);
+        if (data == NULL || !tell_peer(rpc, event->uid, data, size)) {
+            trp_alarm_set(d, &rpc->tell.again, d->now + TELL_AGAIN_NS);
+        }
+        trp_free(data);
+        trp_known_set_reachable(&rpc->known, event->uid, true);
+        trp_rpc_judge(rpc);
+    } else if (event->kind == TRP_LINK_EVENT_LOST) {
+        tell_set_knows_quiet(&rpc->tell, event->uid, false); /* It may never come back. */
+        trp_tell_quiet(&rpc->tell, event->uid);
+        trp_known_set_reachable(&rpc->known, event->uid, false);
+    } else if (event->kind == TRP_LINK_EVENT_BYE || event->kind == TRP_LINK_EVENT_REPLACED ||
+               event->kind == TRP_LINK_EVENT_GONE) {
+        trp_tell_node_down(rpc, event->uid);
+    }
+}
+
+/* ---- what others tell ------------------------------------------------------------------------ */
+
+static troupe_err_t told_read_item(trp_view_t *data, uint64_t uid, trp_servant_info_t *ret_info)
+{
+    const uint8_t *item = NULL;
+    const uint8_t *name = NULL;
+    troupe_err_t err = trp_view_take(data, TELL_ITEM_SIZE, &item);
+    size_t size = err == TROUPE_OK ? trp_load_le16(item + 18) : 0;
+    if (err != TROUPE_OK || size == 0 || size > TRP_KNOWN_NAME_SIZE_MAX ||
+        trp_view_take(data, size, &name) != TROUPE_OK || memchr(name, '\0', size) != NULL ||
+        item[16] > TROUPE_INSTANCE_KEY) {
+        return TROUPE_EPROTOCOL;
+    }
+    memset(ret_info, 0, sizeof(*ret_info));
+    ret_info->contract = trp_load_le64(item);
+    ret_info->servant = (troupe_ref_t){uid, trp_load_le64(item + 8)};
+    ret_info->instances = item[16];
+    ret_info->is_reachable = true;
+    memcpy(ret_info->name, name, size);
+    return TROUPE_OK;
+}
+
+static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
+{
+    const uint8_t *head = NULL;
+    if (trp_view_take(&data, TELL_HEAD_SIZE, &head) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    uint32_t len = trp_load_le32(head + 4);
+    if (len > TRP_TELL_OWN_MAX || len > data.size / TELL_ITEM_SIZE) {
+        return TROUPE_EPROTOCOL;
+    }
+    trp_servant_info_t *infos = trp_calloc(len + 1u, sizeof(*infos));
+    if (infos == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
+        err = told_read_item(&data, uid, &infos[i]);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_known_set_node(&rpc->known, uid, infos, len);
+    }
+    trp_free(infos);
+    if (err == TROUPE_OK && (head[1] & TRP_TELL_KNOWS_QUIET) != 0) {
+        tell_set_knows_quiet(&rpc->tell, uid, true);
+    }
+    if (err == TROUPE_OK && (head[1] & TRP_TELL_STOPS) != 0) {
+        trp_quiet_begin(rpc, d, uid);
+    }
+    return err;
+}
+
+/* Another node can't call a service of this one: its people are to know why. */
+static troupe_err_t told_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_view_t data)
+{
+    const uint8_t *head = NULL;
+    char text[2 * TRP_KNOWN_TEXT_SIZE];
+    if (trp_view_take(&data, TRP_TELL_REFUSAL_SIZE, &head) != TROUPE_OK ||
+        trp_load_le16(head + 4) != data.size) {
+        return TROUPE_EPROTOCOL;
+    }
+    TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused_by_peer",
+            "peer=%016llx version_here=%016llx version_there=%016llx reason=%s",
+            (unsigned long long)uid, (unsigned long long)trp_load_le64(head + 8),
+            (unsigned long long)trp_load_le64(head + 16),
+            trp_text_escape(text, sizeof(text), data.data, data.size));
+    return TROUPE_OK;
+}
+
+void trp_tell_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
+{
+    trp_rpc_t *rpc = context;
+    troupe_err_t err = TROUPE_EPROTOCOL;
+    if (data.size > 0 && data.data[0] == TRP_TELL_SERVES) {
+        err = told_serves(rpc, d, uid, data);
+        trp_rpc_judge(rpc);
+    } else if (data.size > 0 && data.data[0] == TRP_TELL_REFUSES) {
+        err = told_refuses(rpc, uid, data);
+    } else if (data.size > 0 && data.data[0] == TRP_TELL_QUIET) {
+        trp_tell_quiet(&rpc->tell, uid);
+        err = TROUPE_OK;
+    }
+    TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
+            "services.not_taken", "peer=%016llx error=%s", (unsigned long long)uid,
+            troupe_err_name(err));
+}

@@ -1,0 +1,125 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# The benchmark program: wrong arguments are refused, and what it measures comes out in every form. How fast
+# anything was is no matter here.
+
+. "$(dirname "$0")/bench.sh"
+
+# ---- arguments
+run 2 "$BENCH"
+has ERR "which benchmark?"
+run 2 "$BENCH" gatway
+has ERR "no benchmark 'gatway'"
+run 2 "$BENCH" gateway --case roundtrip,nonsense
+has ERR "no case 'nonsense' in gateway"
+run 2 "$BENCH" gateway --clients 0
+has ERR "--clients wants N,..., not '0'"
+run 2 "$BENCH" actor --published
+has ERR "unknown argument '--published'"
+run 2 "$BENCH" actor --plot chart.txt
+has ERR "ends in .svg or .png"
+if command -v gnuplot >/dev/null; then
+    run 2 "$BENCH" actor --plot "$WORK/none/chart.svg"
+    has ERR "chart.svg can't be written: No such file or directory"
+fi
+run 1 sh -c '"$0" actor --case pingpong-one --runs 1 --messages 1 --json >/dev/full' "$BENCH"
+has ERR "standard output can't be written"
+run 0 "$BENCH" --help
+has OUT "gateway"
+
+# ---- one name, and what it means to each command
+run 0 "$BENCH" gateway --help
+has OUT "runs as long as the published ones"
+run 0 "$BENCH" pubsub --help
+has OUT "messages a client, as published"
+
+# ---- topics: on one node, and between processes
+run 0 "$BENCH" pubsub --case clients,names,fanout --shape node,cluster,broadcast --load oneway --by handle \
+    --placement default --nodes 2 --clients 2 --runs 1 --messages 1 --json
+for shape in node cluster broadcast; do
+    has OUT "\"case\":\"oneway\",\"params\":{\"shape\":\"$shape\""
+done
+has_cases pubsub latency-p99 memory name-minus-handle path-minus-handle fanout
+nothing_lost
+
+# ---- actors: all but the trees, which are large whatever the options say; some cases need two dispatchers
+cases="pingpong pingpong-one pingpong-across pingpong-across-one pairs pairs-one pairs-quantum oneway
+    oneway-across fanin ask ask-across ring ring-across spawn spawn-default memory"
+# shellcheck disable=SC2086
+run 0 "$BENCH" actor --case "$(echo $cases | tr ' ' ,)" --dispatchers 2 --runs 1 --messages 1 --json
+# shellcheck disable=SC2086
+has_cases actor $cases
+nothing_lost
+
+# ---- links, plain and encrypted
+run 0 "$BENCH" link --case oneway,roundtrip --size 32 --runs 1 --messages 1 --json
+for curve in off on; do
+    for name in oneway roundtrip-p50; do
+        has OUT "\"case\":\"$name\",\"params\":{\"size\":32,\"curve\":\"$curve\"}"
+    done
+done
+nothing_lost
+
+# ---- front doors: every case beside its twin, with a chart if there is what draws it
+chart=$WORK/chart.svg
+plot=""
+if command -v gnuplot >/dev/null; then
+    plot="--plot $chart"
+fi
+run 0 "$BENCH" gateway --case roundtrip,roundtrip-tls,datagrams,json --clients 1,20 --runs 1 \
+    --messages 5000 --published --json $plot
+for transport in tcp tls; do
+    for mode in framed chunk; do
+        for clients in 1 20; do
+            has OUT "{\"transport\":\"$transport\",\"mode\":\"$mode\",\"clients\":$clients}"
+        done
+    done
+done
+has OUT '"case":"datagrams","params":{"transport":"udp","mode":"chunk","clients":20}'
+for figure in json json-total json-min json-p50 json-p99 json-p99.9 json-max; do
+    for pass in cold warm; do
+        has OUT "\"case\":\"$figure\",\"params\":{\"transport\":\"tcp\",\"pass\":\"$pass\",\"clients\":20}"
+    done
+done
+has OUT '"unit":"messages","median":5000,"min":5000,"max":5000,"runs":1,"baseline":5000'
+if [ -n "$plot" ]; then
+    run 0 cat "$chart"
+    has OUT "json, warm"
+    has OUT "roundtrip, tls, framed"
+fi
+
+# ---- a chat of two nodes, and of the two processes of its twin
+run 0 "$BENCH" gateway --case chat --connections 5 --runs 1 --messages 1000 --seconds 0.1 --json
+has OUT '"case":"chat","params":{"transport":"tls","nodes":2,"clients":5,"talkers":10}'
+has OUT '"case":"chat-p99","params":{"transport":"tls","nodes":2,"clients":5,"talkers":1}'
+
+# ---- JSON as a table
+run 0 "$BENCH" gateway --case json --clients 3 --runs 1 --seconds 0.05
+has OUT "json-p99"
+has OUT "pass:warm clients:3"
+
+# ---- one connection, which leaves the second of the two clients without work
+run 0 "$BENCH" gateway --case connect --runs 1 --messages 1 --json
+has_cases gateway connect
+nothing_lost
+lacks ERR "free()"
+
+# ---- typed calls: each kind by each way, and a server that is killed; a call without just one result fails it
+run 0 "$BENCH" rpc --case oneway,oneway-parallel,twoway,twoway-parallel --payload 0,1024 --runs 1 \
+    --messages 200 --json
+for kind in oneway oneway-parallel twoway twoway-parallel; do
+    for way in process node endpoint; do
+        for payload in 0 1024; do
+            has OUT "\"case\":\"$kind\",\"params\":{\"way\":\"$way\",\"payload\":$payload"
+        done
+    done
+done
+has OUT '"beside":"socket"'
+has OUT '"beside":"zeromq"'
+run 0 "$BENCH" rpc --case chaos --way endpoint --runs 1 --messages 2000 --json
+has OUT '"case":"chaos","params":{"way":"endpoint"}'
+run 2 "$BENCH" rpc --way door
+has ERR "--way wants process|node|endpoint, not 'door'"
+
+finish

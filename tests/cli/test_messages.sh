@@ -1,0 +1,116 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# What is sent from the command line arrives, and what is answered is printed: actors on another node, topics, time-outs.
+
+. "$(dirname "$0")/common.sh"
+
+# A node with an actor that answers text with the same text, and one that only listens.
+start_node one --node.bind=127.0.0.1:0 --cluster.name=talk
+ONE=$PID
+S=(--socket "$WORK/one.sock")
+SEED=$("$TROUPE" info "${S[@]}" | sed -n 's/^address *//p')
+mkfifo "$WORK/orders"
+"${TROUPE_PUPPET:?the path of the program}" --node.bind=127.0.0.1:0 --cluster.name=talk "--cluster.seeds=$SEED" \
+    "--admin.socket=$WORK/puppet.sock" <"$WORK/orders" >"$WORK/said" 2>"$WORK/puppet.log" &
+PUPPET=$!
+NODES+=("$PUPPET")
+exec 4>"$WORK/orders"
+echo '1 spawn echo' >&4
+echo '2 spawn deaf silent' >&4
+wait_line "$WORK/said" '"id":2'
+P=(--socket "$WORK/puppet.sock")
+run 0 "$TROUPE" ping --up --timeout 20000 "${P[@]}"
+HOME_ADDRESS=$("$TROUPE" info "${P[@]}" | sed -n 's/^address *//p')
+
+# is OUT TEXT: that, and nothing else.
+is() {
+    CHECKS=$((CHECKS + 1))
+    [ "${!1}" = "$2" ] || fail "$1 is \"${!1}\", not \"$2\""
+}
+
+# hex TEXT: its bytes, as the puppet tells them.
+hex() {
+    printf '%s' "$1" | od -An -v -tx1 | tr -d ' \n'
+}
+
+# ---- ask prints the answer: on the node itself, and from another one
+run 0 "$TROUPE" ask /user/echo "how do you do" "${P[@]}"
+is OUT "how do you do"
+run 0 "$TROUPE" ask "troupe://talk@$HOME_ADDRESS/user/echo" "and you" "${S[@]}"
+is OUT "and you"
+run 0 "$TROUPE" ask /user/echo "say \"it\"" --json "${P[@]}"
+is OUT '{"ok":true,"type":"troupe.text","body":"say \"it\""}'
+printf 'a\0\377' >"$WORK/bytes"
+"$TROUPE" ask /user/echo "${P[@]}" <"$WORK/bytes" >"$WORK/answer" || fail "bytes from standard input"
+printf 'a\0\377\n' | cmp - "$WORK/answer" || fail "the answer has other bytes"
+run 4 "$TROUPE" ask /user/deaf "do you hear" --timeout 100 "${P[@]}"
+
+# ---- tell arrives
+run 0 "$TROUPE" tell /user/deaf "to one" "${P[@]}"
+wait_line "$WORK/said" "\"puppet\":\"deaf\",\"text_hex\":\"$(hex "to one")\""
+run 0 "$TROUPE" tell "troupe://$HOME_ADDRESS/user/deaf" "from afar" "${S[@]}"
+wait_line "$WORK/said" "\"puppet\":\"deaf\",\"text_hex\":\"$(hex "from afar")\""
+run 0 "$TROUPE" tell '/user/*' "to all" "${P[@]}"
+wait_line "$WORK/said" "\"puppet\":\"deaf\",\"text_hex\":\"$(hex "to all")\""
+wait_line "$WORK/said" "\"puppet\":\"echo\",\"text_hex\":\"$(hex "to all")\""
+
+# ---- pub waits as long as it is told to, whatever the time-out of an answer is
+run 1 "$TROUPE" pub nobody hello --wait 2000 --timeout 100 "${S[@]}"
+is OUT "taken by 0 subscribers on 0 nodes"
+"$TROUPE" pub later hello --wait 60000 --timeout 1000 "${S[@]}" >"$WORK/pub" 2>&1 &
+PUB=$!
+run 0 "$TROUPE" sub later --count 1 --raw --timeout 20000 "${P[@]}"
+is OUT hello
+ended 0 "$PUB"
+grep -q "taken by 1 subscribers on 1 nodes" "$WORK/pub" || fail "pub says: $(cat "$WORK/pub")"
+
+# ---- sub ends when nothing came for --timeout, with --count and without
+run 4 "$TROUPE" sub quiet --timeout 100 "${S[@]}"
+has ERR "no message came for 100 ms"
+run 4 "$TROUPE" sub quiet --count 1 --timeout 100 "${S[@]}"
+
+# ---- who is too slow is told what is missing
+"$TROUPE" sub flood "${P[@]}" >"$WORK/flood" 2>&1 &
+SUB=$!
+wait_line "$WORK/flood" subscribed
+kill -STOP "$SUB"
+echo "3 publish deaf $(hex flood) 30000" >&4
+wait_line "$WORK/said" '"event":"sent","puppet":"deaf"'
+kill -CONT "$SUB"
+until grep -q "messages are missing here" "$WORK/flood" || ! kill -0 "$SUB"; do
+    "$TROUPE" pub flood more "${P[@]}"
+done
+kill "$SUB"
+
+# ---- topics are any bytes
+for topic in 'two words' $'\377\376' $'two\nlines' '*' -x; do
+    rm -f "$WORK/sub"
+    "$TROUPE" sub --count 1 --timeout 20000 "${P[@]}" -- "$topic" >"$WORK/sub" 2>&1 &
+    SUB=$!
+    wait_line "$WORK/sub" subscribed
+    run 0 "$TROUPE" topics --json "${S[@]}"
+    [ "$OUT" != "[]" ] || fail "no topic is shown"
+    run 0 "$TROUPE" pub --confirm "${S[@]}" -- "$topic" "to $topic"
+    ended 0 "$SUB"
+done
+rm -f "$WORK/sub"
+"$TROUPE" sub 6100ff --hex --count 1 --timeout 20000 "${P[@]}" >"$WORK/sub" 2>&1 &
+SUB=$!
+wait_line "$WORK/sub" subscribed
+run 0 "$TROUPE" topics "${S[@]}"
+has OUT 'a\x00\xff'
+run 0 "$TROUPE" pub 6100ff hello --hex --confirm "${S[@]}"
+ended 0 "$SUB"
+grep -qF 'a\x00\xff: hello' "$WORK/sub" || fail "it got: $(cat "$WORK/sub")"
+run 1 "$TROUPE" pub orders hello --hex "${S[@]}"
+has ERR "isn't hexadecimal"
+run 1 "$TROUPE" pub '' hello "${S[@]}"
+has ERR "a topic has 1 to"
+
+exec 4>&-
+ended 0 "$PUPPET"
+kill -TERM "$ONE"
+ended 0 "$ONE"
+
+finish

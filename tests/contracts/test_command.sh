@@ -1,0 +1,132 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The command line of troupec: files, exit codes, imports, what depends on what.
+
+. "$(dirname "$0")/../cli/common.sh"
+
+here=$(cd "$(dirname "$0")" && pwd)
+T=${TROUPEC:?}
+cd "$WORK" || exit 1
+
+# ---- arguments
+run 2 "$T"
+run 0 "$T" --help
+has OUT "troupec check"
+run 0 "$T" --version
+run 2 "$T" chekc x
+has ERR "but check"
+run 2 "$T" c
+has ERR "usage: troupec c"
+run 2 "$T" json a b
+has ERR "too many arguments, at b"
+run 2 "$T" json --out x a
+has ERR "--out can't be given"
+run 2 "$T" c a --out
+has ERR "--out wants a value"
+
+# ---- files
+run 3 "$T" check none.troupe
+has ERR "none.troupe can't be read: No such file or directory"
+run 3 "$T" check "$WORK"
+has ERR "can't be read"
+run 3 "$T" c --out "$WORK/none" "$here/kinds.troupe"
+has ERR "can't be written: No such file or directory"
+run 3 "$T" c --depfile none/d --out "$WORK" "$here/kinds.troupe"
+has ERR "none/d can't be written"
+head -c 1048577 /dev/zero | tr '\0' ' ' >large.troupe
+run 3 "$T" check large.troupe
+has ERR "it is larger than 1 MiB"
+
+# ---- formatting
+printf 'contract  a ;message b{1 c:u8;}' >a.troupe
+run 1 "$T" fmt --check a.troupe
+has OUT a.troupe
+run 0 "$T" fmt a.troupe
+run 0 "$T" fmt --check a.troupe "$here"/*.troupe
+lacks OUT troupe
+CHECKS=$((CHECKS + 1))
+[ "$(cat a.troupe)" = 'contract a;
+message b { 1 c: u8; }' ] || fail "a.troupe was not formatted"
+CHECKS=$((CHECKS + 1))
+[ "$(printf 'contract a;enum b{1 c;}' | "$T" fmt -)" = 'contract a;
+enum b { 1 c; }' ] || fail "nothing came through"
+printf 'contract a' >b.troupe
+run 3 "$T" fmt b.troupe
+has ERR "b.troupe:1:11: error: a \`;\` is missing here"
+
+# ---- imports
+mkdir -p deep/er shared
+printf 'contract one;\nimport "er/two.troupe";\nimport "three.troupe";\nmessage m { 1 a: two.m; 2 b: three.m?; }\n' >deep/one.troupe
+printf 'contract two;\nimport "three.troupe";\nmessage m { 1 a: three.m; }\n' >deep/er/two.troupe
+printf 'contract three;\nmessage m { 1 a: u8; }\n' >shared/three.troupe
+run 3 "$T" check deep/one.troupe
+has ERR "this can't be imported: there is no such file"
+run 0 "$T" check --import shared deep/one.troupe
+run 0 "$T" c --import shared --out . --depfile one.d deep/one.troupe
+has OUT ""
+for file in deep/one.troupe deep/er/two.troupe shared/three.troupe; do
+    CHECKS=$((CHECKS + 1))
+    grep -qF "$WORK/$file" one.d || fail "one.d lacks $file"
+done
+CHECKS=$((CHECKS + 1))
+grep -q '#include "er/two.troupe.h"' one.troupe.h || fail "one.troupe.h does not include er/two.troupe.h"
+# The same bytes leave the file alone, and nothing is built again.
+touch -d '2001-01-01' one.troupe.h
+run 0 "$T" c --import shared --out . deep/one.troupe
+CHECKS=$((CHECKS + 1))
+[ one.troupe.h -ot one.troupe ] || [ "$(date -r one.troupe.h +%Y)" = 2001 ] || fail "one.troupe.h was written again"
+
+# ---- circles
+printf 'contract a;\nimport "b2.troupe";\n' >a2.troupe
+printf 'contract b;\nimport "a2.troupe";\n' >b2.troupe
+run 3 "$T" check a2.troupe
+has ERR "b2.troupe:2:8: error: this import leads in a circle"
+has ERR "hint: a2.troupe -> b2.troupe -> a2.troupe: put what both need into a third contract"
+{
+    echo 'contract m0;'
+    for i in $(seq 1 70); do
+        echo "import \"m$i.troupe\";"
+        echo "contract m$i;" >"m$i.troupe"
+    done
+} >m0.troupe
+run 3 "$T" check m0.troupe
+has ERR "more than 64 files are imported"
+printf 'contract same;\nimport "same2.troupe";\n' >same.troupe
+printf 'contract same;\n' >same2.troupe
+run 3 "$T" check same.troupe
+has ERR "another contract that goes with this one is called \`same\`, too"
+
+# ---- a service that leads to more than a description can hold
+awk 'BEGIN {
+    print "contract this_is_a_long_name_which_all_types_begin_with;\nmessage m {}"
+    for (i = 0; i < 300; i++) {
+        printf "message m%d {", i
+        for (j = 1; j <= 250; j++) printf "%d f%d: m?;", j, j
+        print "}"
+    }
+    print "service s {"
+    for (i = 0; i < 300; i++) printf "%d c%d(m%d);", i + 1, i, i
+    print "}"
+}' >huge.troupe
+run 0 "$T" check huge.troupe
+run 3 "$T" c huge.troupe
+has ERR "error: \`s\` can't be described"
+
+# ---- versions
+run 0 "$T" check "$here/bank.troupe" "$here/bank.troupe"
+has OUT "can be rolled over: yes, nothing changed"
+printf 'contract a;\nmessage b { 1 c: u8; }\n' >old.troupe
+printf 'contract a;\nmessage b { 1 c: u8; 2 d: u8?; }\n' >new.troupe
+run 0 "$T" check old.troupe new.troupe
+has OUT "can be rolled over: yes, these changes break nothing:"
+has OUT "a.b, field 2 d"
+printf 'contract a;\nmessage b { 1 c: text; 2 d: u8?; }\n' >new.troupe
+run 1 "$T" check old.troupe new.troupe
+has OUT "can be rolled over: no, because"
+has OUT "a.b, field 1 c"
+has OUT "what else changed breaks nothing:"
+run 3 "$T" check old.troupe b.troupe
+run 1 "$T" check <(cat old.troupe) new.troupe
+
+finish

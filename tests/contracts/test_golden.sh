@@ -1,0 +1,42 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# What is made of the contracts here is what stands in golden/, to the byte; and compilers have nothing to say about it.
+# With --renew as its argument golden/ is written anew:
+#
+#     TROUPEC=build/release/troupec bash tests/contracts/test_golden.sh --renew
+
+. "$(dirname "$0")/../cli/common.sh"
+
+cd "$(dirname "$0")" || exit 1
+for contract in *.troupe; do
+    run 0 "${TROUPEC:?}" c --out "$WORK" "$contract"
+    run 0 "$TROUPEC" json "$contract"
+    cp "$WORK/out" "$WORK/$contract.json"
+    run 0 "$TROUPEC" fmt --check "$contract"
+    for file in "$contract.h" "$contract.c" "$contract.json"; do
+        [ "${1:-}" = --renew ] && cp "$WORK/$file" golden/
+        CHECKS=$((CHECKS + 1))
+        diff -u "golden/$file" "$WORK/$file" | head -n 40
+        cmp -s "golden/$file" "$WORK/$file" || fail "$file is not as in golden/"
+    done
+done
+
+# As strictly as the library itself is compiled, by whatever compiler there is.
+flags="-I../../include -Igolden -fsyntax-only -Werror -Wall -Wextra -Wpedantic -Wshadow -Wconversion
+    -Wsign-conversion -Wundef -Wcast-qual -Wpointer-arith -Wwrite-strings -Wformat=2 -Wvla"
+for contract in *.troupe; do
+    for compiler in gcc clang; do
+        command -v "$compiler" >/dev/null || continue
+        # shellcheck disable=SC2086
+        run 0 "$compiler" -std=c11 -Wstrict-prototypes -Wmissing-prototypes $flags "golden/$contract.c"
+    done
+    echo "#include \"$contract.h\"" >"$WORK/user.cpp"
+    for compiler in g++ clang++; do
+        command -v "$compiler" >/dev/null || continue
+        # shellcheck disable=SC2086
+        run 0 "$compiler" -std=c++17 $flags "$WORK/user.cpp"
+    done
+done
+
+finish

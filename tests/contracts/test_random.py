@@ -1,0 +1,92 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Contracts at random, each from its seed: they are taken; formatted they mean the same, and stay as they are; the
+generated code is the same each time, compiles, and looks as clang-format would have it; and whether a message's new
+field can be rolled out is judged right."""
+
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+
+from author import Author
+
+TROUPEC = os.environ["TROUPEC"]
+SOURCE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"])
+FULL = os.environ.get("TROUPE_TEST_FULL", "") not in ("", "0")
+FIRST = int(os.environ.get("TROUPE_TEST_SEED", "1"))
+SEEDS = 1000 if FULL else 40
+COMPILED = 10  # Of so many one is compiled.
+
+
+def run(*command, text=None):
+    """The standard output of a program that must end well."""
+    done = subprocess.run(command, input=text, capture_output=True, text=True, check=False)
+    assert done.returncode == 0, f"{command} ended with {done.returncode}: {done.stderr}"
+    return done.stdout
+
+
+def try_text(author, folder):
+    path = folder / "random.troupe"
+    text = author.write()
+    path.write_text(text, newline="")
+    meaning = run(TROUPEC, "json", path)
+    tidy = run(TROUPEC, "fmt", "-", text=text)
+    path.write_text(tidy)
+    assert run(TROUPEC, "json", path) == meaning, "formatted it means something else"
+    run(TROUPEC, "fmt", "--check", path)
+    lost = [remark for remark in author.remarks if remark not in tidy]
+    assert not lost, f"remarks were lost: {lost}"
+    return path
+
+
+def try_code(path, is_compiled):
+    run(TROUPEC, "c", path)
+    header, source = (path.with_name(path.name + suffix) for suffix in (".h", ".c"))
+    before = header.read_text() + source.read_text()
+    run(TROUPEC, "c", path)
+    assert header.read_text() + source.read_text() == before, "the same contract gives other code"
+    if shutil.which("clang-format"):
+        run("clang-format", f"--style=file:{SOURCE}/.clang-format", "--dry-run", "-Werror", header, source)
+    if is_compiled:
+        run("cc", "-std=c11", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Werror",
+            f"-I{SOURCE}/include", f"-I{path.parent}", source)
+
+
+def try_change(path, seed):
+    """One more field in a message: whoever may leave it out understands the others."""
+    text = path.read_text()
+    messages = list(re.finditer(r"^message [^{]*\{", text, re.M))
+    if not messages:
+        return
+    at = messages[seed % len(messages)].end()
+    changed = path.with_name("changed.troupe")
+    number = next(number for number in range(65535, 0, -1) if str(number) not in text)
+    for field, code in (("u16?", 0), ("[text]", 0), ("i8 = -3", 0), ("u16", 1)):
+        changed.write_text(f"{text[:at]} {number} added: {field}; {text[at:]}")
+        done = subprocess.run([TROUPEC, "check", path, changed], capture_output=True, text=True, check=False)
+        assert done.returncode == code, f"a new field {field} is judged {done.returncode}: {done.stdout}{done.stderr}"
+        assert "added" in done.stdout, f"a new field is not named: {done.stdout}"
+
+
+def main():
+    failed = 0
+    with tempfile.TemporaryDirectory() as name:
+        for seed in range(FIRST, FIRST + SEEDS):
+            try:
+                path = try_text(Author(seed, words_max=1 + seed % 3), pathlib.Path(name))
+                try_code(path, seed % COMPILED == 0)
+                try_change(path, seed)
+            except AssertionError as error:
+                print(f"TROUPE_TEST_SEED={seed}: {error}")
+                failed += 1
+    print(f"{SEEDS} contracts, {failed} failed")
+    return 1 if failed else 0
+
+
+sys.exit(main())

@@ -1,0 +1,105 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The program around the handlers of docs/protocols.md that answer later: a shop, a server, and a client
+ * that asks it. */
+
+#include <arpa/inet.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include <troupe/troupe.h>
+
+#include "later.inc"
+
+static void must(bool ok, const char *what)
+{
+    if (!ok) {
+        fprintf(stderr, "%s\n", what);
+        exit(EXIT_FAILURE);
+    }
+}
+
+static troupe_err_t shop_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)state;
+    must(message->size == 3 && memcmp(message->body, "tea", 3) == 0, "the shop is asked for tea");
+    return troupe_reply(self, TROUPE_TYPE_TEXT, "3.20", 4);
+}
+
+static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    return troupe_protocol_dispatch(protocol, self, state, state, message);
+}
+
+static const troupe_behavior_t shop_behavior = {
+    .size = sizeof(troupe_behavior_t), .name = "shop", .receive = shop_receive};
+static const troupe_behavior_t guest_behavior = {.size = sizeof(troupe_behavior_t),
+                                                 .name = "guest",
+                                                 .state_size = sizeof(troupe_protocol_session_t),
+                                                 .receive = guest_receive};
+
+static void make_protocol(void)
+{
+    troupe_protocol_options_t options = TROUPE_PROTOCOL_OPTIONS_INIT;
+    troupe_handler_t price = TROUPE_HANDLER_INIT;
+    troupe_handler_t prime = TROUPE_HANDLER_INIT;
+    price.number = 1;
+    price.body_size_min = 4;
+    price.handle = on_price;
+    prime.number = 2;
+    prime.body_size_min = 6;
+    prime.handle = on_largest_prime;
+    must(troupe_protocol_create(&options, &protocol) == TROUPE_OK, "options");
+    (void)troupe_protocol_add(protocol, &price);
+    (void)troupe_protocol_add(protocol, &prime);
+    must(troupe_protocol_build(protocol) == TROUPE_OK, "protocol");
+}
+
+/* Frames have a byte with their size, a key of two, and the number that the client has chosen. */
+static const char price_question[] = "\x09\x01\x00 42!tea";
+static const char prime_question[] = "\x08\x02\x00 43!\x64\x00";
+
+static void ask(int client, const char *question, size_t size, const char *answer)
+{
+    char heard[64] = {0};
+    must(write(client, question, size) == (ssize_t)size, "the question can't be asked");
+    must(read(client, heard, sizeof(heard) - 1) > 7, "no answer");
+    must(memcmp(heard + 3, question + 3, 4) == 0, "an answer to something else");
+    must(strcmp(heard + 7, answer) == 0, heard + 7);
+}
+
+int main(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_listener_options_t door = TROUPE_LISTENER_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    troupe_ref_t listener;
+    struct sockaddr_in place = {.sin_family = AF_INET};
+    const int client = socket(AF_INET, SOCK_STREAM, 0);
+    make_protocol();
+    must(troupe_node_create(&options, &node) == TROUPE_OK, "create");
+    must(troupe_node_start(node) == TROUPE_OK, "start");
+    must(troupe_node_spawn(node, &shop_behavior, NULL, &shop) == TROUPE_OK, "spawn");
+    door.address = "127.0.0.1:0";
+    door.session.behavior = &guest_behavior;
+    door.session.framing.kind = TROUPE_FRAMING_LENGTH;
+    door.session.framing.length_size = 1;
+    must(troupe_node_listen(node, &door, &listener) == TROUPE_OK, "listen");
+    must(troupe_listener_get(node, listener, &info) == TROUPE_OK, "listener");
+    place.sin_port = htons((uint16_t)strtoul(strrchr(info.address, ':') + 1, NULL, 10));
+    place.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    must(connect(client, (const struct sockaddr *)&place, sizeof(place)) == 0, "connect");
+    ask(client, price_question, sizeof(price_question) - 1, "3.20");
+    ask(client, prime_question, sizeof(prime_question) - 1, "97");
+    close(client);
+    must(troupe_node_stop(node, 10000) == TROUPE_OK, "stop");
+    troupe_node_destroy(&node);
+    troupe_protocol_destroy(&protocol);
+    return EXIT_SUCCESS;
+}

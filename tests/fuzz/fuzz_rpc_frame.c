@@ -1,0 +1,146 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Requests and answers, with their headers and bodies, as the service `bank.teller` has them: whatever comes is refused, or
+ * is the same when it is written again. An answer is read as a caller reads it, for the method that its call id says. */
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "bank.troupe.h"
+#include "rpc/frame.h"
+#include "rpc/proxy.h"
+
+#define MEMORY_MAX (1024u * 1024u)
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+static void must(bool held)
+{
+    if (!held) {
+        abort();
+    }
+}
+
+static void fuzz_headers(trp_view_t headers)
+{
+    uint8_t copy[8192];
+    trp_headers_t out = {copy, 0, sizeof(copy)};
+    trp_view_t rest = headers;
+    troupe_text_t name;
+    troupe_text_t value;
+    must(trp_headers_find(headers, "principal").size <= headers.size);
+    while (trp_headers_take(&rest, &name, &value)) {
+        must(name.size > 0 && name.data + name.size <= value.data);
+        must(trp_headers_add(&out, name, value) == TROUPE_OK);
+    }
+    must(out.size + rest.size <= headers.size);
+}
+
+/* ---- bodies ------------------------------------------------------------------------------------ */
+
+/* A message that was read is written, read again, and the same; but one with an enum's value that is none, which can't be
+ * written. */
+static void fuzz_message(const troupe_layout_t *layout, const void *message)
+{
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, 16 * MEMORY_MAX);
+    void *again = NULL;
+    size_t size = 0;
+    if (troupe_layout_pack(layout, message, NULL, 0, &size, NULL) != TROUPE_OK) {
+        return;
+    }
+    uint8_t *packed = malloc(2 * size);
+    must(packed != NULL);
+    must(troupe_layout_pack(layout, message, packed, size, &size, NULL) == TROUPE_OK);
+    must(troupe_memory_take(&memory, layout->size, &again) == TROUPE_OK);
+    must(troupe_layout_unpack(layout, packed, size, &memory, again, NULL) == TROUPE_OK);
+    must(troupe_layout_pack(layout, again, packed + size, size, &size, NULL) == TROUPE_OK);
+    must(memcmp(packed, packed + size, size) == 0);
+    troupe_memory_free(&memory);
+    free(packed);
+}
+
+static const troupe_method_t *fuzz_find_method(uint16_t number)
+{
+    const troupe_service_t *service = &bank_teller_service;
+    for (uint32_t i = 0; i < service->method_len; i++) {
+        if (service->methods[i].number == number) {
+            return &service->methods[i];
+        }
+    }
+    return NULL;
+}
+
+static void fuzz_request_body(uint16_t number, trp_view_t body)
+{
+    const troupe_method_t *method = fuzz_find_method(number);
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, MEMORY_MAX);
+    troupe_problem_t problem;
+    void *message = NULL;
+    if (method == NULL || method->request == NULL) {
+        return;
+    }
+    must(troupe_memory_take(&memory, method->request->size, &message) == TROUPE_OK);
+    troupe_err_t err =
+        troupe_layout_unpack(method->request, body.data, body.size, &memory, message, &problem);
+    must((err == TROUPE_OK) == (problem.text[0] == '\0'));
+    if (err == TROUPE_OK) {
+        fuzz_message(method->request, message);
+    }
+    troupe_memory_free(&memory);
+}
+
+/* What a caller of the method is given. */
+static void fuzz_result(const troupe_method_t *method, const troupe_result_t *result)
+{
+    const troupe_layout_t *layout = result->error == TROUPE_OK ? method->reply : NULL;
+    for (uint32_t i = 0; i < method->error_len && result->error == TROUPE_ERAISED; i++) {
+        layout = method->errors[i]->error_number == result->raised ? method->errors[i] : layout;
+    }
+    must(result->reply == NULL || layout != NULL);
+    must(result->error != TROUPE_OK || (result->reply != NULL) == (method->reply != NULL));
+    must(result->text != NULL && strlen(result->text) < MEMORY_MAX);
+    if (result->reply != NULL) {
+        fuzz_message(layout, result->reply);
+    }
+}
+
+static void fuzz_answer(const trp_answer_t *answer, trp_view_t frame)
+{
+    static troupe_proxy_t proxy = {.service = &bank_teller_service};
+    const troupe_service_t *service = proxy.service;
+    const troupe_method_t *method = &service->methods[answer->id % service->method_len];
+    trp_underway_t underway = {.proxy = &proxy, .method = method};
+    const trp_outcome_t outcome = {.error = TROUPE_OK, .frame = frame};
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    must(trp_result_read(&result, &underway, &outcome) == result.error);
+    fuzz_result(method, &result);
+    troupe_result_free(&result);
+}
+
+/* ---- frames ------------------------------------------------------------------------------------ */
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    trp_view_t frame = trp_view_make(data, size);
+    trp_view_t headers;
+    trp_view_t body;
+    trp_request_t request;
+    trp_answer_t answer;
+    uint8_t head[TRP_REQUEST_SIZE];
+    if (trp_request_get(frame, &request, &headers, &body) == TROUPE_OK) {
+        trp_request_put(head, &request);
+        must(memcmp(head, data, TRP_REQUEST_SIZE) == 0);
+        must(TRP_REQUEST_SIZE + headers.size + body.size == size);
+        fuzz_headers(headers);
+        fuzz_request_body(request.method, body);
+    }
+    if (trp_answer_get(frame, &answer, &headers, &body) == TROUPE_OK) {
+        trp_answer_put(head, &answer);
+        must(memcmp(head, data, TRP_ANSWER_SIZE) == 0);
+        must(TRP_ANSWER_SIZE + headers.size + body.size == size);
+        fuzz_headers(headers);
+        fuzz_answer(&answer, frame);
+    }
+    return 0;
+}

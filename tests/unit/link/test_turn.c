@@ -1,0 +1,108 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Dispatchers that send in the link thread's place, and their disputes with it. */
+
+#include "net/link/state.h"
+#include "rally.h"
+
+#define UID_A UINT64_C(0xa1a1a1a1a1)
+#define UID_B UINT64_C(0xb2b2b2b2b2)
+#define RALLIES_LEN 8u
+
+typedef struct court {
+    scene_t a, b;
+    rally_t rallies[RALLIES_LEN];
+} court_t;
+
+static void court_open(court_t *court)
+{
+    scene_open(&court->a, UID_A);
+    scene_open(&court->b, UID_B);
+    scene_connect(&court->a, &court->b, NULL);
+}
+
+static void court_close(court_t *court)
+{
+    int64_t before = court->a.stage.memory_before;
+    STAGE_QUIET(&court->a.stage);
+    STAGE_QUIET(&court->b.stage);
+    scene_close(&court->a);
+    scene_close(&court->b);
+    CHECK_EQ_I64(trp_memory_live(), before);
+}
+
+static void court_begin(court_t *court, uint64_t len)
+{
+    for (uint32_t i = 0; i < RALLIES_LEN; i++) {
+        rally_begin(&court->rallies[i], &court->a, &court->b, i % SCENE_DISPATCHERS, len);
+    }
+}
+
+static void a_link_that_sleeps_is_not_woken_for_a_small_message(void)
+{
+    static court_t court;
+    court_open(&court);
+    rally_t *rally = &court.rallies[0];
+    rally_begin(rally, &court.a, &court.b, 0, 2); /* Opens the lane, and ends at the server. */
+    CHECK_EVENTUALLY(rally_is_over(rally), PAIR_WAIT_MS);
+    trp_waker_t *waker = court.a.end.link->handover.waker;
+    uint64_t before = atomic_load(&waker->wakeups);
+    const uint64_t len = 100;
+    for (uint64_t i = 0; i < len; i++) {
+        rally->len = 3 + i; /* Each ball is the last. */
+        (void)CHECK_WAIT(atomic_load(&waker->is_sleeping), PAIR_WAIT_MS);
+        stage_post(&court.a.stage, rally->near, rally_serve, rally);
+        CHECK_EVENTUALLY(rally_is_over(rally), PAIR_WAIT_MS);
+    }
+    /* Now and then it has just come to itself, for an acknowledgement or a ping. */
+    uint64_t wakeups = atomic_load(&waker->wakeups) - before;
+    CHECK_LT_U64(wakeups, len / 2);
+    CHECK_EQ_U64(atomic_load(&rally->disorder), 0);
+    court_close(&court);
+}
+
+/* Each count makes the link thread take its turn while dispatchers want it. */
+static void balls_fly_while_the_link_thread_works(void)
+{
+    static court_t court;
+    court_open(&court);
+    court_begin(&court, check_count(3000, 100000));
+    for (uint32_t i = 0; i < RALLIES_LEN; i++) {
+        while (!rally_is_over(&court.rallies[i])) {
+            uint64_t hits = atomic_load(&court.rallies[i].hits);
+            (void)stage_stats(&court.a.stage);
+            (void)pair_send(&court.b.end, UID_A, 1);
+            if (!CHECK_WAIT(atomic_load(&court.rallies[i].hits) != hits, PAIR_WAIT_MS)) {
+                break;
+            }
+        }
+        CHECK_EQ_U64(atomic_load(&court.rallies[i].hits), court.rallies[i].len);
+        CHECK_EQ_U64(atomic_load(&court.rallies[i].disorder), 0);
+    }
+    court_close(&court);
+}
+
+static void a_link_may_stop_while_dispatchers_send(void)
+{
+    static court_t court;
+    court_open(&court);
+    court_begin(&court, UINT64_MAX);
+    for (uint32_t i = 0; i < RALLIES_LEN; i++) {
+        CHECK_EVENTUALLY(atomic_load(&court.rallies[i].hits) > 20, PAIR_WAIT_MS);
+    }
+    trp_link_stop(court.a.end.link);
+    STAGE_QUIET(&court.a.stage); /* Nobody plays any more, and no ball is unaccounted for. */
+    for (uint32_t i = 0; i < RALLIES_LEN; i++) {
+        CHECK_EQ_U64(atomic_load(&court.rallies[i].disorder), 0);
+    }
+    court_close(&court);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_link_that_sleeps_is_not_woken_for_a_small_message),
+    CHECK_CASE(balls_fly_while_the_link_thread_works),
+    CHECK_CASE(a_link_may_stop_while_dispatchers_send),
+};
+
+CHECK_MAIN("link.turn", cases)

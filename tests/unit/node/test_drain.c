@@ -1,0 +1,205 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A node that stops while it has clients. */
+
+#include <troupe/troupe.h>
+
+#include <arpa/inet.h>
+#include <netinet/in.h>
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "support/check.h"
+
+#define PATIENCE_MS 20000
+#define FLOOD_FRAMES 128u
+#define FLOOD_SIZE (64u * 1024u)
+
+static _Atomic uint32_t asked;
+static _Atomic uint32_t ended;
+
+/* ---- the node ---------------------------------------------------------------------------------- */
+
+/* Answers each line with more than the kernel takes for a client that does not read. */
+static troupe_err_t source_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    static const char body[FLOOD_SIZE];
+    troupe_err_t err = TROUPE_OK;
+    (void)state;
+    (void)message;
+    for (uint32_t i = 0; i < FLOOD_FRAMES && err == TROUPE_OK; i++) {
+        err = troupe_session_send(self, body, sizeof(body));
+    }
+    atomic_fetch_add(&asked, 1);
+    return err;
+}
+
+static void source_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)state;
+    (void)reason;
+    atomic_fetch_add(&ended, 1);
+}
+
+static const troupe_behavior_t source_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "source",
+    .receive = source_receive,
+    .stop = source_stop,
+};
+
+static troupe_node_t *node_start(const troupe_node_options_t *options, struct sockaddr_in *address)
+{
+    troupe_node_t *node = NULL;
+    troupe_ref_t listener;
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    troupe_listener_options_t listening = TROUPE_LISTENER_OPTIONS_INIT;
+    listening.address = "127.0.0.1:0";
+    listening.session.behavior = &source_behavior;
+    listening.session.framing.kind = TROUPE_FRAMING_NONE;
+    listening.session.send_size_max = 2 * (size_t)FLOOD_FRAMES * FLOOD_SIZE;
+    atomic_store(&asked, 0);
+    atomic_store(&ended, 0);
+    REQUIRE_OK(troupe_node_create(options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_listen(node, &listening, &listener));
+    REQUIRE_OK(troupe_listener_get(node, listener, &info));
+    memset(address, 0, sizeof(*address));
+    address->sin_family = AF_INET;
+    address->sin_addr.s_addr = htonl(INADDR_LOOPBACK);
+    address->sin_port = htons((uint16_t)strtoul(strrchr(info.address, ':') + 1, NULL, 10));
+    return node;
+}
+
+static int client_connect(const struct sockaddr_in *address)
+{
+    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    REQUIRE(connect(fd, (const struct sockaddr *)address, sizeof(*address)) == 0);
+    return fd;
+}
+
+/* ---- cases ------------------------------------------------------------------------------------- */
+
+static void *stop_main(void *user)
+{
+    CHECK_OK(troupe_node_stop(user, 60000));
+    return NULL;
+}
+
+/* Connects a client that asks for a flood and does not read it, and begins to stop the node: it waits for
+ * that client when this returns. */
+static int stop_begin(troupe_node_t *node, const struct sockaddr_in *address, pthread_t *ret_thread)
+{
+    int client = client_connect(address);
+    CHECK_EQ_I64(send(client, "x", 1, 0), 1);
+    CHECK_EVENTUALLY(atomic_load(&asked) == 1, PATIENCE_MS);
+    REQUIRE(pthread_create(ret_thread, NULL, stop_main, node) == 0);
+    CHECK_EVENTUALLY(atomic_load(&ended) == 1, PATIENCE_MS);
+    return client;
+}
+
+/* Reads to the end, which lets the node go on. */
+static void flood_read(int client)
+{
+    static char body[FLOOD_SIZE];
+    uint64_t size = 0;
+    ssize_t got = 0;
+    while ((got = recv(client, body, sizeof(body), 0)) > 0) {
+        size += (uint64_t)got;
+    }
+    CHECK_EQ_I64(got, 0);
+    CHECK_EQ_U64(size, (uint64_t)FLOOD_FRAMES * FLOOD_SIZE);
+    (void)close(client);
+}
+
+static void a_stop_waits_for_what_clients_have_still_to_read(void)
+{
+    struct sockaddr_in address;
+    pthread_t thread;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.gateway_drain_ms = 30000;
+    troupe_node_t *node = node_start(&options, &address);
+    int client = stop_begin(node, &address, &thread);
+    CHECK_FALSE(CHECK_WAIT(troupe_node_state(node) == TROUPE_NODE_STOPPED, 300));
+    flood_read(client);
+    REQUIRE(pthread_join(thread, NULL) == 0);
+    troupe_node_destroy(&node);
+}
+
+static bool is_seen_up(troupe_node_t *node, uint64_t uid)
+{
+    troupe_member_t member;
+    return troupe_cluster_member(node, uid, &member) == TROUPE_OK &&
+           member.state == TROUPE_MEMBER_UP;
+}
+
+static void a_node_is_a_member_until_its_clients_are_served(void)
+{
+    struct sockaddr_in address;
+    pthread_t thread;
+    const char *seed = NULL;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.bind = "127.0.0.1:0";
+    options.gateway_drain_ms = 30000;
+    troupe_node_t *other = node_start(&options, &address);
+    seed = troupe_node_address(other);
+    options.seeds = (troupe_string_list_t){&seed, 1};
+    troupe_node_t *node = node_start(&options, &address);
+    const uint64_t uid = troupe_node_uid(node);
+    CHECK_EVENTUALLY(is_seen_up(other, uid), PATIENCE_MS);
+    int client = stop_begin(node, &address, &thread);
+    CHECK_FALSE(CHECK_WAIT(!is_seen_up(other, uid), 300));
+    flood_read(client);
+    CHECK_EVENTUALLY(!is_seen_up(other, uid), PATIENCE_MS);
+    REQUIRE(pthread_join(thread, NULL) == 0);
+    troupe_node_destroy(&node);
+    troupe_node_destroy(&other);
+}
+
+static void a_client_that_does_not_read_has_its_time_and_no_more(void)
+{
+    struct sockaddr_in address;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.gateway_drain_ms = 200;
+    troupe_node_t *node = node_start(&options, &address);
+    int client = client_connect(&address);
+    CHECK_EQ_I64(send(client, "x", 1, 0), 1);
+    CHECK_EVENTUALLY(atomic_load(&asked) == 1, PATIENCE_MS);
+    CHECK_ERR(troupe_node_stop(node, 3600000), TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(atomic_load(&ended), 1);
+    (void)close(client);
+    troupe_node_destroy(&node);
+}
+
+static void a_node_has_a_bound_for_the_clients_of_all_its_listeners(void)
+{
+    char byte = 0;
+    struct sockaddr_in address;
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.gateway_connections_max = 1;
+    troupe_node_t *node = node_start(&options, &address);
+    int first = client_connect(&address);
+    CHECK_EQ_I64(send(first, "x", 1, 0), 1);
+    CHECK_EVENTUALLY(atomic_load(&asked) == 1, PATIENCE_MS);
+    int second = client_connect(&address);
+    CHECK_TRUE(recv(second, &byte, 1, 0) <= 0);
+    (void)close(first);
+    (void)close(second);
+    troupe_node_destroy(&node);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_stop_waits_for_what_clients_have_still_to_read),
+    CHECK_CASE(a_node_is_a_member_until_its_clients_are_served),
+    CHECK_CASE(a_client_that_does_not_read_has_its_time_and_no_more),
+    CHECK_CASE(a_node_has_a_bound_for_the_clients_of_all_its_listeners),
+};
+
+CHECK_MAIN("node.drain", cases)

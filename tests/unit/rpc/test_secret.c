@@ -1,0 +1,143 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tests of endpoints over TLS. */
+
+#include <pthread.h>
+#include <string.h>
+
+#include "../gateway/papers.h"
+#include "booth.h"
+
+/* An authority, the server's certificate and a client's. */
+static paper_t authority;
+static paper_t server;
+static paper_t client;
+
+static void papers_make(void)
+{
+    papers_open();
+    paper_make(&authority, "ca", "authority", NULL);
+    paper_make(&server, "server", "localhost", &authority);
+    paper_make(&client, "client", "ann", &authority);
+}
+
+static void papers_free(void)
+{
+    paper_free(&authority);
+    paper_free(&server);
+    paper_free(&client);
+    papers_close();
+}
+
+static void booth_open_secret(booth_t *booth)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
+    const troupe_tls_identity_t identity = {NULL, server.certificate_file, server.key_file};
+    tls.identities = &identity;
+    tls.identities_len = 1;
+    tls.ca_file = authority.certificate_file;
+    tls.verify = TROUPE_TLS_VERIFY_OPTIONAL;
+    options.listener.tls = &tls;
+    booth_open(booth, &options);
+}
+
+static troupe_proxy_t *open_secret(const booth_t *booth, const troupe_tls_client_options_t *tls)
+{
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    troupe_proxy_t *proxy = NULL;
+    options.service = &calc_desk_service;
+    options.address = booth->url;
+    options.dispatch_timeout_ms = 20000;
+    options.timeout_ms = 20000;
+    options.tls = tls;
+    REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
+    return proxy;
+}
+
+static void *add_some(void *context)
+{
+    for (int64_t i = 0; i < 200; i++) {
+        CHECK_OK(booth_add(context, i, 1));
+    }
+    return NULL;
+}
+
+static void calls_are_encrypted_and_known_by_certificate(void)
+{
+    booth_t booth;
+    pthread_t threads[4];
+    papers_make();
+    booth_open_secret(&booth);
+    troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
+    tls.server_name = "localhost";
+    tls.ca_file = authority.certificate_file;
+    tls.certificate_file = client.certificate_file;
+    tls.key_file = client.key_file;
+    troupe_proxy_t *proxy = open_secret(&booth, &tls);
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(threads); i++) {
+        REQUIRE(pthread_create(&threads[i], NULL, add_some, proxy) == 0);
+    }
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(threads); i++) {
+        CHECK_EQ_I64(pthread_join(threads[i], NULL), 0);
+    }
+    const calc_line_t nothing = {{"", 0}};
+    const troupe_request_t request = calc_request(proxy, CALC_ECHO, &nothing);
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    CHECK_OK(troupe_proxy_call(&request, &result));
+    const calc_line_t *who = result.reply;
+    CHECK(who != NULL && troupe_text_equal(who->text, troupe_text_from("CN=ann")));
+    troupe_result_free(&result);
+    troupe_proxy_close(&proxy);
+    booth_close(&booth);
+    papers_free();
+}
+
+static void a_server_that_is_somebody_else_gets_no_call(void)
+{
+    booth_t booth;
+    papers_make();
+    booth_open_secret(&booth);
+    troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
+    tls.server_name = "elsewhere";
+    tls.ca_file = authority.certificate_file;
+    troupe_proxy_t *proxy = open_secret(&booth, &tls);
+    const troupe_request_t request = calc_request(proxy, CALC_PING, NULL);
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_EAUTH);
+    CHECK(strstr(result.text, "TLS") != NULL);
+    CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_EAUTH); /* And without another look. */
+    troupe_result_free(&result);
+    troupe_proxy_close(&proxy);
+    booth_close(&booth);
+    papers_free();
+}
+
+static void one_way_calls_over_tls_all_arrive(void)
+{
+    enum { CALLS = 20000 };
+    booth_t booth;
+    papers_make();
+    booth_open_secret(&booth);
+    troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
+    tls.is_unverified = true;
+    troupe_proxy_t *proxy = open_secret(&booth, &tls);
+    const calc_pair_t pair = {1, 2};
+    const troupe_request_t request = calc_request(proxy, CALC_NOTE, &pair);
+    for (uint32_t i = 0; i < CALLS; i++) {
+        CHECK_OK(troupe_proxy_send(&request));
+    }
+    troupe_proxy_close(&proxy);
+    CHECK_EVENTUALLY(atomic_load(&booth_counts.notes) == CALLS, 20000);
+    booth_close(&booth);
+    papers_free();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(calls_are_encrypted_and_known_by_certificate),
+    CHECK_CASE(a_server_that_is_somebody_else_gets_no_call),
+    CHECK_CASE(one_way_calls_over_tls_all_arrive),
+};
+
+CHECK_MAIN("rpc.secret", cases)

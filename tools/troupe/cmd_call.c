@@ -1,0 +1,271 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `troupe call`: through a node's admin socket, or by an endpoint. */
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "client.h"
+#include "node/dynamic.h"
+#include "place.h"
+#include "print.h"
+
+#define CALL_BODY_SIZE_MAX (200u * 1024u) /* With what is escaped a request has room for it. */
+
+static const char *call_text(const cJSON *answer, const char *key)
+{
+    const cJSON *item = cJSON_GetObjectItemCaseSensitive(answer, key);
+    return cJSON_IsString(item) ? item->valuestring : NULL;
+}
+
+static void call_add(cJSON *request, const char *key, const char *value)
+{
+    if (request != NULL && value != NULL) {
+        tool_request_add(request, key, value, strlen(value));
+    }
+}
+
+/* ---- answers ----------------------------------------------------------------------------------- */
+
+/* Replies are printed as they came: a parser might round their numbers. */
+static void call_print_reply(const tool_args_t *args, const char *reply, size_t size)
+{
+    printf(args->is_json ? "{\"reply\":%.*s}\n" : "%.*s\n", (int)size, reply);
+    fflush(stdout);
+}
+
+static void call_print_failure(const tool_args_t *args, const cJSON *answer)
+{
+    const char *text = call_text(answer, "text");
+    const char *raised = call_text(answer, "raised");
+    const char *data = call_text(answer, "data");
+    if (!args->is_json && raised != NULL) {
+        tool_complain("%s raised %s %s", args->items[0], raised, data != NULL ? data : "");
+    } else if (!args->is_json) {
+        tool_complain("%s: %s", args->items[0], text != NULL ? text : "it failed");
+    } else {
+        cJSON *shown = cJSON_CreateObject();
+        cJSON_AddStringToObject(shown, "error", call_text(answer, "error"));
+        call_add(shown, "text", text);
+        call_add(shown, "raised", raised);
+        if (data != NULL) {
+            cJSON_AddRawToObject(shown, "data", data);
+        }
+        print_json(shown);
+        cJSON_Delete(shown);
+    }
+}
+
+static tool_exit_t call_judge(const cJSON *answer)
+{
+    const char *error = call_text(answer, "error");
+    bool is_begun = cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(answer, "begun"));
+    if (error == NULL || strcmp(error, "TROUPE_OK") == 0) {
+        return TOOL_OK;
+    }
+    if (strcmp(error, "TROUPE_ETIMEOUT") == 0) {
+        return TOOL_TIMEOUT;
+    }
+    return !is_begun && strcmp(error, "TROUPE_EINVAL") == 0 ? TOOL_USAGE : TOOL_FAILED;
+}
+
+/* The last answer. */
+static tool_exit_t call_finish(const tool_args_t *args, const cJSON *answer, uint32_t replies)
+{
+    tool_exit_t code = call_judge(answer);
+    if (code != TOOL_OK) {
+        call_print_failure(args, answer);
+    } else if (args->is_json && replies == 0) {
+        call_print_reply(args, "null", 4);
+    }
+    return code;
+}
+
+/* ---- by a node --------------------------------------------------------------------------------- */
+
+static cJSON *call_request(const tool_args_t *args)
+{
+    char *body = NULL;
+    size_t size = 0;
+    if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &body, &size)) {
+        return NULL;
+    }
+    cJSON *request = tool_request("call");
+    if (request != NULL) {
+        tool_request_add(request, "body", body, size);
+        cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
+        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
+        cJSON_AddItemToObject(request, "headers",
+                              cJSON_CreateStringArray(args->options, (int)args->options_len));
+    }
+    free(body);
+    call_add(request, "target", args->items[0]);
+    call_add(request, "key", tool_flag(args, "key"));
+    call_add(request, "principal", tool_flag(args, "as"));
+    call_add(request, "servant", tool_flag(args, "servant"));
+    return request;
+}
+
+static tool_exit_t call_receive(const tool_args_t *args, tool_client_t *client)
+{
+    for (uint32_t replies = 0;; replies++) {
+        cJSON *answer = NULL;
+        tool_exit_t code =
+            tool_client_take(client, tool_client_deadline(args->timeout_ms), &answer);
+        if (code != TOOL_OK) {
+            tool_client_complain(client);
+            return code;
+        }
+        const char *reply = call_text(answer, "reply");
+        bool is_last = reply == NULL;
+        if (is_last) {
+            code = call_finish(args, answer, replies);
+        } else {
+            call_print_reply(args, reply, strlen(reply));
+            code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
+        }
+        cJSON_Delete(answer);
+        if (is_last || code != TOOL_OK) {
+            return code;
+        }
+    }
+}
+
+static tool_exit_t call_by_node(const tool_args_t *args)
+{
+    tool_client_t client;
+    cJSON *request = call_request(args);
+    if (request == NULL) {
+        return TOOL_FAILED;
+    }
+    tool_exit_t code = tool_client_begin(&client, args, request);
+    if (code == TOOL_OK) {
+        code = call_receive(args, &client);
+        tool_client_close(&client);
+    }
+    return code;
+}
+
+/* ---- by an endpoint ---------------------------------------------------------------------------- */
+
+typedef struct call_visit {
+    const tool_args_t *args;
+    uint32_t replies;
+} call_visit_t;
+
+static troupe_err_t call_on_reply(void *context, trp_view_t json)
+{
+    call_visit_t *visit = context;
+    call_print_reply(visit->args, (const char *)json.data, json.size);
+    visit->replies++;
+    return ferror(stdout) ? TROUPE_ECANCELED : TROUPE_OK;
+}
+
+/* The answer that a node would give. */
+static cJSON *call_answer(const trp_dynamic_end_t *end)
+{
+    cJSON *answer = cJSON_CreateObject();
+    cJSON_AddStringToObject(answer, "error", troupe_err_name(end->error));
+    cJSON_AddStringToObject(answer, "text", end->text);
+    cJSON_AddBoolToObject(answer, "begun", end->is_begun);
+    call_add(answer, "raised", end->raised);
+    if (end->raised != NULL) {
+        tool_request_add(answer, "data", end->data.data, end->data.size);
+    }
+    return answer;
+}
+
+static tool_exit_t call_run(const tool_args_t *args, const troupe_proxy_options_t *where,
+                            uint64_t deadline_ns, const trp_dynamic_service_t *service,
+                            const char *method, trp_view_t body)
+{
+    troupe_header_t headers[TRP_DYNAMIC_HEADERS_MAX];
+    call_visit_t visit = {args, 0};
+    trp_dynamic_end_t end;
+    trp_dynamic_call_t call = {
+        .where = *where,
+        .service = service,
+        .method = method,
+        .body = body,
+        .options = TROUPE_CALL_OPTIONS_INIT,
+        .deadline_ns = deadline_ns,
+        .timeout_ms = args->timeout_ms,
+        .replies_max = tool_flag_number(args, "count", 0),
+        .on_reply = call_on_reply,
+        .context = &visit,
+    };
+    if (!trp_dynamic_read_headers(args->options, args->options_len, headers)) {
+        tool_complain("headers are NAME=VALUE, and there are 32 at most");
+        return TOOL_USAGE;
+    }
+    call.options.key = troupe_text_from(tool_flag(args, "key"));
+    call.options.headers = headers;
+    call.options.header_len = args->options_len;
+    trp_dynamic_call(&call, &end);
+    cJSON *answer = call_answer(&end);
+    tool_exit_t code = call_finish(args, answer, visit.replies);
+    cJSON_Delete(answer);
+    trp_dynamic_end_fini(&end);
+    return code;
+}
+
+/* The endpoint said nothing of the service. */
+static tool_exit_t call_refuse(const tool_args_t *args, troupe_err_t error, const char *text)
+{
+    const char *words = text[0] != '\0' ? text : troupe_err_text(error);
+    if (args->is_json) {
+        cJSON *answer = cJSON_CreateObject();
+        cJSON_AddStringToObject(answer, "error", troupe_err_name(error));
+        cJSON_AddStringToObject(answer, "text", words);
+        call_print_failure(args, answer);
+        cJSON_Delete(answer);
+    } else {
+        tool_complain("%s: %s", tool_flag(args, "at"), words);
+    }
+    return error == TROUPE_EUNREACHABLE ? TOOL_UNREACHABLE
+           : error == TROUPE_ETIMEOUT   ? TOOL_TIMEOUT
+           : error == TROUPE_EINVAL     ? TOOL_USAGE
+                                        : TOOL_FAILED;
+}
+
+static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_options_t *where)
+{
+    char name[TRP_DYNAMIC_NAME_SIZE];
+    char text[TRP_DYNAMIC_TEXT_SIZE];
+    const char *method = NULL;
+    trp_dynamic_service_t service;
+    char *body = NULL;
+    size_t size = 0;
+    if (tool_flag(args, "servant") != NULL || tool_flag(args, "as") != NULL) {
+        tool_complain("an endpoint chooses servants itself, and knows who calls");
+        return TOOL_USAGE;
+    }
+    if (!trp_dynamic_split(args->items[0], name, &method)) {
+        tool_complain("say SERVICE.METHOD, such as bank.teller.open");
+        return TOOL_USAGE;
+    }
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(args->timeout_ms));
+    troupe_err_t err = trp_dynamic_service_fetch(&service, where, name, args->timeout_ms, text);
+    if (err != TROUPE_OK) {
+        return call_refuse(args, err, text);
+    }
+    tool_exit_t code = TOOL_FAILED;
+    if (tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &body, &size)) {
+        code = call_run(args, where, deadline, &service, method, trp_view_make(body, size));
+    }
+    free(body);
+    trp_dynamic_service_fini(&service);
+    return code;
+}
+
+tool_exit_t tool_run_call(const tool_args_t *args)
+{
+    tool_place_t place;
+    if (!tool_place_read(args, &place)) {
+        return TOOL_USAGE;
+    }
+    return place.where.address != NULL ? call_by_endpoint(args, &place.where) : call_by_node(args);
+}

@@ -1,0 +1,96 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "c_text.h"
+
+#include <string.h>
+
+#include "builtin.h"
+
+#define C_WIDTH 100u
+
+const char *trc_c_name(trc_arena_t *arena, const trc_declaration_t *declaration)
+{
+    return trc_arena_format(arena, "%s_%s", declaration->contract->name.text,
+                            declaration->name.text);
+}
+
+const char *trc_c_upper(trc_arena_t *arena, const char *name)
+{
+    char *upper = trc_arena_text(arena, name, strlen(name));
+    for (char *at = upper; *at != '\0'; at++) {
+        *at = *at >= 'a' && *at <= 'z' ? (char)(*at - 'a' + 'A') : *at;
+    }
+    return upper;
+}
+
+const char *trc_c_type(trc_arena_t *arena, const trc_type_t *type)
+{
+    if (type->path.target != NULL) {
+        return trc_arena_format(arena, "%s_t", trc_c_name(arena, type->path.target));
+    }
+    return trc_builtin_find(type->path.name.text)->c_name;
+}
+
+/* ---- comments ---------------------------------------------------------------------------------- */
+
+/* What would begin or end a comment in the middle is parted by a space. */
+static void c_comment_text(trc_out_t *out, const char *text, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        bool is_mark = i > 0 && ((text[i - 1] == '*' && text[i] == '/') ||
+                                 (text[i - 1] == '/' && text[i] == '*'));
+        trc_out_put(out, is_mark ? " " : "");
+        trc_out_put_bytes(out, text + i, 1);
+    }
+}
+
+void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note)
+{
+    if (text == NULL && note == NULL) {
+        return;
+    }
+    trc_out_format(out, "%*s/* ", (int)indent, "");
+    while (text != NULL) {
+        const char *end = strchr(text, '\n');
+        c_comment_text(out, text, end != NULL ? (size_t)(end - text) : strlen(text));
+        text = end != NULL ? end + 1 : NULL;
+        if (text != NULL) {
+            trc_out_format(out, "\n%*s *%s", (int)indent, "",
+                           *text != '\n' && *text != '\0' ? " " : "");
+        } else if (note != NULL) {
+            trc_out_put(out, " ");
+        }
+    }
+    trc_out_format(out, "%s */\n", note != NULL ? note : "");
+}
+
+void trc_c_section(trc_out_t *out, const char *name)
+{
+    trc_out_format(out, "\n/* ---- %s ", name);
+    for (size_t i = strlen(name) + 9; i < C_WIDTH - 3; i++) {
+        trc_out_put(out, "-");
+    }
+    trc_out_put(out, " */\n");
+}
+
+/* ---- literals ---------------------------------------------------------------------------------- */
+
+void trc_c_string(trc_out_t *out, const char *text, size_t size)
+{
+    trc_out_put(out, "\"");
+    for (size_t i = 0; i < size; i++) {
+        unsigned char byte = (unsigned char)text[i];
+        if (byte == '"' || byte == '\\' || (byte == '?' && i > 0 && text[i - 1] == '?')) {
+            /* Two question marks begin what C once had for keyboards without braces. */
+            trc_out_format(out, "\\%c", byte);
+        } else if (byte == '\n' || byte == '\t') {
+            trc_out_put(out, byte == '\n' ? "\\n" : "\\t");
+        } else if (byte < 0x20 || byte == 0x7f) {
+            trc_out_format(out, "\\%03o", byte);
+        } else {
+            trc_out_put_bytes(out, text + i, 1);
+        }
+    }
+    trc_out_put(out, "\"");
+}

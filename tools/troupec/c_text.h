@@ -1,0 +1,46 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Pieces of C that several files of the generator write: names, comments, literals, and lines that are broken
+ * where clang-format would break them with the settings of this project.
+ *
+ * Thread rule: works on its output and arena. */
+
+#ifndef TROUPEC_C_TEXT_H
+#define TROUPEC_C_TEXT_H
+
+#include "model.h"
+#include "out.h"
+
+/* "bank_account" */
+const char *trc_c_name(trc_arena_t *arena, const trc_declaration_t *declaration);
+/* "BANK_ACCOUNT" for that. */
+const char *trc_c_upper(trc_arena_t *arena, const char *name);
+
+/* Of a built-in type or an enum "uint64_t", "bank_currency_t"; of a message "bank_account_t". */
+const char *trc_c_type(trc_arena_t *arena, const trc_type_t *type);
+
+/* A comment of these lines at an indentation; nothing for NULL. `note` (NULL: none) is added to it. */
+void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note);
+
+/* A string literal with its quotes. */
+void trc_c_string(trc_out_t *out, const char *text, size_t size);
+
+/* "TYPE NAME(A, B)TAIL" and a line end, for a function or a pointer to one. It is broken behind the type, behind the
+ * parenthesis and between parameters, as is cheapest. `type` has a space or a star at its end. */
+typedef struct trc_signature {
+    const char *type;
+    const char *name;
+    const char *const *parameters;
+    size_t len;
+    const char *tail;
+} trc_signature_t;
+void trc_c_function(trc_out_t *out, const trc_signature_t *signature);
+
+/* The elements of an array between its braces, in columns when there are many. */
+void trc_c_elements(trc_out_t *out, const char *const *elements, size_t len);
+
+/* A section's rule: a comment with its name, over the whole width. */
+void trc_c_section(trc_out_t *out, const char *name);
+
+#endif

@@ -1,0 +1,163 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the commands do, but for the writing of code. */
+
+#include "command.h"
+
+#include <string.h>
+
+#include <troupe/contract.h>
+
+#include "format.h"
+#include "json.h"
+#include "layout.h"
+
+void trc_command_begin(const trc_arguments_t *arguments, trc_session_t *session)
+{
+    trc_session_init(session);
+    memcpy(session->folders, arguments->folders, sizeof(session->folders));
+    session->folders_len = arguments->folders_len;
+}
+
+trc_exit_t trc_command_end(trc_session_t *session, trc_exit_t exit)
+{
+    bool is_good = session->report.len == 0;
+    trc_report_print(&session->report, stderr);
+    trc_session_fini(session);
+    return is_good ? exit : TRC_EXIT_WRONG;
+}
+
+/* ---- fmt --------------------------------------------------------------------------------------- */
+
+static void command_save(trc_session_t *session, const trc_out_t *out, const char *path)
+{
+    const char *reason = trc_out_save(out, path);
+    if (reason != NULL) {
+        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path,
+                         reason);
+    }
+}
+
+static trc_exit_t command_fmt_file(const trc_arguments_t *arguments, const char *path)
+{
+    trc_session_t session;
+    trc_out_t out;
+    trc_exit_t code = TRC_EXIT_OK;
+    trc_command_begin(arguments, &session);
+    trc_out_init(&out);
+    const trc_source_t *source = trc_load_source(&session, path);
+    if (source != NULL) {
+        trc_format(&session, source, &out);
+        bool is_same =
+            out.buf.size == source->size && memcmp(out.buf.data, source->text, source->size) == 0;
+        if (arguments->is_check) {
+            code = is_same ? TRC_EXIT_OK : TRC_EXIT_NO;
+            (void)printf("%s%s", is_same ? "" : path, is_same ? "" : "\n");
+        } else if (strcmp(path, "-") == 0) {
+            (void)fwrite(out.buf.data, 1, out.buf.size, stdout);
+        } else if (!is_same) {
+            command_save(&session, &out, path);
+        }
+    }
+    trc_out_fini(&out);
+    return trc_command_end(&session, code);
+}
+
+trc_exit_t trc_command_fmt(const trc_arguments_t *arguments)
+{
+    trc_exit_t worst = TRC_EXIT_OK;
+    for (size_t i = 0; i < arguments->files_len; i++) {
+        trc_exit_t code = command_fmt_file(arguments, arguments->files[i]);
+        worst = code > worst ? code : worst;
+    }
+    return worst;
+}
+/* ---- check ------------------------------------------------------------------------------------- */
+
+/* The changes of one kind, a line each. */
+typedef struct command_changes {
+    trc_out_t breaking;
+    trc_out_t compatible;
+} command_changes_t;
+
+static void command_add_change(void *context, troupe_change_t change, const char *place,
+                               const char *text)
+{
+    command_changes_t *changes = context;
+    trc_out_format(change == TROUPE_CHANGE_BREAKING ? &changes->breaking : &changes->compatible,
+                   "    %s %s\n", place, text);
+}
+
+static void command_tell_changes(const command_changes_t *changes)
+{
+    const trp_buf_t *breaking = &changes->breaking.buf;
+    const trp_buf_t *compatible = &changes->compatible.buf;
+    if (breaking->size > 0) {
+        (void)printf("can be rolled over: no, because\n%.*s", (int)breaking->size, breaking->data);
+        (void)printf("%s", compatible->size > 0 ? "what else changed breaks nothing:\n" : "");
+    } else {
+        (void)printf("can be rolled over: yes%s\n",
+                     compatible->size > 0 ? ", these changes break nothing:" : ", nothing changed");
+    }
+    if (compatible->size > 0) {
+        (void)fwrite(compatible->data, 1, compatible->size, stdout);
+    }
+}
+
+static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_t *before,
+                                  const troupe_contract_t *after)
+{
+    troupe_change_t change = TROUPE_CHANGE_NONE;
+    command_changes_t changes;
+    trc_out_init(&changes.breaking);
+    trc_out_init(&changes.compatible);
+    troupe_err_t err =
+        troupe_contract_compare(before, after, command_add_change, &changes, &change);
+    if (err == TROUPE_OK) {
+        command_tell_changes(&changes);
+    } else {
+        trc_report_error(&session->report, (trc_place_t){0}, "these can't be compared: %s",
+                         troupe_err_text(err));
+    }
+    trc_out_fini(&changes.breaking);
+    trc_out_fini(&changes.compatible);
+    return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
+}
+
+trc_exit_t trc_command_check(const trc_arguments_t *arguments)
+{
+    trc_session_t sessions[2];
+    const trc_contract_t *contracts[2] = {NULL, NULL};
+    trc_exit_t code = TRC_EXIT_OK;
+    for (size_t i = 0; i < arguments->files_len; i++) {
+        trc_command_begin(arguments, &sessions[i]);
+        contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
+    }
+    if (contracts[0] != NULL && contracts[1] != NULL) {
+        code = command_compare(&sessions[0], trc_layout_make(&sessions[0], contracts[0]),
+                               trc_layout_make(&sessions[1], contracts[1]));
+    }
+    for (size_t i = 0; i < arguments->files_len; i++) {
+        trc_exit_t ended = trc_command_end(&sessions[i], code);
+        code = ended > code ? ended : code;
+    }
+    return code;
+}
+
+/* ---- json -------------------------------------------------------------------------------------- */
+
+trc_exit_t trc_command_json(const trc_arguments_t *arguments)
+{
+    trc_session_t session;
+    trc_command_begin(arguments, &session);
+    const trc_contract_t *contract = trc_load_file(&session, arguments->files[0]);
+    if (contract != NULL) {
+        trc_out_t out;
+        trc_out_init(&out);
+        trc_json(contract, &out);
+        (void)fwrite(out.buf.data, 1, out.buf.size, stdout);
+        trc_out_fini(&out);
+    }
+    return trc_command_end(&session, TRC_EXIT_OK);
+}

@@ -1,0 +1,96 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `troupec c`: the generated files, and what they were made from. */
+
+#include <string.h>
+
+#include "command.h"
+#include "generate.h"
+
+static bool command_c_save(trc_session_t *session, const trc_out_t *out, const char *path)
+{
+    const char *reason = trc_out_save(out, path);
+    if (reason != NULL) {
+        trc_report_error(&session->report, (trc_place_t){0}, "%s can't be written: %s", path,
+                         reason);
+    }
+    return reason == NULL;
+}
+
+/* "OUT/bank.troupe", or the contract's own path. */
+static const char *command_c_base(trc_session_t *session, const trc_arguments_t *arguments,
+                                  const trc_contract_t *contract)
+{
+    return arguments->out == NULL ? contract->source->path
+                                  : trc_arena_format(&session->arena, "%s/%s", arguments->out,
+                                                     trc_source_name(contract->source));
+}
+
+static bool command_c_generate(trc_session_t *session, const trc_contract_t *contract,
+                               const char *base)
+{
+    trc_out_t header;
+    trc_out_t source;
+    trc_out_init(&header);
+    trc_out_init(&source);
+    trc_generate_header(session, contract, &header);
+    trc_generate_source(session, contract, &source);
+    bool is_good =
+        session->report.len == 0 &&
+        command_c_save(session, &header, trc_arena_format(&session->arena, "%s.h", base)) &&
+        command_c_save(session, &source, trc_arena_format(&session->arena, "%s.c", base));
+    trc_out_fini(&header);
+    trc_out_fini(&source);
+    return is_good;
+}
+
+/* For make and ninja: the source depends on all files that were read. Spaces in names are escaped. */
+static void command_c_depend(const trc_session_t *session, const char *base, trc_out_t *depfile)
+{
+    trc_out_format(depfile, "%s.h %s.c:", base, base);
+    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+        trc_out_put(depfile, " \\\n  ");
+        const char *path = at->identity != NULL ? at->identity : at->source->path;
+        for (; *path != '\0'; path++) {
+            trc_out_put(depfile, *path == ' ' || *path == '#' ? "\\" : *path == '$' ? "$" : "");
+            trc_out_put_bytes(depfile, path, 1);
+        }
+    }
+    trc_out_put(depfile, "\n");
+}
+
+static trc_exit_t command_c_file(const trc_arguments_t *arguments, const char *path,
+                                 trc_out_t *depfile)
+{
+    trc_session_t session;
+    trc_command_begin(arguments, &session);
+    const trc_contract_t *contract = trc_load_file(&session, path);
+    if (contract != NULL) {
+        const char *base = command_c_base(&session, arguments, contract);
+        if (command_c_generate(&session, contract, base)) {
+            command_c_depend(&session, base, depfile);
+        }
+    }
+    return trc_command_end(&session, TRC_EXIT_OK);
+}
+
+trc_exit_t trc_command_c(const trc_arguments_t *arguments)
+{
+    trc_out_t depfile;
+    trc_exit_t worst = TRC_EXIT_OK;
+    trc_out_init(&depfile);
+    for (size_t i = 0; i < arguments->files_len; i++) {
+        trc_exit_t code = command_c_file(arguments, arguments->files[i], &depfile);
+        worst = code > worst ? code : worst;
+    }
+    if (arguments->depfile != NULL && worst == TRC_EXIT_OK) {
+        const char *reason = trc_out_save(&depfile, arguments->depfile);
+        if (reason != NULL) {
+            (void)fprintf(stderr, "troupec: %s can't be written: %s\n", arguments->depfile, reason);
+            worst = TRC_EXIT_WRONG;
+        }
+    }
+    trc_out_fini(&depfile);
+    return worst;
+}

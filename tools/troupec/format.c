@@ -1,0 +1,335 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* First each token learns what may be before it: a space, the end of a line. Then statements (all up to `;`,
+ * `{` or `}`) become lines; in the end the remarks behind neighbouring lines are aligned. */
+
+#include "format.h"
+
+#include <string.h>
+
+#define FORMAT_INDENT 4u
+#define FORMAT_INDENT_MORE 8u /* What goes on on another line. */
+
+#define FORMAT_SPACE 1 /* Between it and the token before. */
+#define FORMAT_BREAK 2 /* A line that is too long may end before it. */
+
+typedef struct format_line {
+    struct format_line *next;
+    const char *text;   /* With its indentation. */
+    const char *remark; /* Behind it; NULL: none. */
+    bool has_gap;       /* An empty line is before it. */
+} format_line_t;
+
+typedef struct format {
+    trc_session_t *session;
+    const trc_source_t *source;
+    uint8_t *flags;    /* Of each token. */
+    uint32_t at;       /* Index of the next token. */
+    bool is_inside;    /* Of a declaration's braces. */
+    bool is_first;     /* Nothing is before it, in the file or in its braces. */
+    bool is_after_end; /* Of a declaration of several lines. */
+    trc_out_t line;    /* What is being written. */
+    bool is_fresh;     /* It has an indentation at most. */
+    bool has_gap;
+    format_line_t *first;
+    format_line_t *last;
+} format_t;
+
+/* ---- tokens ------------------------------------------------------------------------------------ */
+
+static trc_token_kind_t format_kind(const format_t *format, uint32_t index)
+{
+    return format->source->tokens[index].kind;
+}
+
+static bool format_is_remark(const format_t *format, uint32_t index)
+{
+    return trc_token_is_remark(format_kind(format, index));
+}
+
+/* The ends of lines between two tokens. */
+static uint32_t format_lines_between(const format_t *format, uint32_t from, uint32_t to)
+{
+    uint32_t lines = 0;
+    for (uint32_t i = format->source->tokens[from].end; i < format->source->tokens[to].begin; i++) {
+        lines += format->source->text[i] == '\n' ? 1 : 0;
+    }
+    return lines;
+}
+
+/* Whether the token is a remark on the line of the one before it. */
+static bool format_is_behind(const format_t *format, uint32_t index)
+{
+    return index > 0 && format_is_remark(format, index) &&
+           format_lines_between(format, index - 1, index) == 0;
+}
+
+/* Of the tokens from `from` to `to`, itself included, on one line. */
+static size_t format_width_of(const format_t *format, uint32_t from, uint32_t to)
+{
+    size_t width = 0;
+    for (uint32_t i = from; i <= to; i++) {
+        const trc_token_t *token = &format->source->tokens[i];
+        width += trc_source_width(format->source->text + token->begin, token->end - token->begin);
+        width += (format->flags[i] & FORMAT_SPACE) != 0 ? 1 : 0;
+    }
+    return width;
+}
+
+/* ---- what may be before a token ---------------------------------------------------------------- */
+
+static bool format_clings(trc_token_kind_t kind)
+{
+    return kind == TRC_TOKEN_SEMICOLON || kind == TRC_TOKEN_COMMA || kind == TRC_TOKEN_COLON ||
+           kind == TRC_TOKEN_QUESTION || kind == TRC_TOKEN_DOT || kind == TRC_TOKEN_PAREN_OPEN ||
+           kind == TRC_TOKEN_PAREN_CLOSE || kind == TRC_TOKEN_SQUARE_CLOSE;
+}
+
+static bool format_holds(trc_token_kind_t kind)
+{
+    return kind == TRC_TOKEN_PAREN_OPEN || kind == TRC_TOKEN_SQUARE_OPEN || kind == TRC_TOKEN_DOT ||
+           kind == TRC_TOKEN_MINUS;
+}
+
+static bool format_breaks(trc_token_kind_t before, trc_token_kind_t kind)
+{
+    return kind == TRC_TOKEN_ARROW || kind == TRC_TOKEN_RAISES || kind == TRC_TOKEN_DEADLINE ||
+           kind == TRC_TOKEN_IDEMPOTENT || kind == TRC_TOKEN_PERMIT || before == TRC_TOKEN_COMMA;
+}
+
+/* A declaration's braces have a space on their inner side, unless they are empty; those of a map in it have
+ * none. `depth` counts the braces around the token, its own included. */
+static uint8_t format_flags(trc_token_kind_t before, trc_token_kind_t kind, uint32_t depth)
+{
+    bool is_tight = depth > 1 || before == TRC_TOKEN_BRACE_OPEN;
+    if (format_clings(kind) || format_holds(before) ||
+        (kind == TRC_TOKEN_BRACE_CLOSE && is_tight) ||
+        (before == TRC_TOKEN_BRACE_OPEN && depth > 1)) {
+        return 0;
+    }
+    return FORMAT_SPACE | (format_breaks(before, kind) ? FORMAT_BREAK : 0);
+}
+
+static void format_look(format_t *format)
+{
+    uint32_t depth = 0;
+    trc_token_kind_t before = TRC_TOKEN_SEMICOLON;
+    format->flags = trc_arena_take(&format->session->arena, format->source->tokens_len + 1);
+    for (uint32_t i = 0; i < format->source->tokens_len; i++) {
+        trc_token_kind_t kind = format_kind(format, i);
+        if (trc_token_is_remark(kind)) {
+            continue;
+        }
+        format->flags[i] = format_flags(before, kind, depth);
+        depth += kind == TRC_TOKEN_BRACE_OPEN ? 1 : 0;
+        depth -= kind == TRC_TOKEN_BRACE_CLOSE ? 1 : 0;
+        before = kind;
+    }
+}
+
+/* ---- lines ------------------------------------------------------------------------------------- */
+
+static void format_begin_line(format_t *format, uint32_t indent)
+{
+    indent += format->is_inside ? FORMAT_INDENT : 0;
+    trp_buf_clear(&format->line.buf);
+    trc_out_format(&format->line, "%*s", (int)indent, "");
+    format->is_fresh = true;
+}
+
+static void format_end_line(format_t *format)
+{
+    format_line_t *line = trc_arena_take(&format->session->arena, sizeof(*line));
+    line->text = trc_arena_text(&format->session->arena, (const char *)format->line.buf.data,
+                                format->line.buf.size);
+    line->has_gap = format->has_gap;
+    format->has_gap = false;
+    if (format->last != NULL) {
+        format->last->next = line;
+    } else {
+        format->first = line;
+    }
+    format->last = line;
+}
+
+static void format_put(format_t *format, uint32_t index)
+{
+    const trc_token_t *token = &format->source->tokens[index];
+    if (!format->is_fresh && (format->flags[index] & FORMAT_SPACE) != 0) {
+        trc_out_put(&format->line, " ");
+    }
+    trc_out_put_bytes(&format->line, format->source->text + token->begin,
+                      token->end - token->begin);
+    format->is_fresh = false;
+}
+
+/* Puts the remark behind the last line. */
+static void format_attach(format_t *format, uint32_t index)
+{
+    const trc_token_t *token = &format->source->tokens[index];
+    format->last->remark = trc_arena_text(
+        &format->session->arena, format->source->text + token->begin, token->end - token->begin);
+}
+
+/* ---- statements -------------------------------------------------------------------------------- */
+
+/* A remark in the middle of a statement, which goes on on the next line. */
+static void format_put_remark(format_t *format, uint32_t index)
+{
+    if (!format->is_fresh) {
+        format_end_line(format);
+        format_begin_line(format, FORMAT_INDENT_MORE);
+        if (format_is_behind(format, index)) {
+            format_attach(format, index);
+            return;
+        }
+    }
+    format_put(format, index);
+    format_end_line(format);
+    format_begin_line(format, FORMAT_INDENT_MORE);
+}
+
+/* Whether the line must end before that token, for what can't be parted from it has no room. */
+static bool format_is_full(const format_t *format, uint32_t index, uint32_t end)
+{
+    uint32_t to = index;
+    if (format->is_fresh || (format->flags[index] & FORMAT_BREAK) == 0) {
+        return false;
+    }
+    while (to < end && (format->flags[to + 1] & FORMAT_BREAK) == 0 &&
+           !format_is_remark(format, to + 1)) {
+        to += 1;
+    }
+    return trc_source_width((const char *)format->line.buf.data, format->line.buf.size) +
+               format_width_of(format, index, to) >
+           TRC_LINE_SIZE_MAX;
+}
+
+static void format_put_statement(format_t *format, uint32_t end)
+{
+    format_begin_line(format, 0);
+    for (; format->at <= end; format->at++) {
+        if (format_is_remark(format, format->at)) {
+            format_put_remark(format, format->at);
+            continue;
+        }
+        if (format_is_full(format, format->at, end)) {
+            format_end_line(format);
+            format_begin_line(format, FORMAT_INDENT_MORE);
+        }
+        format_put(format, format->at);
+    }
+    format_end_line(format);
+}
+
+/* One token on a line of its own. */
+static void format_put_alone(format_t *format)
+{
+    format_begin_line(format, 0);
+    format_put(format, format->at);
+    format_end_line(format);
+    format->at += 1;
+}
+
+/* The declaration's closing brace when all of it goes on one line: it is empty, or was written so and has
+ * room. Else its opening one. */
+static uint32_t format_find_block_end(const format_t *format, uint32_t open)
+{
+    uint32_t close = open + 1;
+    uint32_t depth = 1;
+    for (;; close++) {
+        depth += format_kind(format, close) == TRC_TOKEN_BRACE_OPEN ? 1 : 0;
+        depth -= format_kind(format, close) == TRC_TOKEN_BRACE_CLOSE ? 1 : 0;
+        if (depth == 0 || format_is_remark(format, close)) {
+            break;
+        }
+    }
+    bool is_empty = depth == 0 && close == open + 1;
+    bool is_short = depth == 0 && format_lines_between(format, open, close) == 0 &&
+                    format_width_of(format, format->at, close) <= TRC_LINE_SIZE_MAX;
+    return is_empty || is_short ? close : open;
+}
+
+/* The last token of the statement that begins here. */
+static uint32_t format_find_end(const format_t *format)
+{
+    uint32_t end = format->at;
+    while (format_kind(format, end) != TRC_TOKEN_SEMICOLON) {
+        if (!format->is_inside && format_kind(format, end) == TRC_TOKEN_BRACE_OPEN) {
+            return format_find_block_end(format, end);
+        }
+        end += 1;
+    }
+    return end;
+}
+
+/* ---- the whole --------------------------------------------------------------------------------- */
+
+/* One empty line stays where there were some, and one is behind a long declaration. */
+static bool format_wants_gap(const format_t *format)
+{
+    if (format->is_first || format_kind(format, format->at) == TRC_TOKEN_BRACE_CLOSE) {
+        return false;
+    }
+    return format->is_after_end || format_lines_between(format, format->at - 1, format->at) > 1;
+}
+
+/* The closing brace, a remark on a line of its own, or a statement. */
+static void format_step(format_t *format)
+{
+    trc_token_kind_t kind = format_kind(format, format->at);
+    bool is_end = kind == TRC_TOKEN_BRACE_CLOSE;
+    format->has_gap = format_wants_gap(format);
+    format->is_inside = format->is_inside && !is_end;
+    format->is_first = false;
+    format->is_after_end = is_end;
+    if (is_end || trc_token_is_remark(kind)) {
+        format_put_alone(format);
+    } else {
+        format_put_statement(format, format_find_end(format));
+        format->is_first = format_kind(format, format->at - 1) == TRC_TOKEN_BRACE_OPEN;
+        format->is_inside = format->is_inside || format->is_first;
+    }
+    if (format->at < format->source->tokens_len && format_is_behind(format, format->at)) {
+        format_attach(format, format->at);
+        format->at += 1;
+    }
+}
+
+/* Neighbouring lines have their remarks in one column. Returns the line behind them. */
+static const format_line_t *format_print_group(const format_line_t *line, trc_out_t *out)
+{
+    size_t column = 0;
+    const format_line_t *end = line;
+    do {
+        size_t width = trc_source_width(end->text, strlen(end->text));
+        column = width > column ? width : column;
+        end = end->next;
+    } while (line->remark != NULL && end != NULL && end->remark != NULL && !end->has_gap);
+    for (; line != end; line = line->next) {
+        size_t width = trc_source_width(line->text, strlen(line->text));
+        trc_out_put(out, line->has_gap ? "\n" : "");
+        trc_out_put(out, line->text);
+        if (line->remark != NULL) {
+            trc_out_format(out, "%*s%s", (int)(column - width) + 1, "", line->remark);
+        }
+        trc_out_put(out, "\n");
+    }
+    return end;
+}
+
+void trc_format(trc_session_t *session, const trc_source_t *source, trc_out_t *out)
+{
+    format_t format = {.session = session, .source = source, .is_first = true};
+    trc_out_init(&format.line);
+    format_look(&format);
+    while (format.at < source->tokens_len) {
+        format_step(&format);
+    }
+    trc_out_fini(&format.line);
+    const format_line_t *line = format.first;
+    while (line != NULL) {
+        line = format_print_group(line, out);
+    }
+}

@@ -1,0 +1,114 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The header of a contract: enums, messages, services, in an order that C accepts. */
+
+#include <string.h>
+
+#include "generate.h"
+
+static bool header_has(const trc_contract_t *contract, trc_declaration_kind_t kind)
+{
+    const trc_declaration_t *declaration = contract->declarations;
+    while (declaration != NULL && declaration->kind != kind) {
+        declaration = declaration->next;
+    }
+    return declaration != NULL;
+}
+
+static void header_enum(trc_generator_t *generator, const trc_declaration_t *choices)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    trc_out_t *out = generator->out;
+    const char *name = trc_c_name(arena, choices);
+    const char *upper = trc_c_upper(arena, name);
+    trc_out_put(out, "\n");
+    trc_c_comment(out, 0, choices->doc, NULL);
+    trc_out_format(out, "typedef enum %s {\n", name);
+    trc_c_comment(out, 4, "Never set, or a value that only newer programs know.", NULL);
+    trc_out_format(out, "    %s_NONE = 0,\n", upper);
+    for (const trc_member_t *choice = choices->members; choice != NULL; choice = choice->next) {
+        trc_c_comment(out, 4, choice->doc, NULL);
+        trc_out_format(out, "    %s_%s = %u,\n", upper, trc_c_upper(arena, choice->name.text),
+                       choice->number.value);
+    }
+    trc_out_format(out, "} %s_t;\nTROUPE_ENUM(%s);\n", name, name);
+}
+
+/* A message after those that it holds by value. The recursion is bounded by TRC_NESTING_MAX. */
+static void header_message(trc_generator_t *generator, trc_declaration_t *message)
+{
+    if (message->is_written || message->contract != generator->contract) {
+        return;
+    }
+    message->is_written = true;
+    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+        if (field->type->form == TRC_FORM_PLAIN && field->type->value == TROUPE_VALUE_MESSAGE) {
+            header_message(generator, field->type->path.target);
+        }
+    }
+    trc_generate_message(generator, message);
+}
+
+static void header_declarations(trc_generator_t *generator)
+{
+    trc_declaration_t *first = generator->contract->declarations;
+    for (trc_declaration_t *enums = first; enums != NULL; enums = enums->next) {
+        if (enums->kind == TRC_ENUM) {
+            header_enum(generator, enums);
+        }
+    }
+    for (trc_declaration_t *message = first; message != NULL; message = message->next) {
+        if (trc_declaration_has_fields(message)) {
+            header_message(generator, message);
+        }
+    }
+    /* What maps point to may hold any message: it comes behind all of them. */
+    for (trc_declaration_t *message = first; message != NULL; message = message->next) {
+        if (trc_declaration_has_fields(message)) {
+            trc_generate_entries(generator, message);
+        }
+    }
+    for (trc_declaration_t *error = first; error != NULL; error = error->next) {
+        if (error->kind == TRC_ERROR) {
+            trc_generate_error(generator, error);
+        }
+    }
+    for (trc_declaration_t *service = first; service != NULL; service = service->next) {
+        if (service->kind == TRC_SERVICE) {
+            trc_generate_service(generator, service);
+        }
+    }
+}
+
+static void header_includes(trc_generator_t *generator)
+{
+    const trc_contract_t *contract = generator->contract;
+    if (header_has(contract, TRC_SERVICE) || header_has(contract, TRC_ERROR)) {
+        trc_out_put(generator->out, "#include <troupe/call.h>\n#include <troupe/service.h>\n");
+    }
+    trc_out_put(generator->out, "#include <troupe/typed.h>\n");
+    trc_out_put(generator->out, contract->imports != NULL ? "\n" : "");
+    for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {
+        trc_out_format(generator->out, "#include \"%s.h\"\n", import->path);
+    }
+}
+
+void trc_generate_header(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out)
+{
+    trc_out_t body;
+    trc_generator_t generator = {.session = session, .contract = contract, .out = &body};
+    const char *guard = trc_arena_format(&session->arena, "%s_TROUPE_H",
+                                         trc_c_upper(&session->arena, contract->name.text));
+    trc_out_init(&body);
+    trc_out_put(&body, "\n");
+    trc_c_comment(&body, 0, contract->doc, NULL);
+    trc_out_format(&body, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard,
+                   guard);
+    header_includes(&generator);
+    trc_out_put(&body, "\nTROUPE_BEGIN_DECLS\n");
+    header_declarations(&generator);
+    trc_out_put(&body, "\nTROUPE_END_DECLS\n\n#endif\n");
+    trc_generate_end(&generator, out);
+    trc_out_fini(&body);
+}

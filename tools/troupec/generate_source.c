@@ -1,0 +1,294 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The source of a contract: the constant tables that <troupe/layout.h> describes. */
+
+#include <string.h>
+
+#include "generate.h"
+#include "layout.h"
+
+#define SOURCE_WIDTH 100u
+
+/* ---- pieces ------------------------------------------------------------------------------------ */
+
+void trc_generate_entry(trc_generator_t *generator, size_t indent, const char *name,
+                        const char *value)
+{
+    bool is_long = indent + strlen(name) + strlen(value) + 5 > SOURCE_WIDTH;
+    /* What has parentheses might be broken there. */
+    generator->is_wide = generator->is_wide || (is_long && strchr(value, '(') != NULL);
+    trc_out_format(generator->out, "%*s.%s =", (int)indent, "", name);
+    if (is_long) {
+        trc_out_format(generator->out, "\n%*s%s,\n", (int)indent + 4, "", value);
+    } else {
+        trc_out_format(generator->out, " %s,\n", value);
+    }
+}
+
+static void source_number(trc_generator_t *generator, size_t indent, const char *name, size_t value)
+{
+    trc_generate_entry(generator, indent, name,
+                       trc_arena_format(&generator->session->arena, "%zu", value));
+}
+
+void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *declaration)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    size_t len = 0;
+    const trc_member_t **reserved = trc_members_sorted(arena, declaration->reserved, &len);
+    if (len == 0) {
+        return;
+    }
+    const char **numbers = trc_arena_take(arena, len * sizeof(*numbers));
+    for (size_t i = 0; i < len; i++) {
+        numbers[i] = trc_arena_format(arena, "%u", reserved[i]->number.value);
+    }
+    trc_out_format(generator->out, "static const uint16_t %s_reserved[] = {\n",
+                   trc_c_name(arena, declaration));
+    trc_c_elements(generator->out, numbers, len);
+    trc_out_put(generator->out, "};\n");
+}
+
+void trc_generate_reserved_entries(trc_generator_t *generator, const trc_declaration_t *declaration)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    size_t len = 0;
+    (void)trc_members_sorted(arena, declaration->reserved, &len);
+    if (len > 0) {
+        source_number(generator, 4, "reserved_len", len);
+        trc_generate_entry(generator, 4, "reserved",
+                           trc_arena_format(arena, "%s_reserved", trc_c_name(arena, declaration)));
+    }
+}
+
+/* ---- enums ------------------------------------------------------------------------------------- */
+
+static void source_enum(trc_generator_t *generator, const trc_declaration_t *choices)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    trc_out_t *out = generator->out;
+    const char *name = trc_c_name(arena, choices);
+    size_t len = 0;
+    const trc_member_t **sorted = trc_members_sorted(arena, choices->members, &len);
+    trc_out_format(out, "static const troupe_layout_choice_t %s_numbers[] = {\n", name);
+    const char **items = trc_arena_take(arena, (len + 1) * sizeof(*items));
+    for (size_t i = 0; i < len; i++) {
+        items[i] =
+            trc_arena_format(arena, "{%u, \"%s\"}", sorted[i]->number.value, sorted[i]->name.text);
+    }
+    trc_c_elements(out, items, len);
+    trc_out_put(out, "};\n");
+    trc_generate_reserved(generator, choices);
+    trc_out_format(out, "const troupe_layout_enum_t %s_choices = {\n    .name = \"%s.%s\",\n", name,
+                   choices->contract->name.text, choices->name.text);
+    trc_generate_entry(generator, 4, "choices", trc_arena_format(arena, "%s_numbers", name));
+    source_number(generator, 4, "choice_len", len);
+    trc_generate_reserved_entries(generator, choices);
+    trc_out_put(out, "};\n");
+    trc_out_format(out, "_Static_assert(sizeof(%s_t) == 4, \"layouts count on it\");\n", name);
+}
+
+/* ---- fields ------------------------------------------------------------------------------------ */
+
+/* The members of a troupe_layout_type_t; `prefix` is "type." within a field. */
+static void source_type(trc_generator_t *generator, size_t indent, const char *prefix,
+                        const trc_type_t *type)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    const char *value = trc_arena_format(arena, "TROUPE_VALUE_%s",
+                                         type->value == TROUPE_VALUE_ENUM ? "ENUM"
+                                         : type->value == TROUPE_VALUE_MESSAGE
+                                             ? "MESSAGE"
+                                             : trc_c_upper(arena, type->path.name.text));
+    trc_generate_entry(generator, indent, trc_arena_format(arena, "%svalue", prefix), value);
+    if (type->limit.value != 0) {
+        source_number(generator, indent, trc_arena_format(arena, "%ssize_max", prefix),
+                      type->limit.value);
+    }
+    if (type->path.target != NULL) {
+        bool is_enum = type->value == TROUPE_VALUE_ENUM;
+        trc_generate_entry(generator, indent,
+                           trc_arena_format(arena, "%s%s", prefix, is_enum ? "choices" : "message"),
+                           trc_arena_format(arena, "&%s_%s", trc_c_name(arena, type->path.target),
+                                            is_enum ? "choices" : "layout"));
+    }
+}
+
+static const char *source_offset(trc_arena_t *arena, const char *name, const char *prefix,
+                                 const char *member, const char *suffix)
+{
+    return trc_arena_format(arena, "offsetof(%s_t, %s%s%s)", name, prefix, member, suffix);
+}
+
+/* What lists and maps have besides. */
+static void source_elements(trc_generator_t *generator, const char *name, const trc_member_t *field)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    const trc_type_t *type = field->type;
+    const char *element = trc_c_type(arena, type->inner);
+    if (type->form == TRC_FORM_MAP) {
+        element = trc_arena_format(arena, "%s_%s_entry_t", name, field->name.text);
+        trc_generate_entry(generator, 8, "key",
+                           trc_arena_format(arena, "&%s_%s_key", name, field->name.text));
+        trc_generate_entry(generator, 8, "value_offset",
+                           trc_arena_format(arena, "offsetof(%s, value)", element));
+    }
+    trc_generate_entry(generator, 8, "side_offset",
+                       source_offset(arena, name, "", field->name.text, "_len"));
+    if (type->limit.value != 0) {
+        source_number(generator, 8, "len_max", type->limit.value);
+    }
+    trc_generate_entry(generator, 8, "element_size",
+                       trc_arena_format(arena, "sizeof(%s)", element));
+}
+
+static void source_field(trc_generator_t *generator, const char *name, const trc_member_t *field)
+{
+    static const char *const forms[] = {"PLAIN", "OPTIONAL", "LIST", "MAP"};
+    trc_arena_t *arena = &generator->session->arena;
+    const trc_type_t *type = field->type;
+    const trc_type_t *plain = type->inner != NULL ? type->inner : type;
+    trc_out_put(generator->out, "    {\n");
+    source_number(generator, 8, "number", field->number.value);
+    trc_generate_entry(generator, 8, "name", trc_arena_format(arena, "\"%s\"", field->name.text));
+    trc_generate_entry(generator, 8, "form",
+                       trc_arena_format(arena, "TROUPE_FORM_%s", forms[type->form]));
+    source_type(generator, 8, "type.", plain);
+    trc_generate_entry(generator, 8, "offset",
+                       source_offset(arena, name, "", field->name.text, ""));
+    if (type->form == TRC_FORM_OPTIONAL && plain->value != TROUPE_VALUE_MESSAGE) {
+        trc_generate_entry(generator, 8, "side_offset",
+                           source_offset(arena, name, "has_", field->name.text, ""));
+    } else if (type->form == TRC_FORM_LIST || type->form == TRC_FORM_MAP) {
+        source_elements(generator, name, field);
+    }
+    if (field->preset != NULL) {
+        trc_generate_entry(generator, 8, "has_default", "true");
+    }
+    trc_out_put(generator->out, "    },\n");
+}
+
+/* ---- messages ---------------------------------------------------------------------------------- */
+
+static void source_keys(trc_generator_t *generator, const char *name,
+                        const trc_declaration_t *message)
+{
+    for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
+        if (field->type->form == TRC_FORM_MAP) {
+            trc_out_format(generator->out, "static const troupe_layout_type_t %s_%s_key = {\n",
+                           name, field->name.text);
+            source_type(generator, 4, "", field->type->key);
+            trc_out_put(generator->out, "};\n");
+        }
+    }
+}
+
+static void source_fields(trc_generator_t *generator, const char *name,
+                          const trc_declaration_t *message)
+{
+    size_t len = 0;
+    const trc_member_t **fields =
+        trc_members_sorted(&generator->session->arena, message->members, &len);
+    if (len > 0) {
+        trc_out_format(generator->out, "static const troupe_layout_field_t %s_fields[] = {\n",
+                       name);
+        for (size_t i = 0; i < len; i++) {
+            source_field(generator, name, fields[i]);
+        }
+        trc_out_put(generator->out, "};\n");
+    }
+}
+
+static void source_message(trc_generator_t *generator, const trc_declaration_t *message)
+{
+    trc_arena_t *arena = &generator->session->arena;
+    trc_out_t *out = generator->out;
+    const char *name = trc_c_name(arena, message);
+    source_keys(generator, name, message);
+    source_fields(generator, name, message);
+    trc_generate_reserved(generator, message);
+    bool is_long = 3 * strlen(name) + 32 > SOURCE_WIDTH;
+    trc_out_format(out, "static const %s_t %s_defaults =%s%s_INIT;\n", name, name,
+                   is_long ? "\n    " : " ", trc_c_upper(arena, name));
+    trc_out_format(out, "const troupe_layout_t %s_layout = {\n    .name = \"%s.%s\",\n", name,
+                   message->contract->name.text, message->name.text);
+    if (message->members_len > 0) {
+        trc_generate_entry(generator, 4, "fields", trc_arena_format(arena, "%s_fields", name));
+        source_number(generator, 4, "field_len", message->members_len);
+    }
+    trc_generate_reserved_entries(generator, message);
+    trc_generate_entry(generator, 4, "defaults", trc_arena_format(arena, "&%s_defaults", name));
+    trc_generate_entry(generator, 4, "size", trc_arena_format(arena, "sizeof(%s_t)", name));
+    source_number(generator, 4, "size_max", trc_declaration_limit(message));
+    if (message->kind == TRC_ERROR) {
+        source_number(generator, 4, "error_number", message->number.value);
+    }
+    trc_generate_entry(
+        generator, 4, "hash",
+        trc_arena_format(arena, "UINT64_C(0x%016llx)",
+                         (unsigned long long)trc_layout_hash(generator->session, message)));
+    trc_out_format(out, "};\nTROUPE_MESSAGE_DEFINE(%s);\n", name);
+}
+
+/* ---- the whole --------------------------------------------------------------------------------- */
+
+/* Whether a line is a comment, or a further one of it. */
+static bool source_is_comment(const char *line, const char *end)
+{
+    while (line < end && *line == ' ') {
+        line++;
+    }
+    return line < end && (line[0] == '*' || (end - line > 1 && line[0] == '/' && line[1] == '*'));
+}
+
+/* Whether a line is too long that clang-format would break. It leaves comments alone. */
+static bool source_is_wide(const trc_out_t *out)
+{
+    const char *line = (const char *)out->buf.data;
+    const char *end = line + out->buf.size;
+    while (line < end) {
+        const char *next = memchr(line, '\n', (size_t)(end - line));
+        next = next != NULL ? next : end;
+        if (trc_source_width(line, (size_t)(next - line)) > SOURCE_WIDTH &&
+            !source_is_comment(line, next)) {
+            return true;
+        }
+        line = next + 1;
+    }
+    return false;
+}
+
+void trc_generate_end(const trc_generator_t *generator, trc_out_t *out)
+{
+    trc_out_format(out, "/* Generated by troupec from %s, where changes belong. */\n",
+                   trc_source_name(generator->contract->source));
+    if (generator->is_wide || source_is_wide(generator->out)) {
+        trc_out_put(out, "/* clang-format off */\n");
+    }
+    trc_out_put_bytes(out, (const char *)generator->out->buf.data, generator->out->buf.size);
+}
+
+void trc_generate_source(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out)
+{
+    trc_out_t body;
+    trc_generator_t generator = {.session = session, .contract = contract, .out = &body};
+    trc_out_init(&body);
+    (void)trc_layout_make(session, contract);
+    trc_out_format(&body, "\n#include \"%s.h\"\n\n#include <stddef.h>\n",
+                   trc_source_name(contract->source));
+    const trc_declaration_t *declaration = contract->declarations;
+    for (; declaration != NULL; declaration = declaration->next) {
+        trc_c_section(&body, declaration->name.text);
+        trc_out_put(&body, "\n");
+        if (declaration->kind == TRC_ENUM) {
+            source_enum(&generator, declaration);
+        } else if (declaration->kind == TRC_SERVICE) {
+            trc_generate_servant(&generator, declaration);
+        } else {
+            source_message(&generator, declaration);
+        }
+    }
+    trc_generate_end(&generator, out);
+    trc_out_fini(&body);
+}

@@ -1,0 +1,146 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `troupec`, the compiler of contracts: finds the command, reads its arguments and runs it. */
+
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+
+#include <troupe/version.h>
+
+#include "base/attr.h"
+#include "base/text.h"
+#include "command.h"
+
+static const trc_command_t main_commands[] = {
+    {"c", "[--out DIR] [--import DIR] [--depfile FILE] CONTRACT...",
+     "writes CONTRACT.h and CONTRACT.c beside the contract, or into DIR", "out import depfile ", 1,
+     TRC_ARGUMENTS_MAX, trc_command_c},
+    {"check", "[--import DIR] CONTRACT [NEW]",
+     "says whether the contract is right; with NEW, whether programs with either version\n"
+     "           work together, so that one can be rolled over to the other",
+     "import ", 1, 2, trc_command_check},
+    {"fmt", "[--check] CONTRACT...",
+     "writes contracts as they should look (- reads from stdin and writes to stdout);\n"
+     "           with --check only tells which don't",
+     "check ", 1, TRC_ARGUMENTS_MAX, trc_command_fmt},
+    {"json", "[--import DIR] CONTRACT", "prints what the contract says as JSON", "import ", 1, 1,
+     trc_command_json},
+};
+
+static void main_help(FILE *out)
+{
+    (void)fputs("troupec compiles contracts of Troupe.\n\n", out);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(main_commands); i++) {
+        const trc_command_t *command = &main_commands[i];
+        (void)fprintf(out, "  troupec %s %s\n           %s\n", command->name, command->usage,
+                      command->help);
+    }
+    (void)fputs(
+        "\n--import DIR names a folder in which imports are looked for; there may be several.\n"
+        "Ends with 0, 1 when the answer is no, 2 for wrong arguments, 3 when a contract is\n"
+        "wrong or a file can't be read or written.\n",
+        out);
+}
+
+static const trc_command_t *main_find(const char *name)
+{
+    const char *names[TRP_ARRAY_LEN(main_commands)];
+    for (size_t i = 0; i < TRP_ARRAY_LEN(main_commands); i++) {
+        names[i] = main_commands[i].name;
+        if (strcmp(names[i], name) == 0) {
+            return &main_commands[i];
+        }
+    }
+    const char *near = trp_text_suggest(name, names, TRP_ARRAY_LEN(names));
+    (void)fprintf(stderr, "troupec: there is no command %s%s%s; see `troupec --help`\n", name,
+                  near != NULL ? ", but " : "", near != NULL ? near : "");
+    return NULL;
+}
+
+/* Where the flag's value goes; NULL when the command has no such flag, or enough of them. */
+static const char **main_find_value(const trc_command_t *command, const char *flag,
+                                    trc_arguments_t *arguments)
+{
+    size_t size = strlen(flag);
+    const char *known = strstr(command->flags, flag);
+    if (size == 0 || known == NULL || known[size] != ' ') {
+        return NULL;
+    }
+    if (strcmp(flag, "out") == 0) {
+        return &arguments->out;
+    }
+    if (strcmp(flag, "depfile") == 0) {
+        return &arguments->depfile;
+    }
+    if (strcmp(flag, "import") == 0 && arguments->folders_len < TRC_FOLDERS_MAX) {
+        return &arguments->folders[arguments->folders_len++];
+    }
+    return NULL;
+}
+
+static bool main_take_flag(const trc_command_t *command, char **argv, int *at,
+                           trc_arguments_t *arguments)
+{
+    const char *flag = argv[*at] + 2;
+    if (strcmp(flag, "check") == 0 && strstr(command->flags, "check ") != NULL) {
+        arguments->is_check = true;
+        return true;
+    }
+    const char **value = main_find_value(command, flag, arguments);
+    if (value == NULL || argv[*at + 1] == NULL) {
+        (void)fprintf(stderr, "troupec %s: %s %s; see `troupec --help`\n", command->name, argv[*at],
+                      value == NULL ? "can't be given" : "wants a value");
+        return false;
+    }
+    *at += 1;
+    *value = argv[*at];
+    return true;
+}
+
+static bool main_read(const trc_command_t *command, char **argv, trc_arguments_t *arguments)
+{
+    for (int i = 0; argv[i] != NULL; i++) {
+        if (strncmp(argv[i], "--", 2) == 0) {
+            if (!main_take_flag(command, argv, &i, arguments)) {
+                return false;
+            }
+        } else if (arguments->files_len < command->files_max) {
+            arguments->files[arguments->files_len++] = argv[i];
+        } else {
+            (void)fprintf(stderr, "troupec %s: too many arguments, at %s\n", command->name,
+                          argv[i]);
+            return false;
+        }
+    }
+    if (arguments->files_len < command->files_min) {
+        (void)fprintf(stderr, "usage: troupec %s %s\n", command->name, command->usage);
+        return false;
+    }
+    return true;
+}
+
+int main(int argc, char **argv)
+{
+    trc_arguments_t arguments = {.files_len = 0};
+    (void)signal(SIGPIPE, SIG_IGN);
+    if (argc < 2) {
+        main_help(stderr);
+        return TRC_EXIT_USAGE;
+    }
+    if (strcmp(argv[1], "--help") == 0 || strcmp(argv[1], "help") == 0) {
+        main_help(stdout);
+        return TRC_EXIT_OK;
+    }
+    if (strcmp(argv[1], "--version") == 0) {
+        (void)printf("troupec %s\n", troupe_version_text());
+        return TRC_EXIT_OK;
+    }
+    const trc_command_t *command = main_find(argv[1]);
+    if (command == NULL || !main_read(command, argv + 2, &arguments)) {
+        return TRC_EXIT_USAGE;
+    }
+    trc_exit_t code = command->run(&arguments);
+    return fflush(stdout) != 0 && code == TRC_EXIT_OK ? (int)TRC_EXIT_WRONG : (int)code;
+}

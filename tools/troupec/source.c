@@ -1,0 +1,91 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "source.h"
+
+#include <errno.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/text.h"
+
+trc_source_t *trc_source_make(trc_arena_t *arena, const char *path, const char *text, size_t size)
+{
+    TRP_ASSERT(size <= TRC_SOURCE_SIZE_MAX);
+    trc_source_t *source = trc_arena_take(arena, sizeof(*source));
+    source->path = trc_arena_text(arena, path, strlen(path));
+    source->text = trc_arena_take(arena, size + 2);
+    source->size = (uint32_t)size;
+    if (size > 0) {
+        memcpy(source->text, text, size);
+    }
+    return source;
+}
+
+/* One byte more than is allowed is read, so that too much is noticed. */
+static trc_source_t *source_read_stream(trc_arena_t *arena, const char *path, FILE *stream,
+                                        const char **ret_reason)
+{
+    trc_arena_t scratch = TRC_ARENA_INIT;
+    char *text = trc_arena_take(&scratch, TRC_SOURCE_SIZE_MAX + 1);
+    errno = 0;
+    size_t size = fread(text, 1, TRC_SOURCE_SIZE_MAX + 1, stream);
+    trc_source_t *source = NULL;
+    if (ferror(stream)) {
+        *ret_reason = trp_text_of_errno(errno);
+    } else if (size > TRC_SOURCE_SIZE_MAX) {
+        *ret_reason = "it is larger than 1 MiB";
+    } else {
+        source = trc_source_make(arena, path, text, size);
+    }
+    trc_arena_fini(&scratch);
+    return source;
+}
+
+trc_source_t *trc_source_read(trc_arena_t *arena, const char *path, const char **ret_reason)
+{
+    if (strcmp(path, "-") == 0) {
+        return source_read_stream(arena, "standard input", stdin, ret_reason);
+    }
+    FILE *stream = fopen(path, "re");
+    if (stream == NULL) {
+        *ret_reason = trp_text_of_errno(errno);
+        return NULL;
+    }
+    trc_source_t *source = source_read_stream(arena, path, stream, ret_reason);
+    (void)fclose(stream);
+    return source;
+}
+
+const char *trc_source_name(const trc_source_t *source)
+{
+    const char *slash = strrchr(source->path, '/');
+    return slash != NULL ? slash + 1 : source->path;
+}
+
+size_t trc_source_width(const char *text, size_t size)
+{
+    size_t width = 0;
+    for (size_t i = 0; i < size; i++) {
+        width += ((unsigned char)text[i] & 0xc0u) != 0x80u ? 1 : 0;
+    }
+    return width;
+}
+
+trc_position_t trc_source_position(const trc_source_t *source, uint32_t offset)
+{
+    TRP_ASSERT(offset <= source->size);
+    trc_position_t position = {1, 1, 0, 0};
+    for (uint32_t i = 0; i < offset; i++) {
+        if (source->text[i] == '\n') {
+            position.line += 1;
+            position.line_begin = i + 1;
+        }
+    }
+    position.column += (uint32_t)trc_source_width(source->text + position.line_begin,
+                                                  offset - position.line_begin);
+    const char *end = memchr(source->text + offset, '\n', source->size - offset);
+    position.line_end = end != NULL ? (uint32_t)(end - source->text) : source->size;
+    return position;
+}
