@@ -179,9 +179,7 @@ static void core_advance(trp_cluster_core_t *core, uint64_t raw)
         uint64_t gap = raw - start;
         time->skipped += gap;
         core->stats.starved++;
-        int seconds =
-            gap > TRP_HEALTH_MAX * TRP_NS_PER_S ? TRP_HEALTH_MAX : (int)(gap / TRP_NS_PER_S);
-        trp_detector_add_health(core, seconds < 1 ? 1 : seconds);
+        trp_detector_on_starved(core, raw - time->skipped, gap);
         trp_view_note(core, TRP_NOTE_STARVED, core->self->uid, gap / TRP_NS_PER_MS);
     }
     time->raw = raw;

@@ -16,6 +16,8 @@
 #include "cluster/view.h"
 
 #define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without a word from anybody. */
+#define DETECTOR_WARY_NS_MAX                                                                       \
+    TRP_NS_PER_S /* After a gap health stays bad for as long, up to this. */
 
 void trp_detector_init(trp_cluster_core_t *core)
 {
@@ -33,11 +35,20 @@ void trp_detector_fini(trp_cluster_core_t *core)
     core->detector.order = NULL;
 }
 
-void trp_detector_add_health(trp_cluster_core_t *core, int change)
+static void detector_add_health(trp_cluster_core_t *core, int change)
 {
     int health = (int)core->detector.health + change;
     health = health < 0 ? 0 : health;
     core->detector.health = health > TRP_HEALTH_MAX ? TRP_HEALTH_MAX : (uint32_t)health;
+}
+
+/* The probe that was due meanwhile is answered at once, which doesn't show that the process is run again
+ * as it should be: only some time without another gap does. */
+void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t gap)
+{
+    int seconds = gap > TRP_HEALTH_MAX * TRP_NS_PER_S ? TRP_HEALTH_MAX : (int)(gap / TRP_NS_PER_S);
+    detector_add_health(core, seconds < 1 ? 1 : seconds);
+    core->detector.recovers_at = now + (gap < DETECTOR_WARY_NS_MAX ? gap : DETECTOR_WARY_NS_MAX);
 }
 
 /* A time as local health stretches it. */
@@ -215,9 +226,9 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
     /* Helpers that didn't even say that they are there speak against us, not against the target. A
      * broken connection speaks against the target. */
     if (probe->nacks_due > 0) {
-        trp_detector_add_health(core, (int)(probe->nacks_due - probe->nacks));
+        detector_add_health(core, (int)(probe->nacks_due - probe->nacks));
     } else if (trp_view_is_connected(core, member->uid)) {
-        trp_detector_add_health(core, 1);
+        detector_add_health(core, 1);
     }
     bool heard_somebody = detector->heard_at >= probe->started_at;
     trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, heard_somebody);
@@ -229,7 +240,9 @@ static void detector_succeed(trp_cluster_core_t *core, bool is_direct)
     trp_probe_t *probe = &core->detector.probe;
     trp_member_t *member = trp_members_find(&core->members, probe->target);
     probe->active = false;
-    trp_detector_add_health(core, -1);
+    if (core->time.now >= core->detector.recovers_at) {
+        detector_add_health(core, -1);
+    }
     if (member == NULL) {
         return;
     }

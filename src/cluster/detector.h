@@ -29,7 +29,7 @@ void trp_detector_on_connected(trp_cluster_core_t *core, uint64_t uid);
 /* The connection to a member broke, which is no proof of anything: it is probed next. */
 void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
 
-/* Worsens (positive) or betters the local health. */
-void trp_detector_add_health(trp_cluster_core_t *core, int change);
+/* This process didn't run for `gap` nanoseconds until `now`: its local health worsens, a point a second. */
+void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t gap);
 
 #endif

@@ -66,7 +66,8 @@ typedef struct trp_detector {
     uint64_t next_seq;
     uint64_t heard_at; /* When any member last sent anything. */
     uint32_t health;
-    uint64_t *order; /* Uids in random order, gone through from `order_next`. */
+    uint64_t recovers_at; /* No answer betters the health before. */
+    uint64_t *order;      /* Uids in random order, gone through from `order_next`. */
     size_t order_len;
     size_t order_next;
     size_t order_capacity;

@@ -144,6 +144,22 @@ static void a_step_that_comes_late_worsens_health_and_blames_nobody(void)
     world_fini(&world);
 }
 
+/* Wherever between two probes the pause begins. */
+static void the_first_answer_after_a_pause_does_not_restore_health(void)
+{
+    for (uint64_t phase_ms = 0; phase_ms < 1000; phase_ms += 50) {
+        world_t world;
+        whole(&world, (world_options_t){.seed = base_seed(), .len = 3});
+        world_run(&world, phase_ms * WORLD_MS);
+        trp_sim_pause(world.sim, 2);
+        world_run(&world, 2 * WORLD_S);
+        trp_sim_resume(world.sim, 2);
+        world_run(&world, 900 * WORLD_MS);
+        CHECK_GE_U64(trp_cluster_core_health(world.processes[2].core), 1);
+        world_fini(&world);
+    }
+}
+
 static void thirty_percent_loss_downs_nobody(void)
 {
     uint64_t runs = check_count(5, 50);
@@ -431,6 +447,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(pauses_of_two_seconds_in_ten_remove_nobody),
     CHECK_CASE(starved_nodes_keep_each_other),
     CHECK_CASE(a_step_that_comes_late_worsens_health_and_blames_nobody),
+    CHECK_CASE(the_first_answer_after_a_pause_does_not_restore_health),
     CHECK_CASE(thirty_percent_loss_downs_nobody),
     CHECK_CASE(a_slow_network_downs_nobody),
     CHECK_CASE(a_one_way_cut_between_two_disturbs_nobody),
