@@ -219,7 +219,8 @@ TROUPE_API const char *troupe_node_address(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_cluster(const troupe_node_t *node);
 
 /* Asks the node to leave its cluster, without waiting and without stopping it: TROUPE_NODE_LEFT
- * follows. Any thread. */
+ * follows. Calls of other nodes that are under way then fail as with any node that is gone;
+ * troupe_node_stop answers them first. Any thread. */
 TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 
 /* ---- keys ------------------------------------------------------------------------------------- */

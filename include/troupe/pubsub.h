@@ -218,7 +218,8 @@ TROUPE_API troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_
 /* ---- by path --------------------------------------------------------------------------------- */
 
 /* Registers the calling actor under its own path for troupe_send, on all nodes. Answered with
- * TROUPE_PUBSUB_PUT. `options` may be NULL: tag, no_ack, cluster and timeout_ms are used. */
+ * TROUPE_PUBSUB_PUT. `options` may be NULL, and mean what they do for a subscription, the policy for
+ * a slow actor too; EINVAL with a group. */
 TROUPE_API troupe_err_t troupe_put(troupe_actor_t *self, const troupe_subscribe_options_t *options);
 TROUPE_API troupe_err_t troupe_remove(troupe_actor_t *self,
                                       const troupe_subscribe_options_t *options);
