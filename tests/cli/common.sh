@@ -111,6 +111,16 @@ ended() {
     NODES=("${left[@]:-}")
 }
 
+# halt PID: stops the process. Its threads go on until the one that takes the signal gets a processor.
+halt() {
+    kill -STOP "$1"
+    for _ in $(seq 400); do
+        grep -qs '^State:[[:space:]]*[RSD]' "/proc/$1"/task/*/status || return 0
+        sleep 0.05
+    done
+    fail "process $1 does not stop"
+}
+
 # waits until a file has a line with this text, within 20 s.
 wait_line() {
     local waited=0

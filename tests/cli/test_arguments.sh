@@ -91,7 +91,8 @@ has ERR "longer than"
 run 1 sh -c '"$0" version >/dev/full' "$TROUPE"
 has ERR "standard output can't be written: No space left on device"
 run 1 sh -c '"$0" version >&-' "$TROUPE"
-run 1 sh -c '("$0" node --help; echo $? >"$1") | true; exit "$(cat "$1")"' "$TROUPE" "$WORK/code"
+mkfifo "$WORK/pipe" # Its only reader is gone before the program begins.
+run 1 sh -c 'exec 3<>"$1" >"$1" 3<&-; "$0" node --help' "$TROUPE" "$WORK/pipe"
 [ -z "$ERR" ] || fail "it complains of a closed pipe: $ERR"
 
 # ---- keys

@@ -140,7 +140,7 @@ has ERR "not up within node.join_timeout_ms"
 
 # ---- a node that was paused until the others gave it up comes back under a new uid
 before=$("$TROUPE" info --json --socket "$WORK/b.sock" | sed 's/.*"uid":"\([^"]*\)".*/\1/')
-kill -STOP "$B"
+halt "$B"
 run 0 "$TROUPE" down "$(address_of a >/dev/null && "$TROUPE" members --json --socket "$WORK/a.sock" |
     sed "s/.*\"uid\":\"\($before\)\".*/\1/")" --socket "$WORK/a.sock"
 members a 1
@@ -153,7 +153,7 @@ grep -q node.rejoins "$WORK/b.log" || fail "the log does not say that it came ba
 
 # ---- so does the one that founded the cluster and knows of no seeds: it does not found another one
 before=$("$TROUPE" info --json --socket "$WORK/a.sock" | sed 's/.*"uid":"\([^"]*\)".*/\1/')
-kill -STOP "$A"
+halt "$A"
 run 0 "$TROUPE" down "$before" --socket "$WORK/b.sock"
 members b 1
 kill -CONT "$A"
@@ -176,7 +176,7 @@ W1=$PID
 SEED=$(address_of w1)
 start_node w2 "${W[@]}" "--cluster.seeds=$SEED"
 W2=$PID
-kill -STOP "$W2"
+halt "$W2"
 members_have w1 '"reachable":"no"'
 "$TROUPE" node "${W[@]}" "--cluster.seeds=$SEED" "--admin.socket=$WORK/w3.sock" "--log.file=$WORK/w3.log" &
 W3=$!

@@ -118,10 +118,21 @@ start_node one
 run 0 "$TROUPE" leave "${S[@]}"
 ended 0 "$PID"
 
+# start_with_client DRAIN_MS: a node with a new log, which has let in a client: descriptor 3.
+start_with_client() {
+    rm "$WORK/one.log"
+    start_node one --endpoint.address=127.0.0.1:0 "--gateway.drain_ms=$1" --log.level=info
+    wait_line "$WORK/one.log" listens
+    DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/one.log")
+    exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+    for _ in $(seq 200); do
+        "$TROUPE" sessions --json "${S[@]}" | grep -q '"client"' && break
+        sleep 0.05
+    done
+}
+
 # ---- one that leaves already goes on doing so at the first signal; a client that says nothing holds it up
-start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=5000 --log.level=info
-DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/one.log")
-exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+start_with_client 5000
 run 0 "$TROUPE" leave "${S[@]}"
 wait_line "$WORK/one.log" drains
 kill -TERM "$PID"
@@ -129,30 +140,26 @@ ended 0 "$PID"
 exec 3>&-
 
 # ---- two in the same moment, as timeout(1) sends them, are one
-start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=300 --log.level=info
-DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/one.log")
-exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+start_with_client 300
 kill -TERM "$PID"
 kill -INT "$PID"
 ended 0 "$PID"
 exec 3>&-
 
 # ---- the second signal ends it at once; one that comes within a second is still the first
-start_node one --endpoint.address=127.0.0.1:0 --gateway.drain_ms=5000 --log.level=info "--log.file=$WORK/two.log"
-DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\\"listens.*/\1/p' "$WORK/two.log")
-exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
+start_with_client 5000
 kill -TERM "$PID"
-wait_line "$WORK/two.log" drains
+wait_line "$WORK/one.log" drains
 while kill -TERM "$PID" 2>/dev/null; do
     sleep 0.1
 done
 ended 1 "$PID"
 exec 3>&-
-grep -q node.ended_at_once "$WORK/two.log" || fail "the log does not say that it ended at once"
+grep -q node.ended_at_once "$WORK/one.log" || fail "the log does not say that it ended at once"
 
 # ---- a node that is stopped holds nobody up, not even when there are more than it has room for
 start_node one
-kill -STOP "$PID"
+halt "$PID"
 for _ in $(seq 20); do
     "$TROUPE" members --timeout 10 "${S[@]}" >/dev/null 2>&1 &
 done
@@ -161,12 +168,20 @@ has ERR "the node did not answer in time"
 run 4 "$TROUPE" ping --up --timeout 100 "${S[@]}"
 run 4 "$TROUPE" sub quiet --timeout 100 "${S[@]}"
 kill -CONT "$PID"
+for _ in $(seq 200); do # Those who waited take all seats for a moment.
+    "$TROUPE" ping "${S[@]}" 2>&1 | grep -q "too many clients" || break
+    sleep 0.05
+done
 run 0 "$TROUPE" ping "${S[@]}"
 kill -TERM "$PID"
 ended 0 "$PID"
 
 # ---- one without room for clients says so
-start_node one --admin.clients_max=1
+# Nobody asks whether it is up: a seat is taken for a moment longer than its client is there.
+"$TROUPE" node "--admin.socket=$WORK/one.sock" "--log.file=$WORK/full.log" --admin.clients_max=1 &
+PID=$!
+NODES+=("$PID")
+wait_line "$WORK/full.log" state=up
 "$TROUPE" sub quiet "${S[@]}" >"$WORK/crowd" 2>&1 &
 SUB=$!
 wait_line "$WORK/crowd" subscribed

@@ -166,7 +166,7 @@ wait_line "$WORK/member.log" "result .*method=echo.*reply=.*51"
 
 # A call to a node that is stopped has one time-out for all that it needs: it is over before another one's.
 LATER_MS=$((4000 * ${TROUPE_TEST_SLOW:-1}))
-kill -STOP "$MEMBER"
+halt "$MEMBER"
 "$TROUPE" members --timeout "$LATER_MS" "${M[@]}" >"$WORK/members" 2>&1 &
 LATER=$!
 run 4 "$TROUPE" call shift.preset_desk.echo '{"id": 5}' --timeout 100 "${M[@]}"

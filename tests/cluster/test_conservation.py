@@ -71,6 +71,8 @@ def got_all(node):
 def of_what_a_killed_node_misses_all_is_counted():
     with stream() as (a, b, c):
         c.kill()
+        a.ask("spawn late")
+        a.ask(f"tell late {c.ref} 1 32")  # The stream may have been over by then.
         sent_all(a)
         got_all(b)
         wait(60, "all at its own sink", lambda: got(a, "sink") == COUNT)
@@ -79,7 +81,7 @@ def of_what_a_killed_node_misses_all_is_counted():
         stats = a.stats()
         # One told each, and one published to each of the other nodes while it was a member.
         assert stats["dropped"] > 0, stats
-        tells_and_publishes = stats["handed_over"] + stats["dropped"]
+        tells_and_publishes = stats["handed_over"] + stats["dropped"] - 1
         assert 3 * COUNT <= tells_and_publishes <= 4 * COUNT, stats
         begin(c)
         quiet(a, b, c)

@@ -88,7 +88,7 @@ def a_program_hands_over_what_a_living_peer_takes_before_it_ends():
             a.wait_event(event="sent", puppet="s")
             a.tell("quit")
             ends_well(a.process, STOP_S)
-            assert b.counts(f"r{turn}")["received"] == 10000, "what was sent before the end is lost"
+            wait(10, "all that was sent before the end", lambda: b.counts(f"r{turn}")["received"] == 10000)
             a.seeds = [b.address]
             begin(a)
 

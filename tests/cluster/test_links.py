@@ -277,12 +277,13 @@ def what_is_under_way_to_a_peer_that_is_killed_is_delivered_or_counted():
         spawn(a, "s")
         spawn(a, "listener")
         a.ask("listen listener")
-        send(a, "s", ref, count)
+        send(a, "s", ref, count - 1)
         wait(20, "some have come", lambda: received(b, "r") > 50000)
         seen = received(b, "r")
         b.kill()
         sent = wait_sent(a, "s")
         assert sent["error"] == "TROUPE_OK" and sent["left"] == 0, sent
+        send(a, "s", ref, 1)  # All others may have come before it was killed.
         wait(20, "it is down", lambda: "member_down" in a.log())
         stats = quiet(a)
         assert a.counts("s")["sent"] == count

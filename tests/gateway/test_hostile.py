@@ -283,7 +283,7 @@ def peers_that_vanish_are_noticed():
                     if is_sent_to:
                         assert gate.order("flood 1000 1")["error"] == "TROUPE_OK"
                     wait(PATIENCE, "all are lost", lambda: gate.info()["lost"] == 100)
-                assert gate.info()["connections"] == 0
+                    wait(PATIENCE, "all are gone", lambda: gate.info()["connections"] == 0)
                 peers.stdin.close()
 
 

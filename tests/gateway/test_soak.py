@@ -228,12 +228,13 @@ def is_quiet(stats):
 
 
 def settle(gate):
-    """Waits until it is quiet; returns the counters."""
+    """Waits until it is quiet; returns the counters. They are read one after the other: in the first quiet look
+    some may be from before the last client went."""
     looks = []
 
     def look():
         looks.append(gate.stats())
-        return is_quiet(looks[-1])
+        return len(looks) > 1 and is_quiet(looks[-2]) and is_quiet(looks[-1])
 
     try:
         wait(60, "the server is quiet", look)

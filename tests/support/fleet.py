@@ -7,6 +7,8 @@ A test imports this after putting tests/support into its path, and ends with `sy
 Arguments of the test, or TROUPE_TEST_CASES, select cases by a part of their names."""
 
 import contextlib
+import errno
+import itertools
 import json
 import os
 import random
@@ -26,13 +28,31 @@ TOOL = os.environ["TROUPE_TOOL"]
 PUPPET = os.environ["TROUPE_PUPPET"]
 SLOWNESS = float(os.environ.get("TROUPE_TEST_SLOW", "1"))
 FULL = bool(os.environ.get("TROUPE_TEST_FULL"))
+PORTS_LEN = 256
+
+
+def claim_ports():
+    """Ports that no other test takes while a node is not there yet, or not any more, and below those that the system
+    gives to connections, which come and go. Returns the socket that holds the claim, and the ports in turn."""
+    claim = socket.socket()
+    while True:
+        first = random.randrange(10240, 32768, PORTS_LEN)
+        try:
+            claim.bind(("0.0.0.0", first))
+            return claim, itertools.cycle(range(first + 1, first + PORTS_LEN))
+        except OSError as error:
+            if error.errno != errno.EADDRINUSE:
+                raise
+
+
+CLAIM, PORTS = claim_ports()
 
 
 def free_ports(count):
-    """Different ones, and below those that the system gives to connections, which come and go."""
+    """Different ones."""
     ports = set()
     while len(ports) < count:
-        port = random.randrange(10000, 32768)
+        port = next(PORTS)
         with socket.socket() as probe, contextlib.suppress(OSError):
             probe.bind(("127.0.0.1", port))
             ports.add(port)
@@ -130,6 +150,8 @@ class Node:
 
     def signal(self, number):
         self.process.send_signal(number)
+        if number == signal.SIGSTOP:  # Its threads go on until the one that takes the signal gets a processor.
+            os.waitid(os.P_PID, self.process.pid, os.WSTOPPED | os.WEXITED | os.WNOWAIT)
 
     def kill(self):
         self.process.kill()

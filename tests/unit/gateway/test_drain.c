@@ -182,6 +182,12 @@ static bool has_arrived(int client)
     return ioctl(client, SIOCOUTQ, &waiting) == 0 && waiting == 0;
 }
 
+static bool has_output(int client)
+{
+    int waiting = 0;
+    return ioctl(client, SIOCINQ, &waiting) == 0 && waiting > 0;
+}
+
 static void check_refused(const char *address)
 {
     trp_gateway_place_t place;
@@ -367,7 +373,9 @@ static void who_does_not_read_is_cut_off_at_the_deadline(void)
     int good = enter();
     CHECK_TRUE(client_send(deaf, "f", 1));
     CHECK_EVENTUALLY(atomic_load(&frames) == 1, STAGE_PATIENCE_MS);
-    drain_begin(&drain, 500);
+    /* The deadline is for the client, not for the handler that is still writing to it. */
+    CHECK_EVENTUALLY(has_output(deaf), STAGE_PATIENCE_MS);
+    drain_begin(&drain, 1000);
     CHECK_TRUE(client_is_closed(good));
     (void)close(good);
     drain_end(&drain, TROUPE_ETIMEOUT);

@@ -48,7 +48,7 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
     case 'f':
         return speaker_flood(self);
     case 'w': /* Longer than a client may be silent. */
-        check_pause(600);
+        check_pause(1800);
         return TROUPE_OK;
     case 'h': /* Longer than any patience of these tests. */
         return troupe_hold(self, 3500);
@@ -138,13 +138,13 @@ static void who_speaks_while_its_dispatcher_is_busy_was_not_silent(void)
 {
     prepare();
     lobby.runtime.dispatchers = 1;
-    lobby.options.session.idle_ms = 400;
+    lobby.options.session.idle_ms = 1200;
     lobby_start(&lobby);
     int busy = client_connect(&lobby);
     int speaking = client_connect(&lobby);
     check_echo(speaking);
     CHECK_TRUE(client_send(busy, "w", 1));
-    for (uint32_t i = 0; i < 4; i++) {
+    for (uint32_t i = 0; i < 12; i++) {
         check_pause(150);
         CHECK_TRUE(client_send(speaking, "n", 1));
     }

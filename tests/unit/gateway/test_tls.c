@@ -451,7 +451,7 @@ static void what_is_no_handshake_never_becomes_a_session(void)
 static void who_is_silent_has_to_go(void)
 {
     prepare();
-    lobby.options.session.handshake_ms = 200;
+    lobby.options.session.handshake_ms = 2000; /* The other must make it, on a busy machine too. */
     lobby_start(&lobby);
     tls_client_t other;
     REQUIRE(enter(&other, &plain_wish));

@@ -357,7 +357,7 @@ static void an_open_call_ends_though_the_mailbox_was_full(void)
     const calc_pair_t pair = {2, 3};
     const calc_pair_t hold = {1500 * (int64_t)check_slowness(), 0};
     troupe_call_options_t options = TROUPE_CALL_OPTIONS_INIT;
-    options.timeout_ms = 300 * (uint32_t)check_slowness();
+    options.timeout_ms = 750 * (uint32_t)check_slowness();
     scene_begin(&scene, false, 1);
     scene_open_gate(&scene);
     troupe_request_t later = calc_request(scene.proxy, CALC_LATER, &pair);

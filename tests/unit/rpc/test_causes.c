@@ -21,6 +21,7 @@
 enum { ADD_FORGETS = 1, ADD_RETURNS, ADD_FAILS, ADD_RAISES, ADD_BLOCKS };
 
 static _Atomic uint32_t kept;
+static _Atomic bool is_blocked;
 
 static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *call,
                              const calc_pair_t *request)
@@ -35,6 +36,7 @@ static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *c
     case ADD_RAISES:
         return troupe_call_raise(call, &calc_too_large_layout, &limit);
     case ADD_BLOCKS:
+        atomic_store(&is_blocked, true);
         return troupe_hold(self, CALL_MS);
     default:
         return TROUPE_OK;
@@ -85,6 +87,7 @@ static void scene_begin(scene_t *scene)
     scene->node = node_up(NULL);
     scene->servant = desk_serve(scene->node, "one", 0);
     atomic_store(&kept, 0);
+    atomic_store(&is_blocked, false);
 }
 
 static troupe_proxy_t *proxy_open(troupe_node_t *node, troupe_proxy_options_t options)
@@ -225,6 +228,7 @@ static void overload_and_time_say_so(void)
     const troupe_request_t block = calc_request(proxy, CALC_ADD, &(calc_pair_t){ADD_BLOCKS, 0});
     for (int i = 0; i < 2; i++) {
         REQUIRE_OK(troupe_proxy_begin(&block, &slots[i]));
+        CHECK_EVENTUALLY(atomic_load(&is_blocked), WAIT_MS);
         (void)CHECK_WAIT(troupe_slot_is_done(slots[i]), 100);
     }
     check_call(proxy, CALC_ADD, &(calc_pair_t){0, 0}, TROUPE_EFULL, "too many calls");

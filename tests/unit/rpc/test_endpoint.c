@@ -45,11 +45,16 @@ static void errors_arrive_as_what_they_are(void)
     CHECK_EQ_I64(((const calc_too_large_t *)result.reply)->limit, 1000000);
     request = calc_request(proxy, CALC_SECRET, NULL);
     CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_EPERM);
-    const troupe_call_options_t soon = {.size = sizeof(soon), .timeout_ms = 30};
+    troupe_call_options_t soon = {.size = sizeof(soon), .timeout_ms = 30};
     request = calc_request(proxy, CALC_LATER, &large);
     request.options = &soon;
-    CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_ETIMEOUT);
-    CHECK_EVENTUALLY(atomic_load(&booth_counts.later_ended) == 1, PATIENCE_MS);
+    do { /* One whose time is over before its turn is never begun. */
+        CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_ETIMEOUT);
+        soon.timeout_ms *= 2;
+    } while (atomic_load(&booth_counts.later) == 0 && soon.timeout_ms < PATIENCE_MS);
+    CHECK_GT_U64(atomic_load(&booth_counts.later), 0);
+    CHECK_EVENTUALLY(atomic_load(&booth_counts.later_ended) == atomic_load(&booth_counts.later),
+                     PATIENCE_MS);
     troupe_result_free(&result);
     troupe_proxy_close(&proxy);
     booth_close(&booth);
@@ -431,7 +436,7 @@ static void an_idle_client_is_sent_away_and_comes_back(void)
     troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
     booth_t booth;
-    options.idle_ms = 150;
+    options.idle_ms = 1000; /* Longer than from connecting to calling. */
     booth_open(&booth, &options);
     troupe_proxy_t *proxy = booth_proxy(&booth);
     CHECK_OK(booth_add(proxy, 1, 2));

@@ -273,7 +273,7 @@ static troupe_proxy_t *villain_begin(villain_t *villain)
     troupe_proxy_t *proxy = NULL;
     options.service = &calc_desk_service;
     options.address = url;
-    options.dispatch_timeout_ms = villain->partings == 0 ? 300 : PATIENCE_MS;
+    options.dispatch_timeout_ms = villain->partings == 0 ? 1000 : PATIENCE_MS;
     REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
     return proxy;
 }

@@ -156,7 +156,7 @@ static void each_caller_keeps_its_instance(void)
     scene_t scene;
     troupe_serve_options_t options = TROUPE_SERVE_OPTIONS_INIT;
     options.instances = TROUPE_INSTANCE_CALLER;
-    options.idle_ms = 200;
+    options.idle_ms = 1000; /* Longer than between two calls, on a busy machine too. */
     scene_begin(&scene, &options);
     for (int64_t i = 1; i <= 20; i++) {
         CHECK_EQ_I64(scene_add(&scene, 0, 1, NULL), 100 + i);

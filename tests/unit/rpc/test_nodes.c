@@ -154,7 +154,7 @@ static void a_deadline_travels(void)
     atomic_store(&nodes_ended, 0);
     const calc_pair_t pair = {0, 0};
     troupe_call_options_t options = TROUPE_CALL_OPTIONS_INIT;
-    options.timeout_ms = 100;
+    options.timeout_ms = 1000; /* One whose time is over before its turn is never begun. */
     troupe_request_t later = calc_request(proxy, CALC_LATER, &pair);
     later.options = &options;
     CHECK_ERR(troupe_proxy_call(&later, NULL), TROUPE_ETIMEOUT);
