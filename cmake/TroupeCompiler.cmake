@@ -47,6 +47,9 @@ target_compile_options(
               -fno-semantic-interposition
               -fno-plt
               -fno-common
+              # Neighbouring fields that were just stored one by one must not be loaded as one vector: such
+              # a load waits until all earlier stores are in the cache.
+              -fno-tree-slp-vectorize
               # Assertions name files by their place in the house.
               -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 

@@ -47,6 +47,17 @@ static inline void trp_cpu_relax(void)
 #endif
 }
 
+/* Fetches a cache line that is about to be written. For x86-64 compilers make a fetch for reading of
+ * __builtin_prefetch unless they are told the processor, and the write then asks the other core again. */
+static inline void trp_prefetch_write(const void *at)
+{
+#if defined(__x86_64__)
+    __asm__ __volatile__("prefetchw (%0)" : : "r"(at));
+#else
+    __builtin_prefetch(at, 1, 3);
+#endif
+}
+
 /* ---- Thread roles -----------------------------------------------------------------------------
  * A role is a capability that a thread has, not a lock: "runs the dispatcher". TRP_ROLE(dispatcher)
  * in a header declares it together with three functions that cost nothing:
