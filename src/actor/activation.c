@@ -233,15 +233,20 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 }
 
 /* With many actors in the run queue their cells have left the caches: the cell of the one after next is
- * fetched meanwhile, and of the next, whose cell was fetched before, the first message. */
+ * fetched meanwhile, and of the next, whose cell was fetched before, the first message and where its asks
+ * are listed. */
 static inline void activation_look_ahead(const troupe_actor_t *next)
 {
     if (next == NULL) {
         return;
     }
     __builtin_prefetch(next->head);
+    if (next->extra != NULL) {
+        __builtin_prefetch(&next->extra->asks);
+    }
     if (next->run_next != NULL) {
         __builtin_prefetch(next->run_next);
+        __builtin_prefetch(&next->run_next->urgent);
         __builtin_prefetch(next->run_next->state);
     }
 }

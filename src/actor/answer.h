@@ -20,8 +20,8 @@ void trp_answer_fail(trp_dispatcher_t *d, troupe_ref_t asker, troupe_err_t error
 /* The message that is being handled goes to so many: if it is a question, its ask fails only once all have refused
  * it. Of copies that are copied again nobody keeps count: if they are all refused, the ask ends by its time-out. */
 void trp_answer_count_copies(trp_dispatcher_t *d, trp_message_t *message, size_t copies);
-/* troupe_ask, also outside the actor's callbacks; the question's sender does not matter. */
-troupe_err_t trp_ask(troupe_actor_t *cell, const trp_letter_spec_t *question, uint32_t timeout_ms,
+/* troupe_ask, also outside the actor's callbacks; the ask becomes the question's sender. */
+troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t timeout_ms,
                      troupe_reply_fn on_reply, void *context);
 /* An ask whose question goes another way: what is sent to the actor `ret_id` of this node answers it, too. `node`: whose end
  * ends it; 0: none's. EFULL, ENOMEM, ESTOPPED. */

@@ -30,11 +30,9 @@ static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
 
 static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *message)
 {
-    troupe_actor_t *cell = trp_cell_find(d, ask->owner);
-    TRP_ASSERT(cell != NULL); /* An actor that ends takes its asks with it. */
     trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
     ask->is_answered = true;
-    trp_mailbox_append_answer(d, cell, message);
+    trp_mailbox_append_answer(d, ask->owner, message);
 }
 
 static void failure_make(trp_message_t *message, uint64_t ask_id, troupe_err_t error)
@@ -166,7 +164,7 @@ troupe_err_t trp_answer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_mess
         trp_dispatcher_flow(d, is_failure)->dropped[TROUPE_DROP_LATE_REPLY]++;
         return TROUPE_OK;
     }
-    TRP_ASSERT(ask->owner == cell->id);
+    TRP_ASSERT(ask->owner == cell);
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
     ask_end(d, ask);
@@ -205,7 +203,7 @@ void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
 {
     for (uint32_t i = 0; i < d->asks.fresh; i++) {
         trp_ask_t *ask = trp_asks_at(&d->asks, i);
-        if (ask->owner != 0 && !ask->is_answered && ask->target_node == node) {
+        if (ask->owner != NULL && !ask->is_answered && ask->target_node == node) {
             ask_failed(d, ask, reason);
         }
     }
@@ -215,7 +213,7 @@ bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on
 {
     for (uint32_t i = 0; i < d->asks.fresh; i++) {
         const trp_ask_t *ask = trp_asks_at(&d->asks, i);
-        if (ask->owner != 0 && !ask->is_answered && ask->target_node == node &&
+        if (ask->owner != NULL && !ask->is_answered && ask->target_node == node &&
             ask->on_abandon == on_abandon) {
             return true;
         }
@@ -239,7 +237,7 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     if (ask == NULL) {
         return TROUPE_EFULL;
     }
-    ask->owner = self->id;
+    ask->owner = self;
     ask->target_node = target_node;
     trp_list_push_back(&extra->asks, &ask->owner_link);
     *ret_ask = ask;
@@ -266,18 +264,17 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     return TROUPE_OK;
 }
 
-troupe_err_t trp_ask(troupe_actor_t *cell, const trp_letter_spec_t *question, uint32_t timeout_ms,
+troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t timeout_ms,
                      troupe_reply_fn on_reply, void *context)
 {
-    trp_letter_spec_t spec = *question;
     troupe_err_t err =
-        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &spec.sender);
+        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &question->sender);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_send(cell->dispatcher, &spec);
+    err = trp_send(cell->dispatcher, question);
     if (err != TROUPE_OK) {
-        trp_ask_cancel(cell->dispatcher, spec.sender);
+        trp_ask_cancel(cell->dispatcher, question->sender);
     }
     return err;
 }

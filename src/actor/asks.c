@@ -70,7 +70,7 @@ void trp_asks_put(trp_asks_t *asks, trp_ask_t *ask)
     TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
     uint32_t slot = trp_id_slot(ask->id);
     uint32_t generation = trp_id_generation(ask->id);
-    ask->owner = 0;
+    ask->owner = NULL;
     asks->len--;
     if (generation == UINT32_MAX) {
         return; /* Retired. */

@@ -37,8 +37,8 @@
 typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
 
 typedef struct trp_ask {
-    uint64_t id;    /* Present id; its generation moves on as the ask ends. */
-    uint64_t owner; /* The asker's id; 0: free. */
+    uint64_t id;           /* Present id; its generation moves on as the ask ends. */
+    troupe_actor_t *owner; /* NULL: free. An actor that ends takes its asks with it. */
     troupe_reply_fn on_reply;
     trp_ask_abandon_fn on_abandon; /* NULL: nothing to be ended. */
     void *context;
@@ -87,7 +87,7 @@ static inline trp_ask_t *trp_asks_find(trp_asks_t *asks, uint64_t id)
         return NULL;
     }
     trp_ask_t *ask = trp_asks_at(asks, index);
-    return ask->id == id && ask->owner != 0 ? ask : NULL;
+    return ask->id == id && ask->owner != NULL ? ask : NULL;
 }
 
 #endif

@@ -111,9 +111,10 @@ static inline void *trp_cell_attachment(const troupe_actor_t *cell)
 
 static inline bool trp_cell_is_runnable(const troupe_actor_t *cell)
 {
-    return cell->urgent != NULL || (cell->flags & TRP_CELL_PENDING) != 0 ||
-           ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
-            (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0));
+    return ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
+            (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
+           (cell->flags & TRP_CELL_PENDING) != 0 ||
+           cell->urgent != NULL; /* Last: it is on line 1. */
 }
 
 #endif

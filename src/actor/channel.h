@@ -35,7 +35,9 @@
 #define TRP_CHANNEL_LEN 1024u /* Power of two. */
 #define TRP_CHANNEL_HIGH 768u /* Messages in the ring that park the sender. */
 #define TRP_CHANNEL_LOW 256u  /* Messages in the ring at which parked senders go on. */
-#define TRP_CHANNEL_CHAIN 16u /* Messages after which a long activation publishes. */
+#define TRP_CHANNEL_CHAIN 64u /* Messages after which a long activation publishes. */
+#define TRP_CHANNEL_AHEAD                                                                          \
+    32u /* Places before the tail that the producer takes back into its cache. */
 /* A message takes one place more for each so many bytes of its body: the marks bound bytes, too. */
 #define TRP_CHANNEL_PLACE_SIZE (64u * 1024u)
 
@@ -95,6 +97,14 @@ bool trp_channel_outbox_move(trp_channel_t *channel);
 /* Leaves places empty behind a message with a body of that size. True as trp_channel_put. */
 bool trp_channel_leave(trp_channel_t *channel, uint32_t size);
 
+/* Into the ring, which has room. */
+static inline void trp_channel_append(trp_channel_t *channel, trp_message_t *message)
+{
+    channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = message;
+    channel->tail++;
+    trp_prefetch_write(&channel->ring[(channel->tail + TRP_CHANNEL_AHEAD) & (TRP_CHANNEL_LEN - 1)]);
+}
+
 /* Puts a message; never fails. True when the channel is past its high mark. */
 static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *message)
 {
@@ -103,8 +113,7 @@ static inline bool trp_channel_put(trp_channel_t *channel, trp_message_t *messag
         trp_channel_outbox_add(channel, message);
         return true;
     }
-    channel->ring[channel->tail & (TRP_CHANNEL_LEN - 1)] = message;
-    channel->tail++;
+    trp_channel_append(channel, message);
     if (TRP_UNLIKELY(message->size >= TRP_CHANNEL_PLACE_SIZE)) {
         return trp_channel_leave(channel, message->size);
     }
@@ -144,6 +153,14 @@ static inline bool trp_channel_has_room(trp_channel_t *channel)
 static inline uint32_t trp_channel_poll(trp_channel_t *channel)
 {
     return atomic_load_explicit(&channel->tail_shared, memory_order_acquire) - channel->head;
+}
+
+/* Asks for the lines of the first `len` places at once. */
+static inline void trp_channel_warm(const trp_channel_t *channel, uint32_t len)
+{
+    for (uint32_t i = 0; i < len; i += TRP_CACHE_LINE / (uint32_t)sizeof(void *)) {
+        __builtin_prefetch(&channel->ring[(channel->head + i) & (TRP_CHANNEL_LEN - 1)]);
+    }
 }
 
 /* NULL: the place is empty. */

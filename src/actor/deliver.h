@@ -13,6 +13,7 @@
 
 #include "actor/body.h"
 #include "actor/dispatcher.h"
+#include "actor/extra.h"
 #include "actor/system.h"
 #include "base/view.h"
 
@@ -66,11 +67,17 @@ static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor
     d->backlog += trp_message_weight(message);
 }
 
-/* Whether a message just enters: the cell has no flag of TRP_CELL_SPECIAL, and is below the default marks. */
+/* Whether a message just enters: nothing is special about the cell but, maybe, its bounds, and it is below
+ * them. */
 static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
 {
-    return (cell->flags & TRP_CELL_SPECIAL) == 0 && cell->mail_len < TRP_MAILBOX_LEN_MAX &&
-           cell->mail_size < TRP_MAILBOX_SIZE_MAX;
+    uint32_t special = cell->flags & TRP_CELL_SPECIAL;
+    if (special == 0) {
+        return cell->mail_len < TRP_MAILBOX_LEN_MAX && cell->mail_size < TRP_MAILBOX_SIZE_MAX;
+    }
+    const trp_extra_t *extra = cell->extra;
+    return special == TRP_CELL_BOUNDED && extra->stash_len == 0 &&
+           cell->mail_len < extra->mailbox_len_max && cell->mail_size < extra->mailbox_size_max;
 }
 
 static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_actor_t *cell,

@@ -16,7 +16,7 @@
 #define ROUND_ACTIVATIONS 64u /* Activations between two looks at channels, timers, sockets. */
 #define ROUND_LOOK 8u         /* Of these, before a look at the clock. */
 #define DRAIN_LEN 256u        /* Places taken of one channel in a round. */
-#define DRAIN_AHEAD 8u        /* Cells warmed ahead of the one that is delivered. */
+#define DRAIN_AHEAD 16u       /* Cells warmed ahead of the one that is delivered. */
 #define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
 /* Weight of the messages in mailboxes at which more has to wait: 4,096 small ones, or 16 MiB of bodies. */
 #define BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
@@ -154,6 +154,17 @@ static void producer_wake(trp_runtime_t *runtime, uint32_t from)
     pthread_mutex_unlock(&runtime->endpoints_mutex);
 }
 
+/* Publishes are as common here as tells, and need no look for an actor. */
+static TRP_ALWAYS_INLINE void channel_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    const trp_runtime_t *runtime = d->endpoint.runtime;
+    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
+        runtime->topic_fn(runtime->topic_context, d, message);
+    } else {
+        trp_deliver(d, message);
+    }
+}
+
 static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
                           uint32_t len_max)
 {
@@ -163,18 +174,19 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     }
     uint32_t len = ready < len_max ? ready : len_max;
     size_t backlog_max = backlog_mark(d, len_max);
+    trp_channel_warm(channel, len);
     for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
-        __builtin_prefetch(trp_channel_peek(channel, i), 0, 3);
+        trp_prefetch_write(trp_channel_peek(channel, i)); /* A mailbox links it. */
     }
     for (uint32_t i = 0; i < len; i++) {
         trp_message_t *message = trp_channel_peek(channel, i);
         if (i + DRAIN_AHEAD < len) {
-            __builtin_prefetch(trp_channel_peek(channel, i + DRAIN_AHEAD), 0, 3);
+            trp_prefetch_write(trp_channel_peek(channel, i + DRAIN_AHEAD));
         }
         if (TRP_UNLIKELY(message == NULL)) {
             continue;
         }
-        trp_deliver(d, message);
+        channel_deliver(d, message);
         if (TRP_UNLIKELY(d->backlog >= backlog_max)) {
             len = i + 1;
         }

@@ -106,7 +106,8 @@ void trp_endpoint_settle(trp_endpoint_t *endpoint)
     endpoint->unfenced_len = 0;
 }
 
-bool trp_endpoint_put(trp_endpoint_t *endpoint, uint32_t target_index, trp_message_t *message)
+static TRP_NOINLINE bool endpoint_put_any(trp_endpoint_t *endpoint, uint32_t target_index,
+                                          trp_message_t *message)
 {
     trp_channel_t *channel = endpoint->out[target_index];
     bool is_high = trp_channel_put(channel, message);
@@ -115,6 +116,20 @@ bool trp_endpoint_put(trp_endpoint_t *endpoint, uint32_t target_index, trp_messa
         endpoint_publish(endpoint, target_index);
     }
     return is_high;
+}
+
+/* Most messages of a flow only lengthen a chain that is begun. */
+bool trp_endpoint_put(trp_endpoint_t *endpoint, uint32_t target_index, trp_message_t *message)
+{
+    trp_channel_t *channel = endpoint->out[target_index];
+    if (TRP_LIKELY(channel->is_dirty && channel->outbox_len == 0 &&
+                   channel->tail - channel->head_seen < TRP_CHANNEL_HIGH &&
+                   channel->tail - channel->published < TRP_CHANNEL_CHAIN - 1 &&
+                   message->size < TRP_CHANNEL_PLACE_SIZE)) {
+        trp_channel_append(channel, message);
+        return false;
+    }
+    return endpoint_put_any(endpoint, target_index, message);
 }
 
 bool trp_endpoint_publish(trp_endpoint_t *endpoint)

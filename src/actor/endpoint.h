@@ -106,7 +106,12 @@ static inline void trp_message_free(trp_pool_t *pool, trp_message_t *message)
     if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
         trp_message_drop_body(message);
     }
-    trp_pool_put(pool, message->shape & 15u, message);
+    /* A branch is predicted, where an index would be waited for. */
+    if (TRP_LIKELY(message->shape == 0)) {
+        trp_pool_put(pool, 0, message);
+    } else {
+        trp_pool_put(pool, message->shape & 15u, message);
+    }
 }
 
 /* Puts a message into the channel to its target's dispatcher. True: past the high mark. */

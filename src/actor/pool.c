@@ -4,6 +4,7 @@
 #include "actor/pool.h"
 
 #include "base/assert.h"
+#include "base/brief.h"
 #include "base/memory.h"
 
 #define SLAB_SIZE ((size_t)256 * 1024) /* One trip to the system for this much. */
@@ -11,6 +12,10 @@
 #define SYSTEM_RESERVE_SHARE 16u       /* System messages may go 1/16 above the ceiling. */
 #define SHED_END_NUM 4u                /* Shedding ends at 4/5 of the ceiling. */
 #define SHED_END_DEN 5u
+/* Of the smallest blocks a shelf holds what a core's cache does, of each larger class half as many bytes; less
+ * under a low ceiling, so that the shelves of all threads can't keep shedding from ending. */
+#define SHELF_SIZE_MAX ((size_t)512 * 1024)
+#define SHELF_CEILING_SHARE 2048u
 
 static uint32_t magazine_capacity(uint32_t class_index)
 {
@@ -21,12 +26,37 @@ static uint32_t magazine_capacity(uint32_t class_index)
     return fit < 2 ? 2 : (uint32_t)fit;
 }
 
+static void magazines_push(trp_magazine_t **first, trp_magazine_t *magazine)
+{
+    magazine->next = *first;
+    *first = magazine;
+}
+
+/* NULL when there is none. */
+static trp_magazine_t *magazines_pop(trp_magazine_t **first)
+{
+    trp_magazine_t *magazine = *first;
+    if (magazine != NULL) {
+        *first = magazine->next;
+    }
+    return magazine;
+}
+
+/* One from the depot lies in another core's cache: all its lines are asked for at once, not one by one. */
+static void magazine_warm(const trp_magazine_t *magazine)
+{
+    for (size_t at = 0; at < sizeof(*magazine); at += TRP_CACHE_LINE) {
+        trp_prefetch_write((const char *)magazine + at);
+    }
+}
+
 /* ---- depot ----------------------------------------------------------------------------------- */
 
 troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling)
 {
     *depot = (trp_depot_t){.ceiling = ceiling};
-    return pthread_mutex_init(&depot->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    trp_mutex_init_brief(&depot->mutex);
+    return TROUPE_OK;
 }
 
 static void magazines_free(trp_magazine_t *magazine)
@@ -135,8 +165,7 @@ static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
     }
     class->cut += len * block;
     class->cut_len -= len;
-    magazine->next = class->full;
-    class->full = magazine;
+    magazines_push(&class->full, magazine);
     return true;
 }
 
@@ -148,10 +177,8 @@ static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
     if (class->loose == NULL) {
         return false;
     }
-    trp_magazine_t *magazine = class->empty;
-    if (magazine != NULL) {
-        class->empty = magazine->next;
-    } else {
+    trp_magazine_t *magazine = magazines_pop(&class->empty);
+    if (magazine == NULL) {
         magazine = depot_magazine_new(class_index);
         if (magazine == NULL) {
             return false;
@@ -162,8 +189,7 @@ static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
         class->loose = *(void **)block;
         magazine->items[magazine->len++] = block;
     }
-    magazine->next = class->full;
-    class->full = magazine;
+    magazines_push(&class->full, magazine);
     return true;
 }
 
@@ -174,11 +200,10 @@ static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index,
     trp_magazine_t *magazine = NULL;
     pthread_mutex_lock(&depot->mutex);
     if (class->full != NULL || depot_gather(depot, class_index) || depot_grow(depot, class_index)) {
+        magazine_warm(class->full);
         size_t charge = class->full->len * trp_pool_block_size(class_index);
         if (trp_depot_charge(depot, charge, is_system)) {
-            magazine = class->full;
-            class->full = magazine->next;
-            magazine->next = NULL;
+            magazine = magazines_pop(&class->full);
         }
     }
     pthread_mutex_unlock(&depot->mutex);
@@ -190,8 +215,7 @@ static void depot_put_full(trp_depot_t *depot, uint32_t class_index, trp_magazin
     trp_depot_class_t *class = &depot->classes[class_index];
     size_t charge = magazine->len * trp_pool_block_size(class_index);
     pthread_mutex_lock(&depot->mutex);
-    magazine->next = class->full;
-    class->full = magazine;
+    magazines_push(&class->full, magazine);
     pthread_mutex_unlock(&depot->mutex);
     trp_depot_discharge(depot, charge);
 }
@@ -200,15 +224,12 @@ static trp_magazine_t *depot_take_empty(trp_depot_t *depot, uint32_t class_index
 {
     trp_depot_class_t *class = &depot->classes[class_index];
     pthread_mutex_lock(&depot->mutex);
-    trp_magazine_t *magazine = class->empty;
-    if (magazine != NULL) {
-        class->empty = magazine->next;
-    }
+    trp_magazine_t *magazine = magazines_pop(&class->empty);
     pthread_mutex_unlock(&depot->mutex);
     if (magazine == NULL) {
         return depot_magazine_new(class_index);
     }
-    magazine->next = NULL;
+    magazine_warm(magazine);
     return magazine;
 }
 
@@ -217,8 +238,7 @@ static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazi
     TRP_ASSERT(magazine->len == 0);
     trp_depot_class_t *class = &depot->classes[class_index];
     pthread_mutex_lock(&depot->mutex);
-    magazine->next = class->empty;
-    class->empty = magazine;
+    magazines_push(&class->empty, magazine);
     pthread_mutex_unlock(&depot->mutex);
 }
 
@@ -238,10 +258,7 @@ void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system)
     } else if (class->full != NULL || depot_grow(depot, class_index)) {
         item = class->full->items[--class->full->len];
         if (class->full->len == 0) {
-            trp_magazine_t *empty = class->full;
-            class->full = empty->next;
-            empty->next = class->empty;
-            class->empty = empty;
+            magazines_push(&class->empty, magazines_pop(&class->full));
         }
     }
     pthread_mutex_unlock(&depot->mutex);
@@ -264,17 +281,41 @@ void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
 
 /* ---- pools ----------------------------------------------------------------------------------- */
 
+static void hand_load(trp_hand_t *hand, trp_magazine_t *magazine)
+{
+    void **items = magazine->items;
+    *hand = (trp_hand_t){items + magazine->len, items, items + magazine->capacity, magazine};
+}
+
+/* The loaded magazine, with its length put right; NULL when there is none. */
+static trp_magazine_t *hand_magazine(const trp_hand_t *hand)
+{
+    if (hand->magazine != NULL) {
+        hand->magazine->len = (uint32_t)(hand->top - hand->begin);
+    }
+    return hand->magazine;
+}
+
+static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
+{
+    size_t share = depot->ceiling / SHELF_CEILING_SHARE;
+    size_t size = (share < SHELF_SIZE_MAX ? share : SHELF_SIZE_MAX) >> class_index;
+    return (uint32_t)(size / (magazine_capacity(class_index) * trp_pool_block_size(class_index)));
+}
+
 /* What lies in a pool's magazines counts as in use: nobody else can have it. */
 troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
 {
     *pool = (trp_pool_t){.depot = depot};
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        pool->loaded[i] = depot_take_empty(depot, i);
+        pool->shelves[i].room = shelf_capacity(depot, i);
         pool->spare[i] = depot_take_empty(depot, i);
-        if (pool->loaded[i] == NULL || pool->spare[i] == NULL) {
+        trp_magazine_t *loaded = pool->spare[i] != NULL ? depot_take_empty(depot, i) : NULL;
+        if (loaded == NULL) {
             trp_pool_close(pool);
             return TROUPE_ENOMEM;
         }
+        hand_load(&pool->loaded[i], loaded);
     }
     return TROUPE_OK;
 }
@@ -294,49 +335,88 @@ static void pool_close_magazine(trp_pool_t *pool, uint32_t class_index, trp_maga
 void trp_pool_close(trp_pool_t *pool)
 {
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        pool_close_magazine(pool, i, pool->loaded[i]);
+        pool_close_magazine(pool, i, hand_magazine(&pool->loaded[i]));
         pool_close_magazine(pool, i, pool->spare[i]);
-        pool->loaded[i] = NULL;
+        trp_shelf_t *shelf = &pool->shelves[i];
+        while (shelf->full != NULL || shelf->empty != NULL) {
+            pool_close_magazine(pool, i, magazines_pop(&shelf->full));
+            pool_close_magazine(pool, i, magazines_pop(&shelf->empty));
+        }
+        pool->loaded[i] = (trp_hand_t){0};
         pool->spare[i] = NULL;
     }
 }
 
+/* A magazine with blocks for an empty one. NULL at the ceiling or without memory: it stays the caller's. */
+static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
+                                        trp_magazine_t *empty, bool is_system)
+{
+    trp_shelf_t *shelf = &pool->shelves[class_index];
+    if (shelf->full != NULL) {
+        magazines_push(&shelf->empty, empty);
+        return magazines_pop(&shelf->full);
+    }
+    trp_magazine_t *full = depot_take_full(pool->depot, class_index, is_system);
+    if (full != NULL) {
+        depot_put_empty(pool->depot, class_index, empty);
+        shelf->drawn += shelf->drawn < shelf->room ? 1 : 0;
+    }
+    return full;
+}
+
+/* An empty magazine for a full one. NULL without memory: it stays the caller's. */
+static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *full)
+{
+    trp_shelf_t *shelf = &pool->shelves[class_index];
+    if (shelf->empty != NULL) {
+        magazines_push(&shelf->full, full);
+        return magazines_pop(&shelf->empty);
+    }
+    trp_magazine_t *empty = depot_take_empty(pool->depot, class_index);
+    if (empty != NULL && shelf->drawn > 0) {
+        shelf->drawn--;
+        shelf->room--;
+        magazines_push(&shelf->full, full);
+    } else if (empty != NULL) {
+        depot_put_full(pool->depot, class_index, full);
+    }
+    return empty;
+}
+
 void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
 {
-    trp_magazine_t *magazine = pool->loaded[class_index];
-    TRP_ASSERT(magazine->len == 0);
-    if (pool->spare[class_index]->len > 0) {
-        pool->loaded[class_index] = pool->spare[class_index];
-        pool->spare[class_index] = magazine;
+    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_magazine_t *full = pool->spare[class_index];
+    TRP_ASSERT(hand->top == hand->begin);
+    if (full->len > 0) {
+        pool->spare[class_index] = hand_magazine(hand);
     } else {
-        trp_magazine_t *full = depot_take_full(pool->depot, class_index, is_system);
-        if (full == NULL) {
-            return NULL;
-        }
-        pool->loaded[class_index] = full;
-        depot_put_empty(pool->depot, class_index, magazine);
+        full = pool_trade_empty(pool, class_index, hand_magazine(hand), is_system);
     }
-    magazine = pool->loaded[class_index];
-    return magazine->items[--magazine->len];
+    if (full == NULL) {
+        return NULL;
+    }
+    hand_load(hand, full);
+    for (uint32_t i = 1; i <= TRP_POOL_PREFETCH && i <= full->len; i++) {
+        trp_prefetch_write(full->items[full->len - i]);
+    }
+    return trp_pool_pop(pool, class_index);
 }
 
 void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block)
 {
-    trp_magazine_t *magazine = pool->loaded[class_index];
-    TRP_ASSERT(magazine->len == magazine->capacity);
-    trp_magazine_t *spare = pool->spare[class_index];
-    if (spare->len == 0) {
-        pool->loaded[class_index] = spare;
-        pool->spare[class_index] = magazine;
+    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_magazine_t *empty = pool->spare[class_index];
+    TRP_ASSERT(hand->top == hand->end);
+    if (empty->len == 0) {
+        pool->spare[class_index] = hand_magazine(hand);
     } else {
-        trp_magazine_t *empty = depot_take_empty(pool->depot, class_index);
-        if (empty == NULL) {
-            trp_depot_put(pool->depot, class_index, block);
-            return;
-        }
-        depot_put_full(pool->depot, class_index, magazine);
-        pool->loaded[class_index] = empty;
+        empty = pool_trade_full(pool, class_index, hand_magazine(hand));
     }
-    magazine = pool->loaded[class_index];
-    magazine->items[magazine->len++] = block;
+    if (empty == NULL) {
+        trp_depot_put(pool->depot, class_index, block);
+        return;
+    }
+    hand_load(hand, empty);
+    *hand->top++ = block;
 }

@@ -9,6 +9,8 @@
  *
  * Blocks that flow one way (A sends, B frees) come back as whole magazines, one lock per magazine, so
  * that a one-way flow allocates nothing in steady state (Bonwick, Adams: "Magazines and Vmem", 2001).
+ * What a thread has drawn and frees itself goes to a shelf of its own, up to a bound: through the depot two
+ * threads whose mailboxes fill and empty would swap their blocks all the time, and miss the cache for each.
  * The depot also keeps the node's ceiling: what is out of it counts as in use. User messages are
  * refused at the ceiling until use is down to 80 % of it; system messages have 1/16 more.
  *
@@ -31,9 +33,9 @@
 #define TRP_POOL_BLOCK_MIN_BITS 6u /* Class 0 is one cache line. */
 #define TRP_POOL_BLOCK_MAX (1u << (TRP_POOL_BLOCK_MIN_BITS + TRP_POOL_CLASSES - 1))
 #define TRP_MAGAZINE_LEN_MAX 128u
-#define TRP_POOL_PREFETCH 6u /* Blocks ahead that taking warms: they lie in the freer's cache. */
+#define TRP_POOL_PREFETCH 16u /* Blocks ahead that taking warms: they lie in the freer's cache. */
 
-/* Whole cache lines: each message changes `len`, and neighbours may belong to other threads. */
+/* Whole cache lines: each message changes it, and neighbours may belong to other threads. */
 typedef struct trp_magazine {
     _Alignas(TRP_CACHE_LINE) struct trp_magazine *next;
     uint32_t len;
@@ -61,10 +63,27 @@ typedef struct trp_depot {
     _Atomic size_t output;     /* Of `used`, what waits for clients of gateways; they bound it. */
 } trp_depot_t;
 
+typedef struct trp_shelf {
+    trp_magazine_t *full;
+    trp_magazine_t *empty; /* Those that the thread has emptied, to be filled by it again. */
+    uint32_t room;         /* For more magazines. */
+    uint32_t drawn; /* From the depot, at most `room`: so many may stay when they are full again. */
+} trp_shelf_t;
+
+/* Where a pool stands in its loaded magazine, whose own `len` is written only when it is unloaded: each load
+ * between a pool and a block is one that every message waits for, twice. */
+typedef struct trp_hand {
+    void **top; /* Behind the last block. */
+    void **begin;
+    void **end;
+    trp_magazine_t *magazine;
+} trp_hand_t;
+
 typedef struct trp_pool {
     trp_depot_t *depot;
-    trp_magazine_t *loaded[TRP_POOL_CLASSES];
+    trp_hand_t loaded[TRP_POOL_CLASSES];
     trp_magazine_t *spare[TRP_POOL_CLASSES];
+    trp_shelf_t shelves[TRP_POOL_CLASSES];
 } trp_pool_t;
 
 /* ---- depot ----------------------------------------------------------------------------------- */
@@ -113,28 +132,39 @@ static inline size_t trp_pool_block_size(uint32_t class_index)
     return (size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + class_index);
 }
 
+/* Whether a block of the class is at hand. */
+static inline bool trp_pool_has(const trp_pool_t *pool, uint32_t class_index)
+{
+    return pool->loaded[class_index].top != pool->loaded[class_index].begin;
+}
+
+/* Takes that block. */
+static inline void *trp_pool_pop(trp_pool_t *pool, uint32_t class_index)
+{
+    trp_hand_t *hand = &pool->loaded[class_index];
+    void **top = --hand->top;
+    if (TRP_LIKELY(top >= hand->begin + TRP_POOL_PREFETCH)) {
+        trp_prefetch_write(*(top - TRP_POOL_PREFETCH));
+    }
+    return *top;
+}
+
 /* A block of the class, not zeroed. NULL at the ceiling or without memory. */
 static inline void *trp_pool_take(trp_pool_t *pool, uint32_t class_index, bool is_system)
 {
-    trp_magazine_t *magazine = pool->loaded[class_index];
-    if (TRP_UNLIKELY(magazine->len == 0)) {
-        return trp_pool_take_slow(pool, class_index, is_system);
-    }
-    uint32_t at = --magazine->len;
-    if (at >= TRP_POOL_PREFETCH) {
-        __builtin_prefetch(magazine->items[at - TRP_POOL_PREFETCH], 1, 3);
-    }
-    return magazine->items[at];
+    return TRP_LIKELY(trp_pool_has(pool, class_index))
+               ? trp_pool_pop(pool, class_index)
+               : trp_pool_take_slow(pool, class_index, is_system);
 }
 
 static inline void trp_pool_put(trp_pool_t *pool, uint32_t class_index, void *block)
 {
-    trp_magazine_t *magazine = pool->loaded[class_index];
-    if (TRP_UNLIKELY(magazine->len == magazine->capacity)) {
+    trp_hand_t *hand = &pool->loaded[class_index];
+    if (TRP_UNLIKELY(hand->top == hand->end)) {
         trp_pool_put_slow(pool, class_index, block);
         return;
     }
-    magazine->items[magazine->len++] = block;
+    *hand->top++ = block;
 }
 
 #endif

@@ -8,16 +8,7 @@
 #include "actor/events.h"
 #include "actor/here.h"
 #include "base/assert.h"
-
-/* A call of memcpy costs more than a body of half a line. */
-static inline void body_copy(void *to, const void *from, size_t size)
-{
-    if (TRP_LIKELY(size == 32)) {
-        memcpy(to, from, 32);
-    } else if (size > 0) {
-        memcpy(to, from, size);
-    }
-}
+#include "base/copy.h"
 
 /* ---- to other nodes -------------------------------------------------------------------------- */
 
@@ -115,7 +106,7 @@ troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
     message->target = spec->to.id;
     message->sender = spec->sender;
     message->type = spec->type.id;
-    body_copy(message + 1, spec->body, spec->size);
+    trp_copy(message + 1, spec->body, spec->size);
     trp_route(d, message);
     return TROUPE_OK;
 }
@@ -215,7 +206,20 @@ static TRP_NOINLINE troupe_err_t tell_any(troupe_actor_t *self, troupe_ref_t to,
     return trp_send(self->dispatcher, &spec);
 }
 
-/* The plain case at once: an actor of this node, a body that fits its cell, a block at hand. */
+static TRP_NOINLINE troupe_err_t tell_remote(troupe_actor_t *self, troupe_ref_t to,
+                                             troupe_type_t type, const void *body, size_t size)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_outgoing_t out = {
+        .to = to, .sender = {d->uid, self->id}, .data = body, .size = size, .type = type.id};
+    return send_remote(d, &out);
+}
+
+_Static_assert(sizeof(trp_message_t) + TRP_COPY_SHORT_MAX == 1u << TRP_POOL_BLOCK_MIN_BITS,
+               "a short body fills a cell of the smallest class");
+
+/* The plain case at once: an actor of this node, a short body, a block at hand. Nothing is called before
+ * the end, so that no register has to be saved. */
 troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
                          const void *body, size_t size)
 {
@@ -223,20 +227,30 @@ troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t ty
         return trp_here_error(self);
     }
     trp_dispatcher_t *d = self->dispatcher;
-    if (TRP_UNLIKELY(to.node != d->uid || !trp_types_fits(d->types, type, size) ||
-                     size > TRP_INLINE_SIZE_MAX || (body == NULL && size > 0))) {
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, type, size) || (body == NULL && size > 0))) {
         return tell_any(self, to, type, body, size);
     }
-    trp_message_t *message = trp_message_take(&d->endpoint.pool, 0, size, false);
-    if (TRP_UNLIKELY(message == NULL)) {
-        return send_refused(d);
+    if (TRP_UNLIKELY(to.node != d->uid)) {
+        return tell_remote(self, to, type, body, size);
     }
+    if (TRP_UNLIKELY(size > TRP_COPY_SHORT_MAX || !trp_pool_has(&d->endpoint.pool, 0))) {
+        return tell_any(self, to, type, body, size);
+    }
+    troupe_actor_t *near = trp_id_dispatcher(to.id) == d->index ? trp_cell_find(d, to.id) : NULL;
+    trp_message_t *message = trp_pool_pop(&d->endpoint.pool, 0);
+    trp_copy_short(message + 1, body, size);
     d->user.made++;
     message->target = to.id;
     message->sender = self->id;
+    message->size = (uint32_t)size;
     message->type = type.id;
-    body_copy(message + 1, body, size);
-    trp_route(d, message);
+    message->flags = 0;
+    message->shape = 0;
+    if (near != NULL) {
+        trp_mailbox_append(d, near, message);
+    } else {
+        trp_route(d, message);
+    }
     return TROUPE_OK;
 }
 

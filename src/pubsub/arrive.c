@@ -48,10 +48,15 @@ void trp_arrive_held(trp_site_t *site, trp_replica_topic_t *topic)
     }
 }
 
+static uint32_t arrive_id(uint32_t word)
+{
+    return word & ((1u << TRP_TOPIC_ID_BITS) - 1);
+}
+
 /* The topic's line; a dispatcher that has only pattern subscribers may not have resolved it yet. */
 static trp_replica_topic_t *arrive_find(trp_site_t *site, uint32_t word)
 {
-    uint32_t id = word & ((1u << TRP_TOPIC_ID_BITS) - 1);
+    uint32_t id = arrive_id(word);
     trp_replica_topic_t *topic = trp_replica_any(&site->replica, id);
     if (topic == NULL) {
         troupe_err_t err = trp_replica_resolve_any(&site->replica, id, &topic);
@@ -63,8 +68,8 @@ static trp_replica_topic_t *arrive_find(trp_site_t *site, uint32_t word)
 }
 
 /* The only subscriber takes the cell itself. */
-static inline bool arrive_reuse(trp_site_t *site, trp_replica_topic_t *topic,
-                                trp_message_t *message)
+static TRP_ALWAYS_INLINE bool arrive_reuse(trp_site_t *site, trp_replica_topic_t *topic,
+                                           trp_message_t *message)
 {
     uint32_t words = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
     uint64_t target = trp_replica_direct(topic);
@@ -77,11 +82,9 @@ static inline bool arrive_reuse(trp_site_t *site, trp_replica_topic_t *topic,
     return true;
 }
 
-void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message)
+static TRP_NOINLINE void arrive_any(trp_site_t *site, trp_message_t *message)
 {
-    (void)context;
-    trp_site_t *site = trp_site_of(d);
-    TRP_ASSERT(site != NULL);
+    trp_dispatcher_t *d = site->d;
     trp_replica_topic_t *topic = arrive_find(site, (uint32_t)message->target);
     if (TRP_UNLIKELY(topic == NULL)) {
         d->user.made++;
@@ -90,12 +93,22 @@ void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *mess
         trp_drop(d, message, TROUPE_DROP_NO_SUBSCRIBER);
         return;
     }
-    if (TRP_LIKELY(arrive_reuse(site, topic, message))) {
-        return;
-    }
     trp_publication_t what;
     trp_routing_words_t words;
     trp_publication_of(message, &what, &words);
     trp_arrive(site, topic, &what, &words);
     trp_message_free(&d->endpoint.pool, message);
+}
+
+void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message)
+{
+    (void)context;
+    trp_site_t *site = trp_site_of(d);
+    TRP_ASSERT(site != NULL);
+    uint32_t word = (uint32_t)message->target;
+    trp_replica_topic_t *topic = trp_replica_any(&site->replica, arrive_id(word));
+    if (TRP_UNLIKELY(topic == NULL || trp_topic_word(topic) != word ||
+                     !arrive_reuse(site, topic, message))) {
+        arrive_any(site, message);
+    }
 }

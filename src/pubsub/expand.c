@@ -15,8 +15,8 @@ typedef enum expand_outcome {
     EXPAND_ABSENT, /* It is not there, or not yet, and nothing is counted. */
 } expand_outcome_t;
 
-bool trp_expand_offer(trp_site_t *site, const trp_replica_topic_t *topic, troupe_actor_t *cell,
-                      trp_message_t *message)
+TRP_NOINLINE bool trp_expand_offer(trp_site_t *site, const trp_replica_topic_t *topic,
+                                   troupe_actor_t *cell, trp_message_t *message)
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = site->d;

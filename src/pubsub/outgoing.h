@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "base/copy.h"
 #include "pubsub/site.h"
 
 /* What is published. `shared` or bytes. */
@@ -81,21 +82,11 @@ static inline uint32_t trp_topic_word(const trp_replica_topic_t *topic)
 /* Counts and reports a cell that the ceiling refused. */
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;
 
-/* Bodies of the common sizes are copied without a call. */
-static inline void trp_publish_copy(void *to, const void *from, size_t size)
-{
-    if (TRP_LIKELY(size == 32)) {
-        memcpy(to, from, 32);
-    } else if (size > 0) {
-        memcpy(to, from, size);
-    }
-}
-
 /* A cell with the publication's body, of `words` extension words behind the sender's; target
  * not set. NULL at the ceiling, which is counted as a drop. The caller counts it as made, unless it is
  * for a dispatcher: such a cell counts where it is expanded. */
-static inline trp_message_t *trp_publish_cell(trp_site_t *site, const trp_publication_t *what,
-                                              uint32_t words)
+static TRP_ALWAYS_INLINE trp_message_t *
+trp_publish_cell(trp_site_t *site, const trp_publication_t *what, uint32_t words)
 {
     trp_dispatcher_t *d = site->d;
     bool is_foreign = what->sender_node != 0;
@@ -119,7 +110,7 @@ static inline trp_message_t *trp_publish_cell(trp_site_t *site, const trp_public
         message->size = trp_body_weight(body);
         memcpy(trp_message_payload(message), &body, sizeof(body));
     } else {
-        trp_publish_copy(trp_message_payload(message), what->data, what->size);
+        trp_copy(trp_message_payload(message), what->data, what->size);
     }
     return message;
 }

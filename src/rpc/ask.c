@@ -118,9 +118,9 @@ bool trp_asked_are_at(trp_dispatcher_t *d, uint64_t node)
 
 static troupe_err_t asked_send(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame)
 {
-    const trp_letter_spec_t question = {asked->attempt.servant, 0,
-                                        trp_rpc_type_of(asked->site->rpc, frame.data), frame.data,
-                                        frame.size};
+    trp_letter_spec_t question = {asked->attempt.servant, 0,
+                                  trp_rpc_type_of(asked->site->rpc, frame.data), frame.data,
+                                  frame.size};
     uint32_t left_ms = asked_left_ms(self->dispatcher, asked);
     troupe_err_t err = asked->underway.proxy->carrier != NULL
                            ? trp_ask_far(self, asked, frame, left_ms, asked_on_reply)

@@ -141,7 +141,7 @@ static uint32_t row_find_key(const trp_choice_row_t *row, uint32_t len, const tr
 
 static uint32_t row_find_turn(const trp_choice_row_t *row, uint32_t len, const trp_wish_t *wish)
 {
-    uint32_t best = wish->turn % len;
+    uint32_t best = len > 1 ? wish->turn % len : 0; /* A division is slow. */
     uint32_t best_standing = 0;
     if (troupe_ref_is_none(wish->failed)) {
         return best;
@@ -175,7 +175,7 @@ static bool choices_try(trp_choices_t *choices, const trp_wish_t *wish, trp_choi
     }
     *ret_len = len;
     /* What was read is read before the second look; pairs with the fence in trp_choices_begin. */
-    atomic_thread_fence(memory_order_seq_cst);
+    atomic_thread_fence(memory_order_acquire);
     return (turn & 1u) == 0 && turn == atomic_load_explicit(&choices->turn, memory_order_relaxed);
 }
 

@@ -276,8 +276,8 @@ static troupe_err_t pass_ask(troupe_actor_t *self, trp_pass_t *pass, trp_view_t 
     uint64_t left_ms = left_ns / TRP_NS_PER_MS + 1;
     uint32_t timeout_ms =
         left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? (uint32_t)left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
-    const trp_letter_spec_t question = {pass->servant, 0, pass->site->rpc->request_type, frame.data,
-                                        frame.size};
+    trp_letter_spec_t question = {pass->servant, 0, pass->site->rpc->request_type, frame.data,
+                                  frame.size};
     troupe_err_t err = trp_ask(self, &question, timeout_ms, pass_on_reply, pass);
     if (err == TROUPE_OK) {
         pass->ask = trp_ask_on_abandon(self, pass_abandon);

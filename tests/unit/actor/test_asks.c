@@ -5,12 +5,14 @@
 
 #include "actor/asks.h"
 
+#include "actor/cell.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/check.h"
 
 #define DISPATCHER 3u
-#define OWNER 77u
+
+static troupe_actor_t owner;
 
 static trp_asks_t asks;
 
@@ -18,7 +20,7 @@ static trp_ask_t *take(void)
 {
     trp_ask_t *ask = trp_asks_take(&asks);
     if (ask != NULL) {
-        ask->owner = OWNER;
+        ask->owner = &owner;
     }
     return ask;
 }

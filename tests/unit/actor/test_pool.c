@@ -89,9 +89,9 @@ static void magazines_share_no_cache_line(void)
     REQUIRE_OK(trp_pool_open(&other, &pair.depot));
     CHECK_EQ_U64(sizeof(trp_magazine_t) % TRP_CACHE_LINE, 0);
     for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
-        CHECK_EQ_U64((uintptr_t)pair.pool.loaded[i] % TRP_CACHE_LINE, 0);
+        CHECK_EQ_U64((uintptr_t)pair.pool.loaded[i].magazine % TRP_CACHE_LINE, 0);
         CHECK_EQ_U64((uintptr_t)pair.pool.spare[i] % TRP_CACHE_LINE, 0);
-        CHECK_EQ_U64((uintptr_t)other.loaded[i] % TRP_CACHE_LINE, 0);
+        CHECK_EQ_U64((uintptr_t)other.loaded[i].magazine % TRP_CACHE_LINE, 0);
     }
     trp_pool_close(&other);
     pair_close(&pair);
@@ -379,6 +379,53 @@ static void without_memory_nothing_leaks(void)
     CHECK_OK(open_and_use(NULL));
 }
 
+/* Takes so many of the smallest blocks, marks them, and gives them back; returns how many had that mark. */
+static size_t swing(trp_pool_t *pool, size_t len, bool is_first)
+{
+    void **blocks = calloc(len, sizeof(*blocks));
+    size_t own = 0;
+    REQUIRE_NOT_NULL(blocks);
+    for (size_t i = 0; i < len; i++) {
+        trp_pool_t **block = trp_pool_take(pool, 0, false);
+        REQUIRE_NOT_NULL(block);
+        own += !is_first && *block == pool ? 1 : 0;
+        *block = pool;
+        blocks[i] = block;
+    }
+    for (size_t i = 0; i < len; i++) {
+        trp_pool_put(pool, 0, blocks[i]);
+    }
+    free(blocks);
+    return own;
+}
+
+static void pools_that_fill_and_empty_keep_their_own_blocks(void)
+{
+    const size_t len = 4096;
+    pair_t pair;
+    trp_pool_t other;
+    pair_open(&pair, BIG);
+    REQUIRE_OK(trp_pool_open(&other, &pair.depot));
+    (void)swing(&pair.pool, len, true);
+    (void)swing(&other, len, true);
+    CHECK_EQ_U64(swing(&pair.pool, len, false), len);
+    CHECK_EQ_U64(swing(&other, len, false), len);
+    trp_pool_close(&other);
+    pair_close(&pair);
+}
+
+static void a_pool_keeps_a_small_share_of_the_ceiling(void)
+{
+    const size_t two_magazines = 2 * TRP_MAGAZINE_LEN_MAX * trp_pool_block_size(0);
+    for (size_t ceiling = 4 * MIB; ceiling <= BIG; ceiling *= 16) {
+        pair_t pair;
+        pair_open(&pair, ceiling);
+        (void)swing(&pair.pool, 50000, true);
+        CHECK_LE_U64(atomic_load(&pair.depot.used), ceiling / 2048 + two_magazines);
+        pair_close(&pair);
+    }
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_class_of_a_size_is_the_smallest_that_holds_it),
     CHECK_CASE(blocks_are_aligned_and_never_overlap),
@@ -393,6 +440,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(system_messages_have_a_sixteenth_more),
     CHECK_CASE(a_pool_takes_up_to_the_ceiling_and_again_after_it_sank),
     CHECK_CASE(without_memory_nothing_leaks),
+    CHECK_CASE(pools_that_fill_and_empty_keep_their_own_blocks),
+    CHECK_CASE(a_pool_keeps_a_small_share_of_the_ceiling),
 };
 
 CHECK_MAIN("actor.pool", cases)
