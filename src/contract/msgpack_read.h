@@ -26,29 +26,32 @@ typedef struct trp_msgpack_integer {
 const uint8_t *trp_msgpack_read_rare(const uint8_t *at, const uint8_t *end,
                                      trp_msgpack_integer_t *ret_integer);
 
+/* All others, of `left` bytes, which is one at least. Returns how many it took; 0: it is a rare one. */
+static TRP_ALWAYS_INLINE size_t trp_msgpack_read_common(const uint8_t *at, size_t left,
+                                                        trp_msgpack_integer_t *ret_integer)
+{
+    if (at[0] < 0x80) {
+        *ret_integer = (trp_msgpack_integer_t){at[0], false};
+        return 1;
+    }
+    if (TRP_UNLIKELY(left <= sizeof(uint64_t) || at[0] < 0xcc || at[0] > 0xd3)) {
+        return 0;
+    }
+    /* Unsigned ones from 0xcc, signed ones from 0xd0 on; 1, 2, 4 and 8 bytes behind the head. They are taken off
+     * the front of eight, without a branch for each width. */
+    unsigned width = 1u << (at[0] & 3);
+    unsigned shift = 64 - 8 * width;
+    uint64_t bits = trp_load_be64(at + 1);
+    ret_integer->is_negative = at[0] >= 0xd0 && bits >> 63 != 0;
+    ret_integer->bits = ret_integer->is_negative ? ~(~bits >> shift) : bits >> shift;
+    return 1 + width;
+}
+
 static inline const uint8_t *trp_msgpack_read_integer(const uint8_t *at, const uint8_t *end,
                                                       trp_msgpack_integer_t *ret_integer)
 {
-    if (TRP_LIKELY(end - at > (ptrdiff_t)sizeof(uint64_t))) {
-        if (at[0] < 0x80) {
-            ret_integer->bits = at[0];
-            ret_integer->is_negative = false;
-            return at + 1;
-        }
-        /* Unsigned ones from 0xcc, signed ones from 0xd0 on; 1, 2, 4 and 8 bytes behind the head. They are taken off
-         * the front of eight, without a branch for each width. */
-        if (at[0] >= 0xcc && at[0] <= 0xd3) {
-            unsigned width = 1u << (at[0] & 3);
-            uint64_t bits = trp_load_be64(at + 1);
-            bool is_signed = at[0] >= 0xd0;
-            ret_integer->is_negative = is_signed && bits >> 63 != 0;
-            bits >>= 64 - 8 * width;
-            uint64_t sign = ret_integer->is_negative ? UINT64_MAX : 0;
-            ret_integer->bits = bits | (sign << (8 * width - 1));
-            return at + 1 + width;
-        }
-    }
-    return trp_msgpack_read_rare(at, end, ret_integer);
+    size_t size = at < end ? trp_msgpack_read_common(at, (size_t)(end - at), ret_integer) : 0;
+    return TRP_LIKELY(size > 0) ? at + size : trp_msgpack_read_rare(at, end, ret_integer);
 }
 
 /* A float of either width, or an integer that a double can hold: languages with one kind of numbers

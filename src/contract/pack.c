@@ -11,6 +11,7 @@
 
 #include "contract/msgpack_write.h"
 #include "contract/problem.h"
+#include "contract/quick.h"
 #include "contract/utf8.h"
 #include "contract/value.h"
 
@@ -204,6 +205,12 @@ static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t
     const troupe_layout_field_t *end = layout->fields + layout->field_len;
     uint32_t len = 0;
     for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+        const troupe_layout_field_t *first = field;
+        field = trp_quick_pack(first, end, message, &at, packer->writer.end);
+        len += (uint32_t)(field - first);
+        if (field == end) {
+            break;
+        }
         if (field->form != TROUPE_FORM_PLAIN && !trp_field_is_there(field, message)) {
             continue;
         }

@@ -15,6 +15,7 @@
 
 #include "contract/msgpack_read.h"
 #include "contract/problem.h"
+#include "contract/quick.h"
 #include "contract/utf8.h"
 #include "contract/value.h"
 
@@ -346,26 +347,17 @@ static const uint8_t *unpack_any(unpacker_t *unpacker, const uint8_t *at, unpack
     return at;
 }
 
-/* Up to `len` plain fields that come as the layout has them, one behind the other: most do. */
-static inline const uint8_t *unpack_expected(unpacker_t *unpacker, const uint8_t *at,
+/* Up to `len` fields that come as the layout has them, one behind the other: most do. */
+static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const uint8_t *at,
                                              unpack_walk_t *walk, uint32_t *len, char *message)
 {
-    const troupe_layout_field_t *field = walk->field;
-    const uint8_t *end = unpacker->end;
-    uint32_t left = *len;
-    for (; left > 0 && field < walk->end && field->form == TROUPE_FORM_PLAIN; left--, field++) {
-        if (end - at < 2 || at[0] != field->number || at[0] >= 0x80 || at[1] == TRP_MSGPACK_NIL) {
-            break;
-        }
-        at = unpack_value(unpacker, at + 1, &field->type, message + field->offset);
-        if (TRP_UNLIKELY(at == NULL)) {
-            trp_problem_in(unpacker->problem, field->name);
-            return NULL;
-        }
-        walk->number = field->number;
+    const troupe_layout_field_t *first = walk->field;
+    const troupe_layout_field_t *last = *len < walk->end - first ? first + *len : walk->end;
+    walk->field = trp_quick_unpack(first, last, message, &at, unpacker->end);
+    if (walk->field != first) {
+        walk->number = walk->field[-1].number;
+        *len -= (uint32_t)(walk->field - first);
     }
-    walk->field = field;
-    *len = left;
     return at;
 }
 
@@ -387,7 +379,7 @@ static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
     memcpy(message, layout->defaults, layout->size);
     while (len > 0 && next != NULL) {
         next = unpack_expected(unpacker, next, &walk, &len, message);
-        if (len > 0 && next != NULL) {
+        if (len > 0) {
             next = unpack_any(unpacker, next, &walk, message);
             len -= 1;
         }
