@@ -41,6 +41,11 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
     credit_send(peer, frame, sizeof(frame));
 }
 
+static void credit_on_gather_timer(trp_link_t *link, void *owner)
+{
+    trp_pump_add(link, owner);
+}
+
 static void credit_on_ack_timer(trp_link_t *link, void *owner)
 {
     credit_ack(link, owner);
@@ -406,6 +411,7 @@ void trp_credit_bury(trp_link_t *link, trp_peer_t *peer)
 void trp_credit_prepare(trp_peer_t *peer)
 {
     trp_timer_init(&peer->ack_timer, credit_on_ack_timer, peer);
+    trp_timer_init(&peer->gather_timer, credit_on_gather_timer, peer);
     trp_timer_init(&peer->ping_timer, credit_on_ping_timer, peer);
     trp_timer_init(&peer->stall_timer, credit_on_stall_timer, peer);
 }
@@ -426,6 +432,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
 void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
 {
     trp_timer_cancel(link, &peer->ack_timer);
+    trp_timer_cancel(link, &peer->gather_timer);
     trp_timer_cancel(link, &peer->ping_timer);
     trp_timer_set(link, &peer->stall_timer, link->stall_ns);
     peer->late.kept = 0; /* On the next session the peer may send a whole window again. */

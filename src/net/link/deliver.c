@@ -11,6 +11,7 @@
 #include "actor/deliver.h"
 #include "actor/mailbox.h"
 #include "base/clock.h"
+#include "base/copy.h"
 #include "net/link/parcel.h"
 #include "net/link/tally.h"
 #include "net/link/walk.h"
@@ -87,11 +88,7 @@ static inline trp_message_t *deliver_cell(trp_dispatcher_t *d, uint64_t uid, con
     message->target = target;
     message->sender = trp_load_le64(at + 16);
     trp_message_extension(message)[0] = uid;
-    if (size == 32) {
-        memcpy(trp_message_extension(message) + 1, at + TRP_WIRE_ENVELOPE_SIZE, 32);
-    } else if (size > 0) {
-        memcpy(trp_message_extension(message) + 1, at + TRP_WIRE_ENVELOPE_SIZE, size);
-    }
+    trp_copy(trp_message_extension(message) + 1, at + TRP_WIRE_ENVELOPE_SIZE, size);
     return message;
 }
 

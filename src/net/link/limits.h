@@ -107,6 +107,9 @@
 #define TRP_LINK_ACK_MS 50u
 #define TRP_LINK_ACK_FRAMES                                                                        \
     32u /* The sender keeps frames, small ones too, until they are acknowledged. */
+/* With so many frames unacknowledged the peer is behind: small ones are gathered, for so long at most. */
+#define TRP_LINK_GATHER_FRAMES (TRP_LINK_ACK_FRAMES + TRP_LINK_ACK_FRAMES / 4)
+#define TRP_LINK_GATHER_MS 1u
 #define TRP_LINK_STALL_MS 2000u
 #define TRP_LINK_HANDSHAKE_MS 3000u
 /* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */

@@ -131,7 +131,7 @@ trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out)
     return frame;
 }
 
-void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame)
+TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame)
 {
     frame->peer = trp_peer_ref(out->peer);
     atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed);

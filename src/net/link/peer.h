@@ -136,7 +136,7 @@ struct trp_peer {
     uint64_t ping_ns;      /* When the last ping left, which is its mark. */
     uint64_t ping_service; /* service_sent at that time. */
     trp_node_link_t pump;  /* In the link's list of peers with something to send. */
-    trp_timer_t ack_timer, ping_timer, stall_timer;
+    trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer;
 };
 
 /* ---- references ------------------------------------------------------------------------------ */

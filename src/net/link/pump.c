@@ -99,12 +99,33 @@ static trp_frame_t *pump_next(const trp_link_t *link, trp_peer_t *peer)
     return frame;
 }
 
+static bool pump_is_behind(const trp_peer_t *peer)
+{
+    return peer->ordinary.sent_len >= TRP_LINK_GATHER_FRAMES;
+}
+
+/* Whether the last frame waits for more. However little is in it, it costs both nodes system calls and this
+ * one a frame's memory, so a peer that is behind gets few. Not until its next acknowledgement: it may only be
+ * far away. */
+static bool pump_gathers(const trp_peer_t *peer)
+{
+    const trp_stream_t *stream = &peer->ordinary;
+    return pump_is_behind(peer) && trp_timer_is_set(&peer->gather_timer) &&
+           stream->unsent == stream->last && stream->last->size < TRP_LINK_BATCH_SIZE;
+}
+
 static bool pump_ordinary(trp_link_t *link, trp_peer_t *peer)
 {
     while (peer->ordinary.unsent != NULL) {
         if (!trp_credit_has(&peer->session)) {
             trp_credit_wait(link, peer);
             return true;
+        }
+        if (pump_gathers(peer)) {
+            return true;
+        }
+        if (pump_is_behind(peer)) {
+            trp_timer_set(link, &peer->gather_timer, trp_clock_from_ms(TRP_LINK_GATHER_MS));
         }
         if (!pump_send(link, peer, TRP_LANE_ORDINARY, pump_next(link, peer))) {
             return false;
@@ -136,7 +157,7 @@ static bool pump_is_clear(const trp_peer_t *peer, const trp_frame_t *frame)
     const trp_session_t *session = &peer->session;
     return session->is_up && !session->is_broken &&
            session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL &&
-           peer->ordinary.unsent == NULL && trp_credit_has(session) &&
+           peer->ordinary.unsent == NULL && !pump_is_behind(peer) && trp_credit_has(session) &&
            peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
            frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed);
 }
@@ -200,11 +221,12 @@ static void pump_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame, tr
     trp_frame_unref(frame);
 }
 
-/* Queues a frame. While the peer takes nothing small ones become one; else they are on their way at once. */
+/* Queues a frame. While the peer takes nothing, or is behind, small ones become one; else they are on their way at once. */
 static void pump_queue(trp_peer_t *peer, trp_frame_t *frame)
 {
     trp_stream_t *stream = frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
-    bool must_wait = !peer->session.is_up || !trp_credit_has(&peer->session);
+    bool must_wait =
+        !peer->session.is_up || !trp_credit_has(&peer->session) || pump_is_behind(peer);
     if (must_wait && trp_stream_join(stream, frame)) {
         atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
     } else {

@@ -7,6 +7,7 @@
 
 #include "actor/body.h"
 #include "base/assert.h"
+#include "base/copy.h"
 #include "base/memory.h"
 #include "net/link/credit.h"
 #include "net/link/define.h"
@@ -207,13 +208,9 @@ static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_
 /* Copies a body and zeroes its padding: what was in the frame before is nobody's business. */
 static inline void send_copy(uint8_t *to, trp_view_t from)
 {
-    if (TRP_LIKELY(from.size == 32)) {
-        memcpy(to, from.data, 32); /* The common case without a call. */
-        return;
-    }
     if (from.size > 0) {
         trp_store_le64(to + (trp_wire_pad(from.size) - TRP_WIRE_ALIGN), 0);
-        memcpy(to, from.data, from.size);
+        trp_copy(to, from.data, from.size);
     }
 }
 

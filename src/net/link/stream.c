@@ -14,7 +14,7 @@
 
 void trp_stream_init(trp_stream_t *stream)
 {
-    *stream = (trp_stream_t){NULL, NULL, NULL, 0, 0, 0, 0, 0, 0};
+    *stream = (trp_stream_t){0};
 }
 
 void trp_stream_push(trp_stream_t *stream, trp_frame_t *frame)
@@ -76,6 +76,7 @@ trp_frame_t *trp_stream_next(trp_stream_t *stream)
     TRP_ASSERT(stream->waiting_size >= frame->size);
     stream->waiting_size -= frame->size;
     stream->sent_size += frame->size;
+    stream->sent_len++;
     return frame;
 }
 
@@ -88,6 +89,7 @@ static void stream_drop_first(trp_stream_t *stream, trp_stream_tally_t *tally)
         stream->waiting_size -= frame->size;
     } else {
         stream->sent_size -= frame->size;
+        stream->sent_len--;
     }
     stream->first = frame->next;
     if (stream->first == NULL) {
@@ -124,6 +126,7 @@ uint64_t trp_stream_rewind(trp_stream_t *stream)
     uint64_t size = stream->sent_size;
     stream->unsent = stream->first;
     stream->sent_size = 0;
+    stream->sent_len = 0;
     stream->waiting_size += size;
     return size;
 }

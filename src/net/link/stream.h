@@ -28,6 +28,7 @@ typedef struct trp_stream {
     uint64_t next_sequence; /* For the next frame that gets a number. */
     uint64_t acked;         /* The peer has taken all envelopes below it. */
     uint64_t sent_size;     /* Bytes before `unsent`: under way on this session. */
+    uint64_t sent_len;      /* Frames of those. */
     uint64_t waiting_size;  /* Bytes from `unsent` on. */
     uint64_t user_len;      /* Envelopes in it, by kind. */
     uint64_t system_len;
