@@ -27,7 +27,8 @@
 #define BOX_PART_NS (200u * BENCH_NS_PER_MS) /* Time given to each of the three. */
 #define BOX_WINDOW 4096                      /* Blocks alive at a time. */
 #define BOX_BLOCK_SIZE 32                    /* The smallest block. */
-#define BOX_HOPS 20000                       /* Round trips between two looks at the clock. */
+#define BOX_HOPS 500                         /* Round trips between two looks at the clock. */
+#define BOX_SPINS 8192u /* Looks in vain, after which the other thread may need this processor. */
 #define BOX_WAKES 200
 #define BOX_LINE 64
 
@@ -72,15 +73,26 @@ static double box_malloc(void)
     return (double)(now - start) / (double)pairs;
 }
 
+/* With one processor each hop would otherwise take a whole time slice. */
+static void box_spin(unsigned *spins)
+{
+    if (++*spins % BOX_SPINS == 0) {
+        (void)sched_yield();
+    }
+}
+
 static void *box_hop_partner(void *context)
 {
     box_pair_t *pair = context;
+    unsigned spins = 0;
     box_pin(1);
     while (!atomic_load_explicit(&pair->stop, memory_order_acquire)) {
         const uint64_t turn = atomic_load_explicit(&pair->turn, memory_order_acquire);
         if ((turn & 1u) != 0) {
             atomic_store_explicit(&pair->turn, turn + 1, memory_order_release);
+            spins = 0;
         }
+        box_spin(&spins);
     }
     return NULL;
 }
@@ -93,7 +105,9 @@ static double box_hop(box_pair_t *pair)
         for (unsigned i = 0; i < BOX_HOPS; i++) {
             atomic_store_explicit(&pair->turn, turn + 1, memory_order_release);
             turn += 2;
+            unsigned spins = 0;
             while (atomic_load_explicit(&pair->turn, memory_order_acquire) != turn) {
+                box_spin(&spins);
             }
         }
         now = bench_clock_now();
