@@ -146,6 +146,7 @@ def what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed():
         subprocess.run([TOOL, "down", b.address, "--socket", a.admin], check=True)
         quiet(a)
         send(a, "s", ref, 5)
+        wait(10, "they are counted", lambda: a.stats()["dropped"] >= 15)
         # Those under way may have arrived.
         assert quiet(a)["reasons"] == {"link lost": 10, "node unreachable": 5}, a.stats()
         assert a.members()[b.address][1] == "down"
@@ -595,8 +596,9 @@ def types_that_the_peer_lacks_or_has_older_are_refused_there_and_the_link_goes_o
         for name in names:
             assert wait_sent(a, name)["error"] == "TROUPE_OK"
         wait_received(b, "r", count)
+        assert quiet(a)["dropped"] == 0  # First: b knows nothing of what is still on its way.
+        wait(10, "all have come", lambda: b.stats()["received"] >= 3 * count)
         assert quiet(b)["reasons"] == {"unknown type": 2 * count}, b.stats()
-        assert quiet(a)["dropped"] == 0
         link, = b.links().values()
         assert link["unknown_types"] == 2 * count, link
         for name in names[1:]:

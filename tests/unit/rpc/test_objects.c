@@ -364,7 +364,8 @@ static void a_dump_shows_what_objects_say(void)
     atomic_store(&desk_shown, 0);
     CHECK_OK(troupe_service_dump(scene.node, "calc.desk", true));
     check_echo(&scene, SHOWN_TEXT, strlen(SHOWN_TEXT));
-    CHECK_EQ_U64(atomic_load(&desk_shown), 4); /* By the caller and by the servant. */
+    /* By the caller and by the servant, which shows its answer after it has sent it. */
+    CHECK_EVENTUALLY(atomic_load(&desk_shown) == 4, 10000);
     scene_end(&scene);
 }
 
