@@ -11,6 +11,7 @@
 #include "net/gateway/reader.h"
 #include "net/gateway/source.h"
 #include "net/gateway/tls.h"
+#include "net/gateway/unread.h"
 
 /* ---- failing --------------------------------------------------------------------------------- */
 
@@ -144,11 +145,21 @@ static void greeting_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t ev
     }
 }
 
+/* A dispatcher that was held up comes to its alarms before its sockets, where the end of a punctual handshake may lie. So
+ * there is a last look, but no more time; and none for a handshake that has not begun, which can't end in one step. */
 static void greeting_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
-    greeting_note(session, "it took too long");
+    const char *text = "it took too long";
+    if (trp_tls_has_begun(session) && trp_unread(session->poll.fd) > 0) {
+        session->wants_out = false;
+        if (trp_tls_greet(session, &text) == TRP_TLS_DONE) {
+            trp_greeting_pass(session);
+            return;
+        }
+    }
+    greeting_note(session, text);
     trp_gateway_session_free(session);
 }
 

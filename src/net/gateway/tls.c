@@ -116,6 +116,11 @@ trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_
     return TRP_TLS_FAILED;
 }
 
+bool trp_tls_has_begun(const trp_gateway_session_t *session)
+{
+    return SSL_in_before(session->tls->ssl) == 0;
+}
+
 /* ---- the transport --------------------------------------------------------------------------- */
 
 /* A call of SSL_read gives one record at most, and the kernel does not tell of those that OpenSSL has read
