@@ -187,7 +187,7 @@ static troupe_err_t door_open(trp_dispatcher_t *d, troupe_actor_t *cell, const d
     troupe_err_t err =
         trp_gateway_session_open(trp_front_of(d), &gift->listener->source, &gift->client, &session);
     if (err != TROUPE_OK) {
-        trp_source_count(&gift->listener->source.refused_memory);
+        trp_source_note_refusal(&gift->listener->source, err);
         trp_crowd_leave(&gift->listener->crowd, (const void *)&gift->client.address);
         return err;
     }
@@ -199,6 +199,7 @@ static troupe_err_t door_open(trp_dispatcher_t *d, troupe_actor_t *cell, const d
     err = gift->listener->config.rules.has_tls ? trp_greeting_begin(session, &door->greetings)
                                                : trp_gateway_session_start(session, cell);
     if (err != TROUPE_OK) {
+        trp_source_note_refusal(&gift->listener->source, err);
         trp_gateway_session_forget(session);
     }
     return err;

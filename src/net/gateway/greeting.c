@@ -52,7 +52,10 @@ void trp_greeting_pass(trp_gateway_session_t *session)
     trp_dispatcher_t *d = session->front->d;
     trp_source_t *source = session->source;
     troupe_actor_t *parent = source->ops->parent(source, d);
-    if (parent == NULL || trp_gateway_session_start(session, parent) != TROUPE_OK) {
+    troupe_err_t err =
+        parent != NULL ? trp_gateway_session_start(session, parent) : TROUPE_ESTOPPED;
+    if (err != TROUPE_OK) {
+        trp_source_note_refusal(source, err);
         atomic_fetch_add_explicit(&source->refused, 1, memory_order_relaxed);
         trp_gateway_session_dismiss(session);
         return;

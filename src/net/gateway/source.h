@@ -156,4 +156,12 @@ static inline void trp_source_count(_Atomic uint64_t *counter)
     atomic_fetch_add_explicit(counter, 1, memory_order_relaxed);
 }
 
+/* A client could not be let in: the lookout tells of it if that was for want of memory. */
+static inline void trp_source_note_refusal(trp_source_t *source, troupe_err_t error)
+{
+    if (error == TROUPE_EOVERLOAD || error == TROUPE_ENOMEM) {
+        trp_source_count(&source->refused_memory);
+    }
+}
+
 #endif

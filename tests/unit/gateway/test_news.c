@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Single failures that actors are told of: handshakes of clients, and connectors. */
+/* What actors are told of: single failures of handshakes and connectors, and the episodes of a listener. */
 
 #include <troupe/client.h>
 
@@ -26,6 +26,7 @@ typedef struct page {
 } page_t;
 
 static page_t pages[KINDS];
+static page_t overs[KINDS]; /* With TROUPE_NEWS_OVER. */
 
 static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *args)
 {
@@ -42,8 +43,9 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
     (void)state;
     REQUIRE(message->size == sizeof(event));
     memcpy(&event, message->body, sizeof(event));
-    if (event.reason < KINDS) {
-        page_t *page = &pages[event.reason];
+    const uint32_t kind = event.reason & ~(uint32_t)TROUPE_NEWS_OVER;
+    if (kind < KINDS) {
+        page_t *page = kind == event.reason ? &pages[kind] : &overs[kind];
         if (atomic_load(&page->events) == 0) {
             memcpy(page->text, event.text, sizeof(page->text));
             atomic_store(&page->target, event.target.id);
@@ -74,6 +76,7 @@ static void begin(uint32_t dispatchers)
 {
     troupe_ref_t reader;
     memset(pages, 0, sizeof(pages));
+    memset(overs, 0, sizeof(overs));
     papers_open();
     paper_make(&authority, "authority", "Test Authority", NULL);
     paper_make(&server, "server", "chat.test", &authority);
@@ -201,10 +204,111 @@ static void a_connector_that_fails_tells_why_and_at_last_that_it_gives_up(void)
     finish();
 }
 
+/* ---- episodes -------------------------------------------------------------------------------- */
+
+/* The lobby's listener is one more, without TLS. */
+static void listen_plainly(void)
+{
+    lobby.options.tls = NULL;
+    REQUIRE_OK(troupe_node_listen(&lobby.stage.node, &lobby.options, &lobby.listener));
+}
+
+/* It has begun with one client, and no other kind has. */
+static void check_episode(troupe_gateway_news_t kind, const char *words)
+{
+    const page_t *page = &pages[kind];
+    CHECK_EVENTUALLY(atomic_load(&page->events) > 0, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(atomic_load(&page->count), 1);
+    CHECK_EQ_U64(atomic_load(&page->target), lobby.listener.id);
+    CHECK_NOT_NULL(strstr(page->text, words));
+    for (size_t i = TROUPE_NEWS_FULL; i <= TROUPE_NEWS_SLOW; i++) {
+        CHECK_EQ_U64(atomic_load(&pages[i].events), i == kind);
+    }
+}
+
+static void failing_handshakes_are_an_episode_whose_end_counts_them_all(void)
+{
+    const page_t *over = &overs[TROUPE_NEWS_HANDSHAKES];
+    begin(1);
+    fail();
+    check_episode(TROUPE_NEWS_HANDSHAKES, "handshakes fail");
+    if (check_count(0, 1) == 1) { /* It is over after ten quiet seconds. */
+        fail();
+        fail();
+        CHECK_EVENTUALLY(atomic_load(&over->events) == 1, 2 * STAGE_PATIENCE_MS);
+        CHECK_EQ_U64(atomic_load(&over->count), 3);
+        CHECK_NOT_NULL(strstr(over->text, ": over"));
+        check_episode(TROUPE_NEWS_HANDSHAKES, "handshakes fail");
+    }
+    finish();
+}
+
+static void too_many_from_one_address_are_an_episode(void)
+{
+    begin(1);
+    lobby.options.connections_per_address_max = 1;
+    listen_plainly();
+    int first = client_connect(&lobby);
+    int second = client_connect(&lobby);
+    check_episode(TROUPE_NEWS_ADDRESS_FULL, "from one address");
+    (void)close(first);
+    (void)close(second);
+    CHECK_EVENTUALLY(lobby_info(&lobby).connections == 0, STAGE_PATIENCE_MS);
+    finish();
+}
+
+static void clients_that_do_not_read_are_an_episode(void)
+{
+    static const uint8_t block[60000];
+    begin(1);
+    lobby.options.session.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    listen_plainly();
+    int client = client_connect(&lobby);
+    CHECK_EVENTUALLY(!client_send(client, block, sizeof(block)) ||
+                         lobby_info(&lobby).ended[TROUPE_SESSION_SLOW] > 0,
+                     STAGE_PATIENCE_MS);
+    (void)close(client);
+    check_episode(TROUPE_NEWS_SLOW, "do not read");
+    finish();
+}
+
+static troupe_err_t act_starve(troupe_actor_t *self, probe_t *probe, void *is_starved)
+{
+    (void)self;
+    (void)probe;
+    if (*(const bool *)is_starved) {
+        trp_memory_fail_after(0);
+    } else {
+        CHECK_GT_U64(trp_memory_fail_off(), 0);
+    }
+    return TROUPE_OK;
+}
+
+static void clients_without_memory_are_an_episode(void)
+{
+    static probe_t probe;
+    char byte = 0;
+    begin(1);
+    listen_plainly();
+    troupe_ref_t puppet = stage_puppet(&lobby.stage, &probe, NULL);
+    STAGE_QUIET(&lobby.stage);
+    CHECK_OK(stage_do(&lobby.stage, puppet, act_starve, &(bool){true}));
+    int client = client_connect(&lobby);
+    CHECK(recv(client, &byte, 1, 0) <= 0);
+    CHECK_OK(stage_do(&lobby.stage, puppet, act_starve, &(bool){false}));
+    (void)close(client);
+    check_episode(TROUPE_NEWS_OVERLOAD, "no memory");
+    finish();
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_failed_handshake_is_told_with_the_client_and_the_reason),
     CHECK_CASE(a_flood_of_failed_handshakes_is_no_flood_of_events_and_all_are_accounted_for),
     CHECK_CASE(a_connector_that_fails_tells_why_and_at_last_that_it_gives_up),
+    CHECK_CASE(failing_handshakes_are_an_episode_whose_end_counts_them_all),
+    CHECK_CASE(too_many_from_one_address_are_an_episode),
+    CHECK_CASE(clients_that_do_not_read_are_an_episode),
+    CHECK_CASE(clients_without_memory_are_an_episode),
 };
 
 CHECK_MAIN("gateway.news", cases)
