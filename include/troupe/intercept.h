@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What goes with a call besides its message: headers, and interceptors on both sides (authentication, tracing,
- * timing, logging).
+ * timing, retries, logging).
  *
  *     caller:  begin 1, begin 2 --> request --> servant: begin 1, begin 2, the method's function
  *              end 2, end 1    <-- answer  <--           end 2, end 1
@@ -19,6 +19,7 @@
 TROUPE_BEGIN_DECLS
 
 #define TROUPE_INTERCEPTORS_MAX 8u /* Of one proxy, of one service. */
+#define TROUPE_ATTEMPTS_MAX 9u     /* The most that one call may be allowed. */
 #define TROUPE_HEADERS_SIZE_MAX                                                                    \
     4096u /* Bytes of all headers of a call or an answer, 4 for each included. */
 #define TROUPE_HEADER_PRINCIPAL                                                                    \
@@ -53,6 +54,13 @@ TROUPE_API troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchang
  * TROUPE_HEADER_PRINCIPAL is set by who has checked a token. Copied. ETOOBIG, EINVAL. */
 TROUPE_API troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name,
                                                    troupe_text_t value);
+
+/* In a caller's `begin`: the call is tried at most so often instead of three times, from 1 (never again) to
+ * TROUPE_ATTEMPTS_MAX. Which failures are tried again, and the deadline, stay as they are. By an endpoint it bounds both the
+ * times that the client sends it, and the servants that the endpoint gives each of these to. It goes as a header, so the first
+ * one who sets it counts. ETOOBIG, EINVAL; EBUSY: a servant's, or in `end`. */
+TROUPE_API troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange,
+                                                         uint32_t attempts_max);
 
 /* The value of a header of the answer, in `end`; empty when there is none, or no answer. */
 TROUPE_API troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange,

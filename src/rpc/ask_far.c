@@ -19,10 +19,20 @@
 typedef struct far_answer {
     uint64_t ask;
     troupe_err_t error;
+    uint32_t retries; /* That its slot has made. */
     trp_body_t *body; /* NULL: there is only the error. */
 } far_answer_t;
 
 /* ---- answers --------------------------------------------------------------------------------- */
+
+static void far_count_retries(trp_dispatcher_t *d, const far_answer_t *answer)
+{
+    const trp_ask_t *ask = answer->retries > 0 ? trp_asks_find(&d->asks, answer->ask) : NULL;
+    if (ask != NULL) {
+        trp_asked_t *asked = ask->context;
+        asked->underway.tally.retries += answer->retries;
+    }
+}
 
 static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
@@ -30,6 +40,7 @@ static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     TRP_ASSERT(size == sizeof(answer));
     memcpy(&answer, payload, sizeof(answer));
     const troupe_ref_t asker = {d->uid, answer.ask};
+    far_count_retries(d, &answer);
     if (answer.body != NULL) {
         answer.error = trp_send_shared(d, asker, 0, answer.body);
         trp_body_unref(answer.body);
@@ -53,7 +64,7 @@ static void far_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 
 static far_answer_t far_read(trp_rpc_t *rpc, const troupe_slot_t *slot)
 {
-    far_answer_t answer = {slot->attempt.asker, slot->error, NULL};
+    far_answer_t answer = {slot->attempt.asker, slot->error, slot->underway.tally.retries, NULL};
     if (slot->error == TROUPE_OK) {
         answer.body = trp_body_new(&rpc->runtime->depot, slot->size, false);
         answer.error = answer.body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;

@@ -57,7 +57,12 @@ bool trp_carrier_again(void *context, troupe_slot_t *slot, troupe_err_t error)
     trp_carrier_t *carrier = context;
     trp_attempt_t *attempt = &slot->attempt;
     if (attempt->request.size == 0 || !line_may_repeat(carrier, slot, error) ||
-        atomic_load(&carrier->is_closed) || ++attempt->tries >= TRP_CARRIER_TRIES_MAX) {
+        atomic_load(&carrier->is_closed)) {
+        return false;
+    }
+    attempt->tries++;
+    if (!trp_request_has_attempts(trp_view_make(attempt->request.data, attempt->request.size),
+                                  attempt->tries, 0)) {
         return false;
     }
     trp_slot_renew_id(slot);

@@ -26,7 +26,6 @@
 
 #define TRP_FRAME_HEAD_SIZE 4u /* The size before each frame. */
 #define TRP_CARRIER_OUT_MAX ((size_t)256 * 1024)
-#define TRP_CARRIER_TRIES_MAX 3u /* Times that one call is sent. */
 #define TRP_CARRIER_ASK_ID 1u    /* Of the client's own question for the service's description. */
 #define TRP_CARRIER_NOTICE_ID 0u /* Of what an endpoint says unasked. */
 

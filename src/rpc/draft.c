@@ -187,10 +187,9 @@ bool trp_draft_is_late(const trp_draft_t *draft)
 
 /* An instance that has ended has its successor where it was, as long as its host is in the row: calls that went elsewhere would
  * find another one there. */
-static bool attempt_stays(trp_attempt_t *attempt, troupe_err_t error)
+static bool attempt_stays(const trp_attempt_t *attempt, troupe_err_t error)
 {
-    return attempt->key_hash != 0 && trp_error_is_end(error) &&
-           attempt->repeats++ < TRP_REPEATS_MAX;
+    return attempt->key_hash != 0 && trp_error_is_end(error) && attempt->repeats < TRP_REPEATS_MAX;
 }
 
 /* Which servant had better not get it again. An instance has its caller's state, so that a call goes elsewhere only with the
@@ -241,7 +240,10 @@ bool trp_attempt_again(trp_attempt_t *attempt, trp_underway_t *underway, troupe_
         return false;
     }
     bool stays = attempt_stays(attempt, error);
-    if (!stays && ++attempt->tries >= TRP_TRIES_MAX) {
+    attempt->repeats += stays;
+    attempt->tries += !stays;
+    if (!trp_request_has_attempts(trp_view_make(attempt->request.data, attempt->request.size),
+                                  attempt->tries, attempt->repeats)) {
         return false;
     }
     troupe_ref_t failed = stays ? troupe_ref_none() : attempt_avoids(proxy, attempt, error);
@@ -392,7 +394,9 @@ troupe_err_t trp_draft_write(trp_draft_t *draft, const troupe_request_t *request
     bool is_oneway = (draft->method->flags & TROUPE_METHOD_ONEWAY) != 0;
     bool is_idempotent = (draft->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
     draft->now_ns = is_oneway ? 0 : trp_clock_now();
-    underway->begun_ns = draft->now_ns;
+    /* Only interceptors want the time of a one-way call. */
+    underway->begun_ns =
+        is_oneway && draft->proxy->interceptor_len > 0 ? trp_clock_now() : draft->now_ns;
     draft->deadline_ns = is_oneway ? 0 : draft_deadline(draft, request);
     troupe_text_t key = {"", 0};
     err = draft_choose(draft, request, &key);

@@ -33,6 +33,19 @@ troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char 
                               : TROUPE_EBUSY;
 }
 
+troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
+{
+    if (exchange == NULL || attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX) {
+        return TROUPE_EINVAL;
+    }
+    if (exchange->is_servant) {
+        return TROUPE_EBUSY;
+    }
+    const char digit = (char)('0' + attempts_max);
+    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX,
+                                      (troupe_text_t){&digit, 1});
+}
+
 troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, const char *name)
 {
     const troupe_text_t none = {"", 0};

@@ -35,8 +35,9 @@
 #define TRP_ANSWER_DETAIL_OFFSET 16u
 #define TRP_HEADER_SIZE 4u /* Of the sizes before a header's name. */
 #define TRP_HEADER_NAME_SIZE_MAX 255u
-#define TRP_HEADER_KEY "key"     /* Which instance is meant. */
-#define TRP_HEADER_TOKEN "token" /* By which an endpoint may know who calls. */
+#define TRP_HEADER_KEY "key"                   /* Which instance is meant. */
+#define TRP_HEADER_TOKEN "token"               /* By which an endpoint may know who calls. */
+#define TRP_HEADER_ATTEMPTS_MAX "attempts_max" /* How often a call may be tried: one digit. */
 #define TRP_HEADER_SIZE_MAX                                                                        \
     "size_max"                 /* With a description: bytes that a request may have, in decimal. */
 #define TRP_METHOD_DESCRIBE 0u /* Every service has it. */
@@ -141,5 +142,13 @@ bool trp_headers_take(trp_view_t *headers, troupe_text_t *ret_name, troupe_text_
 
 /* The value of the first of that name; empty when there is none. */
 troupe_text_t trp_headers_find(trp_view_t headers, const char *name);
+
+/* ---- trying again ---------------------------------------------------------------------------- */
+
+#define TRP_TRIES_MAX 3u /* Servants, or connections, that get a call which says nothing else. */
+
+/* Whether a request may be sent once more, when `tries` servants or connections have failed it, and `repeats` instances whose
+ * host stays. Its headers are read only here, so that a call that doesn't fail pays nothing. */
+bool trp_request_has_attempts(trp_view_t frame, uint32_t tries, uint32_t repeats);
 
 #endif

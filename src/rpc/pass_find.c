@@ -5,8 +5,6 @@
 
 #include "base/clock.h"
 
-#define PASS_TRIES_MAX 3u /* Servants that have one request, one after the other. */
-
 uint64_t trp_pass_time(const trp_rpc_site_t *site, troupe_ref_t servant, uint64_t left_ns)
 {
     return servant.node == site->d->uid ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
@@ -95,14 +93,17 @@ static bool pass_may_repeat(const trp_pass_t *pass, troupe_err_t error)
 {
     bool is_idempotent =
         pass->request.size > 0 && (pass->request.data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
-    return pass->request.size > 0 && pass->tries < PASS_TRIES_MAX && error != TROUPE_ETIMEOUT &&
-           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < pass->end_ns;
+    return pass->request.size > 0 && error != TROUPE_ETIMEOUT &&
+           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < pass->end_ns &&
+           trp_request_has_attempts(trp_view_make(pass->request.data, pass->request.size),
+                                    pass->tries, pass->repeats);
 }
 
 bool trp_pass_choose_again(const troupe_actor_t *self, trp_pass_t *pass, troupe_err_t error)
 {
     const trp_bytes_t *request = &pass->request;
-    bool stays = pass->key_size > 0 && trp_error_is_end(error) && pass->repeats++ < TRP_REPEATS_MAX;
+    bool stays = pass->key_size > 0 && trp_error_is_end(error) && pass->repeats < TRP_REPEATS_MAX;
+    pass->repeats += stays;
     pass->tries += !stays;
     if (!pass_may_repeat(pass, error)) {
         return false;

@@ -20,7 +20,6 @@
 #include "rpc/room.h"
 
 #define TRP_DRAFT_ROOM 5120u /* Requests up to this size are written without an allocation. */
-#define TRP_TRIES_MAX 3u     /* Servants that one call is sent to, one after the other. */
 #define TRP_KEY_SIZE_MAX 255u
 
 struct troupe_proxy {

@@ -9,10 +9,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/clock.h"
 #include "calc.h"
 #include "support/check.h"
 
 #define LIMIT 100
+#define WORK_MS 5u /* That `add` takes. */
 
 /* What one side's interceptor has seen of the last call. */
 typedef struct witness {
@@ -23,6 +25,7 @@ typedef struct witness {
     int64_t reply;
     uint32_t raised;
     uint32_t attempts;
+    uint64_t elapsed_ns;
     troupe_err_t error;
     _Atomic uint32_t ended;
 } witness_t;
@@ -57,6 +60,7 @@ static void witness_end(void *context, const troupe_exchange_t *exchange, uint64
     witness->error = exchange->error;
     witness->raised = exchange->raised;
     witness->attempts = exchange->attempts;
+    witness->elapsed_ns = exchange->elapsed_ns;
     witness->reply = exchange->reply == NULL ? -1
                      : exchange->raised != 0 ? ((const calc_too_large_t *)exchange->reply)->limit
                                              : ((const calc_sum_t *)exchange->reply)->value;
@@ -70,6 +74,7 @@ static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *c
 {
     (void)self;
     (void)state;
+    check_pause(WORK_MS + 1);
     if (request->a > LIMIT) {
         return troupe_call_raise(call, &calc_too_large_layout, &(calc_too_large_t){LIMIT});
     }
@@ -339,6 +344,35 @@ static void misuse_of_headers_is_refused(void)
     CHECK_ERR(troupe_exchange_set_answer_header(NULL, "quota", text), TROUPE_EINVAL);
 }
 
+static void the_end_shows_how_long_it_took(void)
+{
+    scene_t scene;
+    scene_begin(&scene);
+    const witness_t *sides[] = {&scene.caller, &scene.servant};
+    const uint64_t before = trp_clock_now();
+    CHECK_OK(scene_call(&scene, CALC_ADD, 2, NULL));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sides); i++) {
+        CHECK_GE_U64(sides[i]->elapsed_ns, trp_clock_from_ms(WORK_MS));
+        CHECK_LE_U64(sides[i]->elapsed_ns, trp_clock_now() - before);
+    }
+    scene_end(&scene);
+}
+
+static void a_one_way_call_has_its_time_too(void)
+{
+    const calc_pair_t pair = {1, 1};
+    scene_t scene;
+    scene_begin(&scene);
+    const troupe_request_t note = calc_request(scene.proxy, CALC_NOTE, &pair);
+    const uint64_t before = trp_clock_now();
+    CHECK_OK(troupe_proxy_send(&note));
+    CHECK_EVENTUALLY(atomic_load(&scene.servant.ended) == 1, 10000);
+    CHECK_EQ_U64(atomic_load(&scene.caller.ended), 1);
+    CHECK_LE_U64(scene.caller.elapsed_ns, trp_clock_now() - before);
+    CHECK_LE_U64(scene.servant.elapsed_ns, trp_clock_now() - before);
+    scene_end(&scene);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(headers_are_seen_until_the_end),
     CHECK_CASE(the_end_shows_what_came_of_it),
@@ -347,6 +381,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(headers_of_answers_come_through_an_endpoint),
     CHECK_CASE(a_refusal_has_headers_too),
     CHECK_CASE(misuse_of_headers_is_refused),
+    CHECK_CASE(the_end_shows_how_long_it_took),
+    CHECK_CASE(a_one_way_call_has_its_time_too),
 };
 
 CHECK_MAIN("rpc.intercept", cases)
