@@ -164,18 +164,19 @@ static void hang_up(void)
     CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
 }
 
-/* A port of this machine where nobody listens (any more). */
-static uint16_t free_port(char ret_address[32])
+/* An address where nobody listens. Until the socket is closed the kernel gives its port to nobody, but for a listener that
+ * names it. */
+static int reserve(char ret_address[32])
 {
     struct sockaddr_in address = {.sin_family = AF_INET};
     socklen_t size = sizeof(address);
     int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(setsockopt(fd, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int)) == 0);
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
     REQUIRE(bind(fd, (const struct sockaddr *)&address, sizeof(address)) == 0);
     REQUIRE(getsockname(fd, (struct sockaddr *)&address, &size) == 0);
-    (void)close(fd);
     (void)snprintf(ret_address, 32, "127.0.0.1:%u", (unsigned)ntohs(address.sin_port));
-    return ntohs(address.sin_port);
+    return fd;
 }
 
 static uint32_t descriptors(void)
@@ -212,6 +213,30 @@ static void both_ends_are_sessions(void)
     lobby_close(&lobby);
 }
 
+static troupe_err_t act_connect(troupe_actor_t *self, probe_t *probe, void *argument)
+{
+    (void)probe;
+    CHECK_ERR(troupe_connect(self, NULL, &connector), TROUPE_EINVAL);
+    return troupe_connect(self, argument, &connector);
+}
+
+static void an_actor_s_connector_ends_with_it(void)
+{
+    static probe_t probe;
+    begin();
+    const troupe_listener_info_t info = lobby_info(&lobby);
+    troupe_connect_options_t own = options;
+    own.address = info.address;
+    troupe_ref_t parent = stage_puppet(&lobby.stage, &probe, NULL);
+    CHECK_OK(stage_do(&lobby.stage, parent, act_connect, &own));
+    CHECK_EVENTUALLY(atomic_load(&echoes) == 1, STAGE_PATIENCE_MS);
+    CHECK_EQ_U64(info_of(connector).attempts, 1);
+    troupe_port_poison(lobby.stage.port, parent);
+    CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
+    CHECK_EVENTUALLY(atomic_load(&served.closed) == 1, STAGE_PATIENCE_MS);
+    lobby_close(&lobby);
+}
+
 static void names_are_looked_up(void)
 {
     char address[64];
@@ -243,7 +268,7 @@ static void a_server_may_come_later_go_and_come_back(void)
 {
     char address[32];
     prepare();
-    (void)free_port(address);
+    int reserved = reserve(address);
     lobby.options.address = address;
     lobby_begin(&lobby);
     dial(address);
@@ -260,6 +285,7 @@ static void a_server_may_come_later_go_and_come_back(void)
     CHECK_EQ_U64(atomic_load(&made.opened), 3);
     hang_up();
     lobby_close(&lobby);
+    (void)close(reserved);
 }
 
 static void a_session_that_ends_is_followed_by_another(void)
@@ -292,7 +318,7 @@ static void who_fails_too_often_gives_up(void)
 {
     char address[32];
     begin();
-    (void)free_port(address);
+    int reserved = reserve(address);
     options.attempts_max = 3;
     dial(address);
     CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
@@ -301,6 +327,7 @@ static void who_fails_too_often_gives_up(void)
     dial("no-such-host.invalid:7000");
     CHECK_EVENTUALLY(is_gone(connector), STAGE_PATIENCE_MS);
     lobby_close(&lobby);
+    (void)close(reserved);
 }
 
 static troupe_err_t misfit_init(troupe_actor_t *self, void *state, const void *args)
@@ -404,7 +431,7 @@ static void waits_are_drawn_from_the_whole_back_off(void)
     char nobody[32];
     uint64_t attempts = 0;
     begin();
-    (void)free_port(nobody);
+    int reserved = reserve(nobody);
     options.backoff_min_ms = (uint32_t)(4 * STAGE_PATIENCE_MS * check_slowness());
     options.backoff_max_ms = options.backoff_min_ms;
     for (uint32_t i = 0; i < CROWD; i++) {
@@ -414,6 +441,7 @@ static void waits_are_drawn_from_the_whole_back_off(void)
     CHECK_EVENTUALLY((attempts = attempts_of(crowd, CROWD)) > CROWD, STAGE_PATIENCE_MS);
     CHECK_LT_U64(attempts, 2 * CROWD);
     lobby_close(&lobby);
+    (void)close(reserved);
 }
 
 /* Wherever it is at. */
@@ -421,8 +449,8 @@ static void a_connector_may_be_stopped_at_any_time(void)
 {
     char nobody[32];
     begin();
+    int reserved = reserve(nobody);
     uint32_t before = descriptors();
-    (void)free_port(nobody);
     for (uint32_t i = 0; i < 60; i++) {
         if (i % 3 == 0) {
             dial(nobody);
@@ -444,6 +472,7 @@ static void a_connector_may_be_stopped_at_any_time(void)
     CHECK_EVENTUALLY(lobby_info(&lobby).connections == 0, STAGE_PATIENCE_MS);
     CHECK_EVENTUALLY(descriptors() <= before, STAGE_PATIENCE_MS);
     lobby_close(&lobby);
+    (void)close(reserved);
 }
 
 static void many_connect_and_the_node_ends_with_them(void)
@@ -588,6 +617,7 @@ static void a_server_that_does_not_speak_tls_is_none(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(both_ends_are_sessions),
+    CHECK_CASE(an_actor_s_connector_ends_with_it),
     CHECK_CASE(names_are_looked_up),
     CHECK_CASE(unix_sockets_are_connected_to),
     CHECK_CASE(a_server_may_come_later_go_and_come_back),

@@ -220,23 +220,28 @@ static void an_idle_connection_is_closed_and_made_anew(void)
     options.service = &calc_desk_service;
     options.address = booth.url;
     options.dispatch_timeout_ms = PATIENCE_MS;
+    options.timeout_ms = PATIENCE_MS;
     options.idle_ms = 50;
     REQUIRE_OK(troupe_proxy_open(NULL, &options, &proxy));
     const troupe_request_t ping = calc_request(proxy, CALC_PING, NULL);
-    for (uint64_t i = 1; i <= 3; i++) {
+    /* How many there are is not certain: one may be idle before a caller that is held up has used it. */
+    for (int i = 0; i < 3; i++) {
+        const uint64_t before = info.accepted;
         CHECK_OK(troupe_proxy_call(&ping, NULL));
         CHECK_EVENTUALLY(troupe_listener_get(booth.node, booth.listener, &info) == TROUPE_OK &&
-                             info.ended[TROUPE_SESSION_BY_CLIENT] == i,
+                             info.accepted > before &&
+                             info.ended[TROUPE_SESSION_BY_CLIENT] == info.accepted,
                          PATIENCE_MS);
     }
-    /* Who waits for an answer uses it. */
+    /* Who waits for an answer uses it: `later` is not sent again, and would end with its connection. */
     const calc_pair_t pair = {1, 2};
-    const troupe_call_options_t patient = {.size = sizeof(patient), .timeout_ms = 400};
-    troupe_request_t later = calc_request(proxy, CALC_LATER, &pair);
-    later.options = &patient;
-    CHECK_ERR(troupe_proxy_call(&later, NULL), TROUPE_ETIMEOUT);
-    CHECK_OK(troupe_listener_get(booth.node, booth.listener, &info));
-    CHECK_EQ_U64(info.accepted, 4);
+    const troupe_request_t later = calc_request(proxy, CALC_LATER, &pair);
+    troupe_slot_t *slot = NULL;
+    REQUIRE_OK(troupe_proxy_begin(&later, &slot));
+    CHECK_EVENTUALLY(atomic_load(&booth_counts.later) == 1, PATIENCE_MS);
+    check_pause(8 * options.idle_ms);
+    booth_answer_later(&booth, 3);
+    CHECK_OK(troupe_slot_take(&slot, NULL));
     troupe_proxy_close(&proxy);
     booth_close(&booth);
 }
