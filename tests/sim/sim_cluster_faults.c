@@ -339,6 +339,7 @@ static void a_newcomer_is_weakly_up_while_the_proposer_is_unreachable(void)
     const trp_member_t *member = world_member(&world, 1, 3);
     REQUIRE(member != NULL);
     CHECK_EQ_U64(member->state, TROUPE_MEMBER_WEAKLY_UP);
+    CHECK_EQ_U64(world.counts.weakly_up, 3); /* Each who lives is told, once. */
     CHECK(world_settle(&world, 3, 10 * WORLD_S));
     world_fini(&world);
 }

@@ -115,6 +115,15 @@ static void world_count_event(world_t *world, const trp_output_t *output)
     case TROUPE_MEMBER_EVENT_UP:
         counts->up++;
         break;
+    case TROUPE_MEMBER_EVENT_WEAKLY_UP:
+        counts->weakly_up++;
+        break;
+    case TROUPE_MEMBER_EVENT_LEAVING:
+        counts->leaving++;
+        break;
+    case TROUPE_MEMBER_EVENT_EXITED:
+        counts->exited++;
+        break;
     case TROUPE_MEMBER_EVENT_UNREACHABLE:
         counts->unreachable++;
         counts->unreachable_mask |= about < 64 ? UINT64_C(1) << about : 0;

@@ -38,7 +38,10 @@ typedef struct world_process {
 
 typedef struct world_counts {
     uint64_t joined;
+    uint64_t weakly_up;
     uint64_t up;
+    uint64_t leaving;
+    uint64_t exited;
     uint64_t unreachable; /* Events of all processes. */
     uint64_t reachable;
     uint64_t down;
