@@ -3,9 +3,10 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Contracts at random, each from its seed: they are taken; formatted they mean the same, and stay as they are; the
-generated code is the same each time, compiles, and looks as clang-format would have it; and whether a message's new
-field can be rolled out is judged right."""
+generated code is the same each time, compiles, brings random messages back unchanged, and looks as clang-format would
+have it; and whether a message's new field can be rolled out is judged right."""
 
+import json
 import os
 import pathlib
 import re
@@ -15,6 +16,7 @@ import sys
 import tempfile
 
 from author import Author
+from values import Values
 
 TROUPEC = os.environ["TROUPEC"]
 SOURCE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"])
@@ -22,6 +24,9 @@ FULL = os.environ.get("TROUPE_TEST_FULL", "") not in ("", "0")
 FIRST = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SEEDS = 1000 if FULL else 40
 COMPILED = 10  # Of so many one is compiled.
+TRIPS = 20  # Of each message of these.
+BUILD = os.environ["TROUPE_BUILD_DIR"]
+HAS_LIBRARY = not os.environ.get("TROUPE_TEST_SANITIZER")  # With sanitizers no shared one is built.
 
 
 def run(*command, text=None):
@@ -58,6 +63,21 @@ def try_code(path, is_compiled):
             f"-I{SOURCE}/include", f"-I{path.parent}", source)
 
 
+def try_trips(path, seed):
+    """How many messages have gone through the generated code."""
+    values = Values(seed, json.loads(run(TROUPEC, "json", path)))
+    prefixes = {name: name.replace(".", "_") for name in values.messages}
+    program = path.with_name("trip")
+    run("cc", "-std=c11", f"-I{SOURCE}/include", "-include", f"{path}.h",
+        "-DMESSAGES=" + " ".join(f"TRIP({prefix})" for prefix in prefixes.values()),
+        SOURCE / "tests/contracts/trip/trip.c", f"{path}.c", f"{BUILD}/libtroupe.so", f"-Wl,-rpath,{BUILD}", "-o", program)
+    sent = [(prefix, values.value(name)) for name, prefix in prefixes.items() for _ in range(TRIPS)]
+    lines = run(program, text="".join(f"{prefix} {json.dumps(value)}\n" for prefix, value in sent)).splitlines()
+    for (prefix, value), line in zip(sent, lines, strict=True):
+        assert json.loads(line) == value, f"{prefix} {json.dumps(value)} came back as {line}"
+    return len(sent)
+
+
 def try_change(path, seed):
     """One more field in a message: whoever may leave it out understands the others."""
     text = path.read_text()
@@ -75,17 +95,19 @@ def try_change(path, seed):
 
 
 def main():
-    failed = 0
+    failed = trips = 0
     with tempfile.TemporaryDirectory() as name:
         for seed in range(FIRST, FIRST + SEEDS):
             try:
                 path = try_text(Author(seed, words_max=1 + seed % 3), pathlib.Path(name))
                 try_code(path, seed % COMPILED == 0)
+                if HAS_LIBRARY and seed % COMPILED == 0:
+                    trips += try_trips(path, seed)
                 try_change(path, seed)
             except AssertionError as error:
                 print(f"TROUPE_TEST_SEED={seed}: {error}")
                 failed += 1
-    print(f"{SEEDS} contracts, {failed} failed")
+    print(f"{SEEDS} contracts, {trips} round trips, {failed} failed")
     return 1 if failed else 0
 
 
