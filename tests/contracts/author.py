@@ -91,7 +91,8 @@ class Author:
         if form == "p":
             name = self.plain()
             if name not in (None, "bytes", "ref") and self.chance(0.3):
-                self.put("=", *self.preset(name).split(" "))
+                preset = self.preset(name)
+                self.put("=", *([preset] if name == "text" else preset.split(" ")))
         elif form == "o":
             self.plain()
             self.put("?")
