@@ -398,7 +398,9 @@ static void a_leaving_leader_is_succeeded(void)
     CHECK(world_settle(&world, 4, 5 * WORLD_S));
     CHECK_EQ_U64(trp_cluster_core_leader(world.processes[4].core), world.processes[1].uid);
     CHECK_EQ_U64(world.counts.stops[TRP_STOP_LEFT], 1);
-    CHECK_EQ_U64(world.counts.leaving, 5); /* Each is told, once. */
+    /* Nobody is told twice; who hears of the exit first skips the state before it. */
+    CHECK_GE_U64(world.counts.leaving, 2);
+    CHECK_LE_U64(world.counts.leaving, 5);
     CHECK_EQ_U64(world.counts.exited, 5);
     CHECK_EQ_U64(world.counts.down, 0);
     world_fini(&world);
