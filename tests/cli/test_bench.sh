@@ -43,6 +43,23 @@ done
 has_cases pubsub latency-p99 memory name-minus-handle path-minus-handle fanout
 nothing_lost
 
+# ---- by name and by path, in each placement, with a chart if there is what draws it
+plot=""
+if command -v gnuplot >/dev/null; then
+    plot="--plot $WORK/topics.svg"
+fi
+for pair in name:together path:cross; do
+    run 0 "$BENCH" pubsub --case clients --shape node --load oneway --by "${pair%:*}" --placement "${pair#*:}" \
+        --dispatchers 2 --clients 1,2 --runs 1 --messages 10 --json $plot
+    has OUT "\"by\":\"${pair%:*}\",\"placement\":\"${pair#*:}\",\"clients\":2"
+    nothing_lost
+done
+if [ -n "$plot" ]; then
+    run 0 cat "$WORK/topics.svg"
+    has OUT "oneway"
+    has OUT "</svg>"
+fi
+
 # ---- actors: all but the trees, which are large whatever the options say; some cases need two dispatchers
 cases="pingpong pingpong-one pingpong-across pingpong-across-one pairs pairs-one pairs-quantum oneway
     oneway-across fanin ask ask-across ring ring-across spawn spawn-default memory"
@@ -104,6 +121,21 @@ run 0 "$BENCH" gateway --case connect --runs 1 --messages 1 --json
 has_cases gateway connect
 nothing_lost
 lacks ERR "free()"
+
+# ---- one who sends to many, and connections that do nothing
+run 0 "$BENCH" gateway --case fanout --runs 1 --messages 100 --json
+has_cases gateway fanout
+nothing_lost
+if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then # It takes seconds, however few they are.
+    run 0 "$BENCH" gateway --case connections --connections 20 --runs 1 --json
+    has OUT '"unit":"connections","median":20,'
+fi
+
+# ---- the codec, by way of the command line, which passes on arguments and status
+run 0 "$TROUPE" bench rpc --case codec --runs 1 --messages 100 --json
+has_cases rpc codec
+run 2 "$TROUPE" bench gatway
+has ERR "no benchmark 'gatway'"
 
 # ---- typed calls: each kind by each way, and a server that is killed; a call without just one result fails it
 run 0 "$BENCH" rpc --case oneway,oneway-parallel,twoway,twoway-parallel --payload 0,1024 --runs 1 \
