@@ -97,10 +97,11 @@ bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
     if (before + size <= depot_limit(depot, is_system)) {
         return true;
     }
-    atomic_fetch_sub_explicit(&depot->used, size, memory_order_relaxed);
     if (!is_system && !atomic_exchange_explicit(&depot->is_shedding, true, memory_order_relaxed)) {
         atomic_fetch_add_explicit(&depot->episodes, 1, memory_order_relaxed);
     }
+    /* Last: where only this one was too large, that ends the shedding. Nothing else may ever be freed. */
+    trp_depot_discharge(depot, size);
     return false;
 }
 

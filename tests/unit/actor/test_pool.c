@@ -285,6 +285,17 @@ static void the_ceiling_refuses_and_ends_at_four_fifths(void)
     trp_depot_fini(&depot);
 }
 
+static void one_that_is_too_large_does_not_shut_out_the_others(void)
+{
+    trp_depot_t depot;
+    REQUIRE_OK(trp_depot_init(&depot, 64 * MIB));
+    CHECK_TRUE(trp_depot_charge(&depot, 20 * MIB, false));
+    CHECK_FALSE(trp_depot_charge(&depot, 50 * MIB, false));
+    CHECK_EQ_U64(atomic_load(&depot.episodes), 1);
+    CHECK_TRUE(trp_depot_charge(&depot, MIB, false));
+    trp_depot_fini(&depot);
+}
+
 static void system_messages_have_a_sixteenth_more(void)
 {
     trp_depot_t depot;
@@ -437,6 +448,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(threads_may_pass_blocks_to_each_other),
     CHECK_CASE(what_was_used_at_once_is_kept_for_each_size),
     CHECK_CASE(the_ceiling_refuses_and_ends_at_four_fifths),
+    CHECK_CASE(one_that_is_too_large_does_not_shut_out_the_others),
     CHECK_CASE(system_messages_have_a_sixteenth_more),
     CHECK_CASE(a_pool_takes_up_to_the_ceiling_and_again_after_it_sank),
     CHECK_CASE(without_memory_nothing_leaks),
