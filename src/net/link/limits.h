@@ -107,7 +107,8 @@
 #define TRP_LINK_ACK_MS 50u
 #define TRP_LINK_ACK_FRAMES                                                                        \
     32u /* The sender keeps frames, small ones too, until they are acknowledged. */
-/* With so many frames unacknowledged the peer is behind: small ones are gathered, for so long at most. */
+/* With so many frames unacknowledged the peer is behind: small ones are gathered, for so long
+ * and what the timer rounds up, which is 2 ms at most. */
 #define TRP_LINK_GATHER_FRAMES (TRP_LINK_ACK_FRAMES + TRP_LINK_ACK_FRAMES / 4)
 #define TRP_LINK_GATHER_MS 1u
 #define TRP_LINK_STALL_MS 2000u
