@@ -56,6 +56,13 @@ def check_resident(grown, most):
 # ---- clients -------------------------------------------------------------------------------------------
 
 
+def arrivals(gate, count, crowd, **options):
+    """Connects each only when the one before has spoken: deadlines run from then, however long a crowd takes."""
+    for _ in range(count):
+        crowd.append(connect(gate, **options))
+        yield crowd[-1]
+
+
 def all_end(connections, piece=None):
     """Waits until the server has ended each; meanwhile each sends a piece now and then."""
     left = set(connections)
@@ -116,8 +123,8 @@ def a_crowd_that_drips_frames_is_sent_away():
 
 def a_crowd_that_drips_hellos_is_sent_away():
     with certificate() as paths, siege(CROWD, 128 * 1024, handshake_ms=2000, **paths) as gate:
-        crowd = [connect(gate, is_plain=True) for _ in range(CROWD)]
-        for connection in crowd:
+        crowd = []
+        for connection in arrivals(gate, CROWD, crowd, is_plain=True):
             connection.sendall(b"\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03")
         all_end(crowd, b"x")
         info = gate.info()
@@ -148,8 +155,8 @@ def a_crowd_that_stalls_after_its_hello_is_sent_away():
     """It was answered, with a certificate and all: that cost the server more than any other part of a handshake."""
     count = CROWD // 5
     with certificate() as paths, siege(count, 128 * 1024, handshake_ms=2000, **paths) as gate:
-        crowd = [connect(gate, is_plain=True) for _ in range(count)]
-        for connection in crowd:
+        crowd = []
+        for connection in arrivals(gate, count, crowd, is_plain=True):
             _, leaves, session = greet()
             with contextlib.suppress(ssl.SSLWantReadError):
                 session.do_handshake()
@@ -180,8 +187,8 @@ def a_crowd_that_drips_records_is_sent_away():
     """Nothing of a record can be read before its last byte is there."""
     count = CROWD // 5
     with certificate() as paths, siege(count, 128 * 1024, frame_ms=2000, **paths) as gate:
-        crowd = [connect(gate, is_plain=True) for _ in range(count)]
-        for i, connection in enumerate(crowd):
+        crowd = []
+        for i, connection in enumerate(arrivals(gate, count, crowd, is_plain=True)):
             record = seal(connection, b"x" * 5000)
             connection.sendall(record[:(1, 5, 100)[i % 3]])
         all_end(crowd[1::3] + crowd[2::3], b"x")
