@@ -27,10 +27,12 @@ def count(nodes, text):
 # ---- one cluster, never two ---------------------------------------------------------------------------
 
 
-def check_one_cluster(nodes):
+def check_one_cluster(nodes, may_lose_founder=False):
     wait(20, "one cluster", lambda: are_whole(nodes))
     assert count(nodes, "note=other_cluster") == 0, "two clusters were formed"
-    assert count(nodes, "node.rejoins") == 0, "somebody had to give way"
+    # A founder that dies as the only member takes its cluster with it: who was still joining begins again.
+    orphans = count(nodes, "reason=join_lost") if may_lose_founder else 0
+    assert count(nodes, "node.rejoins") == orphans, "somebody had to give way"
 
 
 def seeds_started_together(turn):
@@ -55,7 +57,7 @@ def seeds_started_together(turn):
             wait(20, "one cluster", lambda: are_whole(fleet.nodes))
             fleet[0].kill()
             fleet[0].start()
-        check_one_cluster(fleet.nodes)
+        check_one_cluster(fleet.nodes, may_lose_founder=turn % 3 == 1)
 
 
 def seeds_that_start_within_one_millisecond_form_one_cluster():
