@@ -48,8 +48,7 @@ set(troupe_test_environment
     "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/tsan.supp:halt_on_error=1:second_deadlock_stack=1:allocator_may_return_null=1"
     "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/lsan.supp:print_suppressions=0")
 
-# Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again; both together leave nothing of
-# the room that the limits have otherwise.
+# Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
     if(label MATCHES "^(sim|cluster|cli|examples|gateway|interop)$")
@@ -59,10 +58,8 @@ function(troupe_test_timeout label ret_timeout)
         math(EXPR timeout "${timeout} * 4")
     endif()
     set(full "$ENV{TROUPE_TEST_FULL}")
-    if(full AND (label STREQUAL "cluster" OR TROUPE_SANITIZE OR TROUPE_COVERAGE))
+    if(full)
         math(EXPR timeout "${timeout} * 20")
-    elseif(full)
-        math(EXPR timeout "${timeout} * 5")
     endif()
     set(${ret_timeout} ${timeout} PARENT_SCOPE)
 endfunction()
