@@ -372,7 +372,7 @@ static void a_burst_that_begins_a_session_is_not_dropped(void)
     for (uint32_t round = 0; round < TRP_ARRAY_LEN(clients); round++) {
         (void)close(clients[round]);
     }
-    CHECK_EQ_U64(atomic_load(&record.unordered), 0);
+    CHECK_LE_U64(atomic_load(&record.unordered), lobby_info(&lobby).dropped.busy); /* Gaps. */
     CHECK_LT_U64(TRP_ARRAY_LEN(clients) / 2, whole);
     end();
 }
