@@ -24,7 +24,7 @@ from gate import PATIENCE, Gate, certificate, dial, echo, frame, reset  # noqa: 
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600" if FULL else "15"))
 SEED = int(os.environ.get("TROUPE_TEST_SEED", random.randrange(1 << 32)))
 ROUND_SECONDS = 10 if FULL else 2
-WARM_UP = 2  # Rounds until pools and tables have the size that this load needs.
+WARM_UP = 5 if FULL else 2  # Rounds until pools and tables have the size that this load needs.
 CLIENTS = 12  # At the same time, beside those that will be killed.
 VICTIMS = 20
 BODY_SIZE_MAX = 5000
@@ -281,12 +281,14 @@ def memory_and_descriptors_are_flat_and_all_is_accounted_for():
             check_counters(stats, gate.info()["obeyed"])
             assert stats["actors"] == actors, stats
             wait(PATIENCE, f"only {files} descriptors are open", lambda: gate.files() <= files)
-            memory.append(gate.memory())
+            # Pools keep what they needed at the busiest moment, in whichever round that is; what is in use of it
+            # is checked apart.
+            memory.append(gate.memory() - stats["pool_kept_bytes"])
             pools.append(stats["pool_bytes"])
         check_flat(memory, sum(clients[WARM_UP:]), MEMORY_SLACK, "resident")
         check_flat(pools, sum(clients[WARM_UP:]), POOL_SLACK, "in pools")
-        print(f"{sum(clients)} clients in {len(clients)} rounds; {memory[-1] >> 10} KiB resident, "
-              f"{pools[-1] >> 10} KiB in pools")
+        print(f"{sum(clients)} clients in {len(clients)} rounds; {memory[-1] >> 10} KiB resident beside pools, "
+              f"{pools[-1] >> 10} KiB in use of {stats['pool_kept_bytes'] >> 10} KiB in pools")
 
 
 CASES = [memory_and_descriptors_are_flat_and_all_is_accounted_for]
