@@ -285,7 +285,10 @@ def memory_and_descriptors_are_flat_and_all_is_accounted_for():
             # is checked apart.
             memory.append(gate.memory() - stats["pool_kept_bytes"])
             pools.append(stats["pool_bytes"])
-        check_flat(memory, sum(clients[WARM_UP:]), MEMORY_SLACK, "resident")
+        if os.environ.get("TROUPE_TEST_SANITIZER"):
+            print("resident memory is not judged: most of it is the sanitizer's own")
+        else:
+            check_flat(memory, sum(clients[WARM_UP:]), MEMORY_SLACK, "resident")
         check_flat(pools, sum(clients[WARM_UP:]), POOL_SLACK, "in pools")
         print(f"{sum(clients)} clients in {len(clients)} rounds; {memory[-1] >> 10} KiB resident beside pools, "
               f"{pools[-1] >> 10} KiB in use of {stats['pool_kept_bytes'] >> 10} KiB in pools")
