@@ -347,7 +347,7 @@ static uint64_t handled_or_dropped(void)
 
 /* Its actor is not born yet when the last of them is read. All keep their sockets: who got the port of one before
  * would get its session, too. A dispatcher that is taken off its processor in the middle may drop some all the same: hence
- * most rounds, not all. */
+ * most rounds, not all, and fewer in a build that is slow. */
 static void a_burst_that_begins_a_session_is_not_dropped(void)
 {
     static uint8_t burst[64 * 5];
@@ -373,7 +373,7 @@ static void a_burst_that_begins_a_session_is_not_dropped(void)
         (void)close(clients[round]);
     }
     CHECK_LE_U64(atomic_load(&record.unordered), lobby_info(&lobby).dropped.busy); /* Gaps. */
-    CHECK_LT_U64(TRP_ARRAY_LEN(clients) / 2, whole);
+    CHECK_LT_U64(TRP_ARRAY_LEN(clients) / 2 / check_slowness(), whole);
     end();
 }
 
