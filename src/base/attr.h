@@ -13,6 +13,8 @@
 #define TRP_UNLIKELY(cond) __builtin_expect(!!(cond), 0)
 #define TRP_NOINLINE __attribute__((noinline))
 #define TRP_ALWAYS_INLINE inline __attribute__((always_inline))
+#define TRP_FLATTEN                                                                                \
+    __attribute__((flatten)) /* All that it calls is inlined, but for TRP_NOINLINE. */
 #define TRP_COLD __attribute__((cold))
 #define TRP_UNUSED __attribute__((unused))
 #define TRP_MUST_USE __attribute__((warn_unused_result))
@@ -56,6 +58,14 @@ static inline void trp_prefetch_write(const void *at)
 #else
     __builtin_prefetch(at, 1, 3);
 #endif
+}
+
+/* Fetches a cache line unless `at` is NULL. That would be no fault, but a walk through the page tables. */
+static TRP_ALWAYS_INLINE void trp_prefetch_some(const void *at)
+{
+    if (at != NULL) {
+        __builtin_prefetch(at);
+    }
 }
 
 /* ---- Thread roles -----------------------------------------------------------------------------

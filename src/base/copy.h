@@ -3,8 +3,9 @@
 
 /* Copying a few bytes, for which a call of memcpy costs more than the copy.
  *
- * By words, which overlap where the size asks for it, and not by vectors: a sender has mostly just stored its
- * message field by field, and a load that spans two stores has to wait until they are in the cache.
+ * Loaded by words, which overlap where the size asks for it, and stored by pairs of words. A load that spans two
+ * stores has to wait until they are in the cache: a sender has mostly just stored its message field by field, and a
+ * receiver may load it in any way. And many processors do one store a cycle, but two loads.
  *
  * Thread rule: pure functions. */
 
@@ -18,16 +19,31 @@
 
 #define TRP_COPY_SHORT_MAX 32u
 
+typedef uint64_t trp_word_pair_t __attribute__((vector_size(16)));
+
+/* Two words by one store. */
+static TRP_ALWAYS_INLINE void trp_store_pair(void *target, uint64_t first, uint64_t second)
+{
+    const trp_word_pair_t pair = {first, second};
+    memcpy(target, &pair, sizeof(pair));
+}
+
+static TRP_ALWAYS_INLINE void trp_copy_pair(uint8_t *to, const uint8_t *from)
+{
+    uint64_t first, second;
+    memcpy(&first, from, sizeof(first));
+    memcpy(&second, from + sizeof(first), sizeof(second));
+    trp_store_pair(to, first, second);
+}
+
 /* At most TRP_COPY_SHORT_MAX bytes; makes no call. `source` may be NULL when there are none. */
 static TRP_ALWAYS_INLINE void trp_copy_short(void *target, const void *source, size_t size)
 {
     uint8_t *to = target;
     const uint8_t *from = source;
     if (TRP_LIKELY(size >= 16)) {
-        memcpy(to, from, 8);
-        memcpy(to + 8, from + 8, 8);
-        memcpy(to + size - 16, from + size - 16, 8);
-        memcpy(to + size - 8, from + size - 8, 8);
+        trp_copy_pair(to, from);
+        trp_copy_pair(to + size - 16, from + size - 16);
     } else if (size >= 8) {
         memcpy(to, from, 8);
         memcpy(to + size - 8, from + size - 8, 8);

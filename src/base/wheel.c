@@ -72,6 +72,14 @@ void trp_wheel_add(trp_wheel_t *wheel, trp_wheel_timer_t *timer, uint64_t deadli
     wheel_place(wheel, timer);
 }
 
+void trp_wheel_add_behind(trp_wheel_t *wheel, trp_wheel_timer_t *timer, trp_wheel_timer_t *other)
+{
+    TRP_ASSERT_DEBUG(!trp_wheel_is_armed(timer) && trp_wheel_is_armed(other));
+    timer->deadline_ns = other->deadline_ns;
+    wheel->len++;
+    trp_list_insert_before(other->link.next, &timer->link);
+}
+
 /* The slot's bit stays: it only says "maybe", and wheel_find clears it when it comes by. */
 void trp_wheel_cancel(trp_wheel_t *wheel, trp_wheel_timer_t *timer)
 {

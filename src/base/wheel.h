@@ -72,6 +72,8 @@ static inline size_t trp_wheel_len(const trp_wheel_t *wheel)
 
 /* Arms a timer that is not armed. A deadline in the past fires with the next advance. */
 void trp_wheel_add(trp_wheel_t *wheel, trp_wheel_timer_t *timer, uint64_t deadline_ns);
+/* The same with the deadline of another that is armed, and has not come: no slot has to be found. */
+void trp_wheel_add_behind(trp_wheel_t *wheel, trp_wheel_timer_t *timer, trp_wheel_timer_t *other);
 
 /* Disarms; does nothing when the timer is not armed. */
 void trp_wheel_cancel(trp_wheel_t *wheel, trp_wheel_timer_t *timer);

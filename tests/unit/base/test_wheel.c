@@ -65,8 +65,14 @@ static uint64_t model_deadline(model_t *model)
 static void model_change_one(model_t *model)
 {
     model_timer_t *timer = &model->timers[trp_random_below(&model->random, TIMERS)];
+    model_timer_t *other = &model->timers[trp_random_below(&model->random, TIMERS)];
     if (timer->armed) {
         model_cancel(model, timer);
+    } else if (other->armed && other->deadline > model->now &&
+               trp_random_below(&model->random, 4) == 0) {
+        timer->armed = true;
+        timer->deadline = other->deadline;
+        trp_wheel_add_behind(&model->wheel, &timer->timer, &other->timer);
     } else {
         model_add(model, timer, model_deadline(model));
     }
