@@ -38,7 +38,8 @@ typedef struct troupe_stats {
     uint64_t pool_bytes; /* Message memory taken, of the ceiling. */
     uint64_t wakeups;    /* Eventfd writes. */
     uint32_t dispatchers;
-    /* Taken from the system for the pools of message memory, used or not. It is kept until the node's end: for
+    /* Taken from the system for the pools of message memory, used or not (but for less than 2 MiB that no
+     * pool has had yet). It is kept until the node's end: for
      * each size of block, in powers of two, as much as was used at once. */
     uint64_t pool_kept_bytes;
 } troupe_stats_t;

@@ -8,6 +8,7 @@
 #include "actor/life.h"
 #include "actor/mailbox.h"
 #include "actor/offload.h"
+#include "actor/scout.h"
 #include "actor/selection.h"
 #include "actor/send.h"
 #include "actor/stash.h"
@@ -18,6 +19,8 @@
 
 #define LOOK_LEN 16u /* Messages between two looks at the clock. */
 #define LOOK_LEN_TIMED 1u
+#define LOOK_LEN_BRISK 48u /* Once, after the first ones have taken less than */
+#define BRISK_NS 1000u     /* this: a look would cost a tenth of what they do. */
 
 /* ---- after a callback ------------------------------------------------------------------------ */
 
@@ -83,26 +86,59 @@ static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor
     }
 }
 
-static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
-                                              trp_message_t *message)
+/* After a receive that has failed, or has other plans for its message. */
+static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                           trp_message_t *message, troupe_err_t err)
 {
-    if (TRP_UNLIKELY((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0 ||
-                     trp_id_is_ask(message->target))) {
-        activation_take_other(d, cell, message);
-        return;
+    message_finish(d, cell, message);
+    if (err != TROUPE_OK) {
+        trp_fail(d, cell, err);
     }
-    troupe_message_t view = trp_message_view(d, message);
+}
+
+static TRP_NOINLINE TRP_FLATTEN void
+activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    troupe_err_t err = trp_answer_take(d, cell, message);
+    d->message = NULL;
+    if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
+        activation_settle(d, cell, message, err);
+    } else {
+        trp_message_free(&d->endpoint.pool, message);
+    }
+}
+
+/* False: the message is settled; else it is to be freed. */
+static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                 trp_message_t *message)
+{
+    troupe_message_t view;
+    trp_message_show(d, message, &view);
     d->message = message;
     d->user.taken++;
     troupe_err_t err = cell->receive(cell, cell->state, &view);
     d->message = NULL;
-    if (TRP_LIKELY(d->fate == TRP_FATE_FREE)) {
-        trp_message_free(&d->endpoint.pool, message);
-    } else {
-        message_finish(d, cell, message);
+    if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
+        activation_settle(d, cell, message, err);
+        return false;
     }
-    if (TRP_UNLIKELY(err != TROUPE_OK)) {
-        trp_fail(d, cell, err);
+    return true;
+}
+
+/* Of a short message from this node the compiler knows so much that half of the work falls away. */
+static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                              trp_message_t *message)
+{
+    if (TRP_UNLIKELY(trp_id_is_ask(message->target))) {
+        activation_take_answer(d, cell, message);
+    } else if (TRP_LIKELY(message->flags == 0) && TRP_LIKELY(message->shape == 0)) {
+        if (activation_receive(d, cell, message)) {
+            trp_pool_put(&d->endpoint.pool, 0, message);
+        }
+    } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
+        activation_take_other(d, cell, message);
+    } else if (activation_receive(d, cell, message)) {
+        trp_message_free(&d->endpoint.pool, message);
     }
 }
 
@@ -175,9 +211,12 @@ static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_
     if (look_len == LOOK_LEN) { /* Of one that is timed the clock runs already. */
         trp_slice_start(&d->slices);
     }
-    while (activation_take_some(d, cell, len < look_len ? len : look_len) && len > look_len &&
+    uint32_t step = look_len;
+    while (activation_take_some(d, cell, len < step ? len : step) && len > step &&
            !trp_slice_is_over(&d->slices, cell)) {
-        len -= look_len;
+        len -= step;
+        step = step == LOOK_LEN && d->slices.looked - d->slices.began < BRISK_NS ? LOOK_LEN_BRISK
+                                                                                 : look_len;
     }
 }
 
@@ -232,15 +271,16 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
-/* With many actors in the run queue their cells have left the caches: the cell of the one after next is
- * fetched meanwhile, and of the next, whose cell was fetched before, the first message and where its asks
- * are listed. */
-static inline void activation_look_ahead(const troupe_actor_t *next)
+/* With many actors in the run queue their cells have left the caches. Fetched meanwhile are
+ * the cell of the one after next, and of the next, whose cell was fetched before, the first
+ * message and where its asks are listed. */
+static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 {
+    const troupe_actor_t *next = d->run_first;
     if (next == NULL) {
         return;
     }
-    __builtin_prefetch(next->head);
+    trp_prefetch_some(next->head);
     if (next->extra != NULL) {
         __builtin_prefetch(&next->extra->asks);
     }
@@ -248,6 +288,9 @@ static inline void activation_look_ahead(const troupe_actor_t *next)
         __builtin_prefetch(next->run_next);
         __builtin_prefetch(&next->run_next->urgent);
         __builtin_prefetch(next->run_next->state);
+    }
+    if (TRP_UNLIKELY(d->backlog >= TRP_SCOUT_BACKLOG) && next->mail_len > 1) {
+        d->scouted = (d->scouted > 0 ? d->scouted : trp_scout_mail(next)) - 1;
     }
 }
 
@@ -305,7 +348,7 @@ void trp_activation_run(trp_dispatcher_t *d)
 {
     troupe_actor_t *cell = d->run_first;
     d->run_first = cell->run_next;
-    activation_look_ahead(d->run_first);
+    activation_look_ahead(d);
     cell->flags &= ~(uint32_t)TRP_CELL_SCHEDULED;
     if (!trp_cell_is_runnable(cell)) {
         return;
@@ -324,11 +367,17 @@ void trp_activation_run(trp_dispatcher_t *d)
 
 /* ---- on the spot ------------------------------------------------------------------------------ */
 
-void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell)
+void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot)
 {
     TRP_ASSERT_DEBUG(trp_spot_is_free(cell) && d->current == NULL);
-    d->spot_taken = 0;
     activation_enter(d, cell);
+    ret_spot->header = (trp_message_t){.target = cell->id, .type = TROUPE_TYPE_BYTES.id};
+    ret_spot->view = (troupe_message_t){.type = TROUPE_TYPE_BYTES, .is_frame = true};
+    ret_spot->left = d->throughput;
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TIMED) != 0)) {
+        ret_spot->left = activation_prepare(d, cell);
+    }
+    ret_spot->rest = d->throughput - ret_spot->left;
 }
 
 /* The message is to stay: it gets a cell of its own. */
@@ -352,28 +401,26 @@ static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, tr
     trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), header->type, NULL);
 }
 
-bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_type_t type, trp_view_t body)
+bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err)
 {
-    trp_message_t header = {.target = cell->id, .size = (uint32_t)body.size, .type = type.id};
-    troupe_message_t view = {.body = body.data, .size = body.size, .type = type, .is_frame = true};
-    d->user.received++;
-    d->user.taken++;
-    d->message = &header;
-    troupe_err_t err = cell->receive(cell, cell->state, &view);
-    d->message = NULL;
-    if (TRP_UNLIKELY(d->fate != TRP_FATE_FREE)) {
-        spot_keep(d, cell, &header, body);
+    if (d->fate != TRP_FATE_FREE) {
+        spot_keep(d, cell, &spot->header, trp_view_make(spot->view.body, spot->view.size));
     }
-    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+    if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
     }
-    if (TRP_UNLIKELY(d->attention)) {
+    if (d->attention) {
         activation_attend(d, cell);
     }
-    d->spot_taken++;
-    return TRP_LIKELY(cell->head == NULL && cell->urgent == NULL && d->park_on == NULL &&
-                      (cell->flags & TRP_CELL_BLOCKED) == 0) &&
-           d->spot_taken < d->throughput;
+    if (cell->head != NULL || cell->urgent != NULL || d->park_on != NULL ||
+        (cell->flags & TRP_CELL_BLOCKED) != 0) {
+        return false;
+    }
+    if (spot->left == 0 && spot->rest > 0 && !trp_slice_is_over(&d->slices, cell)) {
+        spot->left++;
+        spot->rest--;
+    }
+    return spot->left > 0;
 }
 
 void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)

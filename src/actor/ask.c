@@ -32,7 +32,12 @@ static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *mes
 {
     trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
     ask->is_answered = true;
-    trp_mailbox_append_answer(d, ask->owner, message);
+    trp_asks_warm_later(&d->asks, ask);
+    troupe_actor_t *owner = ask->owner;
+    __builtin_prefetch(&owner->urgent); /* What its activation will need. */
+    __builtin_prefetch(owner->state);
+    __builtin_prefetch(ask->owner_link.next);
+    trp_mailbox_append_answer(d, owner, message);
 }
 
 static void failure_make(trp_message_t *message, uint64_t ask_id, troupe_err_t error)
@@ -105,7 +110,7 @@ static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
         ask->copies = (uint32_t)(body >> COPIES_SHIFT);
     } else if (marks == TRP_ASK_COPY) {
         ask->refusals++;
-        ask->refusal = (troupe_err_t)body;
+        ask->refusal = (uint16_t)(body <= TROUPE_EINTERNAL ? body : TROUPE_EFAILED);
     } else {
         return marks != 0;
     }
@@ -135,7 +140,7 @@ void trp_answer_deliver(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
-    if (is_system && (message->flags & TRP_MESSAGE_FAILED) == 0) {
+    if (TRP_UNLIKELY(is_system) && (message->flags & TRP_MESSAGE_FAILED) == 0) {
         if (message->type != TRP_SYSTEM_ASK_FAILED) {
             trp_drop(d, message, TROUPE_DROP_PROTOCOL);
             return;
@@ -167,18 +172,18 @@ troupe_err_t trp_answer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_mess
     TRP_ASSERT(ask->owner == cell);
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
+    trp_asks_warm_later(&d->asks, ask);
     ask_end(d, ask);
     trp_dispatcher_flow(d, is_failure)->taken++;
-    troupe_reply_t reply = {.error = TROUPE_OK};
-    if (is_failure) {
-        reply.error = (troupe_err_t)message->size;
-        return on_reply(cell, cell->state, &reply, context);
+    troupe_reply_t reply;
+    if (TRP_UNLIKELY(is_failure)) {
+        reply = (troupe_reply_t){.error = (troupe_err_t)message->size};
+    } else {
+        reply.error = TROUPE_OK;
+        trp_message_show(d, message, &reply.message);
+        d->message = message;
     }
-    reply.message = trp_message_view(d, message);
-    d->message = message;
-    d->fate = TRP_FATE_FREE;
-    troupe_err_t err = on_reply(cell, cell->state, &reply, context);
-    return err;
+    return on_reply(cell, cell->state, &reply, context);
 }
 
 /* ---- ends ------------------------------------------------------------------------------------ */
@@ -226,7 +231,7 @@ bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on
 static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t target_node,
                              trp_ask_t **ret_ask)
 {
-    trp_extra_t *extra = trp_extra_get(self);
+    trp_extra_t *extra = TRP_LIKELY(self->extra != NULL) ? self->extra : trp_extra_get(self);
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -244,6 +249,19 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     return TROUPE_OK;
 }
 
+/* The asks of one round mostly have the same. */
+static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadline_ns)
+{
+    trp_ask_t *last = trp_asks_last(&d->asks);
+    ask->alarm.fn = ask_timed_out;
+    if (TRP_LIKELY(last != NULL && last->alarm.timer.deadline_ns == deadline_ns &&
+                   trp_wheel_is_armed(&last->alarm.timer))) {
+        trp_wheel_add_behind(&d->wheel, &ask->alarm.timer, &last->alarm.timer);
+    } else {
+        trp_alarm_set(d, &ask->alarm, deadline_ns);
+    }
+}
+
 troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
                           troupe_reply_fn on_reply, void *context, uint64_t *ret_id)
 {
@@ -258,8 +276,8 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     }
     ask->on_reply = on_reply;
     ask->context = context;
-    ask->alarm.fn = ask_timed_out;
-    trp_alarm_set(d, &ask->alarm, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
+    ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
+    trp_asks_trail(&d->asks, ask, trp_pool_peek(&d->endpoint.pool, 0));
     *ret_id = ask->id;
     return TROUPE_OK;
 }
@@ -272,9 +290,15 @@ troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_send(cell->dispatcher, question);
+    trp_dispatcher_t *d = cell->dispatcher;
+    if (question->to.node == d->uid &&
+        trp_short_fits(d, question->type, question->body, question->size)) {
+        return trp_short_send(d, question->to.id, question->sender, question->type, question->body,
+                              question->size);
+    }
+    err = trp_send(d, question);
     if (err != TROUPE_OK) {
-        trp_ask_cancel(cell->dispatcher, question->sender);
+        trp_ask_cancel(d, question->sender);
     }
     return err;
 }
@@ -287,7 +311,7 @@ uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon)
     return ask->id;
 }
 
-void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
+TRP_NOINLINE void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
 {
     trp_ask_t *ask = trp_asks_find(&d->asks, id);
     if (ask != NULL) {
@@ -295,8 +319,9 @@ void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
     }
 }
 
-troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type, const void *body,
-                        size_t size, uint32_t timeout_ms, troupe_reply_fn on_reply, void *context)
+TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                                    const void *body, size_t size, uint32_t timeout_ms,
+                                    troupe_reply_fn on_reply, void *context)
 {
     trp_letter_spec_t question = {to, 0, type, body, size};
     return trp_is_here(self) ? trp_ask(self, &question, timeout_ms, on_reply, context)

@@ -24,33 +24,32 @@ void trp_asks_fini(trp_asks_t *asks)
     }
 }
 
-static trp_ask_t *asks_take_fresh(trp_asks_t *asks)
+static TRP_NOINLINE trp_ask_t *asks_take_fresh(trp_asks_t *asks)
 {
     if (asks->fresh == TRP_ASKS_MAX) {
         return NULL;
     }
     trp_ask_t **chunk = &asks->chunks[asks->fresh >> TRP_ASK_CHUNK_BITS];
     if (*chunk == NULL) {
-        *chunk = trp_calloc(TRP_ASK_CHUNK_LEN, sizeof(**chunk));
+        /* Of the first, few pages are ever touched in most nodes. */
+        const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
+        *chunk =
+            asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
         if (*chunk == NULL) {
             return NULL;
         }
     }
     uint32_t index = asks->fresh++;
     trp_ask_t *ask = trp_asks_at(asks, index);
-    ask->id = trp_id_make(asks->dispatcher, index | TRP_SLOT_ASK, 1);
+    *ask = (trp_ask_t){.id = trp_id_make(asks->dispatcher, index | TRP_SLOT_ASK, 1)};
     return ask;
 }
 
 trp_ask_t *trp_asks_take(trp_asks_t *asks)
 {
-    trp_ask_t *ask = NULL;
-    if (asks->free_first != 0) {
-        ask = trp_asks_at(asks, asks->free_first - 1);
+    trp_ask_t *ask = asks->free_first;
+    if (TRP_LIKELY(ask != NULL)) {
         asks->free_first = ask->next_free;
-        if (asks->free_first == 0) {
-            asks->free_last = 0;
-        }
     } else {
         ask = asks_take_fresh(asks);
     }
@@ -58,6 +57,7 @@ trp_ask_t *trp_asks_take(trp_asks_t *asks)
         asks->len++;
         ask->is_answered = false;
         ask->on_abandon = NULL;
+        ask->later = 0;
         ask->copies = 0;
         ask->refusals = 0;
     }
@@ -68,20 +68,17 @@ void trp_asks_put(trp_asks_t *asks, trp_ask_t *ask)
 {
     TRP_ASSERT_DEBUG(!trp_wheel_is_armed(&ask->alarm.timer));
     TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
-    uint32_t slot = trp_id_slot(ask->id);
-    uint32_t generation = trp_id_generation(ask->id);
     ask->owner = NULL;
     asks->len--;
-    if (generation == UINT32_MAX) {
+    if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
         return; /* Retired. */
     }
-    ask->id = trp_id_make(asks->dispatcher, slot, generation + 1);
-    uint32_t number = (slot & (TRP_SLOT_ASK - 1)) + 1;
-    ask->next_free = 0;
-    if (asks->free_last == 0) {
-        asks->free_first = number;
+    ask->id++; /* Its generation. */
+    ask->next_free = NULL;
+    if (asks->free_first == NULL) {
+        asks->free_first = ask;
     } else {
-        trp_asks_at(asks, asks->free_last - 1)->next_free = number;
+        asks->free_last->next_free = ask;
     }
-    asks->free_last = number;
+    asks->free_last = ask;
 }

@@ -10,6 +10,10 @@
  * A broadcast gives the question to several, in the name of the same ask with a mark: so it can be told that one of
  * them has refused from that nobody will answer (see trp_answer_count_copies).
  *
+ * Tens of thousands of asks don't fit the caches, and question, ask and asker would be three misses in a row. But they
+ * are mostly answered in the order in which they were made, so each knows a *later* one, which is fetched meanwhile
+ * (Roth, Sohi: "Effective Jump-Pointer Prefetching for Linked Data Structures", 1999).
+ *
  * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_ASKS_H
@@ -25,10 +29,11 @@
 #include "actor/message.h"
 #include "base/list.h"
 
-#define TRP_ASK_CHUNK_BITS 10u
+#define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
 #define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
 #define TRP_ASKS_MAX (1u << 20) /* Waiting at once on one dispatcher. */
 #define TRP_ASK_CHUNKS (TRP_ASKS_MAX / TRP_ASK_CHUNK_LEN)
+#define TRP_ASK_LATER 8u                 /* So many asks after another comes its later one. */
 #define TRP_ASK_COPY (UINT64_C(1) << 53) /* Bits of an id: the question is one of several copies, */
 #define TRP_ASK_AGAIN (UINT64_C(1) << 54) /* and was copied once more on its way. */
 #define TRP_ASK_MARKS (TRP_ASK_COPY | TRP_ASK_AGAIN)
@@ -45,20 +50,29 @@ typedef struct trp_ask {
     uint64_t target_node;
     trp_alarm_t alarm;          /* Its deadline. */
     trp_node_link_t owner_link; /* In the asker's list. */
-    uint32_t next_free;         /* Index + 1; 0 ends the list. */
-    bool is_answered;           /* Its answer is in the asker's mailbox. */
-    uint32_t copies;      /* That a broadcast has made of the question; 0: none is known of. */
-    uint32_t refusals;    /* Of these. */
-    troupe_err_t refusal; /* The last. */
+    union {
+        struct trp_ask *next_free;
+        const void *later_owner; /* Of the later ask. Hints: never followed. */
+    };
+    const void *later_question;
+    uint32_t later;    /* Its index + 1; 0: there is none. */
+    uint32_t copies;   /* That a broadcast has made of the question; 0: none is known of. */
+    uint32_t refusals; /* Of these. */
+    uint16_t refusal;  /* The last; a troupe_err_t. */
+    bool is_answered;  /* Its answer is in the asker's mailbox. */
 } trp_ask_t;
+
+_Static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
 
 typedef struct trp_asks {
     trp_ask_t *chunks[TRP_ASK_CHUNKS];
     uint32_t dispatcher;
     uint32_t fresh; /* Lowest index never used. */
-    uint32_t free_first;
-    uint32_t free_last;
-    size_t len; /* In use. */
+    trp_ask_t *free_first;
+    trp_ask_t *free_last; /* If there is a first. */
+    size_t len;           /* In use. */
+    size_t trail_len;
+    trp_ask_t *trail[TRP_ASK_LATER]; /* Those made last; a ring. */
 } trp_asks_t;
 
 void trp_asks_init(trp_asks_t *asks, uint32_t dispatcher);
@@ -72,6 +86,37 @@ void trp_asks_put(trp_asks_t *asks, trp_ask_t *ask);
 static inline trp_ask_t *trp_asks_at(trp_asks_t *asks, uint32_t index)
 {
     return &asks->chunks[index >> TRP_ASK_CHUNK_BITS][index & (TRP_ASK_CHUNK_LEN - 1)];
+}
+
+/* The ask that was made last, which may have ended; NULL: none ever was. */
+static inline trp_ask_t *trp_asks_last(const trp_asks_t *asks)
+{
+    return asks->trail[(asks->trail_len - 1) % TRP_ASK_LATER];
+}
+
+/* Makes a new ask the later one of another. `question`: where that lies, or NULL. */
+static inline void trp_asks_trail(trp_asks_t *asks, trp_ask_t *ask, const void *question)
+{
+    trp_ask_t **place = &asks->trail[asks->trail_len++ % TRP_ASK_LATER];
+    trp_ask_t *earlier = *place;
+    *place = ask;
+    if (earlier != NULL && earlier->owner != NULL) {
+        earlier->later = (trp_id_slot(ask->id) & (TRP_SLOT_ASK - 1)) + 1;
+        earlier->later_owner = ask->owner;
+        earlier->later_question = question;
+    }
+}
+
+/* Fetches what the later one of an ask will need. */
+static TRP_ALWAYS_INLINE void trp_asks_warm_later(trp_asks_t *asks, const trp_ask_t *ask)
+{
+    if (ask->later != 0) {
+        const trp_ask_t *later = trp_asks_at(asks, ask->later - 1);
+        __builtin_prefetch(later);
+        __builtin_prefetch(&later->later);
+        __builtin_prefetch(ask->later_owner);
+        trp_prefetch_some(ask->later_question);
+    }
 }
 
 static inline bool trp_id_is_ask(uint64_t id)

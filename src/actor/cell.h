@@ -47,6 +47,7 @@ enum {
     TRP_CELL_TIMED = 1 << 17,   /* Its callbacks have taken long: see slice.h. */
     TRP_CELL_GAUGED = 1 << 18,  /* Others read how full its mailbox is: see gauge.h. */
     TRP_CELL_KILLED = 1 << 19,  /* By another than its parent: what it has left goes with it. */
+    TRP_CELL_SLOW = 1 << 20,    /* Timed, and the clock has shown that it was this one. */
     /* Nothing of the mailbox is taken while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
                        TRP_CELL_STOPPING,

@@ -53,7 +53,11 @@ void *trp_cells_take(trp_cells_t *cells, size_t size)
     }
     void *block = cells->free[lines];
     if (block != NULL) {
-        cells->free[lines] = *(void **)block;
+        char *next = *(void **)block;
+        cells->free[lines] = next;
+        for (size_t i = 0; next != NULL && i < lines; i++) { /* Spawns come in runs. */
+            trp_prefetch_write(next + i * TRP_CACHE_LINE);
+        }
         return block;
     }
     /* What is left of a slab that is too small is given up: at most one cell in hundreds. */

@@ -9,9 +9,9 @@
 #include "actor/mailbox.h"
 #include "actor/supervise.h"
 #include "base/assert.h"
-#include "base/memory.h"
 
-#define CAPACITY_MIN 12u                   /* With the marks, less than two cache lines. */
+#define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */
+#define ENTRY_SIZE (sizeof(uint64_t) + sizeof(uint8_t))
 #define FREE_ENTRY_MARK (UINT64_MAX << 32) /* No id: dispatcher 255 does not exist. */
 
 static bool entry_is_free(uint64_t entry)
@@ -19,14 +19,21 @@ static bool entry_is_free(uint64_t entry)
     return (entry & FREE_ENTRY_MARK) == FREE_ENTRY_MARK;
 }
 
+static void children_free(const trp_children_t *children, trp_cells_t *cells)
+{
+    if (children->ids != NULL) {
+        trp_cells_put(cells, children->ids, children->capacity * ENTRY_SIZE);
+    }
+}
+
 /* Ids and marks lie in one block: ids first. */
-static troupe_err_t children_grow(trp_children_t *children)
+static troupe_err_t children_grow(trp_children_t *children, trp_cells_t *cells)
 {
     uint32_t capacity = children->capacity == 0 ? CAPACITY_MIN : children->capacity * 2;
     if (capacity > TRP_CHILDREN_MAX) {
         return TROUPE_EFULL;
     }
-    uint64_t *ids = trp_alloc(capacity * (sizeof(uint64_t) + sizeof(uint8_t)));
+    uint64_t *ids = trp_cells_take(cells, capacity * ENTRY_SIZE);
     if (ids == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -35,14 +42,15 @@ static troupe_err_t children_grow(trp_children_t *children)
         memcpy(ids, children->ids, children->len * sizeof(*ids));
         memcpy(marks, children->marks, children->len);
     }
-    trp_free(children->ids);
+    children_free(children, cells);
     children->ids = ids;
     children->marks = marks;
     children->capacity = capacity;
     return TROUPE_OK;
 }
 
-troupe_err_t trp_children_add(trp_children_t *children, uint64_t id, uint32_t *ret_index)
+troupe_err_t trp_children_add(trp_children_t *children, trp_cells_t *cells, uint64_t id,
+                              uint32_t *ret_index)
 {
     uint32_t index = 0;
     if (children->free_first != 0) {
@@ -50,7 +58,7 @@ troupe_err_t trp_children_add(trp_children_t *children, uint64_t id, uint32_t *r
         children->free_first = (uint32_t)children->ids[index];
     } else {
         if (children->len == children->capacity) {
-            troupe_err_t err = children_grow(children);
+            troupe_err_t err = children_grow(children, cells);
             if (err != TROUPE_OK) {
                 return err;
             }
@@ -85,9 +93,9 @@ bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index)
     return true;
 }
 
-void trp_children_fini(trp_children_t *children)
+void trp_children_fini(trp_children_t *children, trp_cells_t *cells)
 {
-    trp_free(children->ids);
+    children_free(children, cells);
     *children = (trp_children_t){0};
 }
 

@@ -14,10 +14,11 @@
 #define TRP_CHILD_AWAITED 1u /* An all-for-one decision waits for its answer. */
 
 /* Enters a child; its index is the answer. ENOMEM, EFULL. */
-troupe_err_t trp_children_add(trp_children_t *children, uint64_t id, uint32_t *ret_index);
+troupe_err_t trp_children_add(trp_children_t *children, trp_cells_t *cells, uint64_t id,
+                              uint32_t *ret_index);
 /* Takes a child out; false when it isn't there. */
 bool trp_children_remove(trp_children_t *children, uint64_t id, uint32_t index);
-void trp_children_fini(trp_children_t *children);
+void trp_children_fini(trp_children_t *children, trp_cells_t *cells);
 bool trp_children_has(const trp_children_t *children, uint64_t id, uint32_t index);
 
 /* The first child at `*index` or behind; 0 when there is none. Moves *index behind it. */

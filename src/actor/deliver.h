@@ -46,7 +46,7 @@ static TRP_ALWAYS_INLINE void trp_run_queue_push(trp_dispatcher_t *d, troupe_act
 /* Puts a cell that has something to do into the run queue, unless it is there or running. */
 static TRP_ALWAYS_INLINE void trp_schedule(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    if ((cell->flags & (TRP_CELL_SCHEDULED | TRP_CELL_RUNNING)) == 0) {
+    if (TRP_UNLIKELY((cell->flags & (TRP_CELL_SCHEDULED | TRP_CELL_RUNNING)) == 0)) {
         trp_run_queue_push(d, cell);
     }
 }
@@ -55,16 +55,17 @@ static TRP_ALWAYS_INLINE void trp_schedule(trp_dispatcher_t *d, troupe_actor_t *
 static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                trp_message_t *message)
 {
+    const size_t size = message->size;
     message->next = NULL;
-    if (cell->head == NULL) {
+    if (TRP_UNLIKELY(cell->head == NULL)) {
         cell->head = message;
     } else {
         cell->tail->next = message;
     }
     cell->tail = message;
     cell->mail_len++;
-    cell->mail_size += message->size;
-    d->backlog += trp_message_weight(message);
+    cell->mail_size += size;
+    d->backlog += TRP_MESSAGE_WEIGHT + size;
 }
 
 /* Whether a message just enters: nothing is special about the cell but, maybe, its bounds, and it is below
@@ -76,7 +77,7 @@ static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
         return cell->mail_len < TRP_MAILBOX_LEN_MAX && cell->mail_size < TRP_MAILBOX_SIZE_MAX;
     }
     const trp_extra_t *extra = cell->extra;
-    return special == TRP_CELL_BOUNDED && extra->stash_len == 0 &&
+    return TRP_LIKELY(special == TRP_CELL_BOUNDED) && TRP_LIKELY(extra->stash_len == 0) &&
            cell->mail_len < extra->mailbox_len_max && cell->mail_size < extra->mailbox_size_max;
 }
 
@@ -91,15 +92,24 @@ static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_act
     trp_schedule(d, cell);
 }
 
+/* Messages mostly come in runs for one actor, and the way through the slots is three loads in a row. */
+static TRP_ALWAYS_INLINE bool trp_cell_was_found(const trp_dispatcher_t *d, uint64_t id)
+{
+    return TRP_LIKELY(d->found != NULL && d->found->id == id);
+}
+
 /* The living actor of that id; NULL otherwise. */
 static TRP_ALWAYS_INLINE troupe_actor_t *trp_cell_find(trp_dispatcher_t *d, uint64_t id)
 {
+    if (trp_cell_was_found(d, id)) {
+        return d->found;
+    }
     trp_slot_t *entry = trp_slots_entry(&d->slots, trp_id_slot(id));
-    if (TRP_UNLIKELY(entry == NULL)) {
+    if (TRP_UNLIKELY(entry == NULL || entry->actor == NULL || entry->actor->id != id)) {
         return NULL;
     }
-    troupe_actor_t *cell = entry->actor;
-    return cell != NULL && cell->id == id ? cell : NULL;
+    d->found = entry->actor;
+    return d->found;
 }
 
 /* Delivers to this dispatcher. Takes the message over. */
@@ -121,11 +131,10 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message);
 /* Sends a cell whose target is of this node. */
 static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *message)
 {
-    uint32_t index = trp_id_dispatcher(message->target);
-    if (index == d->index) {
+    if (trp_id_dispatcher(message->target) == d->index) {
         trp_deliver(d, message);
     } else {
-        trp_route_far(d, index, message);
+        trp_route_far(d, trp_id_dispatcher(message->target), message);
     }
 }
 

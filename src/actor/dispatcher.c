@@ -23,6 +23,7 @@
 #define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
 #define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
 #define SLEEP_MS_MAX 60000
+#define POLL_WARM_SIZE 448u
 #define EVENTS_LEN 64
 
 /* ---- alarms ---------------------------------------------------------------------------------- */
@@ -93,6 +94,14 @@ static void waker_clear(trp_dispatcher_t *d)
     (void)got; /* Nothing to read is as good. */
 }
 
+/* What owns a descriptor lies behind it, and with thousands of them in no cache. */
+static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
+{
+    for (uintptr_t at = 0; poll != NULL && at < POLL_WARM_SIZE; at += TRP_CACHE_LINE) {
+        __builtin_prefetch((const void *)((uintptr_t)poll + at));
+    }
+}
+
 static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 {
     struct epoll_event events[EVENTS_LEN];
@@ -105,10 +114,14 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     d->ready_len = len;
     for (int i = 0; i < len; i++) {
         trp_poll_t *poll = events[i].data.ptr;
+        poll_warm(i + 1 < len ? events[i + 1].data.ptr : NULL);
         if (poll == NULL) {
             waker_clear(d);
         } else {
             poll->fn(d, poll, events[i].events);
+        }
+        if ((uint32_t)(i + 1) % ROUND_LOOK == 0) { /* Many quick ones are not a slow one. */
+            trp_slice_look(&d->slices);
         }
     }
     return len > 0;

@@ -80,7 +80,8 @@ struct trp_dispatcher {
     troupe_actor_t *run_last;
     troupe_actor_t *current; /* Whose callback runs; NULL between activations. */
     trp_message_t *message;  /* The message it handles; NULL in other callbacks. */
-    uint32_t spot_taken;     /* Messages that the present activation took on the spot. */
+    troupe_actor_t *found;   /* Who was looked up last, and lives; or NULL. */
+    uint32_t scouted;        /* Actors in the run queue whose mail is fetched: see scout.h. */
     trp_message_fate_t fate;
     bool must_stop; /* troupe_stop was called in this callback. */
     bool is_ending; /* The callback is `stop`: it can't spawn. */
@@ -169,7 +170,7 @@ static inline uint64_t trp_dispatcher_now(trp_dispatcher_t *d)
 
 static inline troupe_ref_t trp_dispatcher_ref(const trp_dispatcher_t *d, uint64_t id)
 {
-    return (troupe_ref_t){id == 0 ? 0 : d->uid, id};
+    return (troupe_ref_t){TRP_UNLIKELY(id == 0) ? 0 : d->uid, id};
 }
 
 /* Who sent a message, as a reference. */

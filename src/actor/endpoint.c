@@ -52,7 +52,7 @@ void trp_waker_write(trp_waker_t *waker)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-void trp_message_drop_body(trp_message_t *message)
+TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)
 {
     trp_body_t *body = NULL;
     memcpy(&body, trp_message_payload(message), sizeof(body));

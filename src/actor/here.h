@@ -25,7 +25,7 @@ void trp_here_enter(troupe_actor_t *const *current);
 /* NULL is no actor, although it is what is kept where no callback runs. */
 static inline bool trp_is_here(const troupe_actor_t *self)
 {
-    return TRP_LIKELY(*trp_here == self && self != NULL);
+    return TRP_LIKELY(*trp_here == self) && TRP_LIKELY(self != NULL);
 }
 
 /* What a call that is not here is told. */

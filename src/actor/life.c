@@ -22,7 +22,7 @@
 
 /* ---- the extra part -------------------------------------------------------------------------- */
 
-trp_extra_t *trp_extra_get(troupe_actor_t *cell)
+TRP_NOINLINE trp_extra_t *trp_extra_get(troupe_actor_t *cell)
 {
     if (cell->extra == NULL) {
         trp_extra_t *extra = trp_cells_take(&cell->dispatcher->cells, sizeof(*extra));
@@ -52,7 +52,7 @@ void trp_extra_end(troupe_actor_t *cell)
     }
     trp_dispatcher_t *d = cell->dispatcher;
     trp_alarm_cancel(d, &extra->backoff);
-    trp_children_fini(&extra->children);
+    trp_children_fini(&extra->children, &d->cells);
     trp_supervise_fini(extra);
     trp_free(extra->watchers.refs);
     trp_free(extra->becomes);
@@ -109,6 +109,9 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 
 void trp_life_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
+    if (cell->extra == NULL) {
+        return;
+    }
     trp_timers_cancel_all(d, cell);
     trp_asks_cancel(d, cell);
     trp_hold_cancel(d, cell);
@@ -239,6 +242,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     end_tell(d, cell, reason);
     trp_extra_end(cell);
+    d->found = d->found == cell ? NULL : d->found;
     trp_slots_free(&d->slots, trp_id_slot(cell->id));
     d->actors--;
     trp_cells_put(&d->cells, cell, cell->cell_size);

@@ -29,7 +29,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, tro
         cell->mail_len--;
         cell->mail_size -= message->size;
         d->backlog -= trp_message_weight(message);
-        __builtin_prefetch(message->next, 0, 3);
+        trp_prefetch_some(message->next);
     }
     return message;
 }

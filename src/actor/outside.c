@@ -221,7 +221,8 @@ static troupe_err_t outside_send_remote(trp_runtime_t *runtime, const trp_outsid
     return err;
 }
 
-troupe_err_t trp_outside_send(trp_runtime_t *runtime, const trp_outside_letter_t *letter)
+TRP_NOINLINE troupe_err_t trp_outside_send(trp_runtime_t *runtime,
+                                           const trp_outside_letter_t *letter)
 {
     if (troupe_ref_is_none(letter->to) || (letter->body == NULL && letter->size > 0) ||
         (!troupe_ref_is_none(letter->from) && letter->from.node != runtime->uid)) {

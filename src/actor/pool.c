@@ -7,8 +7,8 @@
 #include "base/brief.h"
 #include "base/memory.h"
 
-#define SLAB_SIZE ((size_t)256 * 1024) /* One trip to the system for this much. */
-#define SLAB_HEAD TRP_CACHE_LINE       /* The link to the next slab, and alignment. */
+#define SLAB_SIZE ((size_t)256 * 1024) /* Blocks of one class. */
+#define REGION_SIZE (8 * SLAB_SIZE)    /* A huge page. */
 #define SYSTEM_RESERVE_SHARE 16u       /* System messages may go 1/16 above the ceiling. */
 #define SHED_END_NUM 4u                /* Shedding ends at 4/5 of the ceiling. */
 #define SHED_END_DEN 5u
@@ -74,10 +74,11 @@ void trp_depot_fini(trp_depot_t *depot)
         magazines_free(depot->classes[i].full);
         magazines_free(depot->classes[i].empty);
     }
-    while (depot->slabs != NULL) {
-        void *slab = depot->slabs;
-        depot->slabs = *(void **)slab;
-        trp_free(slab);
+    while (depot->regions != NULL) {
+        trp_region_t *region = depot->regions;
+        depot->regions = region->next;
+        trp_free(region->bytes);
+        trp_free(region);
     }
     (void)pthread_mutex_destroy(&depot->mutex);
 }
@@ -134,16 +135,30 @@ static trp_magazine_t *depot_magazine_new(uint32_t class_index)
     return magazine;
 }
 
-static bool depot_slab_new(trp_depot_t *depot, uint32_t class_index)
+/* A node with few messages takes slab after slab. With many, which lie all over their memory, translating the address
+ * is a miss of its own unless the pages are huge. */
+static bool depot_region_new(trp_depot_t *depot)
 {
-    char *slab = trp_alloc_aligned(TRP_CACHE_LINE, SLAB_HEAD + SLAB_SIZE);
-    if (slab == NULL) {
+    const size_t size = depot->slab_bytes < REGION_SIZE / 2 ? SLAB_SIZE : REGION_SIZE;
+    trp_region_t *region = trp_alloc(sizeof(*region));
+    char *bytes = region != NULL ? trp_alloc_large(size) : NULL;
+    if (bytes == NULL) {
+        trp_free(region);
         return false;
     }
-    *(void **)(void *)slab = depot->slabs;
-    depot->slabs = slab;
+    *region = (trp_region_t){depot->regions, bytes, size};
+    depot->regions = region;
+    return true;
+}
+
+static bool depot_slab_new(trp_depot_t *depot, uint32_t class_index)
+{
+    if ((depot->regions == NULL || depot->regions->left == 0) && !depot_region_new(depot)) {
+        return false;
+    }
+    depot->regions->left -= SLAB_SIZE;
     depot->slab_bytes += SLAB_SIZE;
-    depot->classes[class_index].cut = slab + SLAB_HEAD;
+    depot->classes[class_index].cut = depot->regions->bytes + depot->regions->left;
     depot->classes[class_index].cut_len = SLAB_SIZE / trp_pool_block_size(class_index);
     return true;
 }
@@ -384,7 +399,7 @@ static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, t
     return empty;
 }
 
-void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
+TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
 {
     trp_hand_t *hand = &pool->loaded[class_index];
     trp_magazine_t *full = pool->spare[class_index];
@@ -404,7 +419,7 @@ void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
     return trp_pool_pop(pool, class_index);
 }
 
-void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block)
+TRP_NOINLINE void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block)
 {
     trp_hand_t *hand = &pool->loaded[class_index];
     trp_magazine_t *empty = pool->spare[class_index];

@@ -51,12 +51,19 @@ typedef struct trp_depot_class {
     size_t cut_len;
 } trp_depot_class_t;
 
+/* One trip to the system. */
+typedef struct trp_region {
+    struct trp_region *next;
+    char *bytes;
+    size_t left; /* Bytes at its front that are no slab yet. */
+} trp_region_t;
+
 typedef struct trp_depot {
     pthread_mutex_t mutex;
     trp_depot_class_t classes[TRP_POOL_CLASSES];
-    void *slabs; /* All memory taken, linked through word 0 of each slab. */
+    trp_region_t *regions; /* The newest first. */
     size_t ceiling;
-    size_t slab_bytes;         /* Taken from the system; under the mutex. */
+    size_t slab_bytes;         /* Of all slabs; under the mutex. */
     _Atomic size_t used;       /* Out of the depot, plus bodies charged. */
     _Atomic bool is_shedding;  /* The ceiling was reached and use is not down to 80 % yet. */
     _Atomic uint64_t episodes; /* Times that shedding began. */
@@ -102,7 +109,7 @@ static inline void trp_depot_count_output(trp_depot_t *depot, size_t more)
     atomic_fetch_add_explicit(&depot->output, more, memory_order_relaxed);
 }
 
-/* All that was taken from the system for blocks; it stays taken. */
+/* All that was taken from the system for blocks, but for the rest of one region; it stays taken. */
 size_t trp_depot_kept(trp_depot_t *depot);
 
 /* One block for a thread without a pool. NULL at the ceiling or without memory. */
@@ -136,6 +143,12 @@ static inline size_t trp_pool_block_size(uint32_t class_index)
 static inline bool trp_pool_has(const trp_pool_t *pool, uint32_t class_index)
 {
     return pool->loaded[class_index].top != pool->loaded[class_index].begin;
+}
+
+/* That block; NULL when there is none. */
+static inline const void *trp_pool_peek(const trp_pool_t *pool, uint32_t class_index)
+{
+    return trp_pool_has(pool, class_index) ? pool->loaded[class_index].top[-1] : NULL;
 }
 
 /* Takes that block. */

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/answer.h"
 #include "actor/events.h"
 #include "actor/here.h"
 #include "base/assert.h"
@@ -80,7 +81,7 @@ static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_lette
     return err;
 }
 
-troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
     if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
         return trp_send_misfit(d, spec);
@@ -210,16 +211,24 @@ static TRP_NOINLINE troupe_err_t tell_remote(troupe_actor_t *self, troupe_ref_t 
                                              troupe_type_t type, const void *body, size_t size)
 {
     trp_dispatcher_t *d = self->dispatcher;
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, type, size) || (body == NULL && size > 0))) {
+        return tell_any(self, to, type, body, size);
+    }
     const trp_outgoing_t out = {
         .to = to, .sender = {d->uid, self->id}, .data = body, .size = size, .type = type.id};
     return send_remote(d, &out);
 }
 
-_Static_assert(sizeof(trp_message_t) + TRP_COPY_SHORT_MAX == 1u << TRP_POOL_BLOCK_MIN_BITS,
-               "a short body fills a cell of the smallest class");
+TRP_NOINLINE troupe_err_t trp_send_made(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (trp_id_is_ask(message->target) && trp_id_dispatcher(message->target) == d->index) {
+        trp_answer_deliver(d, message);
+    } else {
+        trp_route(d, message);
+    }
+    return TROUPE_OK;
+}
 
-/* The plain case at once: an actor of this node, a short body, a block at hand. Nothing is called before
- * the end, so that no register has to be saved. */
 troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
                          const void *body, size_t size)
 {
@@ -227,31 +236,13 @@ troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t ty
         return trp_here_error(self);
     }
     trp_dispatcher_t *d = self->dispatcher;
-    if (TRP_UNLIKELY(!trp_types_fits(d->types, type, size) || (body == NULL && size > 0))) {
-        return tell_any(self, to, type, body, size);
-    }
     if (TRP_UNLIKELY(to.node != d->uid)) {
         return tell_remote(self, to, type, body, size);
     }
-    if (TRP_UNLIKELY(size > TRP_COPY_SHORT_MAX || !trp_pool_has(&d->endpoint.pool, 0))) {
+    if (!trp_short_fits(d, type, body, size)) {
         return tell_any(self, to, type, body, size);
     }
-    troupe_actor_t *near = trp_id_dispatcher(to.id) == d->index ? trp_cell_find(d, to.id) : NULL;
-    trp_message_t *message = trp_pool_pop(&d->endpoint.pool, 0);
-    trp_copy_short(message + 1, body, size);
-    d->user.made++;
-    message->target = to.id;
-    message->sender = self->id;
-    message->size = (uint32_t)size;
-    message->type = type.id;
-    message->flags = 0;
-    message->shape = 0;
-    if (near != NULL) {
-        trp_mailbox_append(d, near, message);
-    } else {
-        trp_route(d, message);
-    }
-    return TROUPE_OK;
+    return trp_short_send(d, to.id, self->id, type, body, size);
 }
 
 static troupe_err_t object_find_type(trp_dispatcher_t *d, troupe_type_t type, void *const *object,
@@ -390,14 +381,24 @@ troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
     return TROUPE_OK;
 }
 
+static TRP_NOINLINE troupe_err_t reply_any(troupe_actor_t *self, troupe_type_t type,
+                                           const void *body, size_t size)
+{
+    troupe_ref_t to = troupe_sender(self);
+    return troupe_ref_is_none(to) ? TROUPE_ENOENT : troupe_tell(self, to, type, body, size);
+}
+
 troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    troupe_ref_t to = troupe_sender(self);
-    if (troupe_ref_is_none(to)) {
-        return TROUPE_ENOENT;
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_message_t *question = d->message;
+    if (TRP_UNLIKELY(question == NULL || (question->flags & TRP_MESSAGE_FOREIGN) != 0 ||
+                     question->sender == 0) ||
+        !trp_short_fits(d, type, body, size)) {
+        return reply_any(self, type, body, size);
     }
-    return troupe_tell(self, to, type, body, size);
+    return trp_short_send(d, question->sender, self->id, type, body, size);
 }

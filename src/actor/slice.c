@@ -65,6 +65,8 @@ void trp_slice_end_timed(trp_slices_t *slices, troupe_actor_t *cell)
         slices->left = 1; /* This one. */
     }
     if (slices->looked - slices->began < slices->slice_ns / SHORT_DIVISOR) {
-        cell->flags &= ~(uint32_t)TRP_CELL_TIMED;
+        cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
+    } else {
+        cell->flags |= TRP_CELL_SLOW;
     }
 }

@@ -7,7 +7,8 @@
  * activations as a round begins and after its first few, and within a long activation now and then. When
  * callbacks turn out to have taken long, all who ran since the last look are *timed* from then on
  * (TRP_CELL_TIMED): the clock is read before their activation and after each of their messages, until one
- * activation was short.
+ * activation was short. That is a suspicion: the thread may just have lost its processor. Whose timed activation was
+ * long is *slow* (TRP_CELL_SLOW).
  *
  * Thread rule: owner dispatcher. The watchdog reads what says so. */
 

@@ -351,7 +351,7 @@ static troupe_err_t order_set_args(const troupe_spawn_options_t *options, spawn_
 static troupe_err_t order_send(trp_dispatcher_t *d, troupe_actor_t *parent, spawn_order_t *order)
 {
     trp_children_t *children = &parent->extra->children;
-    troupe_err_t err = trp_children_add(children, order->id, &order->child_index);
+    troupe_err_t err = trp_children_add(children, &d->cells, order->id, &order->child_index);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -190,8 +190,9 @@ def ended_subscribers_leave_nothing_on_any_node():
             nobody_is_seen(nodes, "crowd")
             # The puppets themselves stay in b's memory: there, only that of messages is looked at.
             memory.append([a.memory(), c.memory()] + [node.stats()["pool_bytes"] for node in nodes])
-        for after_one, after_all in zip(memory[0], memory[-1]):
-            assert after_all <= after_one + MIB, memory
+        slacks = [3 * MIB] * 2 + [MIB] * len(nodes)  # Resident memory grows by huge pages.
+        for after_one, after_all, slack in zip(memory[0], memory[-1], slacks):
+            assert after_all <= after_one + slack, memory
         wait(20, "the names are gone", lambda: a.ask("pubsub")["names"] <= names + 1)
         a.ask("spawn publisher")
         publish(a, "publisher", "crowd", 7)

@@ -33,7 +33,7 @@ SEND_SIZE = 1 << 20
 
 # What may be more after all rounds than after the warm-up: some for the allocator's moods and for the magazines that
 # each thread keeps, and less for each client than the smallest thing that could be forgotten of one.
-MEMORY_SLACK = 4 << 20
+MEMORY_SLACK = 6 << 20  # With a huge page of which the pools have had only a part.
 POOL_SLACK = 2 << 20
 A_CLIENT = 64
 

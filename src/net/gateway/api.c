@@ -174,7 +174,12 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
 
 /* ---- sessions -------------------------------------------------------------------------------- */
 
-troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t size)
+static TRP_NOINLINE troupe_err_t send_any(trp_gateway_session_t *session, trp_view_t body)
+{
+    return trp_writer_leave(session, trp_writer_put(session, body));
+}
+
+TRP_FLATTEN troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {
         return trp_here_error(self);
@@ -186,7 +191,11 @@ troupe_err_t troupe_session_send(troupe_actor_t *self, const void *body, size_t 
     if (session->transport->put != NULL) {
         return session->transport->put(session, trp_view_make(body, size));
     }
-    return trp_writer_leave(session, trp_writer_put(session, trp_view_make(body, size)));
+    if (TRP_LIKELY(session->front->current == session) &&
+        trp_writer_put_short(session, trp_view_make(body, size))) {
+        return TROUPE_OK; /* It leaves when the input is handled, and has taken no memory. */
+    }
+    return send_any(session, trp_view_make(body, size));
 }
 
 troupe_err_t troupe_session_confirm(troupe_actor_t *self)

@@ -34,12 +34,18 @@ static inline void trp_credit_earn(trp_datagram_peer_t *peer, uint64_t credit)
     }
 }
 
-/* Whether the peer may be sent `len` datagrams of `size` bytes together. If not, they are counted. */
+/* Whether the peer may be sent `len` datagrams of `size` bytes together. */
+static inline bool trp_credit_covers(const trp_datagram_peer_t *peer, size_t size, uint32_t len)
+{
+    const uint64_t credit = peer->session.peer.credit;
+    return credit == TRP_CREDIT_ANY || trp_credit_cost(&peer->session.client, size, len) <= credit;
+}
+
+/* The same. If not, they are counted. */
 static inline bool trp_credit_allows(trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
     trp_peer_facts_t *own = &peer->session.peer;
-    if (own->credit == TRP_CREDIT_ANY ||
-        trp_credit_cost(&peer->session.client, size, len) <= own->credit) {
+    if (trp_credit_covers(peer, size, len)) {
         return true;
     }
     own->unconfirmed += len;

@@ -90,21 +90,47 @@ static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view
 
 /* ---- to the actor ---------------------------------------------------------------------------- */
 
+/* Those that are all of one size and a frame each, which leaves little to be done between them. False: the actor is
+ * not free any more. */
+static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry, trp_spot_t *spot)
+{
+    trp_dispatcher_t *d = peer->session.front->d;
+    troupe_actor_t *cell = peer->session.cell;
+    const trp_framer_t *framer = &peer->door->plan.source->framer;
+    if (entry->left < 2 || framer->kind != TROUPE_FRAMING_NONE ||
+        entry->cut > framer->frame_size_max) {
+        return true;
+    }
+    const uint8_t *last = entry->data + entry->cut * (entry->left - 1); /* May be shorter. */
+    trp_view_t body = trp_view_make(entry->data, entry->cut);
+    bool is_free = true;
+    for (; is_free && body.data < last; body.data += body.size) {
+        peer->session.bytes_in += body.size;
+        peer->session.frames_in++;
+        is_free = trp_spot_take(d, cell, spot, body);
+    }
+    const uint32_t taken_size = (uint32_t)(body.data - entry->data);
+    entry->data = body.data;
+    entry->size -= taken_size;
+    entry->left -= taken_size / (uint32_t)body.size;
+    return is_free;
+}
+
 /* As long as the actor is free it takes them out of the buffer. False: there are no more. */
-static bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entry)
+static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entry)
 {
     trp_dispatcher_t *d = peer->session.front->d;
     troupe_actor_t *cell = peer->session.cell;
     trp_view_t body;
-    bool is_free = true;
-    bool has_more = true;
-    trp_spot_begin(d, cell);
-    while (is_free && (has_more = peer_next(peer, entry, &body))) {
+    trp_spot_t spot;
+    trp_spot_begin(d, cell, &spot);
+    bool is_free = peer_hand_over_even(peer, entry, &spot);
+    while (is_free && peer_next(peer, entry, &body)) {
         peer->session.frames_in++;
-        is_free = trp_spot_take(d, cell, TROUPE_TYPE_BYTES, body);
+        is_free = trp_spot_take(d, cell, &spot, body);
     }
     trp_spot_end(d, cell);
-    return has_more;
+    return entry->left > 0 || entry->frames.size > 0;
 }
 
 /* The actor is busy: they wait in its mailbox up to a mark. Beyond it they are dropped, as nothing can

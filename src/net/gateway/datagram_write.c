@@ -6,6 +6,7 @@
 #include "net/gateway/datagram_write.h"
 
 #include "base/assert.h"
+#include "base/copy.h"
 #include "net/gateway/datagram_credit.h"
 #include "net/gateway/writer.h"
 
@@ -58,24 +59,37 @@ void trp_datagram_lag(trp_datagram_door_t *door)
 
 /* ---- putting --------------------------------------------------------------------------------- */
 
-static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *parts, size_t size)
+static inline bool run_takes(const trp_datagram_run_t *run, const trp_datagram_peer_t *peer,
+                             size_t size)
 {
-    trp_datagram_run_t *run = peer->door->queue.run_last;
-    if (TRP_UNLIKELY(run == NULL || run->peer != peer || run->room == 0 || run->cut != size)) {
-        run = trp_datagram_run_for(peer, size);
-    }
-    if (TRP_UNLIKELY(run == NULL)) {
-        return false;
-    }
-    uint8_t *to = trp_output_copy(run->piece->data + run->piece->end, parts->head);
-    to = trp_output_copy(to, parts->body);
-    (void)trp_output_copy(to, parts->tail);
+    return run != NULL && run->peer == peer && run->room > 0 && run->cut == size;
+}
+
+/* By a datagram. Returns where that is to be written. */
+static inline uint8_t *run_grow(trp_datagram_run_t *run, trp_datagram_peer_t *peer, size_t size)
+{
+    uint8_t *to = run->piece->data + run->piece->end;
     run->piece->end += (uint32_t)size;
     run->size += (uint32_t)size;
     run->len++;
     run->room--;
     peer->session.output.size += size;
     peer->door->queue.size += size;
+    return to;
+}
+
+static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *parts, size_t size)
+{
+    trp_datagram_run_t *run = peer->door->queue.run_last;
+    if (TRP_UNLIKELY(!run_takes(run, peer, size))) {
+        run = trp_datagram_run_for(peer, size);
+    }
+    if (TRP_UNLIKELY(run == NULL)) {
+        return false;
+    }
+    uint8_t *to = trp_output_copy(run_grow(run, peer, size), parts->head);
+    to = trp_output_copy(to, parts->body);
+    (void)trp_output_copy(to, parts->tail);
     return true;
 }
 
@@ -145,7 +159,7 @@ static TRP_NOINLINE troupe_err_t peer_settle(trp_datagram_peer_t *peer)
     return trp_datagram_join(peer, SIZE_MAX);
 }
 
-troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
+static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
     troupe_err_t err = TROUPE_OK;
@@ -161,6 +175,27 @@ troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
     }
     session->frames_out++;
     trp_datagram_leave(peer);
+    return TROUPE_OK;
+}
+
+/* Most answers are short, as long as the one before, and join its run while the door reads. That takes no call. */
+troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
+{
+    trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || session->latest != NULL ||
+                     session->company != NULL || peer->door == NULL || !peer->door->is_reading)) {
+        return session_put_any(session, body);
+    }
+    const trp_framer_t *framer = &session->source->framer;
+    trp_datagram_run_t *run = peer->door->queue.run_last;
+    if (TRP_UNLIKELY(framer->kind != TROUPE_FRAMING_NONE || body.size > framer->frame_size_max ||
+                     !run_takes(run, peer, body.size) || !peer_has_room(peer, body.size) ||
+                     !trp_credit_covers(peer, body.size, 1))) {
+        return session_put_any(session, body);
+    }
+    trp_credit_spend(peer, body.size, 1);
+    session->frames_out++;
+    trp_copy_short(run_grow(run, peer, body.size), body.data, body.size);
     return TROUPE_OK;
 }
 

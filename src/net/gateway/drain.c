@@ -59,6 +59,7 @@ static void session_stop_reading(trp_gateway_session_t *session)
     if (session_is_stream(session)) {
         session->is_paused = true; /* For good: no mailbox and no alarm has anything to tell. */
         session->resume_ns = TRP_CLOCK_NEVER;
+        session->ahead = 0;
         session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
         trp_gateway_session_watch(session);
         trp_dispatcher_t *d = session->front->d;

@@ -30,8 +30,8 @@ static bool reader_is_over(const trp_gateway_session_t *session)
 }
 
 /* The next frame off the front of `bytes`. READER_LATER: there is one. */
-static reader_verdict_t reader_next(trp_gateway_session_t *session, trp_view_t *bytes,
-                                    trp_view_t *ret_body)
+static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session,
+                                                      trp_view_t *bytes, trp_view_t *ret_body)
 {
     trp_framed_t frame;
     trp_framer_result_t result =
@@ -52,17 +52,21 @@ static reader_verdict_t reader_next(trp_gateway_session_t *session, trp_view_t *
 }
 
 /* Frames are taken by the actor out of the buffer as long as it is free for them. */
-static reader_verdict_t reader_hand_over(trp_gateway_session_t *session, trp_view_t *bytes)
+static TRP_NOINLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
+                                                      trp_view_t *bytes)
 {
     trp_dispatcher_t *d = session->front->d;
     troupe_actor_t *cell = session->cell;
     reader_verdict_t verdict = READER_LATER;
+    trp_view_t rest = *bytes; /* In registers. */
     trp_view_t body;
     bool is_free = true;
-    trp_spot_begin(d, cell);
-    while (is_free && (verdict = reader_next(session, bytes, &body)) == READER_LATER) {
-        is_free = trp_spot_take(d, cell, TROUPE_TYPE_BYTES, body);
+    trp_spot_t spot;
+    trp_spot_begin(d, cell, &spot);
+    while (is_free && (verdict = reader_next(session, &rest, &body)) == READER_LATER) {
+        is_free = trp_spot_take(d, cell, &spot, body);
     }
+    *bytes = rest;
     trp_spot_end(d, cell);
     return reader_is_over(session) ? READER_OVER : verdict;
 }
@@ -98,17 +102,33 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
     return true;
 }
 
+/* Nothing is read until its mailbox has eased. */
+static void reader_await_actor(trp_gateway_session_t *session)
+{
+    session->is_paused = true;
+    session->cell->flags |= TRP_CELL_AWAITED;
+}
+
+/* Whether an actor that works has frames for more than a turn. If reading went on, the mailbox of a client that keeps
+ * sending would never be empty again, and no frame be taken on the spot. Who has a rate is held back by that. */
+static bool reader_is_ahead(const trp_gateway_session_t *session)
+{
+    const troupe_actor_t *cell = session->cell;
+    return (cell->flags & TRP_CELL_BLOCKED) == 0 && session->source->rules.frames.per_s == 0 &&
+           cell->mail_len > session->front->d->throughput &&
+           (cell->head->flags & TRP_MESSAGE_FRAME) != 0;
+}
+
 /* Whether frames have to wait outside the mailbox. The socket is not read meanwhile. */
 static bool reader_holds_back(trp_gateway_session_t *session)
 {
     const trp_mail_mark_t *mark = &session->source->rules.mail;
-    troupe_actor_t *cell = session->cell;
+    const troupe_actor_t *cell = session->cell;
     if (TRP_LIKELY(trp_mail_mark_has_room(mark, cell))) {
         return false;
     }
     if (trp_mail_mark_is_reached(mark, cell)) {
-        session->is_paused = true;
-        cell->flags |= TRP_CELL_AWAITED;
+        reader_await_actor(session);
     } else { /* There may be no mail for which the actor will have a turn. */
         trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
     }
@@ -119,7 +139,10 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
     (void)d;
-    if (trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
+    const bool is_in_vain = session->ahead > 0 && (--session->ahead == 0 ||
+                                                   (session->cell->flags & TRP_CELL_BLOCKED) != 0);
+    if (is_in_vain || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
+        session->ahead = 0;
         session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
         trp_gateway_session_resume(session);
     }
@@ -129,10 +152,16 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
  * memory, stay where they are, since a stream has no holes. */
 static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t *bytes)
 {
+    const size_t size = bytes->size;
     while (!reader_holds_back(session)) {
         const trp_view_t before = *bytes;
         trp_view_t body;
         reader_verdict_t verdict = reader_next(session, bytes, &body);
+        if (verdict == READER_MORE && bytes->size < size && reader_is_ahead(session)) {
+            session->ahead = UINT8_MAX;
+            reader_await_actor(session);
+            break;
+        }
         if (verdict != READER_LATER) {
             return verdict;
         }
@@ -303,7 +332,7 @@ static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *pla
     /* Frames that are there wait for a moment. The beginning of one waits for as long as its client likes,
      * and gets nothing of what is kept for system messages. */
     if (verdict != READER_OVER && bytes.size > 0 &&
-        !trp_input_append(input, pool, bytes, verdict == READER_LATER)) {
+        !trp_input_append(input, pool, bytes, verdict == READER_LATER && session->ahead == 0)) {
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
         verdict = READER_OVER;
     }
@@ -363,7 +392,7 @@ static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *r
     for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && verdict == READER_MORE && *ret_may_read;
          i++) {
         if (i > 0 && reader_sends_early(session)) {
-            trp_writer_send(session);
+            trp_writer_send_some(session);
         }
         verdict = reader_read(session, ret_may_read);
     }
@@ -417,6 +446,9 @@ void trp_reader_run(trp_gateway_session_t *session)
     }
     /* Another read would give the client's end once more, and the second one ends an actor that goes on. */
     if (TRP_LIKELY(!session->is_ended)) {
+        __builtin_prefetch(session->cell); /* It comes while the kernel reads. */
+        __builtin_prefetch(&session->cell->urgent);
+        __builtin_prefetch(session->cell->state);
         trp_front_enter(session);
         reader_turn(session);
         trp_front_leave(front);

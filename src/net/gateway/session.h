@@ -82,6 +82,7 @@ struct trp_gateway_session {
     bool is_shut;          /* The client was told that all was sent. */
     bool is_leaving;       /* drain.c ends it, in order, */
     bool is_read_out;      /* and has read what its client had sent by then. */
+    uint8_t ahead;         /* Paused below the mark, for so many turns of the actor at most. */
     uint16_t starved;      /* Times in a row that there was no memory for what it reads. */
     uint8_t laggard_rank;  /* 0: none. */
     uint8_t discarded_for; /* The reason; a troupe_unsent_t. */

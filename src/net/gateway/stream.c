@@ -10,7 +10,7 @@
 
 static ssize_t stream_read(trp_gateway_session_t *session, void *to, size_t capacity)
 {
-    return read(session->poll.fd, to, capacity);
+    return recv(session->poll.fd, to, capacity, 0); /* A shorter way in the kernel than read. */
 }
 
 static ssize_t stream_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)

@@ -251,6 +251,13 @@ static bool writer_has_more(trp_gateway_session_t *session)
     return session->output.size > 0;
 }
 
+void trp_writer_send_some(trp_gateway_session_t *session)
+{
+    if (session->output.size > 0 && !trp_gateway_session_lags(session) && !writer_send(session)) {
+        trp_gateway_session_lag(session);
+    }
+}
+
 void trp_writer_push(trp_gateway_session_t *session)
 {
     while (writer_has_more(session) && writer_send(session)) {
@@ -260,7 +267,7 @@ void trp_writer_push(trp_gateway_session_t *session)
     }
 }
 
-void trp_writer_send(trp_gateway_session_t *session)
+static void writer_send_all(trp_gateway_session_t *session)
 {
     trp_writer_push(session);
     if (TRP_UNLIKELY(session->output.size > 0)) {
@@ -273,7 +280,7 @@ void trp_writer_send(trp_gateway_session_t *session)
 
 void trp_writer_flush(trp_gateway_session_t *session)
 {
-    trp_writer_send(session);
+    writer_send_all(session);
     if (session->cell == NULL) {
         trp_gateway_session_finish(session);
         return;

@@ -6,12 +6,40 @@
 #ifndef TROUPE_GATEWAY_WRITER_H
 #define TROUPE_GATEWAY_WRITER_H
 
+#include "base/copy.h"
 #include "net/gateway/front.h"
 #include "net/gateway/session.h"
+#include "net/gateway/source.h"
 
 /* Puts a frame into the session's output. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
-/* The same, by reference unless it is short. */
+/* The same of what most answers are: a short body behind a plain length, with room and nothing before it. Makes no
+ * call. False: it isn't, and nothing has happened. */
+static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *session, trp_view_t body)
+{
+    const trp_source_t *source = session->source;
+    const size_t size = sizeof(uint32_t) + body.size;
+    trp_piece_t *piece = session->output.last;
+    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || !source->framer.is_plain ||
+                     body.size > source->framer.frame_size_max)) {
+        return false;
+    }
+    if (TRP_UNLIKELY(session->company != NULL || session->latest != NULL || session->is_mute ||
+                     session->output.size + size > source->rules.send_size_max || piece == NULL ||
+                     piece->capacity - piece->end < size)) {
+        return false;
+    }
+    uint8_t *to = piece->data + piece->end;
+    piece->end += (uint32_t)size;
+    piece->frames++;
+    session->output.size += size;
+    session->frames_out++;
+    trp_store_le32(to, (uint32_t)body.size);
+    trp_copy_short(to + sizeof(uint32_t), body.data, body.size);
+    return true;
+}
+
+/* As trp_writer_put, by reference unless it is short. */
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body);
 /* The same from up to TROUPE_PARTS_MAX views; the framing has no delimiter that could be in them. */
 troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
@@ -50,10 +78,13 @@ static inline troupe_err_t trp_writer_leave(trp_gateway_session_t *session, trou
     return err;
 }
 
-/* Gives the kernel what it takes now; the session stays, and so does what the kernel doesn't take. */
-void trp_writer_send(trp_gateway_session_t *session);
-/* The same, and nobody else is told or pays. */
+/* Gives the kernel what it takes now; the session stays, and so does what the kernel doesn't take.
+ * Nobody else is told or pays. */
 void trp_writer_push(trp_gateway_session_t *session);
+
+/* One write, by who flushes soon. TLS takes one piece then: the few bytes that a read has caused beyond that would
+ * be a record and a system call of their own. */
+void trp_writer_send_some(trp_gateway_session_t *session);
 
 /* A kernel has not taken all: it is looked at whether too much waits for all clients, and somebody pays for
  * it. That may be any session of the front, which is broken then. (writer_crowd.c) */

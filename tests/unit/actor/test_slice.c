@@ -249,6 +249,7 @@ static void answers_to_an_actor_that_holds_have_no_more_than_a_turn(void)
 static troupe_err_t note_turn(troupe_actor_t *self, probe_t *probe, const troupe_message_t *message)
 {
     (void)message;
+    be_busy(TRP_NS_PER_US); /* Of quicker ones more go between two looks. */
     uint64_t turn = atomic_load(&self->dispatcher->slices.turn);
     if (atomic_exchange(&probe->number, turn) != turn) {
         atomic_fetch_add(&probe->sum, 1);

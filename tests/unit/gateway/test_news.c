@@ -288,7 +288,11 @@ static void clients_without_memory_are_an_episode(void)
 {
     static probe_t probe;
     char byte = 0;
+    static troupe_behavior_t large; /* No slab has its cell at hand. */
+    large = echo_behavior;
+    large.state_size = 65536;
     begin(1);
+    lobby.options.session.behavior = &large;
     listen_plainly();
     troupe_ref_t puppet = stage_puppet(&lobby.stage, &probe, NULL);
     STAGE_QUIET(&lobby.stage);
