@@ -44,22 +44,13 @@ void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
     }
 }
 
-/* Past the channel's high mark the publisher is parked after its receive. */
-static void outgoing_put(trp_site_t *site, const trp_replica_topic_t *topic, uint8_t replica,
-                         trp_message_t *message)
-{
-    message->target = trp_id_make(replica, TRP_SLOT_DISPATCHER, trp_topic_word(topic));
-    message->flags |= TRP_MESSAGE_TOPIC;
-    trp_route_far(site->d, replica, message);
-}
-
 void trp_publish_near(trp_site_t *site, trp_replica_topic_t *topic, uint8_t replica,
                       const trp_publication_t *what)
 {
     TRP_ASSERT_DEBUG(replica != site->d->index);
     trp_message_t *message = trp_publish_cell(site, what, 0);
     if (TRP_LIKELY(message != NULL)) {
-        outgoing_put(site, topic, replica, message);
+        trp_publish_put(site, topic, replica, message);
     }
 }
 
@@ -73,7 +64,7 @@ bool trp_publish_routed(trp_site_t *site, const trp_replica_topic_t *topic, uint
     }
     uint32_t first = what->sender_node != 0 ? 1 : 0;
     memcpy(trp_message_extension(message) + first, words, sizeof(*words));
-    outgoing_put(site, topic, replica, message);
+    trp_publish_put(site, topic, replica, message);
     return true;
 }
 

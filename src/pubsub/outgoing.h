@@ -115,6 +115,16 @@ trp_publish_cell(trp_site_t *site, const trp_publication_t *what, uint32_t words
     return message;
 }
 
+/* Sends a cell to another dispatcher of this node, to be expanded there. Past the channel's high mark the
+ * publisher is parked after its receive. */
+static inline void trp_publish_put(trp_site_t *site, const trp_replica_topic_t *topic,
+                                   uint8_t replica, trp_message_t *message)
+{
+    message->target = trp_id_make(replica, TRP_SLOT_DISPATCHER, trp_topic_word(topic));
+    message->flags |= TRP_MESSAGE_TOPIC;
+    trp_route_far(site->d, replica, message);
+}
+
 /* Sends a routed cell to a dispatcher of this node. False when there was no room for it. */
 bool trp_publish_routed(trp_site_t *site, const trp_replica_topic_t *topic, uint8_t replica,
                         const trp_publication_t *what, const trp_routing_words_t *words);

@@ -97,9 +97,9 @@ static TRP_NOINLINE troupe_err_t publish_large(trp_site_t *site, trp_replica_top
     return TROUPE_OK;
 }
 
-static inline troupe_err_t publish_bytes(trp_site_t *site, troupe_actor_t *self,
-                                         trp_replica_topic_t *topic, troupe_type_t type,
-                                         trp_view_t body)
+static TRP_NOINLINE troupe_err_t publish_bytes(trp_site_t *site, troupe_actor_t *self,
+                                               trp_replica_topic_t *topic, troupe_type_t type,
+                                               trp_view_t body)
 {
     if (TRP_UNLIKELY(!trp_types_fits(site->d->types, type, body.size) ||
                      (body.data == NULL && body.size > 0))) {
@@ -113,12 +113,9 @@ static inline troupe_err_t publish_bytes(trp_site_t *site, troupe_actor_t *self,
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
-                            const void *body, size_t size)
+static TRP_NOINLINE troupe_err_t publish_any(troupe_actor_t *self, troupe_topic_t handle,
+                                             troupe_type_t type, const void *body, size_t size)
 {
-    if (!trp_is_here(self)) {
-        return trp_here_error(self);
-    }
     trp_site_t *site = trp_site_of(self->dispatcher);
     if (TRP_UNLIKELY(site == NULL)) {
         return TROUPE_ENOTREADY;
@@ -130,6 +127,36 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
         if (err != TROUPE_OK) {
             return err;
         }
+    }
+    return publish_bytes(site, self, topic, type, trp_view_make(body, size));
+}
+
+/* A short message for one other dispatcher, or one subscriber here, is hardly more than a tell. */
+troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
+                            const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_site_t *site = trp_site_of(d);
+    trp_replica_topic_t *topic = TRP_LIKELY(site != NULL)
+                                     ? trp_replica_at(&site->replica, handle.id, handle.generation)
+                                     : NULL;
+    if (TRP_UNLIKELY(topic == NULL)) {
+        return publish_any(self, handle, type, body, size);
+    }
+    if (topic->flags == 0 && topic->near_len == 1 && trp_short_fits(d, type, body, size)) {
+        trp_publish_put(site, topic, topic->near[0],
+                        trp_short_make(d, 0, self->id, type, body, size));
+        return TROUPE_OK;
+    }
+    troupe_actor_t *cell = topic->flags == TRP_REPLICA_HERE && topic->near_len == 0
+                               ? trp_cell_find(d, trp_replica_direct(topic))
+                               : NULL;
+    if (cell != NULL && trp_short_fits(d, type, body, size)) {
+        (void)trp_expand_put(site, topic, cell, trp_short_make(d, 0, self->id, type, body, size));
+        return TROUPE_OK;
     }
     return publish_bytes(site, self, topic, type, trp_view_make(body, size));
 }
