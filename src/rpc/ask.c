@@ -54,7 +54,7 @@ bool trp_ask_is_actor(const troupe_proxy_t *proxy)
            self->dispatcher->endpoint.runtime == proxy->rpc->runtime;
 }
 
-troupe_err_t trp_ask_send(const trp_draft_t *draft)
+TRP_NOINLINE troupe_err_t trp_ask_send(const trp_draft_t *draft)
 {
     const troupe_actor_t *self = *trp_here;
     const trp_letter_spec_t letter = {draft->choice.servant, self->id,

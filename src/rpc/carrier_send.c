@@ -282,7 +282,8 @@ static troupe_err_t carrier_try(trp_carrier_t *carrier, trp_view_t frame, uint64
     return TROUPE_EAGAIN;
 }
 
-troupe_err_t trp_carrier_send(trp_carrier_t *carrier, trp_view_t frame, uint64_t deadline_ns)
+TRP_NOINLINE troupe_err_t trp_carrier_send(trp_carrier_t *carrier, trp_view_t frame,
+                                           uint64_t deadline_ns)
 {
     TRP_ASSERT(frame.size >= TRP_REQUEST_SIZE);
     bool is_cancel = frame.data[0] == TRP_REQUEST_CANCEL;

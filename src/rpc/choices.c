@@ -118,7 +118,8 @@ static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
     return failed.node != servant.node ? 2 : failed.id != servant.id ? 1 : 0;
 }
 
-static uint32_t row_find_key(const trp_choice_row_t *row, uint32_t len, const trp_wish_t *wish)
+static TRP_NOINLINE uint32_t row_find_key(const trp_choice_row_t *row, uint32_t len,
+                                          const trp_wish_t *wish)
 {
     uint32_t best = 0;
     uint32_t best_standing = 0;

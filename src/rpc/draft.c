@@ -109,7 +109,8 @@ static uint64_t proxy_own_key(const troupe_proxy_t *proxy)
 }
 
 /* The servant that has the caller's own instance: the same one as long as it is there, whoever comes or goes beside it. */
-static bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wish, trp_choice_t *ret_choice)
+static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wish,
+                                           trp_choice_t *ret_choice)
 {
     wish->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
     while (trp_choices_take(&proxy->entry->choices, wish, ret_choice)) {
@@ -316,9 +317,10 @@ static troupe_err_t draft_join_headers(const trp_headers_t *given, trp_headers_t
 }
 
 /* Headers of interceptors come first, and so count first; but they see those that are given. */
-static troupe_err_t draft_intercept(const trp_draft_t *draft, const troupe_request_t *request,
-                                    const trp_headers_t *given, trp_headers_t *headers,
-                                    trp_memos_t *memos)
+static TRP_NOINLINE troupe_err_t draft_intercept(const trp_draft_t *draft,
+                                                 const troupe_request_t *request,
+                                                 const trp_headers_t *given, trp_headers_t *headers,
+                                                 trp_memos_t *memos)
 {
     const troupe_proxy_t *proxy = draft->proxy;
     trp_exchange_t exchange = {

@@ -156,7 +156,7 @@ static troupe_err_t due_open(trp_rpc_site_t *site, troupe_call_t *call, trp_due_
     return TROUPE_OK;
 }
 
-troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due)
+TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due)
 {
     if (call == NULL || ret_due == NULL) {
         return TROUPE_EINVAL;
@@ -251,7 +251,8 @@ troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller)
     return err;
 }
 
-troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller, uint64_t stream)
+TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller,
+                                         uint64_t stream)
 {
     const troupe_call_t *call = troupe_call_due(self, (troupe_due_t){stream});
     trp_due_t *due = stream != 0 ? (call != NULL ? call->due : NULL)

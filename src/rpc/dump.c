@@ -90,7 +90,7 @@ static void call_show_reply(const troupe_call_t *call, const trp_reply_t *reply,
     dump_rest(dump);
 }
 
-void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply)
+TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply)
 {
     char caller[TROUPE_REF_TEXT_SIZE];
     dump_t dump;
@@ -123,7 +123,7 @@ static void dump_begin(dump_t *dump, const trp_underway_t *underway, char ret_id
     dump->id = ret_id;
 }
 
-void trp_underway_show(trp_underway_t *underway, const void *message)
+TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *message)
 {
     const troupe_method_t *method = underway->method;
     char id[16];
@@ -150,8 +150,8 @@ static const troupe_layout_t *result_layout(const troupe_method_t *method,
     return method->reply;
 }
 
-void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
-                              const troupe_result_t *result)
+TRP_NOINLINE void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
+                                           const troupe_result_t *result)
 {
     const troupe_method_t *method = underway->method;
     char id[16];

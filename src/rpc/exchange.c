@@ -75,8 +75,8 @@ troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe
     return trp_headers_add(out, troupe_text_from(name), value);
 }
 
-troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *row, uint32_t len,
-                                    trp_exchange_t *exchange, trp_memos_t *memos)
+TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *row, uint32_t len,
+                                                 trp_exchange_t *exchange, trp_memos_t *memos)
 {
     memos->len = 0;
     for (uint32_t i = 0; i < len; i++) {

@@ -138,7 +138,7 @@ static void stream_watch(trp_due_t *due)
 
 /* ---- replies --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_feed_open(trp_due_t *due)
+TRP_NOINLINE troupe_err_t trp_feed_open(trp_due_t *due)
 {
     struct trp_feed_out *stream = trp_calloc(1, sizeof(*stream));
     if (stream == NULL || trp_bytes_reserve(&stream->items, ITEMS_ROOM) == NULL) {
@@ -256,8 +256,9 @@ troupe_err_t trp_feed_end(trp_due_t *due, const trp_reply_t *reply)
 
 /* ---- pulls ----------------------------------------------------------------------------------- */
 
-troupe_err_t trp_feed_pull(troupe_actor_t *self, void *state, const troupe_message_t *message,
-                           const trp_request_t *request)
+TRP_NOINLINE troupe_err_t trp_feed_pull(troupe_actor_t *self, void *state,
+                                        const troupe_message_t *message,
+                                        const trp_request_t *request)
 {
     const troupe_due_t id = {request->contract};
     troupe_call_t *call = troupe_call_due(self, id);

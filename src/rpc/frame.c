@@ -70,7 +70,8 @@ troupe_err_t trp_answer_get(trp_view_t frame, trp_answer_t *ret_answer, trp_view
 
 /* ---- headers --------------------------------------------------------------------------------- */
 
-troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t name, troupe_text_t value)
+TRP_NOINLINE troupe_err_t trp_headers_add(trp_headers_t *headers, troupe_text_t name,
+                                          troupe_text_t value)
 {
     TRP_ASSERT(headers->size <= headers->capacity);
     if (name.size == 0 || name.size > TRP_HEADER_NAME_SIZE_MAX) {

@@ -153,7 +153,7 @@ static troupe_err_t judge_begin(trp_rpc_t *rpc, const trp_unjudged_t *unjudged)
     return TROUPE_OK;
 }
 
-void trp_rpc_judge(trp_rpc_t *rpc)
+TRP_NOINLINE void trp_rpc_judge(trp_rpc_t *rpc)
 {
     trp_unjudged_t unjudged;
     while (trp_known_take_unjudged(&rpc->known, &unjudged)) {

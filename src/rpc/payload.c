@@ -48,7 +48,7 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_room_t *roo
     return true;
 }
 
-troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room)
+TRP_NOINLINE troupe_err_t trp_payload_write(trp_payload_t *payload, trp_payload_room_t *room)
 {
     payload->is_object = payload->is_object && payload_write_object(payload, room);
     if (payload->is_object) {

@@ -244,7 +244,8 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
     return err == TROUPE_ENOTREADY ? TROUPE_ETIMEOUT : err;
 }
 
-troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy, char ret_text[TRP_KNOWN_TEXT_SIZE])
+TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
+                                            char ret_text[TRP_KNOWN_TEXT_SIZE])
 {
     trp_known_t *known = &proxy->rpc->known;
     if (proxy->entry != NULL) {

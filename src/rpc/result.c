@@ -270,8 +270,8 @@ static void underway_count(const trp_underway_t *underway, troupe_err_t error)
     }
 }
 
-static void underway_end_interceptors(trp_underway_t *underway, troupe_err_t error,
-                                      const troupe_result_t *result)
+static TRP_NOINLINE void underway_end_interceptors(trp_underway_t *underway, troupe_err_t error,
+                                                   const troupe_result_t *result)
 {
     const troupe_proxy_t *proxy = underway->proxy;
     trp_memos_t *memos = &underway->memos;

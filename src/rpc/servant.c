@@ -36,7 +36,8 @@ const troupe_method_t *trp_service_method(const troupe_service_t *service, uint1
 
 /* ---- refusing -------------------------------------------------------------------------------- */
 
-static void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail, const char *text)
+static TRP_NOINLINE void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail,
+                                     const char *text)
 {
     const trp_reply_t reply = {.status = error, .detail = detail, .text = troupe_text_from(text)};
     /* Without memory for it the caller's deadline ends the call. */
@@ -45,7 +46,7 @@ static void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail
     }
 }
 
-static void call_refuse_version(troupe_call_t *call, uint64_t contract)
+static TRP_NOINLINE void call_refuse_version(troupe_call_t *call, uint64_t contract)
 {
     const troupe_service_t *service = call->instance->served->service;
     char text[160];
@@ -55,7 +56,7 @@ static void call_refuse_version(troupe_call_t *call, uint64_t contract)
     call_refuse(call, TROUPE_EVERSION, service->hash, text);
 }
 
-static void call_refuse_method(troupe_call_t *call, uint32_t number)
+static TRP_NOINLINE void call_refuse_method(troupe_call_t *call, uint32_t number)
 {
     const troupe_service_t *service = call->instance->served->service;
     char text[160];
@@ -64,7 +65,7 @@ static void call_refuse_method(troupe_call_t *call, uint32_t number)
     call_refuse(call, TROUPE_EMETHOD, 0, text);
 }
 
-static void call_refuse_permission(troupe_call_t *call)
+static TRP_NOINLINE void call_refuse_permission(troupe_call_t *call)
 {
     char text[160];
     trp_text_format(text, sizeof(text), "%s needs the permission \"%s\"", call->method->name,
@@ -84,8 +85,9 @@ static bool call_is_permitted(const troupe_call_t *call)
 }
 
 /* Makes the struct of the request in the site's room. */
-static troupe_err_t call_unpack(trp_rpc_site_t *site, const troupe_layout_t *layout,
-                                trp_view_t body, troupe_memory_t *memory, troupe_problem_t *problem)
+static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_site_t *site, const troupe_layout_t *layout,
+                                             trp_view_t body, troupe_memory_t *memory,
+                                             troupe_problem_t *problem)
 {
     if (TRP_UNLIKELY(layout->size > site->request_size)) {
         void *request = trp_alloc(layout->size);
@@ -143,7 +145,7 @@ static void call_count(troupe_call_t *call, size_t size)
 }
 
 /* A call without an answer fails; if there was one that could not be sent, its caller hears what was wrong with it. */
-static void call_fail_unanswered(troupe_call_t *call, troupe_err_t err)
+static TRP_NOINLINE void call_fail_unanswered(troupe_call_t *call, troupe_err_t err)
 {
     const troupe_problem_t problem = trp_rpc_site_of(call->self->dispatcher)->problem;
     char text[TROUPE_PROBLEM_SIZE + 32];
@@ -277,7 +279,7 @@ static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* The description of the contract. */
-static void call_describe(troupe_call_t *call)
+static TRP_NOINLINE void call_describe(troupe_call_t *call)
 {
     const troupe_service_t *service = call->instance->served->service;
     const trp_reply_t reply = {
@@ -354,7 +356,8 @@ void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
     call_refuse(&call, error, 0, text);
 }
 
-troupe_err_t trp_servant_take(troupe_actor_t *self, void *state, const troupe_message_t *message)
+TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
+                                          const troupe_message_t *message)
 {
     trp_request_t request;
     troupe_call_t call;

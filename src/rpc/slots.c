@@ -195,7 +195,7 @@ static void oneway_on_done(troupe_slot_t *slot)
 }
 
 /* An actor must not wait for a connection to an endpoint: a slot does, as long as another caller would. */
-static troupe_err_t oneway_park(const trp_draft_t *draft)
+static TRP_NOINLINE troupe_err_t oneway_park(const trp_draft_t *draft)
 {
     troupe_proxy_t *proxy = draft->proxy;
     uint64_t now = trp_clock_now();
@@ -224,7 +224,7 @@ static troupe_err_t oneway_park(const trp_draft_t *draft)
     return err;
 }
 
-troupe_err_t troupe_proxy_send(const troupe_request_t *request)
+TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
 {
     trp_draft_t draft;
     trp_underway_t underway;

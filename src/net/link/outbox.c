@@ -330,7 +330,7 @@ static bool outbox_must_wait(void *context)
     return outbox_is_full(wish) && !trp_credit_is_stalled(wish->peer);
 }
 
-troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
+TRP_NOINLINE troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
 {
     outbox_wish_t wish = outbox_wish(peer, 0);
     troupe_err_t err = trp_room_wait(&link->room, outbox_must_wait, &wish, deadline_ns);

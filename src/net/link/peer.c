@@ -36,7 +36,7 @@ trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
     return peer;
 }
 
-void trp_peer_unref(trp_peer_t **peer_p)
+TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
 {
     trp_peer_t *peer = *peer_p;
     *peer_p = NULL;
