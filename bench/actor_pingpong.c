@@ -44,7 +44,8 @@ static void pinger_send(troupe_actor_t *self, pinger_t *pinger)
                "ping");
 }
 
-static void pinger_go(troupe_actor_t *self, pinger_t *pinger, const troupe_message_t *message)
+static BENCH_SELDOM void pinger_go(troupe_actor_t *self, pinger_t *pinger,
+                                   const troupe_message_t *message)
 {
     bench_order_t order;
     memcpy(&order, message->body, sizeof(order));
@@ -56,7 +57,7 @@ static void pinger_go(troupe_actor_t *self, pinger_t *pinger, const troupe_messa
     }
 }
 
-static void pinger_done(troupe_actor_t *self, const pinger_t *pinger)
+static BENCH_SELDOM void pinger_done(troupe_actor_t *self, const pinger_t *pinger)
 {
     bench_order_t done = {0};
     done.op = BENCH_OP_DONE;
@@ -70,13 +71,12 @@ static troupe_err_t pinger_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     pinger_t *pinger = state;
-    bench_message_t body;
+    const bench_message_t *body = message->body;
     if (message->type.id != pinger->is.node->message.id) {
         pinger_go(self, pinger, message);
         return TROUPE_OK;
     }
-    memcpy(&body, message->body, sizeof(body));
-    pinger->lost += body.sequence != pinger->received;
+    pinger->lost += body->sequence != pinger->received;
     pinger->received++;
     if (pinger->sent < pinger->count) {
         pinger_send(self, pinger);

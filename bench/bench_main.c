@@ -8,6 +8,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include <openssl/crypto.h>
+
 #include "alloc_count.h"
 #include "box.h"
 #include "command.h"
@@ -77,6 +79,8 @@ int troupe_bench_main(int argc, char **argv)
     bench_options_t options;
     bench_alloc_start();
     if (argc == 3 && strcmp(argv[1], BENCH_WORKER_COMMAND) == 0) {
+        /* The threads of a twin last as long as their process, and may still be closing connections as it exits. */
+        (void)OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
         return bench_worker_main(argv[2]);
     }
     if (!bench_options_parse(argc, argv, &options)) {

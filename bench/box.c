@@ -24,18 +24,28 @@
 #define BOX_WAKE_NS 6500.0
 #define BOX_SCALE_MIN 0.5
 
-#define BOX_PART_NS (200u * BENCH_NS_PER_MS) /* Time given to each of the three. */
-#define BOX_WINDOW 4096                      /* Blocks alive at a time. */
-#define BOX_BLOCK_SIZE 32                    /* The smallest block. */
-#define BOX_HOPS 500                         /* Round trips between two looks at the clock. */
+#define BOX_PART_NS (200u * BENCH_NS_PER_MS)    /* Time given to each of the three. */
+#define BOX_GLANCE_NS (20u * BENCH_NS_PER_MS)   /* The same after a run, */
+#define BOX_RUN_NS_MIN (150u * BENCH_NS_PER_MS) /* if it took so long. */
+#define BOX_WINDOW 4096                         /* Blocks alive at a time. */
+#define BOX_BLOCK_SIZE 32                       /* The smallest block. */
+#define BOX_HOPS 500                            /* Round trips between two looks at the clock. */
 #define BOX_SPINS 8192u /* Looks in vain, after which the other thread may need this processor. */
 #define BOX_WAKES 200
 #define BOX_LINE 64
+
+typedef struct bench_box {
+    double malloc_ns; /* A block made and another freed, thousands of mixed sizes being alive. */
+    double hop_ns;    /* A cache line from one core to the other. */
+    double wake_ns;   /* An eventfd write until the sleeping reader runs. */
+    double scale;
+} bench_box_t;
 
 typedef struct box_pair {
     _Alignas(BOX_LINE) atomic_uint_fast64_t turn; /* Odd: the partner's turn. */
     _Alignas(BOX_LINE) atomic_bool stop;
     int there, back; /* Eventfds. */
+    uint64_t ns;     /* How long to measure. */
 } box_pair_t;
 
 static void box_pin(unsigned core)
@@ -50,7 +60,7 @@ static void box_pin(unsigned core)
 /* Blocks of mixed sizes, freed in random order out of some thousands: the way of messages that
  * several actors hold. A pair in immediate succession would only ever see the allocator's small
  * per-thread cache. */
-static double box_malloc(void)
+static double box_malloc(uint64_t ns)
 {
     static void *blocks[BOX_WINDOW];
     const uint64_t start = bench_clock_now();
@@ -65,7 +75,7 @@ static double box_malloc(void)
         }
         pairs += BOX_WINDOW;
         now = bench_clock_now();
-    } while (now - start < BOX_PART_NS);
+    } while (now - start < ns);
     for (size_t i = 0; i < BOX_WINDOW; i++) {
         free(blocks[i]);
         blocks[i] = NULL;
@@ -111,7 +121,7 @@ static double box_hop(box_pair_t *pair)
             }
         }
         now = bench_clock_now();
-    } while (now - start < BOX_PART_NS);
+    } while (now - start < pair->ns);
     return (double)(now - start) / (double)turn; /* Two hops a round trip, and two steps of turn. */
 }
 
@@ -140,7 +150,7 @@ static double box_wake(box_pair_t *pair)
         }
         wakes += 2 * BOX_WAKES;
         now = bench_clock_now();
-    } while (now - start < BOX_PART_NS);
+    } while (now - start < pair->ns);
     return (double)(now - start) / (double)wakes;
 }
 
@@ -173,18 +183,19 @@ static double box_scale(const bench_box_t *box)
     return fmax(BOX_SCALE_MIN, fmin(speed, 1.0));
 }
 
-bool bench_box_measure(bench_box_t *ret_box)
+/* False when threads or descriptors can't be had. */
+static bool box_measure(uint64_t part_ns, bench_box_t *ret_box)
 {
     bench_box_t box = {0};
     box_pair_t pair;
     memset(&pair, 0, sizeof(pair));
+    pair.ns = part_ns;
     pair.there = eventfd(0, EFD_CLOEXEC);
     pair.back = eventfd(0, EFD_CLOEXEC);
     if (pair.there >= 0 && pair.back >= 0) {
-        bench_progress("measuring the box");
         box.hop_ns = box_with_partner(&pair, box_hop_partner, box_hop);
         box.wake_ns = box_with_partner(&pair, box_wake_partner, box_wake);
-        box.malloc_ns = box_malloc();
+        box.malloc_ns = box_malloc(part_ns);
     }
     (void)close(pair.there);
     (void)close(pair.back);
@@ -195,6 +206,12 @@ bool bench_box_measure(bench_box_t *ret_box)
     box.scale = box_scale(&box);
     *ret_box = box;
     return true;
+}
+
+double bench_box_scale_after(uint64_t run_ns)
+{
+    bench_box_t box;
+    return run_ns >= BOX_RUN_NS_MIN && box_measure(BOX_GLANCE_NS, &box) ? box.scale : 0.0;
 }
 
 static void box_report_cost(bench_report_t *report, const char *name, double cost, double reference)
@@ -213,7 +230,8 @@ static void box_report_cost(bench_report_t *report, const char *name, double cos
 bool bench_box_report(bench_report_t *report)
 {
     bench_box_t box;
-    if (!bench_box_measure(&box)) {
+    bench_progress("measuring the box");
+    if (!box_measure(BOX_PART_NS, &box)) {
         return false;
     }
     box_report_cost(report, "malloc-free-pair", box.malloc_ns, BOX_MALLOC_NS);

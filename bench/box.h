@@ -8,7 +8,7 @@
  * the hop of a cache line between two cores, and the wake-up of a thread that sleeps in the kernel.
  * The scale is how much of the reference machine's speed was there: the geometric mean of reference
  * over measured cost, at least 0.5 and at most 1. Bounds that are absolute numbers are multiplied by
- * it. */
+ * it. A host may move the cores of a virtual machine every few seconds, so it is taken after each run, too. */
 
 #ifndef TROUPE_BENCH_BOX_H
 #define TROUPE_BENCH_BOX_H
@@ -17,17 +17,11 @@
 
 #include "report.h"
 
-typedef struct bench_box {
-    double malloc_ns; /* A block made and another freed, thousands of mixed sizes being alive. */
-    double hop_ns;    /* A cache line from one core to the other. */
-    double wake_ns;   /* An eventfd write until the sleeping reader runs. */
-    double scale;
-} bench_box_t;
+/* The scale right after a run that took so long; takes 60 ms. 0: it was not measured, as the run was too short to
+ * be worth it. */
+double bench_box_scale_after(uint64_t run_ns);
 
-/* Takes about 0.6 s. False when threads or descriptors can't be had. */
-bool bench_box_measure(bench_box_t *ret_box);
-
-/* Measures and adds four rows to the report. */
+/* Measures for 0.6 s and adds four rows to the report. */
 bool bench_box_report(bench_report_t *report);
 
 #endif

@@ -3,6 +3,7 @@
 
 #include "contest.h"
 
+#include "box.h"
 #include "clock.h"
 #include "say.h"
 
@@ -54,6 +55,7 @@ static bool contest_round(bench_contest_t *contest)
         if (!bench_contender_run(&contest->contenders[i], &samples[i])) {
             return false;
         }
+        samples[i].scale = bench_box_scale_after(samples[i].elapsed_ns);
     }
     for (size_t i = 0; i < contest->match_len; i++) {
         match_take(&contest->matches[i], samples);

@@ -92,7 +92,7 @@ def matches(row, wanted):
 
 
 def box_scale(rows):
-    """The speed of the machine during the run, as a share of the reference machine's."""
+    """The speed of the machine as the command began, as a share of the reference machine's."""
     for row in rows:
         if row["bench"] == "box" and row["case"] == "scale":
             return row["median"]
@@ -122,17 +122,18 @@ def number(value):
 
 
 def judge(figure, rows):
-    """(holds, bound, worst row) of a figure; the worst row is None when a row is missing."""
-    bound = scaled_bound(figure, box_scale(rows))
+    """(holds, bound, worst row) of a figure; the worst row is None when a row is missing. Each row is
+    judged by the scale beside its own runs, if it has one."""
     compare = COMPARISONS[figure["comparison"]]
     found = []
     for wanted in selections(figure["select"]):
         own = [row for row in rows if matches(row, wanted) and row[figure["field"]] is not None]
         if not own:
-            return False, bound, None
+            return False, scaled_bound(figure, box_scale(rows)), None
         found += own
-    pick = min if figure["comparison"].startswith(">") else max
-    worst = pick(found, key=lambda row: row[figure["field"]])
+    sign = 1 if figure["comparison"].startswith(">") else -1
+    bounds = [(scaled_bound(figure, row.get("scale") or box_scale(rows)), row) for row in found]
+    bound, worst = min(bounds, key=lambda pair: sign * (pair[1][figure["field"]] - pair[0]))
     return compare(worst[figure["field"]], bound), bound, worst
 
 

@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 
+#include "box.h"
 #include "clock.h"
 #include "say.h"
 
@@ -108,6 +109,7 @@ static bool measure_run(bench_contender_t *side, bench_contender_t *baseline, ui
     if (baseline->run != NULL) {
         sample.baseline = bench_sample_value(&bare);
     }
+    sample.scale = bench_box_scale_after(sample.elapsed_ns);
     bench_runs_add(&row->runs, &sample);
     return true;
 }

@@ -21,10 +21,16 @@ static bool node_failed(troupe_err_t err, const char *what)
     return true;
 }
 
+static _Noreturn BENCH_SELDOM void node_give_up(troupe_err_t err, const char *what)
+{
+    (void)node_failed(err, what);
+    _exit(BENCH_EXIT_FAILED); /* Off the main thread nothing can be wound up in order. */
+}
+
 void bench_must(troupe_err_t err, const char *what)
 {
-    if (node_failed(err, what)) {
-        _exit(BENCH_EXIT_FAILED); /* Off the main thread nothing can be wound up in order. */
+    if (err != TROUPE_OK) {
+        node_give_up(err, what);
     }
 }
 

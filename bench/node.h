@@ -22,6 +22,9 @@
 #include "histogram.h"
 #include "sample.h"
 
+/* What an actor does once a run. Inlined, it would have registers saved for each message that is measured. */
+#define BENCH_SELDOM __attribute__((noinline, cold))
+
 /* Messages a flooding actor sends before it lets others run: what an activation handles by default. A
  * receiver on the same dispatcher then keeps up; nothing else holds a sender there back. */
 #define BENCH_BATCH 64

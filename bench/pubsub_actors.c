@@ -25,7 +25,8 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
     return troupe_subscribe(self, subscriber->is.topic, &options);
 }
 
-static void subscriber_answer(troupe_actor_t *self, const subscriber_t *subscriber, bench_op_t op)
+static BENCH_SELDOM void subscriber_answer(troupe_actor_t *self, const subscriber_t *subscriber,
+                                           bench_op_t op)
 {
     bench_order_t answer = {0};
     answer.op = (uint32_t)op;
@@ -42,8 +43,8 @@ static void subscriber_count(troupe_actor_t *self, subscriber_t *subscriber)
     subscriber_answer(self, subscriber, BENCH_OP_COUNT);
 }
 
-static void subscriber_obey(troupe_actor_t *self, subscriber_t *subscriber,
-                            const troupe_message_t *message)
+static BENCH_SELDOM void subscriber_obey(troupe_actor_t *self, subscriber_t *subscriber,
+                                         const troupe_message_t *message)
 {
     bench_order_t order;
     if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {

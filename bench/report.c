@@ -152,6 +152,11 @@ static void report_finish_row(const bench_row_t *row)
     } else {
         (void)printf(",\"baseline\":null,\"ratio\":null");
     }
+    if (row->runs.scale_len > 0) {
+        (void)printf(",\"scale\":%.6g", bench_runs_scale(&row->runs));
+    } else {
+        (void)printf(",\"scale\":null");
+    }
     (void)printf(",\"lost\":%" PRIu64, row->runs.lost);
     if (row->runs.has_allocs) {
         (void)printf(",\"allocs_per_msg\":%.9g}",

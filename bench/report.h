@@ -4,7 +4,7 @@
 /* The results of a program run: rows, printed as a table for people or as a JSON array for programs.
  *
  * A row is one measurement: {bench, case, params, unit, median, min, max, runs, baseline, ratio,
- * lost, allocs_per_msg}; the last four are null where they don't apply. */
+ * scale, lost, allocs_per_msg}; the last five are null where they don't apply. */
 
 #ifndef TROUPE_BENCH_REPORT_H
 #define TROUPE_BENCH_REPORT_H

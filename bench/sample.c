@@ -38,6 +38,9 @@ void bench_runs_add(bench_runs_t *runs, const bench_sample_t *sample)
         runs->ratios[runs->count] = runs->values[runs->count] / sample->baseline;
         runs->has_baseline = true;
     }
+    if (sample->scale > 0.0) {
+        runs->scales[runs->scale_len++] = sample->scale;
+    }
     runs->has_allocs = runs->has_allocs || sample->counted > 0;
     runs->count++;
     runs->messages = sample->messages;
@@ -80,6 +83,11 @@ bench_spread_t bench_runs_values(const bench_runs_t *runs)
 double bench_runs_baseline(const bench_runs_t *runs)
 {
     return sample_spread(runs->baselines, runs->count).median;
+}
+
+double bench_runs_scale(const bench_runs_t *runs)
+{
+    return sample_spread(runs->scales, runs->scale_len).median;
 }
 
 double bench_runs_ratio(const bench_runs_t *runs)

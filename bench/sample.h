@@ -19,6 +19,7 @@ typedef struct bench_sample {
     bool has_value;      /* ...this says that... */
     double value;        /* ...this is the value, in the measurement's own unit. */
     double baseline;     /* The bare twin's value in the same run; 0: there is none. */
+    double scale;        /* Of the box right after it (box.h); 0: not measured. */
     uint64_t lost;       /* Messages that were sent and never arrived, or arrived out of order. */
     uint64_t counted;    /* Messages that the allocations below belong to; 0: not counted. */
     uint64_t allocs;     /* Calls of malloc and its kin from Troupe's own code. */
@@ -32,6 +33,8 @@ typedef struct bench_runs {
     double values[BENCH_RUNS_MAX];
     double baselines[BENCH_RUNS_MAX];
     double ratios[BENCH_RUNS_MAX]; /* Value over baseline, run by run: drift cancels out. */
+    double scales[BENCH_RUNS_MAX];
+    unsigned scale_len;
     bool has_baseline;
     bool has_allocs;
     uint64_t messages;                                /* Of the last run. */
@@ -49,6 +52,7 @@ void bench_runs_init(bench_runs_t *runs);
 /* Runs beyond BENCH_RUNS_MAX are left out. */
 void bench_runs_add(bench_runs_t *runs, const bench_sample_t *sample);
 bench_spread_t bench_runs_values(const bench_runs_t *runs);
+double bench_runs_scale(const bench_runs_t *runs);    /* Median. */
 double bench_runs_baseline(const bench_runs_t *runs); /* Median. */
 double bench_runs_ratio(const bench_runs_t *runs);    /* Median. */
 

@@ -111,7 +111,8 @@ void bench_worker_stop(bench_worker_t *worker)
         return;
     }
     (void)close(worker->fd);
-    while (waitpid(worker->pid, NULL, WNOHANG) == 0) {
+    int status = 0;
+    while (waitpid(worker->pid, &status, WNOHANG) == 0) {
         if (bench_clock_now() > deadline) {
             bench_complain("worker %d did not end by itself: killed", (int)worker->pid);
             (void)kill(worker->pid, SIGKILL);
@@ -119,6 +120,9 @@ void bench_worker_stop(bench_worker_t *worker)
             break;
         }
         (void)nanosleep(&pause, NULL);
+    }
+    if (WIFSIGNALED(status) && WTERMSIG(status) != SIGKILL) {
+        bench_complain("worker %d was ended by signal %d", (int)worker->pid, WTERMSIG(status));
     }
     worker->pid = 0;
 }

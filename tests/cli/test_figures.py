@@ -83,6 +83,14 @@ def the_worst_of_several_rows_is_judged():
     assert not holds("max", "< 5"), "no row is a failure"
 
 
+def each_row_is_judged_by_the_box_beside_its_own_runs():
+    figure = {**table_with("median", ">= 10"), "scale": "rate"}
+    slow_start = row(0.5, 0.5, 0.5, bench="box", case="scale")
+    assert figures.judge(figure, [row(6, 6, 6, scale=0.5), row(10, 10, 10, scale=1)])[0]
+    assert not figures.judge(figure, [slow_start, row(6, 6, 6, scale=0.5), row(9, 9, 9, scale=1)])[0]
+    assert figures.judge(figure, [slow_start, row(6, 6, 6, scale=None)])[0], "by that of the start, without one"
+
+
 def each_value_that_is_named_needs_a_row_that_was_measured():
     figure = table_with("median", ">= 1", "case=it curve=off,on clients=1,30")
     rows = [row(2, 2, 2, params={"curve": curve, "clients": clients}) for curve in ("off", "on") for clients in (1, 30)]
@@ -175,6 +183,7 @@ CASES = [
     the_exit_status_tells_whether_all_figures_hold,
     no_figure_holds_of_a_benchmark_that_failed_midway,
     what_never_arrives_is_lost,
+    each_row_is_judged_by_the_box_beside_its_own_runs,
     the_scale_of_the_box_is_the_mean_of_its_costs,
     a_bound_that_the_best_run_decides_is_refused,
     what_must_never_happen_is_judged_by_every_run,
