@@ -36,7 +36,7 @@ troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t d
     const trp_request_t request = {
         .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
     trp_request_put(frame, &request);
-    err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0);
+    err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
     if (err != TROUPE_OK) {
         trp_desk_put(slot);
         return err;

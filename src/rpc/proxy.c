@@ -264,5 +264,5 @@ troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, u
     if (proxy->carrier != NULL) {
         return trp_carrier_send(proxy->carrier, frame, room_deadline_ns);
     }
-    return trp_rpc_post(proxy->rpc, servant, id, frame, room_deadline_ns);
+    return trp_rpc_post(proxy->rpc, servant, id, frame, room_deadline_ns, false);
 }

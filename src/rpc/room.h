@@ -183,8 +183,9 @@ void trp_passes_fini(trp_rpc_site_t *site);
 void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns);
 
 /* Sends a request from a plain thread; `id` waits for the answer, 0: nobody does. Waits for room until the deadline (0:
- * not at all). EFULL, EUNREACHABLE, ENODE, ESTOPPED, EOVERLOAD. */
+ * not at all). EFULL, EUNREACHABLE, ENODE, ESTOPPED, EOVERLOAD.
+ * `is_last`: as of trp_doors_send. */
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
-                          uint64_t room_deadline_ns);
+                          uint64_t room_deadline_ns, bool is_last);
 
 #endif

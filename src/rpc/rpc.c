@@ -109,7 +109,7 @@ static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 /* ---- sending from plain threads -------------------------------------------------------------- */
 
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
-                          uint64_t room_deadline_ns)
+                          uint64_t room_deadline_ns, bool is_last)
 {
     const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
     if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
@@ -122,7 +122,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
             .size = frame.size,
             .type = rpc->request_type.id, /* Objects stay here. */
         };
-        return trp_doors_send(rpc->doors, &message, room_deadline_ns);
+        return trp_doors_send(rpc->doors, &message, room_deadline_ns, is_last);
     }
     const trp_outside_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
                                          frame.data, frame.size, room_deadline_ns};

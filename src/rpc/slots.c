@@ -31,13 +31,17 @@ static uint64_t draft_room_deadline(const trp_draft_t *draft)
     return draft->deadline_ns == 0 || end < draft->deadline_ns ? end : draft->deadline_ns;
 }
 
-static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft)
+static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft, bool blocks)
 {
     uint64_t id = slot->id; /* Nobody renews it before it was sent. */
     trp_request_aim(draft->proxy, draft->data, &draft->choice, id,
                     (trp_time_left_t){draft->now_ns, draft->deadline_ns});
-    return trp_proxy_post(draft->proxy, draft->choice.servant, id,
-                          trp_view_make(draft->data, draft->size), draft_room_deadline(draft));
+    const troupe_proxy_t *proxy = draft->proxy;
+    const trp_view_t frame = trp_view_make(draft->data, draft->size);
+    const uint64_t deadline = draft_room_deadline(draft);
+    return proxy->carrier != NULL
+               ? trp_carrier_send(proxy->carrier, frame, deadline)
+               : trp_rpc_post(proxy->rpc, draft->choice.servant, id, frame, deadline, blocks);
 }
 
 /* What could not be sent to one servant may be to another: as if the first had refused it. Returns the error if not. */
@@ -51,8 +55,9 @@ static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t e
     return trp_slot_is_done(slot) ? slot->error : TROUPE_OK;
 }
 
-/* A call that is under way, with its slot; or an error, and there is none. */
-static troupe_err_t slot_begin(const troupe_request_t *request, troupe_slot_t **ret_slot)
+/* A call that is under way, with its slot; or an error, and there is none. `blocks`: its caller waits for it next. */
+static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
+                               troupe_slot_t **ret_slot)
 {
     trp_draft_t draft;
     trp_underway_t underway;
@@ -70,7 +75,7 @@ static troupe_err_t slot_begin(const troupe_request_t *request, troupe_slot_t **
     }
     if (err == TROUPE_OK) {
         uint64_t id = slot->id;
-        err = trp_draft_is_late(&draft) ? TROUPE_ENOACTOR : slot_send(slot, &draft);
+        err = trp_draft_is_late(&draft) ? TROUPE_ENOACTOR : slot_send(slot, &draft, blocks);
         err = err == TROUPE_OK ? err : slot_resend(slot, id, err);
     }
     trp_draft_end(&draft);
@@ -176,7 +181,7 @@ troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t 
         err = TROUPE_ETHREAD;
     }
     if (err == TROUPE_OK) {
-        err = slot_begin(request, &slot);
+        err = slot_begin(request, true, &slot);
     }
     if (err != TROUPE_OK) {
         return trp_result_fail(result, request, err);
@@ -258,7 +263,7 @@ troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t *
         return TROUPE_EINVAL;
     }
     troupe_slot_t *slot = NULL;
-    err = slot_begin(request, &slot);
+    err = slot_begin(request, false, &slot);
     if (err == TROUPE_OK) {
         if (request->proxy->rpc != NULL) {
             trp_rpc_watch_deadline(request->proxy->rpc, slot->attempt.deadline_ns);

@@ -45,7 +45,8 @@ static trp_peer_t *door_short(const trp_link_t *link, trp_door_t *door, uint64_t
     return must_wait ? trp_peer_ref(out->peer) : NULL;
 }
 
-troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns)
+troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns,
+                            bool is_last)
 {
     trp_link_t *link = doors->link;
     trp_door_t *door = door_own(doors);
@@ -62,10 +63,15 @@ troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint
         peer = door_short(link, door, what->to.node);
     }
     trp_remote_verdict_t verdict = trp_outbox_put(&door->outbox, what);
-    bool must_give = verdict.is_sent && !door->is_given;
+    const bool is_first = verdict.is_sent && !door->is_given;
+    const bool must_give = is_first && !is_last;
     if (verdict.is_sent) {
-        door->is_given = true;
         trp_counter_add(&door->made, 1);
+    }
+    if (must_give) {
+        door->is_given = true;
+    } else if (is_first) {
+        trp_outbox_seal_all(&door->outbox, 1);
     }
     (void)pthread_mutex_unlock(&door->mutex);
     if (must_give) {
@@ -82,7 +88,7 @@ static void door_take(trp_item_t *item)
     trp_door_t *door = TRP_CONTAINER_OF(item, trp_door_t, item);
     (void)pthread_mutex_lock(&door->mutex);
     door->is_given = false;
-    trp_outbox_seal_all(&door->outbox);
+    trp_outbox_seal_all(&door->outbox, 0);
     (void)pthread_mutex_unlock(&door->mutex);
 }
 

@@ -28,8 +28,10 @@ troupe_err_t trp_doors_create(trp_link_t *link, trp_doors_t **ret_doors);
 void trp_doors_destroy(trp_doors_t **doors_p);
 
 /* Sends a message, of any sender of this node, and waits for room until the deadline; 0: not at all. Any thread. EFULL;
- * ENODE, EUNREACHABLE, ETOOBIG ...: it was not made. */
-troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns);
+ * ENODE, EUNREACHABLE, ETOOBIG ...: it was not made. `is_last`: the thread waits for an answer next, so nothing
+ * would join it in its frame; on an idle link it sends that itself (turn.h). */
+troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns,
+                            bool is_last);
 
 /* What is done with messages of one type as they come in. Before the link starts. */
 void trp_link_set_timed(trp_link_t *link, const trp_timed_t *timed);

@@ -219,14 +219,14 @@ bool trp_outbox_flush(void *context, trp_dispatcher_t *d)
     return outbox->dirty != NULL;
 }
 
-void trp_outbox_seal_all(trp_outbox_t *outbox)
+TRP_NOINLINE void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns)
 {
     trp_out_t *out = outbox->dirty;
     outbox->dirty = NULL;
     for (; out != NULL; out = out->next_dirty) {
         out->is_dirty = false;
         if (out->frame != NULL && trp_frame_len(out->frame) > 0) {
-            trp_outbox_hand_over(outbox, out, outbox_seal(out));
+            outbox_send(outbox, out, &turns);
         }
     }
 }

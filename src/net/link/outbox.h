@@ -62,8 +62,9 @@ void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index);
 void trp_outbox_fini(trp_outbox_t *outbox);
 /* Takes a message, as the runtime's port does. */
 trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what);
-/* Hands all open frames over. */
-void trp_outbox_seal_all(trp_outbox_t *outbox);
+/* Hands all open frames over.
+ * Up to `turns` of them are sent at once instead, if that can be (turn.h). */
+void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns);
 trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out);
 bool trp_outbox_flush(void *context, trp_dispatcher_t *d);
 bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid);

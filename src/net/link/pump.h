@@ -21,7 +21,7 @@ bool trp_pump_run(trp_link_t *link);
 void trp_pump_frame(trp_link_t *link, trp_frame_t *frame);
 
 /* Sends a small frame in the link thread's place, if its turn is free and nothing is in the way. True: it
- * was taken over. False: it is still the caller's, to be handed over. A dispatcher. */
+ * was taken over. False: it is still the caller's, to be handed over. A dispatcher, or a door. */
 bool trp_pump_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame);
 
 /* The socket of a lane of the session that stands, opened on first use; NULL when that fails (the

@@ -9,7 +9,7 @@
  *     dispatcher                    [-]
  *                                    ^ takes the turn, sends one frame, gives the turn back
  *
- * What keeps that simple:
+ * So may a plain thread at a door, by the same rules. What keeps that simple:
  * - A dispatcher never waits for the turn, and does only what leaves the link thread nothing to do: no
  *   timer is set, no socket opened, no session ended, nobody told. All else goes through the hand-over.
  * - It touches the socket of the ordinary lane alone. The link thread does not watch that one's descriptor,
@@ -45,7 +45,7 @@ static inline void trp_turn_begin(trp_turn_t *turn)
     (void)pthread_mutex_lock(&turn->mutex);
 }
 
-/* Takes the turn if it is free. Dispatchers. */
+/* Takes the turn if it is free. Dispatchers and doors. */
 static inline bool trp_turn_try(trp_turn_t *turn)
 {
     return pthread_mutex_trylock(&turn->mutex) == 0;
