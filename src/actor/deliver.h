@@ -74,11 +74,10 @@ static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
 {
     uint32_t special = cell->flags & TRP_CELL_SPECIAL;
     if (special == 0) {
-        return cell->mail_len < TRP_MAILBOX_LEN_MAX && cell->mail_size < TRP_MAILBOX_SIZE_MAX;
+        return TRP_LIKELY(cell->mail_len < TRP_MAILBOX_LEN_MAX &&
+                          cell->mail_size < TRP_MAILBOX_SIZE_MAX);
     }
-    const trp_extra_t *extra = cell->extra;
-    return TRP_LIKELY(special == TRP_CELL_BOUNDED) && TRP_LIKELY(extra->stash_len == 0) &&
-           cell->mail_len < extra->mailbox_len_max && cell->mail_size < extra->mailbox_size_max;
+    return TRP_LIKELY(special == TRP_CELL_BOUNDED) && trp_extra_has_room(cell->extra, cell);
 }
 
 static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_actor_t *cell,

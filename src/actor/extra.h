@@ -109,6 +109,15 @@ struct trp_extra {
     bool is_event_subscriber;
 };
 
+/* Whether a mailbox with bounds of its own is below them, and nothing is put aside. */
+static TRP_ALWAYS_INLINE bool trp_extra_has_room(const trp_extra_t *extra,
+                                                 const troupe_actor_t *cell)
+{
+    return TRP_LIKELY(extra->stash_len == 0) &&
+           TRP_LIKELY(cell->mail_len < extra->mailbox_len_max) &&
+           TRP_LIKELY(cell->mail_size < extra->mailbox_size_max);
+}
+
 /* The cell's extra part, made if need be; NULL without memory. */
 trp_extra_t *trp_extra_get(troupe_actor_t *cell);
 

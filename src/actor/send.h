@@ -42,14 +42,14 @@ void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 _Static_assert(sizeof(trp_message_t) + TRP_COPY_SHORT_MAX == 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a short body fills a cell of the smallest class");
 
-/* Whether the body is short and right for its type, and a cell is at hand. */
+/* Whether the body is short and right for its type, and a cell is at hand. Of all addresses only NULL is below a
+ * short size. */
 static TRP_ALWAYS_INLINE bool trp_short_fits(const trp_dispatcher_t *d, troupe_type_t type,
                                              const void *body, size_t size)
 {
     return TRP_LIKELY(size <= TRP_COPY_SHORT_MAX) &&
            TRP_LIKELY(trp_types_fits(d->types, type, size)) &&
-           (TRP_LIKELY(body != NULL) || size == 0) &&
-           TRP_LIKELY(trp_pool_has(&d->endpoint.pool, 0));
+           TRP_LIKELY((uintptr_t)body >= size) && TRP_LIKELY(trp_pool_has(&d->endpoint.pool, 0));
 }
 
 /* The message that fits. Counts nothing. */

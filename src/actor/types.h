@@ -80,7 +80,7 @@ static inline bool trp_types_fits(const trp_types_t *types, troupe_type_t type, 
         return false;
     }
     const trp_type_rule_t *rule = &types->rules[type.id];
-    return size - rule->size_min < rule->len;
+    return size <= UINT32_MAX && (uint32_t)size - rule->size_min < rule->len;
 }
 
 #endif

@@ -21,8 +21,8 @@
 static inline uint64_t trp_credit_cost(const trp_gateway_address_t *address, size_t size,
                                        uint32_t len)
 {
-    const bool is_ipv6 =
-        address->any.sa_family == AF_INET6 && !IN6_IS_ADDR_V4MAPPED(&address->in6.sin6_addr);
+    const bool is_ipv6 = TRP_UNLIKELY(address->any.sa_family == AF_INET6) &&
+                         !IN6_IS_ADDR_V4MAPPED(&address->in6.sin6_addr);
     return size + (uint64_t)len * (is_ipv6 ? 48 : 28); /* The headers of IP and UDP. */
 }
 
@@ -38,7 +38,8 @@ static inline void trp_credit_earn(trp_datagram_peer_t *peer, uint64_t credit)
 static inline bool trp_credit_covers(const trp_datagram_peer_t *peer, size_t size, uint32_t len)
 {
     const uint64_t credit = peer->session.peer.credit;
-    return credit == TRP_CREDIT_ANY || trp_credit_cost(&peer->session.client, size, len) <= credit;
+    return TRP_LIKELY(trp_credit_cost(&peer->session.client, size, len) <=
+                      credit); /* ANY is the most. */
 }
 
 /* The same. If not, they are counted. */

@@ -15,7 +15,7 @@
 static bool peer_has_room(const trp_datagram_peer_t *peer, size_t size)
 {
     size_t waiting = peer->session.output.size + peer->runs_len * sizeof(trp_datagram_run_t);
-    return waiting == 0 || waiting + size <= peer->session.source->rules.send_size_max;
+    return waiting == 0 || TRP_LIKELY(waiting + size <= peer->session.source->rules.send_size_max);
 }
 
 TRP_NOINLINE troupe_err_t trp_datagram_make_room(trp_datagram_peer_t *peer, size_t size)
@@ -62,7 +62,7 @@ void trp_datagram_lag(trp_datagram_door_t *door)
 static inline bool run_takes(const trp_datagram_run_t *run, const trp_datagram_peer_t *peer,
                              size_t size)
 {
-    return run != NULL && run->peer == peer && run->room > 0 && run->cut == size;
+    return TRP_LIKELY(run != NULL && run->peer == peer && run->room > 0 && run->cut == size);
 }
 
 /* By a datagram. Returns where that is to be written. */
