@@ -174,14 +174,14 @@ static void image_field(image_t *image, const troupe_layout_field_t *field, cons
 
 static void image_message(image_t *image, const troupe_layout_t *layout, const char *from, char *to)
 {
-    const troupe_layout_field_t *end = layout->fields + layout->field_len;
+    const troupe_layout_field_t *end = trp_layout_end(layout);
     if (image->depth == TROUPE_LAYOUT_DEPTH_MAX) {
         image->is_wrong = true;
         return;
     }
     image->depth += 1;
     image->packed_max += PACKED_MESSAGE_MAX + (uint64_t)layout->field_len * PACKED_FIELD_MAX;
-    for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+    for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
         if (field->form != TROUPE_FORM_PLAIN || !trp_value_is_free(field->type.value)) {
             image_field(image, field, from, to);
         }

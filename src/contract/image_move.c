@@ -61,8 +61,8 @@ static void move_field(const troupe_layout_field_t *field, char *message, uint64
 /* As deep as the image was made: within TROUPE_LAYOUT_DEPTH_MAX. */
 static void move_message(const troupe_layout_t *layout, char *message, uint64_t by)
 {
-    const troupe_layout_field_t *end = layout->fields + layout->field_len;
-    for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+    const troupe_layout_field_t *end = trp_layout_end(layout);
+    for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
         if (field->form != TROUPE_FORM_PLAIN || trp_value_points(field->type.value)) {
             move_field(field, message, by);
         }

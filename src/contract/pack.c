@@ -202,9 +202,9 @@ static uint32_t pack_count(const troupe_layout_t *layout, const char *message)
 static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t *layout,
                             const char *message, uint32_t *ret_len)
 {
-    const troupe_layout_field_t *end = layout->fields + layout->field_len;
+    const troupe_layout_field_t *end = trp_layout_end(layout);
     uint32_t len = 0;
-    for (const troupe_layout_field_t *field = layout->fields; field < end; field++) {
+    for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
         const troupe_layout_field_t *first = field;
         field = trp_quick_pack(first, end, message, &at, packer->writer.end);
         len += (uint32_t)(field - first);

@@ -364,7 +364,7 @@ static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const u
 static const uint8_t *unpack_message(unpacker_t *unpacker, const uint8_t *at,
                                      const troupe_layout_t *layout, char *message)
 {
-    unpack_walk_t walk = {layout->fields, layout->fields + layout->field_len, 0};
+    unpack_walk_t walk = {layout->fields, trp_layout_end(layout), 0};
     uint32_t len = 0;
     if (unpacker->depth == TROUPE_LAYOUT_DEPTH_MAX) {
         (void)trp_problem_say(unpacker->problem, "more than %u levels of messages",

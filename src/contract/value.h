@@ -24,6 +24,12 @@ typedef struct trp_value_kind {
 
 extern const trp_value_kind_t trp_value_kinds[TROUPE_VALUE_MESSAGE + 1];
 
+/* Behind the last field. A message without fields has no array of them, and nothing may be added to NULL. */
+static inline const troupe_layout_field_t *trp_layout_end(const troupe_layout_t *layout)
+{
+    return layout->field_len != 0 ? layout->fields + layout->field_len : layout->fields;
+}
+
 static inline bool trp_value_is_unsigned(troupe_value_t value)
 {
     return value >= TROUPE_VALUE_U8 && value <= TROUPE_VALUE_U64;
