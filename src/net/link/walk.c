@@ -237,7 +237,9 @@ void trp_walk_mask(const trp_walk_t *walk, const trp_envelope_t *envelope,
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         ret_mask[word] = is_topic ? walk->mask[word] : 0;
     }
-    if (!is_topic) {
+    if (envelope->kind == TRP_ENVELOPE_PLACED) {
+        walk_set(ret_mask, trp_id_dispatcher(envelope->target));
+    } else if (!is_topic) {
         walk_set(ret_mask, trp_walk_index(envelope->target, walk->dispatchers));
     }
 }
