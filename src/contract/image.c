@@ -13,8 +13,8 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/utf8.h"
 #include "contract/problem.h"
-#include "contract/utf8.h"
 #include "contract/value.h"
 
 /* More than these take when they are packed, texts aside: the head of a message; a field's number with the largest value

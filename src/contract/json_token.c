@@ -5,17 +5,23 @@
 
 #include "contract/json_token.h"
 
+#include "base/attr.h"
+#include "base/bytes.h"
 #include "contract/real.h"
+
+#define JSON_EACH_BYTE UINT64_C(0x0101010101010101)
 
 /* ---- characters ------------------------------------------------------------------------------ */
 
 char trp_json_peek(trp_json_t *json)
 {
-    while (json->at < json->end &&
-           (*json->at == ' ' || *json->at == '\n' || *json->at == '\t' || *json->at == '\r')) {
-        json->at += 1;
+    for (; json->at < json->end; json->at += 1) {
+        const char c = *json->at;
+        if (TRP_LIKELY(c > ' ') || (c != ' ' && c != '\n' && c != '\t' && c != '\r')) {
+            return c;
+        }
     }
-    return json->at < json->end ? *json->at : '\0';
+    return '\0';
 }
 
 bool trp_json_take(trp_json_t *json, char c)
@@ -58,7 +64,7 @@ static int32_t json_hex(const char *at, const char *end)
 
 /* The character of an escape behind its backslash, and how many bytes that has. -1: there is none.
  * Surrogates come in pairs only. */
-static int32_t json_escape(const char *at, const char *end, size_t *ret_size)
+static TRP_NOINLINE int32_t json_escape(const char *at, const char *end, size_t *ret_size)
 {
     static const char names[] = "\"\\/bfnrt";
     static const char plain[] = "\"\\/\b\f\n\r\t";
@@ -86,26 +92,44 @@ static int32_t json_escape(const char *at, const char *end, size_t *ret_size)
     return 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
 }
 
+/* The high bit of the first byte below `bound` is the lowest that is set (Mycroft's test for a zero byte). */
+static uint64_t word_below(uint64_t word, uint8_t bound)
+{
+    return (word - JSON_EACH_BYTE * bound) & ~word & JSON_EACH_BYTE * 0x80;
+}
+
+/* The first quote, backslash or control character; `end` if there is none. Eight bytes at a time. */
+static const char *json_pass_plain(const char *at, const char *end)
+{
+    for (; (size_t)(end - at) >= sizeof(uint64_t); at += sizeof(uint64_t)) {
+        const uint64_t word = trp_load_le64(at);
+        /* With this bit flipped the quote is next to the control characters. */
+        const uint64_t found = word_below(word ^ JSON_EACH_BYTE * ('"' ^ ' '), ' ' + 1) |
+                               word_below(word ^ JSON_EACH_BYTE * '\\', 1);
+        if (found != 0) {
+            return at + __builtin_ctzll(found) / 8;
+        }
+    }
+    while (at < end && *at != '"' && *at != '\\' && (uint8_t)*at >= ' ') {
+        at += 1;
+    }
+    return at;
+}
+
 bool trp_json_take_string(trp_json_t *json, trp_json_string_t *ret_string)
 {
-    size_t size = 0;
     if (!trp_json_take(json, '"')) {
         return false;
     }
     const char *from = json->at;
     ret_string->has_escapes = false;
-    while (json->at < json->end && *json->at != '"') {
-        if ((uint8_t)*json->at < ' ') {
+    while ((json->at = json_pass_plain(json->at, json->end)) < json->end && *json->at != '"') {
+        size_t size = 0;
+        if (*json->at != '\\' || json_escape(json->at + 1, json->end, &size) < 0) {
             return false;
         }
-        if (*json->at == '\\') {
-            ret_string->has_escapes = true;
-            if (json_escape(json->at + 1, json->end, &size) < 0) {
-                return false;
-            }
-            json->at += size;
-        }
-        json->at += 1;
+        ret_string->has_escapes = true;
+        json->at += 1 + size;
     }
     ret_string->raw = (troupe_text_t){from, (size_t)(json->at - from)};
     return trp_json_take(json, '"');
@@ -157,8 +181,32 @@ bool trp_json_take_number(trp_json_t *json, troupe_text_t *ret_number)
     return json->at > from;
 }
 
+static TRP_NOINLINE bool json_skip_real(trp_json_t *json)
+{
+    troupe_text_t number;
+    return trp_json_take_number(json, &number) && trp_real_check(number.data, number.size);
+}
+
+/* Most are some digits, with a comma or a bracket behind them. */
+static bool json_skip_number(trp_json_t *json)
+{
+    const char *at = json->at;
+    while (at < json->end && *at >= '0' && *at <= '9') {
+        at += 1;
+    }
+    const size_t size = (size_t)(at - json->at);
+    const bool is_whole =
+        size == 1 || (size > 1 && size <= TRP_REAL_DIGITS_MAX && *json->at != '0');
+    if (!is_whole || at == json->end || (*at != ',' && *at != ']' && *at != '}')) {
+        return json_skip_real(json);
+    }
+    json->at = at;
+    return true;
+}
+
 /* The members of an object or a list, behind the bracket. */
-static bool json_skip_members(trp_json_t *json, uint32_t depth, bool is_object)
+static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_t *json, uint32_t depth,
+                                                       bool is_object)
 {
     char close = is_object ? '}' : ']';
     trp_json_string_t name;
@@ -179,7 +227,6 @@ static bool json_skip_members(trp_json_t *json, uint32_t depth, bool is_object)
 bool trp_json_skip(trp_json_t *json, uint32_t depth)
 {
     trp_json_string_t string;
-    troupe_text_t number;
     switch (trp_json_peek(json)) {
     case '{':
     case '[':
@@ -194,6 +241,6 @@ bool trp_json_skip(trp_json_t *json, uint32_t depth)
     case 'n':
         return trp_json_take_word(json, "null");
     default:
-        return trp_json_take_number(json, &number) && trp_real_check(number.data, number.size);
+        return json_skip_number(json);
     }
 }

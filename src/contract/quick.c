@@ -6,9 +6,9 @@
 #include <troupe/ref.h>
 
 #include "base/copy.h"
+#include "base/utf8.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
-#include "contract/utf8.h"
 #include "contract/value.h"
 
 #define QUICK_NUMBER_MAX 0x7fu  /* Of a field: it is one byte. */

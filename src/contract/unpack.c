@@ -13,10 +13,10 @@
 #include <troupe/contract.h>
 #include <troupe/ref.h>
 
+#include "base/utf8.h"
 #include "contract/msgpack_read.h"
 #include "contract/problem.h"
 #include "contract/quick.h"
-#include "contract/utf8.h"
 #include "contract/value.h"
 
 typedef struct unpacker {

@@ -5,8 +5,8 @@
  *
  * Thread rule: pure functions. */
 
-#ifndef TROUPE_CONTRACT_UTF8_H
-#define TROUPE_CONTRACT_UTF8_H
+#ifndef TROUPE_BASE_UTF8_H
+#define TROUPE_BASE_UTF8_H
 
 #include "base/bytes.h"
 #include "base/text.h"
