@@ -14,6 +14,8 @@ pkg_check_modules(CJSON IMPORTED_TARGET libcjson)
 pkg_check_modules(CRYPTO IMPORTED_TARGET libcrypto>=3.0)
 pkg_check_modules(SSL IMPORTED_TARGET libssl>=3.0)
 
+pkg_check_modules(ZLIB IMPORTED_TARGET zlib)
+pkg_check_modules(LLHTTP QUIET IMPORTED_TARGET libllhttp)
 find_path(UTHASH_INCLUDE_DIR uthash.h REQUIRED)
 
 # For a consumer of the static library: what it must link and what troupe.pc requires privately.
@@ -54,3 +56,21 @@ troupe_add_optional("libfyaml\\.h" libfyaml FYAML fyaml)
 troupe_add_optional("cjson/cJSON\\.h" libcjson CJSON cjson)
 troupe_add_optional("openssl/ssl\\.h" libssl SSL ssl)
 troupe_add_optional("openssl/.*\\.h" libcrypto CRYPTO crypto)
+troupe_add_optional("zlib\\.h" zlib ZLIB z)
+
+# Debian 12 has llhttp as sources only, in the package that its Node.js is built with.
+if(LLHTTP_FOUND)
+    troupe_add_optional("llhttp\\.h" libllhttp LLHTTP llhttp)
+else()
+    find_path(LLHTTP_SOURCE_DIR llhttp.c PATHS /usr/share/llhttp)
+    find_path(LLHTTP_HEADER_DIR llhttp.h PATHS /usr/share/include/llhttp)
+    if(NOT LLHTTP_SOURCE_DIR OR NOT LLHTTP_HEADER_DIR)
+        message(FATAL_ERROR "llhttp is missing: run scripts/bootstrap")
+    endif()
+    file(GLOB llhttp_sources "${LLHTTP_SOURCE_DIR}/*.c")
+    set_source_files_properties(
+        ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/net/gateway/http.c"
+        PROPERTIES COMPILE_FLAGS "-isystem ${LLHTTP_HEADER_DIR} -DLLHTTP_STRICT_MODE=1")
+    set_source_files_properties(${llhttp_sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-fno-lto")
+    list(APPEND troupe_all_sources ${llhttp_sources})
+endif()

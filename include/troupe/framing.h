@@ -23,6 +23,9 @@ typedef enum troupe_framing_kind {
     TROUPE_FRAMING_LINE,      /* The body, then LF; a CR before it is dropped. Sent with LF. */
     TROUPE_FRAMING_FIXED,     /* Bodies of `fixed_size` bytes. */
     TROUPE_FRAMING_CUSTOM,    /* The program's own functions. */
+    /* Messages of WebSocket (<troupe/websocket.h>). Both kinds are received; this says which is sent. */
+    TROUPE_FRAMING_WEBSOCKET_TEXT,
+    TROUPE_FRAMING_WEBSOCKET_BINARY,
 } troupe_framing_kind_t;
 
 #define TROUPE_DELIMITER_SIZE_MAX 16

@@ -97,7 +97,7 @@ typedef struct troupe_listener_info {
     uint64_t accepted;                        /* Connections since the start. */
     /* Closed at once: see connections_max and connections_per_address_max. Datagrams: those of no session. */
     uint64_t refused;
-    uint64_t handshakes_failed;      /* Of TLS, too slow ones as well; no session began. */
+    uint64_t handshakes_failed;      /* Of TLS or WebSocket, too slow ones as well. */
     uint64_t connections;            /* Now. */
     troupe_datagram_drops_t dropped; /* Of all sessions. */
     uint64_t errors; /* DATAGRAM: that the kernel told of, such as of peers out of reach. */

@@ -97,7 +97,7 @@ typedef struct troupe_session_options {
      * and has gone when nothing has come for `stall_ms`. Whole seconds, less than `stall_ms`; 0: half of it;
      * TROUPE_KEEPALIVE_NEVER. */
     uint32_t keepalive_ms;
-    uint32_t handshake_ms; /* STREAM with TLS: the other side's time for its handshake; 0: 10 s. */
+    uint32_t handshake_ms; /* The time for TLS's handshake and WebSocket's upgrade; 0: 10 s. */
     /* STREAM: a client that has ended its side, as `nc -N` does, may still read. Its session's actor is
      * told so by TROUPE_SIGNAL_CLIENT_ENDED, behind all that the client has sent, and has so much time to
      * send answers that come later, and to stop. 0: it stops when it has handled what came before. */
@@ -116,12 +116,14 @@ typedef struct troupe_session_options {
      * them nothing either and is in no audience: who comes to listen may stay, and who holds a connection for
      * nothing may not. Connectors' sessions wait for ever, as with TROUPE_FRAME_FOREVER. */
     uint32_t first_frame_ms;
+    /* With the framing of WebSocket (<troupe/websocket.h>); NULL: its defaults. */
+    const struct troupe_websocket_options *websocket;
 } troupe_session_options_t;
 
 #define TROUPE_SESSION_OPTIONS_INIT                                                                \
     {                                                                                              \
         sizeof(troupe_session_options_t), 0, 0, 0, TROUPE_TRANSPORT_STREAM, TROUPE_FRAMING_INIT,   \
-            0, TROUPE_SLOW_CLIENT_REFUSE, 0, 0, 0, 0, 0, 0, 0, {0, 0, 0, 0}, 0, 0, 0, 0            \
+            0, TROUPE_SLOW_CLIENT_REFUSE, 0, 0, 0, 0, 0, 0, 0, {0, 0, 0, 0}, 0, 0, 0, 0, 0         \
     }
 
 /* Why a session ended. */

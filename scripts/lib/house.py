@@ -37,6 +37,8 @@ FOREIGN = [
     (r"zmq\.h", r"src/net/link/|bench/|tests/"),
     (r"openssl/", r"src/net/|src/node/|src/rpc/|tools/|bench/|tests/"),
     (r"msgpack", r"src/(net/link|net/protocol|cluster|pubsub|rpc)/|src/[a-z/]*codec|tests/|bench/"),
+    (r"zlib\.h", r"src/net/gateway/deflate\.c|tests/"),
+    (r"llhttp\.h", r"src/net/gateway/http\.c"),
     (r"uthash\.h", r"src/base/table\.h"),
     (r"libfyaml\.h", r"src/node/"),
     (r"cjson/", r"src/node/|src/net/protocol/|tools/|bench/|tests/|examples/"),

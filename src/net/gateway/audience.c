@@ -16,6 +16,7 @@
 #include "net/gateway/gateway.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/source.h"
+#include "net/gateway/websocket.h"
 
 #define MEMBERSHIP_CLASS (trp_pool_class(sizeof(trp_membership_t)))
 
@@ -188,6 +189,13 @@ static troupe_err_t join_check(trp_gateway_session_t *session, const troupe_audi
     }
     if (session->is_broken) {
         return TROUPE_ESTOPPED;
+    }
+    const trp_websocket_t *ws = trp_websocket_of(session);
+    if (ws != NULL && session->source->host != NULL) {
+        return TROUPE_EINVAL; /* A client masks each frame anew. */
+    }
+    if (ws != NULL && ws->state != TRP_WS_OPEN) {
+        return TROUPE_ENOTREADY;
     }
     if (*membership_find(session, audience) != NULL) {
         return TROUPE_EBUSY;

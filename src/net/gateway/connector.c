@@ -139,6 +139,8 @@ troupe_err_t trp_connector_create(const trp_connector_args_t *args, const trp_so
                         args->config.address);
     (void)trp_text_copy(connector->info.address, sizeof(connector->info.address),
                         args->config.address);
+    const bool is_unix = strncmp(args->config.address, "unix:", 5) == 0;
+    connector->source.host = is_unix ? "localhost" : connector->config.address;
     (void)pthread_mutex_init(&connector->mutex, NULL);
     troupe_err_t err =
         args->config.rules.has_tls ? connector_encrypt(connector, &args->tls) : TROUPE_OK;

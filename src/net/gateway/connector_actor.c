@@ -138,8 +138,8 @@ static troupe_err_t connector_begin_session(connector_t *own, trp_gateway_sessio
 {
     own->session = session;
     own->since_ns = TRP_CLOCK_NEVER;
-    if (!own->shared->config.rules.has_tls) {
-        return trp_gateway_session_start(session, own->self);
+    if (!trp_source_greets(&own->shared->source)) {
+        return trp_gateway_session_start(session, own->self, NULL);
     }
     trp_connector_set_state(own->shared, TROUPE_CONNECTOR_GREETING);
     return trp_greeting_begin(session, NULL);

@@ -113,7 +113,7 @@ static trp_datagram_peer_t *peer_open(trp_datagram_door_t *door, const peer_key_
     if (peer == NULL) {
         return NULL;
     }
-    if (trp_gateway_session_spawn(&peer->session, cell) != TROUPE_OK) {
+    if (trp_gateway_session_spawn(&peer->session, cell, NULL) != TROUPE_OK) {
         peer_forget_doubt(peer);
         trp_datagram_peer_release(peer);
         return NULL;

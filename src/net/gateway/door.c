@@ -121,7 +121,7 @@ static void hearing_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t eve
         place = hearing->place(hearing->context, trp_view_make(first, (size_t)size), d->index);
     }
     if (place == d->index || !hearing_pass_on(session, place)) {
-        trp_greeting_pass(session);
+        trp_greeting_pass(session, NULL);
     }
 }
 
@@ -129,7 +129,7 @@ static void hearing_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t eve
 static void hearing_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_greeting_pass(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline));
+    trp_greeting_pass(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline), NULL);
 }
 
 /* The session may be gone afterwards. */
@@ -196,8 +196,9 @@ static troupe_err_t door_open(trp_dispatcher_t *d, troupe_actor_t *cell, const d
         hearing_begin(session);
         return TROUPE_OK;
     }
-    err = gift->listener->config.rules.has_tls ? trp_greeting_begin(session, &door->greetings)
-                                               : trp_gateway_session_start(session, cell);
+    err = trp_source_greets(&gift->listener->source)
+              ? trp_greeting_begin(session, &door->greetings)
+              : trp_gateway_session_start(session, cell, NULL);
     if (err != TROUPE_OK) {
         trp_source_note_refusal(&gift->listener->source, err);
         trp_gateway_session_forget(session);
@@ -210,7 +211,7 @@ static troupe_err_t door_open(trp_dispatcher_t *d, troupe_actor_t *cell, const d
 static bool door_admits(const door_gift_t *gift)
 {
     trp_gateway_listener_t *listener = gift->listener;
-    if (listener->config.rules.has_tls && trp_source_is_draining(&listener->source)) {
+    if (trp_source_greets(&listener->source) && trp_source_is_draining(&listener->source)) {
         return false;
     }
     if (!trp_source_has_room(&listener->source, listener->config.connections_max,
@@ -338,7 +339,7 @@ static void door_close(trp_entrance_t *entrance)
         return;
     }
     const trp_gateway_listener_config_t *config = &door->listener->config;
-    for (uint32_t i = 0; !config->rules.has_tls && i <= config->backlog; i++) {
+    for (uint32_t i = 0; !trp_source_greets(&door->listener->source) && i <= config->backlog; i++) {
         if (door_accept(d, door) != 0) {
             break;
         }

@@ -49,7 +49,8 @@ static bool session_has_more(const trp_gateway_session_t *session)
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
-    return trp_is_awaiting(cell) || (cell->head != NULL && session->front->d->now < session->leave);
+    return trp_is_awaiting(cell) || session->is_owing ||
+           (cell->head != NULL && session->front->d->now < session->leave);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
@@ -130,7 +131,7 @@ static void session_step(trp_gateway_session_t *session, void *context)
     if (!trp_source_is_draining(session->source)) {
         return;
     }
-    if (session->is_greeting && session->tls == NULL) {
+    if (session->is_greeting && !trp_source_greets(session->source)) {
         session->deadline.fn(session->front->d,
                              &session->deadline); /* Heard: it is let in, and leaves. */
     } else if (session->is_greeting) {

@@ -62,6 +62,17 @@ static trp_framer_result_t next_length(const trp_framer_t *framer, trp_framer_st
     return framer_cut(framer, state, bytes, head, size - framer->counted_size, ret_frame);
 }
 
+static trp_framer_result_t next_message(const trp_framer_t *framer, trp_framer_state_t *state,
+                                        trp_view_t bytes, trp_framed_t *ret_frame)
+{
+    const size_t head = sizeof(uint32_t);
+    if (bytes.size < head) {
+        return framer_more(state, bytes, head);
+    }
+    return framer_cut(framer, state, bytes, head, trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT,
+                      ret_frame);
+}
+
 /* A byte that says "more" makes the number at least so large that it needs one byte more: what is above
  * the limit is told before its end, and no varint is longer than the limit's. */
 static trp_framer_result_t next_varint(const trp_framer_t *framer, trp_framer_state_t *state,
@@ -226,6 +237,9 @@ trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer
         return framer_cut(framer, state, bytes, 0, framer->fixed_size, ret_frame);
     case TROUPE_FRAMING_CUSTOM:
         return next_custom(framer, state, bytes, ret_frame);
+    case TROUPE_FRAMING_WEBSOCKET_TEXT:
+    case TROUPE_FRAMING_WEBSOCKET_BINARY:
+        return next_message(framer, state, bytes, ret_frame);
     case TROUPE_FRAMING_NONE:
         break;
     }

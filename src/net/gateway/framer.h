@@ -28,6 +28,8 @@
 #include "base/view.h"
 
 #define TRP_FRAMER_HEAD_MAX TROUPE_FRAME_HEAD_SIZE_MAX
+/* The messages of a WebSocket come to be cut behind a little-endian length of 4 bytes, text with this bit. */
+#define TRP_FRAMER_TEXT 0x80000000u
 
 typedef struct trp_framer {
     size_t frame_size_max; /* Bytes of a body; never more than a length can say. */
@@ -37,6 +39,7 @@ typedef struct trp_framer {
     uint8_t counted_size; /* Of the length's bytes those that it counts: none or all. */
     uint8_t delimiter_size;
     bool is_big_endian;
+    uint8_t opcode; /* Of the messages that a WebSocket is sent; 0: it is none. */
     troupe_framing_kind_t kind;
     uint8_t delimiter[TROUPE_DELIMITER_SIZE_MAX]; /* LF for lines. */
     size_t fixed_size;

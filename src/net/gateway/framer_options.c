@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "net/gateway/framer.h"
+#include "net/gateway/websocket_frame.h"
 
 /* NOLINTNEXTLINE(misc-redundant-expression): that both are the same now is no promise. */
 _Static_assert(TROUPE_FRAME_SIZE_MAX <= TROUPE_BULK_SIZE_MAX, "a frame becomes a message's body");
@@ -50,6 +51,8 @@ static const char *complain_kind(const troupe_framing_t *framing, size_t frame_s
     switch (framing->kind) {
     case TROUPE_FRAMING_NONE:
     case TROUPE_FRAMING_VARINT:
+    case TROUPE_FRAMING_WEBSOCKET_TEXT:
+    case TROUPE_FRAMING_WEBSOCKET_BINARY:
     case TROUPE_FRAMING_LINE:
         return NULL;
     case TROUPE_FRAMING_LENGTH:
@@ -116,6 +119,12 @@ static void init_kind(const troupe_framing_t *framing, trp_framer_t *framer)
         framer->head = framing->head;
         framer->context = framing->context;
         break;
+    case TROUPE_FRAMING_WEBSOCKET_TEXT:
+        framer->opcode = TRP_WS_TEXT;
+        break;
+    case TROUPE_FRAMING_WEBSOCKET_BINARY:
+        framer->opcode = TRP_WS_BINARY;
+        break;
     case TROUPE_FRAMING_NONE:
     case TROUPE_FRAMING_VARINT:
         break;
@@ -151,6 +160,9 @@ size_t trp_framer_overhead(const trp_framer_t *framer)
         return LINE_END_SIZE_MAX;
     case TROUPE_FRAMING_CUSTOM:
         return (size_t)2 * TRP_FRAMER_HEAD_MAX;
+    case TROUPE_FRAMING_WEBSOCKET_TEXT:
+    case TROUPE_FRAMING_WEBSOCKET_BINARY:
+        return TRP_WS_HEAD_SIZE_MAX;
     case TROUPE_FRAMING_NONE:
     case TROUPE_FRAMING_FIXED:
         break;

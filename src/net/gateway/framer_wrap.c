@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/utf8.h"
 #include "net/gateway/framer.h"
+#include "net/gateway/websocket_frame.h"
 
 /* ---- before a body --------------------------------------------------------------------------- */
 
@@ -54,6 +56,10 @@ troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
     case TROUPE_FRAMING_VARINT:
         size = trp_varint_put(ret_head, TRP_FRAMER_HEAD_MAX, body_size);
         break;
+    case TROUPE_FRAMING_WEBSOCKET_TEXT:
+    case TROUPE_FRAMING_WEBSOCKET_BINARY:
+        size = trp_ws_head_put(ret_head, framer->opcode, body_size);
+        break;
     case TROUPE_FRAMING_FIXED:
         if (body_size != framer->fixed_size) {
             return TROUPE_EINVAL;
@@ -93,6 +99,9 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
 
 troupe_err_t trp_framer_check(const trp_framer_t *framer, trp_view_t body)
 {
+    if (framer->opcode == TRP_WS_TEXT) {
+        return trp_utf8_check(body.data, body.size) ? TROUPE_OK : TROUPE_EINVAL;
+    }
     if (framer->delimiter_size == 0) {
         return TROUPE_OK;
     }

@@ -26,6 +26,7 @@ troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_f
     trp_list_init(&front->outboxes);
     trp_list_init(&front->gatherers);
     trp_tls_cooler_init(&front->cooler, d);
+    trp_ws_kit_init(&front->websockets);
     front->memory.pool = &d->endpoint.pool;
     front->buffer = trp_alloc(TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE);
     if (front->buffer == NULL) {
@@ -66,6 +67,7 @@ void trp_front_destroy(trp_front_t **front_p)
         trp_turnstile_step(front->turnstile, -(int32_t)front->steps);
     }
     trp_tls_cooler_fini(&front->cooler);
+    trp_ws_kit_fini(&front->websockets);
     trp_datagram_kit_destroy(&front->kit);
     trp_free(front->buffer);
     trp_free(front);

@@ -14,6 +14,7 @@
 #include "net/gateway/session.h"
 #include "net/gateway/tls_cooler.h"
 #include "net/gateway/turnstile.h"
+#include "net/gateway/websocket_kit.h"
 
 typedef struct trp_gateway trp_gateway_t;
 
@@ -66,6 +67,7 @@ struct trp_front {
     trp_news_t handshakes; /* That failed, of clients; */
     trp_news_t attempts;   /* and those of connectors. */
     uint8_t *buffer;       /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */
+    trp_ws_kit_t websockets;
 };
 
 troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_front_t **ret_front);

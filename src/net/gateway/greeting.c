@@ -12,6 +12,12 @@
 #include "net/gateway/source.h"
 #include "net/gateway/tls.h"
 #include "net/gateway/unread.h"
+#include "net/gateway/upgrade.h"
+
+static bool greeting_wants_tls(const trp_gateway_session_t *session)
+{
+    return session->tls != NULL && !session->tls->is_greeted;
+}
 
 /* ---- failing --------------------------------------------------------------------------------- */
 
@@ -23,8 +29,9 @@ static void greeting_note(trp_gateway_session_t *session, const char *text)
     trp_gateway_place_format(&session->client.any, session->client_size, client, sizeof(client));
     TRP_LOG_LIMITED(front->d->endpoint.runtime->log, &front->log_limit,
                     trp_dispatcher_now(front->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
-                    "tls.handshake.failed", "peer=%s at=%s text=\"%s\"", client,
-                    session->source->address, text);
+                    greeting_wants_tls(session) ? "tls.handshake.failed"
+                                                : "websocket.upgrade.failed",
+                    "peer=%s at=%s text=\"%s\"", client, session->source->address, text);
     if (session->source->ops->failed != NULL) {
         session->source->ops->failed(session->source, session, text);
     }
@@ -47,13 +54,13 @@ void trp_greeting_wait(trp_gateway_session_t *session)
 
 /* ---- passing --------------------------------------------------------------------------------- */
 
-void trp_greeting_pass(trp_gateway_session_t *session)
+void trp_greeting_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior)
 {
     trp_dispatcher_t *d = session->front->d;
     trp_source_t *source = session->source;
     troupe_actor_t *parent = source->ops->parent(source, d);
     troupe_err_t err =
-        parent != NULL ? trp_gateway_session_start(session, parent) : TROUPE_ESTOPPED;
+        parent != NULL ? trp_gateway_session_start(session, parent, behavior) : TROUPE_ESTOPPED;
     if (err != TROUPE_OK) {
         trp_source_note_refusal(source, err);
         atomic_fetch_add_explicit(&source->refused, 1, memory_order_relaxed);
@@ -63,19 +70,43 @@ void trp_greeting_pass(trp_gateway_session_t *session)
     trp_reader_run(session); /* What came with the last bytes of the greeting. */
 }
 
+/* As far as it goes now. */
+static trp_upgrade_step_t greeting_step(trp_gateway_session_t *session)
+{
+    trp_upgrade_step_t step = {.result = TRP_UPGRADE_DONE};
+    const trp_tls_result_t tls =
+        greeting_wants_tls(session) ? trp_tls_greet(session, &step.text) : TRP_TLS_DONE;
+    if (tls != TRP_TLS_DONE) {
+        step.result = tls == TRP_TLS_WAIT ? TRP_UPGRADE_WAIT : TRP_UPGRADE_FAILED;
+        return step;
+    }
+    return session->source->framer.opcode != 0 ? trp_upgrade_run(session) : step;
+}
+
+/* False: it has to wait. Else the session may be gone. */
+static bool greeting_try(trp_gateway_session_t *session)
+{
+    const trp_upgrade_step_t step = greeting_step(session);
+    switch (step.result) {
+    case TRP_UPGRADE_DONE:
+        trp_greeting_pass(session, step.behavior);
+        break;
+    case TRP_UPGRADE_SERVED:
+        trp_gateway_session_dismiss(session);
+        break;
+    case TRP_UPGRADE_FAILED:
+        greeting_fail(session, step.text);
+        break;
+    case TRP_UPGRADE_WAIT:
+        return false;
+    }
+    return true;
+}
+
 static void greeting_run(trp_gateway_session_t *session)
 {
-    const char *text = NULL;
-    switch (trp_tls_greet(session, &text)) {
-    case TRP_TLS_DONE:
-        trp_greeting_pass(session);
-        break;
-    case TRP_TLS_WAIT:
+    if (!greeting_try(session)) {
         trp_greeting_wait(session);
-        break;
-    case TRP_TLS_FAILED:
-        greeting_fail(session, text);
-        break;
     }
 }
 
@@ -143,7 +174,7 @@ static void greeting_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t ev
     (void)events;
     trp_gateway_session_t *session = TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll);
     session->wants_out = false;
-    if (greeting_is_admitted(session)) {
+    if (session->tls == NULL || greeting_is_admitted(session)) {
         greeting_run(session);
     }
 }
@@ -154,26 +185,29 @@ static void greeting_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
-    const char *text = "it took too long";
-    if (trp_tls_has_begun(session) && trp_unread(session->poll.fd) > 0) {
-        session->wants_out = false;
-        if (trp_tls_greet(session, &text) == TRP_TLS_DONE) {
-            trp_greeting_pass(session);
-            return;
-        }
+    const bool has_begun = session->tls == NULL || trp_tls_has_begun(session);
+    session->wants_out = false;
+    if (has_begun && trp_unread(session->poll.fd) > 0 && greeting_try(session)) {
+        return;
     }
-    greeting_note(session, text);
+    greeting_note(session, "it took too long");
     trp_gateway_session_free(session);
 }
 
 troupe_err_t trp_greeting_begin(trp_gateway_session_t *session, trp_greeting_queue_t *queue)
 {
     trp_dispatcher_t *d = session->front->d;
-    troupe_err_t err = session->source->ops->encrypt(session->source, session);
+    trp_source_t *source = session->source;
+    troupe_err_t err = source->rules.has_tls ? source->ops->encrypt(source, session) : TROUPE_OK;
+    if (err == TROUPE_OK && source->framer.opcode != 0) {
+        err = trp_upgrade_begin(session);
+    }
     if (err != TROUPE_OK) {
         return err;
     }
-    session->tls->queue = queue;
+    if (session->tls != NULL) {
+        session->tls->queue = queue;
+    }
     session->is_greeting = true;
     session->poll.fn = greeting_on_event;
     session->deadline.fn = greeting_on_deadline;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What comes before a session's actor: the TLS handshake, bounded in time. Who does not get through it
+/* What comes before a session's actor: the TLS handshake and WebSocket's upgrade, bounded in time. Who does not get through it
  * never costs an actor.
  *
  * A handshake costs the server a thousand times what it costs to accept a connection. With a bound for them
@@ -34,7 +34,7 @@ troupe_err_t trp_greeting_begin(trp_gateway_session_t *session, trp_greeting_que
 
 /* Steps of whatever comes before a session's actor: waits for the client; lets it in. The session may be gone then. */
 void trp_greeting_wait(trp_gateway_session_t *session);
-void trp_greeting_pass(trp_gateway_session_t *session);
+void trp_greeting_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior);
 
 /* The source ends: nobody who still greets gets in. */
 void trp_greetings_end(trp_front_t *front, const trp_source_t *source);

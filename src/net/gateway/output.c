@@ -197,7 +197,22 @@ bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *mem
 bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory,
                              const trp_view_t *views, size_t len)
 {
-    return output_append(output, memory, views, len, 1);
+    trp_piece_t *piece = output->last;
+    size_t size = 0;
+    for (size_t i = 0; i < len; i++) {
+        size += views[i].size;
+    }
+    if (TRP_UNLIKELY(size == 0 || output_room(output) < size)) {
+        return output_append(output, memory, views, len, 1);
+    }
+    uint8_t *to = piece->data + piece->end;
+    for (size_t i = 0; i < len; i++) {
+        to = trp_output_copy(to, views[i]);
+    }
+    piece->end += (uint32_t)size;
+    piece->frames++;
+    output->size += size;
+    return true;
 }
 
 /* Head, body and tail are a piece each: nothing can fail once they are there. */

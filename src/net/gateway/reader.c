@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/meter.h"
 #include "net/gateway/source.h"
 #include "net/gateway/writer.h"
 
@@ -51,9 +52,17 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *ses
     return READER_OVER;
 }
 
+/* Of a frame that was just cut. */
+static troupe_type_t reader_type(const trp_gateway_session_t *session, trp_view_t body)
+{
+    const bool is_text = session->source->framer.opcode != 0 &&
+                         (trp_load_le32(body.data - sizeof(uint32_t)) & TRP_FRAMER_TEXT) != 0;
+    return is_text ? TROUPE_TYPE_TEXT : TROUPE_TYPE_BYTES;
+}
+
 /* Frames are taken by the actor out of the buffer as long as it is free for them. */
-static TRP_NOINLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
-                                                      trp_view_t *bytes)
+static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
+                                                           trp_view_t *bytes, bool has_types)
 {
     trp_dispatcher_t *d = session->front->d;
     troupe_actor_t *cell = session->cell;
@@ -64,11 +73,28 @@ static TRP_NOINLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *ses
     trp_spot_t spot;
     trp_spot_begin(d, cell, &spot);
     while (is_free && (verdict = reader_next(session, &rest, &body)) == READER_LATER) {
+        if (has_types) {
+            spot.view.type = reader_type(session, body);
+            spot.header.type = spot.view.type.id;
+        }
         is_free = trp_spot_take(d, cell, &spot, body);
     }
     *bytes = rest;
     trp_spot_end(d, cell);
     return reader_is_over(session) ? READER_OVER : verdict;
+}
+
+/* Two loops, so that plain frames don't pay for the types of a WebSocket's. */
+static TRP_NOINLINE reader_verdict_t reader_hand_over_bytes(trp_gateway_session_t *session,
+                                                            trp_view_t *bytes)
+{
+    return reader_hand_over(session, bytes, false);
+}
+
+static TRP_NOINLINE reader_verdict_t reader_hand_over_typed(trp_gateway_session_t *session,
+                                                            trp_view_t *bytes)
+{
+    return reader_hand_over(session, bytes, true);
 }
 
 /* There is no memory for what has come: reading goes on when there may be some. */
@@ -90,7 +116,7 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
     const trp_incoming_t in = {.target = session->cell->id,
                                .data = body.data,
                                .size = body.size,
-                               .type = TROUPE_TYPE_BYTES.id,
+                               .type = reader_type(session, body).id,
                                .is_frame = true};
     trp_message_t *message = trp_incoming_cell(d, &in, false);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -186,7 +212,8 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
         if (!trp_spot_is_free(session->cell)) {
             return reader_queue(session, bytes);
         }
-        verdict = reader_hand_over(session, bytes);
+        verdict = session->source->framer.opcode == 0 ? reader_hand_over_bytes(session, bytes)
+                                                      : reader_hand_over_typed(session, bytes);
         if (d->run_first != NULL) {
             break;
         }
@@ -196,43 +223,14 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
 
 /* ---- the rate of frames ---------------------------------------------------------------------- */
 
-/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
- *
- *     bytes:  [frame][frame][frame][frame][fra
- *             metered------>|                     these have their tokens, and may be handled
- *
- * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of them, or 0
- * when nothing is held back. */
-static trp_view_t reader_meter(trp_gateway_session_t *session, trp_view_t bytes,
-                               uint64_t *ret_wait_ns)
-{
-    const trp_source_t *source = session->source;
-    const trp_bucket_t *rate = &source->rules.frames;
-    const uint64_t now = session->front->d->now;
-    size_t size = session->metered_size;
-    trp_framer_state_t state = size == 0 ? session->framing : (trp_framer_state_t){0, 0};
-    trp_framed_t frame;
-    TRP_ASSERT(size <= bytes.size);
-    *ret_wait_ns = 0;
-    while (trp_framer_next(&source->framer, &state,
-                           trp_view_make(bytes.data + size, bytes.size - size),
-                           &frame) == TRP_FRAMER_FRAME) {
-        if (!trp_bucket_take(rate, &session->meter, 1, now)) {
-            *ret_wait_ns = trp_bucket_wait(rate, &session->meter, now);
-            break;
-        }
-        size += frame.consumed;
-    }
-    session->metered_size = size;
-    return trp_view_make(bytes.data, *ret_wait_ns > 0 ? size : bytes.size);
-}
-
 /* As reader_handle, no faster than the client may send. */
 static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session,
                                                            trp_view_t *bytes)
 {
     uint64_t wait_ns = 0;
-    trp_view_t part = reader_meter(session, *bytes, &wait_ns);
+    const trp_meter_t meter = {session->source, &session->meter, &session->metered_size,
+                               session->framing};
+    trp_view_t part = trp_meter_look(&meter, *bytes, session->front->d->now, &wait_ns);
     const size_t size = part.size;
     reader_verdict_t verdict =
         size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
@@ -284,8 +282,8 @@ static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
         bytes.size -= frame.consumed;
         session->frames_in++;
         d->user.received++;
-        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, target, troupe_ref_none(), TROUPE_TYPE_BYTES.id,
-                            NULL);
+        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, target, troupe_ref_none(),
+                            reader_type(session, frame.body).id, NULL);
     }
     session->framing = (trp_framer_state_t){0, 0}; /* Of bytes that are gone now. */
 }

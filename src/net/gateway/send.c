@@ -34,7 +34,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
 
 /* ---- parts ----------------------------------------------------------------------------------- */
 
-/* In one piece first: as a datagram, or since a delimiter could lie across two parts. */
+/* In one piece first: as a datagram, or since a delimiter or a character could lie across two parts. */
 static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views,
                                   size_t len, size_t size)
 {
@@ -85,7 +85,7 @@ troupe_err_t troupe_session_send_parts(troupe_actor_t *self, const troupe_part_t
         session->frames_refused++;
         return TROUPE_ETOOBIG;
     }
-    if (session->transport->put != NULL || framer->delimiter_size > 0) {
+    if (session->transport->put != NULL || framer->delimiter_size > 0 || framer->opcode != 0) {
         return send_gathered(session, views, len, size);
     }
     return trp_writer_leave(session, trp_writer_put_views(session, views, len));

@@ -54,7 +54,7 @@ void trp_gateway_session_watch(trp_gateway_session_t *session)
         trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
         return;
     }
-    session->events = wants;
+    session->events = (uint8_t)wants;
 }
 
 static void session_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
@@ -122,7 +122,8 @@ static trp_gateway_session_t *session_new(trp_front_t *front, trp_source_t *sour
 }
 
 /* The actor's args are the user's, and behind them the pointer that attaches the session. */
-troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *door)
+troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *door,
+                                       const troupe_behavior_t *behavior)
 {
     const trp_session_rules_t *rules = &session->source->rules;
     unsigned char args[TROUPE_SESSION_ARGS_SIZE_MAX + sizeof(session)];
@@ -136,7 +137,8 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
     options.mailbox_len_max = rules->mail_len_max;
     options.mailbox_size_max = rules->mail_size_max;
     troupe_ref_t who = troupe_ref_none();
-    troupe_err_t err = trp_spawn(door, rules->behavior, &options, NULL, &who);
+    troupe_err_t err =
+        trp_spawn(door, behavior != NULL ? behavior : rules->behavior, &options, NULL, &who);
     if (err == TROUPE_OK) {
         session->cell = trp_cell_find(session->front->d, who.id);
         TRP_ASSERT(session->cell != NULL);
@@ -155,10 +157,11 @@ static void session_take_over(trp_gateway_session_t *session)
     trp_alarm_cancel(session->front->d, &session->deadline);
 }
 
-troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *door)
+troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *door,
+                                       const troupe_behavior_t *behavior)
 {
     session_take_over(session);
-    troupe_err_t err = trp_gateway_session_spawn(session, door);
+    troupe_err_t err = trp_gateway_session_spawn(session, door, behavior);
     if (err == TROUPE_OK) {
         trp_gateway_session_begin_patience(session);
         trp_gateway_session_watch(session);
@@ -190,7 +193,8 @@ troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_source_t *source,
 void trp_gateway_session_dismiss(trp_gateway_session_t *session)
 {
     session_take_over(session);
-    trp_gateway_session_finish(session);
+    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
+    trp_writer_flush(session);
 }
 
 void trp_gateway_session_forget(trp_gateway_session_t *session)
@@ -363,6 +367,7 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
         return;
     }
     const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
+    session->has_failed = (session->cell->flags & TRP_CELL_SUSPENDED) != 0;
     session->cell = NULL;
     if (session->front->current != session) {
         trp_reader_write_off(session);

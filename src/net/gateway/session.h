@@ -27,6 +27,7 @@
 #include "base/bucket.h"
 #include "base/list.h"
 #include "net/gateway/attributes.h"
+#include "net/gateway/datagram_facts.h"
 #include "net/gateway/framer.h"
 #include "net/gateway/input.h"
 #include "net/gateway/latest.h"
@@ -47,21 +48,6 @@ typedef struct trp_company {
     void (*ended)(trp_gateway_session_t *session);  /* So has the actor. */
 } trp_company_t;
 
-/* Of a session of datagrams: see datagram.h. */
-typedef struct trp_peer_facts {
-    uint64_t hash;                          /* Of its address. */
-    uint64_t seen;                          /* When it became the youngest of the door's list. */
-    uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
-    uint64_t credit;                        /* Bytes that it may be sent: see datagram_credit.h. */
-    trp_node_link_t unconfirmed_link;       /* Of its door, until it is confirmed. */
-    struct trp_datagram_run *run_first;     /* What it sends: see datagram_queue.h. */
-    struct trp_datagram_run *run_last;
-    trp_node_link_t aside_link; /* Something waits in `latest`. */
-    uint32_t heard; /* These are of datagram_beat.c: what had come and gone at the last look. */
-    uint32_t said;
-    uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */
-} trp_peer_facts_t;
-
 struct trp_gateway_session {
     trp_poll_t poll;
     const trp_transport_t *transport;
@@ -70,10 +56,13 @@ struct trp_gateway_session {
     uint64_t actor;       /* Its id, also then. */
     trp_front_t *front;
     trp_source_t *source;  /* Reference. */
-    uint32_t events;       /* That the dispatcher waits for; 0: not in its epoll set. */
+    uint8_t events;        /* That the dispatcher waits for; 0: not in its epoll set. */
     bool is_greeting;      /* Its handshake is on; it has no actor yet. */
     bool wants_out;        /* The transport waits until it can write. */
     bool is_paused;        /* Enough mail waits in the mailbox. */
+    bool is_held;          /* The actor wants no more for now: it stays paused. */
+    bool is_owing;         /* The actor has answers to give, which a drain waits for. */
+    bool has_failed;       /* The actor has ended by a failure. */
     bool is_ended;         /* Nothing is read for the actor any more. */
     bool is_half_closed;   /* The client has ended its side, and the actor goes on. */
     bool is_mute;          /* Nothing more is taken from the actor. */
@@ -135,15 +124,17 @@ typedef struct trp_gateway_client {
 troupe_err_t trp_gateway_session_open(trp_front_t *front, trp_source_t *source,
                                       const trp_gateway_client_t *client,
                                       trp_gateway_session_t **ret_session);
-/* Makes its actor, as a child of `door`, and reads. */
-troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *door);
+/* Makes its actor, as a child of `door`, and reads. No behavior is the source's. */
+troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *door,
+                                       const troupe_behavior_t *behavior);
 /* Ends one that has not started, in order: what the transport has said may still be read. */
 void trp_gateway_session_dismiss(trp_gateway_session_t *session);
 /* Frees one that has not started; the descriptor is the caller's again. */
 void trp_gateway_session_forget(trp_gateway_session_t *session);
 
 /* Spawns the session's actor as a child of `door`. */
-troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *door);
+troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *door,
+                                       const troupe_behavior_t *behavior);
 
 /* The connection takes no more from the client, for that reason: the actor ends after its mail. */
 void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end);
@@ -167,6 +158,9 @@ void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
 /* Nothing is read for so long; it is read again. */
 void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns);
 void trp_gateway_session_resume(trp_gateway_session_t *session);
+
+/* The same for as long as the actor likes. What is in its mailbox, or its activation, still comes. */
+void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held);
 
 /* Bytes that wait for the client. */
 static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *session)

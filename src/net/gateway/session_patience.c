@@ -38,7 +38,8 @@ static void session_beat(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_session_rules_t *rules = &session->source->rules;
     session->patience.asked_ns = now;
-    (void)trp_writer_put(session, trp_view_make(rules->heartbeat, rules->heartbeat_size));
+    (void)trp_writer_put_as(session, TRP_WS_PING,
+                            trp_view_make(rules->heartbeat, rules->heartbeat_size));
     trp_front_flush_soon(session);
 }
 
@@ -74,8 +75,21 @@ static void session_judge_patience(trp_gateway_session_t *session, uint64_t now)
 void trp_gateway_session_resume(trp_gateway_session_t *session)
 {
     session->resume_ns = TRP_CLOCK_NEVER;
-    session->is_paused = false;
-    trp_front_resume_soon(session);
+    if (!session->is_held) {
+        session->is_paused = false;
+        trp_front_resume_soon(session);
+    }
+}
+
+void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held)
+{
+    session->is_held = is_held;
+    if (is_held) {
+        session->is_paused = true;
+        trp_gateway_session_watch(session);
+    } else if (!session->is_read_out) {
+        trp_gateway_session_resume(session);
+    }
 }
 
 void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns)

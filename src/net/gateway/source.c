@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/websocket_options.h"
 
 /* 0 is for ever as well. */
 static uint64_t wish_ns(uint32_t wish_ms)
@@ -76,7 +77,7 @@ static const char *options_complain(const troupe_session_options_t *options)
         options->keepalive_ms >= wish_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
         text = "keepalive_ms is not less than stall_ms";
     }
-    return text;
+    return text != NULL ? text : trp_ws_options_complain(options);
 }
 
 /* It is a frame that the actor could send as well. NULL: it is, or there is none. */
@@ -174,6 +175,7 @@ troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
     }
     ret_rules->transport = options->transport;
     ret_rules->framing = options->framing;
+    ret_rules->websocket = trp_ws_options_complete(options->websocket);
     rules_set_limits(options, ret_rules);
     rules_set_mail(options, ret_rules);
     rules_set_heartbeat(&options->heartbeat, ret_rules);

@@ -15,6 +15,7 @@
 
 #include <troupe/session.h>
 #include <troupe/traffic.h>
+#include <troupe/websocket.h>
 
 #include "actor/runtime.h"
 #include "base/bucket.h"
@@ -48,6 +49,7 @@ typedef struct trp_session_rules {
     trp_bucket_t frames;     /* That a client may send. */
     uint32_t heartbeat_size;
     unsigned char heartbeat[TROUPE_HEARTBEAT_SIZE_MAX];
+    troupe_websocket_options_t websocket; /* With their defaults. */
 } trp_session_rules_t;
 
 /* EINVAL: `ret_text` says what is wrong. */
@@ -104,6 +106,7 @@ struct trp_source {
     const trp_source_ops_t *ops;
     trp_session_rules_t rules;
     trp_framer_t framer;
+    const char *host; /* Whom a connector's sessions talk to; NULL: it is a listener. */
     char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* For people; a listener's with the real port. */
     _Atomic uint64_t connections;             /* Now. */
     _Atomic uint64_t refused;
@@ -142,6 +145,12 @@ void trp_source_recall(const trp_source_t *source, troupe_traffic_t *ret_traffic
 
 /* Its actor has ended. */
 void trp_source_close(trp_source_t *source);
+
+/* Whether something is said before a session has an actor: see greeting.h. */
+static inline bool trp_source_greets(const trp_source_t *source)
+{
+    return source->rules.has_tls || source->framer.opcode != 0;
+}
 
 /* Whether nobody is let in any more. */
 static inline bool trp_source_is_draining(const trp_source_t *source)

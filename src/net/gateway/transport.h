@@ -14,9 +14,11 @@
 #include <troupe/error.h>
 
 #include "base/view.h"
+#include "net/gateway/websocket_frame.h"
 
 typedef struct trp_gateway_session trp_gateway_session_t;
 typedef struct trp_round trp_round_t;
+struct trp_parts;
 
 /* A stream has what reads and writes, and nothing of the datagrams'; datagrams have only that. */
 typedef struct trp_transport {
@@ -27,6 +29,10 @@ typedef struct trp_transport {
     bool (*is_pending)(const trp_gateway_session_t *session);
     /* Whether a part of something has come that gives no byte before its rest is there. NULL: never. */
     bool (*is_amid)(const trp_gateway_session_t *session);
+    /* WebSocket: makes a frame of `parts->body` in the framer's stead, with its head in `head`; the body may become
+     * another, which is there until the next call. NULL: of all others. */
+    troupe_err_t (*wrap)(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
+                         struct trp_parts *parts);
     /* Like writev(2); may take fewer bytes than there are. What it refused comes again in front. */
     ssize_t (*write)(trp_gateway_session_t *session, struct iovec *pieces, size_t len);
     /* Tells the client that all was sent. False: the connection is broken. */

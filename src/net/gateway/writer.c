@@ -86,25 +86,40 @@ static inline troupe_err_t writer_count(trp_gateway_session_t *session, troupe_e
     return TROUPE_OK;
 }
 
+/* Makes a frame of `parts->body`. */
+static inline troupe_err_t writer_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                                       uint8_t head[TRP_FRAMER_HEAD_MAX], trp_parts_t *parts)
+{
+    if (session->transport->wrap != NULL) {
+        return session->transport->wrap(session, opcode, head, parts);
+    }
+    parts->head.data = head;
+    return trp_framer_wrap(&session->source->framer, parts->body, head, &parts->head.size,
+                           &parts->tail);
+}
+
+static inline trp_ws_opcode_t writer_opcode(const trp_gateway_session_t *session)
+{
+    return (trp_ws_opcode_t)session->source->framer.opcode;
+}
+
 /* A copy of the body, or a reference of the one that is `shared`. It is wrapped first: what can't be sent must neither
  * make room for itself nor count against the client. */
-static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_view_t body,
-                                      trp_body_t *shared)
+static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                                      trp_view_t body, trp_body_t *shared)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
-    size_t head_size = 0;
     trp_parts_t parts = {.body = body, .frames = 1};
     trp_output_memory_t *memory = &session->front->memory;
-    troupe_err_t err =
-        trp_framer_wrap(&session->source->framer, body, head, &head_size, &parts.tail);
-    parts.head = trp_view_make(head, head_size);
+    troupe_err_t err = writer_wrap(session, opcode, head, &parts);
+    const bool is_copied = shared == NULL || parts.body.data != body.data;
     if (err == TROUPE_OK) {
         writer_settle(session);
         err = writer_check(session, trp_parts_size(&parts));
     }
     if (err == TROUPE_OK &&
-        !(shared == NULL ? trp_output_append(&session->output, memory, &parts)
-                         : trp_output_append_shared(&session->output, memory, &parts, shared))) {
+        !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                    : trp_output_append_shared(&session->output, memory, &parts, shared))) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, 1);
@@ -112,12 +127,19 @@ static inline troupe_err_t writer_put(trp_gateway_session_t *session, trp_view_t
 
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body)
 {
-    return writer_put(session, body, NULL);
+    return trp_writer_put_as(session, writer_opcode(session), body);
+}
+
+troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                               trp_view_t body)
+{
+    return writer_put(session, opcode, body, NULL);
 }
 
 troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *body)
 {
-    return writer_put(session, trp_view_make(trp_body_bytes(body), body->size),
+    return writer_put(session, writer_opcode(session),
+                      trp_view_make(trp_body_bytes(body), body->size),
                       body->size >= TRP_GATEWAY_SHARED_SIZE ? body : NULL);
 }
 
@@ -136,12 +158,17 @@ troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view
     }
     troupe_err_t err = trp_framer_head(framer, size, head, &head_size);
     all[0] = trp_view_make(head, head_size);
-    if (err == TROUPE_OK) {
-        writer_settle(session);
-        err = writer_check(session, head_size + size);
-    }
+    return err == TROUPE_OK ? trp_writer_put_wrapped(session, all, 1 + len, head_size + size)
+                            : writer_count(session, err, 1);
+}
+
+troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
+                                    size_t len, size_t size)
+{
+    writer_settle(session);
+    troupe_err_t err = writer_check(session, size);
     if (err == TROUPE_OK &&
-        !trp_output_append_views(&session->output, &session->front->memory, all, 1 + len)) {
+        !trp_output_append_views(&session->output, &session->front->memory, views, len)) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, 1);
@@ -149,6 +176,12 @@ troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view
 
 troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
                                    uint32_t frames)
+{
+    return trp_writer_put_body(session, body, frames, body->size < TRP_GATEWAY_SHARED_SIZE);
+}
+
+troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
+                                 bool is_copied)
 {
     trp_output_memory_t *memory = &session->front->memory;
     const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size),
@@ -158,9 +191,8 @@ troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *b
     }
     troupe_err_t err = writer_check(session, body->size);
     if (err == TROUPE_OK &&
-        !(body->size < TRP_GATEWAY_SHARED_SIZE
-              ? trp_output_append(&session->output, memory, &parts)
-              : trp_output_append_shared(&session->output, memory, &parts, body))) {
+        !(is_copied ? trp_output_append(&session->output, memory, &parts)
+                    : trp_output_append_shared(&session->output, memory, &parts, body))) {
         err = TROUPE_EOVERLOAD;
     }
     return writer_count(session, err, frames);
@@ -207,7 +239,6 @@ troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key,
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
-    size_t head_size = 0;
     trp_parts_t parts = {.body = body, .frames = 1};
     if (session->company != NULL) {
         session->company->settle(session);
@@ -215,9 +246,7 @@ troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key,
     if (!trp_gateway_session_lags(session)) {
         return trp_writer_put(session, body);
     }
-    troupe_err_t err =
-        trp_framer_wrap(&session->source->framer, body, head, &head_size, &parts.tail);
-    parts.head = trp_view_make(head, head_size);
+    troupe_err_t err = writer_wrap(session, writer_opcode(session), head, &parts);
     if (err == TROUPE_OK) {
         err = writer_put_aside(session, key, &parts);
     }

@@ -13,6 +13,10 @@
 
 /* Puts a frame into the session's output. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
+/* The same of a kind that the framing does not say, which only a WebSocket tells apart. */
+troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                               trp_view_t body);
+
 /* The same of what most answers are: a short body behind a plain length, with room and nothing before it. Makes no
  * call. False: it isn't, and nothing has happened. */
 static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *session, trp_view_t body)
@@ -44,15 +48,23 @@ troupe_err_t trp_writer_put_shared(trp_gateway_session_t *session, trp_body_t *b
 /* The same from up to TROUPE_PARTS_MAX views; the framing has no delimiter that could be in them. */
 troupe_err_t trp_writer_put_views(trp_gateway_session_t *session, const trp_view_t *views,
                                   size_t len);
+/* The same of a frame that is wrapped already, and has so many bytes. */
+troupe_err_t trp_writer_put_wrapped(trp_gateway_session_t *session, const trp_view_t *views,
+                                    size_t len, size_t size);
+
 /* The same, or aside while the client takes nothing: see latest.h. */
 troupe_err_t trp_writer_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
-/* Puts a frame that is wrapped already aside. The client lags: trp_gateway_session_lags. */
+/* Puts a frame that is wrapped already aside while the client lags. */
 troupe_err_t trp_writer_put_framed(trp_gateway_session_t *session, uint64_t key, trp_view_t frame);
 
 /* Puts what an audience was sent into the output: all of the body, which is so many frames, by reference
  * unless it is short. Errors as troupe_session_send. */
 troupe_err_t trp_writer_put_frames(trp_gateway_session_t *session, trp_body_t *body,
                                    uint32_t frames);
+
+/* The same, by reference or not as the caller says. */
+troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *body, uint32_t frames,
+                                 bool is_copied);
 
 /* Too much waits for all clients of the node together, as taking memory has shown: the kernel gets what it takes,
  * and if that is not enough, somebody pays. That may be any session of the front, which is broken then, and

@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a session of datagrams has in the place of a stream: see datagram.h. Thread rule: its dispatcher. */
+
+#ifndef TROUPE_GATEWAY_DATAGRAM_FACTS_H
+#define TROUPE_GATEWAY_DATAGRAM_FACTS_H
+
+#include <stdint.h>
+
+#include "base/list.h"
+
+typedef struct trp_peer_facts {
+    uint64_t hash;                          /* Of its address. */
+    uint64_t seen;                          /* When it became the youngest of the door's list. */
+    uint64_t busy, bad, hasty, unconfirmed; /* As in troupe_datagram_drops_t. */
+    uint64_t credit;                        /* Bytes that it may be sent: see datagram_credit.h. */
+    trp_node_link_t unconfirmed_link;       /* Of its door, until it is confirmed. */
+    struct trp_datagram_run *run_first;     /* What it sends: see datagram_queue.h. */
+    struct trp_datagram_run *run_last;
+    trp_node_link_t aside_link; /* Something waits in `latest`. */
+    uint32_t heard; /* These are of datagram_beat.c: what had come and gone at the last look. */
+    uint32_t said;
+    uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */
+} trp_peer_facts_t;
+
+#endif

@@ -1,0 +1,29 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The rate of a stream's frames. Thread rule: the session's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_METER_H
+#define TROUPE_GATEWAY_METER_H
+
+#include "net/gateway/source.h"
+
+/* What is metered of one stream. */
+typedef struct trp_meter {
+    const trp_source_t *source;
+    trp_bucket_fill_t *tokens;
+    size_t *metered_size;
+    trp_framer_state_t framing; /* At the front of its bytes. */
+} trp_meter_t;
+
+/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
+ *
+ *     bytes:  [frame][frame][frame][frame][fra
+ *             metered------>|                     these have their tokens, and may be handled
+ *
+ * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of them, or 0
+ * when nothing is held back. */
+trp_view_t trp_meter_look(const trp_meter_t *meter, trp_view_t bytes, uint64_t now,
+                          uint64_t *ret_wait_ns);
+
+#endif
