@@ -22,6 +22,10 @@
 #include <troupe/framing.h>
 #include <troupe/gateway.h>
 #include <troupe/handler.h>
+#include <troupe/hub.h>
+#include <troupe/hub_broadcast.h>
+#include <troupe/hub_kit.h>
+#include <troupe/hub_request.h>
 #include <troupe/inbox.h>
 #include <troupe/intercept.h>
 #include <troupe/layout.h>
@@ -44,5 +48,6 @@
 #include <troupe/type.h>
 #include <troupe/typed.h>
 #include <troupe/version.h>
+#include <troupe/websocket.h>
 
 #endif

@@ -394,6 +394,7 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
             trp_free(runtime->channels[from][to]);
         }
     }
+    trp_wards_end(&runtime->wards);
     trp_free(runtime->watchdog);
     trp_events_destroy(&runtime->events);
     trp_types_fini(&runtime->types);

@@ -24,6 +24,7 @@
 #include "actor/pool.h"
 #include "actor/remote.h"
 #include "actor/types.h"
+#include "actor/ward.h"
 #include "base/log.h"
 
 typedef struct trp_offload trp_offload_t;
@@ -117,6 +118,7 @@ struct trp_runtime {
     _Atomic uint64_t outside_made_system;
     _Atomic uint64_t outside_refused; /* By the ceiling. */
     _Atomic uint32_t refs;            /* The node's, and one for each letter that a thread has. */
+    trp_wards_t wards;
 };
 
 /* The node begins with its runtime (see src/node). */

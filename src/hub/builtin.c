@@ -1,0 +1,62 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/builtin.h"
+
+#include "hub/json.h"
+#include "hub/membership.h"
+
+static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
+{
+    return troupe_hub_reject(request, request->hub->errors[error], troupe_hub_no_data());
+}
+
+/* Empty: the request names none. */
+static troupe_text_t builtin_group(const troupe_hub_request_t *request,
+                                   char room[TRP_HUB_NAME_ROOM])
+{
+    troupe_text_t value;
+    (void)trp_hub_json_members(request->data, &TRP_HUB_TEXT("group"), 1, &value);
+    return trp_hub_json_name(value, room);
+}
+
+/* Who is a member by its session alone does not stay one by asking. */
+static troupe_err_t builtin_join(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    const troupe_hub_options_t *options = &request->hub->options;
+    trp_hub_connection_t *connection = trp_hub_connection_of(request->self);
+    if (group.size == 0) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    const bool may_join = options->hooks.may_join != NULL &&
+                          options->hooks.may_join(request->self, group, options->context);
+    if (!may_join && !trp_hub_membership_has(connection, group)) {
+        return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+    }
+    return may_join ? trp_hub_membership_join(connection, group) : TROUPE_OK;
+}
+
+static troupe_err_t builtin_leave(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    if (group.size == 0) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    (void)!trp_hub_membership_leave(trp_hub_connection_of(request->self),
+                                    group); /* Twice is once. */
+    return TROUPE_OK;
+}
+
+static const troupe_hub_action_t builtin_actions[] = {
+    {.name = "@join", .run = builtin_join},
+    {.name = "@leave", .run = builtin_leave},
+};
+
+const troupe_hub_handler_t trp_hub_builtin = {
+    .actions = builtin_actions,
+    .action_len = TRP_ARRAY_LEN(builtin_actions),
+    .is_anonymous = true,
+};

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The life of a hub, and its counters. */
+
+#include <troupe/hub.h>
+
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "hub/builtin.h"
+#include "hub/cast.h"
+#include "hub/connection_actor.h"
+#include "hub/options.h"
+#include "hub/steward.h"
+
+#define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
+
+/* What a message can grow to as it is translated: a byte of MessagePack may be "false," or "\u0001". */
+#define HUB_GROWTH_MAX 6u
+
+/* ---- memory ---------------------------------------------------------------------------------- */
+
+static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher_t *d,
+                       uint64_t seed)
+{
+    shard->hub = hub;
+    shard->d = d;
+    (void)pthread_mutex_init(&shard->mutex, NULL);
+    trp_table_init(&shard->circles, seed,
+                   UINT32_MAX); /* Connections are bounded, and their groups. */
+    trp_list_init(&shard->debtors);
+    for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
+        trp_buf_init(&shard->buffers[i], HUB_GROWTH_MAX * (hub->options.limits.message_size_max +
+                                                           TRP_HUB_CAST_OVERHEAD));
+    }
+}
+
+static void shard_fini(trp_hub_shard_t *shard)
+{
+    for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
+        trp_buf_fini(&shard->buffers[i]);
+    }
+    trp_table_fini(&shard->circles);
+    (void)pthread_mutex_destroy(&shard->mutex);
+}
+
+static void hub_destroy(trp_ward_t *ward)
+{
+    troupe_hub_t *hub = TRP_CONTAINER_OF(ward, troupe_hub_t, ward);
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        shard_fini(&hub->shards[i]);
+    }
+    trp_hub_routes_fini(&hub->routes);
+    troupe_port_close(&hub->port);
+    trp_free(hub);
+}
+
+static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub_options_t *options,
+                     uint64_t seed)
+{
+    hub->ward.destroy = hub_destroy;
+    hub->runtime = runtime;
+    hub->options = *options;
+    hub->behavior = trp_hub_connection_behavior(options->state_size);
+    hub->couriers_len = options->is_send_only ? 0 : runtime->groups[0].len;
+    atomic_init(&hub->unready, hub->couriers_len);
+    trp_latch_init(&hub->ready);
+    for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
+        (void)trp_text_format(hub->errors[i], sizeof(hub->errors[i]), "%s:error:%s",
+                              options->error_prefix, options->error_names[i]);
+    }
+    hub->shards_len = runtime->len;
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        shard_init(&hub->shards[i], hub, runtime->dispatchers[i], seed);
+    }
+}
+
+/* It is the node's from the start: whatever fails later, actors that have begun may still use it. */
+static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_t *options,
+                               troupe_hub_t **ret_hub)
+{
+    uint64_t seed = 0; /* A secret, as clients choose the names of groups. */
+    if (trp_random_system(&seed, sizeof(seed)) != TROUPE_OK) {
+        return TROUPE_ESYSTEM;
+    }
+    const size_t size = sizeof(troupe_hub_t) + runtime->len * sizeof(trp_hub_shard_t);
+    troupe_hub_t *hub = trp_alloc_aligned(_Alignof(troupe_hub_t), size);
+    if (hub == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memset(hub, 0, size);
+    hub_init(hub, runtime, options, seed);
+    trp_wards_add(&runtime->wards, &hub->ward);
+    *ret_hub = hub;
+    return troupe_port_open(runtime->node, &hub->port);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static troupe_err_t hub_add_handler(troupe_hub_t *hub, const troupe_hub_handler_t *handler)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; err == TROUPE_OK && i < handler->action_len; i++) {
+        err = trp_hub_routes_add(&hub->routes, handler, &handler->actions[i]);
+        if (err == TROUPE_EEXIST) {
+            TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options",
+                    "handler=%s action=%s text=\"%s\"", handler->name, handler->actions[i].name,
+                    "it is there twice");
+            return TROUPE_EINVAL;
+        }
+    }
+    return err;
+}
+
+static troupe_err_t hub_build_routes(troupe_hub_t *hub)
+{
+    const troupe_hub_options_t *options = &hub->options;
+    size_t len = trp_hub_builtin.action_len;
+    for (size_t i = 0; i < options->handler_len; i++) {
+        len += options->handlers[i].action_len;
+    }
+    troupe_err_t err = trp_hub_routes_init(&hub->routes, len);
+    for (size_t i = 0; err == TROUPE_OK && i < options->handler_len; i++) {
+        err = hub_add_handler(hub, &options->handlers[i]);
+    }
+    return err == TROUPE_OK ? hub_add_handler(hub, &trp_hub_builtin) : err;
+}
+
+static troupe_err_t hub_register_types(troupe_hub_t *hub)
+{
+    static const char *const names[TRP_HUB_MAIL_LEN] = {
+        [TRP_HUB_MAIL_CAST] = "troupe.hub.cast",
+        [TRP_HUB_MAIL_EXPECT] = "troupe.hub.expect",
+        [TRP_HUB_MAIL_REPORT] = "troupe.hub.report",
+        [TRP_HUB_MAIL_OVERDUE] = "troupe.hub.overdue",
+        [TRP_HUB_MAIL_RECEIPT] = "troupe.hub.receipt",
+        [TRP_HUB_MAIL_WAKE] = "troupe.hub.wake",
+        [TRP_HUB_MAIL_REFRESH] = "troupe.hub.refresh",
+        [TRP_HUB_MAIL_TEXT] = "troupe.hub.text",
+    };
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.version = 1;
+    options.size_max = TROUPE_BULK_SIZE_MAX; /* Hubs with any limits share them. */
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; err == TROUPE_OK && i < TRP_HUB_MAIL_LEN; i++) {
+        options.name = names[i];
+        err = troupe_type_register(hub->runtime->node, &options, &hub->types[i]);
+    }
+    return err;
+}
+
+/* With a backplane the topic is this node's alone, be it in a cluster or not. */
+static troupe_err_t hub_open_topic(troupe_hub_t *hub)
+{
+    char *name = hub->topic_name;
+    size_t size =
+        trp_text_format(name, sizeof(hub->topic_name), "troupe.hub.%s", hub->options.name);
+    if (hub->options.backplane != NULL) {
+        size += trp_text_format(name + size, sizeof(hub->topic_name) - size, "@%" PRIx64,
+                                hub->runtime->uid);
+    }
+    return troupe_topic_open(hub->runtime->node, name, size, NULL, &hub->topic);
+}
+
+static troupe_err_t hub_start(troupe_hub_t *hub)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = hub->options.name;
+    options.args = &hub;
+    options.args_size = sizeof(hub);
+    troupe_ref_t steward;
+    troupe_err_t err =
+        troupe_node_spawn(hub->runtime->node, &trp_hub_steward_behavior, &options, &steward);
+    if (err == TROUPE_OK && hub->couriers_len > 0 &&
+        !trp_latch_wait(&hub->ready, trp_clock_now() + trp_clock_from_ms(HUB_READY_MS))) {
+        troupe_port_kill(hub->port, steward);
+        return TROUPE_ETIMEOUT;
+    }
+    return err;
+}
+
+troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *options,
+                             troupe_hub_t **ret_hub)
+{
+    static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
+        hub_build_routes, hub_register_types, hub_open_topic, hub_start};
+    if (node == NULL || options == NULL || ret_hub == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    troupe_hub_options_t complete;
+    troupe_problem_t problem;
+    if (trp_hub_options_complete(options, &complete, &problem) != TROUPE_OK) {
+        TRP_LOG(runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=\"%s\"",
+                problem.text);
+        return TROUPE_EINVAL;
+    }
+    troupe_hub_t *hub = NULL;
+    troupe_err_t err = hub_create(runtime, &complete, &hub);
+    for (size_t i = 0; err == TROUPE_OK && i < TRP_ARRAY_LEN(steps); i++) {
+        err = steps[i](hub);
+    }
+    if (err == TROUPE_OK) {
+        *ret_hub = hub;
+    }
+    return err;
+}
+
+/* ---- counters -------------------------------------------------------------------------------- */
+
+static uint64_t hub_sum(const troupe_hub_t *hub, unsigned counter)
+{
+    uint64_t sum = 0;
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        sum += atomic_load_explicit(&hub->shards[i].counters[counter], memory_order_relaxed);
+    }
+    return sum;
+}
+
+troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info)
+{
+    if (hub == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    ret_info->connections = hub_sum(hub, TRP_HUB_CONNECTIONS);
+    ret_info->requests = hub_sum(hub, TRP_HUB_REQUESTS);
+    ret_info->succeeded = hub_sum(hub, TRP_HUB_SUCCEEDED);
+    ret_info->rejected = hub_sum(hub, TRP_HUB_REJECTED);
+    for (unsigned i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
+        ret_info->errors[i] = hub_sum(hub, TRP_HUB_ERRORS + i);
+    }
+    ret_info->abandoned = hub_sum(hub, TRP_HUB_ABANDONED);
+    ret_info->refused = hub_sum(hub, TRP_HUB_REFUSED);
+    ret_info->broadcasts = hub_sum(hub, TRP_HUB_BROADCASTS);
+    ret_info->deliveries = hub_sum(hub, TRP_HUB_DELIVERIES);
+    ret_info->undelivered = hub_sum(hub, TRP_HUB_UNDELIVERED);
+    ret_info->dropped = hub_sum(hub, TRP_HUB_DROPPED);
+    ret_info->cut = hub_sum(hub, TRP_HUB_CUT);
+    ret_info->floods = hub_sum(hub, TRP_HUB_FLOODS);
+    return TROUPE_OK;
+}

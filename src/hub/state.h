@@ -1,0 +1,142 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A hub, and its shards: what it has on each dispatcher. docs/internals/hub.md draws the picture.
+ *
+ * Thread rule: a hub is immutable once it is open, but for the atomics; a shard belongs to its dispatcher. */
+
+#ifndef TROUPE_HUB_STATE_H
+#define TROUPE_HUB_STATE_H
+
+#include <troupe/hub.h>
+#include <troupe/inbox.h>
+#include <troupe/pubsub.h>
+
+#include "base/latch.h"
+#include "base/table.h"
+#include "hub/routes.h"
+#include "net/gateway/front.h"
+
+#define TRP_HUB_TOPIC_SIZE 128u
+
+typedef enum trp_hub_counter {
+    TRP_HUB_CONNECTIONS,
+    TRP_HUB_REQUESTS,
+    TRP_HUB_SUCCEEDED,
+    TRP_HUB_REJECTED,
+    TRP_HUB_ABANDONED,
+    TRP_HUB_REFUSED,
+    TRP_HUB_BROADCASTS,
+    TRP_HUB_DELIVERIES,
+    TRP_HUB_UNDELIVERED,
+    TRP_HUB_DROPPED,
+    TRP_HUB_CUT,
+    TRP_HUB_FLOODS,
+    TRP_HUB_ERRORS, /* One for each troupe_hub_error_t. */
+    TRP_HUB_COUNTER_LEN = TRP_HUB_ERRORS + TROUPE_HUB_ERROR_LEN
+} trp_hub_counter_t;
+
+/* The types of the hub's messages. */
+typedef enum trp_hub_mail {
+    TRP_HUB_MAIL_CAST,   /* To couriers; from plain threads to the steward. */
+    TRP_HUB_MAIL_EXPECT, /* To the steward, as the next two: receipt.h. */
+    TRP_HUB_MAIL_REPORT,
+    TRP_HUB_MAIL_OVERDUE,
+    TRP_HUB_MAIL_RECEIPT, /* To the program. */
+    TRP_HUB_MAIL_WAKE,    /* To connections, as the next two: look at what waits. */
+    TRP_HUB_MAIL_REFRESH,
+    TRP_HUB_MAIL_TEXT, /* What the client of a sink says. */
+    TRP_HUB_MAIL_LEN
+} trp_hub_mail_t;
+
+/* A shard's buffers, which are kept so that nothing is allocated for a message. */
+typedef enum trp_hub_buffer {
+    TRP_HUB_BUFFER_REQUEST, /* As JSON, while it is handled. */
+    TRP_HUB_BUFFER_DATA,    /* This one and the next three hold nothing between two calls. */
+    TRP_HUB_BUFFER_CAST,
+    TRP_HUB_BUFFER_JOINED,
+    TRP_HUB_BUFFER_PACKED,
+    TRP_HUB_BUFFER_TARGET, /* Of the round, and its frames: fanout.h. */
+    TRP_HUB_BUFFER_ROUND,
+    TRP_HUB_BUFFER_LEN
+} trp_hub_buffer_t;
+
+/* Who walks over circles: see circle.h. */
+typedef enum trp_hub_walker { TRP_HUB_OWNER, TRP_HUB_VISITOR, TRP_HUB_WALKER_LEN } trp_hub_walker_t;
+
+typedef struct trp_hub_shard {
+    _Alignas(TRP_CACHE_LINE) troupe_hub_t *hub;
+    trp_dispatcher_t *d;
+    troupe_ref_t courier;  /* None: no connections live here. Immutable once the hub is open. */
+    pthread_mutex_t mutex; /* Held by the owner to change circles, and by visitors to read them. */
+    trp_table_t circles;
+    uint64_t walks[TRP_HUB_WALKER_LEN];
+    trp_outbox_t round;
+    uint32_t round_len;
+    trp_list_t debtors; /* deadline.h */
+    trp_alarm_t dunning;
+    trp_log_limit_t log_limit;
+    trp_buf_t buffers[TRP_HUB_BUFFER_LEN];
+    _Atomic uint64_t counters[TRP_HUB_COUNTER_LEN];
+} trp_hub_shard_t;
+
+struct troupe_hub {
+    trp_ward_t ward;
+    trp_runtime_t *runtime;
+    troupe_hub_options_t options; /* With their defaults. */
+    char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];
+    trp_hub_routes_t routes;
+    troupe_behavior_t behavior; /* Of its connections. */
+    troupe_type_t types[TRP_HUB_MAIL_LEN];
+    char topic_name[TRP_HUB_TOPIC_SIZE];
+    troupe_topic_t topic;
+    troupe_port_t *port;
+    troupe_ref_t steward;
+    uint32_t couriers_len;
+    _Atomic uint32_t unready; /* Subscriptions that are not acknowledged yet. */
+    trp_latch_t ready;
+    _Atomic uint64_t tokens; /* Of receipts. */
+    uint32_t shards_len;
+    trp_hub_shard_t shards[]; /* By dispatcher. */
+};
+
+static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
+{
+    return &hub->shards[self->dispatcher->index];
+}
+
+static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message_t *message,
+                                   trp_hub_mail_t mail)
+{
+    return message->type.id == hub->types[mail].id;
+}
+
+/* Emptied. */
+static inline trp_buf_t *trp_hub_buffer(trp_hub_shard_t *shard, trp_hub_buffer_t buffer)
+{
+    trp_buf_clear(&shard->buffers[buffer]);
+    return &shard->buffers[buffer];
+}
+
+/* Relaxed: the owner alone writes, and a count orders nothing. */
+static inline void trp_hub_count(trp_hub_shard_t *shard, unsigned counter, uint64_t more)
+{
+    _Atomic uint64_t *count = &shard->counters[counter];
+    atomic_store_explicit(count, atomic_load_explicit(count, memory_order_relaxed) + more,
+                          memory_order_relaxed);
+}
+
+/* Once a second for each shard, as clients can cause most of what there is to tell. */
+#define TRP_HUB_LOG(shard, level, event, format, ...)                                              \
+    TRP_LOG_LIMITED((shard)->hub->runtime->log, &(shard)->log_limit, (shard)->d->now,              \
+                    TROUPE_LOG_HUB, level, event, "hub=%s " format, (shard)->hub->options.name,    \
+                    __VA_ARGS__)
+
+/* Counts and tells of a broadcast that ends here. */
+static inline void trp_hub_drop(trp_hub_shard_t *shard, troupe_err_t reason)
+{
+    trp_hub_count(shard, TRP_HUB_DROPPED, 1);
+    TRP_HUB_LOG(shard, TROUPE_LOG_WARN, "broadcast.dropped", "error=%s", troupe_err_name(reason));
+}
+
+#endif
