@@ -143,6 +143,8 @@ uint64_t trp_cluster_core_wakeup(const trp_cluster_core_t *core);
 
 /* True from its welcome until it is stopped. */
 bool trp_cluster_core_is_member(const trp_cluster_core_t *core);
+/* Whether it has heard of all settled members. A welcome names only who sends it. */
+bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core);
 size_t trp_cluster_core_len(const trp_cluster_core_t *core);
 /* Members in order of uid, self among them; borrowed until the next input. */
 const trp_member_t *trp_cluster_core_at(const trp_cluster_core_t *core, size_t index);

@@ -16,6 +16,17 @@ bool trp_cluster_core_is_member(const trp_cluster_core_t *core)
     return core->phase == TRP_PHASE_MEMBER;
 }
 
+bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core)
+{
+    const trp_uids_t *settled = &core->settle.settled;
+    bool knows = settled->len > 0;
+    for (size_t i = 0; knows && i < settled->len; i++) {
+        knows = trp_members_find(&core->members, settled->items[i]) != NULL ||
+                trp_tombs_find(&core->tombs, settled->items[i]) != NULL;
+    }
+    return knows;
+}
+
 size_t trp_cluster_core_len(const trp_cluster_core_t *core)
 {
     return core->members.len;

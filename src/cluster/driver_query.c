@@ -8,6 +8,17 @@
 #include "cluster/driver.h"
 #include "cluster/driver_state.h"
 
+bool trp_cluster_knows_settled(trp_cluster_t *cluster)
+{
+    const trp_cluster_core_t *core = trp_driver_enter(cluster);
+    if (core == NULL) {
+        return false;
+    }
+    const bool knows = trp_cluster_core_knows_settled(core);
+    trp_driver_leave(cluster);
+    return knows;
+}
+
 troupe_err_t trp_cluster_members(trp_cluster_t *cluster, troupe_member_t *ret_members,
                                  size_t capacity, size_t *ret_len)
 {

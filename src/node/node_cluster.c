@@ -91,7 +91,8 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, sync);
     uint64_t now = trp_clock_now();
-    bool is_synced = trp_pubsub_is_synced(own->node->pubsub);
+    bool is_synced =
+        trp_cluster_knows_settled(own->cluster) && trp_pubsub_is_synced(own->node->pubsub);
     if (!is_synced && now < own->sync_until) {
         trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_SYNC_LOOK_MS));
         return;

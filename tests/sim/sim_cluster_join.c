@@ -487,6 +487,27 @@ static void a_held_member_waits_until_it_is_ready(void)
     world_fini(&world);
 }
 
+/* It takes in the subscriptions of those that it knows before it is up: that must be all. */
+static void a_newcomer_can_tell_when_it_knows_all_members(void)
+{
+    world_t world;
+    world_init(&world, &(world_options_t){.seed = base_seed(), .len = 3, .seeds_len = 1});
+    world_start(&world, 0);
+    world_start(&world, 1);
+    REQUIRE(world_settle(&world, 2, 10 * WORLD_S));
+    world_start(&world, 2);
+    const trp_cluster_core_t *core = world.processes[2].core;
+    bool knew_too_few = false;
+    for (int i = 0; i < 100000 && !trp_cluster_core_knows_settled(core); i++) {
+        knew_too_few |= trp_cluster_core_is_member(core) && trp_cluster_core_len(core) < 3;
+        world_run(&world, WORLD_S / 20000);
+    }
+    CHECK(knew_too_few);
+    CHECK(trp_cluster_core_knows_settled(core));
+    CHECK_EQ_U64(trp_cluster_core_len(core), 3);
+    world_fini(&world);
+}
+
 static uint64_t trace_of(uint64_t seed)
 {
     world_t world;
@@ -529,6 +550,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_may_leave_while_it_joins),
     CHECK_CASE(nobody_is_up_before_enough_have_joined),
     CHECK_CASE(a_held_member_waits_until_it_is_ready),
+    CHECK_CASE(a_newcomer_can_tell_when_it_knows_all_members),
     CHECK_CASE(a_seed_repeats_a_run_exactly),
 };
 
