@@ -25,6 +25,7 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 #include <troupe/hub_kit.h>
+#include <troupe/hub_presence.h>
 #include <troupe/hub_request.h>
 #include <troupe/inbox.h>
 #include <troupe/intercept.h>

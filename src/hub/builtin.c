@@ -5,6 +5,7 @@
 
 #include "hub/json.h"
 #include "hub/membership.h"
+#include "hub/presence_state.h"
 
 static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
 {
@@ -50,9 +51,23 @@ static troupe_err_t builtin_leave(troupe_hub_request_t *request)
     return TROUPE_OK;
 }
 
+static troupe_err_t builtin_presence(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    if (group.size == 0 || !trp_presence_covers(request->hub, group)) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    if (!trp_hub_membership_has(trp_hub_connection_of(request->self), group)) {
+        return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+    }
+    return trp_presence_answer(TRP_CONTAINER_OF(request, trp_hub_call_t, request), group);
+}
+
 static const troupe_hub_action_t builtin_actions[] = {
     {.name = "@join", .run = builtin_join},
     {.name = "@leave", .run = builtin_leave},
+    {.name = "@presence", .run = builtin_presence},
 };
 
 const troupe_hub_handler_t trp_hub_builtin = {

@@ -4,6 +4,7 @@
 #include "hub/courier.h"
 
 #include "hub/fanout.h"
+#include "hub/presence_state.h"
 #include "hub/receipt.h"
 
 typedef struct courier {
@@ -21,19 +22,16 @@ static troupe_err_t courier_init(troupe_actor_t *self, void *state, const void *
     return troupe_subscribe(self, courier->hub->topic, &options);
 }
 
-static void courier_on_subscribed(troupe_hub_t *hub)
-{
-    if (atomic_fetch_sub(&hub->unready, 1) == 1 && trp_latch_set(&hub->ready)) {
-        trp_latch_wake(&hub->ready);
-    }
-}
-
 static void courier_on_cast(troupe_actor_t *self, const courier_t *courier, trp_view_t packed)
 {
     trp_hub_names_t names;
     trp_hub_cast_t cast;
     if (!trp_hub_cast_unpack(packed, &names, &cast)) {
         trp_hub_drop(courier->shard, TROUPE_EBODY);
+        return;
+    }
+    if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_BULLETIN_NAME))) {
+        trp_presence_hear(self, courier->hub, cast.data);
         return;
     }
     trp_hub_fanout_put(courier->shard, &cast, TRP_HUB_TEXT(""));
@@ -50,7 +48,7 @@ static troupe_err_t courier_receive(troupe_actor_t *self, void *state,
     if (trp_hub_is_mail(courier->hub, message, TRP_HUB_MAIL_CAST)) {
         courier_on_cast(self, courier, trp_view_make(message->body, message->size));
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
-        courier_on_subscribed(courier->hub);
+        trp_hub_note_ready(courier->hub);
     }
     return TROUPE_OK;
 }

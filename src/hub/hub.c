@@ -12,6 +12,7 @@
 #include "hub/cast.h"
 #include "hub/connection_actor.h"
 #include "hub/options.h"
+#include "hub/presence_state.h"
 #include "hub/steward.h"
 
 #define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
@@ -51,6 +52,7 @@ static void hub_destroy(trp_ward_t *ward)
     for (uint32_t i = 0; i < hub->shards_len; i++) {
         shard_fini(&hub->shards[i]);
     }
+    trp_presence_destroy(hub);
     trp_hub_routes_fini(&hub->routes);
     troupe_port_close(&hub->port);
     trp_free(hub);
@@ -134,6 +136,9 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
         [TRP_HUB_MAIL_EXPECT] = "troupe.hub.expect",
         [TRP_HUB_MAIL_REPORT] = "troupe.hub.report",
         [TRP_HUB_MAIL_OVERDUE] = "troupe.hub.overdue",
+        [TRP_HUB_MAIL_WATCH] = "troupe.hub.watch",
+        [TRP_HUB_MAIL_UNWATCH] = "troupe.hub.unwatch",
+        [TRP_HUB_MAIL_PRESENCE] = "troupe.hub.presence",
         [TRP_HUB_MAIL_RECEIPT] = "troupe.hub.receipt",
         [TRP_HUB_MAIL_WAKE] = "troupe.hub.wake",
         [TRP_HUB_MAIL_REFRESH] = "troupe.hub.refresh",
@@ -184,7 +189,7 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
                              troupe_hub_t **ret_hub)
 {
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
-        hub_build_routes, hub_register_types, hub_open_topic, hub_start};
+        hub_build_routes, hub_register_types, hub_open_topic, trp_presence_create, hub_start};
     if (node == NULL || options == NULL || ret_hub == NULL) {
         return TROUPE_EINVAL;
     }

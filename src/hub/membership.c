@@ -4,6 +4,7 @@
 #include "hub/membership.h"
 
 #include "hub/circle.h"
+#include "hub/presence_state.h"
 
 static trp_hub_seat_t *seat_of(const trp_hub_connection_t *connection,
                                troupe_hub_target_kind_t kind, troupe_text_t name)
@@ -32,12 +33,20 @@ static void seats_disclaim(trp_hub_connection_t *connection, uint32_t claims)
     }
 }
 
+static void seat_give_up(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
+{
+    if (trp_hub_circle_kind(seat->circle) == TROUPE_HUB_GROUP) {
+        trp_presence_exit(connection, trp_hub_circle_name(seat->circle));
+    }
+    trp_hub_seat_remove(connection, seat);
+}
+
 /* Gives up those that nothing claims. */
 static void seats_sweep(trp_hub_connection_t *connection)
 {
     for (uint32_t i = connection->seats_len; i-- > 0;) {
         if (connection->seats[i].claims == 0) {
-            trp_hub_seat_remove(connection, &connection->seats[i]);
+            seat_give_up(connection, &connection->seats[i]);
         }
     }
 }
@@ -70,6 +79,19 @@ static troupe_err_t seats_claim_session(trp_hub_connection_t *connection,
     return err;
 }
 
+/* In the groups that it has kept, too: its user may be another. */
+static troupe_err_t seats_announce(const trp_hub_connection_t *connection)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t i = 0; err == TROUPE_OK && i < connection->seats_len; i++) {
+        const trp_hub_circle_t *circle = connection->seats[i].circle;
+        if (trp_hub_circle_kind(circle) == TROUPE_HUB_GROUP) {
+            err = trp_presence_enter(connection, trp_hub_circle_name(circle));
+        }
+    }
+    return err;
+}
+
 troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
                                          trp_hub_identity_t *identity)
 {
@@ -85,7 +107,7 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
         identity != NULL ? seats_claim_session(connection, &identity->session) : TROUPE_OK;
     seats_sweep(connection);
     trp_hub_identity_unref(&before);
-    return err;
+    return err == TROUPE_OK ? seats_announce(connection) : err;
 }
 
 static uint32_t groups_len(const trp_hub_connection_t *connection)
@@ -106,7 +128,14 @@ troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_te
         !trp_hub_membership_has(connection, group)) {
         return TROUPE_EFULL;
     }
-    return seat_claim(connection, TROUPE_HUB_GROUP, group, TRP_HUB_BY_JOIN);
+    troupe_err_t err = seat_claim(connection, TROUPE_HUB_GROUP, group, TRP_HUB_BY_JOIN);
+    if (err == TROUPE_OK) {
+        err = trp_presence_enter(connection, group);
+    }
+    if (err != TROUPE_OK) {
+        (void)!trp_hub_membership_leave(connection, group);
+    }
+    return err;
 }
 
 troupe_err_t trp_hub_membership_leave(trp_hub_connection_t *connection, troupe_text_t group)

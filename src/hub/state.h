@@ -42,8 +42,11 @@ typedef enum trp_hub_mail {
     TRP_HUB_MAIL_EXPECT, /* To the steward, as the next two: receipt.h. */
     TRP_HUB_MAIL_REPORT,
     TRP_HUB_MAIL_OVERDUE,
-    TRP_HUB_MAIL_RECEIPT, /* To the program. */
-    TRP_HUB_MAIL_WAKE,    /* To connections, as the next two: look at what waits. */
+    TRP_HUB_MAIL_WATCH, /* To the roster, as the next. */
+    TRP_HUB_MAIL_UNWATCH,
+    TRP_HUB_MAIL_PRESENCE, /* From it to watchers. */
+    TRP_HUB_MAIL_RECEIPT,  /* To the program. */
+    TRP_HUB_MAIL_WAKE,     /* To connections, as the next two: look at what waits. */
     TRP_HUB_MAIL_REFRESH,
     TRP_HUB_MAIL_TEXT, /* What the client of a sink says. */
     TRP_HUB_MAIL_LEN
@@ -86,14 +89,15 @@ struct troupe_hub {
     troupe_hub_options_t options; /* With their defaults. */
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];
     trp_hub_routes_t routes;
-    troupe_behavior_t behavior; /* Of its connections. */
+    struct trp_presence *presence; /* NULL: no group has it here. */
+    troupe_behavior_t behavior;    /* Of its connections. */
     troupe_type_t types[TRP_HUB_MAIL_LEN];
     char topic_name[TRP_HUB_TOPIC_SIZE];
     troupe_topic_t topic;
     troupe_port_t *port;
     troupe_ref_t steward;
     uint32_t couriers_len;
-    _Atomic uint32_t unready; /* Subscriptions that are not acknowledged yet. */
+    _Atomic uint32_t unready; /* Actors that the opener still waits for. */
     trp_latch_t ready;
     _Atomic uint64_t tokens; /* Of receipts. */
     uint32_t shards_len;
@@ -109,6 +113,14 @@ static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message
                                    trp_hub_mail_t mail)
 {
     return message->type.id == hub->types[mail].id;
+}
+
+/* One of `unready` is ready. */
+static inline void trp_hub_note_ready(troupe_hub_t *hub)
+{
+    if (atomic_fetch_sub(&hub->unready, 1) == 1 && trp_latch_set(&hub->ready)) {
+        trp_latch_wake(&hub->ready);
+    }
 }
 
 /* Emptied. */

@@ -5,6 +5,7 @@
 
 #include "hub/courier.h"
 #include "hub/receipt.h"
+#include "hub/roster.h"
 #include "hub/send.h"
 
 typedef struct steward {
@@ -32,7 +33,8 @@ static troupe_err_t steward_init(troupe_actor_t *self, void *state, const void *
     memcpy(&steward->hub, args, sizeof(steward->hub));
     steward->hub->steward = troupe_self(self);
     trp_hub_receipts_init(&steward->receipts, steward->hub);
-    return steward_spawn_couriers(self, steward->hub);
+    troupe_err_t err = trp_roster_spawn(self, steward->hub);
+    return err == TROUPE_OK ? steward_spawn_couriers(self, steward->hub) : err;
 }
 
 static void steward_on_post(troupe_actor_t *self, troupe_hub_t *hub, trp_view_t packed)

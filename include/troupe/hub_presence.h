@@ -1,0 +1,86 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Presence for the program: who is in a group of a hub (<troupe/hub.h>) whose rule `has_presence`,
+ * on all nodes, and who comes and goes.
+ *
+ * Each node answers from its own copy, which has its own connections at once and those of others
+ * soon. Those of a node that has stopped, is down, or was not heard for 10 s have left; they join
+ * again if it comes back.
+ *
+ * Functions return EINVAL for what is missing or no name, and ENOENT if no rule has presence or the
+ * hub `is_send_only`. Thread rule: any. Since 0.1. */
+
+#ifndef TROUPE_HUB_PRESENCE_H
+#define TROUPE_HUB_PRESENCE_H
+
+#include <troupe/hub_request.h>
+
+TROUPE_BEGIN_DECLS
+
+/* Members of all such groups on all nodes together. Beyond it a join is EFULL. */
+#define TROUPE_HUB_MEMBERS_MAX 2000000u
+#define TROUPE_HUB_WATCHERS_MAX 256u /* Of a node. */
+
+typedef struct troupe_hub_name {
+    uint32_t size;
+    char text[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* With a zero behind it. */
+} troupe_hub_name_t;
+
+typedef struct troupe_hub_member {
+    troupe_ref_t connection; /* Its actor; troupe_ref_format makes its id. */
+    troupe_hub_name_t user;  /* Empty: it has none. */
+} troupe_hub_member_t;
+
+/* Copies up to `capacity` members, in the order in which this node has learned of them; `ret_len`
+ * says how many there are. ENOENT also if this group has no presence. Takes a lock. */
+TROUPE_API troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
+                                                 troupe_hub_member_t *ret_members, size_t capacity,
+                                                 size_t *ret_len);
+
+typedef enum troupe_hub_presence_kind {
+    TROUPE_HUB_PRESENCE_JOIN = 1,
+    TROUPE_HUB_PRESENCE_LEAVE = 2, /* A connection that gets another user leaves and joins. */
+    /* All changes from now on follow. Who lists a group now, and applies them, stays right; the
+     * first of them may be in the list already. */
+    TROUPE_HUB_PRESENCE_WATCHING = 3,
+    TROUPE_HUB_PRESENCE_REFUSED = 4, /* Instead: too many watchers, or no memory. */
+} troupe_hub_presence_kind_t;
+
+typedef struct troupe_hub_presence_event {
+    troupe_hub_presence_kind_t kind;
+    troupe_hub_name_t group;    /* Of WATCHING and REFUSED the prefix. */
+    troupe_hub_member_t member; /* Of JOIN and LEAVE. */
+} troupe_hub_presence_event_t;
+
+/* Has an actor or an inbox of the hub's node sent the events of all groups that begin with `prefix`
+ * (empty: all), until it ends. Watching again replaces the prefix. What its mailbox does not hold
+ * is a dead letter. Errors of troupe_port_tell, which waits for up to 5 s. */
+TROUPE_API troupe_err_t troupe_hub_presence_watch(troupe_hub_t *hub, troupe_ref_t watcher,
+                                                  troupe_text_t prefix);
+
+/* Ends that soon: events may still come. The same errors. */
+TROUPE_API troupe_err_t troupe_hub_presence_unwatch(troupe_hub_t *hub, troupe_ref_t watcher);
+
+/* The message's body if it is such an event; else NULL. */
+TROUPE_API const troupe_hub_presence_event_t *
+troupe_hub_presence_event(const troupe_hub_t *hub, const troupe_message_t *message);
+
+/* What this node has seen since its start. There are `joins` - `leaves` members now. */
+typedef struct troupe_hub_presence_info {
+    size_t size;    /* sizeof(troupe_hub_presence_info_t), set by the caller */
+    uint64_t nodes; /* Others that it hears now. */
+    uint64_t joins;
+    uint64_t leaves;
+    uint64_t refused;   /* Members and nodes for which there was no room. */
+    uint64_t holes;     /* Times that it has missed something of another node. */
+    uint64_t snapshots; /* Of its own members, which others have asked for. */
+    uint64_t expired;   /* Nodes that fell silent. */
+} troupe_hub_presence_info_t;
+
+TROUPE_API troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub,
+                                                troupe_hub_presence_info_t *ret_info);
+
+TROUPE_END_DECLS
+
+#endif

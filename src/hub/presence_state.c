@@ -1,0 +1,140 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/presence_state.h"
+
+#include "hub/options.h"
+#include "hub/presence_form.h"
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static bool presence_is_wanted(const troupe_hub_options_t *options)
+{
+    for (size_t i = 0; i < options->group_rule_len; i++) {
+        if (options->group_rules[i].has_presence) {
+            return !options->is_send_only;
+        }
+    }
+    return false;
+}
+
+troupe_err_t trp_presence_create(troupe_hub_t *hub)
+{
+    if (!presence_is_wanted(&hub->options)) {
+        return TROUPE_OK;
+    }
+    const trp_census_options_t options = {.uid = hub->runtime->uid,
+                                          .seed = hub->shards[0].circles.seed,
+                                          .members_max = TROUPE_HUB_MEMBERS_MAX,
+                                          .bulletin_size_max = TRP_BULLETIN_SIZE_MAX};
+    hub->presence = trp_calloc(1, sizeof(*hub->presence));
+    if (hub->presence == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    (void)pthread_mutex_init(&hub->presence->mutex, NULL);
+    trp_census_init(&hub->presence->census, &options);
+    return TROUPE_OK;
+}
+
+void trp_presence_destroy(troupe_hub_t *hub)
+{
+    if (hub->presence != NULL) {
+        trp_census_fini(&hub->presence->census);
+        (void)pthread_mutex_destroy(&hub->presence->mutex);
+        trp_free_p(&hub->presence);
+    }
+}
+
+/* ---- access ---------------------------------------------------------------------------------- */
+
+bool trp_presence_covers(const troupe_hub_t *hub, troupe_text_t group)
+{
+    return hub->presence != NULL && trp_hub_options_rule(&hub->options, group)->has_presence;
+}
+
+trp_census_t *trp_presence_lock(const troupe_hub_t *hub)
+{
+    (void)pthread_mutex_lock(&hub->presence->mutex);
+    return &hub->presence->census;
+}
+
+void trp_presence_unlock(const troupe_hub_t *hub)
+{
+    (void)pthread_mutex_unlock(&hub->presence->mutex);
+}
+
+/* Should the message be shed, the roster's next tick does as well. Relaxed: the roster clears the
+ * flag before it takes the lock, and whoever has changed something gets here after the lock. */
+void trp_presence_wake(troupe_actor_t *self, const troupe_hub_t *hub)
+{
+    if (!atomic_exchange_explicit(&hub->presence->is_woken, true, memory_order_relaxed)) {
+        (void)!troupe_tell(self, hub->presence->roster, hub->types[TRP_HUB_MAIL_WAKE], NULL, 0);
+    }
+}
+
+/* ---- connections ----------------------------------------------------------------------------- */
+
+static trp_stay_t stay_of(const trp_hub_connection_t *connection, troupe_text_t group)
+{
+    const troupe_hub_session_t *session = trp_hub_identity_session(connection->identity);
+    return (trp_stay_t){troupe_self(connection->self), group,
+                        session != NULL ? session->user : TRP_HUB_TEXT("")};
+}
+
+troupe_err_t trp_presence_enter(const trp_hub_connection_t *connection, troupe_text_t group)
+{
+    const troupe_hub_t *hub = connection->hub;
+    if (!trp_presence_covers(hub, group)) {
+        return TROUPE_OK;
+    }
+    const trp_stay_t stay = stay_of(connection, group);
+    troupe_err_t err = trp_census_enter(trp_presence_lock(hub), &stay);
+    trp_presence_unlock(hub);
+    trp_presence_wake(connection->self, hub);
+    return err;
+}
+
+void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t group)
+{
+    const troupe_hub_t *hub = connection->hub;
+    if (trp_presence_covers(hub, group)) {
+        const trp_stay_t stay = stay_of(connection, group);
+        trp_census_exit(trp_presence_lock(hub), &stay);
+        trp_presence_unlock(hub);
+        trp_presence_wake(connection->self, hub);
+    }
+}
+
+troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
+{
+    const troupe_hub_t *hub = call->connection->hub;
+    const trp_stay_t stay = stay_of(call->connection, group);
+    const size_t size_max = hub->options.limits.message_size_max;
+    const size_t envelope_size = strlen("{'id':,'data':}") + call->id.size;
+    const size_t room = size_max > envelope_size ? size_max - envelope_size : 0;
+    /* Not one of the shard's, which filters may use. The member that is too many needs room. */
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t list = {.limit = room + (size_t)3 * TRP_HUB_NAME_ROOM};
+    const trp_attendee_t *asker = trp_attendance_find(&trp_presence_lock(hub)->attendance, &stay);
+    troupe_err_t err = asker != NULL ? trp_presence_write_list(&list, asker, room) : TROUPE_ENOENT;
+    trp_presence_unlock(hub);
+    troupe_hub_result_t result = {.data = troupe_hub_json(trp_hub_text(trp_buf_view(&list)))};
+    return err == TROUPE_OK ? trp_hub_call_end(call, &result) : err;
+}
+
+/* ---- other nodes ----------------------------------------------------------------------------- */
+
+/* The first courier reads it for all, and at once: so a backplane's bounds hold for it, too. */
+void trp_presence_hear(troupe_actor_t *self, troupe_hub_t *hub, troupe_text_t text)
+{
+    if (hub->presence == NULL || self->dispatcher->index != hub->runtime->groups[0].first) {
+        return;
+    }
+    trp_bulletin_t bulletin;
+    if (!trp_bulletin_parse(text, &bulletin)) {
+        trp_hub_drop(trp_hub_shard_of(hub, self), TROUPE_EBODY);
+        return;
+    }
+    trp_census_read(trp_presence_lock(hub), &bulletin);
+    trp_presence_unlock(hub);
+    trp_presence_wake(self, hub);
+}
