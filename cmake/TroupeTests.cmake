@@ -13,6 +13,7 @@
 #     tests/puppet                 no test: a node that scripts of tests/cluster drive
 #     tests/shift                  no test: programs that have two versions of a contract, for tests/rpc
 #     tests/gate                   no test: a front door that scripts of tests/gateway drive
+#     tests/hubgate                no test: a hub that scripts of tests/hub drive
 #
 # A test that is a script (.sh, .py) finds the programs through the environment. C tests find the
 # command line by the macro TROUPE_TOOL.
@@ -39,6 +40,7 @@ set(troupe_test_environment
     "TROUPE_BENCH=${PROJECT_BINARY_DIR}/troupe-bench"
     "TROUPE_PUPPET=${PROJECT_BINARY_DIR}/tests/troupe-puppet"
     "TROUPE_GATE=${PROJECT_BINARY_DIR}/tests/troupe-gate"
+    "TROUPE_HUBGATE=${PROJECT_BINARY_DIR}/tests/troupe-hubgate"
     "TROUPE_CHATSERVER=${PROJECT_BINARY_DIR}/tests/troupe-chatserver"
     "TROUPE_BANK=${PROJECT_BINARY_DIR}/tests/troupe-bank"
     "TROUPE_QUOTES=${PROJECT_BINARY_DIR}/tests/troupe-quotes"
@@ -51,7 +53,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|cluster|cli|examples|gateway|interop)$")
+    if(label MATCHES "^(sim|cluster|cli|examples|gateway|hub|interop)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE)
@@ -145,7 +147,7 @@ troupe_add_test_folder("${PROJECT_SOURCE_DIR}/tests/sim" sim sim sim)
 file(GLOB other_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true "${PROJECT_SOURCE_DIR}/tests/*")
 foreach(folder IN LISTS other_folders)
     get_filename_component(name "${folder}" NAME)
-    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet|gate|shift)$")
+    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet|gate|hubgate|shift)$")
         troupe_add_test_folder("${folder}" "${name}" "${name}" test)
     endif()
 endforeach()
@@ -176,6 +178,13 @@ troupe_add_driven_program(troupe-puppet ${puppet_sources})
 # A front door that scripts set up, for clients that mean harm.
 file(GLOB gate_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/gate/*.c")
 troupe_add_driven_program(troupe-gate ${gate_sources})
+
+# The same for WebSocket and the hub, with all assertions of the library that the unit tests have.
+file(GLOB hubgate_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/tests/hubgate/*.c")
+add_executable(troupe-hubgate ${hubgate_sources})
+target_link_libraries(troupe-hubgate PRIVATE troupe_testing PkgConfig::CJSON)
+set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
+                                                "${PROJECT_BINARY_DIR}/tests")
 
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")

@@ -27,7 +27,43 @@ def words_of(options):
     return [f"{key}={value}" for key, value in options.items()]
 
 
-class Gate:
+class Server:
+    """A `process` that obeys its standard input, with a line of JSON for each order."""
+
+    process = None
+    code = 0  # With which it is to end.
+
+    def __enter__(self):
+        return self
+
+    def kill(self):
+        """It need not end in order any more."""
+        self.process.kill()
+        self.code = self.process.wait(PATIENCE)
+
+    def order(self, text):
+        self.process.stdin.write(text + "\n")
+        self.process.stdin.flush()
+        return json.loads(self.process.stdout.readline())
+
+    def info(self):
+        return self.order("info")
+
+    def memory(self):
+        """Resident bytes."""
+        with open(f"/proc/{self.process.pid}/statm", encoding="ascii") as file:
+            return int(file.read().split()[1]) * resource.getpagesize()
+
+    def peak(self):
+        """The most resident bytes that it ever had."""
+        with open(f"/proc/{self.process.pid}/status", encoding="ascii") as file:
+            return next(int(line.split()[1]) << 10 for line in file if line.startswith("VmHWM:"))
+
+    def files(self):
+        return len(os.listdir(f"/proc/{self.process.pid}/fd"))
+
+
+class Gate(Server):
     """A server process; `options` are its listener's. `others` are the options of more listeners, whose
     addresses are in `addresses`, behind the first."""
 
@@ -48,16 +84,12 @@ class Gate:
         self.addresses = [self.read_address() for _ in range(1 + len(others))]
         self.address = self.addresses[0]
         self.is_encrypted = "certificate" in options
-        self.code = 0
 
     def read_address(self):
         line = self.process.stdout.readline()
         assert line.startswith("listening at "), f"the server says {line!r}"
         host, port = line.split()[-1].rsplit(":", 1)
         return (host, int(port))
-
-    def __enter__(self):
-        return self
 
     def __exit__(self, kind, *_):
         if kind is not None:
@@ -67,38 +99,12 @@ class Gate:
         shutil.rmtree(self.folder)
         assert kind is not None or code == self.code, f"the server ended with {code}"
 
-    def kill(self):
-        """It need not end in order any more."""
-        self.process.kill()
-        self.code = self.process.wait(PATIENCE)
-
-    def order(self, text):
-        self.process.stdin.write(text + "\n")
-        self.process.stdin.flush()
-        return json.loads(self.process.stdout.readline())
-
-    def info(self):
-        return self.order("info")
-
     def stats(self):
         """What `troupe stats` says of the node and its listeners."""
         done = subprocess.run([TOOL, "stats", "--json", "--socket", self.admin], capture_output=True,
                               check=False, timeout=PATIENCE)
         assert done.returncode == 0, done
         return json.loads(done.stdout)
-
-    def memory(self):
-        """Resident bytes."""
-        with open(f"/proc/{self.process.pid}/statm", encoding="ascii") as file:
-            return int(file.read().split()[1]) * resource.getpagesize()
-
-    def peak(self):
-        """The most resident bytes that it ever had."""
-        with open(f"/proc/{self.process.pid}/status", encoding="ascii") as file:
-            return next(int(line.split()[1]) << 10 for line in file if line.startswith("VmHWM:"))
-
-    def files(self):
-        return len(os.listdir(f"/proc/{self.process.pid}/fd"))
 
 
 @contextlib.contextmanager

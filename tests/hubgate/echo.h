@@ -1,0 +1,13 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The sessions and routes of the plain listener. Thread rule: installed before it listens. */
+
+#ifndef TROUPE_TESTS_HUBGATE_ECHO_H
+#define TROUPE_TESTS_HUBGATE_ECHO_H
+
+#include <troupe/websocket.h>
+
+void echo_install(troupe_session_options_t *session, troupe_websocket_options_t *websocket);
+
+#endif
