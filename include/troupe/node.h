@@ -156,6 +156,10 @@ typedef struct troupe_node_options {
     const char *endpoint_crl_file;        /* Certificates that those authorities have revoked. */
     uint32_t
         service_drain_ms; /* Time to answer calls of other nodes when this one stops; 0: 5,000. */
+
+    /* Bounds of the histories that this node keeps (<troupe/history.h>). */
+    uint64_t pubsub_history_size_max;
+    uint32_t pubsub_histories_max;
 } troupe_node_options_t;
 
 #ifdef __cplusplus
@@ -193,8 +197,8 @@ TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
  * EUNREACHABLE when it was downed; ESTOPPED. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
-/* Stops in order: end the sessions of clients (see troupe_listener_drain), answer what other nodes have called, leave
- * the cluster, stop /user, stop /system, flush the links, join the threads; each step has its share of `timeout_ms` (0: the steps
+/* Stops in order: end the sessions of clients (see troupe_listener_drain), answer what other nodes have called,
+ * hand histories over, leave the cluster, stop /user, stop /system, flush the links, join the threads; each step has its share of `timeout_ms` (0: the steps
  * are gone through without waiting). ETIMEOUT when something was cut short; the node is stopped all the
  * same. What can't be cut short is a callback that doesn't return, and offloaded work: the threads are joined,
  * however long that takes; the log names whose work it is. Twice is once. A start that is under way on another

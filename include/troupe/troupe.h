@@ -22,6 +22,7 @@
 #include <troupe/framing.h>
 #include <troupe/gateway.h>
 #include <troupe/handler.h>
+#include <troupe/history.h>
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 #include <troupe/hub_kit.h>

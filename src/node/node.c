@@ -194,6 +194,9 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     }
     node->has_runtime_started = true;
     err = trp_lookup_start(node);
+    if (err == TROUPE_OK) {
+        err = trp_keeper_start(node->keeper);
+    }
     if (err == TROUPE_OK && node->link != NULL) {
         err = trp_link_start(node->link);
         node->has_link_started = err == TROUPE_OK;
@@ -302,6 +305,16 @@ static troupe_err_t node_drain_services(trp_node_t *node, uint64_t end_ns)
     return trp_rpc_drain(node->rpc, own < share ? own : share);
 }
 
+/* A node that is no member any more has nobody to give its histories to. */
+static troupe_err_t node_hand_over(trp_node_t *node, uint64_t end_ns)
+{
+    troupe_node_state_t state = troupe_node_state(&node->base);
+    if (state != TROUPE_NODE_JOINING && state != TROUPE_NODE_UP && state != TROUPE_NODE_LEAVING) {
+        return TROUPE_OK;
+    }
+    return trp_keeper_leave_and_wait(node->keeper, node_share(end_ns, NODE_DRAIN_SHARE));
+}
+
 static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
 {
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
@@ -313,6 +326,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
         node_note(node, &err, node_drain_services(node, end), "services");
     }
     if (node->cluster != NULL && node->has_link_started) {
+        node_note(node, &err, node_hand_over(node, end), "histories");
         node_note(node, &err,
                   trp_node_cluster_leave_and_wait(node->cluster, node_share(end, NODE_LEAVE_SHARE)),
                   "leave");
@@ -384,6 +398,7 @@ void troupe_node_destroy(troupe_node_t **public_node)
     }
     trp_node_cluster_destroy(&node->cluster);
     trp_rpc_destroy(&node->rpc);
+    trp_keeper_destroy(&node->keeper);
     trp_pubsub_destroy(&node->pubsub);
     trp_gateway_destroy(&node->gateway);
     trp_link_destroy(&node->link);

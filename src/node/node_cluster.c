@@ -23,6 +23,9 @@
  * and doesn't wait for longer than this. */
 #define CLUSTER_SYNC_LOOK_MS 10u
 #define CLUSTER_SYNC_MAX_MS 5000u
+/* Likewise a node that is asked to leave, for the hand-over of its histories. */
+#define CLUSTER_HAND_OVER_LOOK_MS 10u
+#define CLUSTER_HAND_OVER_MAX_MS 10000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
 
 struct trp_node_cluster {
@@ -40,6 +43,8 @@ struct trp_node_cluster {
     trp_resolver_t *resolver;
     trp_alarm_t sync;
     uint64_t sync_until;
+    trp_alarm_t hand_over;
+    uint64_t hand_over_until;
 };
 
 _Static_assert((int)TROUPE_SPLIT_KEEP_MAJORITY == (int)TRP_QUORUM_MAJORITY, "same numbers");
@@ -99,8 +104,29 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     TRP_LOG(is_synced ? NULL : &own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
             "node.topics_late", "waited_ms=%u", CLUSTER_SYNC_MAX_MS);
+    trp_keeper_ready(own->node->keeper);
     /* Fails only when the node has stopped meanwhile. */
     (void)!trp_cluster_ready(own->cluster);
+}
+
+static void cluster_on_hand_over_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, hand_over);
+    uint64_t now = trp_clock_now();
+    if (!trp_keeper_may_go(own->node->keeper) && now < own->hand_over_until) {
+        trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_HAND_OVER_LOOK_MS));
+        return;
+    }
+    (void)!trp_cluster_leave(own->cluster); /* Fails only when the node has stopped meanwhile. */
+}
+
+static void cluster_await_hand_over(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_node_cluster_t *own = NULL;
+    memcpy(&own, payload, size);
+    own->hand_over.fn = cluster_on_hand_over_alarm;
+    own->hand_over_until = trp_clock_now() + trp_clock_from_ms(CLUSTER_HAND_OVER_MAX_MS);
+    cluster_on_hand_over_alarm(d, &own->hand_over);
 }
 
 /* ---- known peers: on the system dispatcher -------------------------------------------------------- */
@@ -129,6 +155,7 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
     } else if (event->kind == TROUPE_MEMBER_EVENT_UP) {
         trp_node_set_state(own->node, TROUPE_NODE_UP, TROUPE_OK);
     } else if (event->kind == TROUPE_MEMBER_EVENT_LEAVING) {
+        trp_keeper_leave(own->node->keeper);
         trp_node_set_state(own->node, TROUPE_NODE_LEAVING, TROUPE_OK);
     }
 }
@@ -358,10 +385,21 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
 
 /* ---- leaving ----------------------------------------------------------------------------------------- */
 
+static troupe_err_t cluster_leave_in_order(trp_node_cluster_t *own)
+{
+    trp_runtime_t *runtime = own->node->base.runtime;
+    trp_keeper_leave(own->node->keeper);
+    if (trp_keeper_may_go(own->node->keeper)) {
+        return trp_cluster_leave(own->cluster);
+    }
+    return trp_runtime_post(runtime, trp_runtime_system_index(runtime), cluster_await_hand_over,
+                            &own, sizeof(trp_node_cluster_t *));
+}
+
 troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *own)
 {
     if (cluster_has_begun(own)) {
-        return trp_cluster_leave(own->cluster);
+        return cluster_leave_in_order(own);
     }
     trp_node_set_state(own->node, TROUPE_NODE_LEFT, TROUPE_OK); /* It never was a member. */
     return TROUPE_OK;

@@ -176,5 +176,10 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
     options.tombstone_ns = trp_clock_from_ms(own->pubsub_tombstone_ms);
     options.routing = (troupe_routing_t)own->pubsub_routing;
     options.no_dead_letters = own->pubsub_no_dead_letters;
-    return trp_pubsub_create(&options, &node->pubsub);
+    troupe_err_t err = trp_pubsub_create(&options, &node->pubsub);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return trp_keeper_create(node->pubsub, own->pubsub_history_size_max, own->pubsub_histories_max,
+                             &node->keeper);
 }

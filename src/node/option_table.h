@@ -101,6 +101,11 @@
       "How a member of a group is chosen when the publisher does not say.")                        \
     X("pubsub.role", TEXT, node.pubsub_role, "", 0, 0, "",                                         \
       "Only members of this role take part in topics; without it all do.")                         \
+    X("pubsub.history_size", SIZE, node.pubsub_history_size_max, "64MiB", 1024,                    \
+      TRP_OPTION_SIZE_MAX, "",                                                                     \
+      "Memory for the histories that this node keeps; beyond it the oldest entries go.")           \
+    X("pubsub.histories_max", U32, node.pubsub_histories_max, "16384", 1, 1048576, "",             \
+      "Topics whose history this node keeps; beyond it the one unused for longest goes.")          \
     X("pubsub.no_dead_letters", BOOL, node.pubsub_no_dead_letters, "false", 0, 1, "",              \
       "A publish that nobody is subscribed to is only counted, and makes no dead letter.")
 

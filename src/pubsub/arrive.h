@@ -19,4 +19,12 @@ void trp_arrive_held(trp_site_t *site, trp_replica_topic_t *topic);
 /* The runtime's: a cell with TRP_MESSAGE_TOPIC. */
 void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);
 
+/* The node's pub/sub, known by that hook; NULL when it runs none. Any thread. */
+static inline trp_pubsub_t *trp_pubsub_of(const troupe_node_t *node)
+{
+    const trp_runtime_t *runtime = node != NULL ? trp_node_runtime(node) : NULL;
+    bool is_there = runtime != NULL && runtime->topic_fn == trp_arrive_topic_fn;
+    return is_there ? runtime->topic_context : NULL;
+}
+
 #endif

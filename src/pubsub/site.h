@@ -22,6 +22,7 @@
 #include "pubsub/subscription.h"
 
 typedef struct trp_mediator trp_mediator_t;
+typedef struct trp_keeper trp_keeper_t;
 typedef struct trp_confirm trp_confirm_t;
 typedef struct trp_site trp_site_t;
 
@@ -32,6 +33,7 @@ struct trp_pubsub {
     trp_atoms_t names;
     trp_directory_t directory;
     trp_mediator_t *mediator; /* The system dispatcher's alone. */
+    trp_keeper_t *keeper;     /* Borrowed; set before the start. */
     _Atomic bool is_synced;
     pthread_mutex_t stats_lock;
     troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */

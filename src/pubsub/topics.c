@@ -7,17 +7,10 @@
 
 #include "pubsub/arrive.h"
 
-static trp_pubsub_t *topics_pubsub(const troupe_node_t *node)
-{
-    const trp_runtime_t *runtime = node != NULL ? trp_node_runtime(node) : NULL;
-    bool is_there = runtime != NULL && runtime->topic_fn == trp_arrive_topic_fn;
-    return is_there ? runtime->topic_context : NULL;
-}
-
 troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t name_size,
                                const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (name == NULL || ret_topic == NULL ||
         (options != NULL && (options->size != sizeof(*options) ||
                              (unsigned)options->slow_node > TROUPE_SLOW_NODE_DROP))) {
@@ -32,7 +25,7 @@ troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t nam
 
 void troupe_topic_close(troupe_node_t *node, troupe_topic_t *topic)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (pubsub != NULL && topic != NULL && topic->generation != 0) {
         troupe_err_t err = trp_directory_close(&pubsub->directory, *topic);
         (void)err; /* One that is closed already stays closed. */
@@ -43,7 +36,7 @@ void troupe_topic_close(troupe_node_t *node, troupe_topic_t *topic)
 troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *ret_name,
                                size_t capacity, size_t *ret_size)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     const trp_atom_t *name = NULL;
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
@@ -63,7 +56,7 @@ troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *
 
 troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit, void *context)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
@@ -74,7 +67,7 @@ troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visi
 troupe_err_t troupe_topic_count(troupe_node_t *node, troupe_topic_t topic,
                                 troupe_topic_info_t *ret_info)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
@@ -84,7 +77,7 @@ troupe_err_t troupe_topic_count(troupe_node_t *node, troupe_topic_t topic,
 
 troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret_stats)
 {
-    trp_pubsub_t *pubsub = topics_pubsub(node);
+    trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
         return TROUPE_EINVAL;
     }

@@ -178,7 +178,7 @@ def ended_subscribers_leave_nothing_on_any_node():
     with cluster() as nodes:
         a, b, c = nodes
         count = 1000
-        names = a.ask("pubsub")["names"]
+        names = max(a.ask("pubsub")["names"], 1)  # The keepers' path may not be counted yet.
         memory = []
         for turn in range(4):
             b.ask(f"spawn s{turn}. count={count}")
@@ -370,15 +370,16 @@ def a_registry_does_not_grow_with_nodes_that_die():
         for turn in range(100 if FULL else 2):
             c.ask(f"spawn s count={count}")
             do_all(c, [f"subscribe s{i} {hexed(f'{turn}.{i}')} cluster" for i in range(count)])
-            wait(20, "all are seen", lambda: a.ask("pubsub")["entries"] == count)
+            # Each member has one entry of its own: the path of its keeper of histories.
+            wait(20, "all are seen", lambda: a.ask("pubsub")["entries"] == count + NODES)
             c.kill()
             for node in (a, b):
-                wait(30, "none is seen", lambda: node.ask("pubsub")["entries"] == 0)
+                wait(30, "none is seen", lambda: node.ask("pubsub")["entries"] == NODES - 1)
                 assert node.ask("topics")["topics"] == 0
             begin(c)
             wait(20, "three members", lambda: len(a.members()) == NODES)
         # Records that nobody has used for a while go.
-        wait(20, "no names of the dead", lambda: a.ask("pubsub")["names"] == 0)
+        wait(20, "no names of the dead", lambda: a.ask("pubsub")["names"] == 1)
 
 
 def nodes_without_the_role_take_no_part():

@@ -388,7 +388,7 @@ static void clients_that_go_at_any_moment_leave_nothing(void)
     }
     troupe_stats_t stats = {.size = sizeof(stats)};
     /* Guardians, the look-up and the mediator stay: agents end with their clients. */
-    CHECK_EVENTUALLY(troupe_node_stats(f.node, 5000, &stats) == TROUPE_OK && stats.actors <= 6,
+    CHECK_EVENTUALLY(troupe_node_stats(f.node, 5000, &stats) == TROUPE_OK && stats.actors <= 7,
                      10000);
     check_alive(&f);
     fixture_fini(&f);

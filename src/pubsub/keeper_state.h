@@ -1,0 +1,73 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a keeper consists of. For the files of histories; others use keeper.h and history.h.
+ *
+ * Thread rule: the keeper's actor, but for what says otherwise. */
+
+#ifndef TROUPE_PUBSUB_KEEPER_STATE_H
+#define TROUPE_PUBSUB_KEEPER_STATE_H
+
+#include "base/latch.h"
+#include "pubsub/archive.h"
+#include "pubsub/site.h"
+
+#define TRP_KEEPER_NAME "history"
+
+/* Only goes forward. See handover.h for the last four. */
+typedef enum trp_keeper_phase {
+    TRP_KEEPER_JOINING, /* It doesn't know yet what others keep: requests wait. */
+    TRP_KEEPER_SERVING,
+    TRP_KEEPER_PAUSING,
+    TRP_KEEPER_TRANSFERRING,
+    TRP_KEEPER_CONFIRMING,
+    TRP_KEEPER_RETIRED,
+} trp_keeper_phase_t;
+
+/* See troupe_history_stats_t. Relaxed: they order nothing. */
+typedef struct trp_keeper_counts {
+    _Atomic uint64_t histories, entries, bytes, evicted;
+    _Atomic uint64_t appended, replays, handed_over, conflicts, dropped;
+} trp_keeper_counts_t;
+
+struct trp_keeper {
+    /* Any thread; immutable after the start. */
+    trp_pubsub_t *pubsub;
+    troupe_type_t type; /* Of notes. */
+    troupe_ref_t ref;
+    /* Any thread. The node's wishes are flags, not messages, which a full mailbox would drop.
+     * Relaxed: nothing comes with them. */
+    _Atomic bool may_serve;
+    _Atomic bool must_leave;
+    _Atomic bool is_used; /* It has had to do with some history. */
+    trp_latch_t retired;
+    trp_keeper_counts_t counts;
+
+    troupe_actor_t *self;
+    trp_site_t *site;
+    trp_keeper_phase_t phase;
+    bool has_stash;
+    trp_archive_t archive;
+    trp_map_t leavers; /* Uid -> until when requests wait for it; 0: they don't any more. */
+    trp_map_t awaited; /* Uids of those who have not answered this one's PAUSE. */
+    uint64_t awaited_until;
+    trp_log_limit_t log_limit;
+};
+
+static inline void trp_keeper_count(_Atomic uint64_t *counter)
+{
+    atomic_fetch_add_explicit(counter, 1, memory_order_relaxed);
+}
+
+/* Where the keeper's errors end: it must not fail, as its histories would go with it. */
+static inline void trp_keeper_report(trp_keeper_t *keeper, const char *step, troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        trp_keeper_count(&keeper->counts.dropped);
+        TRP_LOG_LIMITED(keeper->pubsub->options.log, &keeper->log_limit, troupe_now(keeper->self),
+                        TROUPE_LOG_PUBSUB, TROUPE_LOG_WARN, "history.dropped", "step=%s error=%s",
+                        step, troupe_err_name(err));
+    }
+}
+
+#endif
