@@ -6,6 +6,7 @@
 #include "hub/json.h"
 #include "hub/membership.h"
 #include "hub/presence_state.h"
+#include "hub/resume.h"
 
 static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
 {
@@ -28,7 +29,8 @@ static troupe_err_t builtin_join(troupe_hub_request_t *request)
     const troupe_text_t group = builtin_group(request, room);
     const troupe_hub_options_t *options = &request->hub->options;
     trp_hub_connection_t *connection = trp_hub_connection_of(request->self);
-    if (group.size == 0) {
+    trp_hub_resume_t wish;
+    if (group.size == 0 || !trp_hub_resume_parse(request->data, group, &wish)) {
         return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
     }
     const bool may_join = options->hooks.may_join != NULL &&
@@ -36,7 +38,8 @@ static troupe_err_t builtin_join(troupe_hub_request_t *request)
     if (!may_join && !trp_hub_membership_has(connection, group)) {
         return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
     }
-    return may_join ? trp_hub_membership_join(connection, group) : TROUPE_OK;
+    troupe_err_t err = may_join ? trp_hub_membership_join(connection, group) : TROUPE_OK;
+    return err == TROUPE_OK ? trp_hub_resume_begin(request, &wish) : err;
 }
 
 static troupe_err_t builtin_leave(troupe_hub_request_t *request)

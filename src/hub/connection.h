@@ -69,8 +69,9 @@ typedef struct trp_hub_connection {
     uint32_t requests_len;
     uint32_t commands_len;
     size_t waiting_size;
-    uint64_t timer_ns; /* When its timer fires, if that is set. */
-    uint64_t pong_end; /* In the bytes that it is sent. */
+    uint64_t timer_ns;    /* When its timer fires, if that is set. */
+    uint64_t pong_end;    /* In the bytes that it is sent. */
+    uint64_t replayed_ns; /* Until when its replays have used up its pace. */
     char id[TROUPE_REF_TEXT_SIZE];
     _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;

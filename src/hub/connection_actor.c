@@ -11,6 +11,7 @@
 #include "hub/membership.h"
 #include "hub/outlet.h"
 #include "hub/pipeline.h"
+#include "hub/resume.h"
 #include "hub/transcode.h"
 #include "net/gateway/websocket.h"
 
@@ -107,6 +108,8 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WAKE)) {
         connection->is_woken = false;
         trp_hub_intake_look(connection);
+    } else if (trp_hub_is_resume(hub, message)) {
+        trp_hub_resume_end(connection, message->body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_REFRESH)) {
         connection_on_refresh(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_TEXT) && connection->sink != NULL) {

@@ -4,12 +4,16 @@
 #include "hub/courier.h"
 
 #include "hub/fanout.h"
+#include "hub/numbered.h"
 #include "hub/presence_state.h"
 #include "hub/receipt.h"
+#include "hub/replays.h"
+#include "pubsub/history.h"
 
 typedef struct courier {
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
+    trp_hub_replays_t replays;
 } courier_t;
 
 static troupe_err_t courier_init(troupe_actor_t *self, void *state, const void *args)
@@ -17,12 +21,17 @@ static troupe_err_t courier_init(troupe_actor_t *self, void *state, const void *
     courier_t *courier = state;
     memcpy(&courier->hub, args, sizeof(courier->hub));
     courier->shard = trp_hub_shard_of(courier->hub, self);
+    trp_hub_replays_init(&courier->replays, self, courier->hub);
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
     options.cluster = true;
-    return troupe_subscribe(self, courier->hub->topic, &options);
+    /* The acknowledgement of the second says that the first is in effect too. */
+    troupe_err_t err = trp_hub_numbered_subscribe(self, courier->hub);
+    return err == TROUPE_OK ? troupe_subscribe(self, courier->hub->topic, &options) : err;
 }
 
-static void courier_on_cast(troupe_actor_t *self, const courier_t *courier, trp_view_t packed)
+/* `position` is NULL unless it is an entry of a history. */
+static void courier_on_cast(troupe_actor_t *self, const courier_t *courier, trp_view_t packed,
+                            const troupe_history_position_t *position)
 {
     trp_hub_names_t names;
     trp_hub_cast_t cast;
@@ -34,23 +43,52 @@ static void courier_on_cast(troupe_actor_t *self, const courier_t *courier, trp_
         trp_presence_hear(self, courier->hub, cast.data);
         return;
     }
-    trp_hub_fanout_put(courier->shard, &cast, TRP_HUB_TEXT(""));
+    if (position != NULL) {
+        trp_hub_numbered_put(courier->shard, &cast, *position);
+    } else {
+        trp_hub_fanout_put(courier->shard, &cast, TRP_HUB_TEXT(""));
+    }
     if (!troupe_ref_is_none(cast.order.collector)) {
         trp_hub_receipt_report(self, courier->hub, &cast.order,
                                trp_hub_fanout_settle(courier->shard));
     }
 }
 
+static void courier_on_note(troupe_actor_t *self, courier_t *courier, trp_note_t *note)
+{
+    trp_history_entry_t entry;
+    if (note->kind == TRP_NOTE_REPLAY) {
+        trp_hub_replays_take(&courier->replays, note);
+    } else if (trp_history_entry_take(&note->entries, &entry)) {
+        courier_on_cast(self, courier, entry.body, &note->position);
+    }
+}
+
 static troupe_err_t courier_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
-    const courier_t *courier = state;
+    courier_t *courier = state;
+    trp_note_t note;
     if (trp_hub_is_mail(courier->hub, message, TRP_HUB_MAIL_CAST)) {
-        courier_on_cast(self, courier, trp_view_make(message->body, message->size));
+        courier_on_cast(self, courier, trp_view_make(message->body, message->size), NULL);
+    } else if (trp_history_unpack(self, message, &note) == TROUPE_OK) {
+        courier_on_note(self, courier, &note);
+    } else if (trp_hub_is_resume(courier->hub, message)) {
+        trp_hub_replays_add(&courier->replays, message->sender, message->body);
+    } else if (trp_hub_is_mail(courier->hub, message, TRP_HUB_MAIL_WAKE)) {
+        trp_hub_replays_tick(&courier->replays);
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         trp_hub_note_ready(courier->hub);
     }
     return TROUPE_OK;
+}
+
+static void courier_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    courier_t *courier = state;
+    trp_hub_replays_fini(&courier->replays);
 }
 
 const troupe_behavior_t trp_hub_courier_behavior = {
@@ -59,4 +97,5 @@ const troupe_behavior_t trp_hub_courier_behavior = {
     .state_size = sizeof(courier_t),
     .init = courier_init,
     .receive = courier_receive,
+    .stop = courier_stop,
 };

@@ -140,6 +140,7 @@ static troupe_err_t hub_register_types(troupe_hub_t *hub)
         [TRP_HUB_MAIL_UNWATCH] = "troupe.hub.unwatch",
         [TRP_HUB_MAIL_PRESENCE] = "troupe.hub.presence",
         [TRP_HUB_MAIL_RECEIPT] = "troupe.hub.receipt",
+        [TRP_HUB_MAIL_RESUME] = "troupe.hub.resume",
         [TRP_HUB_MAIL_WAKE] = "troupe.hub.wake",
         [TRP_HUB_MAIL_REFRESH] = "troupe.hub.refresh",
         [TRP_HUB_MAIL_TEXT] = "troupe.hub.text",

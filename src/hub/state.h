@@ -46,6 +46,7 @@ typedef enum trp_hub_mail {
     TRP_HUB_MAIL_UNWATCH,
     TRP_HUB_MAIL_PRESENCE, /* From it to watchers. */
     TRP_HUB_MAIL_RECEIPT,  /* To the program. */
+    TRP_HUB_MAIL_RESUME,   /* Between a connection and its courier: resume.h. */
     TRP_HUB_MAIL_WAKE,     /* To connections, as the next two: look at what waits. */
     TRP_HUB_MAIL_REFRESH,
     TRP_HUB_MAIL_TEXT, /* What the client of a sink says. */
