@@ -16,6 +16,13 @@ pkg_check_modules(SSL IMPORTED_TARGET libssl>=3.0)
 
 pkg_check_modules(ZLIB IMPORTED_TARGET zlib)
 pkg_check_modules(LLHTTP QUIET IMPORTED_TARGET libllhttp)
+pkg_check_modules(HIREDIS IMPORTED_TARGET hiredis>=0.14)
+if(HIREDIS_FOUND)
+    # Its module would change off_t, and put headers as plain as read.h on the path of every source.
+    set_target_properties(
+        PkgConfig::HIREDIS PROPERTIES INTERFACE_COMPILE_OPTIONS ""
+                                      INTERFACE_INCLUDE_DIRECTORIES "${HIREDIS_PREFIX}/include")
+endif()
 find_path(UTHASH_INCLUDE_DIR uthash.h REQUIRED)
 
 # For a consumer of the static library: what it must link and what troupe.pc requires privately.
@@ -57,6 +64,7 @@ troupe_add_optional("cjson/cJSON\\.h" libcjson CJSON cjson)
 troupe_add_optional("openssl/ssl\\.h" libssl SSL ssl)
 troupe_add_optional("openssl/.*\\.h" libcrypto CRYPTO crypto)
 troupe_add_optional("zlib\\.h" zlib ZLIB z)
+troupe_add_optional("hiredis/hiredis\\.h" hiredis HIREDIS hiredis)
 
 # Debian 12 has llhttp as sources only, in the package that its Node.js is built with.
 if(LLHTTP_FOUND)

@@ -71,6 +71,8 @@ function(troupe_describe_test name label)
     set_tests_properties(
         "${name}" PROPERTIES LABELS "${label}" TIMEOUT ${timeout}
                              ENVIRONMENT "${troupe_test_environment}")
+    # As tests/support/skips.py has it.
+    set_tests_properties("${name}" PROPERTIES SKIP_RETURN_CODE 77)
     set(full "$ENV{TROUPE_TEST_FULL}")
     # Most clusters of processes, and the benchmark, wait more than they work. These want the processors for
     # themselves; at full counts, which have plain bounds of time, the one of links does too.
@@ -131,8 +133,6 @@ function(troupe_add_script_test prefix label script pattern)
     endif()
     add_test(NAME "${prefix}.${base}" COMMAND ${interpreter} "${script}")
     troupe_describe_test("${prefix}.${base}" "${label}")
-    # As tests/support/skips.py has it.
-    set_tests_properties("${prefix}.${base}" PROPERTIES SKIP_RETURN_CODE 77)
 endfunction()
 
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true "${PROJECT_SOURCE_DIR}/tests/unit/*")
@@ -199,6 +199,14 @@ foreach(example "bank bank" "quotes market")
     troupe_contract(troupe-${program}
                     "${PROJECT_SOURCE_DIR}/examples/${program}/${contract}.troupe")
 endforeach()
+
+# A hub over a backplane that is not the library's.
+pkg_check_modules(NATS QUIET IMPORTED_TARGET libnats)
+if(NATS_FOUND)
+    file(GLOB wall_sources "${PROJECT_SOURCE_DIR}/examples/nats_backplane/*.c")
+    troupe_add_driven_program(troupe-wall ${wall_sources})
+    target_link_libraries(troupe-wall PRIVATE PkgConfig::NATS)
+endif()
 
 # Two programs that have different versions of a contract.
 foreach(version old new)

@@ -11,6 +11,7 @@
 #include <troupe/ask.h>
 #include <troupe/attribute.h>
 #include <troupe/audience.h>
+#include <troupe/backplane.h>
 #include <troupe/call.h>
 #include <troupe/client.h>
 #include <troupe/cluster.h>
@@ -37,6 +38,7 @@
 #include <troupe/offload.h>
 #include <troupe/protocol.h>
 #include <troupe/pubsub.h>
+#include <troupe/redis.h>
 #include <troupe/ref.h>
 #include <troupe/router.h>
 #include <troupe/send.h>

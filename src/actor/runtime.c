@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <sched.h>
-#include <signal.h>
 #include <stdio.h>
 #include <string.h>
 #include <time.h>
@@ -24,6 +23,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/thread.h"
 
 #define CEILING_DEFAULT ((size_t)1024 * 1024 * 1024)
 #define THROUGHPUT_DEFAULT 64u
@@ -242,23 +242,13 @@ static void *dispatcher_main(void *argument)
     return NULL;
 }
 
-/* The library's threads take no signals: those are the program's. */
 static troupe_err_t dispatcher_start(trp_dispatcher_t *d)
 {
-    sigset_t all;
-    sigset_t before;
     char name[16];
-    (void)sigfillset(&all);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
-    int failed = pthread_create(&d->thread, NULL, dispatcher_main, d);
-    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
-    if (failed != 0) {
-        return TROUPE_ESYSTEM;
-    }
-    d->has_thread = true;
     (void)snprintf(name, sizeof(name), "troupe-d%u", d->index % TRP_DISPATCHERS_MAX);
-    (void)pthread_setname_np(d->thread, name);
-    return TROUPE_OK;
+    troupe_err_t err = trp_thread_start(name, dispatcher_main, d, &d->thread);
+    d->has_thread = err == TROUPE_OK;
+    return err;
 }
 
 static troupe_err_t threads_await(trp_runtime_t *runtime)

@@ -8,6 +8,7 @@
 #include <inttypes.h>
 
 #include "base/text.h"
+#include "hub/bridge.h"
 #include "hub/builtin.h"
 #include "hub/cast.h"
 #include "hub/connection_actor.h"
@@ -49,6 +50,7 @@ static void shard_fini(trp_hub_shard_t *shard)
 static void hub_destroy(trp_ward_t *ward)
 {
     troupe_hub_t *hub = TRP_CONTAINER_OF(ward, troupe_hub_t, ward);
+    trp_bridge_destroy(hub);
     for (uint32_t i = 0; i < hub->shards_len; i++) {
         shard_fini(&hub->shards[i]);
     }
@@ -107,7 +109,7 @@ static troupe_err_t hub_add_handler(troupe_hub_t *hub, const troupe_hub_handler_
         err = trp_hub_routes_add(&hub->routes, handler, &handler->actions[i]);
         if (err == TROUPE_EEXIST) {
             TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options",
-                    "handler=%s action=%s text=\"%s\"", handler->name, handler->actions[i].name,
+                    "handler=%s action=%s text=%s", handler->name, handler->actions[i].name,
                     "it is there twice");
             return TROUPE_EINVAL;
         }
@@ -190,7 +192,8 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
                              troupe_hub_t **ret_hub)
 {
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
-        hub_build_routes, hub_register_types, hub_open_topic, trp_presence_create, hub_start};
+        hub_build_routes,  hub_register_types, hub_open_topic,  trp_presence_create,
+        trp_bridge_create, hub_start,          trp_bridge_start};
     if (node == NULL || options == NULL || ret_hub == NULL) {
         return TROUPE_EINVAL;
     }
@@ -198,7 +201,7 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
     troupe_hub_options_t complete;
     troupe_problem_t problem;
     if (trp_hub_options_complete(options, &complete, &problem) != TROUPE_OK) {
-        TRP_LOG(runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=\"%s\"",
+        TRP_LOG(runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub.options", "text=%s",
                 problem.text);
         return TROUPE_EINVAL;
     }

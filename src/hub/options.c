@@ -3,20 +3,18 @@
 
 #include "hub/options.h"
 
+#include <troupe/backplane.h>
+
 #include "base/text.h"
 #include "hub/json.h"
 
 #define OPTIONS_NAME_SIZE_MAX 64u
 #define OPTIONS_NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"
+#define OPTIONS_ENVELOPE_SIZE_MIN 1024u /* What hubs tell each other must fit. */
 #define OPTIONS_STATE_SIZE_MAX 4096u
 #define OPTIONS_MESSAGE_SIZE_MAX (16u * 1024u * 1024u)
 
 /* ---- defaults -------------------------------------------------------------------------------- */
-
-static uint32_t number_or(uint32_t wish, uint32_t otherwise)
-{
-    return wish != 0 ? wish : otherwise;
-}
 
 static const char *text_or(const char *wish, const char *otherwise)
 {
@@ -26,13 +24,13 @@ static const char *text_or(const char *wish, const char *otherwise)
 static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *wishes)
 {
     return (troupe_hub_limits_t){
-        .message_size_max = number_or(wishes->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
-        .actions_max = number_or(wishes->actions_max, 16),
-        .commands_max = number_or(wishes->commands_max, 4),
-        .intake_max = number_or(wishes->intake_max, 256),
-        .wait_ms = number_or(wishes->wait_ms, 5000),
-        .action_ms = number_or(wishes->action_ms, 300000),
-        .broadcast_ms = number_or(wishes->broadcast_ms, 10000),
+        .message_size_max = trp_hub_or(wishes->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
+        .actions_max = trp_hub_or(wishes->actions_max, 16),
+        .commands_max = trp_hub_or(wishes->commands_max, 4),
+        .intake_max = trp_hub_or(wishes->intake_max, 256),
+        .wait_ms = trp_hub_or(wishes->wait_ms, 5000),
+        .action_ms = trp_hub_or(wishes->action_ms, 300000),
+        .broadcast_ms = trp_hub_or(wishes->broadcast_ms, 10000),
     };
 }
 
@@ -121,12 +119,22 @@ static const char *words_complain(const troupe_hub_options_t *options)
     return NULL;
 }
 
+static bool backplane_check(const troupe_backplane_t *backplane)
+{
+    return backplane->size == sizeof(*backplane) && backplane->start != NULL &&
+           backplane->publish != NULL && backplane->stop != NULL && backplane->destroy != NULL &&
+           trp_hub_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
+}
+
 static const char *options_complain(const troupe_hub_options_t *options)
 {
     if (!is_array(options->handlers, options->handler_len) ||
         !is_array(options->filters, options->filter_len) ||
         !is_array(options->group_rules, options->group_rule_len)) {
         return "handlers, filters or group_rules are missing";
+    }
+    if (options->backplane != NULL && !backplane_check(options->backplane)) {
+        return "backplane lacks its size or a function, or its envelope_size_max is below 1 KiB";
     }
     if (options->state_size > OPTIONS_STATE_SIZE_MAX) {
         return "state_size is more than 4,096";

@@ -4,18 +4,19 @@
 #include "hub/send.h"
 
 #include "actor/here.h"
+#include "hub/bridge_out.h"
 #include "hub/envelope.h"
 #include "hub/receipt.h"
 #include "hub/spread.h"
 
-static size_t cast_envelope_size(const trp_hub_cast_t *cast)
+bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
     char room[TRP_HUB_NAME_ROOM];
     const trp_hub_envelope_t envelope =
         trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
-    return pieces.size;
+    return pieces.size <= hub->options.limits.message_size_max;
 }
 
 troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
@@ -28,14 +29,13 @@ troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast
         return TROUPE_EINVAL;
     }
     troupe_err_t err = trp_hub_json_of(&broadcast->data, scratch, &ret_cast->data);
-    return err == TROUPE_OK && cast_envelope_size(ret_cast) > hub->options.limits.message_size_max
-               ? TROUPE_ETOOBIG
-               : err;
+    return err == TROUPE_OK && !trp_hub_cast_fits(hub, ret_cast) ? TROUPE_ETOOBIG : err;
 }
 
 troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
-    troupe_err_t err = trp_hub_spread(self, hub, cast);
+    troupe_err_t err = hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast)
+                                           : trp_hub_spread(self, hub, cast);
     trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
                   err == TROUPE_OK && cast->action.data[0] != '@');
     return err;
@@ -101,6 +101,9 @@ troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *br
     TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_CAST_OVERHEAD};
     trp_hub_cast_t cast;
     troupe_err_t err = trp_hub_cast_of(hub, broadcast, &data, &cast);
+    if (err == TROUPE_OK && hub->bridge != NULL) {
+        err = trp_bridge_check(hub->bridge, &cast);
+    }
     if (err == TROUPE_OK) {
         err = trp_hub_cast_pack(&cast, &packed);
     }

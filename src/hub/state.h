@@ -95,6 +95,7 @@ struct troupe_hub {
     troupe_type_t types[TRP_HUB_MAIL_LEN];
     char topic_name[TRP_HUB_TOPIC_SIZE];
     troupe_topic_t topic;
+    struct trp_bridge *bridge; /* To its backplane; NULL: that is the cluster. */
     troupe_port_t *port;
     troupe_ref_t steward;
     uint32_t couriers_len;

@@ -3,7 +3,9 @@
 
 #include "hub/steward.h"
 
+#include "hub/bridge.h"
 #include "hub/courier.h"
+#include "hub/ferry.h"
 #include "hub/receipt.h"
 #include "hub/roster.h"
 #include "hub/send.h"
@@ -34,6 +36,9 @@ static troupe_err_t steward_init(troupe_actor_t *self, void *state, const void *
     steward->hub->steward = troupe_self(self);
     trp_hub_receipts_init(&steward->receipts, steward->hub);
     troupe_err_t err = trp_roster_spawn(self, steward->hub);
+    if (err == TROUPE_OK && steward->hub->bridge != NULL) {
+        err = trp_ferry_spawn(self, steward->hub->bridge);
+    }
     return err == TROUPE_OK ? steward_spawn_couriers(self, steward->hub) : err;
 }
 
@@ -65,6 +70,7 @@ static void steward_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)self;
     (void)reason;
     steward_t *steward = state;
+    trp_bridge_stop(steward->hub);
     trp_hub_receipts_fini(&steward->receipts);
 }
 

@@ -1,0 +1,101 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A hub over NATS. Start `nats-server`, and in two terminals
+ *
+ *     wall nats://127.0.0.1:4222
+ *
+ * Each line that is typed, a JSON value, is broadcast; each terminal shows what a client of its own
+ * node is sent. The nodes know nothing of each other. Stop the server, and start it again. */
+
+#include <pthread.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include <nats/nats.h>
+#include <troupe/troupe.h>
+
+#include "nats_backplane.h"
+
+#define WAIT_MS 5000
+
+static void must(troupe_err_t err, const char *what)
+{
+    if (err != TROUPE_OK) {
+        fprintf(stderr, "%s: %s\n", what, troupe_err_text(err));
+        exit(EXIT_FAILURE);
+    }
+}
+
+static void on_event(troupe_actor_t *self, const troupe_backplane_event_t *event, void *context)
+{
+    (void)self;
+    (void)context;
+    if (event->kind != TROUPE_BACKPLANE_GAP) { /* Of gaps the client is told. */
+        puts(event->kind == TROUPE_BACKPLANE_CONNECTED ? "connected" : "disconnected");
+    }
+}
+
+/* Until the node stops. */
+static void *show_broadcasts(void *client)
+{
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK || err == TROUPE_ETIMEOUT) {
+        troupe_hub_heard_t heard;
+        err = troupe_hub_probe_next(client, WAIT_MS, &heard);
+        if (err == TROUPE_OK) {
+            puts(heard.text);
+        }
+    }
+    return NULL;
+}
+
+static void broadcast_lines(troupe_hub_t *hub)
+{
+    char line[1024];
+    while (fgets(line, sizeof(line), stdin) != NULL) {
+        const troupe_text_t json = {line, strcspn(line, "\n")};
+        const troupe_hub_broadcast_t said = {.action = "wall:said", .data = troupe_hub_json(json)};
+        troupe_err_t err = troupe_hub_post(hub, &said, WAIT_MS);
+        if (err != TROUPE_OK) {
+            fprintf(stderr, "not sent: %s\n", troupe_err_text(err));
+        }
+    }
+}
+
+static troupe_hub_t *open_hub(troupe_node_t *node, const char *url)
+{
+    troupe_hub_options_t options = TROUPE_HUB_OPTIONS_INIT;
+    troupe_hub_t *hub = NULL;
+    must(nats_backplane_create(url, "wall", &options.backplane), "backplane");
+    options.backplane->policy.on_event = on_event;
+    must(troupe_hub_open(node, &options, &hub), "hub");
+    return hub;
+}
+
+int main(int argc, char **argv)
+{
+    setvbuf(stdout, NULL, _IOLBF, 0);
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    must(troupe_node_create(&options, &node), "create");
+    must(troupe_node_start(node), "start");
+    troupe_hub_t *hub = open_hub(node, argc > 1 ? argv[1] : NATS_DEFAULT_URL);
+
+    /* A probe stands in for a browser; troupe_hub_listen would let real ones in. */
+    troupe_hub_probe_t *client = NULL;
+    pthread_t display;
+    must(troupe_hub_probe_open(hub, NULL, &client), "client");
+    must(pthread_create(&display, NULL, show_broadcasts, client) == 0 ? TROUPE_OK : TROUPE_ESYSTEM,
+         "thread");
+    puts("ready");
+    broadcast_lines(hub);
+
+    must(troupe_node_stop(node, WAIT_MS), "stop");
+    pthread_join(display, NULL);
+    troupe_hub_probe_close(&client);
+    troupe_node_destroy(&node);
+    nats_CloseAndWait(WAIT_MS);
+    return EXIT_SUCCESS;
+}

@@ -1,0 +1,52 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A backplane (<troupe/backplane.h>) on one pub/sub channel of a Redis server.
+ *
+ *     troupe_redis_options_t redis = TROUPE_REDIS_OPTIONS_INIT;
+ *     redis.address = "cache.internal:6379";
+ *     redis.channel = "shop.production";
+ *     err = troupe_redis_create(&redis, &options.backplane);
+ *     if (err == TROUPE_OK) err = troupe_hub_open(node, &options, &hub);
+ *     if (err != TROUPE_OK) troupe_backplane_destroy(&options.backplane);
+ *
+ * Since 0.1. */
+
+#ifndef TROUPE_REDIS_H
+#define TROUPE_REDIS_H
+
+#include <troupe/backplane.h>
+
+TROUPE_BEGIN_DECLS
+
+/* Copied, with its strings. 0 is the default. */
+typedef struct troupe_redis_options {
+    size_t size; /* sizeof(troupe_redis_options_t) */
+    /* "host:port", looked up at each attempt, or "unix:/path"; NULL: "127.0.0.1:6379". */
+    const char *address;
+    /* It has no default: channels are the whole server's, whatever the database, and two
+     * applications that share one get each other's broadcasts. */
+    const char *channel;
+    const char *user;     /* NULL: the default user. */
+    const char *password; /* NULL: none is asked for. */
+    /* A server that says nothing for so long is away; it is pinged at half the time. 5,000. */
+    uint32_t timeout_ms;
+    uint32_t backoff_min_ms; /* Between attempts, doubling, with jitter; 100. */
+    uint32_t backoff_max_ms; /* 5,000. */
+    /* While so many bytes wait behind those that are being written, no more are taken. 8 MiB. */
+    uint32_t outbox_size_max;
+} troupe_redis_options_t;
+
+#define TROUPE_REDIS_OPTIONS_INIT                                                                  \
+    {                                                                                              \
+        sizeof(troupe_redis_options_t), 0, 0, 0, 0, 0, 0, 0, 0                                     \
+    }
+
+/* Makes one, which connects when its hub is opened. EINVAL: there is no channel, a user without a
+ * password, or the address is none; ENOMEM; ESYSTEM. Any thread. */
+TROUPE_API troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
+                                            troupe_backplane_t **ret_backplane);
+
+TROUPE_END_DECLS
+
+#endif

@@ -1,0 +1,236 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The socket of a line, and all that is asked of hiredis. */
+
+#include "hub/redis_line.h"
+
+#include <errno.h>
+#include <unistd.h>
+
+#include <hiredis/hiredis.h>
+
+#include <troupe/gateway.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+
+/* hiredis moves what it has not yet read to the front again and again, so it is fed little. */
+#define LINE_READ_SIZE 16384u
+/* A turn reads more than it writes: all that is published comes back, and would pile up in the
+ * server. */
+#define LINE_READS_MAX 8u
+#define LINE_WRITE_SIZE_MAX 65536u
+#define LINE_KEEP_SIZE_MAX 262144u /* A larger buffer, which a burst has made, is not kept. */
+
+troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len)
+{
+    TRP_ASSERT(len <= TRP_REDIS_WORDS_MAX);
+    const char *texts[TRP_REDIS_WORDS_MAX] = {NULL};
+    size_t sizes[TRP_REDIS_WORDS_MAX] = {0};
+    for (size_t i = 0; i < len; i++) {
+        texts[i] = (const char *)words[i].data;
+        sizes[i] = words[i].size;
+    }
+    char *command = NULL;
+    long long size = redisFormatCommandArgv(&command, (int)len, texts, sizes);
+    troupe_err_t err = size < 0 ? TROUPE_ENOMEM : trp_buf_append(commands, command, (size_t)size);
+    redisFreeCommand(command);
+    return err;
+}
+
+bool trp_redis_line_fail(trp_redis_line_t *line, const char *why)
+{
+    (void)trp_text_copy(line->why, sizeof(line->why), why);
+    return false;
+}
+
+/* After a call on the socket has failed: whether it is only to be made again later. */
+static bool line_survives(trp_redis_line_t *line)
+{
+    return errno == EAGAIN || trp_redis_line_fail(line, trp_text_of_errno(errno));
+}
+
+static void line_set_due(trp_redis_line_t *line)
+{
+    line->due_ns = trp_clock_now() + trp_clock_from_ms(line->timeout_ms) / 2;
+}
+
+bool trp_redis_line_open(trp_redis_line_t *line, const trp_gateway_place_t *place)
+{
+    trp_buf_init(&line->output, SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
+    line_set_due(line);
+    line->reader = redisReaderCreate();
+    if (line->reader == NULL) {
+        return trp_redis_line_fail(line, troupe_err_text(TROUPE_ENOMEM));
+    }
+    line->fd = trp_gateway_place_connect(place, line->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
+    return line->fd >= 0 || trp_redis_line_fail(line, trp_text_of_errno(errno));
+}
+
+void trp_redis_line_close(trp_redis_line_t *line)
+{
+    if (line->reader == NULL) {
+        return;
+    }
+    if (line->fd >= 0) {
+        /* A reset: the kernel must not go on sending what was given up, behind what is newer. */
+        const struct linger none = {.l_onoff = 1, .l_linger = 0};
+        (void)setsockopt(line->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
+        (void)close(line->fd);
+    }
+    redisReaderFree(line->reader);
+    line->reader = NULL;
+    trp_buf_fini(&line->output);
+}
+
+bool trp_redis_line_ask(trp_redis_line_t *line, const char *command, const char *first,
+                        const char *second)
+{
+    const char *const texts[TRP_REDIS_WORDS_MAX] = {command, first, second};
+    trp_view_t words[TRP_REDIS_WORDS_MAX] = {{NULL, 0}};
+    size_t len = 0;
+    for (size_t i = 0; i < TRP_REDIS_WORDS_MAX; i++) {
+        if (texts[i] != NULL) {
+            words[len++] = trp_view_from_string(texts[i]);
+        }
+    }
+    troupe_err_t err = trp_redis_append(&line->output, words, len);
+    return err == TROUPE_OK || trp_redis_line_fail(line, troupe_err_text(err));
+}
+
+struct pollfd trp_redis_line_interest(const trp_redis_line_t *line)
+{
+    return (struct pollfd){.fd = line->fd,
+                           .events = line->output.size > 0 ? POLLIN | POLLOUT : POLLIN};
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static bool reply_says(const redisReply *reply, const char *word)
+{
+    return reply->str != NULL && strcmp(reply->str, word) == 0;
+}
+
+/* What a subscriber is sent: the kind, the channel, and one more. */
+static bool reply_is_push(const redisReply *reply, const char *kind)
+{
+    return reply->type == REDIS_REPLY_ARRAY && reply->elements == 3 &&
+           reply_says(reply->element[0], kind);
+}
+
+static trp_redis_reply_t reply_classify(redisReply *reply)
+{
+    if (reply_is_push(reply, "message") && reply->element[2]->str != NULL) {
+        const redisReply *body = reply->element[2];
+        return (trp_redis_reply_t){TRP_REDIS_MESSAGE, body->str, body->len};
+    }
+    if (reply->type == REDIS_REPLY_ERROR) {
+        /* Behind the comma of "unknown command" stand its arguments: a password, a broadcast. */
+        size_t size = strcspn(reply->str, ",");
+        reply->str[size] = '\0';
+        return (trp_redis_reply_t){TRP_REDIS_ERROR, reply->str, size};
+    }
+    trp_redis_reply_kind_t kind = reply->type == REDIS_REPLY_INTEGER  ? TRP_REDIS_NUMBER
+                                  : reply_is_push(reply, "subscribe") ? TRP_REDIS_SUBSCRIBED
+                                  : reply_says(reply, "PONG")         ? TRP_REDIS_PONG
+                                                                      : TRP_REDIS_OTHER;
+    return (trp_redis_reply_t){kind, "", 0};
+}
+
+static bool line_take_replies(trp_redis_line_t *line)
+{
+    void *whole = NULL;
+    while (redisReaderGetReply(line->reader, &whole) == REDIS_OK) {
+        if (whole == NULL) {
+            return line->reply_size <= line->reply_size_max ||
+                   trp_redis_line_fail(line, "a message is too large even to be skipped");
+        }
+        line->reply_size = 0;
+        const trp_redis_reply_t reply = reply_classify(whole);
+        bool is_well = line->on_reply(line, &reply);
+        freeReplyObject(whole);
+        if (!is_well) {
+            return false;
+        }
+    }
+    return trp_redis_line_fail(line, line->reader->errstr);
+}
+
+static bool line_feed(trp_redis_line_t *line, const char *bytes, size_t size)
+{
+    line->is_pinged = false;
+    line_set_due(line);
+    line->reply_size += size;
+    (void)redisReaderFeed(line->reader, bytes, size); /* The reader keeps its error. */
+    return line_take_replies(line);
+}
+
+static bool line_read(trp_redis_line_t *line)
+{
+    char bytes[LINE_READ_SIZE];
+    ssize_t size = LINE_READ_SIZE;
+    for (uint32_t i = 0; i < LINE_READS_MAX && size == LINE_READ_SIZE; i++) {
+        size = recv(line->fd, bytes, sizeof(bytes), 0);
+        if (size < 0) {
+            return line_survives(line);
+        }
+        if (size == 0) {
+            return trp_redis_line_fail(line, "the server has closed the connection");
+        }
+        if (!line_feed(line, bytes, (size_t)size)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static void line_clear_output(trp_redis_line_t *line)
+{
+    line->written = 0;
+    trp_buf_clear(&line->output);
+    if (line->output.capacity > LINE_KEEP_SIZE_MAX) {
+        trp_buf_fini(&line->output);
+    }
+}
+
+static bool line_write(trp_redis_line_t *line)
+{
+    size_t left = line->output.size - line->written;
+    ssize_t size = send(line->fd, line->output.data + line->written,
+                        left < LINE_WRITE_SIZE_MAX ? left : LINE_WRITE_SIZE_MAX, MSG_NOSIGNAL);
+    if (size < 0) {
+        return line_survives(line);
+    }
+    line->written += (size_t)size;
+    if (line->written == line->output.size) {
+        line_clear_output(line);
+    }
+    return true;
+}
+
+/* The second half of the time begins with the ping, so that a pause of our own process is not
+ * taken for the server's. */
+static bool line_on_silence(trp_redis_line_t *line)
+{
+    if (line->is_pinged) {
+        return trp_redis_line_fail(line, "the server does not answer");
+    }
+    line->is_pinged = true;
+    line_set_due(line);
+    return trp_redis_line_ask(line, "PING", NULL, NULL);
+}
+
+bool trp_redis_line_serve(trp_redis_line_t *line, short events, uint64_t now_ns)
+{
+    if ((events & ~POLLOUT) != 0 && !line_read(line)) {
+        return false;
+    }
+    if (now_ns >= line->due_ns && !line_on_silence(line)) {
+        return false;
+    }
+    return line->output.size == 0 || line_write(line);
+}
