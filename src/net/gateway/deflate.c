@@ -12,6 +12,8 @@
 #define DEFLATE_MEMORY_LEVEL 7          /* Its table is cleared for each message: 32 KiB. */
 #define DEFLATE_STEP_SIZE 4096u         /* Room that is made at least, while a message inflates. */
 #define DEFLATE_BETWEEN_BLOCKS 128      /* Of z_stream.data_type. */
+/* Up to this size a message may be compressed as well as can be. */
+#define DEFLATE_HARMLESS_SIZE ((size_t)64 * 1024)
 
 /* The end of the empty block behind each message, which is not sent (7.2.1). */
 static const uint8_t deflate_tail[] = {0x00, 0x00, 0xff, 0xff};
@@ -54,6 +56,12 @@ void trp_deflate_fini(trp_deflate_t *streams)
     *streams = (trp_deflate_t){NULL, NULL};
 }
 
+uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max)
+{
+    const uint64_t size = (uint64_t)packed_size * ratio_max;
+    return size > DEFLATE_HARMLESS_SIZE ? size : DEFLATE_HARMLESS_SIZE;
+}
+
 bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out)
 {
     if (streams->packer == NULL) {
@@ -73,7 +81,7 @@ bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out
         return false;
     }
     out->size = message.size - stream->avail_out - sizeof(deflate_tail);
-    return true;
+    return message.size <= trp_deflate_size_max(out->size, TRP_DEFLATE_RATIO_MAX);
 }
 
 /* Fills the room that `out` has. EAGAIN: there is more. */

@@ -12,6 +12,8 @@
 #include "base/buf.h"
 #include "net/gateway/input.h"
 
+#define TRP_DEFLATE_RATIO_MAX 200u /* Unless the options have another. */
+
 /* Zeroed memory is one that has not been used. */
 typedef struct trp_deflate {
     struct z_stream_s *packer;
@@ -20,7 +22,11 @@ typedef struct trp_deflate {
 
 void trp_deflate_fini(trp_deflate_t *streams);
 
-/* Puts the compressed message in the place of what `out` holds. False: it would be no shorter, or there is no memory. */
+/* What so many bytes may inflate to; more is a bomb. */
+uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max);
+
+/* Puts the compressed message in the place of what `out` holds. False: it would be no shorter, a
+ * peer with the usual ratio would take it for a bomb, or there is no memory. */
 bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out);
 
 /* Puts the message in the place of its compressed form. ETOOBIG: it has more than `size_max` bytes, which is found before

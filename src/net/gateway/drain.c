@@ -12,6 +12,7 @@
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/unread.h"
+#include "net/gateway/websocket.h"
 
 static bool drain_is_cut(const trp_source_t *source)
 {
@@ -34,11 +35,19 @@ static bool session_is_stream(const trp_gateway_session_t *session)
     return session->transport->read != NULL;
 }
 
+/* The bytes of the stream that its actor has. What a WebSocket keeps for it may be inflated, and
+ * tells nothing of that. */
+static uint64_t session_handled(const trp_gateway_session_t *session)
+{
+    const trp_websocket_t *ws = trp_websocket_of(session);
+    return session->bytes_in - (ws != NULL ? ws->fetched : session->input.size);
+}
+
 /* Whether something that had come when the drain began is not with the actor yet. TLS makes fewer bytes of
  * those in the kernel: then there is nothing left to wait for before so many have come. */
 static bool session_has_more(const trp_gateway_session_t *session)
 {
-    return session_is_stream(session) && session->bytes_in - session->input.size < session->leave &&
+    return session_is_stream(session) && session_handled(session) < session->leave &&
            (session->is_paused || trp_list_is_linked(&session->resume_link) ||
             trp_unread(session->poll.fd) > 0);
 }

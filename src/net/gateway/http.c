@@ -57,6 +57,19 @@ bool trp_http_same(troupe_text_t one, troupe_text_t other)
 
 /* ---- parsing --------------------------------------------------------------------------------- */
 
+/* Each line ends with CR LF, and begins with a word. Some versions of llhttp bear with others, such
+ * as folded ones (RFC 9112, 5.2), in which a proxy may have seen different headers. */
+static bool lines_are_plain(const char *text, size_t size)
+{
+    for (size_t i = 1; i < size; i++) {
+        const bool has_no_name = text[i - 1] == '\n' && (is_space(text[i]) || text[i] == ':');
+        if (has_no_name || (text[i - 1] == '\r') != (text[i] == '\n')) {
+            return false;
+        }
+    }
+    return size > 0 && text[0] > ' ';
+}
+
 /* llhttp is shown all of the head at once, so that each part comes in one piece. */
 typedef struct http_parse {
     trp_http_head_t *head;
@@ -83,12 +96,11 @@ static int parse_on_name(llhttp_t *parser, const char *at, size_t size)
     return 0;
 }
 
-/* A second piece is a folded line, which nobody may send (RFC 9112, 5.2). */
 static int parse_on_value(llhttp_t *parser, const char *at, size_t size)
 {
     const http_parse_t *parse = parser->data;
     trp_http_fields_t *headers = &parse->head->headers;
-    if (headers->len == 0 || headers->items[headers->len - 1].value.size > 0) {
+    if (headers->len == 0) {
         return -1;
     }
     headers->items[headers->len - 1].value = text_trim((troupe_text_t){at, size});
@@ -151,8 +163,12 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
     if (parse.result != TROUPE_OK) {
         return parse.result;
     }
-    if (error != HPE_PAUSED_UPGRADE || llhttp_get_error_pos(&parser) != text + size) {
+    if (error != HPE_PAUSED_UPGRADE || llhttp_get_error_pos(&parser) != text + size ||
+        !lines_are_plain(text, size)) {
         return TROUPE_EPROTOCOL;
+    }
+    if (!is_response && parse.target.data[parse.target.size + 1] != 'H') {
+        return TROUPE_EPROTOCOL; /* llhttp takes RTSP for HTTP. */
     }
     ret_head->path = trp_http_take(&parse.target, '?');
     return query_parse(text, parse.target, &ret_head->parameters);

@@ -367,7 +367,7 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
         return;
     }
     const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
-    session->has_failed = (session->cell->flags & TRP_CELL_SUSPENDED) != 0;
+    session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
     session->cell = NULL;
     if (session->front->current != session) {
         trp_reader_write_off(session);
@@ -378,8 +378,10 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     if (session->end == TROUPE_SESSION_OPEN) {
         session->end = TROUPE_SESSION_BY_ACTOR;
     }
-    /* From here on `is_ended` says that the client has closed its side. */
-    session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT;
+    /* From here on `is_ended` says that the client has closed its side, which a WebSocket's close
+     * frame does not: pongs and TLS's good-bye may follow. */
+    session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT &&
+                        session->source->framer.opcode == 0;
     session->is_shut = false; /* Whoever shut its side only is closed now. */
     session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
     if (session->front->current != session) {

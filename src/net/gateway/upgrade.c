@@ -97,6 +97,7 @@ static troupe_err_t upgrade_read(trp_gateway_session_t *session)
         return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
     }
     session->bytes_in += (uint64_t)got;
+    ws->fetched = (uint32_t)got;
     return trp_input_append(&ws->rest, &session->front->d->endpoint.pool,
                             trp_view_make(buffer, (size_t)got), false)
                ? TROUPE_OK

@@ -50,6 +50,7 @@ typedef struct trp_websocket {
     trp_input_t rest;  /* Read, and not decoded. */
     trp_input_t ready; /* Of a message that the reader had no room for, */
     uint32_t given;    /* and how much of that it has by now. */
+    uint32_t fetched;  /* By the last read. Messages that ended before it are with the actor. */
     uint8_t state;     /* trp_ws_state_t */
     uint8_t end;       /* A troupe_session_end_t that comes behind what is ready. */
     bool is_behind;    /* There may be messages in `rest`. */

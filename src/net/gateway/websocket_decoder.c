@@ -5,8 +5,6 @@
 
 #include "base/utf8.h"
 
-/* Up to this size a message may be compressed as well as can be. */
-#define DECODER_HARMLESS_SIZE ((size_t)64 * 1024)
 #define UTF8_SIZE_MAX 4u
 
 static uint8_t *bytes_take(trp_ws_bytes_t *bytes, size_t size)
@@ -135,8 +133,7 @@ static void decoder_begin_frame(trp_ws_decoder_t *decoder, const trp_ws_head_t *
 
 static troupe_err_t decoder_inflate(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules)
 {
-    uint64_t size_max = (uint64_t)decoder->message.size * rules->ratio_max;
-    size_max = size_max > DECODER_HARMLESS_SIZE ? size_max : DECODER_HARMLESS_SIZE;
+    uint64_t size_max = trp_deflate_size_max(decoder->message.size, rules->ratio_max);
     size_max = size_max < rules->size_max ? size_max : rules->size_max;
     return trp_deflate_unpack(rules->deflate, &decoder->message, rules->pool, (size_t)size_max);
 }

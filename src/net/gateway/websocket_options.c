@@ -3,9 +3,10 @@
 
 #include "net/gateway/websocket_options.h"
 
+#include "net/gateway/deflate.h"
+
 #define OPTIONS_FRAGMENTS_MAX 4096u
 #define OPTIONS_DEFLATE_SIZE_MIN 256u
-#define OPTIONS_RATIO_MAX 200u
 #define OPTIONS_FILE_SIZE_MAX ((size_t)1024 * 1024)
 
 static bool fits_header(const char *text)
@@ -92,7 +93,7 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
     }
     default_to(&options.fragments_max, OPTIONS_FRAGMENTS_MAX);
     default_to(&options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
-    default_to(&options.deflate.ratio_max, OPTIONS_RATIO_MAX);
+    default_to(&options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
     options.health_path = options.health_path != NULL ? options.health_path : "/healthz";
     options.target = options.target != NULL ? options.target : "/";
     return options;

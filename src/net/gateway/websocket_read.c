@@ -180,6 +180,7 @@ static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
     trp_websocket_t *ws = trp_websocket_of(session);
     const size_t room = RAW_SIZE - raw->size;
     const ssize_t got = room > 0 ? ws->below->read(session, raw->data + raw->size, room) : 0;
+    ws->fetched = got > 0 ? (uint32_t)got : 0;
     ws->may_read = got > 0 && (size_t)got == room;
     if (got > 0) {
         raw->size += (size_t)got;
