@@ -14,6 +14,19 @@ static bool fits_header(const char *text)
     return strlen(text) <= TRP_WS_WORDS_SIZE_MAX && strpbrk(text, "\r\n") == NULL;
 }
 
+/* One without its end, or an empty one, would leave the server with another head than was meant. */
+static bool are_lines(const char *text)
+{
+    while (*text != '\0') {
+        const size_t size = strcspn(text, "\r\n");
+        if (size == 0 || strncmp(text + size, "\r\n", 2) != 0) {
+            return false;
+        }
+        text += size + 2;
+    }
+    return true;
+}
+
 static const char *route_complain(const troupe_websocket_route_t *route)
 {
     const troupe_behavior_t *behavior = route->behavior;
@@ -51,6 +64,9 @@ static const char *wishes_complain(const troupe_websocket_options_t *wishes)
     if (wishes->target != NULL &&
         (wishes->target[0] != '/' || strpbrk(wishes->target, " \r\n") != NULL)) {
         return "websocket.target does not begin with /, or is not percent-encoded";
+    }
+    if (wishes->headers != NULL && !are_lines(wishes->headers)) {
+        return "websocket.headers has an empty line, or one that does not end with CR LF";
     }
     const char *text = NULL;
     for (size_t i = 0; text == NULL && i < wishes->route_len; i++) {

@@ -111,7 +111,7 @@ static inline troupe_traffic_t lobby_traffic(lobby_t *lobby)
     return traffic;
 }
 
-static void lobby_close(lobby_t *lobby)
+static inline void lobby_close(lobby_t *lobby)
 {
     stage_close(&lobby->stage);
     trp_gateway_destroy(&lobby->gateway);
