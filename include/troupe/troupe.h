@@ -26,6 +26,7 @@
 #include <troupe/history.h>
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
+#include <troupe/hub_client.h>
 #include <troupe/hub_kit.h>
 #include <troupe/hub_presence.h>
 #include <troupe/hub_request.h>

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* WebSocket as a connector speaks it, with servers that keep to the rules and servers that don't. */
+/* WebSocket as a connector speaks it, with servers that keep to the rules and some that don't. */
 
 #include <troupe/client.h>
 #include <troupe/websocket.h>

@@ -1,0 +1,234 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A client of a hub (<troupe/hub.h>); docs/hub-clients.md shows how it is used.
+ *
+ *     options.url = "wss://chat.example.org/hub";
+ *     err = troupe_hub_client_open(node, &options, &client);
+ *     ...
+ *     troupe_hub_call_t say = {.action = "chat:say", .data = troupe_hub_json(text)};
+ *     err = troupe_hub_client_call(client, &say, &reply);
+ *     troupe_hub_reply_fini(&reply);
+ *
+ * All that is asked of it is a *call*, which ends with one *reply*; all that it says unasked is an
+ * *event*. It connects at the first call, and again when the connection is lost. On each socket it
+ * authenticates and joins its groups before the calls that wait are sent, in their order.
+ *
+ * Thread rule: any number of threads and actors may share a client. Callbacks run on the client's
+ * dispatcher unless they say otherwise, and must not block. Since 0.1. */
+
+#ifndef TROUPE_HUB_CLIENT_H
+#define TROUPE_HUB_CLIENT_H
+
+#include <troupe/client.h>
+#include <troupe/contract.h>
+#include <troupe/hub_request.h>
+
+TROUPE_BEGIN_DECLS
+
+typedef struct troupe_hub_client troupe_hub_client_t;
+
+#define TROUPE_HUB_TOKEN_SIZE 8192u /* Room for a token, or a path and query, with its zero. */
+#define TROUPE_HUB_EPOCH_SIZE 64u   /* The same for an epoch. */
+
+typedef enum troupe_hub_client_state {
+    TROUPE_HUB_CLIENT_IDLE = 0, /* There was no call yet. */
+    TROUPE_HUB_CLIENT_CONNECTING,
+    TROUPE_HUB_CLIENT_CONNECTED, /* And authenticated, if it has a token. */
+    TROUPE_HUB_CLIENT_RECONNECTING,
+    /* It tries no more, and calls fail with the reason, until one is CONNECT or AUTHENTICATE. */
+    TROUPE_HUB_CLIENT_DISCONNECTED,
+    TROUPE_HUB_CLIENT_DISPOSED, /* Or its node has stopped. For good. */
+} troupe_hub_client_state_t;
+
+/* A place in the history of a group. */
+typedef struct troupe_hub_position {
+    char epoch[TROUPE_HUB_EPOCH_SIZE]; /* "": there is no position. */
+    uint64_t seq;
+} troupe_hub_position_t;
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+typedef enum troupe_hub_event_kind {
+    TROUPE_HUB_EVENT_BROADCAST = 0, /* Also who comes and goes: the action "@presence". */
+    TROUPE_HUB_EVENT_STATE,
+    /* Broadcasts to `group` are gone. Without a group: the hub's node may have missed any. */
+    TROUPE_HUB_EVENT_GAP,
+    TROUPE_HUB_EVENT_LEFT,     /* It could not join `group` again, and tries no more. */
+    TROUPE_HUB_EVENT_OVERFLOW, /* Stands in the place of events that found no room in the queue. */
+} troupe_hub_event_kind_t;
+
+/* Strings are "" where the kind has no such part. */
+typedef struct troupe_hub_event {
+    troupe_hub_event_kind_t kind;
+    const char *action;
+    troupe_text_t data; /* One JSON value, with either subprotocol; empty: none. */
+    const char *group;  /* Of a broadcast only if the group has a history, as is the position. */
+    troupe_hub_position_t position;
+    bool is_replay;
+    uint64_t missed;                 /* GAP, OVERFLOW: how many; 0: nobody knows. */
+    troupe_hub_client_state_t state; /* STATE: the new one. */
+    troupe_err_t reason;             /* STATE, LEFT: as the `error` of a reply. */
+    const char *text;                /* The reason in words. */
+} troupe_hub_event_t;
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+/* All is copied. 0 is the default. */
+typedef struct troupe_hub_client_options {
+    size_t size;         /* sizeof(troupe_hub_client_options_t) */
+    const char *url;     /* "ws://host[:port][/path][?query]" or "wss://...", percent-encoded. */
+    const char *headers; /* More lines of the upgrade, each with its CR LF; NULL: none. */
+    const troupe_tls_client_options_t *tls; /* Only with wss. NULL: the system's authorities. */
+    bool prefers_msgpack; /* It is offered; with a hub that does not agree JSON is spoken. */
+    troupe_deflate_t deflate;
+    const char *token; /* For `auth:` on each socket; NULL: none. */
+    /* Called for each socket, unless the client is logged out, with the token so far ("": none),
+     * which it may overwrite. On the offload pool: it may block, but not on this client.
+     * EAUTH disconnects; after another error the next socket is tried. May be NULL. */
+    troupe_err_t (*renew_token)(void *context, char token[TROUPE_HUB_TOKEN_SIZE]);
+    /* Gets each event, in order, borrowed. NULL: they wait for troupe_hub_client_next. */
+    void (*on_event)(void *context, const troupe_hub_event_t *event);
+    void *context;
+    uint32_t events_max;       /* That wait so, and 16 messages of the largest size. 256. */
+    uint32_t pending_max;      /* Calls that have not ended; 16 more that are no REQUEST. 256. */
+    uint32_t message_size_max; /* Both ways. 1 MiB. */
+    uint32_t wait_ms;      /* Until a call is sent, and for `auth:` and `@join` of its own. 30 s. */
+    uint32_t answer_ms;    /* From then until a call is answered. 5 min. */
+    uint32_t heartbeat_ms; /* Silence before a ping, and the time for its answer. 30 s. */
+    /* As in troupe_connect_options_t. When it gives up it is DISCONNECTED. */
+    uint32_t connect_ms; /* And as long for the handshakes. */
+    uint32_t backoff_min_ms;
+    uint32_t backoff_max_ms;
+    uint32_t attempts_max;
+    bool is_once;
+} troupe_hub_client_options_t;
+
+#define TROUPE_HUB_CLIENT_OPTIONS_INIT                                                             \
+    {                                                                                              \
+        sizeof(troupe_hub_client_options_t), 0, 0, 0, false, {false, 0, 0}, 0, 0, 0, 0, 0, 0, 0,   \
+            0, 0, 0, 0, 0, 0, 0, false                                                             \
+    }
+
+/* Makes a client on a node that was started, which needs no links. EINVAL: the node's log says
+ * which option is wrong; ESTOPPED; ENOMEM. Any thread but a dispatcher's (ETHREAD). */
+TROUPE_API troupe_err_t troupe_hub_client_open(troupe_node_t *node,
+                                               const troupe_hub_client_options_t *options,
+                                               troupe_hub_client_t **ret_client);
+
+/* Ends the connection, and all calls with ESTOPPED, later ones too; does not wait. So those who
+ * share the client learn that they are to let go of it. Twice is once. NULL is allowed. */
+TROUPE_API void troupe_hub_client_dispose(troupe_hub_client_t *client);
+
+/* Disposes of it, waits until its callbacks have returned for the last time, and nulls the pointer;
+ * before the node is destroyed, and not in those callbacks. In an actor it does not wait. NULL is
+ * allowed. */
+TROUPE_API void troupe_hub_client_close(troupe_hub_client_t **client);
+
+/* Takes the oldest event, which is the caller's. ETIMEOUT; ESTOPPED: DISPOSED, and none is left;
+ * EINVAL: there is `on_event`; ETHREAD: on a dispatcher, unless the time-out is 0; ENOMEM. */
+TROUPE_API troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
+                                               troupe_hub_event_t **ret_event);
+
+/* Frees such an event, and nulls the pointer. NULL is allowed. */
+TROUPE_API void troupe_hub_event_free(troupe_hub_event_t **event);
+
+typedef struct troupe_hub_client_info {
+    size_t size; /* sizeof(troupe_hub_client_info_t), set by the caller */
+    troupe_hub_client_state_t state;
+    uint32_t pending;      /* Calls that have not ended. */
+    uint64_t connections;  /* How often it has become CONNECTED. */
+    uint64_t late_answers; /* For which no call waited (any more). */
+    uint64_t lost_events;  /* See TROUPE_HUB_EVENT_OVERFLOW. */
+} troupe_hub_client_info_t;
+
+TROUPE_API troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client,
+                                              troupe_hub_client_info_t *ret_info);
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+typedef enum troupe_hub_call_kind {
+    TROUPE_HUB_CALL_REQUEST = 0, /* `action`, with `data`. */
+    /* With `token`, which then serves later sockets too. A refusal leaves those logged out. */
+    TROUPE_HUB_CALL_AUTHENTICATE,
+    TROUPE_HUB_CALL_LOGOUT,   /* However it ends, later sockets are logged out. */
+    TROUPE_HUB_CALL_JOIN,     /* `group`, and after a success again whenever that is needed. */
+    TROUPE_HUB_CALL_LEAVE,    /* However it ends, `group` is not joined again. */
+    TROUPE_HUB_CALL_PRESENCE, /* Who is in `group`: docs/hub-protocol.md has the data. */
+    TROUPE_HUB_CALL_CONNECT,  /* Ends when the client is CONNECTED. */
+    /* Before its turn: other calls end with ECANCELED. Token and groups are kept. */
+    TROUPE_HUB_CALL_DISCONNECT,
+} troupe_hub_call_kind_t;
+
+/* Zeroed but for what its kind needs. All is copied but `reply_layout`. */
+typedef struct troupe_hub_call {
+    troupe_hub_call_kind_t kind;
+    const char *action; /* Does not begin with @. */
+    troupe_hub_data_t data;
+    const troupe_layout_t *reply_layout; /* What the data of a success must be; NULL: anything. */
+    const char *token;
+    const char *query; /* CONNECT: that of the URL for later sockets, "token=t2"; NULL: it stays. */
+    const char *group;
+    /* JOIN, if the client has no position in the group: what came behind `after` is replayed, or
+     * without that up to `last` of the newest broadcasts. */
+    troupe_hub_position_t after;
+    uint32_t last;
+    uint32_t wait_ms; /* 0: as in the options. */
+    uint32_t answer_ms;
+    /* How often it is sent again, with a new id and both times anew, when `answer_ms` have passed
+     * or the connection was lost. The hub may have run it each time. */
+    uint32_t retries;
+} troupe_hub_call_t;
+
+typedef enum troupe_hub_phase {
+    TROUPE_HUB_PHASE_WAIT = 0, /* For the connection, or its turn. */
+    TROUPE_HUB_PHASE_ANSWER,
+} troupe_hub_phase_t;
+
+typedef struct troupe_hub_reply {
+    /* ERAISED: the hub has answered with an error. ETIMEOUT. EUNREACHABLE: the connection was lost,
+     * or given up. EAUTH: `auth:failed`, 401 or 403. EPROTOCOL: that is no hub. EBODY: not of
+     * `reply_layout`. ETOOBIG. EFULL: of groups, or of what the hub has not read. ECANCELED.
+     * ESTOPPED. ENOMEM, EOVERLOAD; and the errors of troupe_connect for the files of TLS. */
+    troupe_err_t error;
+    troupe_hub_phase_t phase; /* In which it has ended. */
+    bool was_sent;            /* In any attempt. If not, the hub has surely not run it. */
+    const char *code;         /* Of ERAISED: "troupe:error:busy"; else "". */
+    troupe_text_t data;       /* One JSON value, with a zero behind it; empty: none. */
+    const void *message; /* `data` as `reply_layout` has it; NULL without, or after an error. */
+    troupe_problem_t problem; /* The error in words. */
+    troupe_memory_t memory;   /* Its own. */
+} troupe_hub_reply_t;
+
+/* The reply is borrowed. While the node stops this may be called on the thread that stops it. */
+typedef void (*troupe_hub_reply_fn)(void *context, const troupe_hub_reply_t *reply);
+
+/* Begins a call. After OK `on_reply` is called once, else never. EINVAL; EBODY, ETOOBIG: of `data`;
+ * EFULL: `pending_max`; ESTOPPED; ENOMEM. */
+TROUPE_API troupe_err_t troupe_hub_client_begin(troupe_hub_client_t *client,
+                                                const troupe_hub_call_t *call,
+                                                troupe_hub_reply_fn on_reply, void *context);
+
+/* Begins it and waits. Returns the reply's error, which may be one of the above, or ETHREAD on a
+ * dispatcher. `reply` may be NULL; else it is always written, and needs troupe_hub_reply_fini. */
+TROUPE_API troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client,
+                                               const troupe_hub_call_t *call,
+                                               troupe_hub_reply_t *reply);
+
+/* Frees what it points to. Twice is once. NULL is allowed. */
+TROUPE_API void troupe_hub_reply_fini(troupe_hub_reply_t *reply);
+
+/* The reply is borrowed. Errors returned are failures as in receive. */
+typedef troupe_err_t (*troupe_hub_ask_fn)(troupe_actor_t *self, void *state,
+                                          const troupe_hub_reply_t *reply, void *context);
+
+/* Begins it for an actor of the client's node. As with troupe_ask, `on_reply` is a callback of that
+ * actor, and is not called once that has stopped or restarted. After TROUPE_ASK_TIMEOUT_MAX_MS the
+ * reply is ETIMEOUT, whatever the call's own times are. */
+TROUPE_API troupe_err_t troupe_hub_client_ask(troupe_actor_t *self, troupe_hub_client_t *client,
+                                              const troupe_hub_call_t *call,
+                                              troupe_hub_ask_fn on_reply, void *context);
+
+TROUPE_END_DECLS
+
+#endif

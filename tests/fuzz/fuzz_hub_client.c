@@ -1,0 +1,51 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Fuzzes what the hub's client hears, as MessagePack and as text. */
+
+#include <stdlib.h>
+
+#include "base/text.h"
+#include "hub/client_wire.h"
+#include "hub/json.h"
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
+
+/* What the program is given is JSON, and a group that is followed can be named in `@join`. */
+static bool heard_is_sound(const trp_hubc_heard_t *heard)
+{
+    troupe_text_t data = TROUPE_TEXT("");
+    if (heard->kind == TRP_HUBC_HEARD_ANSWER) {
+        data = heard->outcome.data;
+        (void)trp_hubc_wire_position(data);
+    } else if (heard->kind == TRP_HUBC_HEARD_EVENT) {
+        data = heard->event.data;
+        if (trp_hubc_is_position(&heard->event.position) &&
+            !trp_hub_is_name(troupe_text_from(heard->event.group))) {
+            return false;
+        }
+    }
+    return data.size == 0 || trp_hub_json_check(data);
+}
+
+static void hear(troupe_text_t message, bool is_binary)
+{
+    trp_hubc_heard_t heard;
+    trp_buf_t scratch;
+    trp_buf_init(&scratch, (message.size + 1) * TRP_HUB_ESCAPE_SIZE);
+    if (trp_hubc_wire_read(message, is_binary, &scratch, &heard) == TROUPE_OK &&
+        !heard_is_sound(&heard)) {
+        abort();
+    }
+    trp_buf_fini(&scratch);
+}
+
+int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
+{
+    const troupe_text_t message = {(const char *)data, size};
+    hear(message, true);
+    if (trp_text_is_utf8(data, size)) {
+        hear(message, false);
+    }
+    return 0;
+}
