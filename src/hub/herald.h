@@ -27,7 +27,7 @@ void trp_herald_fini(trp_herald_t *herald);
 void trp_herald_watch(trp_herald_t *herald, troupe_ref_t who, troupe_text_t prefix);
 void trp_herald_unwatch(trp_herald_t *herald, troupe_ref_t who);
 
-/* After an error of troupe_tell it must be given the same change again, and goes on where it was. */
+/* After an error of troupe_tell it must get the same change again, and goes on where it was. */
 troupe_err_t trp_herald_tell(trp_herald_t *herald, trp_change_t *change);
 
 #endif

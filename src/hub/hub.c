@@ -192,8 +192,8 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
                              troupe_hub_t **ret_hub)
 {
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
-        hub_build_routes,  hub_register_types, hub_open_topic,  trp_presence_create,
-        trp_bridge_create, hub_start,          trp_bridge_start};
+        hub_build_routes,    hub_register_types, hub_open_topic,  trp_bridge_create,
+        trp_presence_create, hub_start,          trp_bridge_start};
     if (node == NULL || options == NULL || ret_hub == NULL) {
         return TROUPE_EINVAL;
     }

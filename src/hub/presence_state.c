@@ -3,8 +3,11 @@
 
 #include "hub/presence_state.h"
 
+#include "hub/bridge_state.h"
 #include "hub/options.h"
 #include "hub/presence_form.h"
+
+#define BULLETIN_ENVELOPE_SIZE 128u /* What a backplane's envelope adds to one, at most. */
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -18,6 +21,13 @@ static bool presence_is_wanted(const troupe_hub_options_t *options)
     return false;
 }
 
+static size_t presence_bulletin_size_max(const trp_bridge_t *bridge)
+{
+    const size_t room =
+        bridge != NULL ? bridge->policy.envelope_size_max - BULLETIN_ENVELOPE_SIZE : SIZE_MAX;
+    return room < TRP_BULLETIN_SIZE_MAX ? room : TRP_BULLETIN_SIZE_MAX;
+}
+
 troupe_err_t trp_presence_create(troupe_hub_t *hub)
 {
     if (!presence_is_wanted(&hub->options)) {
@@ -26,7 +36,8 @@ troupe_err_t trp_presence_create(troupe_hub_t *hub)
     const trp_census_options_t options = {.uid = hub->runtime->uid,
                                           .seed = hub->shards[0].circles.seed,
                                           .members_max = TROUPE_HUB_MEMBERS_MAX,
-                                          .bulletin_size_max = TRP_BULLETIN_SIZE_MAX};
+                                          .bulletin_size_max =
+                                              presence_bulletin_size_max(hub->bridge)};
     hub->presence = trp_calloc(1, sizeof(*hub->presence));
     if (hub->presence == NULL) {
         return TROUPE_ENOMEM;

@@ -20,7 +20,8 @@ typedef struct trp_presence {
     trp_census_t census;
 } trp_presence_t;
 
-/* Makes `hub->presence` if a rule asks for it, and the hub has connections. ENOMEM. */
+/* Makes `hub->presence` after the bridge, if a rule asks for it and there are connections.
+ * ENOMEM. */
 troupe_err_t trp_presence_create(troupe_hub_t *hub);
 void trp_presence_destroy(troupe_hub_t *hub);
 

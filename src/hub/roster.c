@@ -8,6 +8,7 @@
 #include <troupe/cluster.h>
 #include <troupe/timer.h>
 
+#include "hub/bridge_state.h"
 #include "hub/herald.h"
 #include "hub/presence_state.h"
 #include "hub/send.h"
@@ -28,9 +29,13 @@ typedef struct roster {
 
 /* ---- work ------------------------------------------------------------------------------------ */
 
-/* One that is not sent is a hole for the others, which they mend. */
+/* One that is not sent is a hole for the others, which they mend. A backplane that is away is not
+ * offered it, or all their clients would be told of a gap in which they have missed nothing. */
 static void roster_send(const roster_t *roster, troupe_text_t bulletin)
 {
+    if (roster->hub->bridge != NULL && !trp_bridge_is_connected(roster->hub->bridge)) {
+        return;
+    }
     const trp_hub_cast_t cast = {
         .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_BULLETIN_NAME)},
         .action = TROUPE_TEXT(TRP_BULLETIN_NAME),
@@ -138,7 +143,7 @@ static troupe_err_t roster_signal(troupe_actor_t *self, void *state, const troup
 static troupe_err_t roster_follow_cluster(roster_t *roster)
 {
     const troupe_hub_t *hub = roster->hub;
-    if (hub->options.backplane != NULL ||
+    if (hub->bridge != NULL ||
         troupe_cluster_event_type(hub->runtime->node, &roster->member_event) != TROUPE_OK) {
         return TROUPE_OK;
     }
@@ -172,7 +177,7 @@ static void roster_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
     (void)reason;
     roster_t *roster = state;
     trp_herald_fini(&roster->herald);
-    if (roster->hub->options.backplane != NULL) {
+    if (roster->hub->bridge != NULL) {
         const troupe_text_t bye = trp_census_write_bye(trp_presence_lock(roster->hub));
         trp_presence_unlock(roster->hub);
         roster_send(roster, bye);

@@ -10,13 +10,14 @@
 #include <troupe/cluster.h>
 #include <troupe/hub_kit.h>
 #include <troupe/node.h>
+#include <troupe/redis.h>
 
+#include "hub/herald.h"
 #include "hub/presence_state.h"
-#include "support/check.h"
+#include "redis_server.h"
 
-#define PATIENCE_MS 20000u
-#define SOON(cond) CHECK_EVENTUALLY(cond, PATIENCE_MS)
 #define ROOM "{\"group\":\"room\"}"
+#define REQUEST(action) "{\"id\":\"r\",\"action\":\"" action "\",\"data\":" ROOM "}"
 #define MESSAGE_SIZE_MAX 1024u
 
 typedef struct site {
@@ -161,8 +162,7 @@ static void who_asks_finds_itself_and_as_many_as_fit(void)
         char id[TROUPE_REF_TEXT_SIZE];
         char head[128];
         clients[i] = client_open(site, NULL);
-        CHECK_OK(troupe_hub_probe_send(clients[i],
-                                       "{\"id\":\"j\",\"action\":\"@join\",\"data\":" ROOM "}"));
+        CHECK_OK(troupe_hub_probe_send(clients[i], REQUEST("@join")));
         const troupe_hub_heard_t answer = call(clients[i], "@presence", ROOM);
         (void)snprintf(head, sizeof(head),
                        "{\"count\":%zu,\"members\":[{\"connection\":\"%s\",\"user\":\"\"}", i + 1,
@@ -192,6 +192,71 @@ static void who_cannot_be_counted_is_no_member_and_may_not_ask(void)
     CHECK_EQ_STR(call(guest, "@presence", "{\"group\":\"quiet\"}").error,
                  "troupe:error:invalid-request");
     troupe_hub_probe_close(&guest);
+    site_close(&site);
+}
+
+#define CROWD 6u
+
+/* Bits: which of the crowd the text names. */
+static unsigned named(troupe_hub_probe_t *const *crowd, const char *text)
+{
+    char id[TROUPE_REF_TEXT_SIZE];
+    unsigned bits = 0;
+    for (unsigned i = 0; i < CROWD; i++) {
+        bits |= strstr(text, troupe_ref_format(troupe_hub_probe_ref(crowd[i]), id)) != NULL
+                    ? 1u << i
+                    : 0;
+    }
+    return bits;
+}
+
+/* What a client makes of answers and events, until that user joins. */
+static unsigned follow(troupe_hub_probe_t *client, troupe_hub_probe_t *const *crowd,
+                       const char *user)
+{
+    unsigned there = 0;
+    for (troupe_hub_heard_t heard = {.data = ""}; strstr(heard.data, user) == NULL;) {
+        REQUIRE_OK(troupe_hub_probe_next(client, PATIENCE_MS, &heard));
+        const unsigned bits = named(crowd, heard.data);
+        if (heard.action[0] == '\0') {
+            there = bits;
+        } else {
+            there = strstr(heard.data, "\"join\"") != NULL ? there | bits : there & ~bits;
+        }
+    }
+    return there;
+}
+
+static void an_answer_and_the_events_behind_it_make_the_truth(void)
+{
+    static const char *const moves[] = {REQUEST("@join"), REQUEST("@leave")};
+    site_t site = site_open(NULL, NULL);
+    troupe_hub_probe_t *crowd[CROWD];
+    for (size_t i = 0; i < CROWD; i++) {
+        crowd[i] = client_open(site, NULL);
+    }
+    for (unsigned truth = 0; truth < 1u << CROWD; truth++) {
+        troupe_hub_probe_t *client = client_open(site, NULL);
+        for (unsigned i = 0; i < 2 * CROWD; i++) {
+            CHECK_OK(troupe_hub_probe_send(crowd[i / 2], moves[((truth >> i / 2) + i) % 2]));
+            if (i == truth % (2 * CROWD)) {
+                CHECK_OK(troupe_hub_probe_send(client, REQUEST("@join")));
+                CHECK_OK(troupe_hub_probe_send(client, REQUEST("@presence")));
+            }
+        }
+        for (size_t i = 0; i <= CROWD; i++) {
+            call(i < CROWD ? crowd[i] : client, "@leave", "{\"group\":\"quiet\"}");
+        }
+        char user[16];
+        (void)snprintf(user, sizeof(user), "last%02u", truth);
+        troupe_hub_probe_t *last = client_open(site, user);
+        CHECK_EQ_U64(follow(client, crowd, user), truth);
+        troupe_hub_probe_close(&last);
+        troupe_hub_probe_close(&client);
+    }
+    for (size_t i = 0; i < CROWD; i++) {
+        troupe_hub_probe_close(&crowd[i]);
+    }
     site_close(&site);
 }
 
@@ -258,6 +323,53 @@ static void watchers_are_bounded_and_give_their_places_back(void)
     for (size_t i = 0; i < TRP_ARRAY_LEN(inboxes); i++) {
         troupe_inbox_close(&inboxes[i]);
     }
+    site_close(&site);
+}
+
+/* With a herald of its own, whose first telling fails behind the couriers. */
+static troupe_err_t stammerer_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_hub_t *hub = ((const site_t *)args)->hub;
+    const troupe_type_t type = hub->types[TRP_HUB_MAIL_PRESENCE];
+    trp_venue_t venue = {.group = room};
+    trp_attendee_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
+    trp_herald_init(state, self, hub);
+    trp_herald_watch(state, hub->steward, room);
+    hub->types[TRP_HUB_MAIL_PRESENCE].id = UINT16_MAX;
+    CHECK_ERR(trp_herald_tell(state, &attendee.join), TROUPE_ETYPE);
+    hub->types[TRP_HUB_MAIL_PRESENCE] = type;
+    CHECK_OK(trp_herald_tell(state, &attendee.join));
+    CHECK_OK(trp_herald_tell(state, &attendee.leave));
+    trp_herald_fini(state);
+    return TROUPE_OK;
+}
+
+static troupe_err_t stammerer_receive(troupe_actor_t *self, void *state,
+                                      const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static void a_change_that_is_tried_again_is_told_once(void)
+{
+    static const troupe_behavior_t stammerer = {.size = sizeof(stammerer),
+                                                .name = "stammerer",
+                                                .state_size = sizeof(trp_herald_t),
+                                                .init = stammerer_init,
+                                                .receive = stammerer_receive};
+    site_t site = site_open(NULL, NULL);
+    const troupe_spawn_options_t options = {
+        .size = sizeof(options), .args = &site, .args_size = sizeof(site)};
+    troupe_hub_probe_t *ann = client_open(site, "ann");
+    troupe_ref_t ref;
+    expect(ann, "join", "ann");
+    CHECK_OK(troupe_node_spawn(site.node, &stammerer, &options, &ref));
+    expect(ann, "join", "");
+    expect(ann, "leave", "");
+    troupe_hub_probe_close(&ann);
     site_close(&site);
 }
 
@@ -340,6 +452,85 @@ static void three_nodes_agree_also_when_one_is_killed(void)
     site_close(&a);
 }
 
+/* With the smallest envelopes that there are. */
+static site_t site_open_on(const redis_server_t *server)
+{
+    const troupe_redis_options_t options = {.size = sizeof(options),
+                                            .address = server->address,
+                                            .channel = "p",
+                                            .backoff_max_ms = 20,
+                                            .timeout_ms = PATIENCE_MS};
+    troupe_backplane_t *backplane = NULL;
+    REQUIRE_OK(troupe_redis_create(&options, &backplane));
+    backplane->policy.envelope_size_max = 1024;
+    return site_open(NULL, backplane);
+}
+
+static troupe_backplane_info_t site_backplane(site_t site)
+{
+    troupe_backplane_info_t info = {.size = sizeof(info)};
+    CHECK_OK(troupe_backplane_get(site.hub, &info));
+    return info;
+}
+
+static void site_hurry(site_t site, size_t ticks)
+{
+    troupe_hub_t *hub = site.hub;
+    for (size_t i = 0; i < ticks; i++) {
+        CHECK_OK(troupe_port_tell(hub->port, hub->presence->roster, troupe_ref_none(),
+                                  hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0, PATIENCE_MS));
+    }
+}
+
+static void join_many(troupe_hub_probe_t *client, unsigned len)
+{
+    for (unsigned i = 0; i < len; i++) {
+        char data[32];
+        (void)snprintf(data, sizeof(data), "{\"group\":\"%u\"}", i);
+        CHECK_EQ_STR(call(client, "@join", data).error, "");
+    }
+}
+
+static void over_redis_an_outage_is_mended(void)
+{
+    redis_server_t server = {.pid = 0};
+    if (redis_server_is_missing("hub.presence over Redis")) {
+        return;
+    }
+    redis_server_init(&server);
+    redis_server_start(&server);
+    site_t a = site_open_on(&server);
+    troupe_hub_probe_t *ann = client_open(a, "ann");
+    troupe_hub_probe_t *busy = client_open(a, NULL);
+    join_many(busy, 200);
+    site_t b = site_open_on(&server);
+    troupe_hub_probe_t *bob = client_open(b, "bob");
+    expect(ann, "join", "ann");
+    expect(ann, "join", "bob");
+    SOON(site_info(b).joins == 202);
+
+    troupe_hub_info_t info = {.size = sizeof(info)};
+    redis_server_do(&server, "PUBLISH p %s", "{\"target\":0,\"action\":\"@roster\"}");
+    SOON(troupe_hub_get(a.hub, &info) == TROUPE_OK && info.dropped == 1);
+
+    redis_server_kill(&server);
+    SOON(!site_backplane(a).is_connected && !site_backplane(b).is_connected);
+    troupe_hub_probe_close(&busy);
+    site_hurry(a, (size_t)2 * TRP_CENSUS_SILENCE_TICKS);
+    expect(ann, "leave", "bob");
+    redis_server_start(&server);
+    expect(ann, "join", "bob");
+    SOON(site_info(b).joins - site_info(b).leaves == 2);
+
+    troupe_hub_probe_close(&bob);
+    site_close(&b);
+    SOON(site_info(a).nodes == 0);
+    CHECK(site_info(a).expired == 1 && site_backplane(a).rejected == 0);
+    troupe_hub_probe_close(&ann);
+    site_close(&a);
+    redis_server_kill(&server);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(three_nodes_agree_also_when_one_is_killed), /* First: it forks. */
     CHECK_CASE(members_see_who_comes_changes_and_goes),
@@ -347,6 +538,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(who_cannot_be_counted_is_no_member_and_may_not_ask),
     CHECK_CASE(the_program_lists_and_watches),
     CHECK_CASE(watchers_are_bounded_and_give_their_places_back),
+    CHECK_CASE(an_answer_and_the_events_behind_it_make_the_truth),
+    CHECK_CASE(a_change_that_is_tried_again_is_told_once),
+    CHECK_CASE(over_redis_an_outage_is_mended),
     CHECK_CASE(misuse_is_refused),
 };
 
