@@ -35,6 +35,7 @@ enum { ALLOC_TROUPE, ALLOC_ZMQ, ALLOC_TLS, ALLOC_OTHER, ALLOC_OWNERS };
 
 typedef struct alloc_slot {
     _Alignas(ALLOC_LINE) _Atomic uint64_t calls[ALLOC_OWNERS];
+    _Atomic uint64_t troupe_size;
 } alloc_slot_t;
 
 /* Addresses of a loaded object's code, and who answers for the calls it makes. */
@@ -56,6 +57,8 @@ bench_allocs_t bench_alloc_total(void)
         total.zmq += atomic_load_explicit(&calls[ALLOC_ZMQ], memory_order_relaxed);
         total.tls += atomic_load_explicit(&calls[ALLOC_TLS], memory_order_relaxed);
         total.other += atomic_load_explicit(&calls[ALLOC_OTHER], memory_order_relaxed);
+        total.troupe_size +=
+            atomic_load_explicit(&alloc_slots[i].troupe_size, memory_order_relaxed);
     }
     return total;
 }
@@ -150,57 +153,64 @@ static int alloc_owner_of(uintptr_t caller, size_t len)
     return ALLOC_OTHER;
 }
 
-static void alloc_count(uintptr_t caller)
+static void alloc_add(const alloc_slot_t *slot, _Atomic uint64_t *sum, uint64_t more)
 {
-    const size_t len = atomic_load_explicit(&alloc_ranges_len, memory_order_acquire);
-    alloc_slot_t *slot = alloc_mine != NULL ? alloc_mine : alloc_claim();
-    _Atomic uint64_t *calls;
-    if (len == 0) {
-        return;
-    }
-    calls = &slot->calls[alloc_owner_of(caller, len)];
     if (slot == &alloc_slots[ALLOC_SLOTS - 1]) {
-        atomic_fetch_add_explicit(calls, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(sum, more, memory_order_relaxed);
         return;
     }
     /* The slot is this thread's alone: a plain add, made of two relaxed halves for the readers. */
-    atomic_store_explicit(calls, atomic_load_explicit(calls, memory_order_relaxed) + 1,
+    atomic_store_explicit(sum, atomic_load_explicit(sum, memory_order_relaxed) + more,
                           memory_order_relaxed);
+}
+
+static void alloc_count(uintptr_t caller, size_t size)
+{
+    const size_t len = atomic_load_explicit(&alloc_ranges_len, memory_order_acquire);
+    alloc_slot_t *slot = alloc_mine != NULL ? alloc_mine : alloc_claim();
+    if (len == 0) {
+        return;
+    }
+    const int owner = alloc_owner_of(caller, len);
+    alloc_add(slot, &slot->calls[owner], 1);
+    if (owner == ALLOC_TROUPE) {
+        alloc_add(slot, &slot->troupe_size, size);
+    }
 }
 
 ALLOC_EXPORT void *malloc(size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, size);
     return __libc_malloc(size);
 }
 
 ALLOC_EXPORT void *calloc(size_t len, size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, len * size);
     return __libc_calloc(len, size);
 }
 
 ALLOC_EXPORT void *realloc(void *old, size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, size);
     return __libc_realloc(old, size);
 }
 
 ALLOC_EXPORT void *memalign(size_t align, size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, size);
     return __libc_memalign(align, size);
 }
 
 ALLOC_EXPORT void *aligned_alloc(size_t align, size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, size);
     return __libc_memalign(align, size);
 }
 
 ALLOC_EXPORT int posix_memalign(void **ret_block, size_t align, size_t size)
 {
-    alloc_count(ALLOC_CALLER);
+    alloc_count(ALLOC_CALLER, size);
     *ret_block = __libc_memalign(align, size);
     return *ret_block == NULL && size != 0 ? ENOMEM : 0;
 }

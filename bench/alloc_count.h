@@ -18,10 +18,11 @@
 #include <stdint.h>
 
 typedef struct bench_allocs {
-    uint64_t troupe; /* Calls from libtroupe and this program. */
-    uint64_t zmq;    /* Calls from libzmq, libsodium and the C++ run-time. */
-    uint64_t tls;    /* Calls from OpenSSL's libraries. */
-    uint64_t other;  /* Calls from any other library. */
+    uint64_t troupe;      /* Calls from libtroupe and this program. */
+    uint64_t zmq;         /* Calls from libzmq, libsodium and the C++ run-time. */
+    uint64_t tls;         /* Calls from OpenSSL's libraries. */
+    uint64_t other;       /* Calls from any other library. */
+    uint64_t troupe_size; /* Bytes that the calls of `troupe` have asked for. */
 } bench_allocs_t;
 
 /* Finds out where the libraries lie. Call it first thing in main; until then nothing is counted. */

@@ -21,6 +21,8 @@ static const bench_command_t command_table[] = {
      BENCH_COMMAND_GATEWAY, bench_gateway_cases},
     {"rpc", "Typed calls, beside gRPC, ZeroMQ and a bare socket in the same run.",
      BENCH_COMMAND_RPC, bench_rpc_cases},
+    {"hub", "WebSocket requests and broadcasts, beside a bare epoll server and Node's ws.",
+     BENCH_COMMAND_HUB, bench_hub_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 

@@ -25,9 +25,11 @@ static bool contest_warm_up(const bench_context_t *context, bench_contest_t *con
 {
     const uint64_t ns = bench_measure_ns(context, 0.0);
     const uint64_t fixed = contest->messages;
+    const uint64_t start =
+        contest->messages_start > 0 ? contest->messages_start : CONTEST_MESSAGES_START;
     bool ok = true;
     for (size_t i = 0; i < contest->contender_len && ok; i++) {
-        contest->contenders[i].messages = fixed > 0 ? fixed : CONTEST_MESSAGES_START;
+        contest->contenders[i].messages = fixed > 0 ? fixed : start;
         ok = bench_contender_warm_up(&contest->contenders[i], ns, fixed > 0);
     }
     return ok;

@@ -30,7 +30,8 @@ typedef struct bench_contest {
     size_t contender_len;
     bench_match_t matches[BENCH_MATCHES_MAX];
     size_t match_len;
-    uint64_t messages; /* Of each run; 0: as many as the wanted time takes. */
+    uint64_t messages;       /* Of each run; 0: as many as the wanted time takes. */
+    uint64_t messages_start; /* Of the first warm-up run; 0: 1,000. */
 } bench_contest_t;
 
 /* Adds a contender, and returns its index. */

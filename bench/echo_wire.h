@@ -36,10 +36,12 @@ typedef struct bench_echo_order {
     uint32_t is_chunk;
     uint32_t is_datagram; /* UDP, a message a datagram. */
     uint32_t is_tls;
-    uint32_t is_fanout; /* No echo: what FLOOD says goes to all clients. */
-    uint32_t is_json;   /* Framed requests in JSON (json_work.h). */
-    uint64_t batch;     /* Fan-out: frames of a turn. */
-    uint64_t count;     /* FLOOD: frames to all clients, numbered from 0. There is no answer. */
+    uint32_t is_fanout;  /* No echo: what FLOOD says goes to all clients. */
+    uint32_t is_json;    /* Framed requests in JSON (json_work.h). */
+    uint32_t is_hub;     /* WebSocket requests and broadcasts (hub_wire.h). */
+    uint32_t redis_port; /* Of the hub's backplane, on this machine; 0: it has none. */
+    uint64_t batch;      /* Fan-out: frames of a turn. */
+    uint64_t count;      /* FLOOD: frames to all clients, numbered from 0. There is no answer. */
 } bench_echo_order_t;
 
 typedef struct bench_echo_opened {

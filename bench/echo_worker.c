@@ -16,6 +16,8 @@
 #include "echo_wire.h"
 #include "fanout_server.h"
 #include "fanout_twin.h"
+#include "hub_server.h"
+#include "hub_twin.h"
 #include "json_server.h"
 #include "json_work.h"
 #include "node.h"
@@ -39,13 +41,19 @@ static const troupe_behavior_t echo_behavior = {
     .receive = echo_receive,
 };
 
+static uint16_t echo_port(const echo_worker_t *worker, troupe_ref_t listener)
+{
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    bench_must(troupe_listener_get(worker->node.node, listener, &info), "listener");
+    return (uint16_t)strtoul(strrchr(info.address, ':') + 1, NULL, 10);
+}
+
 static bool echo_listen(echo_worker_t *worker, const bench_echo_order_t *order,
                         const bench_echo_papers_t *papers, uint16_t *ret_port)
 {
     const troupe_tls_identity_t identity = {NULL, papers->certificate_file, papers->key_file};
     troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
-    troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
     options.address = "127.0.0.1:0";
     options.session.behavior = &echo_behavior;
@@ -70,8 +78,18 @@ static bool echo_listen(echo_worker_t *worker, const bench_echo_order_t *order,
         bench_fanout_server_open(&worker->node, &options, order->batch, &worker->fanout);
     }
     bench_must(troupe_node_listen(worker->node.node, &options, &listener), "listen");
-    bench_must(troupe_listener_get(worker->node.node, listener, &info), "listener");
-    *ret_port = (uint16_t)strtoul(strrchr(info.address, ':') + 1, NULL, 10);
+    *ret_port = echo_port(worker, listener);
+    return true;
+}
+
+static bool echo_listen_as_hub(echo_worker_t *worker, const bench_echo_order_t *order,
+                               uint16_t *ret_port)
+{
+    if (!bench_node_open(NULL, order->threads, &worker->node)) {
+        return false;
+    }
+    troupe_hub_t *hub = bench_hub_server_open(&worker->node, (uint16_t)order->redis_port);
+    *ret_port = echo_port(worker, bench_hub_server_listen(hub));
     return true;
 }
 
@@ -90,6 +108,9 @@ static bool echo_start_twin(const bench_echo_order_t *order, const bench_echo_pa
     const uint64_t threads = order->threads != 0 ? order->threads : processors;
     if (order->is_datagram != 0) {
         return bench_datagram_twin_start((uint32_t)threads, ret_port);
+    }
+    if (order->is_hub != 0) {
+        return bench_hub_twin_start((uint32_t)threads, ret_port);
     }
     SSL_CTX *context = order->is_tls != 0 ? bench_echo_server_context(papers) : NULL;
     if (order->is_tls != 0 && context == NULL) {
@@ -110,6 +131,8 @@ static bool echo_open(echo_worker_t *worker, const bench_echo_order_t *order)
     bool ok = order->is_tls == 0 || bench_echo_papers_make(&papers);
     if (order->is_twin != 0) {
         ok = ok && echo_start_twin(order, &papers, &port);
+    } else if (order->is_hub != 0) {
+        ok = ok && echo_listen_as_hub(worker, order, &port);
     } else {
         ok = ok && worker->node.node == NULL && echo_listen(worker, order, &papers, &port);
     }

@@ -76,17 +76,6 @@ static void house_close(house_t *house)
     }
 }
 
-/* Seen from here: a node that is full can't open a file to look at itself. */
-static bool hall_weigh(const hall_t *hall, uint64_t *ret_size)
-{
-    const bench_echo_order_t order = {.threads = 0};
-    bench_echo_counts_t counts = {0};
-    const bool ok = bench_worker_ask(&hall->side.worker, BENCH_ECHO_TRIM, &order, sizeof(order),
-                                     &counts, sizeof(counts));
-    *ret_size = bench_host_memory(hall->side.worker.pid);
-    return ok;
-}
-
 /* Orders all at once, then waits for all; `step` is the most that come to one. Adds what was answered. */
 static bool house_visit(house_t *house, bench_visit_t visit, uint64_t step, uint64_t *ret_answered)
 {
@@ -97,7 +86,8 @@ static bool house_visit(house_t *house, bench_visit_t visit, uint64_t step, uint
         const hall_t *hall = &house->halls[i];
         const uint64_t left = hall->limit == BENCH_LIMIT_NONE ? hall->wanted - hall->held : 0;
         asked[i] = left < step ? left : step;
-        const bench_visitors_order_t order = {asked[i], hall->port, house->is_tls ? 1 : 0};
+        const bench_visitors_order_t order = {
+            .count = asked[i], .port = hall->port, .is_tls = house->is_tls ? 1 : 0};
         ok = bench_worker_send(hall->clients.fd, visit, &order, sizeof(order));
     }
     for (uint32_t i = 0; i < house->len && ok; i++) {
@@ -131,7 +121,7 @@ static bool house_open(const bench_context_t *context, uint64_t wanted, house_t 
         bench_clock_sleep_until(bench_clock_now() + CONNECTIONS_COOL_NS);
     }
     for (uint32_t i = 0; i < house->len && ok; i++) {
-        ok = hall_weigh(&house->halls[i], &house->halls[i].before);
+        ok = bench_side_weigh(&house->halls[i].side, &house->halls[i].before);
     }
     return ok;
 }
@@ -151,7 +141,7 @@ static bool house_fill(house_t *house, uint64_t wanted)
         bench_clock_sleep_until(bench_clock_now() + CONNECTIONS_COOL_NS);
     }
     for (uint32_t i = 0; i < house->len && ok; i++) {
-        ok = hall_weigh(&house->halls[i], &house->halls[i].after);
+        ok = bench_side_weigh(&house->halls[i].side, &house->halls[i].after);
     }
     return ok;
 }
@@ -243,7 +233,8 @@ static bool guests_run(void *client, uint64_t messages)
     bool ok = true;
     for (uint32_t i = 0; i < CONNECT_CLIENTS && ok; i++) {
         const uint64_t count = messages / CONNECT_CLIENTS + (i < messages % CONNECT_CLIENTS);
-        const bench_visitors_order_t order = {count, guests->port, guests->is_tls ? 1 : 0};
+        const bench_visitors_order_t order = {
+            .count = count, .port = guests->port, .is_tls = guests->is_tls ? 1 : 0};
         ok = bench_worker_send(guests->clients[i].fd, BENCH_VISIT_PASS, &order, sizeof(order));
     }
     for (uint32_t i = 0; i < CONNECT_CLIENTS && ok; i++) {

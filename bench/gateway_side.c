@@ -6,8 +6,6 @@
 #include "clock.h"
 #include "host.h"
 
-#define SIDE_DESCRIPTORS 100u /* What a process has open besides its clients. */
-
 bool bench_side_start(const bench_echo_order_t *order, bench_side_t *side, uint16_t *ret_port)
 {
     bench_echo_opened_t opened = {0};
@@ -27,14 +25,11 @@ bool bench_side_clients(const bench_context_t *context, const uint32_t *usual,
                         bench_list_t *ret_clients)
 {
     uint64_t most = 0;
-    *ret_clients = context->options->clients;
-    for (size_t i = 0; context->options->clients.len == 0 && usual[i] != 0; i++) {
-        ret_clients->values[ret_clients->len++] = usual[i];
-    }
+    *ret_clients = bench_measure_counts(context, usual);
     for (size_t i = 0; i < ret_clients->len; i++) {
         most = ret_clients->values[i] > most ? ret_clients->values[i] : most;
     }
-    return bench_host_need_descriptors(2 * most + SIDE_DESCRIPTORS);
+    return bench_host_need_descriptors(2 * most + BENCH_SIDE_DESCRIPTORS);
 }
 
 bool bench_side_count(const bench_side_t *side, bench_echo_counts_t *ret_counts)
@@ -42,6 +37,17 @@ bool bench_side_count(const bench_side_t *side, bench_echo_counts_t *ret_counts)
     const bench_echo_order_t order = {.threads = 0};
     return bench_worker_ask(&side->worker, BENCH_ECHO_COUNT, &order, sizeof(order), ret_counts,
                             sizeof(*ret_counts));
+}
+
+/* Seen from here: a node that is full can't open a file to look at itself. */
+bool bench_side_weigh(const bench_side_t *side, uint64_t *ret_size)
+{
+    const bench_echo_order_t order = {.threads = 0};
+    bench_echo_counts_t counts = {0};
+    const bool ok = bench_worker_ask(&side->worker, BENCH_ECHO_TRIM, &order, sizeof(order), &counts,
+                                     sizeof(counts));
+    *ret_size = bench_host_memory(side->worker.pid);
+    return ok;
 }
 
 bool bench_side_run(void *context, uint64_t messages, bench_sample_t *ret_sample)

@@ -15,7 +15,8 @@
 #include "settings.h"
 #include "worker.h"
 
-#define BENCH_SIDE_SECONDS 10.0 /* Of the published runs of round trips and fan-out. */
+#define BENCH_SIDE_DESCRIPTORS 100u /* What a process has open besides its clients. */
+#define BENCH_SIDE_SECONDS 10.0     /* Of the published runs of round trips and fan-out. */
 
 typedef struct bench_side {
     bench_worker_t worker;
@@ -35,6 +36,9 @@ bool bench_side_clients(const bench_context_t *context, const uint32_t *usual,
 
 /* What the server process has counted. */
 bool bench_side_count(const bench_side_t *side, bench_echo_counts_t *ret_counts);
+
+/* Bytes that the server process holds, when it has given back what is free. */
+bool bench_side_weigh(const bench_side_t *side, uint64_t *ret_size);
 
 /* A run, for a plan whose context is the side. */
 bool bench_side_run(void *context, uint64_t messages, bench_sample_t *ret_sample);

@@ -152,3 +152,23 @@ bool bench_measure(const bench_context_t *context, const bench_plan_t *plan, ben
     }
     return true;
 }
+
+bench_list_t bench_measure_counts(const bench_context_t *context, const uint32_t *usual)
+{
+    bench_list_t counts = context->options->clients;
+    for (size_t i = 0; context->options->clients.len == 0 && usual[i] != 0; i++) {
+        counts.values[counts.len++] = usual[i];
+    }
+    return counts;
+}
+
+bool bench_measure_clients(const bench_context_t *context, const uint32_t *usual,
+                           bool (*measure)(const bench_context_t *context, uint64_t clients))
+{
+    const bench_list_t counts = bench_measure_counts(context, usual);
+    bool ok = true;
+    for (size_t i = 0; i < counts.len && ok; i++) {
+        ok = measure(context, counts.values[i]);
+    }
+    return ok;
+}

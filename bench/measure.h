@@ -51,4 +51,11 @@ uint64_t bench_measure_ns(const bench_context_t *context, double published_secon
 /* Runs the plan and fills row->runs. --messages makes any plan a fixed one. The row is shown. */
 bool bench_measure(const bench_context_t *context, const bench_plan_t *plan, bench_row_t *row);
 
+/* The client counts that were asked for; else the case's own, up to a 0. */
+bench_list_t bench_measure_counts(const bench_context_t *context, const uint32_t *usual);
+
+/* Measures with each of these counts, until one fails. */
+bool bench_measure_clients(const bench_context_t *context, const uint32_t *usual,
+                           bool (*measure)(const bench_context_t *context, uint64_t clients));
+
 #endif

@@ -78,7 +78,7 @@ static const option_word_t option_ways[] = {{"process", BENCH_WAY_PROCESS},
 #define OPTION_FIELD(field) offsetof(bench_options_t, field)
 #define OPTION_MEASURING                                                                           \
     (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY |     \
-     BENCH_COMMAND_RPC)
+     BENCH_COMMAND_RPC | BENCH_COMMAND_HUB)
 #define OPTION_ALL (OPTION_MEASURING | BENCH_COMMAND_BOX)
 
 static const option_spec_t option_specs[] = {
@@ -103,6 +103,8 @@ static const option_spec_t option_specs[] = {
      OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
     {"clients", "N,...", "client counts of round trips (1,100) and of json (5000)", OPTION_LIST,
      BENCH_COMMAND_GATEWAY, OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
+    {"clients", "N,...", "counts of clients or recipients (each case has its own)", OPTION_LIST,
+     BENCH_COMMAND_HUB, OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
     {"published", NULL, "100,000 (pingpong) or 200,000 (oneway) messages a client, as published",
      OPTION_FLAG, BENCH_COMMAND_PUBSUB, OPTION_FIELD(published), 0, NULL},
     {"published", NULL, "runs as long as the published ones: 10 s, and 30 s (json)", OPTION_FLAG,

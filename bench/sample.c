@@ -16,6 +16,13 @@ void bench_runs_init(bench_runs_t *runs)
     memset(runs, 0, sizeof(*runs));
 }
 
+void bench_sample_set_ms_each(bench_sample_t *sample, uint64_t start_ns, uint64_t operations)
+{
+    sample->elapsed_ns = bench_clock_now() - start_ns;
+    sample->messages = operations;
+    bench_sample_set(sample, (double)sample->elapsed_ns / BENCH_NS_PER_MS / (double)operations);
+}
+
 double bench_sample_value(const bench_sample_t *sample)
 {
     if (sample->has_value) {

@@ -63,6 +63,9 @@ static inline void bench_sample_set(bench_sample_t *sample, double value)
     sample->value = value;
 }
 
+/* The run began at `start_ns` and is over now: its value is the milliseconds of one operation. */
+void bench_sample_set_ms_each(bench_sample_t *sample, uint64_t start_ns, uint64_t operations);
+
 /* Messages a second, or the sample's own value. */
 double bench_sample_value(const bench_sample_t *sample);
 

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <netinet/tcp.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
@@ -12,6 +13,7 @@
 #include <unistd.h>
 
 #include "echo_wire.h"
+#include "hub_wire.h"
 #include "worker.h"
 
 #define VISITORS_UNDER_WAY_MAX 64u
@@ -57,20 +59,44 @@ static void visitor_go(bench_visitor_t *visitor, bool is_passing)
     visitor->due = 0;
 }
 
-/* Says its message as soon as hands are shaken. */
-static bool visitor_ask(bench_visitor_t *visitor)
+static bool visitor_upgrade(bench_visitor_t *visitor, uint32_t number, bool has_token)
 {
-    const uint8_t hello[BENCH_ECHO_FRAME_SIZE] = {BENCH_ECHO_BODY_SIZE};
-    if (!bench_echo_channel_greet(&visitor->channel)) {
+    const int on = 1;
+    char buffer[BENCH_HUB_FRAME_SIZE_MAX];
+    const troupe_text_t head = bench_hub_upgrade(number, has_token, buffer);
+    visitor->is_upgrading = true;
+    return setsockopt(visitor->channel.fd, IPPROTO_TCP, TCP_NODELAY, &on, sizeof(on)) == 0 &&
+           bench_echo_channel_write(&visitor->channel, head.data, head.size);
+}
+
+/* Servers write it at once, and so it comes in one piece. False with EAGAIN: not yet. */
+static bool visitor_hear_welcome(bench_visitor_t *visitor)
+{
+    char head[BENCH_HUB_FRAME_SIZE_MAX] = "";
+    bool has_more = false;
+    if (bench_echo_channel_read(&visitor->channel, head, sizeof(head) - 1, &has_more) < 0) {
+        return false;
+    }
+    visitor->is_upgrading = false;
+    errno = EPROTO;
+    return bench_hub_is_welcome(head);
+}
+
+/* Says its message as soon as hands are shaken. */
+static bool visitor_ask(const bench_visitors_t *visitors, bench_visitor_t *visitor)
+{
+    if (!bench_echo_channel_greet(&visitor->channel) ||
+        (visitor->is_upgrading && !visitor_hear_welcome(visitor))) {
         return errno == EAGAIN;
     }
     visitor->has_asked = true;
-    return bench_echo_channel_write(&visitor->channel, hello, sizeof(hello));
+    return bench_echo_channel_write(&visitor->channel, visitors->hello.data, visitors->hello.size);
 }
 
-static bool visitor_hear(bench_visitor_t *visitor)
+static bool visitor_hear(const bench_visitors_t *visitors, bench_visitor_t *visitor)
 {
-    uint8_t heard[2 * BENCH_ECHO_FRAME_SIZE];
+    const uint8_t *end = (const uint8_t *)visitors->answer.data + visitors->answer.size;
+    uint8_t heard[BENCH_HUB_FRAME_SIZE_MAX];
     bool has_more = true;
     while (has_more) {
         const ssize_t got =
@@ -78,7 +104,10 @@ static bool visitor_hear(bench_visitor_t *visitor)
         if (got <= 0) {
             return got < 0 && errno == EAGAIN;
         }
-        visitor->due -= (uint32_t)got < visitor->due ? (uint32_t)got : visitor->due;
+        if ((size_t)got > visitor->due || memcmp(heard, end - visitor->due, (size_t)got) != 0) {
+            return false;
+        }
+        visitor->due -= (uint32_t)got;
     }
     return true;
 }
@@ -130,7 +159,9 @@ static bool visitors_make(bench_visitors_t *visitors, uint32_t number)
         return false;
     }
     return bench_echo_channel_begin(&visitor->channel, fd, visitors->context, false) &&
-           epoll_ctl(visitors->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0;
+           epoll_ctl(visitors->epoll_fd, EPOLL_CTL_ADD, fd, &event) == 0 &&
+           (visitors->order.is_hub == 0 ||
+            visitor_upgrade(visitor, number, visitors->order.has_token != 0));
 }
 
 static void visitors_begin(bench_visitors_t *visitors, uint32_t number)
@@ -147,9 +178,9 @@ static void visitors_begin(bench_visitors_t *visitors, uint32_t number)
     if (visitor->channel.fd < 0) {
         return; /* It has gone. */
     }
-    visitor->due = BENCH_ECHO_FRAME_SIZE;
+    visitor->due = (uint32_t)visitors->answer.size;
     visitors->under_way++;
-    if (!visitor_ask(visitor)) {
+    if (!visitor->is_upgrading && !visitor_ask(visitors, visitor)) {
         visitors_lose(visitors, visitor);
     }
 }
@@ -157,7 +188,7 @@ static void visitors_begin(bench_visitors_t *visitors, uint32_t number)
 static void visitors_on_event(bench_visitors_t *visitors, bench_visitor_t *visitor)
 {
     const bool was_due = visitor->due > 0;
-    if (!(visitor->has_asked ? visitor_hear : visitor_ask)(visitor)) {
+    if (!(visitor->has_asked ? visitor_hear : visitor_ask)(visitors, visitor)) {
         visitors_lose(visitors, visitor);
         return;
     }
@@ -225,9 +256,22 @@ static bool visitors_grow(bench_visitors_t *visitors, uint64_t count)
     return true;
 }
 
+/* With a plain gateway the same frame goes both ways. */
+static troupe_bytes_t visitors_line(const bench_visitors_order_t *order, bench_hub_line_t line)
+{
+    static const uint8_t frame[BENCH_ECHO_FRAME_SIZE] = {BENCH_ECHO_BODY_SIZE};
+    if (order->is_hub == 0) {
+        return (troupe_bytes_t){frame, sizeof(frame)};
+    }
+    const bench_tape_t *tape = bench_hub_tape(line);
+    return (troupe_bytes_t){tape->bytes, tape->frame_size};
+}
+
 static bool visitors_prepare(bench_visitors_t *visitors, const bench_visitors_order_t *order)
 {
     visitors->order = *order;
+    visitors->hello = visitors_line(order, BENCH_HUB_ECHO);
+    visitors->answer = visitors_line(order, BENCH_HUB_ECHOED);
     visitors->answered = 0;
     visitors->limit = BENCH_LIMIT_NONE;
     if (order->is_tls != 0 && visitors->context == NULL) {

@@ -12,6 +12,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <troupe/layout.h>
+
 #include "echo_channel.h"
 
 #define BENCH_VISITORS_KIND "visitors"
@@ -27,6 +29,8 @@ typedef struct bench_visitors_order {
     uint64_t count;
     uint32_t port; /* Of this machine. */
     uint32_t is_tls;
+    uint32_t is_hub; /* They upgrade to WebSocket, and their message is a request (hub_wire.h). */
+    uint32_t has_token; /* For a hub. */
 } bench_visitors_order_t;
 
 /* What keeps the next one from coming. */
@@ -50,12 +54,14 @@ typedef struct bench_visitor {
     bench_echo_channel_t channel;
     uint32_t due; /* Bytes of the answer that are still to come. */
     bool has_asked;
+    bool is_upgrading; /* It waits for a hub's welcome. */
 } bench_visitor_t;
 
 typedef struct bench_visitors {
     int epoll_fd;
     SSL_CTX *context;
     bench_visitors_order_t order;
+    troupe_bytes_t hello, answer; /* What each says, and must hear. */
     bool is_passing;
     bench_visitor_t *all;
     uint32_t len;

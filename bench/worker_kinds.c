@@ -11,9 +11,11 @@
 #include "chat_twin.h"
 #include "echo_wire.h"
 #include "echo_worker.h"
+#include "hub_clients.h"
 #include "link_pair.h"
 #include "pubsub_place.h"
 #include "raw_zmq.h"
+#include "redis_peer.h"
 #include "rpc_server.h"
 #include "say.h"
 #include "visitors.h"
@@ -31,6 +33,8 @@ static const struct {
     {BENCH_CHAT_KIND, bench_chat_worker},
     {BENCH_CHAT_TWIN_KIND, bench_chat_twin_worker},
     {BENCH_VISITORS_KIND, bench_visitors_worker},
+    {BENCH_HUB_CLIENTS_KIND, bench_hub_clients_worker},
+    {BENCH_REDIS_KIND, bench_redis_worker},
     {BENCH_LINK_KIND, bench_link_worker},
     {BENCH_RPC_KIND, bench_rpc_worker},
     {BENCH_BARE_KIND, bench_bare_worker},

@@ -6,6 +6,9 @@
 
 add_custom_target(bench-peers)
 
+# A script, which only has to lie beside the benchmark.
+configure_file("${PROJECT_SOURCE_DIR}/bench/peers/ws/server.js" troupe-bench-ws COPYONLY)
+
 pkg_check_modules(GRPCPP QUIET IMPORTED_TARGET grpc++ protobuf)
 find_program(TROUPE_PROTOC protoc)
 find_program(TROUPE_GRPC_PLUGIN grpc_cpp_plugin)

@@ -154,4 +154,19 @@ has OUT '"case":"chaos","params":{"way":"endpoint"}'
 run 2 "$BENCH" rpc --way door
 has ERR "--way wants process|node|endpoint, not 'door'"
 
+# ---- the hub: clients fail at the first byte that is not due, whichever server has sent it
+run 0 "$BENCH" hub --clients 5 --dispatchers 2 --runs 1 --messages 300 --json
+has_cases hub serialise fanout parse echo echo-cpu broadcast connect memory stalled-p99
+has OUT '"case":"broadcast","params":{"clients":5,"window":32,"beside":"twin"}'
+nothing_lost
+if NODE_PATH=/usr/share/nodejs node -e 'require.resolve("ws")' 2>/dev/null; then
+    has OUT '"case":"echo","params":{"clients":5,"window":32,"beside":"ws"}'
+fi
+if command -v redis-server >/dev/null; then
+    has_cases hub redis redis-p50 redis-p99
+fi
+run 0 env PATH=/nowhere "$BENCH" hub --case echo,redis --clients 1 --runs 1 --messages 1
+has ERR "Node's ws is left out"
+has ERR "Redis is left out"
+
 finish
