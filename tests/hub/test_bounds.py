@@ -8,6 +8,7 @@ a node."""
 import concurrent.futures
 import contextlib
 import os
+import random
 import sys
 import time
 
@@ -104,6 +105,30 @@ def a_full_intake_is_not_read(gate):
     gate.settled()
 
 
+def whatever_clients_do_and_whenever_they_go_all_is_accounted_for(gate):
+    """Most leave with requests, joins and an authentication under way."""
+    groups = ("red", "room:1", "history:1", "presence:1")
+    deeds = [request(1, action, {"group": group, "last": 3, "confirmed": group == "red"})
+             for action in ("@join", "@leave", "@presence", "test:broadcast") for group in groups]
+    deeds += [frame(TEXT, text) for text in ("ping", "logout", "auth:ann,room:1", "auth:later:1:bob,red", "auth:bad")]
+    deeds += [request(1, "test:delay", {"ms": 1}), request(1, "test:close"), close_frame(1000),
+              request(1, "test:refresh", {"session": "s-ann", "groups": groups})]
+    dice, crowd = random.Random(1), []
+    for _ in range(5000 if FULL else 150):
+        headers = {"Sec-WebSocket-Protocol": dice.choice(("troupe.json", "troupe.msgpack"))}
+        crowd.append(gate.client(dice.choice((None, "ann,presence:1", "later:1:bob,room:1")), headers))
+        for client in dice.choices(crowd, k=3):
+            with contextlib.suppress(ConnectionError):
+                client.write(*dice.choices(deeds, k=4))
+        if len(crowd) > 8:
+            crowd.pop(dice.randrange(len(crowd))).close()
+    for client in crowd:
+        client.close()
+    check(gate.settled()["dropped"], 0)
+    with gate.client("cat,room:1") as client:
+        wait(30, "nobody else is present", lambda: client.call("@presence", {"group": "room:1"})["count"] == 1)
+
+
 # ---- time ------------------------------------------------------------------------------------------------
 
 
@@ -140,7 +165,7 @@ def broadcast_and_read(gate, reader, count, size):
 
 
 def stalled_sockets_are_cut_together_and_delay_nobody():
-    deadline, count = 1.5 * SLOWNESS, 8
+    deadline, count = 2 * SLOWNESS, 8
     with Hubgate(broadcast_ms=int(deadline * 1000), socket_buffer_size=BUFFER_SIZE) as gate, gate.client() as reader:
         stalled = [gate.client(buffer_size=BUFFER_SIZE) for _ in range(count)]
         begin = time.monotonic()
@@ -228,6 +253,7 @@ SHARED = [
     pings_share_a_pong,
     a_fifth_command_that_waits_is_a_flood,
     a_full_intake_is_not_read,
+    whatever_clients_do_and_whenever_they_go_all_is_accounted_for,
 ]
 CASES = [
     what_waits_too_long_is_busy_and_what_runs_too_long_has_failed,

@@ -7,12 +7,13 @@
 import itertools
 import os
 import random
+import select
 import sys
 import zlib
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, run  # noqa: E402
-from gate import certificate  # noqa: E402
+from gate import PATIENCE, certificate  # noqa: E402
 from hubgate import Hubgate, sharing  # noqa: E402
 from rawsocket import (BINARY, CLOSE, DEFLATED, MORE, PING, PONG, TEXT, check, close_frame, deflate,  # noqa: E402
                        fragments, frame, head)
@@ -317,6 +318,20 @@ def pongs_do_not_pile_up_for_who_does_not_read():
         assert 0 < pongs < 20000, pongs
 
 
+def unfinished_messages_end_at_the_ceiling_of_memory():
+    with Hubgate({"limits.memory": 16 * SIZE_MAX}) as gate:
+        crowd = [gate.echo() for _ in range(24)]
+        for client in crowd:
+            client.write(head(BINARY, SIZE_MAX, fin=False), NOISE[:SIZE_MAX])
+        refused, _, _ = select.select([client.socket for client in crowd], [], [], PATIENCE)
+        check({client.closed() for client in crowd if client.socket in refused}, {1013})
+        for client in crowd:
+            client.close()
+        gate.settled()
+        with gate.echo() as client:
+            echoes(client, BINARY, NOISE[:SIZE_MAX])
+
+
 def limits_are_those_of_the_options():
     with Hubgate(message_size_max=300, fragments_max=2) as gate, gate.echo(headers=DEFLATE) as client:
         assert "sec-websocket-extensions" not in client.headers
@@ -362,6 +377,7 @@ SHARED = OF_THE_STREAM + [
 CASES = [
     a_silent_client_is_pinged_and_sent_away,
     pongs_do_not_pile_up_for_who_does_not_read,
+    unfinished_messages_end_at_the_ceiling_of_memory,
     limits_are_those_of_the_options,
 ]
 

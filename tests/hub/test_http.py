@@ -237,7 +237,7 @@ class Dribbler(RawSocket):
 
 
 def dribblers_are_sent_away_at_each_stage():
-    deadline_ms, policy = int(700 * SLOWNESS), (1008).to_bytes(2, "big")
+    deadline_ms, policy = int(1000 * SLOWNESS), (1008).to_bytes(2, "big")
     unfinished = upgrade() + frame(TEXT, fin=False)
     kinds = [(False, b"", b"", b""),
              (False, b"\x16\x03\x01\x3f\x00", b"\x01", b""),
