@@ -5,7 +5,7 @@
 
 #include "actions.h"
 
-#include <stdlib.h>
+#include <stdio.h>
 
 #include "admission.h"
 #include "base/attr.h"
@@ -35,10 +35,12 @@ static cJSON *order_of(const troupe_hub_request_t *request)
 
 static cJSON *json_of(troupe_text_t text)
 {
-    char *string = text.data != NULL ? strndup(text.data, text.size) : NULL;
-    cJSON *item = string != NULL ? cJSON_CreateString(string) : cJSON_CreateNull();
-    free(string);
-    return item;
+    char string[TROUPE_HUB_NAME_SIZE_MAX + 1];
+    if (text.data == NULL) {
+        return cJSON_CreateNull();
+    }
+    (void)snprintf(string, sizeof(string), "%.*s", (int)text.size, text.data);
+    return cJSON_CreateString(string);
 }
 
 /* Takes the object. */
