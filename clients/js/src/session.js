@@ -1,0 +1,69 @@
+// SPDX-FileCopyrightText: The Troupe authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Who the client is: what each new socket is told before any request.
+
+import { HubError } from "./error.js";
+import { valueOf } from "./options.js";
+
+// Is said to each new socket, which a cookie or the query would give the session back.
+const LOGGED_OUT = Symbol("logged out");
+
+async function commandOf(credential) {
+    if (credential === LOGGED_OUT) {
+        return "logout";
+    }
+    const token = await valueOf(credential);
+    return token ? `auth:${token}` : undefined;
+}
+
+function refusal() {
+    return new HubError("auth", "the hub has refused the token");
+}
+
+export class Session {
+    #credential; // A token, a function that gives one, LOGGED_OUT, or none.
+    #logouts = 0;
+
+    constructor(token) {
+        this.#credential = token;
+    }
+
+    // Calls `done(refusal)` in the same turn in which it has seen that no logout came between.
+    async restore(connection, done) {
+        while (!connection.isEnded) {
+            const credential = this.#credential;
+            // A command fails only with its connection, whose owner is told why.
+            const answer = await connection.command(commandOf(credential)).catch(() => {});
+            if (credential === this.#credential && !connection.isEnded) {
+                done(answer === "auth:failed" ? refusal() : undefined);
+                return;
+            }
+        }
+    }
+
+    // Returns the command. Its token is not kept if the program has logged out meanwhile.
+    authenticate(token) {
+        const logouts = this.#logouts;
+        return async (connection) => {
+            const answer = await connection.command(commandOf(token));
+            if (!answer) {
+                throw new HubError("auth", "there is no token");
+            }
+            const isAdmitted = answer === "auth:success";
+            if (logouts === this.#logouts) {
+                this.#credential = isAdmitted ? token : LOGGED_OUT;
+            }
+            if (!isAdmitted) {
+                throw refusal();
+            }
+        };
+    }
+
+    // Forgets the token at once, and returns the command.
+    logout() {
+        this.#logouts++;
+        this.#credential = LOGGED_OUT;
+        return (connection) => connection.command(commandOf(LOGGED_OUT));
+    }
+}
