@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# `cmake --install`: headers, libraries, programs, a CMake package and a pkg-config file.
+# `cmake --install`: headers, libraries, programs, the JavaScript client, a CMake package and a pkg-config file.
 
 include(CMakePackageConfigHelpers)
 
@@ -24,9 +24,14 @@ if(TROUPE_TOOLS)
     install(FILES "${PROJECT_SOURCE_DIR}/cmake/TroupeContract.cmake"
             DESTINATION "${troupe_package_dir}")
 endif()
+set(troupe_js_dir "${CMAKE_INSTALL_DATADIR}/troupe/js")
+install(DIRECTORY "${PROJECT_SOURCE_DIR}/clients/js/" DESTINATION "${troupe_js_dir}"
+        PATTERN test EXCLUDE PATTERN node_modules EXCLUDE)
+install(FILES "${PROJECT_SOURCE_DIR}/cmake/TroupePage.cmake" DESTINATION "${troupe_package_dir}")
 configure_package_config_file(
     "${PROJECT_SOURCE_DIR}/cmake/troupeConfig.cmake.in"
-    "${PROJECT_BINARY_DIR}/troupeConfig.cmake" INSTALL_DESTINATION "${troupe_package_dir}")
+    "${PROJECT_BINARY_DIR}/troupeConfig.cmake" INSTALL_DESTINATION "${troupe_package_dir}"
+    PATH_VARS troupe_js_dir)
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/troupeConfigVersion.cmake"
                                  COMPATIBILITY SameMinorVersion)
 install(FILES "${PROJECT_BINARY_DIR}/troupeConfig.cmake"

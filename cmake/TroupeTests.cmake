@@ -44,6 +44,8 @@ set(troupe_test_environment
     "TROUPE_CHATSERVER=${PROJECT_BINARY_DIR}/tests/troupe-chatserver"
     "TROUPE_BANK=${PROJECT_BINARY_DIR}/tests/troupe-bank"
     "TROUPE_QUOTES=${PROJECT_BINARY_DIR}/tests/troupe-quotes"
+    "TROUPE_WEBCHAT=${PROJECT_BINARY_DIR}/tests/troupe-webchat"
+    "TROUPE_DASHBOARD=${PROJECT_BINARY_DIR}/tests/troupe-dashboard"
     "TROUPE_TEST_SANITIZER=${TROUPE_SANITIZE}"
     "ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:allocator_may_return_null=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
@@ -189,8 +191,8 @@ set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
 
-# Servers for the command line.
-foreach(example "bank bank" "quotes market")
+# Servers for the command line, and for a browser.
+foreach(example "bank bank" "quotes market" "webchat chat" "dashboard stress")
     separate_arguments(example)
     list(GET example 0 program)
     list(GET example 1 contract)
@@ -199,6 +201,10 @@ foreach(example "bank bank" "quotes market")
     troupe_contract(troupe-${program}
                     "${PROJECT_SOURCE_DIR}/examples/${program}/${contract}.troupe")
 endforeach()
+include(TroupePage)
+set(troupe_JS_DIR "${PROJECT_SOURCE_DIR}/clients/js")
+troupe_page(troupe-webchat "${PROJECT_SOURCE_DIR}/examples/webchat/page")
+troupe_page(troupe-dashboard "${PROJECT_SOURCE_DIR}/examples/dashboard/page")
 
 # A hub over a backplane that is not the library's.
 pkg_check_modules(NATS QUIET IMPORTED_TARGET libnats)

@@ -9,6 +9,7 @@ cmake_minimum_required(VERSION 3.16)
 project(troupe_examples LANGUAGES C CXX)
 enable_testing()
 
-foreach(example hello workers chat epoll rejoin protocol chatserver telemetry load bank quotes ping hubclient cpp nats_backplane)
+foreach(example hello workers chat epoll rejoin protocol chatserver telemetry load bank quotes ping hubclient cpp
+                webchat dashboard nats_backplane)
     add_subdirectory(${example})
 endforeach()

@@ -1,0 +1,15 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+cmake_minimum_required(VERSION 3.16)
+project(troupe_dashboard LANGUAGES C)
+find_package(troupe REQUIRED)
+
+add_executable(dashboard dashboard.c)
+troupe_contract(dashboard stress.troupe)
+troupe_page(dashboard page)
+target_link_libraries(dashboard PRIVATE troupe::troupe)
+set_target_properties(dashboard PROPERTIES C_STANDARD 11 C_STANDARD_REQUIRED ON)
+
+enable_testing()
+add_test(NAME dashboard COMMAND dashboard)

@@ -1,0 +1,15 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+cmake_minimum_required(VERSION 3.16)
+project(troupe_webchat LANGUAGES C)
+find_package(troupe REQUIRED)
+
+add_executable(webchat webchat.c)
+troupe_contract(webchat chat.troupe)
+troupe_page(webchat page)
+target_link_libraries(webchat PRIVATE troupe::troupe)
+set_target_properties(webchat PROPERTIES C_STANDARD 11 C_STANDARD_REQUIRED ON)
+
+enable_testing()
+add_test(NAME webchat COMMAND webchat)

@@ -1,0 +1,226 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""In Chromium, which is started once: WebSocket as a browser speaks it, the JavaScript client, and the pages of the
+examples. Their screenshots are left in the build folder, as webchat.png and dashboard.png."""
+
+import contextlib
+import functools
+import http.server
+import os
+import subprocess
+import sys
+import threading
+
+sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
+from browser import chromium  # noqa: E402
+from fleet import FULL, free_ports, run  # noqa: E402
+from gate import PATIENCE  # noqa: E402
+from hubgate import Client, Hubgate  # noqa: E402
+from rawsocket import check  # noqa: E402
+from skips import Skip  # noqa: E402
+
+BUILD = os.environ["TROUPE_BUILD_DIR"]
+BENCH = os.environ["TROUPE_BENCH"]
+WEBCHAT = os.environ["TROUPE_WEBCHAT"]
+DASHBOARD = os.environ["TROUPE_DASHBOARD"]
+SHARED = contextlib.ExitStack()  # What is started by the first case that needs it.
+
+# Sends a text and a binary message of each size, and then `order`; without one it closes when all are back.
+TALK = """(url, { sizes = [], protocols = [], order, close = [] }) => new Promise((resolve) => {
+    let seed = 1;
+    const letter = () => 97 + (seed = (seed * 48271) % 0x7fffffff) % 26;
+    const decode = (bytes) => new TextDecoder().decode(bytes);
+    const messages = sizes.map((size) => new Uint8Array(size).map(letter))
+        .flatMap((bytes) => [decode(bytes).replace(/^.{6}/, "é🎭"), bytes.map((byte) => byte + 128)]);
+    const isSame = (sent, got) => typeof sent === "string" ? sent === got
+        : got.byteLength === sent.length && new Uint8Array(got).every((byte, n) => byte === sent[n]);
+    const socket = Object.assign(new WebSocket(url, protocols), { binaryType: "arraybuffer" });
+    const echoes = [];
+    const finish = () => echoes.length === messages.length && (order ? socket.send(order) : socket.close(...close));
+    socket.onopen = () => { messages.forEach((message) => socket.send(message)); finish(); };
+    socket.onmessage = ({ data }) => { echoes.push(isSame(messages[echoes.length], data)); finish(); };
+    socket.onclose = ({ code, reason, wasClean }) =>
+        resolve({ echoes, code, reason, wasClean, protocol: socket.protocol, extensions: socket.extensions });
+})"""
+SIZES = [0, 1, 125, 126, 127, 65535, 65536, 300000]  # Chromium sends the last in fragments.
+
+
+class Files(http.server.SimpleHTTPRequestHandler):
+    def __init__(self, *arguments):
+        super().__init__(*arguments, directory=os.path.join(os.environ["TROUPE_SOURCE_DIR"], "clients", "js"))
+
+    def log_message(self, *_):
+        pass
+
+
+@functools.cache
+def browser():
+    return SHARED.enter_context(chromium())
+
+
+@functools.cache
+def origin():
+    """Of a server of the client's files, whose page the browser is at from now on."""
+    server = SHARED.enter_context(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Files))
+    threading.Thread(target=server.serve_forever, args=(0.05,)).start()
+    SHARED.callback(server.shutdown)
+    url = f"http://127.0.0.1:{server.server_port}"
+    browser().visit(url)
+    return url
+
+
+def talk(url, plan, **expected):
+    result = browser().call(TALK, url, plan)
+    check({key: result[key] for key in expected}, expected, plan)
+    return result
+
+
+# ---- WebSocket -------------------------------------------------------------------------------------------
+
+
+def messages_of_each_length_come_back_with_and_without_deflate():
+    for deflate in (0, 1):
+        with Hubgate(origins=origin(), deflate=deflate) as gate:
+            result = talk(gate.echo_url, {"sizes": SIZES, "protocols": ["other", "echo.v1"]},
+                          echoes=[True] * 2 * len(SIZES), protocol="echo.v1", wasClean=True)
+            check("permessage-deflate" in result["extensions"], bool(deflate), result["extensions"])
+
+
+def either_side_closes_cleanly_with_its_code():
+    with Hubgate(origins=origin(), message_size_max=1000) as gate:
+        for code in (1000, 4321):
+            talk(gate.echo_url, {"close": [code, "adieu"]}, code=code, wasClean=True)
+            talk(gate.echo_url, {"order": f"!close {code} tschüs"}, code=code, reason="tschüs", wasClean=True)
+        talk(gate.echo_url, {"order": "!fail"}, code=1011, wasClean=True)
+        talk(gate.echo_url, {"sizes": [1001]}, code=1009, echoes=[])
+        talk(gate.url, {"sizes": [1]}, code=1003)
+
+
+def a_page_of_another_origin_is_refused():
+    """That a node's own page is not, the examples show."""
+    for options in ({}, {"origins": origin()[:-1]}):
+        with Hubgate(**options) as gate:
+            talk(gate.url, {}, code=1006)
+            errors = browser().errors()
+            assert any("response code: 403" in error for error in errors), errors
+
+
+def the_client_works_as_it_does_in_node():
+    with Hubgate(origins=origin(), deflate=1) as gate:
+        names = browser().call("async () => Object.keys((await import('/test/live.js')).cases)")
+        assert names
+        for name in names:
+            print(f"    {name}", flush=True)
+            browser().call("async (name, url) => (await import('/test/live.js')).play(name, { url })", name, gate.url)
+        gate.settled()
+
+
+# ---- the examples ----------------------------------------------------------------------------------------
+
+
+@contextlib.contextmanager
+def example(program, *ports):
+    """It listens at the first port, and must stop in order."""
+    with subprocess.Popen([program, *(f"127.0.0.1:{port}" for port in ports)], stdin=subprocess.PIPE,
+                          stdout=subprocess.PIPE, text=True) as process:
+        try:
+            check(process.stdout.readline(), f"open http://127.0.0.1:{ports[0]}/\n", "its first line")
+            yield process
+            process.terminate()
+            check(process.wait(2 * PATIENCE), 0, "its exit code")
+        finally:
+            process.kill()
+
+
+def visit(port, height):
+    browser().visit("about:blank")  # The last page would go on complaining that its node is gone.
+    browser().resize(900, height)
+    browser().visit(f"http://127.0.0.1:{port}/")
+
+
+def guest(port, name):
+    client = Client(("127.0.0.1", port)).open(f"/hub?token={name}")
+    client.call("@join", {"group": "lobby"})
+    return client
+
+
+def say(client, text):
+    client.call("chat:say", {"room": "lobby", "text": text})
+    hear(client, text)
+
+
+def hear(client, text):
+    while client.event()["data"].get("text") != text:
+        pass
+
+
+def the_chat_has_rooms_presence_and_history_across_two_nodes():
+    lines = ["Rehearsal is at seven. Who has the key?", "I do.", "Good. I am on the other node, by the way.",
+             "Ada has gone offline. Will she get this?", "She will, and <b>this</b> stays text.", "Got both."]
+    page = browser()
+    here, there, seed, other = free_ports(4)
+    with example(WEBCHAT, there, seed), example(WEBCHAT, here, other, seed), guest(there, "Ben") as ben:
+        say(ben, lines[0])
+        visit(here, 520)
+        page.enter("#name", "Ada")
+        page.expect("#members li", "Ada", "Ben")
+        page.enter("#text", lines[1])
+        hear(ben, lines[1])
+        say(ben, lines[2])
+        page.expect("#log p", *lines[:3])
+        page.click("#plug")
+        with guest(there, "Chloe") as chloe:
+            say(chloe, lines[3])
+            say(ben, lines[4])
+            page.expect("#log p", *lines[:3])
+            page.click("#plug")
+            page.expect("#members li", "Ada", "Ben", "Chloe")
+            page.enter("#text", lines[5])
+            page.expect("#log p", *lines)
+            page.screenshot(f"{BUILD}/webchat.png")
+        page.expect("#members li", "Ada", "Ben")
+        page.click("[value=stage]")
+        page.expect("#members li", "Ada")
+        page.expect("#log li")
+        check(page.errors(), [], "the console")
+
+
+def the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late():
+    if not os.path.exists(BENCH):
+        raise Skip("troupe-bench is not built")
+    clients = [1, 5, 10, 20, 30] if FULL else [10, 30]
+    rows = 2 * len(clients)  # One way, and ping-pong.
+    words = "pubsub --case clients --shape node --by handle --placement default --runs 1 --messages 500".split()
+    page = browser()
+    port, = free_ports(1)
+    with example(DASHBOARD, port) as dashboard:
+        visit(port, 600)
+        page.expect("#state", "live")
+        subprocess.run([BENCH, *words, "--clients", ",".join(map(str, clients))], stdout=dashboard.stdin, check=True,
+                       timeout=4 * PATIENCE)
+        page.expect("#state, #rows, #lost, #legend li", "live", str(rows), "0", "oneway, node", "pingpong, node")
+        dots = page.texts("circle")
+        assert len(dots) == 4 * rows and not any(dot.endswith((" 0", "NaN")) for dot in dots), dots
+        page.screenshot(f"{BUILD}/dashboard.png")
+        check(page.errors(), [], "the console")
+        dashboard.stdin.close()
+        page.visit(f"http://127.0.0.1:{port}/")
+        page.expect("#state, circle", "finished", *dots)
+    with example(DASHBOARD, port) as dashboard:  # The page finds the next run by itself.
+        dashboard.stdin.close()
+        page.expect("#state, circle", "finished")
+
+
+CASES = [
+    messages_of_each_length_come_back_with_and_without_deflate,
+    either_side_closes_cleanly_with_its_code,
+    a_page_of_another_origin_is_refused,
+    the_client_works_as_it_does_in_node,
+    the_chat_has_rooms_presence_and_history_across_two_nodes,
+    the_dashboard_draws_the_benchmark_as_it_runs_and_for_who_comes_late,
+]
+
+with SHARED:
+    sys.exit(run(CASES))
