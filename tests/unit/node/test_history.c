@@ -352,6 +352,36 @@ static void histories_go_on_in_order_while_their_keepers_join_and_leave(void)
     troupe_node_destroy(&third);
 }
 
+static troupe_err_t act_append_large(troupe_actor_t *self, player_t *player)
+{
+    static uint64_t body[TROUPE_BODY_SIZE_MAX / sizeof(uint64_t)];
+    for (body[0] = 1; body[0] <= player->last; body[0]++) {
+        CHECK_OK(troupe_history_append(self, topic_of(player->topic), &player->retention,
+                                       TROUPE_TYPE_BYTES, body, sizeof(body)));
+    }
+    return TROUPE_OK;
+}
+
+static void the_largest_histories_are_replayed_and_handed_over_whole(void)
+{
+    const uint64_t topic_len = 5; /* More than the queue of a link takes. */
+    const uint64_t kept = TROUPE_HISTORY_SIZE_MAX / TROUPE_BODY_SIZE_MAX - 1;
+    player_t writer = {.retention.len_max = 100, .last = 70};
+    player_t reader = {.options.last = 100};
+    troupe_node_t *keeper = node_linked(NULL);
+    for (writer.topic = 0; writer.topic < topic_len; writer.topic++) {
+        play(keeper, &writer, act_append_large);
+    }
+    CHECK_EVENTUALLY(stats_of(keeper).appended == topic_len * writer.last, PATIENCE_MS);
+    troupe_node_t *heir = node_linked(keeper);
+    subscribe(heir, &reader, act_follow);
+    expect(&reader, writer.last, kept, 0);
+    CHECK_OK(troupe_node_stop(keeper, PATIENCE_MS));
+    CHECK_EVENTUALLY(stats_of(heir).entries == topic_len * kept, PATIENCE_MS);
+    troupe_node_destroy(&keeper);
+    troupe_node_destroy(&heir);
+}
+
 static void a_keeper_that_dies_leaves_a_gap(void)
 {
     player_t reader = {.options.last = 5};
@@ -402,6 +432,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_that_was_lost_on_its_way_is_fetched),
     CHECK_CASE(wrong_calls_are_refused_and_wrong_notes_counted),
     CHECK_CASE(histories_go_on_in_order_while_their_keepers_join_and_leave),
+    CHECK_CASE(the_largest_histories_are_replayed_and_handed_over_whole),
     CHECK_CASE(a_keeper_that_dies_leaves_a_gap),
     CHECK_CASE(two_keepers_of_one_topic_become_one_in_a_new_epoch),
 };
