@@ -15,10 +15,12 @@ if(TROUPE_FUZZ)
     target_compile_options(troupe_flags INTERFACE -fsanitize=fuzzer-no-link)
 endif()
 
+add_custom_target(fuzzers)
 foreach(source IN LISTS fuzzers)
     get_filename_component(target "${source}" NAME_WE)
     string(REGEX REPLACE "^fuzz_" "" name "${target}")
     add_executable(${target} "${source}" ${fuzz_helpers})
+    add_dependencies(fuzzers ${target})
     target_link_libraries(${target} PRIVATE troupe_testing m)
     target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/tests")
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY

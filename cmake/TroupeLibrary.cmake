@@ -51,7 +51,13 @@ add_library(troupe::troupe ALIAS troupe_shared)
 add_library(troupe::static ALIAS troupe_static)
 
 if(TROUPE_TESTS)
-    add_library(troupe_testing STATIC ${troupe_all_sources})
+    if(TROUPE_SANITIZE OR TROUPE_COVERAGE)
+        # Such a build is for tests alone, and slow enough once.
+        target_compile_definitions(troupe_objects PRIVATE TRP_TESTING=1)
+        add_library(troupe_testing STATIC $<TARGET_OBJECTS:troupe_objects>)
+    else()
+        add_library(troupe_testing STATIC ${troupe_all_sources})
+    endif()
     target_compile_definitions(troupe_testing PUBLIC TRP_TESTING=1)
     target_compile_options(troupe_testing PUBLIC -UNDEBUG PRIVATE $<$<CONFIG:Release>:-O2>)
     target_include_directories(troupe_testing PUBLIC "${PROJECT_SOURCE_DIR}/src"

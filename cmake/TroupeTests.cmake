@@ -85,16 +85,20 @@ function(troupe_describe_test name label)
     endif()
 endfunction()
 
-# name: unit.base.wheel; source: tests/unit/base/test_wheel.c; extra: more sources.
-function(troupe_add_c_test name label source)
-    string(REPLACE "." "_" target "test_${name}")
-    add_executable(${target} "${source}" ${ARGN})
+function(troupe_compile_as_test target)
     target_link_libraries(${target} PRIVATE troupe_test_support)
     # Compiled once and run for a moment; and deliberate misuse is no fault to be deduced at length.
     target_compile_options(${target} PRIVATE -O1)
     target_compile_definitions(
         ${target} PRIVATE "TROUPE_TOOL=\"${PROJECT_BINARY_DIR}/troupe\""
                           "TROUPE_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\"")
+endfunction()
+
+# name: unit.base.wheel; source: tests/unit/base/test_wheel.c; extra: more sources.
+function(troupe_add_c_test name label source)
+    string(REPLACE "." "_" target "test_${name}")
+    add_executable(${target} "${source}" ${ARGN})
+    troupe_compile_as_test(${target})
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY
                                                "${PROJECT_BINARY_DIR}/tests")
     if(TARGET troupe)
@@ -111,6 +115,12 @@ function(troupe_add_test_folder folder label prefix pattern)
     list(FILTER tests INCLUDE REGEX "/${pattern}_[^/]*\\.c$")
     set(helpers ${all})
     list(FILTER helpers EXCLUDE REGEX "/${pattern}_[^/]*\\.c$")
+    if(helpers AND tests)
+        string(REPLACE "." "_" shared "shared_${prefix}")
+        add_library(${shared} OBJECT ${helpers})
+        troupe_compile_as_test(${shared})
+        set(helpers $<TARGET_OBJECTS:${shared}>)
+    endif()
     foreach(source IN LISTS tests)
         get_filename_component(base "${source}" NAME_WE)
         string(REGEX REPLACE "^${pattern}_" "" base "${base}")
