@@ -69,6 +69,11 @@ late_answers_arrive() {
     "$scratch/later" || fail "the late answers do not arrive"
 }
 
+the_first_hub_compiles() {
+    between docs/hub.md "first hub" | sed '/^```/d' |
+        cc -std=c11 -Wall -Wextra -Wpedantic -Werror -fsyntax-only -Iinclude -x c - || fail "the first hub does not compile"
+}
+
 # anchors FILE: the fragments that its headings have, as web views of Markdown make them.
 anchors() {
     sed -n 's/^##* //p' "$1" | tr 'A-Z' 'a-z' | sed 's/[^a-z0-9 _-]//g; s/ /-/g'
@@ -109,6 +114,7 @@ headers_are_all_listed() {
 the_first_program_does_what_it_says
 the_shell_session_works
 late_answers_arrive
+the_first_hub_compiles
 links_lead_somewhere
 drop_reasons_are_those_of_the_header
 headers_are_all_listed
