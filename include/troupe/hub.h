@@ -85,10 +85,10 @@ typedef enum troupe_hub_error {
 
 /* What one connection may cost; docs/hub-protocol.md, "Bounded work". 0 is the default. */
 typedef struct troupe_hub_limits {
-    uint32_t message_size_max; /* Both ways; 1 MiB, and 16 at most. */
+    uint32_t message_size_max; /* As JSON, both ways; 1 MiB, and 16 at most. */
     uint32_t actions_max;      /* Deferred at once; as many wait in order. 16. */
     uint32_t commands_max;     /* `auth:` and `logout` that wait besides; one more is a flood. 4. */
-    /* Requests that are read behind those that wait, up to `message_size_max` together: then reading pauses. 256. */
+    /* Requests that are read behind those that wait; then reading pauses, as it does when all have more than `message_size_max` together. 256. */
     uint32_t intake_max;
     uint32_t wait_ms;      /* A request that has not begun by then is `busy`. 5,000. */
     uint32_t action_ms;    /* A deferred one has failed. 300,000. */

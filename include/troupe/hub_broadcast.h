@@ -6,7 +6,7 @@
  * A broadcast crosses to a node once, is encoded once on each dispatcher, and all sockets are given the same bytes. It reaches
  * those who are of its target when it arrives. What one actor or thread broadcasts arrives in that order; what goes to a
  * group with a history in the same order for everybody, but in none with other targets. A connection gets all that its node
- * gets for it, or is cut. Since 0.1. */
+ * gets for it, or is cut, or told of a gap. Actors that send faster than that is delivered are parked. Since 0.1. */
 
 #ifndef TROUPE_HUB_BROADCAST_H
 #define TROUPE_HUB_BROADCAST_H

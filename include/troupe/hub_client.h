@@ -92,7 +92,7 @@ typedef struct troupe_hub_client_options {
     void *context;
     uint32_t events_max;       /* That wait so, and 16 messages of the largest size. 256. */
     uint32_t pending_max;      /* Calls that have not ended; 16 more that are no REQUEST. 256. */
-    uint32_t message_size_max; /* Both ways. 1 MiB. */
+    uint32_t message_size_max; /* As the hub's. 1 MiB. */
     uint32_t wait_ms;      /* Until a call is sent, and for `auth:` and `@join` of its own. 30 s. */
     uint32_t answer_ms;    /* From then until a call is answered. 5 min. */
     uint32_t heartbeat_ms; /* Silence before a ping, and the time for its answer. 30 s. */

@@ -123,7 +123,7 @@ TROUPE_API const troupe_hub_session_t *troupe_hub_session(troupe_actor_t *self);
 TROUPE_API void *troupe_hub_state(troupe_actor_t *self);
 
 /* Puts it into a group besides those of its session, until it leaves, or its session gets another id or is cleared. Twice is
- * once. EFULL: of too many; ENOTREADY: before the hook `connected`, or in `disconnected`; ENOMEM. */
+ * once. EFULL: of too many; ENOTREADY: before the hook `connected`, or in `disconnected`; EPERM: the request that was resumed last began with a session that has ended since, and its rights with it; ETOOBIG: the backplane takes too little to tell of it; ENOMEM. */
 TROUPE_API troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group);
 
 /* It stays in a group that its session has. ENOENT: it has not joined. */

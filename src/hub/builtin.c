@@ -8,6 +8,8 @@
 #include "hub/presence_state.h"
 #include "hub/resume.h"
 
+#define BUILTIN_DATA_SIZE_MAX 4096u /* Anybody may send these, and a deferred one is kept. */
+
 static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
 {
     return troupe_hub_reject(request, request->hub->errors[error], troupe_hub_no_data());
@@ -18,6 +20,9 @@ static troupe_text_t builtin_group(const troupe_hub_request_t *request,
                                    char room[TRP_HUB_NAME_ROOM])
 {
     troupe_text_t value;
+    if (request->data.size > BUILTIN_DATA_SIZE_MAX) {
+        return TRP_HUB_TEXT("");
+    }
     (void)trp_hub_json_members(request->data, &TRP_HUB_TEXT("group"), 1, &value);
     return trp_hub_json_name(value, room);
 }

@@ -147,7 +147,9 @@ static troupe_session_options_t client_session(const troupe_hub_client_t *client
     troupe_session_options_t session = TROUPE_SESSION_OPTIONS_INIT;
     session.behavior = &trp_hubc_session_behavior;
     session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
-    session.framing.frame_size_max = client->options.message_size_max;
+    /* The hub's bound is of JSON without a position; in MessagePack "0.1," has 9 bytes. */
+    session.framing.frame_size_max =
+        (size_t)client->options.message_size_max / 4 * 9 + 2 * (size_t)TRP_HUB_NAME_ROOM;
     if (wish->message_size_max > CLIENT_MESSAGE_SIZE_MAX) {
         session.send_size_max = (size_t)wish->message_size_max * CLIENT_UNSENT_LARGEST_MAX;
     }

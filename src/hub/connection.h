@@ -51,7 +51,8 @@ typedef struct trp_hub_connection {
     bool is_open;    /* From the hook `connected` until `disconnected`. */
     bool is_closing; /* No more requests begin. */
     bool is_authenticating;
-    bool is_woken; /* TRP_HUB_MAIL_WAKE is on its way. */
+    bool is_woken;    /* TRP_HUB_MAIL_WAKE is on its way. */
+    bool is_outdated; /* The request that was resumed last is of a session that it has no more. */
     trp_node_link_t debtor;
     trp_hub_debt_t oldest_debt;
     trp_hub_debt_t newest_debt;
@@ -72,6 +73,7 @@ typedef struct trp_hub_connection {
     uint64_t timer_ns;    /* When its timer fires, if that is set. */
     uint64_t pong_end;    /* In the bytes that it is sent. */
     uint64_t replayed_ns; /* Until when its replays have used up its pace. */
+    uint64_t rested_ns;   /* Nothing begins before: pace.h. */
     char id[TROUPE_REF_TEXT_SIZE];
     _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;

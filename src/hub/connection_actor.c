@@ -75,7 +75,9 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
     }
     trp_buf_t *json = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_REQUEST);
     troupe_err_t err = trp_hub_json_from_msgpack(packed, json);
-    if (err == TROUPE_OK) {
+    if (json->size > connection->hub->options.limits.message_size_max) {
+        trp_hub_outlet_close(connection, TROUPE_CLOSE_TOO_BIG, "too large as JSON");
+    } else if (err == TROUPE_OK) {
         trp_hub_intake_take(connection, trp_hub_text(trp_buf_view(json)));
     } else if (err == TROUPE_EBODY) { /* Its id may be in what came before the fault. */
         trp_hub_count(connection->shard, TRP_HUB_REQUESTS, 1);
@@ -127,7 +129,7 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
 static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
                                        const troupe_message_t *message)
 {
-    (void)self;
+    trp_hub_connection_of(self)->is_outdated = false;
     if (TRP_LIKELY(message->is_frame && message->type.id == TROUPE_TYPE_TEXT.id)) {
         trp_hub_intake_take(state, (troupe_text_t){message->body, message->size});
     } else {

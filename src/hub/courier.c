@@ -3,17 +3,21 @@
 
 #include "hub/courier.h"
 
+#include "hub/circle.h"
 #include "hub/fanout.h"
 #include "hub/numbered.h"
+#include "hub/pace.h"
 #include "hub/presence_state.h"
 #include "hub/receipt.h"
 #include "hub/replays.h"
+#include "net/gateway/websocket_write.h"
 #include "pubsub/history.h"
 
 typedef struct courier {
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
     trp_hub_replays_t replays;
+    bool is_overrun; /* Its mailbox is in an episode of being full. */
 } courier_t;
 
 static troupe_err_t courier_init(troupe_actor_t *self, void *state, const void *args)
@@ -26,7 +30,11 @@ static troupe_err_t courier_init(troupe_actor_t *self, void *state, const void *
     options.cluster = true;
     /* The acknowledgement of the second says that the first is in effect too. */
     troupe_err_t err = trp_hub_numbered_subscribe(self, courier->hub);
-    return err == TROUPE_OK ? troupe_subscribe(self, courier->hub->topic, &options) : err;
+    if (err == TROUPE_OK) {
+        err = troupe_subscribe(self, courier->hub->topic, &options);
+    }
+    courier->shard->courier_cell = err == TROUPE_OK ? self : NULL;
+    return err;
 }
 
 /* `position` is NULL unless it is an entry of a history. */
@@ -64,6 +72,21 @@ static void courier_on_note(troupe_actor_t *self, courier_t *courier, trp_note_t
     }
 }
 
+/* Nobody knows whom the casts were for that its mailbox has dropped. So all are told, when that begins and when it is over. */
+static void courier_tell_overrun(const troupe_actor_t *self, courier_t *courier)
+{
+    static const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap")};
+    const bool is_overrun = self->mail_len > 0 && (self->flags & TRP_CELL_FULL) != 0;
+    if (is_overrun == courier->is_overrun) {
+        return;
+    }
+    courier->is_overrun = is_overrun;
+    trp_hub_fanout_put(courier->shard, &gap, TRP_HUB_TEXT(""));
+    if (is_overrun) {
+        trp_hub_drop(courier->shard, TROUPE_EFULL);
+    }
+}
+
 static troupe_err_t courier_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
@@ -80,14 +103,29 @@ static troupe_err_t courier_receive(troupe_actor_t *self, void *state,
     } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id) {
         trp_hub_note_ready(courier->hub);
     }
+    courier_tell_overrun(self, courier);
+    trp_hub_pace_courier(courier->shard);
     return TROUPE_OK;
 }
 
+static void connection_dismiss(trp_hub_connection_t *connection, void *courier)
+{
+    if (connection->socket != NULL) {
+        trp_ws_part(connection->socket, TROUPE_CLOSE_GOING_AWAY, TRP_HUB_VIEW("the hub has ended"));
+    }
+    troupe_poison(courier, troupe_self(connection->self));
+}
+
+/* Its connections would hear nothing any more, and not know it. */
 static void courier_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
-    (void)self;
     (void)reason;
     courier_t *courier = state;
+    trp_hub_shard_t *shard = courier->shard;
+    shard->courier_cell = NULL;
+    trp_parking_release(shard->d, &shard->senders);
+    trp_hub_circles_walk(shard, TRP_HUB_OWNER, &(troupe_hub_target_t){.kind = TROUPE_HUB_ALL},
+                         connection_dismiss, self);
     trp_hub_replays_fini(&courier->replays);
 }
 

@@ -4,6 +4,7 @@
 #include "hub/herald.h"
 
 #include "hub/cast.h"
+#include "hub/pace.h"
 #include "hub/presence_form.h"
 
 typedef struct watcher {
@@ -132,6 +133,7 @@ static troupe_err_t herald_tell_couriers(trp_herald_t *herald, bool is_join, con
     const trp_hub_shard_t *shards = &hub->shards[hub->runtime->groups[0].first];
     trp_buf_t *packed = trp_hub_buffer(here, TRP_HUB_BUFFER_CAST);
     troupe_err_t err = event_pack(here, is_join, stay, packed);
+    trp_hub_pace_sender(here);
     while (err == TROUPE_OK && herald->couriers_told < hub->couriers_len) {
         err = troupe_tell(herald->self, shards[herald->couriers_told].courier,
                           hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size);

@@ -31,4 +31,12 @@ trp_hub_identity_session(const trp_hub_identity_t *identity)
     return identity != NULL ? &identity->session : NULL;
 }
 
+/* Whether a connection that has this identity is no more who it was with that session. */
+static inline bool trp_hub_identity_ends(const trp_hub_identity_t *identity,
+                                         const troupe_hub_session_t *before)
+{
+    return before != NULL &&
+           (identity == NULL || !troupe_text_equal(before->id, identity->session.id));
+}
+
 #endif

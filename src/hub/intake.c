@@ -38,7 +38,7 @@ static word_t word_of(troupe_text_t text)
 static bool word_may_begin(const trp_hub_connection_t *connection, word_t word)
 {
     return !connection->is_authenticating && !connection->is_closing &&
-           !connection->shard->d->must_stop &&
+           !connection->shard->d->must_stop && connection->rested_ns <= connection->shard->d->now &&
            (word != WORD_REQUEST ||
             connection->running_len < connection->hub->options.limits.actions_max);
 }
@@ -102,13 +102,14 @@ static void line_leave(trp_hub_connection_t *connection, waiter_t *waiter)
     trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
 }
 
-/* Whether that part of the intake is taken, behind those that may wait whatever their size. */
+/* Whether that part of the intake is taken. */
 static bool line_fills(const trp_hub_connection_t *connection, uint32_t part)
 {
     const troupe_hub_limits_t *limits = &connection->hub->options.limits;
-    return connection->requests_len > limits->actions_max &&
-           (connection->requests_len - limits->actions_max >= limits->intake_max / part ||
-            connection->waiting_size >= limits->message_size_max / part);
+    const bool is_behind = connection->requests_len > limits->actions_max;
+    return (is_behind &&
+            connection->requests_len - limits->actions_max >= limits->intake_max / part) ||
+           connection->waiting_size > limits->message_size_max / part;
 }
 
 /* Begins those that can, and refuses requests whose time is over. Returns when that of the next is. */
@@ -164,7 +165,10 @@ static void intake_tell_socket(const trp_hub_connection_t *connection,
 void trp_hub_intake_look(trp_hub_connection_t *connection)
 {
     const uint64_t now = trp_dispatcher_now(connection->shard->d);
-    const uint64_t waiter_due = line_advance(connection, now);
+    uint64_t waiter_due = line_advance(connection, now);
+    if (connection->rested_ns > now && connection->rested_ns < waiter_due) {
+        waiter_due = connection->rested_ns;
+    }
     const uint64_t call_due = trp_hub_calls_sweep(connection, now);
     intake_arm(connection, waiter_due < call_due ? waiter_due : call_due, now);
     if (connection->socket != NULL) {

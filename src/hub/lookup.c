@@ -81,10 +81,12 @@ troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
         err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session},
                              &found);
     }
-    for (size_t i = 0; err == TROUPE_OK && i < found.len; i++) {
-        err = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
-                               hub->types[TRP_HUB_MAIL_REFRESH], packed.data, packed.size,
-                               REFRESH_MS);
+    /* One that can't be told must not leave the others in groups that were taken from them. */
+    for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
+        troupe_err_t told = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
+                                             hub->types[TRP_HUB_MAIL_REFRESH], packed.data,
+                                             packed.size, REFRESH_MS);
+        err = err != TROUPE_OK ? err : told;
     }
     trp_free(found.refs);
     return err;

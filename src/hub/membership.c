@@ -4,6 +4,7 @@
 #include "hub/membership.h"
 
 #include "hub/circle.h"
+#include "hub/fanout.h"
 #include "hub/presence_state.h"
 
 static trp_hub_seat_t *seat_of(const trp_hub_connection_t *connection,
@@ -17,6 +18,7 @@ static troupe_err_t seat_claim(trp_hub_connection_t *connection, troupe_hub_targ
 {
     trp_hub_seat_t *seat = seat_of(connection, kind, name);
     if (seat == NULL) {
+        (void)trp_hub_fanout_settle(connection->shard); /* That came before it. */
         seat = trp_hub_seat_add(connection, kind, name);
     }
     if (seat == NULL) {
@@ -38,6 +40,7 @@ static void seat_give_up(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
     if (trp_hub_circle_kind(seat->circle) == TROUPE_HUB_GROUP) {
         trp_presence_exit(connection, trp_hub_circle_name(seat->circle));
     }
+    (void)trp_hub_fanout_settle(connection->shard); /* That came while it was there. */
     trp_hub_seat_remove(connection, seat);
 }
 
@@ -53,6 +56,9 @@ static void seats_sweep(trp_hub_connection_t *connection)
 
 troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection)
 {
+    if (connection->shard->courier_cell == NULL) {
+        return TROUPE_ESTOPPED;
+    }
     troupe_err_t err =
         seat_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_NATURE);
     return err == TROUPE_OK ? seat_claim(connection, TROUPE_HUB_CONNECTION,
@@ -80,7 +86,7 @@ static troupe_err_t seats_claim_session(trp_hub_connection_t *connection,
 }
 
 /* In the groups that it has kept, too: its user may be another. */
-static troupe_err_t seats_announce(const trp_hub_connection_t *connection)
+static troupe_err_t seats_announce(trp_hub_connection_t *connection)
 {
     troupe_err_t err = TROUPE_OK;
     for (uint32_t i = 0; err == TROUPE_OK && i < connection->seats_len; i++) {
@@ -97,9 +103,7 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
 {
     trp_hub_identity_t *before = connection->identity;
     /* What it was allowed to join as one session it may not be as another. */
-    const bool is_another =
-        before != NULL &&
-        (identity == NULL || !troupe_text_equal(before->session.id, identity->session.id));
+    const bool is_another = trp_hub_identity_ends(identity, trp_hub_identity_session(before));
     seats_disclaim(connection,
                    is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);
     connection->identity = trp_hub_identity_ref(identity);

@@ -10,7 +10,7 @@
 
 #include "hub/connection.h"
 
-/* Everybody's circle, and its own. ENOMEM. */
+/* Everybody's circle, and its own. ESTOPPED: the hub has ended; ENOMEM. */
 troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection);
 
 /* Leaves all circles, and its identity. */

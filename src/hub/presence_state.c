@@ -5,9 +5,14 @@
 
 #include "hub/bridge_state.h"
 #include "hub/options.h"
+#include "hub/pace.h"
 #include "hub/presence_form.h"
 
 #define BULLETIN_ENVELOPE_SIZE 128u /* What a backplane's envelope adds to one, at most. */
+
+/* Tolls: a client may come and go 500 times a second, or be sent 4 MB of lists. */
+#define PRESENCE_ENTRY_NS (2 * TRP_NS_PER_MS)
+#define PRESENCE_BYTE_NS 250u
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -92,7 +97,7 @@ static trp_stay_t stay_of(const trp_hub_connection_t *connection, troupe_text_t 
                         session != NULL ? session->user : TRP_HUB_TEXT("")};
 }
 
-troupe_err_t trp_presence_enter(const trp_hub_connection_t *connection, troupe_text_t group)
+troupe_err_t trp_presence_enter(trp_hub_connection_t *connection, troupe_text_t group)
 {
     const troupe_hub_t *hub = connection->hub;
     if (!trp_presence_covers(hub, group)) {
@@ -101,6 +106,7 @@ troupe_err_t trp_presence_enter(const trp_hub_connection_t *connection, troupe_t
     const trp_stay_t stay = stay_of(connection, group);
     troupe_err_t err = trp_census_enter(trp_presence_lock(hub), &stay);
     trp_presence_unlock(hub);
+    trp_hub_pace_toll(connection, PRESENCE_ENTRY_NS);
     trp_presence_wake(connection->self, hub);
     return err;
 }
@@ -128,6 +134,7 @@ troupe_err_t trp_presence_answer(trp_hub_call_t *call, troupe_text_t group)
     const trp_attendee_t *asker = trp_attendance_find(&trp_presence_lock(hub)->attendance, &stay);
     troupe_err_t err = asker != NULL ? trp_presence_write_list(&list, asker, room) : TROUPE_ENOENT;
     trp_presence_unlock(hub);
+    trp_hub_pace_toll(call->connection, list.size * PRESENCE_BYTE_NS);
     troupe_hub_result_t result = {.data = troupe_hub_json(trp_hub_text(trp_buf_view(&list)))};
     return err == TROUPE_OK ? trp_hub_call_end(call, &result) : err;
 }

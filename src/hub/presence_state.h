@@ -34,7 +34,7 @@ void trp_presence_unlock(const troupe_hub_t *hub);
 void trp_presence_wake(troupe_actor_t *self, const troupe_hub_t *hub);
 
 /* As trp_census_enter and _exit, for any group. */
-troupe_err_t trp_presence_enter(const trp_hub_connection_t *connection, troupe_text_t group);
+troupe_err_t trp_presence_enter(trp_hub_connection_t *connection, troupe_text_t group);
 void trp_presence_exit(const trp_hub_connection_t *connection, troupe_text_t group);
 
 /* Answers `@presence` for a member of a group that has it. The answer is written and sent in one

@@ -19,6 +19,7 @@
 #define REPLAYS_TIMER_KEY 1u
 #define REPLAYS_TICK_MS 250u
 #define REPLAYS_TICK_NS (REPLAYS_TICK_MS * TRP_NS_PER_MS)
+#define REPLAYS_PATIENCE_NS_MAX (8 * REPLAYS_TICK_NS)
 #define REPLAYS_NS_PER_BYTE 250u                  /* 4 MB a second for each client. */
 #define REPLAYS_OUTPUT_SIZE_MAX ((size_t)1 << 20) /* That may wait for a client who gets one. */
 
@@ -27,6 +28,8 @@ typedef struct replay {
     trp_node_link_t link;
     uint64_t tag;
     uint64_t asked_ns; /* 0: it is not among the asked. */
+    uint64_t
+        patience_ns; /* With its keeper. It doubles, as each question is answered in the end. */
     troupe_ref_t connection;
     trp_hub_resume_t wish;
 } replay_t;
@@ -72,7 +75,10 @@ static troupe_err_t replay_create(trp_hub_replays_t *replays, troupe_ref_t conne
     if (replay == NULL) {
         return TROUPE_EOVERLOAD;
     }
-    *replay = (replay_t){.tag = ++replays->last_tag, .connection = connection, .wish = *wish};
+    *replay = (replay_t){.tag = ++replays->last_tag,
+                         .patience_ns = REPLAYS_TICK_NS,
+                         .connection = connection,
+                         .wish = *wish};
     troupe_err_t err =
         trp_table_add(&replays->by_tag, &replay->entry, &replay->tag, sizeof(replay->tag));
     if (err != TROUPE_OK) {
@@ -149,16 +155,30 @@ static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
 static void replay_send(trp_hub_replays_t *replays, replay_t *replay, const trp_note_t *answer)
 {
     const trp_hub_resume_t *wish = &replay->wish;
+    trp_hub_connection_t *payer = client_find(replays, replay->connection, wish->ticket);
     trp_hub_connection_t *connection = replay_admit(replays, replay);
+    if (payer != NULL) { /* Also if it has left the group: it was fetched. */
+        client_charge(payer, answer->entries.size, troupe_now(replays->self));
+    }
     if (connection != NULL) {
         const troupe_history_position_t head =
             trp_hub_numbered_replay(connection, trp_hub_resume_group(wish), wish->position, answer);
-        client_charge(connection, answer->entries.size, troupe_now(replays->self));
         replay_end(replays, replay, connection, head);
     }
 }
 
 /* ---- all of a courier ------------------------------------------------------------------------ */
+
+/* One at a time for each client: the first answer may use up its pace. */
+static bool replays_have_asked_for(trp_hub_replays_t *replays, troupe_ref_t connection)
+{
+    TRP_LIST_FOREACH (at, &replays->asked) {
+        if (troupe_ref_equal(replay_of(at)->connection, connection)) {
+            return true;
+        }
+    }
+    return false;
+}
 
 static void replays_advance(trp_hub_replays_t *replays)
 {
@@ -166,7 +186,8 @@ static void replays_advance(trp_hub_replays_t *replays)
         if (replays->asked_len == REPLAYS_ASKED_MAX) {
             return;
         }
-        if (replay_admit(replays, replay_of(at)) != NULL) {
+        if (!replays_have_asked_for(replays, replay_of(at)->connection) &&
+            replay_admit(replays, replay_of(at)) != NULL) {
             replay_ask(replays, replay_of(at));
         }
     }
@@ -222,8 +243,10 @@ void trp_hub_replays_tick(trp_hub_replays_t *replays)
 {
     trp_list_append(&replays->waiting, &replays->resting);
     TRP_LIST_FOREACH_SAFE (at, &replays->asked) {
-        if (replay_of(at)->asked_ns + REPLAYS_TICK_NS <= troupe_now(replays->self)) {
-            replay_move(replays, replay_of(at), &replays->waiting);
+        replay_t *replay = replay_of(at);
+        if (replay->asked_ns + replay->patience_ns <= troupe_now(replays->self)) {
+            replay->patience_ns *= replay->patience_ns < REPLAYS_PATIENCE_NS_MAX ? 2 : 1;
+            replay_move(replays, replay, &replays->waiting);
         }
     }
     replays_advance(replays);

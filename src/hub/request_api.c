@@ -91,7 +91,11 @@ troupe_hub_request_t *troupe_hub_resume(troupe_actor_t *self, troupe_hub_ticket_
 {
     trp_hub_connection_t *connection = connection_or_null(self);
     trp_hub_call_t *call = connection != NULL ? trp_hub_call_find(connection, ticket) : NULL;
-    return call != NULL ? &call->request : NULL;
+    if (call == NULL) {
+        return NULL;
+    }
+    connection->is_outdated = trp_hub_identity_ends(connection->identity, call->request.session);
+    return &call->request;
 }
 
 troupe_hub_t *troupe_hub_of(troupe_actor_t *self)
@@ -123,7 +127,10 @@ troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
     trp_hub_connection_t *connection = NULL;
     troupe_err_t err =
         trp_hub_is_name(group) ? trp_hub_connection_find(self, &connection) : TROUPE_EINVAL;
-    return err == TROUPE_OK ? trp_hub_membership_join(connection, group) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return connection->is_outdated ? TROUPE_EPERM : trp_hub_membership_join(connection, group);
 }
 
 troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)

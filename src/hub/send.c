@@ -6,6 +6,7 @@
 #include "actor/here.h"
 #include "hub/bridge_out.h"
 #include "hub/envelope.h"
+#include "hub/numbered.h"
 #include "hub/receipt.h"
 #include "hub/spread.h"
 
@@ -16,7 +17,8 @@ bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
         trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
     trp_hub_pieces_t pieces;
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
-    return pieces.size <= hub->options.limits.message_size_max;
+    return pieces.size <= hub->options.limits.message_size_max &&
+           (pieces.size <= TROUPE_HISTORY_SIZE_MAX / 2 || !trp_hub_is_numbered(hub, cast));
 }
 
 troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,

@@ -4,6 +4,7 @@
 #include "hub/spread.h"
 
 #include "hub/numbered.h"
+#include "hub/pace.h"
 
 troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
 {
@@ -12,6 +13,7 @@ troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_h
     if (err != TROUPE_OK) {
         return err;
     }
+    trp_hub_pace_sender(trp_hub_shard_of(hub, self));
     if (trp_hub_is_numbered(hub, cast)) {
         return trp_hub_numbered_append(self, hub, cast->to.id, trp_buf_view(packed));
     }

@@ -74,6 +74,8 @@ typedef struct trp_hub_shard {
     troupe_ref_t courier;  /* None: no connections live here. Immutable once the hub is open. */
     pthread_mutex_t mutex; /* Held by the owner to change circles, and by visitors to read them. */
     trp_table_t circles;
+    const troupe_actor_t *courier_cell; /* NULL: it has not begun, or has ended. */
+    trp_parking_t senders;              /* pace.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
     trp_outbox_t round;
     uint32_t round_len;

@@ -325,7 +325,7 @@ static void what_is_no_hub_is_left_for_good(void)
     say("\xff");
     expect_disgust(1007, "EPROTOCOL waiting unsent");
     connect_now();
-    stand_in_send(&hub, WIRE_TEXT, hub.body, 501);
+    stand_in_send(&hub, WIRE_TEXT, hub.body, 5000);
     expect_disgust(1009, "ETOOBIG waiting unsent");
     promise_t *pending = BEGIN(OF(CONNECT));
     stand_in_accept(&hub);

@@ -112,6 +112,10 @@ static troupe_err_t on_message(troupe_actor_t *self, const troupe_message_t *mes
     if (request == NULL) {
         return TROUPE_ENOENT;
     }
+    if (data_is(request, "\"enter\"")) {
+        return troupe_hub_reject(request, troupe_err_name(troupe_hub_join(self, T("g"))),
+                                 troupe_hub_no_data());
+    }
     CHECK_OK(troupe_text_equal(request->action, T("@auth")) ? authenticate(request)
                                                             : on_who(request));
     CHECK_ERR(troupe_hub_answer(request, troupe_hub_no_data()), TROUPE_EBUSY);
@@ -656,6 +660,83 @@ static void who_takes_nothing_is_cut_and_counted(void)
     CHECK_EQ_U64(info.undelivered, 1);
 }
 
+static troupe_err_t join_one(troupe_hub_request_t *request)
+{
+    return troupe_hub_join(request->self, T("g"));
+}
+
+static void a_request_of_an_ended_session_joins_nothing(void)
+{
+    scene_t scene = scene_open(options_make());
+    troupe_hub_probe_t *probe = scene_connect(&scene, "ann", "");
+    say(probe, "{\"id\":\"1\",\"action\":\"t:later\",\"data\":\"enter\"}", 2);
+    nudge(&scene, probe);
+    CHECK_STR(next(probe), "TROUPE_OK");
+    CHECK_STR(command(probe, "auth:ben"), "auth:success");
+    nudge(&scene, probe);
+    CHECK_STR(next(probe), "TROUPE_EPERM");
+    CHECK_EQ_U64(count(&scene, TROUPE_HUB_GROUP, "g"), 0);
+    CHECK_STR(run(probe, join_one, NULL), "");
+    (void)scene_close(&scene);
+}
+
+/* So many large ones, to nobody. */
+static troupe_err_t shout(troupe_hub_request_t *request)
+{
+    const troupe_hub_broadcast_t broadcast = {
+        {.kind = TROUPE_HUB_GROUPS}, "a", JSON(large_value())};
+    for (int i = data_is(request, "2") ? 2 : 80; i > 0; i--) {
+        CHECK_OK(troupe_hub_broadcast(request->self, request->hub, &broadcast));
+    }
+    return TROUPE_OK;
+}
+
+static void senders_wait_for_couriers_and_what_is_dropped_anyway_is_a_gap(void)
+{
+    scene_t scene = scene_open(options_make());
+    troupe_hub_probe_t *ann = scene_connect(&scene, "ann", "");
+    troupe_hub_heard_t heard;
+    atomic_store(&deed, shout);
+    say(ann, "{\"id\":\"1\",\"action\":\"t:do\",\"data\":2}", 8);
+    for (int i = 0; i < 8; i++) {
+        REQUIRE_OK(troupe_hub_probe_next(ann, PATIENCE_MS, &heard));
+        CHECK_STR(heard.text, "{\"id\":\"1\"}");
+    }
+    CHECK_STR(run(ann, shout, "80"), "");
+    for (int i = 0; i < 2; i++) {
+        REQUIRE_OK(troupe_hub_probe_next(ann, PATIENCE_MS, &heard));
+        CHECK_STR(heard.action, "@gap");
+    }
+    CHECK_GT_U64(scene_close(&scene).dropped, 0);
+}
+
+static void who_churns_presence_is_slowed(void)
+{
+    static const troupe_hub_group_rule_t rule = {.prefix = "", .has_presence = true};
+    troupe_hub_options_t options = options_make();
+    options.group_rules = &rule;
+    options.group_rule_len = 1;
+    scene_t scene = scene_open(options);
+    troupe_hub_probe_t *probe = scene_connect(&scene, NULL, "");
+    const uint64_t began = check_now_ms();
+    say(probe, "{\"id\":\"1\",\"action\":\"@join\",\"data\":{\"group\":\"open\"}}", 1200);
+    CHECK_STR(call(probe, "t:who", NULL), "\"nobody\"");
+    CHECK_GE_U64(check_now_ms() - began, 300); /* A slow machine can't make it less. */
+    CHECK_EQ_U64(scene_close(&scene).succeeded, 1201);
+}
+
+static void a_hub_that_was_killed_keeps_no_connections(void)
+{
+    scene_t scene = scene_open(options_make());
+    troupe_hub_probe_t *probe = scene_connect(&scene, NULL, "");
+    troupe_ref_t steward;
+    REQUIRE_OK(troupe_node_lookup(scene.node, "/user/hub", &steward));
+    troupe_port_kill(scene.port, steward);
+    CHECK_STR(next(probe), "TROUPE_ESTOPPED");
+    CHECK_STR(next(scene_connect(&scene, NULL, "")), "TROUPE_ESTOPPED");
+    (void)scene_close(&scene);
+}
+
 /* ---- misuse ---------------------------------------------------------------------------------- */
 
 static void wrong_options_are_named(void)
@@ -808,6 +889,10 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_target_gets_its_own_once_and_in_order),
     CHECK_CASE(broadcasts_cross_the_cluster_and_are_confirmed),
     CHECK_CASE(who_takes_nothing_is_cut_and_counted),
+    CHECK_CASE(a_request_of_an_ended_session_joins_nothing),
+    CHECK_CASE(senders_wait_for_couriers_and_what_is_dropped_anyway_is_a_gap),
+    CHECK_CASE(who_churns_presence_is_slowed),
+    CHECK_CASE(a_hub_that_was_killed_keeps_no_connections),
     CHECK_CASE(wrong_options_are_named),
     CHECK_CASE(wrong_broadcasts_go_to_nobody),
     CHECK_CASE(other_threads_and_no_arguments_are_refused),
