@@ -105,8 +105,8 @@ struct troupe_backplane_host {
 typedef struct troupe_backplane troupe_backplane_t;
 struct troupe_backplane {
     size_t size; /* sizeof(troupe_backplane_t) */
-    /* Once, in troupe_hub_open, which fails with its error. Begins to connect, and keeps at it until
-     * `stop`, on a thread of its own: that the broker is away is no error. */
+    /* Once, in troupe_hub_open, which fails with its error. Begins to connect, and keeps at it
+     * until `stop`, on a thread of its own: that the broker is away is no error. */
     troupe_err_t (*start)(troupe_backplane_t *backplane, troupe_backplane_host_t *host);
     /* Sends a copy to all nodes, in the order of the calls. On any threads at once, dispatchers
      * among them: it must not wait for the network. An error says that it was not taken, such as

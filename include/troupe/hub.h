@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The hub: browsers and apps connect to any node by WebSocket, call actions (<troupe/hub_request.h>), and get broadcasts from
- * any node (<troupe/hub_broadcast.h>). docs/hub.md shows how, docs/hub-protocol.md what is said on the wire.
+/* The hub: browsers and apps connect to any node by WebSocket, call actions
+ * (<troupe/hub_request.h>), and get broadcasts from any node (<troupe/hub_broadcast.h>).
+ * docs/hub.md shows how, docs/hub-protocol.md what is said on the wire.
  *
  *     static const troupe_hub_action_t actions[] = {{.name = "say", .run = on_say}};
  *     static const troupe_hub_handler_t chat = {.name = "chat", .actions = actions, .action_len = 1};
@@ -22,19 +23,22 @@
 
 TROUPE_BEGIN_DECLS
 
-/* How a request has ended, before the client is told. Filters may change `error` and `data`, to what outlives their call. */
+/* How a request has ended, before the client is told. Filters may change `error` and `data`, to
+ * what outlives their call. */
 typedef struct troupe_hub_result {
     const char *error; /* NULL: a success. */
     troupe_hub_data_t data;
     troupe_err_t failure; /* Of `request-failed`; else OK. */
 } troupe_hub_result_t;
 
-/* Around actions: the hub's filters, then the handler's, and back in the opposite order. Each function may be NULL. */
+/* Around actions: the hub's filters, then the handler's, and back in the opposite order. Each
+ * function may be NULL. */
 typedef struct troupe_hub_filter {
     /* If it answers, rejects or returns an error, neither further filters nor the action run. */
     troupe_err_t (*before)(troupe_hub_request_t *request, void *context);
-    /* One of these is called for each filter that the request has reached. The hub's own filters get `on_error` also of
-     * requests that are refused before any: invalid, busy, or without a session. */
+    /* One of these is called for each filter that the request has reached. The hub's own filters
+     * get `on_error` also of requests that are refused before any: invalid, busy, or without a
+     * session. */
     void (*after)(const troupe_hub_request_t *request, troupe_hub_result_t *result, void *context);
     void (*on_error)(const troupe_hub_request_t *request, troupe_hub_result_t *result,
                      void *context);
@@ -44,7 +48,8 @@ typedef struct troupe_hub_filter {
 typedef struct troupe_hub_action {
     const char *name;
     troupe_hub_action_fn run;
-    /* What `data` must be, else the request is invalid; none, or null, is a message without fields. NULL: anything. */
+    /* What `data` must be, else the request is invalid; none, or null, is a message without fields.
+     * NULL: anything. */
     const troupe_layout_t *layout;
     bool is_anonymous; /* It needs no session. */
 } troupe_hub_action_t;
@@ -60,7 +65,8 @@ typedef struct troupe_hub_handler {
     void *context;
 } troupe_hub_handler_t;
 
-/* In the connection's actor, with the hub's `context`. An error is logged, and closes it with 1011. Each may be NULL. */
+/* In the connection's actor, with the hub's `context`. An error is logged, and closes it with 1011.
+ * Each may be NULL. */
 typedef struct troupe_hub_hooks {
     troupe_err_t (*connected)(troupe_actor_t *self, void *context);
     /* It was admitted: behind `connected` at the upgrade, and before each `auth:success`. */
@@ -88,18 +94,21 @@ typedef struct troupe_hub_limits {
     uint32_t message_size_max; /* As JSON, both ways; 1 MiB, and 16 at most. */
     uint32_t actions_max;      /* Deferred at once; as many wait in order. 16. */
     uint32_t commands_max;     /* `auth:` and `logout` that wait besides; one more is a flood. 4. */
-    /* Requests that are read behind those that wait; then reading pauses, as it does when all have more than `message_size_max` together. 256. */
+    /* Requests that are read behind those that wait; then reading pauses, as it does when all have
+     * more than `message_size_max` together. 256. */
     uint32_t intake_max;
     uint32_t wait_ms;      /* A request that has not begun by then is `busy`. 5,000. */
     uint32_t action_ms;    /* A deferred one has failed. 300,000. */
     uint32_t broadcast_ms; /* A socket that has not taken a broadcast is cut. 10,000. */
 } troupe_hub_limits_t;
 
-/* What some groups have besides. The first rule that matches counts; all nodes must have the same. */
+/* What some groups have besides. The first rule that matches counts; all nodes must have the
+ * same. */
 typedef struct troupe_hub_group_rule {
     const char *prefix; /* Of the groups' names; "": all. */
     bool has_presence;  /* Members are told who is there, comes and goes, on all nodes. */
-    /* Broadcasts are numbered, and so many kept for clients that come back (<troupe/history.h>); 0: none. */
+    /* Broadcasts are numbered, and so many kept for clients that come back (<troupe/history.h>); 0:
+     * none. */
     uint32_t history_len;
     uint32_t history_ms; /* But no longer; 0: for any time. */
 } troupe_hub_group_rule_t;
@@ -107,14 +116,15 @@ typedef struct troupe_hub_group_rule {
 /* The struct is copied; all that it points to must live as long as the node. */
 typedef struct troupe_hub_options {
     size_t size; /* sizeof(troupe_hub_options_t) */
-    /* Up to 64 letters, digits, - and _. Hubs of one name are one hub. Its actors are below /user/<name>. NULL: "hub". */
+    /* Up to 64 letters, digits, - and _. Hubs of one name are one hub. Its actors are below
+     * /user/<name>. NULL: "hub". */
     const char *name;
     const troupe_hub_handler_t *handlers;
     size_t handler_len;
     const troupe_hub_filter_t *filters;
     size_t filter_len;
-    /* Asked at each upgrade, with or without a token, and for each `auth:`; see troupe_hub_admit. It may defer. NULL: all
-     * are anonymous. */
+    /* Asked at each upgrade, with or without a token, and for each `auth:`; see troupe_hub_admit.
+     * It may defer. NULL: all are anonymous. */
     troupe_hub_action_fn authenticate;
     const char *token_parameter; /* Of the upgrade's query; NULL: "token". */
     bool keeps_session; /* After `auth:failed` a client has the session that it had, not none. */
@@ -128,7 +138,8 @@ typedef struct troupe_hub_options {
     troupe_hub_limits_t limits;
     const troupe_hub_group_rule_t *group_rules;
     size_t group_rule_len;
-    /* How broadcasts reach other nodes (<troupe/backplane.h>); the hub's once it is open. NULL: by the cluster. */
+    /* How broadcasts reach other nodes (<troupe/backplane.h>); the hub's once it is open. NULL: by
+     * the cluster. */
     struct troupe_backplane *backplane;
 } troupe_hub_options_t;
 
@@ -147,21 +158,24 @@ static inline troupe_hub_options_t troupe_hub_options_make(void)
     }
 #endif
 
-/* Makes a hub on a node that was started. It is the node's: it ends when that stops, and is freed when that is destroyed.
- * When this returns, broadcasts of all reachable members arrive. EINVAL: the node's log says which option, handler or action
- * is wrong; EEXIST: the name is taken; ENOTREADY: the node runs no pub/sub; ESTOPPED; ENOMEM. Any thread but a dispatcher's. */
+/* Makes a hub on a node that was started. It is the node's: it ends when that stops, and is freed
+ * when that is destroyed. When this returns, broadcasts of all reachable members arrive. EINVAL:
+ * the node's log says which option, handler or action is wrong; EEXIST: the name is taken;
+ * ENOTREADY: the node runs no pub/sub; ESTOPPED; ENOMEM. Any thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *options,
                                         troupe_hub_t **ret_hub);
 
-/* As troupe_node_listen, with sessions that are the hub's connections; a hub may have several listeners. The hub sets the
- * sessions' behavior, args, framing and `slow_client`, and of `session.websocket` the subprotocols; its routes say on which
- * paths the hub is, and have no behaviors (EINVAL). Without a `heartbeat` a client is pinged after 30 s of silence, and has 30 s
+/* As troupe_node_listen, with sessions that are the hub's connections; a hub may have several
+ * listeners. The hub sets the sessions' behavior, args, framing and `slow_client`, and of
+ * `session.websocket` the subprotocols; its routes say on which paths the hub is, and have no
+ * behaviors (EINVAL). Without a `heartbeat` a client is pinged after 30 s of silence, and has 30 s
  * to answer. EPERM: `is_send_only`. */
 TROUPE_API troupe_err_t troupe_hub_listen(troupe_hub_t *hub,
                                           const troupe_listener_options_t *options,
                                           troupe_ref_t *ret_listener);
 
-/* Of this node, since the start. requests = succeeded + rejected + errors + abandoned + those under way. */
+/* Of this node, since the start. requests = succeeded + rejected + errors + abandoned + those under
+ * way. */
 typedef struct troupe_hub_info {
     size_t size;          /* sizeof(troupe_hub_info_t), set by the caller */
     uint64_t connections; /* Now. */

@@ -1,12 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Broadcasts of a hub (<troupe/hub.h>): to connections on all nodes that have a hub of the same name.
+/* Broadcasts of a hub (<troupe/hub.h>): to connections on all nodes that have a hub of the same
+ * name.
  *
- * A broadcast crosses to a node once, is encoded once on each dispatcher, and all sockets are given the same bytes. It reaches
- * those who are of its target when it arrives. What one actor or thread broadcasts arrives in that order; what goes to a
- * group with a history in the same order for everybody, but in none with other targets. A connection gets all that its node
- * gets for it, or is cut, or told of a gap. Actors that send faster than that is delivered are parked. Since 0.1. */
+ * A broadcast crosses to a node once, is encoded once on each dispatcher, and all sockets are given
+ * the same bytes. It reaches those who are of its target when it arrives. What one actor or thread
+ * broadcasts arrives in that order; what goes to a group with a history in the same order for
+ * everybody, but in none with other targets. A connection gets all that its node gets for it, or is
+ * cut, or told of a gap. Actors that send faster than that is delivered are parked. Since 0.1. */
 
 #ifndef TROUPE_HUB_BROADCAST_H
 #define TROUPE_HUB_BROADCAST_H
@@ -40,8 +42,9 @@ typedef struct troupe_hub_broadcast {
     troupe_hub_data_t data;
 } troupe_hub_broadcast_t;
 
-/* In a callback of any actor of the hub's node. OK: it is on its way. EINVAL: a name is none; EBODY; ETOOBIG: for the hub's
- * `message_size_max`, or its backplane; EOVERLOAD, ENOMEM. After an error nobody gets it. */
+/* In a callback of any actor of the hub's node. OK: it is on its way. EINVAL: a name is none;
+ * EBODY; ETOOBIG: for the hub's `message_size_max`, or its backplane; EOVERLOAD, ENOMEM. After an
+ * error nobody gets it. */
 TROUPE_API troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub,
                                              const troupe_hub_broadcast_t *broadcast);
 
@@ -53,13 +56,14 @@ TROUPE_API troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broa
 typedef struct troupe_hub_receipt {
     uint64_t tag;
     uint64_t connections; /* Into whose output it was put. */
-    /* OK; ETIMEOUT: some node has not answered in 5 s, and is not counted; EFULL: nobody is, as 65,536
-     * receipts are awaited. */
+    /* OK; ETIMEOUT: some node has not answered in 5 s, and is not counted; EFULL: nobody is, as
+     * 65,536 receipts are awaited. */
     uint32_t error;
     uint32_t reserved;
 } troupe_hub_receipt_t;
 
-/* As troupe_hub_broadcast, and in order with it. After OK the caller gets one message that is a receipt with this tag. */
+/* As troupe_hub_broadcast, and in order with it. After OK the caller gets one message that is a
+ * receipt with this tag. */
 TROUPE_API troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *hub,
                                                        const troupe_hub_broadcast_t *broadcast,
                                                        uint64_t tag);
@@ -68,14 +72,15 @@ TROUPE_API troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, tro
 TROUPE_API const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
                                                           const troupe_message_t *message);
 
-/* The actors of this node's connections that are of the target now, to be told or poisoned; in no order. Copies up to
- * `capacity`; `ret_len` says how many there are. EINVAL. Any thread; takes short locks. */
+/* The actors of this node's connections that are of the target now, to be told or poisoned; in no
+ * order. Copies up to `capacity`; `ret_len` says how many there are. EINVAL. Any thread; takes
+ * short locks. */
 TROUPE_API troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
                                         troupe_ref_t *ret_connections, size_t capacity,
                                         size_t *ret_len);
 
-/* This node's connections of that session get one with these groups, soon. ENOENT: there are none; EINVAL; ENOMEM; as
- * troupe_port_tell. Any thread. */
+/* This node's connections of that session get one with these groups, soon. ENOENT: there are none;
+ * EINVAL; ENOMEM; as troupe_port_tell. Any thread. */
 TROUPE_API troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                            const troupe_text_t *groups, size_t group_len);
 

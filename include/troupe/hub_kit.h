@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A kit for tests of handlers: a *probe* is a connection of a hub without a socket. All else is real: its actor, hooks,
- * filters, limits, groups and broadcasts. It speaks JSON.
+/* A kit for tests of handlers: a *probe* is a connection of a hub without a socket. All else is
+ * real: its actor, hooks, filters, limits, groups and broadcasts. It speaks JSON.
  *
  *     troupe_hub_probe_open(hub, &ann, &probe);
  *     troupe_hub_probe_call(probe, "chat:say", "{\"text\":\"hi\"}", 1000, &answer);
@@ -19,7 +19,8 @@ TROUPE_BEGIN_DECLS
 
 typedef struct troupe_hub_probe troupe_hub_probe_t;
 
-/* What the client was sent. Zero-terminated, "" where it has no such part; valid until the probe is used again. */
+/* What the client was sent. Zero-terminated, "" where it has no such part; valid until the probe is
+ * used again. */
 typedef struct troupe_hub_heard {
     const char *text;   /* All of it. */
     const char *action; /* Of a broadcast. */
@@ -27,27 +28,30 @@ typedef struct troupe_hub_heard {
     const char *data; /* JSON. */
 } troupe_hub_heard_t;
 
-/* Connects with that session (NULL: anonymous), without asking the authenticator; the hooks have run when it returns. EINVAL;
- * EPERM: the hub `is_send_only`; the errors of troupe_node_spawn. */
+/* Connects with that session (NULL: anonymous), without asking the authenticator; the hooks have
+ * run when it returns. EINVAL; EPERM: the hub `is_send_only`; the errors of troupe_node_spawn. */
 TROUPE_API troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub,
                                               const troupe_hub_session_t *session,
                                               troupe_hub_probe_t **ret_probe);
 
-/* Disconnects, waits for the hook, and nulls the pointer; before the node is destroyed. NULL is allowed. */
+/* Disconnects, waits for the hook, and nulls the pointer; before the node is destroyed. NULL is
+ * allowed. */
 TROUPE_API void troupe_hub_probe_close(troupe_hub_probe_t **probe);
 
 /* The connection's actor. */
 TROUPE_API troupe_ref_t troupe_hub_probe_ref(const troupe_hub_probe_t *probe);
 
-/* Sends any text, such as "auth:secret" or a request. EINVAL: no UTF-8; ETOOBIG; as troupe_port_tell. */
+/* Sends any text, such as "auth:secret" or a request. EINVAL: no UTF-8; ETOOBIG; as
+ * troupe_port_tell. */
 TROUPE_API troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text);
 
-/* Takes the oldest of what it was sent. ETIMEOUT; ESTOPPED: there is no more, and the connection has ended. A probe that has
- * 16 MiB untaken is cut, as a slow client is. */
+/* Takes the oldest of what it was sent. ETIMEOUT; ESTOPPED: there is no more, and the connection
+ * has ended. A probe that has 16 MiB untaken is cut, as a slow client is. */
 TROUPE_API troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
                                               troupe_hub_heard_t *ret_heard);
 
-/* Sends a request (`data` may be NULL), and takes its answer; what else comes stays to be taken. The errors of both above. */
+/* Sends a request (`data` may be NULL), and takes its answer; what else comes stays to be taken.
+ * The errors of both above. */
 TROUPE_API troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action,
                                               const char *data, uint32_t timeout_ms,
                                               troupe_hub_heard_t *ret_answer);

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Wards: memory that any actor of a node may use for as long as there are actors, and that therefore belongs to the node.
+/* Wards: memory that any actor of a node may use for as long as there are actors, and that
+ * therefore belongs to the node.
  *
  * Thread rule: any thread adds; the end comes when no other is left. */
 

@@ -23,8 +23,8 @@ static deferred_t *deferred_of(trp_node_link_t *link)
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-/* What waits for the place begins in a callback of its own, not within the program's call that has answered. Without
- * memory for that it begins when the connection's timer fires. */
+/* What waits for the place begins in a callback of its own, not within the program's call that has
+ * answered. Without memory for that it begins when the connection's timer fires. */
 static void connection_wake(trp_hub_connection_t *connection)
 {
     if (!connection->is_woken) {

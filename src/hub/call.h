@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A call: one run of an action, or of the authenticator, until its answer. It lies on the stack while the program's function
- * runs, and is copied only if that defers it.
+/* A call: one run of an action, or of the authenticator, until its answer. It lies on the stack
+ * while the program's function runs, and is copied only if that defers it.
  *
  * Thread rule: in the connection's callbacks. */
 
@@ -58,8 +58,8 @@ troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_
 troupe_err_t trp_hub_call_defer(trp_hub_call_t *call);
 trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_ticket_t ticket);
 
-/* Fails the deferred calls whose time is over, and frees those that are answered. Outside the program's functions. Returns
- * when the next is due; TRP_CLOCK_NEVER. */
+/* Fails the deferred calls whose time is over, and frees those that are answered. Outside the
+ * program's functions. Returns when the next is due; TRP_CLOCK_NEVER. */
 uint64_t trp_hub_calls_sweep(trp_hub_connection_t *connection, uint64_t now);
 
 /* The connection ends. */

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Memory for what clients have sent and the hub has to keep. It counts towards the node's ceiling, as it did while it was a
- * message. Thread rule: any. */
+/* Memory for what clients have sent and the hub has to keep. It counts towards the node's ceiling,
+ * as it did while it was a message. Thread rule: any. */
 
 #ifndef TROUPE_HUB_CHARGE_H
 #define TROUPE_HUB_CHARGE_H

@@ -127,7 +127,8 @@ void trp_hub_seat_remove(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
 
 /* ---- walks ----------------------------------------------------------------------------------- */
 
-/* Each walk has a number, which it leaves with whom it has met. Those who are excepted are met first, and not visited. */
+/* Each walk has a number, which it leaves with whom it has met. Those who are excepted are met
+ * first, and not visited. */
 typedef struct walk {
     const trp_hub_shard_t *shard;
     trp_hub_walker_t walker;

@@ -1,14 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Circles: the connections of one shard that a target names. Everybody, each connection, each session and each group is one,
- * for as long as it has members.
+/* Circles: the connections of one shard that a target names. Everybody, each connection, each
+ * session and each group is one, for as long as it has members.
  *
  *     circles[kind, name] -> members[i] -> connection -> seats[j] = {circle, i}
  *
  * Members lie in an array, so that a broadcast can fetch them ahead.
  *
- * Thread rule: the shard's dispatcher; a TRP_HUB_VISITOR is any thread that holds the shard's mutex. */
+ * Thread rule: the shard's dispatcher; a TRP_HUB_VISITOR is any thread that holds the shard's
+ * mutex. */
 
 #ifndef TROUPE_HUB_CIRCLE_H
 #define TROUPE_HUB_CIRCLE_H

@@ -27,7 +27,8 @@ static void connection_open_socket(trp_hub_connection_t *connection)
     trp_hub_intake_look(connection);
 }
 
-/* A sink is of one life of the actor: should its supervisor restart it, it ends, as a socket's would. */
+/* A sink is of one life of the actor: should its supervisor restart it, it ends, as a socket's
+ * would. */
 static troupe_err_t connection_open_sink(trp_hub_connection_t *connection)
 {
     trp_hub_connection_args_t *args = trp_cell_args(connection->self);

@@ -72,7 +72,8 @@ static void courier_on_note(troupe_actor_t *self, courier_t *courier, trp_note_t
     }
 }
 
-/* Nobody knows whom the casts were for that its mailbox has dropped. So all are told, when that begins and when it is over. */
+/* Nobody knows whom the casts were for that its mailbox has dropped. So all are told, when that
+ * begins and when it is over. */
 static void courier_tell_overrun(const troupe_actor_t *self, courier_t *courier)
 {
     static const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap")};

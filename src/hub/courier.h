@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A courier: the actor that takes the hub's casts on one dispatcher, and delivers them to the connections there. Its args are
- * a pointer to the hub. */
+/* A courier: the actor that takes the hub's casts on one dispatcher, and delivers them to the
+ * connections there. Its args are a pointer to the hub. */
 
 #ifndef TROUPE_HUB_COURIER_H
 #define TROUPE_HUB_COURIER_H

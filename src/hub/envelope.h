@@ -27,7 +27,8 @@ bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope);
 
 #define TRP_HUB_PIECES_MAX 11u
 
-/* A text that is to be sent, where its parts lie. The first view is left empty, for the head of its frame. */
+/* A text that is to be sent, where its parts lie. The first view is left empty, for the head of its
+ * frame. */
 typedef struct trp_hub_pieces {
     trp_view_t views[TRP_HUB_PIECES_MAX];
     size_t len;

@@ -13,8 +13,9 @@
 
 #define ROUND_SIZE ((size_t)TRP_POOL_BLOCK_MAX - sizeof(trp_body_t))
 
-/* A short round is copied behind what a socket has to write anyway, rather than be a piece or a record of its own. That
- * takes 16 KiB a socket until the end of the turn, which so many recipients of a round may have. */
+/* A short round is copied behind what a socket has to write anyway, rather than be a piece or a
+ * record of its own. That takes 16 KiB a socket until the end of the turn, which so many recipients
+ * of a round may have. */
 #define ROUND_COPIES_MAX 256u
 
 typedef struct delivery {

@@ -18,7 +18,8 @@
 
 #define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
 
-/* What a message can grow to as it is translated: a byte of MessagePack may be "false," or "\u0001". */
+/* What a message can grow to as it is translated: a byte of MessagePack may be "false," or
+ * "\u0001". */
 #define HUB_GROWTH_MAX 6u
 
 /* ---- memory ---------------------------------------------------------------------------------- */
@@ -80,7 +81,8 @@ static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub
     }
 }
 
-/* It is the node's from the start: whatever fails later, actors that have begun may still use it. */
+/* It is the node's from the start: whatever fails later, actors that have begun may still use
+ * it. */
 static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_t *options,
                                troupe_hub_t **ret_hub)
 {

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* An identity: the hub's copy of a troupe_hub_session_t, in one block that a connection and its requests share. ("Session"
- * is the gateway's word within the library.)
+/* An identity: the hub's copy of a troupe_hub_session_t, in one block that a connection and its
+ * requests share. ("Session" is the gateway's word within the library.)
  *
  * Thread rule: the connection's dispatcher. */
 

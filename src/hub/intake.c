@@ -112,7 +112,8 @@ static bool line_fills(const trp_hub_connection_t *connection, uint32_t part)
            connection->waiting_size > limits->message_size_max / part;
 }
 
-/* Begins those that can, and refuses requests whose time is over. Returns when that of the next is. */
+/* Begins those that can, and refuses requests whose time is over. Returns when that of the next
+ * is. */
 static uint64_t line_advance(trp_hub_connection_t *connection, uint64_t now)
 {
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* JSON as the hub needs it. Values are passed on as the text that they are: checked, and never made a tree.
+/* JSON as the hub needs it. Values are passed on as the text that they are: checked, and never made
+ * a tree.
  *
  * Thread rule: pure. */
 
@@ -49,12 +50,13 @@ bool trp_hub_is_name(troupe_text_t text);
 /* Whether any bytes are one value. */
 bool trp_hub_json_check(troupe_text_t text);
 
-/* Finds members of an object, which is UTF-8: each value as it stands there, empty if there is none. False: it is no
- * object; those before the fault are found all the same. */
+/* Finds members of an object, which is UTF-8: each value as it stands there, empty if there is
+ * none. False: it is no object; those before the fault are found all the same. */
 bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size_t len,
                           troupe_text_t *ret_values);
 
-/* What such a value means, if it is a string that is a name. That lies in the value, or in `room`. Else it is empty. */
+/* What such a value means, if it is a string that is a name. That lies in the value, or in `room`.
+ * Else it is empty. */
 troupe_text_t trp_hub_json_name(troupe_text_t value, char room[TRP_HUB_NAME_ROOM]);
 
 /* False: the value is no whole number that 64 bits hold. */
@@ -69,8 +71,8 @@ trp_view_t trp_hub_json_quote_name(troupe_text_t name, char room[TRP_HUB_NAME_RO
 troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text);
 troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t len);
 
-/* The program's data as checked JSON, which lies where it did, or in the place of what `scratch` held. EBODY, ETOOBIG,
- * EINVAL, ENOMEM. */
+/* The program's data as checked JSON, which lies where it did, or in the place of what `scratch`
+ * held. EBODY, ETOOBIG, EINVAL, ENOMEM. */
 troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
                              troupe_text_t *ret_json);
 

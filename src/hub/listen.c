@@ -11,7 +11,8 @@
 
 #define LISTEN_PING_MS 30000u
 
-/* The program's routes, guarded if there is an authenticator. A listener may restart, so they are the node's. */
+/* The program's routes, guarded if there is an authenticator. A listener may restart, so they are
+ * the node's. */
 typedef struct paths {
     trp_ward_t ward;
     troupe_websocket_route_t routes[];

@@ -16,8 +16,9 @@ troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection);
 /* Leaves all circles, and its identity. */
 void trp_hub_membership_end(trp_hub_connection_t *connection);
 
-/* Gives it this identity, of which it takes a reference, or none. It stays in groups that both have without a moment
- * outside. After an error it is not in all that it should be, and has to be closed. */
+/* Gives it this identity, of which it takes a reference, or none. It stays in groups that both have
+ * without a moment outside. After an error it is not in all that it should be, and has to be
+ * closed. */
 troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
                                          trp_hub_identity_t *identity);
 

@@ -1,9 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Casts to groups that have a history. Each such group is a topic below the hub's, to which they are
- * appended (<troupe/history.h>). Couriers match all of these by one pattern, for good: so joining a
- * group subscribes to nothing, and can't come too late for an entry.
+/* Casts to groups that have a history. Each such group is a topic below the hub's, to which they
+ * are appended (<troupe/history.h>). Couriers match all of these by one pattern, for good: so
+ * joining a group subscribes to nothing, and can't come too late for an entry.
  *
  * Thread rule: the shard's dispatcher. */
 

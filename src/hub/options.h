@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a program says of its hub is checked, all of it at the start, and gets its defaults. Thread rule: pure. */
+/* What a program says of its hub is checked, all of it at the start, and gets its defaults. Thread
+ * rule: pure. */
 
 #ifndef TROUPE_HUB_OPTIONS_H
 #define TROUPE_HUB_OPTIONS_H

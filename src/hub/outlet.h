@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What one connection is sent, by its socket or its sink. A client gets all or is cut: there are no holes that it would not
- * know of.
+/* What one connection is sent, by its socket or its sink. A client gets all or is cut: there are no
+ * holes that it would not know of.
  *
  * Thread rule: the connection's dispatcher. */
 

@@ -3,11 +3,12 @@
 
 /* Who can make work faster than it is done has to wait.
  *
- * Senders on other dispatchers are parked by their channels. Those beside a courier have none, and many of them have many
- * turns for its one: they are parked here. A courier is never parked, so nobody waits in a circle.
+ * Senders on other dispatchers are parked by their channels. Those beside a courier have none, and
+ * many of them have many turns for its one: they are parked here. A courier is never parked, so
+ * nobody waits in a circle.
  *
- * A client pays a *toll* in time for short requests that cost much, such as those of presence. Its further requests wait when
- * it owes too much.
+ * A client pays a *toll* in time for short requests that cost much, such as those of presence. Its
+ * further requests wait when it owes too much.
  *
  * Thread rule: in a callback on the shard's dispatcher. */
 

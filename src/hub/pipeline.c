@@ -94,7 +94,8 @@ static unsigned result_counter(const troupe_hub_t *hub, const troupe_hub_result_
     return TRP_HUB_REJECTED;
 }
 
-/* Filters see a result that can't be written as the failure that it is, and may leave another: so it is written twice. */
+/* Filters see a result that can't be written as the failure that it is, and may leave another: so
+ * it is written twice. */
 static troupe_err_t request_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
 {
     answer_t answer;

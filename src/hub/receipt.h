@@ -6,8 +6,8 @@
  *     sender --expect: so many nodes--> steward <--report: so many connections-- each courier
  *        ^------------receipt--------------'
  *
- * The sender knows the number of nodes, but not of their couriers: so each report says which share of its node it is.
- * Reports may come before the expectation.
+ * The sender knows the number of nodes, but not of their couriers: so each report says which share
+ * of its node it is. Reports may come before the expectation.
  *
  * Thread rule: in the callbacks of `self`. */
 
@@ -17,7 +17,8 @@
 #include "hub/cast.h"
 #include "hub/state.h"
 
-/* `self` will get a receipt with that tag for the cast that carries this order. Errors of troupe_tell. */
+/* `self` will get a receipt with that tag for the cast that carries this order. Errors of
+ * troupe_tell. */
 troupe_err_t trp_hub_receipt_expect(troupe_actor_t *self, troupe_hub_t *hub, uint64_t tag,
                                     trp_hub_order_t *ret_order);
 

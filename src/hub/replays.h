@@ -7,9 +7,10 @@
  *        ^   '--its client is behind--> resting
  *        '---------each tick: these, and those that have no answer
  *
- * A short request gets a long answer, and after a restart all clients ask at once. So only a few are
- * asked for at a time, which the courier's mailbox has room for, and each client is paced. A replay
- * is asked for again for as long as its request is open: a keeper that has died gets a successor.
+ * A short request gets a long answer, and after a restart all clients ask at once. So only a few
+ * are asked for at a time, which the courier's mailbox has room for, and each client is paced. A
+ * replay is asked for again for as long as its request is open: a keeper that has died gets a
+ * successor.
  *
  * Thread rule: in the courier's callbacks. */
 

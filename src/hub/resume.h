@@ -2,7 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* `@join` of a group that has a history: the connection's part. It defers the request, and has its
- * courier fetch and send the replay (replays.h), which is so in order with the group's live entries.
+ * courier fetch and send the replay (replays.h), which is so in order with the group's live
+ * entries.
  *
  *     connection --wish--> courier --the wish, with where the history stands--> connection
  *

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From "handler:action" to both. An open-addressed table that is at most half full, and is built once: what clients ask for
- * can't make its runs longer.
+/* From "handler:action" to both. An open-addressed table that is at most half full, and is built
+ * once: what clients ask for can't make its runs longer.
  *
  * Thread rule: immutable once it is built. */
 

@@ -12,8 +12,8 @@
 /* Whether what clients would be sent of it is within `message_size_max`. Any thread. */
 bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast);
 
-/* Checks what the program wants to broadcast; its data may come to lie in `scratch`. Errors of troupe_hub_broadcast. Any
- * thread. */
+/* Checks what the program wants to broadcast; its data may come to lie in `scratch`. Errors of
+ * troupe_hub_broadcast. Any thread. */
 troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
                              trp_buf_t *scratch, trp_hub_cast_t *ret_cast);
 

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* From a cast to the couriers, by the hub's topic: those of all nodes, or with a backplane those of this one.
+/* From a cast to the couriers, by the hub's topic: those of all nodes, or with a backplane those of
+ * this one.
  *
  * Thread rule: in the callbacks of `self`. */
 

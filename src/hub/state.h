@@ -3,7 +3,8 @@
 
 /* A hub, and its shards: what it has on each dispatcher. docs/internals/hub.md draws the picture.
  *
- * Thread rule: a hub is immutable once it is open, but for the atomics; a shard belongs to its dispatcher. */
+ * Thread rule: a hub is immutable once it is open, but for the atomics; a shard belongs to its
+ * dispatcher. */
 
 #ifndef TROUPE_HUB_STATE_H
 #define TROUPE_HUB_STATE_H

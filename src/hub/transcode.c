@@ -131,7 +131,8 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
 
 static troupe_err_t pack_value(trp_json_t *json, uint32_t depth, trp_buf_t *out);
 
-/* JSON does not say beforehand how much comes: a head is put before what was written from `begin` on. */
+/* JSON does not say beforehand how much comes: a head is put before what was written from `begin`
+ * on. */
 static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
                               size_t (*write)(uint8_t *room, uint32_t count), size_t count)
 {

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a session of datagrams has in the place of a stream: see datagram.h. Thread rule: its dispatcher. */
+/* What a session of datagrams has in the place of a stream: see datagram.h. Thread rule: its
+ * dispatcher. */
 
 #ifndef TROUPE_GATEWAY_DATAGRAM_FACTS_H
 #define TROUPE_GATEWAY_DATAGRAM_FACTS_H

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* permessage-deflate (RFC 7692) without context takeover. Each message stands alone, so one pair of zlib's streams serves
- * all connections of a dispatcher.
+/* permessage-deflate (RFC 7692) without context takeover. Each message stands alone, so one pair of
+ * zlib's streams serves all connections of a dispatcher.
  *
  * Thread rule: its owner's. */
 
@@ -29,8 +29,9 @@ uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max);
  * peer with the usual ratio would take it for a bomb, or there is no memory. */
 bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out);
 
-/* Puts the message in the place of its compressed form. ETOOBIG: it has more than `size_max` bytes, which is found before
- * many more are made; EBODY; EOVERLOAD. After an error `message` is good only to be cleared. */
+/* Puts the message in the place of its compressed form. ETOOBIG: it has more than `size_max` bytes,
+ * which is found before many more are made; EBODY; EOVERLOAD. After an error `message` is good only
+ * to be cleared. */
 troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
                                 size_t size_max);
 

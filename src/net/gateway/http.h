@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The head of a request or a response of HTTP/1.1, as llhttp reads it, and the lists that its fields hold.
+/* The head of a request or a response of HTTP/1.1, as llhttp reads it, and the lists that its
+ * fields hold.
  *
  * Thread rule: pure. */
 
@@ -35,7 +36,8 @@ struct troupe_http_request {
 
 typedef struct troupe_http_request trp_http_head_t;
 
-/* `text` is a head up to and with its empty line; its query is decoded in place. EPROTOCOL; ETOOBIG: too many fields. */
+/* `text` is a head up to and with its empty line; its query is decoded in place. EPROTOCOL;
+ * ETOOBIG: too many fields. */
 troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_head_t *ret_head);
 
 /* As troupe_http_query. */

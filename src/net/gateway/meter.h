@@ -21,8 +21,8 @@ typedef struct trp_meter {
  *     bytes:  [frame][frame][frame][frame][fra
  *             metered------>|                     these have their tokens, and may be handled
  *
- * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of them, or 0
- * when nothing is held back. */
+ * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of
+ * them, or 0 when nothing is held back. */
 trp_view_t trp_meter_look(const trp_meter_t *meter, trp_view_t bytes, uint64_t now,
                           uint64_t *ret_wait_ns);
 

@@ -104,7 +104,8 @@ static troupe_err_t upgrade_read(trp_gateway_session_t *session)
                : TROUPE_EOVERLOAD;
 }
 
-/* Reads until `rest` begins with a whole head. As above, and EPROTOCOL: that can't be HTTP, and may be TLS. */
+/* Reads until `rest` begins with a whole head. As above, and EPROTOCOL: that can't be HTTP, and may
+ * be TLS. */
 static troupe_err_t upgrade_read_head(trp_gateway_session_t *session, size_t *ret_size)
 {
     const trp_input_t *rest = &trp_websocket_of(session)->rest;

@@ -5,8 +5,9 @@
  *
  *     socket -> [TLS] -> frames -> websocket_read.c -> [size, kind][message][size, kind][message] -> reader.c
  *
- * The reader gets whole messages behind a plain head, which it can cut, put back and meter as any others: masks, fragments,
- * control frames and compression end here. What is sent is wrapped before it enters the output, and passes unchanged.
+ * The reader gets whole messages behind a plain head, which it can cut, put back and meter as any
+ * others: masks, fragments, control frames and compression end here. What is sent is wrapped before
+ * it enters the output, and passes unchanged.
  *
  * Thread rule: the session's dispatcher. */
 

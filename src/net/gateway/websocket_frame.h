@@ -88,7 +88,8 @@ static inline size_t trp_ws_head_put(uint8_t *out, unsigned bits, size_t size)
     return 10;
 }
 
-/* Masks or unmasks in place, by words, of which compilers make vectors. Returns the mask for the bytes that follow. */
+/* Masks or unmasks in place, by words, of which compilers make vectors. Returns the mask for the
+ * bytes that follow. */
 static inline uint32_t trp_ws_mask(uint8_t *data, size_t size, uint32_t mask)
 {
     const uint64_t wide = (uint64_t)mask << 32 | mask;

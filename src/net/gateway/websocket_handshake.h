@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree on. Options are complete:
- * websocket_options.h.
+/* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree
+ * on. Options are complete: websocket_options.h.
  *
  * Thread rule: pure. */
 

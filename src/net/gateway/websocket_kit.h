@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the WebSockets of one dispatcher share, so that an idle one holds nothing. Thread rule: that dispatcher. */
+/* What the WebSockets of one dispatcher share, so that an idle one holds nothing. Thread rule: that
+ * dispatcher. */
 
 #ifndef TROUPE_GATEWAY_WEBSOCKET_KIT_H
 #define TROUPE_GATEWAY_WEBSOCKET_KIT_H

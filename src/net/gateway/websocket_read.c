@@ -147,7 +147,8 @@ static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message
     }
 }
 
-/* Stops when the reader has no more room, so that a read inflates one large message at most. OK: so it has. */
+/* Stops when the reader has no more room, so that a read inflates one large message at most. OK: so
+ * it has. */
 static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws_bytes_t *raw,
                                           trp_ws_bytes_t *room)
 {
@@ -174,7 +175,8 @@ static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws
 
 /* ---- from below ------------------------------------------------------------------------------ */
 
-/* Adds to `raw`, which has RAW_SIZE bytes of room. A stream that ends without a close frame is broken. */
+/* Adds to `raw`, which has RAW_SIZE bytes of room. A stream that ends without a close frame is
+ * broken. */
 static void ws_fetch(trp_gateway_session_t *session, trp_ws_bytes_t *raw)
 {
     trp_websocket_t *ws = trp_websocket_of(session);

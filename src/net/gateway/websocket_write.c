@@ -9,7 +9,8 @@
 #include "base/utf8.h"
 #include "net/gateway/writer.h"
 
-/* By this key a pong takes the place of one that still waits (RFC 6455, 5.5.3); no program will choose it. */
+/* By this key a pong takes the place of one that still waits (RFC 6455, 5.5.3); no program will
+ * choose it. */
 #define PONG_KEY UINT64_C(0xb7e151628aed2a6b)
 
 /* ---- frames ---------------------------------------------------------------------------------- */

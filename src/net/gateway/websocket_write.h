@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a WebSocket sends: messages, pongs, and its last words. Thread rule: the session's dispatcher. */
+/* What a WebSocket sends: messages, pongs, and its last words. Thread rule: the session's
+ * dispatcher. */
 
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WRITE_H
 #define TROUPE_GATEWAY_WEBSOCKET_WRITE_H
@@ -13,8 +14,8 @@ troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                          trp_parts_t *parts);
 bool trp_ws_shut(trp_gateway_session_t *session);
 
-/* Sends a server's message that lies in `views` from the second on, and is known to be good; the first is room for its head.
- * Errors as troupe_session_send. */
+/* Sends a server's message that lies in `views` from the second on, and is known to be good; the
+ * first is room for its head. Errors as troupe_session_send. */
 troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                trp_view_t *views, size_t len);
 
