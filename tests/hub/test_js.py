@@ -88,8 +88,16 @@ def scripted_peers_try_nearly_all_of_the_client():
 def the_client_works_with_a_real_node():
     need_ws()
     with Hubgate() as gate:
-        run_node_tests("test/live-in-node.js", gate.url)
+        run_node_tests("test/live-in-node.js", gate.url, "ws")
         assert gate.settled()["floods"] == 0
+
+
+def it_does_so_with_the_websocket_that_node_has_itself():
+    version = tuple(map(int, re.findall(r"\d+", execute("node", "--version"))))
+    if version < (20, 10):
+        raise Skip("Node has none before 20.10")
+    with Hubgate() as gate:
+        run_node_tests("test/live-in-node.js", gate.url, "own", NODE_OPTIONS="--experimental-websocket" if version < (22,) else "")
 
 
 @functools.cache
@@ -132,6 +140,7 @@ def the_types_of_the_package_allow_what_is_right_and_no_more():
 CASES = [
     scripted_peers_try_nearly_all_of_the_client,
     the_client_works_with_a_real_node,
+    it_does_so_with_the_websocket_that_node_has_itself,
     the_package_has_what_it_needs_and_the_version_of_the_library,
     a_program_with_the_package_runs_and_ends_by_itself,
     the_types_of_the_package_allow_what_is_right_and_no_more,

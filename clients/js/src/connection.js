@@ -14,6 +14,7 @@ const COMMAND_ANSWERS = ["auth:success", "auth:failed", "logout:success"];
 // By the kind of the error. Browsers send only 1000, and 3000 to 4999.
 const CLOSE_CODES = { timeout: 4001, protocol: 4002 };
 const CLOSE_NORMAL = 1000;
+const CLOSE_ABNORMAL = 1006; // Never sent: there was no close frame.
 
 function createSocket({ WebSocket, codec }, url, query) {
     try {
@@ -36,7 +37,6 @@ export class Connection {
     #options;
     #owner; // onOpen(), onEnvelope(envelope), onEnd(error)
     #socket;
-    #trouble; // What the socket has said of its failure. Those of browsers say nothing.
     #timer; // In turn: of the next poll, the upgrade, the next ping, its pong.
     #isPinged = false;
     #command; // The one that waits for its answer.
@@ -84,6 +84,7 @@ export class Connection {
         this.#takeCommand()?.reject(error);
         if (this.#socket) {
             this.#socket.onopen = this.#socket.onmessage = this.#socket.onclose = null;
+            this.#socket.onerror = () => {}; // `ws` throws what nobody listens to.
             this.#socket.close(code, reason);
         }
         this.#owner.onEnd(error);
@@ -109,7 +110,7 @@ export class Connection {
             binaryType: "arraybuffer",
             onopen: () => this.#onOpen(),
             onmessage: ({ data }) => this.#onMessage(data),
-            onerror: ({ message }) => (this.#trouble = message),
+            onerror: (event) => this.#onError(event),
             onclose: (event) => this.#onClose(event),
         });
     }
@@ -143,8 +144,12 @@ export class Connection {
         }
     }
 
-    #onClose({ code, reason }) {
-        const why = reason || this.#trouble;
+    // Node's own WebSocket lets no close event follow when an attempt fails.
+    #onError({ message }) {
+        this.#onClose({ code: CLOSE_ABNORMAL, reason: "" }, message);
+    }
+
+    #onClose({ code, reason }, why = reason) {
         const message = `the connection was closed with ${code}${why ? ` (${why})` : ""}`;
         this.end(new HubError("connection", message, { closeCode: code, closeReason: reason }));
     }

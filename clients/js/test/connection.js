@@ -89,7 +89,6 @@ scene("an upgrade that hangs or fails is told", {}, async ({ client, clock, dial
     await clock.pass(30_000);
     const peer = await dialed();
     peer.onerror({ message: "status 401" });
-    await peer.drop();
     equal(events.lost[0].phase, "connect");
     match(events.lost[1].message, /1006 \(status 401\)/);
 });

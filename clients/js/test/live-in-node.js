@@ -1,15 +1,17 @@
 // SPDX-FileCopyrightText: The Troupe authors
 // SPDX-License-Identifier: Apache-2.0
 
-// Runs live.js with the package `ws`:  node live-in-node.js URL
+// Runs live.js with `ws`, or with Node's own WebSocket:  node live-in-node.js URL ws|own
 
 import { createRequire } from "node:module";
 import { test } from "node:test";
 
 import { cases, play } from "./live.js";
 
-const WebSocket = createRequire(import.meta.url)("ws"); // Unlike import, it looks at NODE_PATH.
+const require = createRequire(import.meta.url); // Unlike import, it looks at NODE_PATH.
+const [url, kind] = process.argv.slice(2);
+const WebSocket = kind === "ws" ? require("ws") : undefined;
 
 for (const name in cases) {
-    test(name, () => play(name, { url: process.argv[2], WebSocket }));
+    test(name, () => play(name, { url, WebSocket }));
 }
