@@ -35,15 +35,23 @@ static trp_hub_circle_t *circle_create(trp_hub_shard_t *shard, troupe_hub_target
         trp_free(circle);
         return NULL;
     }
+    circle->members = &circle->only;
+    circle->capacity = 1;
     circle->name_size = (uint8_t)name.size;
     return circle;
+}
+
+/* NULL: it has taken no memory for its members. */
+static trp_hub_connection_t **circle_array(const trp_hub_circle_t *circle)
+{
+    return circle->members != &circle->only ? circle->members : NULL;
 }
 
 static void circle_end_if_empty(trp_hub_shard_t *shard, trp_hub_circle_t *circle)
 {
     if (circle->len == 0) {
         trp_table_remove(&shard->circles, &circle->entry);
-        trp_free(circle->members);
+        trp_free(circle_array(circle));
         trp_free(circle);
     }
 }
@@ -52,10 +60,13 @@ static bool circle_push(trp_hub_circle_t *circle, trp_hub_connection_t *connecti
 {
     if (circle->len == circle->capacity) {
         const uint32_t capacity = 2 * circle->capacity + 1;
-        trp_hub_connection_t **members = trp_realloc(circle->members, capacity * sizeof(*members));
+        trp_hub_connection_t *first = circle->members[0];
+        trp_hub_connection_t **members =
+            trp_realloc(circle_array(circle), capacity * sizeof(*members));
         if (members == NULL) {
             return false;
         }
+        members[0] = first;
         circle->members = members;
         circle->capacity = capacity;
     }
@@ -74,7 +85,6 @@ static trp_hub_circle_t *circle_enter(trp_hub_connection_t *connection,
         circle = circle_create(shard, kind, name);
     }
     if (circle != NULL && !circle_push(circle, connection)) {
-        circle_end_if_empty(shard, circle);
         circle = NULL;
     }
     (void)pthread_mutex_unlock(&shard->mutex);

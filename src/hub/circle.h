@@ -19,6 +19,7 @@
 typedef struct trp_hub_circle {
     trp_table_entry_t entry;
     trp_hub_connection_t **members;
+    trp_hub_connection_t *only; /* The array, until a second comes: to most circles none does. */
     uint32_t len;
     uint32_t capacity;
     uint8_t name_size;
