@@ -29,15 +29,28 @@ struct trp_hub_call {
     bool is_answered;
 };
 
+/* Every member is named: else gcc clears it by `rep stos`, which is slow to start. */
 static inline trp_hub_call_t trp_hub_call_make(trp_hub_connection_t *connection,
                                                trp_hub_finish_fn finish)
 {
     return (trp_hub_call_t){
         .request = {.self = connection->self,
                     .hub = connection->hub,
-                    .session = trp_hub_identity_session(connection->identity)},
+                    .session = trp_hub_identity_session(connection->identity),
+                    .action = {NULL, 0},
+                    .data = {NULL, 0},
+                    .message = NULL,
+                    .http = NULL,
+                    .context = NULL},
         .connection = connection,
         .finish = finish,
+        .id = {NULL, 0},
+        .route = NULL,
+        .admitted = NULL,
+        .filters_len = 0,
+        .ticket = 0,
+        .may_defer = false,
+        .is_answered = false,
     };
 }
 

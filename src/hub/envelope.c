@@ -13,8 +13,18 @@ TRP_FLATTEN bool trp_hub_envelope_parse(troupe_text_t text, trp_hub_envelope_t *
     return is_object;
 }
 
+/* Most need not be read: escapes only make a string shorter, and the reserved ones begin with @. */
+static bool id_is_ordinary(troupe_text_t value)
+{
+    return value.size > 2 && value.size <= TROUPE_HUB_NAME_SIZE_MAX && value.data[0] == '"' &&
+           value.data[1] != '@' && value.data[1] != '\\';
+}
+
 bool trp_hub_envelope_has_id(const trp_hub_envelope_t *envelope)
 {
+    if (TRP_LIKELY(id_is_ordinary(envelope->id))) {
+        return true;
+    }
     char room[TRP_HUB_NAME_ROOM];
     const troupe_text_t id = trp_hub_json_name(envelope->id, room);
     return id.size > 0 && !troupe_text_equal(id, TRP_HUB_TEXT("@")) &&

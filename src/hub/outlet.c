@@ -74,16 +74,17 @@ static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection,
         return false;
     }
     trp_view_t views[] = {{NULL, 0}, trp_buf_view(packed)};
-    return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views)) ==
-           TROUPE_OK;
+    return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views),
+                             packed->size) == TROUPE_OK;
 }
 
 static bool outlet_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
 {
     const bool is_sent = connection->socket == NULL ? sink_send(connection, pieces)
-                         : is_packed                ? socket_send_packed(connection, pieces)
-                                     : trp_ws_send_views(connection->socket, TRP_WS_TEXT,
-                                                         pieces->views, pieces->len) == TROUPE_OK;
+                         : is_packed
+                             ? socket_send_packed(connection, pieces)
+                             : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views,
+                                                 pieces->len, pieces->size) == TROUPE_OK;
     if (TRP_UNLIKELY(!is_sent)) {
         trp_hub_outlet_cut(connection);
     }

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/copy.h"
 #include "net/gateway/limits.h"
 
 #define PIECE_BLOCK 8u  /* 16 KiB: what a busy session writes at a time; an idle one has none. */
@@ -198,16 +199,16 @@ bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *me
                              const trp_view_t *views, size_t len)
 {
     trp_piece_t *piece = output->last;
+    const size_t room = output_room(output);
     size_t size = 0;
-    for (size_t i = 0; i < len; i++) {
-        size += views[i].size;
+    size_t copied = 0;
+    /* In one pass: what lies behind the piece's end does not count until that is moved. */
+    for (; room > 0 && copied < len && views[copied].size <= room - size; copied++) {
+        trp_copy(piece->data + piece->end + size, views[copied].data, views[copied].size);
+        size += views[copied].size;
     }
-    if (TRP_UNLIKELY(size == 0 || output_room(output) < size)) {
+    if (TRP_UNLIKELY(size == 0 || copied < len)) {
         return output_append(output, memory, views, len, 1);
-    }
-    uint8_t *to = piece->data + piece->end;
-    for (size_t i = 0; i < len; i++) {
-        to = trp_output_copy(to, views[i]);
     }
     piece->end += (uint32_t)size;
     piece->frames++;

@@ -108,13 +108,9 @@ static TRP_NOINLINE troupe_err_t send_deflated(trp_gateway_session_t *session,
 }
 
 troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                               trp_view_t *views, size_t len)
+                               trp_view_t *views, size_t len, size_t size)
 {
     uint8_t head[TRP_WS_HEAD_SIZE_MAX];
-    size_t size = 0;
-    for (size_t i = 1; i < len; i++) {
-        size += views[i].size;
-    }
     if (TRP_UNLIKELY(session_deflates(session, size))) {
         return trp_writer_leave(session, send_deflated(session, opcode, views + 1, len - 1));
     }

@@ -14,10 +14,11 @@ troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                          trp_parts_t *parts);
 bool trp_ws_shut(trp_gateway_session_t *session);
 
-/* Sends a server's message that lies in `views` from the second on, and is known to be good; the
- * first is room for its head. Errors as troupe_session_send. */
+/* Sends a server's message of `size` bytes that lies in `views` from the second on, and is known
+ * to be good; the first is room for its head.
+ * Errors as troupe_session_send. */
 troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
-                               trp_view_t *views, size_t len);
+                               trp_view_t *views, size_t len, size_t size);
 
 /* As trp_ws_wrap, of what is known to be good, and without a mask. */
 void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
