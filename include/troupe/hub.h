@@ -6,7 +6,7 @@
  * docs/hub.md shows how, docs/hub-protocol.md what is said on the wire.
  *
  *     static const troupe_hub_action_t actions[] = {{.name = "say", .run = on_say}};
- *     static const troupe_hub_handler_t chat = {.name = "chat", .actions = actions, .action_len = 1};
+ *     static const troupe_hub_handler_t chat = {"chat", actions, .action_len = 1};
  *     options.handlers = &chat;
  *     options.handler_len = 1;
  *     err = troupe_hub_open(node, &options, &hub);

@@ -4,7 +4,8 @@
 /* A cast: a broadcast as it travels between dispatchers and nodes.
  *
  *     u8 has_order | [order 24] | target | name action | data, to the end
- *     target:  u8 kind | name except_connection | name except_session | u16 len | len names: the id, or the groups
+ *     target:  u8 kind | name except_connection | name except_session | u16 len | len names,
+ *              which are the id or the groups
  *     name:    u8 size | bytes
  *
  * Numbers are little-endian. Thread rule: pure. */

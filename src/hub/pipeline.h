@@ -3,7 +3,7 @@
 
 /* The way of a request:
  *
- *     envelope -> route -> session -> body -> filters' before -> action -> filters' after or on_error -> answer
+ *     envelope -> route -> session -> body -> filters -> action -> filters -> answer
  *
  * Thread rule: in the connection's callbacks. */
 

@@ -3,7 +3,7 @@
 
 /* A WebSocket is a transport on top of another one, TCP or TLS.
  *
- *     socket -> [TLS] -> frames -> websocket_read.c -> [size, kind][message][size, kind][message] -> reader.c
+ *     socket -> [TLS] -> frames -> websocket_read.c -> [size, kind][message]... -> reader.c
  *
  * The reader gets whole messages behind a plain head, which it can cut, put back and meter as any
  * others: masks, fragments, control frames and compression end here. What is sent is wrapped before

@@ -230,8 +230,8 @@ ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity)
     }
     const size_t size = capacity - room.size;
     if (size > 0) {
-        session->bytes_in -=
-            size; /* The reader adds them, and what counts is what came by the wire. */
+        /* The reader adds them, and what counts is what came by the wire. */
+        session->bytes_in -= size;
         return (ssize_t)size;
     }
     if (ws->end != TROUPE_SESSION_OPEN) {
