@@ -25,7 +25,7 @@ static deferred_t *deferred_of(trp_node_link_t *link)
 
 /* What waits for the place begins in a callback of its own, not within the program's call that has
  * answered. Without memory for that it begins when the connection's timer fires. */
-static void connection_wake(trp_hub_connection_t *connection)
+static TRP_NOINLINE void connection_wake(trp_hub_connection_t *connection)
 {
     if (!connection->is_woken) {
         connection->is_woken =
@@ -56,7 +56,8 @@ troupe_err_t trp_hub_call_end(trp_hub_call_t *call, troupe_hub_result_t *result)
     return call->finish(call, result);
 }
 
-troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_t failure)
+TRP_NOINLINE troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call,
+                                                      troupe_err_t failure)
 {
     const trp_hub_connection_t *connection = call->connection;
     char action[TROUPE_HUB_NAME_SIZE_MAX + 1];
@@ -69,7 +70,7 @@ troupe_hub_result_t trp_hub_call_failure(const trp_hub_call_t *call, troupe_err_
                                  .failure = failure};
 }
 
-troupe_err_t trp_hub_call_fail(trp_hub_call_t *call, troupe_err_t failure)
+TRP_NOINLINE troupe_err_t trp_hub_call_fail(trp_hub_call_t *call, troupe_err_t failure)
 {
     troupe_hub_result_t result = trp_hub_call_failure(call, failure);
     return trp_hub_call_end(call, &result);
@@ -121,7 +122,8 @@ troupe_err_t trp_hub_call_defer(trp_hub_call_t *call)
     return call->ticket == 0 ? call_keep(call) : TROUPE_OK;
 }
 
-trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection, troupe_hub_ticket_t ticket)
+TRP_NOINLINE trp_hub_call_t *trp_hub_call_find(trp_hub_connection_t *connection,
+                                               troupe_hub_ticket_t ticket)
 {
     TRP_LIST_FOREACH (at, &connection->calls) {
         trp_hub_call_t *call = &deferred_of(at)->call;

@@ -175,8 +175,8 @@ static troupe_err_t json_of_message(const troupe_hub_data_t *data, trp_buf_t *ou
     return err;
 }
 
-troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
-                             troupe_text_t *ret_json)
+TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
+                                          troupe_text_t *ret_json)
 {
     troupe_text_t json = data->json;
     if (data->layout != NULL) {

@@ -6,6 +6,7 @@
 #include "actor/deliver.h"
 #include "hub/transcode.h"
 #include "net/gateway/websocket_write.h"
+#include "net/gateway/writer.h"
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
@@ -94,6 +95,28 @@ static bool outlet_send(trp_hub_connection_t *connection, trp_hub_pieces_t *piec
 bool trp_hub_outlet_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces)
 {
     return outlet_send(connection, pieces, (connection->form & TRP_HUB_FORM_MSGPACK) != 0);
+}
+
+bool trp_hub_outlet_send_success(trp_hub_connection_t *connection, troupe_text_t id,
+                                 troupe_text_t data)
+{
+    const trp_view_t before_id = TRP_HUB_VIEW("{\"id\":");
+    const trp_view_t before_data = TRP_HUB_VIEW(",\"data\":");
+    const size_t size = before_id.size + id.size + before_data.size + data.size + 1;
+    const size_t frame_size = trp_ws_head_size(size) + size;
+    trp_gateway_session_t *socket = connection->socket;
+    if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 ||
+                     socket->front->current != socket ||
+                     size > connection->hub->options.limits.message_size_max ||
+                     !trp_writer_has_room(socket, frame_size))) {
+        return false;
+    }
+    uint8_t *to = trp_writer_take_room(socket, frame_size);
+    to = trp_output_copy(to + trp_ws_head_put(to, TRP_WS_TEXT, size), before_id);
+    trp_copy(to, id.data, id.size);
+    to = trp_output_copy(to + id.size, before_data);
+    *trp_output_copy(to, trp_hub_view(data)) = '}';
+    return true;
 }
 
 void trp_hub_outlet_say(trp_hub_connection_t *connection, const char *text)

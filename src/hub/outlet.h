@@ -15,6 +15,11 @@
 /* An envelope, in the client's form. False: the connection is ending, or was cut for it. */
 bool trp_hub_outlet_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces);
 
+/* The same of what most answers are: a success with data, in plain JSON, behind another answer to
+ * the same read. It is written where it will leave from. False: it isn't, and nothing is done. */
+bool trp_hub_outlet_send_success(trp_hub_connection_t *connection, troupe_text_t id,
+                                 troupe_text_t data);
+
 /* The answer to a command, which is text in any form. */
 void trp_hub_outlet_say(trp_hub_connection_t *connection, const char *text);
 

@@ -26,44 +26,46 @@ typedef struct answer {
     char error[TRP_HUB_NAME_ROOM];
 } answer_t;
 
-/* Whether it is what has come, and was checked then. */
-static bool data_is_echo(const trp_hub_call_t *call, const troupe_hub_data_t *data)
+/* An echo was checked when it came. */
+static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_data_t *data,
+                                troupe_text_t *ret_json)
 {
-    return data->layout == NULL && data->json.data == call->request.data.data &&
-           data->json.size == call->request.data.size;
+    const troupe_text_t *came = &call->request.data;
+    if (data->layout == NULL && data->json.data == came->data && data->json.size == came->size) {
+        *ret_json = *came;
+        return TROUPE_OK;
+    }
+    return trp_hub_json_of(data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA),
+                           ret_json);
 }
 
-static troupe_err_t answer_write(const trp_hub_call_t *call, const troupe_hub_result_t *result,
+static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, troupe_text_t json,
                                  answer_t *ret_answer)
 {
-    trp_hub_envelope_t envelope = {.id = call->id, .data = result->data.json};
-    if (TRP_UNLIKELY(result->error != NULL)) {
-        const troupe_text_t error = troupe_text_from(result->error);
-        if (!trp_hub_is_name(error)) {
+    trp_hub_envelope_t envelope = {.id = call->id, .data = json};
+    if (error != NULL) {
+        const troupe_text_t name = troupe_text_from(error);
+        if (!trp_hub_is_name(name)) {
             return TROUPE_EINVAL;
         }
-        envelope.error = trp_hub_text(trp_hub_json_quote_name(error, ret_answer->error));
+        envelope.error = trp_hub_text(trp_hub_json_quote_name(name, ret_answer->error));
     }
-    troupe_err_t err =
-        data_is_echo(call, &result->data)
-            ? TROUPE_OK
-            : trp_hub_json_of(&result->data,
-                              trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA),
-                              &envelope.data);
     trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &ret_answer->pieces);
-    const bool fits = envelope.data.size == 0 ||
-                      ret_answer->pieces.size <= call->request.hub->options.limits.message_size_max;
-    return err == TROUPE_OK && !fits ? TROUPE_ETOOBIG : err;
+    const size_t size_max = call->request.hub->options.limits.message_size_max;
+    return json.size == 0 || ret_answer->pieces.size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
 }
 
-/* What can't be written becomes a failure, which can. */
+/* What can't be written becomes a failure, which can. `json` is its data, if that is known. */
 static troupe_err_t answer_settle(const trp_hub_call_t *call, troupe_hub_result_t *result,
-                                  answer_t *ret_answer)
+                                  troupe_text_t json, answer_t *ret_answer)
 {
-    troupe_err_t err = answer_write(call, result, ret_answer);
+    troupe_err_t err = json.size > 0 ? TROUPE_OK : answer_json(call, &result->data, &json);
+    if (err == TROUPE_OK) {
+        err = answer_write(call, result->error, json, ret_answer);
+    }
     if (TRP_UNLIKELY(err != TROUPE_OK)) {
         *result = trp_hub_call_failure(call, err);
-        const troupe_err_t again = answer_write(call, result, ret_answer);
+        const troupe_err_t again = answer_write(call, result->error, TRP_HUB_TEXT(""), ret_answer);
         TRP_ASSERT(again == TROUPE_OK);
     }
     return err;
@@ -96,17 +98,31 @@ static unsigned result_counter(const troupe_hub_t *hub, const troupe_hub_result_
 
 /* Filters see a result that can't be written as the failure that it is, and may leave another: so
  * it is written twice. */
-static troupe_err_t request_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
+static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
+                                                    troupe_hub_result_t *result, troupe_text_t json)
 {
     answer_t answer;
-    troupe_err_t err = answer_settle(call, result, &answer);
+    troupe_err_t err = answer_settle(call, result, json, &answer);
     if (call->filters_len > 0) {
         filters_leave(call, result);
-        (void)!answer_settle(call, result, &answer);
+        (void)!answer_settle(call, result, TRP_HUB_TEXT(""), &answer);
     }
     trp_hub_count(call->connection->shard, result_counter(call->request.hub, result), 1);
     (void)trp_hub_outlet_send(call->connection, &answer.pieces);
     return err;
+}
+
+static TRP_FLATTEN troupe_err_t request_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
+{
+    trp_hub_connection_t *connection = call->connection;
+    troupe_text_t json = {NULL, 0};
+    if (TRP_UNLIKELY(result->error != NULL || call->filters_len > 0 ||
+                     answer_json(call, &result->data, &json) != TROUPE_OK ||
+                     !trp_hub_outlet_send_success(connection, call->id, json))) {
+        return request_finish_any(call, result, json);
+    }
+    trp_hub_count(connection->shard, TRP_HUB_SUCCEEDED, 1);
+    return TROUPE_OK;
 }
 
 static TRP_NOINLINE void request_refuse(trp_hub_call_t *call, troupe_hub_error_t error)
@@ -208,7 +224,7 @@ static void request_route(trp_hub_call_t *call)
     }
 }
 
-void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text)
+TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text)
 {
     char room[TRP_HUB_NAME_ROOM];
     trp_hub_call_t call = trp_hub_call_make(connection, request_finish);

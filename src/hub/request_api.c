@@ -26,7 +26,7 @@ static trp_hub_call_t *call_of(troupe_hub_request_t *request)
     return TRP_CONTAINER_OF(request, trp_hub_call_t, request);
 }
 
-troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_hub_data_t data)
+TRP_FLATTEN troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_hub_data_t data)
 {
     troupe_hub_result_t result = {.data = data};
     troupe_err_t err = request_check(request);

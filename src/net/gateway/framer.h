@@ -119,6 +119,20 @@ static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
     return TRP_FRAMER_FRAME;
 }
 
+/* The same of a WebSocket's messages, whose size was checked as they were decoded. */
+static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *framer,
+                                                          trp_framer_state_t *state,
+                                                          trp_view_t bytes, trp_framed_t *ret_frame)
+{
+    const size_t head = sizeof(uint32_t);
+    const size_t size = bytes.size >= head ? trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT : 0;
+    if (TRP_UNLIKELY(head + size > bytes.size)) {
+        return trp_framer_next_other(framer, state, bytes, ret_frame);
+    }
+    *ret_frame = (trp_framed_t){{bytes.data + head, size}, head + size};
+    return TRP_FRAMER_FRAME;
+}
+
 /* ---- sending --------------------------------------------------------------------------------- */
 
 /* Writes what goes before a body of that size. ETOOBIG: it is larger than the limit or than its length

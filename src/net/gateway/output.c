@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/copy.h"
 #include "net/gateway/limits.h"
 
 #define PIECE_BLOCK 8u  /* 16 KiB: what a busy session writes at a time; an idle one has none. */
@@ -198,22 +197,7 @@ bool trp_output_append_slow(trp_output_queue_t *output, trp_output_memory_t *mem
 bool trp_output_append_views(trp_output_queue_t *output, trp_output_memory_t *memory,
                              const trp_view_t *views, size_t len)
 {
-    trp_piece_t *piece = output->last;
-    const size_t room = output_room(output);
-    size_t size = 0;
-    size_t copied = 0;
-    /* In one pass: what lies behind the piece's end does not count until that is moved. */
-    for (; room > 0 && copied < len && views[copied].size <= room - size; copied++) {
-        trp_copy(piece->data + piece->end + size, views[copied].data, views[copied].size);
-        size += views[copied].size;
-    }
-    if (TRP_UNLIKELY(size == 0 || copied < len)) {
-        return output_append(output, memory, views, len, 1);
-    }
-    piece->end += (uint32_t)size;
-    piece->frames++;
-    output->size += size;
-    return true;
+    return output_append(output, memory, views, len, 1);
 }
 
 /* Head, body and tail are a piece each: nothing can fail once they are there. */

@@ -32,11 +32,14 @@ static bool reader_is_over(const trp_gateway_session_t *session)
 
 /* The next frame off the front of `bytes`. READER_LATER: there is one. */
 static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session,
-                                                      trp_view_t *bytes, trp_view_t *ret_body)
+                                                      trp_view_t *bytes, bool has_types,
+                                                      trp_view_t *ret_body)
 {
     trp_framed_t frame;
+    const trp_framer_t *framer = &session->source->framer;
     trp_framer_result_t result =
-        trp_framer_next(&session->source->framer, &session->framing, *bytes, &frame);
+        has_types ? trp_framer_next_message(framer, &session->framing, *bytes, &frame)
+                  : trp_framer_next(framer, &session->framing, *bytes, &frame);
     if (TRP_LIKELY(result == TRP_FRAMER_FRAME)) {
         bytes->data += frame.consumed;
         bytes->size -= frame.consumed;
@@ -72,7 +75,7 @@ static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t
     bool is_free = true;
     trp_spot_t spot;
     trp_spot_begin(d, cell, &spot);
-    while (is_free && (verdict = reader_next(session, &rest, &body)) == READER_LATER) {
+    while (is_free && (verdict = reader_next(session, &rest, has_types, &body)) == READER_LATER) {
         if (has_types) {
             spot.view.type = reader_type(session, body);
             spot.header.type = spot.view.type.id;
@@ -182,7 +185,7 @@ static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t 
     while (!reader_holds_back(session)) {
         const trp_view_t before = *bytes;
         trp_view_t body;
-        reader_verdict_t verdict = reader_next(session, bytes, &body);
+        reader_verdict_t verdict = reader_next(session, bytes, false, &body);
         if (verdict == READER_MORE && bytes->size < size && reader_is_ahead(session)) {
             session->ahead = UINT8_MAX;
             reader_await_actor(session);

@@ -70,6 +70,12 @@ static inline size_t trp_ws_head_get(const uint8_t *data, size_t size, trp_ws_he
     return whole;
 }
 
+/* Of the head that the next function writes. */
+static inline size_t trp_ws_head_size(size_t size)
+{
+    return size <= TRP_WS_SHORT_SIZE_MAX ? 2 : size <= UINT16_MAX ? 4 : 10;
+}
+
 /* Writes the head of a final frame without a mask; returns its bytes. */
 static inline size_t trp_ws_head_put(uint8_t *out, unsigned bits, size_t size)
 {

@@ -17,27 +17,41 @@ troupe_err_t trp_writer_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
                                trp_view_t body);
 
-/* The same of what most answers are: a short body behind a plain length, with room and nothing before it. Makes no
- * call. False: it isn't, and nothing has happened. */
-static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *session, trp_view_t body)
+/* Whether a frame of that size can be written right behind the last one, with nothing before it. */
+static TRP_ALWAYS_INLINE bool trp_writer_has_room(const trp_gateway_session_t *session, size_t size)
 {
-    const trp_source_t *source = session->source;
-    const size_t size = sizeof(uint32_t) + body.size;
+    const trp_piece_t *piece = session->output.last;
+    return !TRP_UNLIKELY(session->company != NULL || session->latest != NULL || session->is_mute ||
+                         session->output.size + size > session->source->rules.send_size_max ||
+                         piece == NULL || piece->capacity - piece->end < size);
+}
+
+/* That room, which the caller fills at once. */
+static TRP_ALWAYS_INLINE uint8_t *trp_writer_take_room(trp_gateway_session_t *session, size_t size)
+{
     trp_piece_t *piece = session->output.last;
-    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || !source->framer.is_plain ||
-                     body.size > source->framer.frame_size_max)) {
-        return false;
-    }
-    if (TRP_UNLIKELY(session->company != NULL || session->latest != NULL || session->is_mute ||
-                     session->output.size + size > source->rules.send_size_max || piece == NULL ||
-                     piece->capacity - piece->end < size)) {
-        return false;
-    }
     uint8_t *to = piece->data + piece->end;
     piece->end += (uint32_t)size;
     piece->frames++;
     session->output.size += size;
     session->frames_out++;
+    return to;
+}
+
+/* As trp_writer_put, of what most answers are: a short body behind a plain length, with room and nothing before it. Makes no
+ * call. False: it isn't, and nothing has happened. */
+static TRP_ALWAYS_INLINE bool trp_writer_put_short(trp_gateway_session_t *session, trp_view_t body)
+{
+    const trp_source_t *source = session->source;
+    const size_t size = sizeof(uint32_t) + body.size;
+    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || !source->framer.is_plain ||
+                     body.size > source->framer.frame_size_max)) {
+        return false;
+    }
+    if (TRP_UNLIKELY(!trp_writer_has_room(session, size))) {
+        return false;
+    }
+    uint8_t *to = trp_writer_take_room(session, size);
     trp_store_le32(to, (uint32_t)body.size);
     trp_copy_short(to + sizeof(uint32_t), body.data, body.size);
     return true;
