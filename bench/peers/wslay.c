@@ -64,7 +64,7 @@ static void read_by_troupe(work_t *work)
     uint8_t buffer[sizeof(work->frames)];
     trp_ws_bytes_t bytes = {memcpy(buffer, work->frames, sizeof(buffer)), sizeof(buffer)};
     trp_ws_decoder_t decoder = {.left = 0};
-    for (trp_ws_message_t message;
+    for (trp_ws_message_t message = {.place = {NULL, 0}};
          trp_ws_decode(&decoder, &rules, &bytes, &message) == TROUPE_OK;) {
         work->messages += message.body.size == PAYLOAD_SIZE;
     }

@@ -45,7 +45,8 @@ static size_t reading_feed(reading_t *reading, const uint8_t *data, size_t size)
     uint8_t *copy = malloc(size);
     TRP_ASSERT(copy != NULL);
     trp_ws_bytes_t bytes = {memcpy(copy, data, size), size};
-    trp_ws_message_t message;
+    uint8_t place[100]; /* Some fit, and some stay where they are. */
+    trp_ws_message_t message = {.place = {place, sizeof(place)}};
     while ((reading->end = trp_ws_decode(&reading->decoder, &reading->rules, &bytes, &message)) ==
            TROUPE_OK) {
         reading_note(reading, &message);

@@ -3,6 +3,7 @@
 
 #include "net/gateway/websocket_decoder.h"
 
+#include "base/copy.h"
 #include "base/utf8.h"
 
 #define UTF8_SIZE_MAX 4u
@@ -103,19 +104,46 @@ static troupe_err_t close_check(trp_view_t body)
     return trp_utf8_check(body.data + code, body.size - code) ? TROUPE_OK : TROUPE_EBODY;
 }
 
-static troupe_err_t decode_in_place(const trp_ws_head_t *head, uint8_t *payload,
-                                    trp_ws_message_t *ret_message)
+static trp_word_pair_t pair_unmask(const uint8_t *from, uint32_t mask)
 {
-    const trp_ws_message_t message = {(trp_ws_opcode_t)(head->bits & TRP_WS_OPCODE),
-                                      {payload, (size_t)head->size}};
-    if (head->is_masked) {
-        (void)trp_ws_mask(payload, message.body.size, head->mask);
+    trp_word_pair_t pair;
+    memcpy(&pair, from, sizeof(pair));
+    return pair ^ TRP_BYTES_LE64((uint64_t)mask << 32 | mask);
+}
+
+/* Unmasks, copies, and finds out whether all is ASCII, in one pass. `to` may be `from`. */
+static bool payload_unmask(uint8_t *to, const uint8_t *from, size_t size, uint32_t mask)
+{
+    if (size < sizeof(trp_word_pair_t)) {
+        (void)trp_ws_mask(memmove(to, from, size), size, mask);
+        return trp_utf8_is_ascii((const char *)to, size);
     }
-    *ret_message = message;
-    if (message.opcode == TRP_WS_TEXT) {
-        return trp_utf8_check(payload, message.body.size) ? TROUPE_OK : TROUPE_EBODY;
+    /* The last pair overlaps the one before it, and is read before that is written. */
+    const size_t last_at = size - sizeof(trp_word_pair_t);
+    const trp_word_pair_t last = pair_unmask(
+        from + last_at, (uint32_t)(((uint64_t)mask << 32 | mask) >> last_at % sizeof(mask) * 8));
+    trp_word_pair_t seen = last;
+    for (size_t at = 0; at < last_at; at += sizeof(seen)) {
+        const trp_word_pair_t pair = pair_unmask(from + at, mask);
+        memcpy(to + at, &pair, sizeof(pair));
+        seen |= pair;
     }
-    return message.opcode == TRP_WS_CLOSE ? close_check(message.body) : TROUPE_OK;
+    memcpy(to + last_at, &last, sizeof(last));
+    return ((seen[0] | seen[1]) & TRP_UTF8_HIGH_BITS) == 0;
+}
+
+static troupe_err_t decode_whole(const trp_ws_head_t *head, uint8_t *payload,
+                                 trp_ws_message_t *message)
+{
+    const size_t size = (size_t)head->size;
+    uint8_t *to = size < message->place.size ? message->place.data : payload;
+    const bool is_ascii = payload_unmask(to, payload, size, head->mask);
+    message->opcode = (trp_ws_opcode_t)(head->bits & TRP_WS_OPCODE);
+    message->body = trp_view_make(to, size);
+    if (message->opcode == TRP_WS_TEXT) {
+        return TRP_LIKELY(is_ascii) || trp_text_is_utf8(to, size) ? TROUPE_OK : TROUPE_EBODY;
+    }
+    return message->opcode == TRP_WS_CLOSE ? close_check(message->body) : TROUPE_OK;
 }
 
 /* ---- messages in parts ----------------------------------------------------------------------- */
@@ -139,7 +167,7 @@ static troupe_err_t decoder_inflate(trp_ws_decoder_t *decoder, const trp_ws_rule
 }
 
 static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                                   trp_ws_message_t *ret_message)
+                                   trp_ws_message_t *message)
 {
     if ((decoder->bits & TRP_WS_DEFLATED) != 0 && decoder->message.size > 0) {
         troupe_err_t err = decoder_inflate(decoder, rules);
@@ -148,15 +176,15 @@ static troupe_err_t decoder_finish(trp_ws_decoder_t *decoder, const trp_ws_rules
         }
     }
     decoder->fragments = 0;
-    *ret_message = (trp_ws_message_t){(trp_ws_opcode_t)(decoder->bits & TRP_WS_OPCODE),
-                                      {decoder->message.data, decoder->message.size}};
+    message->opcode = (trp_ws_opcode_t)(decoder->bits & TRP_WS_OPCODE);
+    message->body = trp_view_make(decoder->message.data, decoder->message.size);
     return decoder_check_text(decoder, true) ? TROUPE_OK : TROUPE_EBODY;
 }
 
 /* Takes what is there of the frame's payload. EAGAIN: the message goes on. */
 static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
                                                 const trp_ws_rules_t *rules, trp_ws_bytes_t *bytes,
-                                                trp_ws_message_t *ret_message)
+                                                trp_ws_message_t *message)
 {
     const size_t size = bytes->size < decoder->left ? bytes->size : decoder->left;
     uint8_t *payload = bytes_take(bytes, size);
@@ -166,7 +194,7 @@ static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
         return TROUPE_EOVERLOAD;
     }
     if (decoder->left == 0 && decoder->is_final) {
-        return decoder_finish(decoder, rules, ret_message);
+        return decoder_finish(decoder, rules, message);
     }
     const bool is_good =
         (decoder->bits & TRP_WS_DEFLATED) != 0 || decoder_check_text(decoder, false);
@@ -174,7 +202,7 @@ static TRP_NOINLINE troupe_err_t decoder_gather(trp_ws_decoder_t *decoder,
 }
 
 static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                                 trp_ws_bytes_t *bytes, trp_ws_message_t *ret_message)
+                                 trp_ws_bytes_t *bytes, trp_ws_message_t *message)
 {
     trp_ws_head_t head;
     const size_t head_size = trp_ws_head_get(bytes->data, bytes->size, &head);
@@ -184,18 +212,18 @@ static troupe_err_t decode_frame(trp_ws_decoder_t *decoder, const trp_ws_rules_t
     }
     if (TRP_LIKELY(head_stands_alone(&head) && head.size <= bytes->size - head_size)) {
         uint8_t *frame = bytes_take(bytes, head_size + (size_t)head.size);
-        return decode_in_place(&head, frame + head_size, ret_message);
+        return decode_whole(&head, frame + head_size, message);
     }
     if ((head.bits & TRP_WS_CONTROL) != 0) {
         return TROUPE_EAGAIN;
     }
     (void)bytes_take(bytes, head_size);
     decoder_begin_frame(decoder, &head);
-    return decoder_gather(decoder, rules, bytes, ret_message);
+    return decoder_gather(decoder, rules, bytes, message);
 }
 
 troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                           trp_ws_bytes_t *bytes, trp_ws_message_t *ret_message)
+                           trp_ws_bytes_t *bytes, trp_ws_message_t *message)
 {
     if (TRP_UNLIKELY(decoder->message.data != NULL && decoder->fragments == 0)) {
         trp_input_clear(&decoder->message, rules->pool);
@@ -203,8 +231,8 @@ troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rule
     troupe_err_t err = TROUPE_EAGAIN;
     for (size_t before = 0; err == TROUPE_EAGAIN && bytes->size != before;) {
         before = bytes->size;
-        err = decoder->left > 0 ? decoder_gather(decoder, rules, bytes, ret_message)
-                                : decode_frame(decoder, rules, bytes, ret_message);
+        err = decoder->left > 0 ? decoder_gather(decoder, rules, bytes, message)
+                                : decode_frame(decoder, rules, bytes, message);
     }
     return err;
 }

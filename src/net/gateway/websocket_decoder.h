@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Makes messages of the frames that a peer sends: unmasked, put together, inflated, and checked as
- * RFC 6455 and 7692 demand. A message that comes as one whole frame stays where it is. Any other
+ * RFC 6455 and 7692 demand. A message that comes as one whole frame is looked at once. Any other
  * grows with what has come, never with what its head claims.
  *
  * Thread rule: the dispatcher that the pool belongs to. */
@@ -42,13 +42,16 @@ typedef struct trp_ws_bytes {
 typedef struct trp_ws_message {
     trp_ws_opcode_t opcode; /* Control frames are messages, too. */
     trp_view_t body;
+    /* Set by the caller, if it has use for it: where a body that comes whole is put if it fits. */
+    trp_ws_bytes_t place;
 } trp_ws_message_t;
 
-/* Takes the next message off the front of `bytes`, which it changes. The body lies in these, or is
- * the decoder's `message`, which the caller may take over; it is there until the next call. EAGAIN:
- * there is none; what is left of the bytes, less than TRP_WS_CONTROL_SIZE_MAX, has to come again.
- * The stream ends with EPROTOCOL, ETOOBIG, EBODY (no UTF-8, no deflate) and EOVERLOAD. */
+/* Takes the next message off the front of `bytes`, which it changes. The body lies in these or its
+ * place, or is the decoder's `message`, which the caller may take over; it is there until the next
+ * call. EAGAIN: there is none; what is left of the bytes, less than TRP_WS_CONTROL_SIZE_MAX, has to
+ * come again. The stream ends with EPROTOCOL, ETOOBIG, EBODY (no UTF-8, no deflate) and
+ * EOVERLOAD. */
 troupe_err_t trp_ws_decode(trp_ws_decoder_t *decoder, const trp_ws_rules_t *rules,
-                           trp_ws_bytes_t *bytes, trp_ws_message_t *ret_message);
+                           trp_ws_bytes_t *bytes, trp_ws_message_t *message);
 
 #endif

@@ -66,7 +66,7 @@ static TRP_COLD void ws_fail(trp_gateway_session_t *session, troupe_err_t err)
 }
 
 /* It is answered with the same code, when the actor has handled what came before. */
-static void ws_on_close(trp_gateway_session_t *session, trp_view_t body)
+static TRP_NOINLINE void ws_on_close(trp_gateway_session_t *session, trp_view_t body)
 {
     const uint8_t *said = NULL;
     const bool has_code = trp_view_take(&body, sizeof(uint16_t), &said) == TROUPE_OK;
@@ -82,11 +82,12 @@ static void ws_on_close(trp_gateway_session_t *session, trp_view_t body)
 
 /* ---- to the reader --------------------------------------------------------------------------- */
 
-/* Returns how much of it had room. */
+/* Returns how much of it had room. It may lie there already. */
 static size_t room_fill(trp_ws_bytes_t *room, trp_view_t bytes)
 {
     bytes.size = bytes.size < room->size ? bytes.size : room->size;
-    room->data = trp_output_copy(room->data, bytes);
+    room->data =
+        bytes.data == room->data ? room->data + bytes.size : trp_output_copy(room->data, bytes);
     room->size -= bytes.size;
     return bytes.size;
 }
@@ -164,7 +165,8 @@ static TRP_FLATTEN troupe_err_t ws_decode(trp_gateway_session_t *session, trp_ws
     };
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK && room->size >= sizeof(uint32_t)) {
-        trp_ws_message_t message;
+        trp_ws_message_t message = {
+            .place = {room->data + sizeof(uint32_t), room->size - sizeof(uint32_t)}};
         err = trp_ws_decode(&ws->decoder, &rules, raw, &message);
         if (err == TROUPE_OK) {
             err = ws_take(session, &message, room);

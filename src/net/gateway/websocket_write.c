@@ -131,7 +131,7 @@ static size_t control_write(trp_gateway_session_t *session, trp_ws_opcode_t opco
     return (size_t)(trp_output_copy(out + parts.head.size, parts.body) - out);
 }
 
-void trp_ws_pong(trp_gateway_session_t *session, trp_view_t body)
+TRP_NOINLINE void trp_ws_pong(trp_gateway_session_t *session, trp_view_t body)
 {
     uint8_t frame[TRP_WS_CONTROL_SIZE_MAX];
     const size_t size = control_write(session, TRP_WS_PONG, body, frame);
