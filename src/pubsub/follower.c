@@ -17,6 +17,7 @@
 
 #define FOLLOWER_TIMER_KEY 1u
 #define FOLLOWER_RETRY_MS 1000u
+#define FOLLOWER_RETRY_MS_MAX 8000u
 
 typedef struct follower_args {
     troupe_history_options_t options;
@@ -32,6 +33,7 @@ typedef struct follower {
     troupe_history_position_t cursor;
     troupe_history_position_t skipped; /* The last entry that came while it asked, or none. */
     uint64_t round;                    /* Tags what it asks; the first answer ends a round. */
+    uint32_t retry_ms;                 /* Doubles: each question may cost a whole replay. */
     bool is_asking;
     bool is_caught_up;
 } follower_t;
@@ -98,8 +100,13 @@ static void follower_ask(follower_t *follower)
     wish.tag = follower->round;
     wish.after = follower->cursor;
     follower->skipped.epoch = 0;
+    if (!follower->is_asking) {
+        follower->retry_ms = FOLLOWER_RETRY_MS;
+    } else if (follower->retry_ms < FOLLOWER_RETRY_MS_MAX) {
+        follower->retry_ms *= 2;
+    }
     follower->is_asking = true;
-    (void)!troupe_timer_every(follower->self, FOLLOWER_TIMER_KEY, FOLLOWER_RETRY_MS,
+    (void)!troupe_timer_every(follower->self, FOLLOWER_TIMER_KEY, follower->retry_ms,
                               TROUPE_TYPE_BYTES, NULL, 0);
     (void)!trp_history_ask(follower->self, follower_topic(follower), &wish);
 }

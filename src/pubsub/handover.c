@@ -10,7 +10,7 @@
 #include "pubsub/history.h"
 
 #define HANDOVER_ANSWER_NS (3 * TRP_NS_PER_S) /* For all PAUSED of a round. */
-#define HANDOVER_PAUSE_NS (10 * TRP_NS_PER_S) /* For a round, and the transfers behind it. */
+#define HANDOVER_PAUSE_NS (10 * TRP_NS_PER_S) /* Renewed while the transfers last. */
 
 /* A node of the map that is not among the first `len` keepers; 0: there is none. */
 static uint64_t handover_find_gone(const trp_map_t *nodes, const trp_targets_t *keepers,
@@ -84,6 +84,9 @@ static troupe_err_t handover_transfer(trp_keeper_t *keeper, const trp_targets_t 
         handover_begin_round(keeper, keepers, TRP_KEEPER_CONFIRMING);
         return err;
     }
+    if (troupe_now(keeper->self) >= keeper->awaited_until) {
+        handover_begin_round(keeper, keepers, TRP_KEEPER_TRANSFERRING); /* Renews the pause. */
+    }
     trp_keeper_report(keeper, "transfer", handover_send(keeper, history, heir.node));
     trp_archive_remove(&keeper->archive, history);
     return troupe_tell(keeper->self, troupe_self(keeper->self), TROUPE_TYPE_BYTES, NULL, 0);
@@ -146,6 +149,20 @@ static troupe_err_t handover_leave(trp_keeper_t *keeper, const trp_targets_t *ke
 
 /* ---- who stays ------------------------------------------------------------------------------- */
 
+/* Who answers a PAUSE may inherit, and so can't just withdraw any more. If it is too late for that,
+ * a RESUME tells the leaver not to choose this one, as its own PAUSE does during a hand-over. */
+static troupe_err_t handover_stand_as_heir(trp_keeper_t *keeper, troupe_ref_t leaver)
+{
+    const trp_note_t resume = {.kind = TRP_NOTE_RESUME};
+    bool is_handing_over =
+        keeper->phase >= TRP_KEEPER_PAUSING && keeper->phase < TRP_KEEPER_RETIRED;
+    atomic_store(&keeper->is_used, true);
+    if (is_handing_over || !atomic_load(&keeper->must_leave)) {
+        return TROUPE_OK;
+    }
+    return trp_history_tell(keeper->self, leaver, &resume, NULL);
+}
+
 static troupe_err_t handover_pause(trp_keeper_t *keeper, troupe_ref_t leaver, uint64_t tag)
 {
     const trp_note_t paused = {.kind = TRP_NOTE_PAUSED, .tag = tag};
@@ -173,6 +190,7 @@ troupe_err_t trp_handover_receive(trp_keeper_t *keeper, troupe_ref_t sender, con
         return TROUPE_EPROTOCOL;
     }
     if (note->kind == TRP_NOTE_PAUSE) {
+        trp_keeper_report(keeper, "decline", handover_stand_as_heir(keeper, sender));
         return handover_pause(keeper, sender, note->tag);
     }
     if (note->kind == TRP_NOTE_RESUME) {

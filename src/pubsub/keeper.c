@@ -16,12 +16,23 @@
 
 #define KEEPER_TIMER_KEY 1u
 #define KEEPER_LOOK_MS 100u /* Between two looks at what it waits for. */
+/* The stash counts as mail, and must leave room for the notes that end the wait. */
+#define KEEPER_STASH_SIZE_MAX (TRP_MAILBOX_SIZE_MAX / 2)
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
 static bool keeper_is_holding(const trp_keeper_t *keeper)
 {
     return keeper->phase == TRP_KEEPER_JOINING || trp_handover_is_paused(keeper);
+}
+
+static troupe_err_t keeper_hold(trp_keeper_t *keeper, const trp_note_t *request)
+{
+    if (keeper->stash_size >= KEEPER_STASH_SIZE_MAX) {
+        return TROUPE_EFULL;
+    }
+    keeper->stash_size += trp_note_size(request);
+    return troupe_stash(keeper->self);
 }
 
 static troupe_err_t keeper_dispatch(trp_keeper_t *keeper, troupe_ref_t sender,
@@ -31,8 +42,7 @@ static troupe_err_t keeper_dispatch(trp_keeper_t *keeper, troupe_ref_t sender,
     case TRP_NOTE_APPEND:
     case TRP_NOTE_ASK:
         if (note->hops == 0 && keeper_is_holding(keeper)) {
-            keeper->has_stash = true;
-            return troupe_stash(keeper->self);
+            return keeper_hold(keeper, note);
         }
         return trp_keeper_serve(keeper, note);
     case TRP_NOTE_TRANSFER:
@@ -74,8 +84,8 @@ static void keeper_advance(trp_keeper_t *keeper)
     if (trp_handover_is_under_way(keeper)) {
         trp_keeper_report(keeper, "hand_over", trp_handover_advance(keeper));
     }
-    if (keeper->has_stash && !keeper_is_holding(keeper)) {
-        keeper->has_stash = false;
+    if (keeper->stash_size > 0 && !keeper_is_holding(keeper)) {
+        keeper->stash_size = 0;
         troupe_unstash_all(keeper->self);
     }
 }
@@ -83,7 +93,7 @@ static void keeper_advance(trp_keeper_t *keeper)
 /* The timer runs only while something waits. */
 static troupe_err_t keeper_set_timer(trp_keeper_t *keeper)
 {
-    if (!keeper->has_stash && !trp_handover_is_under_way(keeper)) {
+    if (keeper->stash_size == 0 && !trp_handover_is_under_way(keeper)) {
         return TROUPE_OK;
     }
     if (troupe_timer_is_active(keeper->self, KEEPER_TIMER_KEY)) {
@@ -225,7 +235,7 @@ static void keeper_wake_task(trp_dispatcher_t *d, void *payload, size_t size)
 /* Should it not be woken, the next request sets its timer. */
 static void keeper_wish(const trp_keeper_t *keeper, _Atomic bool *wish)
 {
-    if (!atomic_exchange_explicit(wish, true, memory_order_relaxed)) {
+    if (!atomic_exchange(wish, true)) {
         (void)!trp_runtime_post(keeper->pubsub->runtime, trp_id_dispatcher(keeper->ref.id),
                                 keeper_wake_task, &keeper->ref, sizeof(keeper->ref));
     }
@@ -247,8 +257,7 @@ void trp_keeper_leave(trp_keeper_t *keeper)
 
 bool trp_keeper_may_go(trp_keeper_t *keeper)
 {
-    return keeper == NULL || !atomic_load_explicit(&keeper->is_used, memory_order_relaxed) ||
-           trp_latch_is_set(&keeper->retired);
+    return keeper == NULL || !atomic_load(&keeper->is_used) || trp_latch_is_set(&keeper->retired);
 }
 
 troupe_err_t trp_keeper_leave_and_wait(trp_keeper_t *keeper, uint64_t deadline_ns)

@@ -135,9 +135,18 @@ troupe_err_t trp_keeper_serve(trp_keeper_t *keeper, const trp_note_t *request)
                                             : serve_ask(keeper, history, request);
 }
 
+/* An heir that has enlisted after the PAUSE would take the leaver's claim for a rival's. */
+static void serve_note_leaver(trp_keeper_t *keeper, uint64_t node)
+{
+    if (node != 0 && trp_map_find(&keeper->leavers, node) == NULL) {
+        trp_keeper_report(keeper, "inherit", trp_map_put(&keeper->leavers, node, 0));
+    }
+}
+
 troupe_err_t trp_keeper_inherit(trp_keeper_t *keeper, const trp_note_t *transfer)
 {
     trp_history_t *history = trp_archive_find(&keeper->archive, transfer->topic);
+    serve_note_leaver(keeper, troupe_sender(keeper->self).node);
     if (history != NULL) {
         serve_conflict(keeper, history, troupe_sender(keeper->self).node);
         return TROUPE_OK;

@@ -36,17 +36,18 @@ struct trp_keeper {
     troupe_type_t type; /* Of notes. */
     troupe_ref_t ref;
     /* Any thread. The node's wishes are flags, not messages, which a full mailbox would drop.
-     * Relaxed: nothing comes with them. */
+     * Nothing comes with them; but the node sets must_leave and reads is_used, and a keeper that is
+     * paused does the reverse: those are sequentially consistent, so that one sees the other. */
     _Atomic bool may_serve;
     _Atomic bool must_leave;
-    _Atomic bool is_used; /* It has had to do with some history. */
+    _Atomic bool is_used; /* It has had to do with some history, or may inherit one. */
     trp_latch_t retired;
     trp_keeper_counts_t counts;
 
     troupe_actor_t *self;
     trp_site_t *site;
     trp_keeper_phase_t phase;
-    bool has_stash;
+    size_t stash_size; /* Of the requests that wait. */
     trp_archive_t archive;
     trp_map_t leavers; /* Uid -> until when requests wait for it; 0: they don't any more. */
     trp_map_t awaited; /* Uids of those who have not answered this one's PAUSE. */

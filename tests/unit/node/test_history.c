@@ -10,6 +10,7 @@
 
 #include "node/node_private.h"
 #include "pubsub/history.h"
+#include "pubsub/keeper.h"
 #include "pubsub/keeper_state.h"
 #include "support/check.h"
 
@@ -382,6 +383,31 @@ static void the_largest_histories_are_replayed_and_handed_over_whole(void)
     troupe_node_destroy(&heir);
 }
 
+static void begin_to_leave(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)payload;
+    (void)size;
+    trp_keeper_leave(trp_site_of(d)->pubsub->keeper);
+}
+
+static void a_keeper_that_withdraws_inherits_nothing(void)
+{
+    troupe_node_t *first = node_linked(NULL);
+    for (size_t topic = 0; topic < TOPIC_LEN; topic++) {
+        append(first, topic, 0, 0);
+    }
+    troupe_node_t *unused = node_linked(first);
+    troupe_node_t *heir = node_linked(first);
+    player_t reader = {0};
+    subscribe(heir, &reader, act_follow);
+    CHECK_OK(trp_runtime_post(unused->runtime, 0, begin_to_leave, NULL, 0));
+    CHECK_OK(troupe_node_stop(first, PATIENCE_MS));
+    CHECK_EVENTUALLY(stats_of(heir).entries == TOPIC_LEN, PATIENCE_MS);
+    troupe_node_destroy(&first);
+    troupe_node_destroy(&unused);
+    troupe_node_destroy(&heir);
+}
+
 static void a_keeper_that_dies_leaves_a_gap(void)
 {
     player_t reader = {.options.last = 5};
@@ -433,6 +459,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(wrong_calls_are_refused_and_wrong_notes_counted),
     CHECK_CASE(histories_go_on_in_order_while_their_keepers_join_and_leave),
     CHECK_CASE(the_largest_histories_are_replayed_and_handed_over_whole),
+    CHECK_CASE(a_keeper_that_withdraws_inherits_nothing),
     CHECK_CASE(a_keeper_that_dies_leaves_a_gap),
     CHECK_CASE(two_keepers_of_one_topic_become_one_in_a_new_epoch),
 };
