@@ -19,7 +19,7 @@ TROUPE_BEGIN_DECLS
 typedef struct troupe_hub troupe_hub_t;
 
 /* Names are UTF-8 of 1 to so many bytes: of actions, groups, sessions and errors, and ids of
- * requests. */
+ * requests. Only the last may hold a zero byte. */
 #define TROUPE_HUB_NAME_SIZE_MAX 255u
 #define TROUPE_HUB_GROUPS_MAX 256u /* Of a connection, and of a broadcast. */
 #define TROUPE_HUB_TIMER_KEY (UINT64_MAX - 15u)

@@ -108,7 +108,7 @@ static bool read_name(troupe_text_t value, trp_bridge_names_t *names, troupe_tex
 {
     char room[TRP_HUB_NAME_ROOM];
     *ret_name = trp_hub_text_keep(trp_hub_json_name(value, room), &names->end);
-    return ret_name->size > 0;
+    return trp_hub_is_name(*ret_name);
 }
 
 static bool read_optional(troupe_text_t value, trp_bridge_names_t *names, troupe_text_t *ret_name)

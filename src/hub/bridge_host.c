@@ -9,6 +9,7 @@
 
 #include "base/text.h"
 #include "hub/bridge_out.h"
+#include "hub/bulletin.h"
 #include "hub/ferry.h"
 #include "hub/send.h"
 
@@ -45,7 +46,14 @@ static void host_queue(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
     }
 }
 
-/* What hubs tell each other goes to no client, and may be larger than those take. */
+/* A bulletin goes to no client, and may be larger than those take. */
+static bool host_is_bulletin(const trp_hub_cast_t *cast)
+{
+    const troupe_text_t name = TROUPE_TEXT(TRP_BULLETIN_NAME);
+    return cast->to.kind == TROUPE_HUB_CONNECTION && troupe_text_equal(cast->to.id, name) &&
+           troupe_text_equal(cast->action, name);
+}
+
 static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
 {
     trp_bridge_names_t names;
@@ -53,7 +61,7 @@ static void host_read(trp_bridge_t *bridge, troupe_text_t envelope)
     const char *complaint = trp_bridge_envelope_read(envelope, &names, &cast);
     if (complaint != NULL) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_MALFORMED, complaint);
-    } else if (cast.action.data[0] != '@' && !trp_hub_cast_fits(bridge->hub, &cast)) {
+    } else if (!host_is_bulletin(&cast) && !trp_hub_cast_fits(bridge->hub, &cast)) {
         host_drop(bridge, TROUPE_BACKPLANE_DROP_OVERSIZE, "it is larger than message_size_max");
     } else {
         host_queue(bridge, &cast);

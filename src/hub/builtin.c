@@ -24,7 +24,8 @@ static troupe_text_t builtin_group(const troupe_hub_request_t *request,
         return TRP_HUB_TEXT("");
     }
     (void)trp_hub_json_members(request->data, &TRP_HUB_TEXT("group"), 1, &value);
-    return trp_hub_json_name(value, room);
+    const troupe_text_t group = trp_hub_json_name(value, room);
+    return trp_hub_is_name(group) ? group : TRP_HUB_TEXT("");
 }
 
 /* Who is a member by its session alone does not stay one by asking. */

@@ -148,7 +148,7 @@ static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, co
     void *room = NULL;
     troupe_err_t err = troupe_memory_take(&reply->memory, text.size + 1, &room);
     if (err == TROUPE_OK) {
-        char *kept = memcpy(room, text.data, text.size);
+        char *kept = text.size > 0 ? memcpy(room, text.data, text.size) : room;
         kept[text.size] = '\0';
         *ret_kept = kept;
     }

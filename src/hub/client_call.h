@@ -33,6 +33,7 @@ struct trp_hubc_call {
     uint32_t answer_ms;
     uint32_t retries; /* That are left. */
     bool was_sent;
+    bool is_overruled; /* A later LOGOUT or LEAVE has ended first, and is not to be undone. */
     troupe_hub_phase_t phase; /* WAIT: it is in the list `waiting`; ANSWER: in the table `sent`. */
     trp_alarm_t alarm;        /* The end of the phase. */
     trp_node_link_t link;

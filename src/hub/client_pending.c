@@ -145,7 +145,7 @@ static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error
     if (call->kind == TROUPE_HUB_CALL_LOGOUT || (is_refused && !trp_hubc_call_is_own(call))) {
         client->token[0] = '\0';
         client->is_logged_out = true;
-    } else if (error == TROUPE_OK) {
+    } else if (error == TROUPE_OK && !call->is_overruled) {
         (void)trp_text_copy(client->token, sizeof(client->token), call->subject);
         client->is_logged_out = false;
     }
@@ -171,7 +171,7 @@ static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *g
     trp_hubc_groups_t *groups = &call->client->groups;
     if (outcome->error == TROUPE_OK) {
         troupe_hub_position_t answer = trp_hubc_wire_position(outcome->data);
-        group->is_joined |= !trp_hubc_call_is_own(call);
+        group->is_joined |= !trp_hubc_call_is_own(call) && !call->is_overruled;
         trp_hubc_group_end(groups, group, &answer);
     } else if (outcome->error == TROUPE_ERAISED) {
         pending_tell_refusal(call, group, outcome->text);
@@ -181,11 +181,34 @@ static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *g
     }
 }
 
+static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other)
+{
+    bool is_opposite =
+        call->kind == TROUPE_HUB_CALL_LOGOUT
+            ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
+            : other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
+    other->is_overruled |= is_opposite && other->turn < call->turn;
+}
+
+/* A LOGOUT or LEAVE holds however it ends, even if that is before the calls ahead of it. */
+static void pending_overrule_earlier(const trp_hubc_call_t *call)
+{
+    TRP_TABLE_FOREACH (entry, &call->client->sent) {
+        pending_overrule(call, pending_of_entry(entry));
+    }
+    TRP_LIST_FOREACH_SAFE (link, &call->client->waiting) {
+        pending_overrule(call, pending_of_link(link));
+    }
+}
+
 /* An attempt is over. */
 static void pending_settle(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
 {
     trp_hubc_group_t *group = pending_group(call);
     pending_leave(call);
+    if (call->kind == TROUPE_HUB_CALL_LOGOUT || call->kind == TROUPE_HUB_CALL_LEAVE) {
+        pending_overrule_earlier(call);
+    }
     if (trp_hubc_call_is_command(call)) {
         pending_settle_token(call, outcome->error);
     } else if (group != NULL && call->kind == TROUPE_HUB_CALL_LEAVE) {

@@ -12,7 +12,7 @@
 bool trp_hub_is_name(troupe_text_t text)
 {
     return text.data != NULL && text.size > 0 && text.size <= TROUPE_HUB_NAME_SIZE_MAX &&
-           trp_utf8_check(text.data, text.size);
+           memchr(text.data, '\0', text.size) == NULL && trp_utf8_check(text.data, text.size);
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */

@@ -42,7 +42,7 @@ static inline troupe_text_t trp_hub_text_keep(troupe_text_t text, char **room)
     return kept;
 }
 
-/* UTF-8 of 1 to TROUPE_HUB_NAME_SIZE_MAX bytes. */
+/* UTF-8 of 1 to TROUPE_HUB_NAME_SIZE_MAX bytes, none of them zero. */
 bool trp_hub_is_name(troupe_text_t text);
 
 /* ---- reading --------------------------------------------------------------------------------- */

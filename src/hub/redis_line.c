@@ -14,6 +14,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/memory.h"
 #include "base/text.h"
 
 /* hiredis moves what it has not yet read to the front again and again, so it is fed little. */
@@ -23,6 +24,19 @@
 #define LINE_READS_MAX 8u
 #define LINE_WRITE_SIZE_MAX 65536u
 #define LINE_KEEP_SIZE_MAX 262144u /* A larger buffer, which a burst has made, is not kept. */
+#define LINE_ARRAY_LEN_MAX 16
+
+#if HIREDIS_MAJOR >= 1
+typedef size_t line_array_len_t;
+#else
+typedef int line_array_len_t;
+#endif
+
+typedef struct trp_redis_guard {
+    const redisReplyObjectFunctions *plain; /* hiredis's own. */
+    redisReplyObjectFunctions bounded;
+    bool has_refused;
+} trp_redis_guard_t;
 
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len)
 {
@@ -57,12 +71,36 @@ static void line_set_due(trp_redis_line_t *line)
     line->due_ns = trp_clock_now() + trp_clock_from_ms(line->timeout_ms) / 2;
 }
 
+/* hiredis allocates for any length that is announced, and frees by recursion. Our commands are
+ * answered with short, flat arrays. */
+static void *line_make_array(const redisReadTask *task, line_array_len_t len)
+{
+    trp_redis_guard_t *guard = task->privdata;
+    guard->has_refused = task->parent != NULL || len > LINE_ARRAY_LEN_MAX;
+    return guard->has_refused ? NULL : guard->plain->createArray(task, len);
+}
+
+static bool line_create_reader(trp_redis_line_t *line)
+{
+    trp_redis_guard_t *guard = trp_alloc(sizeof(*guard));
+    line->reader = guard != NULL ? redisReaderCreate() : NULL;
+    if (line->reader == NULL) {
+        trp_free(guard);
+        return false;
+    }
+    *guard = (trp_redis_guard_t){.plain = line->reader->fn, .bounded = *line->reader->fn};
+    guard->bounded.createArray = line_make_array;
+    line->reader->fn = &guard->bounded;
+    line->reader->privdata = guard;
+    line->guard = guard;
+    return true;
+}
+
 bool trp_redis_line_open(trp_redis_line_t *line, const trp_gateway_place_t *place)
 {
     trp_buf_init(&line->output, SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
     line_set_due(line);
-    line->reader = redisReaderCreate();
-    if (line->reader == NULL) {
+    if (!line_create_reader(line)) {
         return trp_redis_line_fail(line, troupe_err_text(TROUPE_ENOMEM));
     }
     line->fd = trp_gateway_place_connect(place, line->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
@@ -82,6 +120,7 @@ void trp_redis_line_close(trp_redis_line_t *line)
     }
     redisReaderFree(line->reader);
     line->reader = NULL;
+    trp_free_p(&line->guard);
     trp_buf_fini(&line->output);
 }
 
@@ -155,7 +194,8 @@ static bool line_take_replies(trp_redis_line_t *line)
             return false;
         }
     }
-    return trp_redis_line_fail(line, line->reader->errstr);
+    return trp_redis_line_fail(line, line->guard->has_refused ? "an array is nested or too long"
+                                                              : line->reader->errstr);
 }
 
 static bool line_feed(trp_redis_line_t *line, const char *bytes, size_t size)

@@ -42,7 +42,8 @@ struct trp_redis_line {
     size_t reply_size_max; /* hiredis keeps a reply until it is whole, however large. */
     uint32_t timeout_ms;
 
-    struct redisReader *reader; /* NULL: it is not open. */
+    struct redisReader *reader;    /* NULL: it is not open. */
+    struct trp_redis_guard *guard; /* Bounds the reader's arrays. */
     int fd;
     trp_buf_t output; /* Commands; empty once all is written. */
     size_t written;

@@ -52,7 +52,7 @@ static void check_answer(const trp_hub_envelope_t *envelope)
     char rooms[2][TRP_HUB_NAME_ROOM];
     const bool is_object = trp_hub_envelope_parse(text_of(&heard), &again);
     const troupe_text_t id = trp_hub_json_name(again.id, rooms[0]);
-    TRP_ASSERT(is_object && trp_hub_is_name(id));
+    TRP_ASSERT(is_object && id.size > 0);
     TRP_ASSERT(troupe_text_equal(id, trp_hub_json_name(envelope->id, rooms[1])));
     check_round_trip(text_of(&heard));
 }

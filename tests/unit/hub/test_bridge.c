@@ -167,6 +167,8 @@ static void what_is_no_envelope_is_counted_and_skipped(void)
         "{\"target\":0,\"action\":\"\xff\"}",
         "{\"target\":0,\"action\":\"n\",\"data\":tru}",
         "{\"target\":0}",
+        "{\"target\":0,\"action\":\"a\\u0000b\"}",
+        "{\"target\":3,\"targetId\":\"a\\u0000b\",\"action\":\"n\"}",
         "{\"action\":\"n\"}",
         "{\"target\":5,\"action\":\"n\"}",
         "{\"target\":0,\"targetId\":\"red\",\"action\":\"n\"}",
@@ -195,10 +197,11 @@ static void the_most_and_longest_names_fit_and_no_more(void)
 {
     static trp_bridge_names_t names;
     troupe_text_t groups[TROUPE_HUB_GROUPS_MAX + 1];
-    const char zeros[TROUPE_HUB_NAME_SIZE_MAX] = "";
-    const troupe_text_t name = {zeros, sizeof(zeros)};
+    static char controls[TROUPE_HUB_NAME_SIZE_MAX];
+    const troupe_text_t name = {controls, sizeof(controls)};
     const trp_bridge_head_t head = trp_bridge_head_of(1);
     TRP_CLEANUP(trp_buf_fini) trp_buf_t out = {.limit = SIZE_MAX};
+    memset(controls, 1, sizeof(controls)); /* Each has the longest escape. */
     for (size_t i = 0; i < TRP_ARRAY_LEN(groups); i++) {
         groups[i] = name;
     }
@@ -247,8 +250,8 @@ static void what_clients_would_not_take_is_oversize(void)
     prepare();
     post.options.limits.message_size_max = 256;
     outpost_open(&post, &fake.backplane);
-    (void)snprintf(envelope, sizeof(envelope), "{\"target\":0,\"action\":\"n\",\"data\":\"%256s\"}",
-                   "");
+    (void)snprintf(envelope, sizeof(envelope),
+                   "{\"target\":0,\"action\":\"@roster\",\"data\":\"%256s\"}", "");
     arrive(envelope);
     CHECK_EQ_U64(outpost_info(&post).dropped[TROUPE_BACKPLANE_DROP_OVERSIZE], 1);
     end();

@@ -370,6 +370,26 @@ static void each_socket_is_authenticated_and_joins_before_requests_go(void)
     finish();
 }
 
+static void a_logout_or_leave_is_not_undone_by_an_earlier_call(void)
+{
+    prepare();
+    start();
+    (void)BEGIN(OF(AUTHENTICATE), .token = "t");
+    promise_t *joined = BEGIN(OF(JOIN), .group = "g");
+    EXPECT("auth:t");
+    CHECK_STR(CALL(OF(LOGOUT), .wait_ms = 1), "ETIMEOUT waiting unsent");
+    CHECK_STR(CALL(OF(LEAVE), .group = "g", .wait_ms = 1), "ETIMEOUT waiting unsent");
+    say("auth:success");
+    EXPECT("'@join','data':{'group':'g'}");
+    answer(last_id, "'data':0");
+    REPLY(joined, "0");
+    stand_in_welcome(&hub);
+    EXPECT("logout");
+    say("logout:success");
+    round_trip();
+    finish();
+}
+
 static void a_command_without_an_answer_costs_the_socket(void)
 {
     prepare();
@@ -548,6 +568,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_forbidden_upgrade_is_not_tried_again),
     CHECK_CASE(what_is_no_hub_is_left_for_good),
     CHECK_CASE(each_socket_is_authenticated_and_joins_before_requests_go),
+    CHECK_CASE(a_logout_or_leave_is_not_undone_by_an_earlier_call),
     CHECK_CASE(a_command_without_an_answer_costs_the_socket),
     CHECK_CASE(the_token_is_renewed_for_each_socket),
     CHECK_CASE(events_without_room_are_counted_in_their_place),

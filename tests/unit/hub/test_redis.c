@@ -8,6 +8,7 @@
 #include <troupe/redis.h>
 
 #include "base/memory.h"
+#include "hub/redis_line.h"
 #include "net/gateway/place.h"
 #include "redis_server.h"
 
@@ -350,6 +351,27 @@ static void connected_is_not_said_without_the_subscription(void)
     end();
 }
 
+static void arrays_of_a_hostile_server_are_refused(void)
+{
+    static const char *const replies[] = {"*1\r\n*1\r\n*1\r\n", "*2147483647\r\n"};
+    trp_gateway_place_t nowhere;
+    REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:1", &nowhere));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(replies); i++) {
+        trp_redis_line_t line = {.reply_size_max = 1024, .timeout_ms = PATIENCE_MS};
+        int ends[2];
+        REQUIRE(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
+        if (trp_redis_line_open(&line, &nowhere)) {
+            (void)close(line.fd);
+        }
+        line.fd = ends[0];
+        CHECK(send(ends[1], replies[i], strlen(replies[i]), 0) > 0);
+        CHECK_FALSE(trp_redis_line_serve(&line, POLLIN, 0));
+        CHECK_STR(line.why, "an array is nested or too long");
+        trp_redis_line_close(&line);
+        (void)close(ends[1]);
+    }
+}
+
 static void malformed_and_oversize_messages_are_survived(void)
 {
     char *huge = json_of_size(10u << 20);
@@ -506,6 +528,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_publisher_that_alone_was_away_tells_the_others),
     CHECK_CASE(what_is_published_before_the_stop_is_sent),
     CHECK_CASE(connected_is_not_said_without_the_subscription),
+    CHECK_CASE(arrays_of_a_hostile_server_are_refused),
     CHECK_CASE(malformed_and_oversize_messages_are_survived),
     CHECK_CASE(a_stuck_socket_holds_up_no_delivery_and_nothing_is_retained),
     CHECK_CASE(a_stuck_handler_bounds_unfinished_work_and_nothing_is_retained),
