@@ -81,7 +81,9 @@ static void listeners_and_connectors_make_the_same_of_a_session_s_options(void)
     configure_listener(&options);
     configure_connector(&options, 0, 0);
     const trp_session_rules_t *rules = &listener.config.rules;
-    CHECK_EQ_BYTES(&connector.config.rules, sizeof(*rules), rules, sizeof(*rules));
+    const size_t size = offsetof(trp_session_rules_t, websocket); /* That has padding. */
+    CHECK_EQ_BYTES(&connector.config.rules, size, rules, size);
+    CHECK_EQ_U64(connector.config.rules.websocket.fragments_max, rules->websocket.fragments_max);
     CHECK_EQ_PTR(rules->behavior, &guest_behavior);
     CHECK_EQ_BYTES(rules->args, rules->args_size, "args", 4);
     CHECK_EQ_I64(rules->framing.kind, TROUPE_FRAMING_LINE);

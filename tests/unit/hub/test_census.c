@@ -15,7 +15,7 @@
 #define ABSENT 0u
 
 static const troupe_text_t groups[NAMES] = {TROUPE_TEXT("a"), TROUPE_TEXT("b\""),
-                                            TROUPE_TEXT("\0é")};
+                                            TROUPE_TEXT("\1é")};
 static const troupe_text_t users[NAMES] = {TROUPE_TEXT(""), TROUPE_TEXT("u"), TROUPE_TEXT("\\\n")};
 
 /* ABSENT, or 1 + the user. Names are told apart by their sizes. */
