@@ -406,10 +406,12 @@ static void a_paced_speaker_waits_for_the_socket(void)
     begin(true);
     enter(clients, 2);
     atomic_store(&refuse_all, EAGAIN);
-    for (uint32_t i = 0; i < 5; i++) {
-        tell_speaker(&speech); /* Each is more than a member may be behind by. */
+    tell_speaker(&speech); /* It is more than a member may be behind by. */
+    /* Their dispatcher may be another, and late: by its answer it has found that out. */
+    CHECK_EVENTUALLY(lobby_traffic(&lobby).sent.waiting == 600, STAGE_PATIENCE_MS);
+    for (uint32_t i = 1; i < 5; i++) {
+        tell_speaker(&speech);
     }
-    CHECK_EVENTUALLY(hall_info().deliveries >= 600, STAGE_PATIENCE_MS);
     for (int i = 0; i < 50; i++) {
         check_rest();
     }
