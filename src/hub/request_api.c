@@ -60,8 +60,10 @@ troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_se
         return TROUPE_EBUSY;
     }
     err = call->id.size == 0 ? trp_hub_identity_create(session, &call->admitted) : TROUPE_EINVAL;
-    troupe_hub_result_t result =
-        err == TROUPE_OK ? (troupe_hub_result_t){.error = NULL} : trp_hub_call_failure(call, err);
+    troupe_hub_result_t result = {.error = NULL};
+    if (err != TROUPE_OK) {
+        result = trp_hub_call_failure(call, err);
+    }
     (void)!trp_hub_call_end(call, &result);
     trp_hub_identity_unref(&call->admitted);
     return err;

@@ -230,8 +230,10 @@ static trp_upgrade_step_t server_run(trp_gateway_session_t *session)
     case TROUPE_EAGAIN:
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_WAIT};
     case TROUPE_ESTOPPED: /* Browsers connect in advance, and balancers to see who lives. */
-        return session->bytes_in == 0 ? (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED}
-                                      : failure("the client has gone");
+        if (session->bytes_in > 0) {
+            return failure("the client has gone");
+        }
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
     case TROUPE_ETOOBIG:
         return server_refuse(session, 431,
                              "the request has more than 16 KiB, or 64 headers or parameters");
