@@ -35,7 +35,7 @@ void trp_in_drop(trp_link_t *link, trp_in_t *in);
 void trp_in_drop_peer(trp_link_t *link, const trp_peer_t *peer);
 /* Drops those of a session. */
 void trp_in_drop_session(trp_link_t *link, uint64_t session_id);
-/* The same, but a ping that is on its way isn't yet answered with a dismissal. */
+/* The same, but a ping that is on its way isn't yet answered with a dismissal, and a good-bye is heard. */
 void trp_in_retire_session(trp_link_t *link, uint64_t session_id);
 
 #endif

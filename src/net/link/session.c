@@ -328,6 +328,7 @@ void trp_session_prove(trp_link_t *link, trp_conn_t *conn, trp_in_t *in,
     }
     (void)trp_peer_ref(peer);
     if (present->is_up) {
+        trp_in_retire_session(link, present->id); /* The peer may not know yet. */
         session_close(link, peer);
     }
     (void)trp_text_copy(peer->user_id, sizeof(peer->user_id), in->user_id);

@@ -89,7 +89,8 @@ static void a_peer_that_believes_in_another_session_hears_of_it(void)
     finish();
 }
 
-static void a_better_pair_takes_over(void)
+/* Two sessions, one after the other; returns the puppet's connection of the first. */
+static uint32_t begin_twice(void)
 {
     uint64_t ours = begin(LOW, HIGH);
     uint32_t one = puppet_hello(&puppet, end.link, ours ^ 1, ours); /* None has a lower id. */
@@ -98,6 +99,22 @@ static void a_better_pair_takes_over(void)
     uint64_t other = puppet_hear(&puppet, TRP_FRAME_HELLO).pair.nonce;
     puppet_welcome(&puppet, two, 78, other);
     CHECK_TRUE(is_standing(two));
+    return one;
+}
+
+static void a_better_pair_takes_over(void)
+{
+    (void)begin_twice();
+    CHECK_EQ_U64(pair_events(&end, TRP_LINK_EVENT_LOST), 0);
+    finish();
+}
+
+/* The peer has begun to stop before it knew of the better pair. */
+static void a_good_bye_on_the_pair_before_is_heard(void)
+{
+    const trp_frame_header_t bye = {.kind = TRP_FRAME_BYE, .lane = TRP_LANE_CONTROL};
+    puppet_say(&puppet, begin_twice(), bye, NULL);
+    CHECK_EVENTUALLY(pair_events(&end, TRP_LINK_EVENT_BYE) == 1, PAIR_WAIT_MS);
     CHECK_EQ_U64(pair_events(&end, TRP_LINK_EVENT_LOST), 0);
     finish();
 }
@@ -182,6 +199,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(who_follows_takes_the_leader_s_choice_and_matches_the_other_anew),
     CHECK_CASE(a_peer_that_believes_in_another_session_hears_of_it),
     CHECK_CASE(a_better_pair_takes_over),
+    CHECK_CASE(a_good_bye_on_the_pair_before_is_heard),
     CHECK_CASE(nonces_that_a_peer_must_not_choose_make_no_session),
     CHECK_CASE(a_pair_with_the_id_of_the_present_session_makes_none),
     CHECK_CASE(a_lane_that_comes_late_does_not_sweep_its_control_connection_away),
