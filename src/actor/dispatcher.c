@@ -6,7 +6,6 @@
 #include "actor/dispatcher.h"
 
 #include <sys/epoll.h>
-#include <unistd.h>
 
 #include "actor/activation.h"
 #include "actor/deliver.h"
@@ -87,13 +86,6 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
     d->polls--;
 }
 
-static void waker_clear(trp_dispatcher_t *d)
-{
-    uint64_t count = 0;
-    ssize_t got = read(d->endpoint.waker.fd, &count, sizeof(count));
-    (void)got; /* Nothing to read is as good. */
-}
-
 /* What owns a descriptor lies behind it, and with thousands of them in no cache. */
 static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
 {
@@ -115,9 +107,7 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
     for (int i = 0; i < len; i++) {
         trp_poll_t *poll = events[i].data.ptr;
         poll_warm(i + 1 < len ? events[i + 1].data.ptr : NULL);
-        if (poll == NULL) {
-            waker_clear(d);
-        } else {
+        if (poll != NULL) { /* Else it is the waker. */
             poll->fn(d, poll, events[i].events);
         }
         if ((uint32_t)(i + 1) % ROUND_LOOK == 0) { /* Many quick ones are not a slow one. */
@@ -463,11 +453,13 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
 
 void trp_dispatcher_run(trp_dispatcher_t *d)
 {
+    /* The system's has no processor of its own: it would spin on that of one that has work. */
+    const bool may_spin = d->index != trp_runtime_system_index(d->endpoint.runtime);
     while (!atomic_load_explicit(&d->must_end, memory_order_acquire)) {
         if (dispatcher_round(d)) {
             continue;
         }
-        if ((d->is_warm || d->endpoint.dirty_len > 0) && dispatcher_spin(d)) {
+        if (may_spin && (d->is_warm || d->endpoint.dirty_len > 0) && dispatcher_spin(d)) {
             continue;
         }
         d->is_warm = false;

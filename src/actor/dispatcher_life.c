@@ -29,7 +29,8 @@ void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
 
 static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 {
-    struct epoll_event event = {.events = EPOLLIN, .data = {.ptr = NULL}};
+    /* By its edges, so that the waker needs no system call to be read: its 64 bits never run over. */
+    struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
     troupe_err_t err = trp_pool_open(&d->endpoint.pool, &d->endpoint.runtime->depot);
     if (err == TROUPE_OK) {
         err = trp_unborn_init(d);

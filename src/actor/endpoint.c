@@ -185,11 +185,16 @@ void trp_task_fill(trp_message_t *message, const trp_task_t *task)
     }
 }
 
+/* Never in a cell of one line. A task leaves its thread, and the cell with it: a trickle of them would deal out the
+ * lines in which dispatchers keep their own short messages, until neighbours are different cores', whose prefetchers
+ * take them from each other. That halves the rate of actors that have nothing to do with the tasks. */
 trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
 {
     TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX);
-    trp_message_t *message = trp_message_take(pool, TRP_TASK_WORDS, task->size, true);
+    const size_t room = task->size > TRP_CACHE_LINE ? task->size : TRP_CACHE_LINE;
+    trp_message_t *message = trp_message_take(pool, TRP_TASK_WORDS, room, true);
     if (message != NULL) {
+        message->size = (uint32_t)task->size;
         trp_task_fill(message, task);
     }
     return message;

@@ -48,7 +48,7 @@ void trp_acks_fini(trp_acks_t *acks)
 static uint64_t acks_settled(const trp_acks_t *acks)
 {
     uint64_t settled = acks->sequence;
-    for (uint32_t i = 0; i < TRP_REPLICAS_MAX; i++) {
+    for (uint32_t i = 0; i < acks->replica_len; i++) {
         if (acks->applied[i] >= acks->told[i]) {
             continue;
         }

@@ -58,7 +58,8 @@ typedef struct trp_acks_sink {
 
 typedef struct trp_acks {
     trp_acks_sink_t sink;
-    uint64_t sequence; /* Given out last. */
+    uint64_t sequence;    /* Given out last. */
+    uint32_t replica_len; /* None from this one on was ever told. */
     uint64_t told[TRP_REPLICAS_MAX];
     uint64_t owed[TRP_REPLICAS_MAX]; /* The number that it began to owe with. */
     uint64_t applied[TRP_REPLICAS_MAX];
@@ -84,6 +85,7 @@ static inline void trp_acks_told(trp_acks_t *acks, uint32_t replica, uint64_t se
         acks->owed[replica] = sequence;
     }
     acks->told[replica] = sequence;
+    acks->replica_len = replica < acks->replica_len ? acks->replica_len : replica + 1;
 }
 
 /* The dispatcher has applied all it was told up to that number. */

@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "actor/endpoint.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/check.h"
@@ -437,6 +438,21 @@ static void a_pool_keeps_a_small_share_of_the_ceiling(void)
     }
 }
 
+static void a_task_takes_no_cell_of_short_messages(void)
+{
+    const uint64_t payload = 7;
+    pair_t pair;
+    pair_open(&pair, BIG);
+    void *block = trp_pool_take(&pair.pool, 0, false);
+    trp_pool_put(&pair.pool, 0, block);
+    trp_message_t *task = trp_task_new(&pair.pool, NULL, &payload, sizeof(payload));
+    REQUIRE(task != NULL);
+    CHECK_EQ_U64(task->size, sizeof(payload));
+    CHECK_TRUE(trp_pool_peek(&pair.pool, 0) == block);
+    trp_message_free(&pair.pool, task);
+    pair_close(&pair);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_class_of_a_size_is_the_smallest_that_holds_it),
     CHECK_CASE(blocks_are_aligned_and_never_overlap),
@@ -454,6 +470,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(without_memory_nothing_leaks),
     CHECK_CASE(pools_that_fill_and_empty_keep_their_own_blocks),
     CHECK_CASE(a_pool_keeps_a_small_share_of_the_ceiling),
+    CHECK_CASE(a_task_takes_no_cell_of_short_messages),
 };
 
 CHECK_MAIN("actor.pool", cases)
