@@ -257,6 +257,9 @@ static troupe_err_t registry_take(trp_registry_t *registry, trp_registry_peer_t 
         return TROUPE_OK;
     case TRP_GOSSIP_WANT:
         trp_registry_on_want(registry, peer, gossip);
+        if (!peer->is_heard) { /* It has just learned of us: we may have asked as a stranger. */
+            trp_registry_want_again(registry, peer, now);
+        }
         return TROUPE_OK;
     case TRP_GOSSIP_DELTA:
         return trp_registry_on_delta(registry, peer, gossip, now);
@@ -283,6 +286,7 @@ troupe_err_t trp_registry_receive(trp_registry_t *registry, uint64_t uid, trp_vi
         return err;
     }
     err = registry_take(registry, peer, &gossip, now);
+    peer->is_heard = true;
     trp_gossip_fini(&gossip);
     return err;
 }

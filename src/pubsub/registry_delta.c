@@ -121,6 +121,16 @@ void trp_registry_on_want(trp_registry_t *registry, trp_registry_peer_t *peer,
 
 /* ---- taking in ------------------------------------------------------------------------------- */
 
+void trp_registry_want_again(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now)
+{
+    peer->want_until = now + registry->options.gossip_interval_ns;
+    trp_buf_clear(&registry->out);
+    if (trp_gossip_put_want(&registry->out, peer->bucket.version, peer->bucket.floor,
+                            peer->want_nonce) == TROUPE_OK) {
+        trp_registry_send(registry, peer);
+    }
+}
+
 void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now)
 {
     if (!peer->is_reachable || now < peer->want_until) {
@@ -128,12 +138,7 @@ void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint
     }
     registry->next_nonce = registry->next_nonce == UINT32_MAX ? 1 : registry->next_nonce + 1;
     peer->want_nonce = registry->next_nonce;
-    peer->want_until = now + registry->options.gossip_interval_ns;
-    trp_buf_clear(&registry->out);
-    if (trp_gossip_put_want(&registry->out, peer->bucket.version, peer->bucket.floor,
-                            peer->want_nonce) == TROUPE_OK) {
-        trp_registry_send(registry, peer);
-    }
+    trp_registry_want_again(registry, peer, now);
 }
 
 static void delta_begin_full(trp_registry_peer_t *peer, const trp_gossip_t *delta)

@@ -16,6 +16,8 @@ void trp_registry_flush(trp_registry_t *registry, uint64_t now);
 
 /* Asks the peer for what our copy of its bucket misses, unless an answer is awaited already. */
 void trp_registry_want(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);
+/* Repeats the last question; an answer to either will do. */
+void trp_registry_want_again(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);
 
 /* Sends the newest version without elements, which the peer acknowledges or finds a gap before. */
 void trp_registry_probe(trp_registry_t *registry, trp_registry_peer_t *peer, uint64_t now);

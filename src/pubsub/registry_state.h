@@ -57,6 +57,7 @@ typedef struct trp_registry_peer {
     uint32_t want_nonce;
     bool is_reachable;
     bool is_sweeping; /* A full transfer is running: stale entries go at its end. */
+    bool is_heard;    /* Something of it has come: it knows this node. */
     bool is_synced;   /* Has been told everything once. */
 } trp_registry_peer_t;
 

@@ -177,6 +177,17 @@ static void nothing_is_merged_over_a_gap(void)
     finish();
 }
 
+static void who_learns_of_this_node_late_is_asked_again_once(void)
+{
+    start();
+    REQUIRE_OK(trp_gossip_put_want(&buf, 0, 0, 7));
+    CHECK_OK(receive(PEER));
+    CHECK_EQ_U64(last.kind, TRP_GOSSIP_WANT);
+    CHECK_OK(receive(PEER));
+    CHECK_EQ_U64(last.kind, TRP_GOSSIP_DELTA);
+    finish();
+}
+
 static void a_false_hint_costs_one_question(void)
 {
     start();
@@ -303,6 +314,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(nobody_speaks_for_another),
     CHECK_CASE(a_removed_node_is_heard_no_more),
     CHECK_CASE(nothing_is_merged_over_a_gap),
+    CHECK_CASE(who_learns_of_this_node_late_is_asked_again_once),
     CHECK_CASE(a_false_hint_costs_one_question),
     CHECK_CASE(an_acknowledgement_of_what_was_never_said_is_ignored),
     CHECK_CASE(entries_beyond_the_bound_are_refused_and_counted),
