@@ -20,9 +20,11 @@
  * A member that does not read what it is sent is no other's trouble: when `send_size_max` of its listener
  * waits for it, it misses frames, as a whole and counted, or is sent away (`slow_client`).
  *
- * Pace: with `is_paced`, actors that send to the audience are parked while a member is behind by 256 KiB
- * (or half of its `send_size_max`, if that is less); their mail waits until all have caught up. So a sender
- * is as fast as the slowest client, and nobody misses anything. A member that takes nothing for `patience_ms`
+ * Pace: with `is_paced`, actors that send to the audience are parked while members are behind by 256 KiB
+ * (or half of their `send_size_max`, if that is less); their mail waits until those have caught up. A few
+ * stragglers (on a dispatcher one in 8, two at most) may be behind by up to half of their `send_size_max`
+ * first, so that a client which stops does not interrupt the others. In the long run a sender is as fast
+ * as the slowest client, and nobody misses anything. A member that takes nothing for `patience_ms`
  * is not waited for until it has caught up: what is sent meanwhile waits for it, and what goes beyond
  * `send_size_max` it misses. For senders that have nothing else to do, and clients that are trusted, as each
  * of them says how fast the others are. Over UDP nobody says it but this machine's socket: a member is behind

@@ -35,6 +35,8 @@ typedef struct trp_audience_part {
     trp_parking_t parking; /* Actors that have sent while members were behind. */
     uint32_t behind_len;   /* Of its members. */
     trp_alarm_t patience;  /* While there are some. */
+    uint32_t lag;          /* The sum of its members'. */
+    bool is_waited_for;
     _Atomic bool is_parking;
     _Atomic uint32_t members_len;
     _Atomic uint64_t frames;
@@ -51,7 +53,7 @@ struct troupe_audience {
         has_datagrams; /* Of its members one was, ever: rounds keep the borders of frames. */
     uint64_t patience; /* Nanoseconds for a member that takes nothing. */
     _Atomic uint32_t members_len;
-    _Atomic uint32_t waited_len;  /* Of them, those that senders wait for. */
+    _Atomic uint32_t waited_len;  /* Parts that senders wait for. */
     _Atomic size_t underway_size; /* Bytes on their way to other dispatchers. */
     _Atomic uint64_t write_ns;    /* What writing a round took one of them the last time. */
     uint32_t parts_len;
@@ -65,6 +67,7 @@ struct trp_membership {
     trp_audience_part_t *part;
     trp_gateway_session_t *session;
     uint64_t bytes_out; /* The session's, when it was looked at last. */
+    uint32_t lag;       /* For how many stragglers it counts. */
     bool is_behind;
     bool is_given_up; /* It is behind, and took nothing for too long. */
 };

@@ -63,12 +63,48 @@ static size_t member_mark(const trp_membership_t *member)
     return half < TRP_GATEWAY_BEHIND_SIZE ? half : TRP_GATEWAY_BEHIND_SIZE;
 }
 
-/* Nobody waits for it (any more). */
-static void member_let_go(trp_membership_t *member)
+/* How far a straggler may be behind. All of them leave most of the node's room for output to others. */
+static size_t member_leeway(const trp_membership_t *member)
 {
-    troupe_audience_t *audience = member->part->audience;
-    if (atomic_fetch_sub(&audience->waited_len, 1) == 1) {
-        audience_release(audience, member->part->front->d);
+    const troupe_audience_t *audience = member->part->audience;
+    size_t half = member->session->source->rules.send_size_max / 2;
+    size_t share =
+        member->part->front->memory.size_max / 4 / audience->parts_len / TRP_GATEWAY_STRAGGLERS_MAX;
+    return half < share ? half : share;
+}
+
+static uint32_t member_lag(const trp_membership_t *member)
+{
+    if (!member->is_behind || member->is_given_up) {
+        return 0;
+    }
+    return member->session->output.size < member_leeway(member) ? 1
+                                                                : TRP_GATEWAY_STRAGGLERS_MAX + 1;
+}
+
+/* When many are behind, the sender is too fast. A few of many may have stopped: that shows while the others go on. */
+static bool part_must_be_waited_for(const trp_audience_part_t *part)
+{
+    uint32_t members = atomic_load_explicit(&part->members_len, memory_order_relaxed);
+    return part->lag > TRP_GATEWAY_STRAGGLERS_MAX ||
+           part->lag > members / TRP_GATEWAY_STRAGGLER_SHARE;
+}
+
+/* After anything has changed of a member that is behind, or was. */
+static void member_weigh(trp_membership_t *member)
+{
+    trp_audience_part_t *part = member->part;
+    part->lag -= member->lag;
+    member->lag = member_lag(member);
+    part->lag += member->lag;
+    if (part->is_waited_for == part_must_be_waited_for(part)) {
+        return;
+    }
+    part->is_waited_for = !part->is_waited_for;
+    if (part->is_waited_for) {
+        atomic_fetch_add(&part->audience->waited_len, 1);
+    } else if (atomic_fetch_sub(&part->audience->waited_len, 1) == 1) {
+        audience_release(part->audience, part->front->d);
     }
 }
 
@@ -84,7 +120,7 @@ static void member_judge(trp_membership_t *member)
     uint64_t bytes_out = member->session->bytes_out;
     if (member->is_behind && !member->is_given_up && bytes_out == member->bytes_out) {
         member->is_given_up = true;
-        member_let_go(member);
+        member_weigh(member);
     }
     member->bytes_out = bytes_out;
 }
@@ -104,26 +140,23 @@ static void member_fall_behind(trp_membership_t *member)
     trp_audience_part_t *part = member->part;
     member->is_behind = true;
     member->bytes_out = UINT64_MAX; /* The next look, which may be near, is its first... */
-    atomic_fetch_add(&part->audience->waited_len, 1);
     if (part->behind_len++ == 0) {
         member->bytes_out = member->session->bytes_out; /* ...or a whole patience away. */
         part->patience.fn = patience_on_end;
         patience_set(part);
     }
+    member_weigh(member);
 }
 
 static void member_catch_up(trp_membership_t *member)
 {
     trp_audience_part_t *part = member->part;
-    bool was_waited_for = !member->is_given_up;
     member->is_behind = false;
     member->is_given_up = false;
     if (--part->behind_len == 0) {
         trp_alarm_cancel(part->front->d, &part->patience);
     }
-    if (was_waited_for) {
-        member_let_go(member);
-    }
+    member_weigh(member);
 }
 
 void trp_audience_measure(trp_membership_t *member)
@@ -132,7 +165,9 @@ void trp_audience_measure(trp_membership_t *member)
     size_t mark = member_mark(member);
     if (member->is_behind && size <= mark / 2) {
         member_catch_up(member);
-    } else if (!member->is_behind && size >= mark && member->part->audience->is_paced) {
+    } else if (member->is_behind) {
+        member_weigh(member);
+    } else if (size >= mark && member->part->audience->is_paced) {
         member_fall_behind(member);
     }
 }

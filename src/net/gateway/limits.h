@@ -73,9 +73,12 @@
 #define TRP_GATEWAY_DELAYS_MAX 64u
 
 /* Bytes that wait for a member of a paced audience from which on it is behind, and the time, by default, in
- * which it has to take something so that senders wait for it: the others get nothing meanwhile. */
+ * which it has to take something so that senders wait for it. */
 #define TRP_GATEWAY_BEHIND_SIZE ((size_t)256 * 1024)
 #define TRP_GATEWAY_PACE_MS 100u
+/* Members on one dispatcher that may be behind while senders go on: one in so many, and so many at most. */
+#define TRP_GATEWAY_STRAGGLER_SHARE 8u
+#define TRP_GATEWAY_STRAGGLERS_MAX 2u
 
 /* Of a drain: a session that still reads, or has asked somebody, is looked at again after this; mail that
  * others go on sending to it is waited for this long; and so long what is cut off has to go. */

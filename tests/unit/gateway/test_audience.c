@@ -483,6 +483,30 @@ static void *reader_main(void *argument)
     return NULL;
 }
 
+/* Until each has had all; then they go. */
+static void read_all(reader_t *readers, uint32_t len)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        REQUIRE(pthread_create(&readers[i].thread, NULL, reader_main, &readers[i]) == 0);
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        (void)pthread_join(readers[i].thread, NULL);
+        CHECK_TRUE(readers[i].is_whole);
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        (void)close(readers[i].fd);
+    }
+}
+
+/* So many frames for clients that don't read yet. */
+static void flood_readers(reader_t *readers, uint32_t len, uint32_t frames)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        readers[i] = (reader_t){.fd = enter(), .len = frames, .size = 1000};
+    }
+    flood(frames, 1000);
+}
+
 /* Far more than may wait for a client; without pace most of it would be dropped. */
 static void a_paced_sender_is_as_fast_as_its_clients(void)
 {
@@ -490,19 +514,49 @@ static void a_paced_sender_is_as_fast_as_its_clients(void)
     lobby_prepare(&lobby, &guest_behavior);
     lobby.options.session.send_size_max = 4 * 1024 * 1024;
     begin_with(true, STAGE_PATIENCE_MS);
-    for (uint32_t i = 0; i < TRP_ARRAY_LEN(readers); i++) {
-        readers[i] = (reader_t){.fd = enter(), .len = 60000, .size = 1000};
-    }
-    flood(60000, 1000);
-    for (uint32_t i = 0; i < TRP_ARRAY_LEN(readers); i++) {
-        REQUIRE(pthread_create(&readers[i].thread, NULL, reader_main, &readers[i]) == 0);
-    }
-    for (uint32_t i = 0; i < TRP_ARRAY_LEN(readers); i++) {
-        (void)pthread_join(readers[i].thread, NULL);
-        CHECK_TRUE(readers[i].is_whole);
-        (void)close(readers[i].fd);
-    }
+    flood_readers(readers, TRP_ARRAY_LEN(readers), 60000);
+    read_all(readers, TRP_ARRAY_LEN(readers));
     CHECK_EQ_U64(hall_info().dropped, 0);
+    finish();
+}
+
+/* A crowd that bears one straggler, and never gives it up. */
+static void begin_patiently(uint32_t send_size_max)
+{
+    lobby_prepare(&lobby, &guest_behavior);
+    lobby.runtime.dispatchers = 1;
+    lobby.options.session.send_size_max = send_size_max;
+    begin_with(true, UINT32_MAX);
+}
+
+/* More than its socket takes. */
+static void a_straggler_holds_nobody_up(void)
+{
+    reader_t readers[CROWD];
+    begin_patiently(24 * 1024 * 1024);
+    flood_readers(readers, CROWD, 8000);
+    read_all(&readers[1], CROWD - 1);
+    read_all(&readers[0], 1);
+    finish();
+}
+
+static void *read_late(void *argument)
+{
+    check_pause(500);
+    return reader_main(argument);
+}
+
+static void a_straggler_is_waited_for_before_it_misses_anything(void)
+{
+    reader_t readers[CROWD];
+    begin_patiently(2 * 1024 * 1024);
+    flood_readers(readers, CROWD, 10000);
+    REQUIRE(pthread_create(&readers[0].thread, NULL, read_late, &readers[0]) == 0);
+    read_all(&readers[1], CROWD - 1);
+    (void)pthread_join(readers[0].thread, NULL);
+    CHECK_TRUE(readers[0].is_whole);
+    CHECK_EQ_U64(hall_info().dropped, 0);
+    (void)close(readers[0].fd);
     finish();
 }
 
@@ -708,6 +762,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_paced_sender_does_not_wait_for_clients_that_take_nothing),
     CHECK_CASE(a_paced_sender_goes_on_when_the_last_client_goes),
     CHECK_CASE(a_paced_sender_does_not_wait_for_who_caught_up_in_its_turn),
+    CHECK_CASE(a_straggler_holds_nobody_up),
+    CHECK_CASE(a_straggler_is_waited_for_before_it_misses_anything),
     CHECK_CASE(a_client_has_its_patience_from_when_it_fell_behind),
     CHECK_CASE(members_may_end_in_the_middle),
     CHECK_CASE(a_member_that_ends_may_be_sent_away_for_its_last_round),
