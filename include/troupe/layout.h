@@ -101,6 +101,7 @@ typedef struct troupe_layout_enum {
     uint32_t choice_len;
     uint32_t reserved_len;    /* Numbers that must not come back: */
     const uint16_t *reserved; /* in ascending order. */
+    uint32_t revision;        /* Of its contract: the higher one is the newer. 0: it names none. */
 } troupe_layout_enum_t;
 
 /* What a field is; or each element of a list, each key or value of a map. */
@@ -143,6 +144,7 @@ typedef struct troupe_layout {
     uint32_t size_max;     /* Packed bytes of a whole message; 0: any. */
     uint32_t error_number; /* Of a declared error; 0: it is none. */
     uint64_t hash;         /* Of the description of this message alone. */
+    uint32_t revision;     /* As of an enum. */
 } troupe_layout_t;
 
 /* ---- services -------------------------------------------------------------------------------- */
@@ -173,6 +175,7 @@ typedef struct troupe_service {
     const void *description;
     size_t description_size;
     uint64_t hash;
+    uint32_t revision; /* As of an enum. */
 } troupe_service_t;
 
 typedef struct troupe_contract {

@@ -5,17 +5,15 @@
  * limits. Names don't, but for messages that are nobody's part, and for JSON, which is said.
  *
  * Messages are compared in pairs, as fields and methods refer to them; each pair once, for they may
- * refer to themselves. A queue holds those that are still to come, so that nothing here recurs. */
+ * refer to themselves. A queue holds those that are still to come, so that nothing here recurs.
+ *
+ * Of each pair the one with the higher revision is the new one. Where that says nothing, it is as with what refers
+ * to them, and in the end as the caller has it. */
 
 #include "contract/compare.h"
 
-#include <troupe/contract.h>
+#include <string.h>
 
-#include "base/assert.h"
-#include "base/text.h"
-#include "contract/compare_type.h"
-#include "contract/loader.h"
-#include "contract/problem.h"
 #include "contract/value.h"
 
 /* ---- fields ---------------------------------------------------------------------------------- */
@@ -297,7 +295,9 @@ static void compare_all_services(trp_comparison_t *comparison, const troupe_cont
         const troupe_service_t *was = before->services[i];
         const troupe_service_t *is = compare_find_service(after, was->name);
         trp_compare_place_t place = {was->name, NULL, 0, NULL};
-        if (is != NULL) {
+        if (is != NULL && is->revision < was->revision) {
+            compare_services(comparison, is, was);
+        } else if (is != NULL) {
             compare_services(comparison, was, is);
         } else {
             trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
@@ -334,8 +334,8 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
     }
 }
 
-static troupe_err_t compare_run(trp_comparison_t *comparison, const troupe_contract_t *before,
-                                const troupe_contract_t *after, troupe_change_t *ret_change)
+troupe_err_t trp_compare_run(trp_comparison_t *comparison, const troupe_contract_t *before,
+                             const troupe_contract_t *after, troupe_change_t *ret_change)
 {
     compare_all_services(comparison, before, after);
     compare_all_messages(comparison, before, after);
@@ -365,104 +365,5 @@ troupe_err_t troupe_contract_compare(const troupe_contract_t *before,
         return TROUPE_EINVAL;
     }
     trp_comparison_t comparison = {.on_change = on_change, .context = context};
-    return compare_run(&comparison, before, after, ret_change);
-}
-
-/* ---- by descriptions ------------------------------------------------------------------------- */
-
-/* For the tables of a contract. */
-#define COMPARE_MEMORY_MAX (64u * 1024u * 1024u)
-/* Of messages: for each byte of the descriptions, and for the smallest. A field of 12 bytes takes some 300. */
-#define COMPARE_MEMORY_FACTOR 64u
-#define COMPARE_MEMORY_MIN (64u * 1024u)
-
-typedef struct compare_reason {
-    char *text;
-    size_t size;
-} compare_reason_t;
-
-typedef struct compare_two {
-    troupe_contract_t *before;
-    troupe_contract_t *after;
-} compare_two_t;
-
-static void compare_keep(void *context, troupe_change_t change, const char *place, const char *text)
-{
-    const compare_reason_t *reason = context;
-    (void)change;
-    (void)trp_text_format(reason->text, reason->size, "%s %s", place, text);
-}
-
-/* Whether the one goes with the other; `reason` gets the first change that breaks, unless it is NULL. */
-static troupe_err_t compare_brief(const troupe_contract_t *before, const troupe_contract_t *after,
-                                  compare_reason_t *reason, bool *ret_is_good)
-{
-    troupe_change_t change = TROUPE_CHANGE_BREAKING;
-    trp_comparison_t comparison = {
-        .on_change = reason != NULL ? compare_keep : NULL, .context = reason, .is_brief = true};
-    troupe_err_t err = compare_run(&comparison, before, after, &change);
-    *ret_is_good = change != TROUPE_CHANGE_BREAKING;
-    return err;
-}
-
-static troupe_err_t compare_load(trp_view_t before, trp_view_t after, size_t memory_max,
-                                 compare_two_t *two, troupe_problem_t *problem)
-{
-    trp_problem_clear(problem);
-    troupe_err_t err = trp_contract_load(before, memory_max, &two->before, problem);
-    return err == TROUPE_OK ? trp_contract_load(after, memory_max, &two->after, problem) : err;
-}
-
-static void compare_end(compare_two_t *two, const compare_reason_t *reason, troupe_err_t err,
-                        const troupe_problem_t *problem)
-{
-    if (err != TROUPE_OK) {
-        (void)trp_text_format(reason->text, reason->size, "a description can't be read: %s",
-                              problem->text[0] != '\0' ? problem->text : troupe_err_text(err));
-    }
-    troupe_contract_destroy(&two->before);
-    troupe_contract_destroy(&two->after);
-}
-
-bool trp_contract_goes_with(trp_view_t before, trp_view_t after, char *reason, size_t size)
-{
-    compare_two_t two = {NULL, NULL};
-    compare_reason_t kept = {reason, size};
-    troupe_problem_t problem;
-    bool is_good = false;
-    TRP_ASSERT(size > 0);
-    reason[0] = '\0';
-    if (before.size == after.size &&
-        (before.size == 0 || memcmp(before.data, after.data, before.size) == 0)) {
-        return true;
-    }
-    troupe_err_t err = compare_load(before, after, COMPARE_MEMORY_MAX, &two, &problem);
-    if (err == TROUPE_OK) {
-        err = compare_brief(two.before, two.after, &kept, &is_good);
-    }
-    compare_end(&two, &kept, err, &problem);
-    return is_good;
-}
-
-troupe_err_t trp_contract_match(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
-{
-    compare_two_t two = {NULL, NULL};
-    compare_reason_t kept = {reason, size};
-    troupe_problem_t problem;
-    bool is_good = false;
-    TRP_ASSERT(size > 0);
-    reason[0] = '\0';
-    size_t memory_max = COMPARE_MEMORY_MIN + COMPARE_MEMORY_FACTOR * (ours.size + theirs.size);
-    troupe_err_t err = compare_load(ours, theirs, memory_max, &two, &problem);
-    if (err == TROUPE_OK) {
-        err = compare_brief(two.before, two.after, &kept, &is_good);
-    }
-    if (err == TROUPE_OK && !is_good) {
-        err = compare_brief(two.after, two.before, NULL, &is_good);
-    }
-    compare_end(&two, &kept, err, &problem);
-    if (err == TROUPE_ENOMEM) {
-        return err;
-    }
-    return is_good ? TROUPE_OK : TROUPE_EVERSION;
+    return trp_compare_run(&comparison, before, after, ret_change);
 }

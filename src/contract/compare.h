@@ -1,23 +1,19 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whether two versions of a contract go together, by their descriptions: what nodes ask that meet.
+/* Two versions of a contract, side by side.
  *
- * Thread rule: any thread. */
+ * Thread rule: works on its comparison. */
 
 #ifndef TROUPE_CONTRACT_COMPARE_H
 #define TROUPE_CONTRACT_COMPARE_H
 
-#include <troupe/error.h>
+#include <troupe/contract.h>
 
-#include "base/view.h"
+#include "contract/compare_type.h"
 
-/* Whether peers with either version understand each other. False: `reason` names what breaks, or
- * what is wrong with a description. */
-bool trp_contract_goes_with(trp_view_t before, trp_view_t after, char *reason, size_t size);
-
-/* The same of single messages, whichever is the older one: nobody can tell, and it doesn't matter. It takes time and
- * memory in proportion to the descriptions. EVERSION: they don't go together; ENOMEM: that can't be told now. */
-troupe_err_t trp_contract_match(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
+/* As troupe_contract_compare. The comparison is a fresh one, and is ended. */
+troupe_err_t trp_compare_run(trp_comparison_t *comparison, const troupe_contract_t *before,
+                             const troupe_contract_t *after, troupe_change_t *ret_change);
 
 #endif

@@ -169,13 +169,17 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
 void trp_compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                          const troupe_layout_t *after)
 {
-    compare_add(comparison, (trp_compare_pair_t){before, after, false});
+    const bool is_reversed = after->revision < before->revision;
+    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, false}
+                                        : (trp_compare_pair_t){before, after, false});
 }
 
 void trp_compare_enums(trp_comparison_t *comparison, const troupe_layout_enum_t *before,
                        const troupe_layout_enum_t *after)
 {
-    compare_add(comparison, (trp_compare_pair_t){before, after, true});
+    const bool is_reversed = after->revision < before->revision;
+    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, true}
+                                        : (trp_compare_pair_t){before, after, true});
 }
 
 void trp_compare_end(trp_comparison_t *comparison)

@@ -51,7 +51,7 @@ void trp_compare_reserved(trp_comparison_t *comparison, const trp_compare_place_
 void trp_compare_type(trp_comparison_t *comparison, const trp_compare_place_t *place,
                       const troupe_layout_type_t *before, const troupe_layout_type_t *after);
 
-/* Two messages, or enums, are to be compared, if that isn't done yet. */
+/* Two messages, or enums, are to be compared, if that isn't done yet; the other way round if their revisions say so. */
 void trp_compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                          const troupe_layout_t *after);
 void trp_compare_enums(trp_comparison_t *comparison, const troupe_layout_enum_t *before,

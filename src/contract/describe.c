@@ -208,7 +208,9 @@ static const trp_description_layout_t *describe_messages(describer_t *describer)
                                                  .has_size_max = layout->size_max > 0,
                                                  .size_max = layout->size_max,
                                                  .has_error = layout->error_number > 0,
-                                                 .error = (uint16_t)layout->error_number};
+                                                 .error = (uint16_t)layout->error_number,
+                                                 .has_revision = layout->revision > 0,
+                                                 .revision = (uint16_t)layout->revision};
     }
     return messages;
 }
@@ -229,7 +231,9 @@ static const trp_description_choices_t *describe_enums(describer_t *describer)
                                                .choices = choices,
                                                .choices_len = from->choice_len,
                                                .reserved = from->reserved,
-                                               .reserved_len = from->reserved_len};
+                                               .reserved_len = from->reserved_len,
+                                               .has_revision = from->revision > 0,
+                                               .revision = (uint16_t)from->revision};
     }
     return enums;
 }
@@ -279,7 +283,9 @@ static const trp_description_service_t *describe_services(describer_t *describer
                                                   .methods = methods,
                                                   .methods_len = from->method_len,
                                                   .reserved = from->reserved,
-                                                  .reserved_len = from->reserved_len};
+                                                  .reserved_len = from->reserved_len,
+                                                  .has_revision = from->revision > 0,
+                                                  .revision = (uint16_t)from->revision};
     }
     return services;
 }

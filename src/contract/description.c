@@ -85,6 +85,7 @@ static const troupe_layout_field_t layout_fields[] = {
     {LIST(3, layout, reserved, U16)},
     {OPTIONAL(4, "size_max", layout, size_max, U32)},
     {OPTIONAL(5, "error", layout, error, U16)},
+    {OPTIONAL(6, "revision", layout, revision, U16)},
 };
 static const troupe_layout_t layout_layout = LAYOUT(layout);
 
@@ -102,6 +103,7 @@ static const troupe_layout_field_t choices_fields[] = {
     {PLAIN(1, choices, name, TEXT), NAMED},
     {LIST(2, choices, choices, MESSAGE), .type.message = &choice_layout},
     {LIST(3, choices, reserved, U16)},
+    {OPTIONAL(4, "revision", choices, revision, U16)},
 };
 static const troupe_layout_t choices_layout = LAYOUT(choices);
 
@@ -125,6 +127,7 @@ static const troupe_layout_field_t service_fields[] = {
     {PLAIN(1, service, name, TEXT), NAMED},
     {LIST(2, service, methods, MESSAGE), .type.message = &method_layout},
     {LIST(3, service, reserved, U16)},
+    {OPTIONAL(4, "revision", service, revision, U16)},
 };
 static const troupe_layout_t service_layout = LAYOUT(service);
 

@@ -12,13 +12,13 @@
  *     message field { 1 number: u16; 2 name: text(100); 3 form: form = plain; 4 type: type; 5 key: type?;
  *                     6 len_max: u32?; 7 unsigned: u64?; 8 signed: i64?; 9 real: f64?; 10 text: text?; }
  *     message layout { 1 name: text(100); 2 fields: [field](256); 3 reserved: [u16]; 4 size_max: u32?;
- *                      5 error: u16?; }
+ *                      5 error: u16?; 6 revision: u16?; }
  *     message choice { 1 number: u16; 2 name: text(100); }
- *     message choices { 1 name: text(100); 2 choices: [choice]; 3 reserved: [u16]; }
+ *     message choices { 1 name: text(100); 2 choices: [choice]; 3 reserved: [u16]; 4 revision: u16?; }
  *     message method { 1 number: u16; 2 name: text(100); 3 request: text(100)?; 4 reply: text(100)?;
  *                      5 errors: [text(100)](64); 6 oneway: bool = false; 7 idempotent: bool = false;
  *                      8 stream: bool = false; 9 deadline_ms: u32?; 10 permission: text(100)?; }
- *     message service { 1 name: text(100); 2 methods: [method]; 3 reserved: [u16]; }
+ *     message service { 1 name: text(100); 2 methods: [method]; 3 reserved: [u16]; 4 revision: u16?; }
  *     message description { 1 name: text(100); 2 enums: [choices]; 3 messages: [layout]; 4 services: [service]; }
  *
  * It is canonical: enums, messages and services are in the order of their names, all else in that
@@ -76,6 +76,8 @@ typedef struct trp_description_layout {
     uint32_t size_max;
     bool has_error;
     uint16_t error;
+    bool has_revision;
+    uint16_t revision;
 } trp_description_layout_t;
 
 typedef struct trp_description_choice {
@@ -87,6 +89,8 @@ typedef struct trp_description_choices {
     troupe_text_t name;
     TRP_DESCRIPTION_LIST(trp_description_choice_t, choices);
     TRP_DESCRIPTION_LIST(uint16_t, reserved);
+    bool has_revision;
+    uint16_t revision;
 } trp_description_choices_t;
 
 typedef struct trp_description_method {
@@ -110,6 +114,8 @@ typedef struct trp_description_service {
     troupe_text_t name;
     TRP_DESCRIPTION_LIST(trp_description_method_t, methods);
     TRP_DESCRIPTION_LIST(uint16_t, reserved);
+    bool has_revision;
+    uint16_t revision;
 } trp_description_service_t;
 
 typedef struct trp_description {

@@ -33,6 +33,7 @@ static bool load_enum(trp_loader_t *loader, const trp_description_choices_t *fro
     }
     to->choices = choices;
     to->choice_len = from->choices_len;
+    to->revision = from->revision;
     return choices != NULL &&
            trp_loader_unique(loader, choices, from->choices_len, sizeof(*choices),
                              offsetof(troupe_layout_choice_t, name)) &&
@@ -157,6 +158,7 @@ static bool load_service(trp_loader_t *loader, const trp_description_service_t *
     }
     to->methods = methods;
     to->method_len = from->methods_len;
+    to->revision = from->revision;
     return methods != NULL &&
            trp_loader_unique(loader, methods, from->methods_len, sizeof(*methods),
                              offsetof(troupe_method_t, name)) &&

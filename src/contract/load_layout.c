@@ -221,6 +221,7 @@ static bool load_message(trp_loader_t *loader, uint32_t index)
     loader->depth += 1;
     to->size_max = from->size_max;
     to->error_number = from->error;
+    to->revision = from->revision;
     if (!load_fields(loader, from, to) ||
         !trp_loader_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
                              &to->reserved_len)) {

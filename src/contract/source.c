@@ -316,12 +316,38 @@ static void write_imports(source_t *source)
     }
 }
 
+/* Each of the contract's declarations has it. */
+static uint16_t contract_revision(const source_t *source)
+{
+    const trp_description_t *description = source->description;
+    for (uint32_t i = 0; i < description->services_len; i++) {
+        if (is_own(source, description->services[i].name)) {
+            return description->services[i].revision;
+        }
+    }
+    for (uint32_t i = 0; i < description->messages_len; i++) {
+        if (is_own(source, description->messages[i].name)) {
+            return description->messages[i].revision;
+        }
+    }
+    for (uint32_t i = 0; i < description->enums_len; i++) {
+        if (is_own(source, description->enums[i].name)) {
+            return description->enums[i].revision;
+        }
+    }
+    return 0;
+}
+
 static void write_contract(source_t *source, troupe_text_t contract)
 {
     const trp_description_t *description = source->description;
     source->contract = contract;
     put(source, "contract ");
     put_text(source, contract);
+    const uint16_t revision = contract_revision(source);
+    if (revision > 0) {
+        put_number(source, " revision ", revision, "");
+    }
     put(source, ";\n");
     if (troupe_text_equal(contract, description->name)) {
         write_imports(source);

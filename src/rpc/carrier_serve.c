@@ -13,7 +13,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "contract/compare.h"
+#include "contract/match.h"
 #include "contract/repeat.h"
 #include "rpc/desk_marks.h"
 #include "rpc/proxy.h"
@@ -102,15 +102,11 @@ troupe_err_t trp_carrier_judge(const trp_carrier_t *carrier, trp_view_t frame,
         trp_buf_clear(carrier->description);
         return trp_buf_append(carrier->description, body.data, body.size);
     }
-    /* Either of the two may be the older one. */
-    char other_text[TRP_CARRIER_TEXT_SIZE];
     trp_view_t ours = trp_view_make(service->description, service->description_size);
     ret_terms->is_once = answer.detail != service->hash && !trp_contract_may_repeat(ours, body);
-    return answer.detail == service->hash ||
-                   trp_contract_goes_with(ours, body, ret_text, TRP_CARRIER_TEXT_SIZE) ||
-                   trp_contract_goes_with(body, ours, other_text, sizeof(other_text))
+    return answer.detail == service->hash
                ? TROUPE_OK
-               : TROUPE_EVERSION;
+               : trp_match_service(ours, body, ret_text, TRP_CARRIER_TEXT_SIZE);
 }
 
 /* ---- parked calls ---------------------------------------------------------------------------- */

@@ -13,7 +13,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "contract/compare.h"
+#include "contract/match.h"
 #include "contract/repeat.h"
 #include "rpc/frame.h"
 #include "rpc/room.h"
@@ -98,21 +98,21 @@ static void judge_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const c
     judge_tell(rpc, unjudged, text);
 }
 
-/* Either of the two may be the older one, and nobody can tell: what one side lacks is new on the other, unless its number is
- * reserved. But who calls is known: what only the caller calls idempotent isn't repeated. */
+/* Whichever is the newer one, what only the caller calls idempotent isn't repeated. */
 static void judge_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, trp_view_t theirs)
 {
     const trp_entry_t *entry = unjudged->entry;
     const trp_view_t ours = trp_view_make(entry->description, entry->description_size);
     char reason[TRP_KNOWN_TEXT_SIZE] = "";
-    char other_reason[TRP_KNOWN_TEXT_SIZE] = "";
     /* What is judged is kept by the hash: so a description must be the one that it names. */
     if (troupe_description_hash(theirs.data, theirs.size) != unjudged->contract) {
         judge_refuse(rpc, unjudged, "its description is of another version");
         return;
     }
-    if (trp_contract_goes_with(ours, theirs, reason, sizeof(reason)) ||
-        trp_contract_goes_with(theirs, ours, other_reason, sizeof(other_reason))) {
+    const troupe_err_t err = trp_match_service(ours, theirs, reason, sizeof(reason));
+    if (err == TROUPE_ENOMEM) { /* No verdict: one would be kept for good. */
+        trp_known_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
+    } else if (err == TROUPE_OK) {
         trp_unjudged_t judged = *unjudged;
         judged.is_once = !trp_contract_may_repeat(ours, theirs);
         trp_known_judge(&rpc->known, &judged, TRP_JUDGEMENT_GOOD, NULL);

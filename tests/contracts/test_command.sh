@@ -128,5 +128,19 @@ has OUT "a.b, field 1 c"
 has OUT "what else changed breaks nothing:"
 run 3 "$T" check old.troupe b.troupe
 run 1 "$T" check <(cat old.troupe) new.troupe
+printf 'contract a revision 2;\nmessage b { 1 c: u16; }\n' >old.troupe
+printf 'contract a revision 2;\nmessage b { 1 c: u8; }\n' >new.troupe
+run 1 "$T" check old.troupe new.troupe
+has OUT 'hint: raise the revision, `contract a revision 3;`'
+run 0 "$T" check new.troupe old.troupe
+printf 'contract a revision 3;\nmessage b { 1 c: u8; }\n' >new.troupe
+run 1 "$T" check new.troupe old.troupe
+has OUT "a.b, field 1 c u16 became u8"
+has OUT "note: the first file has the higher revision"
+run 0 "$T" json new.troupe
+has OUT '"revision": 3'
+printf 'contract a revision 0;\n' >new.troupe
+run 3 "$T" check new.troupe
+has ERR "a whole number from 1 to 65535 is wanted"
 
 finish

@@ -43,6 +43,10 @@ retyped_desk {"id":1} => TROUPE_EVERSION
 needed_desk {"id":1} => TROUPE_EVERSION
 lost_desk {"id":1,"name":"x"} => TROUPE_EVERSION
 silent_desk {"id":1} => TROUPE_EVERSION
+narrower_desk {"id":1} => TROUPE_EVERSION
+shorter_desk {"name":"x"} => TROUPE_EVERSION
+poorer_desk {"size":"small"} => TROUPE_EVERSION
+shrunk_desk {"id":1} => TROUPE_EVERSION
 listing_desk {"items":[{"id":1},{"id":2}],"moods":["merry","calm"]} => TROUPE_OK {"items":[{"id":1},{"id":2}],"moods":["merry","calm"]}
 mapping_desk {"by_name":{"a":{"id":1}},"by_mood":{"merry":3}} => TROUPE_OK {"by_name":{"a":{"id":1}},"by_mood":{"merry":3}}
 guess_desk {"id":1} => TROUPE_OK shift.feeling{mood: ?0}
@@ -67,6 +71,10 @@ retyped_desk {"id":"1"} => TROUPE_EVERSION
 needed_desk {"id":1,"name":"x"} => TROUPE_EVERSION
 lost_desk {"id":1} => TROUPE_EVERSION
 silent_desk {"id":1} => TROUPE_EVERSION
+narrower_desk {"id":1} => TROUPE_EVERSION
+shorter_desk {"name":"x"} => TROUPE_EVERSION
+poorer_desk {"size":"small"} => TROUPE_EVERSION
+shrunk_desk {"id":1} => TROUPE_EVERSION
 listing_desk {"items":[{"id":1,"note":"new"},{"id":2}],"moods":["merry"]} => TROUPE_OK {"items":[{"id":1},{"id":2}],"moods":["merry"]}
 listing_desk {"items":[{"id":1},{"id":2},{"id":3}],"moods":[]} => TROUPE_EBODY
 mapping_desk {"by_name":{"a":{"id":1,"note":"new"}},"by_mood":{"merry":3}} => TROUPE_OK {"by_name":{"a":{"id":1}},"by_mood":{"merry":3}}
@@ -79,5 +87,11 @@ listing_desk {"items":[],"moods":["merry","wild"]} => TROUPE_EBODY
 mapping_desk {"by_name":{},"by_mood":{"wild":3}} => TROUPE_EBODY
 END
 matrix new old
+
+# What the compiler says breaks is what was refused.
+run 1 "$TROUPEC" check "$(dirname "$0")"/{old,new}/shift.troupe
+sed -n '/^what else/q;s/^    shift\.\([a-z]*\).*/\1/p' <<<"$OUT" | sed 's/^size$/poorer/' | sort -u >"$WORK/broken"
+sed -n 's/_desk .*TROUPE_EVERSION$//p' "$WORK/table" | sort | diff -u - "$WORK/broken" ||
+    fail "troupec check and the nodes differ"
 
 finish

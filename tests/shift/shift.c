@@ -26,7 +26,8 @@ static const troupe_service_t *const services[] = {
     &shift_grown_desk_service,   &shift_retyped_desk_service,  &shift_needed_desk_service,
     &shift_lost_desk_service,    &shift_silent_desk_service,   &shift_listing_desk_service,
     &shift_mapping_desk_service, &shift_guess_desk_service,    &shift_stream_desk_service,
-    &shift_raising_desk_service,
+    &shift_raising_desk_service, &shift_narrower_desk_service, &shift_shorter_desk_service,
+    &shift_poorer_desk_service,  &shift_shrunk_desk_service,
 };
 #define SERVICES (sizeof(services) / sizeof(services[0]))
 

@@ -127,9 +127,11 @@ void trc_build_end(trc_parser_t *parser)
 
 /* ---- contract ---------------------------------------------------------------------------------- */
 
-void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name)
+void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name,
+                        trc_number_t revision)
 {
     parser->contract->name = name;
+    parser->contract->revision = revision.value;
     parser->contract->doc = build_doc(parser, place);
 }
 

@@ -39,7 +39,8 @@ trc_member_t *trc_build_append(trc_member_t *ring, trc_member_t *more);
 trc_member_t *trc_build_member(trc_parser_t *parser, trc_place_t place, trc_number_t number,
                                trc_name_t name);
 
-void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name);
+void trc_build_contract(trc_parser_t *parser, trc_place_t place, trc_name_t name,
+                        trc_number_t revision);
 void trc_build_import(trc_parser_t *parser, trc_place_t place);
 trc_declaration_t *trc_build_declaration(trc_parser_t *parser, trc_declaration_kind_t kind,
                                          trc_place_t place, trc_name_t name, trc_member_t *ring);

@@ -125,6 +125,25 @@ static trc_exit_t command_compare(trc_session_t *session, const troupe_contract_
     return change == TROUPE_CHANGE_BREAKING ? TRC_EXIT_NO : TRC_EXIT_OK;
 }
 
+/* As peers do it that meet: revisions say which is the new one. */
+static trc_exit_t command_judge(trc_session_t sessions[2], const trc_contract_t *contracts[2])
+{
+    const size_t old = contracts[1]->revision < contracts[0]->revision ? 1 : 0;
+    const size_t new = 1 - old;
+    const trc_exit_t code =
+        command_compare(&sessions[0], trc_layout_make(&sessions[old], contracts[old]),
+                        trc_layout_make(&sessions[new], contracts[new]));
+    if (old != 0) {
+        (void)printf("note: the first file has the higher revision, and so is the new one\n");
+    }
+    if (code == TRC_EXIT_NO && contracts[new]->revision == contracts[old]->revision) {
+        (void)printf("hint: raise the revision, `contract %s revision %u;`: else nodes can't tell\n"
+                     "      which is the new one, and refuse only what breaks either way round\n",
+                     contracts[new]->name.text, contracts[new]->revision + 1);
+    }
+    return code;
+}
+
 trc_exit_t trc_command_check(const trc_arguments_t *arguments)
 {
     trc_session_t sessions[2];
@@ -135,8 +154,7 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
         contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
     }
     if (contracts[0] != NULL && contracts[1] != NULL) {
-        code = command_compare(&sessions[0], trc_layout_make(&sessions[0], contracts[0]),
-                               trc_layout_make(&sessions[1], contracts[1]));
+        code = command_judge(sessions, contracts);
     }
     for (size_t i = 0; i < arguments->files_len; i++) {
         trc_exit_t ended = trc_command_end(&sessions[i], code);

@@ -140,7 +140,7 @@ static void servant_service(trc_generator_t *generator, const char *name,
         trc_generate_entry(generator, 4, "method_len",
                            trc_arena_format(arena, "%zu", service->members_len));
     }
-    trc_generate_reserved_entries(generator, service);
+    trc_generate_history_entries(generator, service);
     trc_generate_entry(
         generator, 4, "hash",
         trc_arena_format(arena, "UINT64_C(0x%016llx)", (unsigned long long)description.hash));

@@ -50,7 +50,7 @@ void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *
     trc_out_put(generator->out, "};\n");
 }
 
-void trc_generate_reserved_entries(trc_generator_t *generator, const trc_declaration_t *declaration)
+void trc_generate_history_entries(trc_generator_t *generator, const trc_declaration_t *declaration)
 {
     trc_arena_t *arena = &generator->session->arena;
     size_t len = 0;
@@ -59,6 +59,9 @@ void trc_generate_reserved_entries(trc_generator_t *generator, const trc_declara
         source_number(generator, 4, "reserved_len", len);
         trc_generate_entry(generator, 4, "reserved",
                            trc_arena_format(arena, "%s_reserved", trc_c_name(arena, declaration)));
+    }
+    if (declaration->contract->revision > 0) {
+        source_number(generator, 4, "revision", declaration->contract->revision);
     }
 }
 
@@ -84,7 +87,7 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
                    choices->contract->name.text, choices->name.text);
     trc_generate_entry(generator, 4, "choices", trc_arena_format(arena, "%s_numbers", name));
     source_number(generator, 4, "choice_len", len);
-    trc_generate_reserved_entries(generator, choices);
+    trc_generate_history_entries(generator, choices);
     trc_out_put(out, "};\n");
     trc_out_format(out, "_Static_assert(sizeof(%s_t) == 4, \"layouts count on it\");\n", name);
 }
@@ -217,7 +220,7 @@ static void source_message(trc_generator_t *generator, const trc_declaration_t *
         trc_generate_entry(generator, 4, "fields", trc_arena_format(arena, "%s_fields", name));
         source_number(generator, 4, "field_len", message->members_len);
     }
-    trc_generate_reserved_entries(generator, message);
+    trc_generate_history_entries(generator, message);
     trc_generate_entry(generator, 4, "defaults", trc_arena_format(arena, "&%s_defaults", name));
     trc_generate_entry(generator, 4, "size", trc_arena_format(arena, "sizeof(%s_t)", name));
     source_number(generator, 4, "size_max", trc_declaration_limit(message));

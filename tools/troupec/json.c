@@ -209,6 +209,9 @@ void trc_json(const trc_contract_t *contract, trc_out_t *out)
     json_t json = {.out = out, .is_first = true};
     json_open(&json, NULL, "{");
     json_text(&json, "contract", contract->name.text);
+    if (contract->revision > 0) {
+        json_number(&json, "revision", contract->revision);
+    }
     json_text(&json, "doc", contract->doc);
     json_open(&json, "imports", "[");
     for (const trc_import_t *import = contract->imports; import != NULL; import = import->next) {

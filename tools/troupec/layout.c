@@ -48,6 +48,7 @@ static void layout_fill_enum(trc_arena_t *arena, const trc_declaration_t *declar
     choices->name = layout_name(arena, declaration);
     choices->choices = items;
     choices->choice_len = (uint32_t)len;
+    choices->revision = declaration->contract->revision;
     choices->reserved = layout_reserved(arena, declaration, &choices->reserved_len);
 }
 
@@ -185,6 +186,7 @@ static void layout_fill_message(trc_arena_t *arena, const trc_declaration_t *dec
     message->size += len == 0 ? LAYOUT_ALIGN : 0;
     message->size_max = trc_declaration_limit(declaration);
     message->error_number = declaration->number.value;
+    message->revision = declaration->contract->revision;
     message->reserved = layout_reserved(arena, declaration, &message->reserved_len);
     layout_fill_defaults(arena, message, members);
 }
@@ -240,6 +242,7 @@ static troupe_service_t *layout_make_service(trc_arena_t *arena,
     service->name = layout_name(arena, declaration);
     service->methods = methods;
     service->method_len = (uint32_t)len;
+    service->revision = declaration->contract->revision;
     service->reserved = layout_reserved(arena, declaration, &service->reserved_len);
     return service;
 }

@@ -160,6 +160,7 @@ struct trc_contract {
     bool is_loading;
     bool is_whole; /* Nothing was wrong with it so far. */
     trc_name_t name;
+    uint32_t revision; /* 0: it names none. */
     const char *doc;
     trc_import_t *imports;
     trc_declaration_t *declarations;

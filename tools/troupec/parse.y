@@ -36,13 +36,13 @@ static void trc_yyerror(const trc_place_t *place, trc_parser_t *parser, const ch
 %token NAME "a name" NUMBER "a number" STRING "a string"
 %token CONTRACT "`contract`" IMPORT "`import`" ENUM "`enum`" MESSAGE "`message`" ERROR "`error`"
        SERVICE "`service`" RESERVED "`reserved`" ONEWAY "`oneway`" STREAM "`stream`" RAISES "`raises`"
-       DEADLINE "`deadline`" IDEMPOTENT "`idempotent`" PERMIT "`permit`"
+       DEADLINE "`deadline`" IDEMPOTENT "`idempotent`" PERMIT "`permit`" REVISION "`revision`"
 %token SEMICOLON "`;`" COLON "`:`" COMMA "`,`" DOT "`.`" EQUALS "`=`" MINUS "`-`" QUESTION "`?`"
        ARROW "`->`" PAREN_OPEN "`(`" PAREN_CLOSE "`)`" SQUARE_OPEN "`[`" SQUARE_CLOSE "`]`"
        BRACE_OPEN "`{`" BRACE_CLOSE "`}`"
 
 %type <trc_name_t> name word
-%type <trc_number_t> number limit
+%type <trc_number_t> number limit revision
 %type <trc_path_t> path
 %type <trc_path_t *> input
 %type <trc_type_t *> type
@@ -55,7 +55,10 @@ static void trc_yyerror(const trc_place_t *place, trc_parser_t *parser, const ch
 
 file: contract entries;
 
-contract: "`contract`" name "`;`" { trc_build_contract(parser, @$, $name); };
+contract: "`contract`" name revision "`;`" { trc_build_contract(parser, @$, $name, $revision); };
+
+revision: %empty { $$ = (trc_number_t){0}; }
+        | "`revision`" number { $$ = $number; };
 
 entries: %empty | entries entry;
 
@@ -169,6 +172,7 @@ name: "a name" { $$ = trc_build_name(parser, @$); };
 /* What has a number before it may be called as it likes. */
 word: name
     | "`contract`" { $$ = trc_build_name(parser, @$); }
+    | "`revision`" { $$ = trc_build_name(parser, @$); }
     | "`import`" { $$ = trc_build_name(parser, @$); }
     | "`enum`" { $$ = trc_build_name(parser, @$); }
     | "`message`" { $$ = trc_build_name(parser, @$); }

@@ -15,6 +15,7 @@
 /* X(kind, text): words that mean something where a declaration or a clause may begin. */
 #define TRC_KEYWORDS(X)                                                                            \
     X(CONTRACT, "contract")                                                                        \
+    X(REVISION, "revision")                                                                        \
     X(IMPORT, "import")                                                                            \
     X(ENUM, "enum")                                                                                \
     X(MESSAGE, "message")                                                                          \

@@ -10,7 +10,7 @@ if exists('b:current_syntax')
     finish
 endif
 
-syntax keyword troupeStructure contract import enum message error service reserved
+syntax keyword troupeStructure contract revision import enum message error service reserved
 syntax keyword troupeClause oneway stream raises deadline idempotent permit
 syntax keyword troupeType bool u8 u16 u32 u64 i8 i16 i32 i64 f32 f64 text bytes ref
 syntax keyword troupeBoolean true false

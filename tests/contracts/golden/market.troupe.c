@@ -19,6 +19,7 @@ const troupe_layout_enum_t market_place_choices = {
     .choice_len = 2,
     .reserved_len = 1,
     .reserved = market_place_reserved,
+    .revision = 2,
 };
 _Static_assert(sizeof(market_place_t) == 4, "layouts count on it");
 
@@ -62,10 +63,11 @@ const troupe_layout_t market_quote_layout = {
     .name = "market.quote",
     .fields = market_quote_fields,
     .field_len = 4,
+    .revision = 2,
     .defaults = &market_quote_defaults,
     .size = sizeof(market_quote_t),
     .size_max = 65536,
-    .hash = UINT64_C(0x1be00581b1c4f098),
+    .hash = UINT64_C(0x7de9e926fdd50285),
 };
 TROUPE_MESSAGE_DEFINE(market_quote);
 
@@ -85,10 +87,11 @@ const troupe_layout_t market_closed_layout = {
     .name = "market.closed",
     .fields = market_closed_fields,
     .field_len = 1,
+    .revision = 2,
     .defaults = &market_closed_defaults,
     .size = sizeof(market_closed_t),
     .size_max = 65536,
     .error_number = 1000,
-    .hash = UINT64_C(0x79fad21757bde7f5),
+    .hash = UINT64_C(0x1697a54b46882577),
 };
 TROUPE_MESSAGE_DEFINE(market_closed);

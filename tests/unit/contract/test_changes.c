@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "breed.h"
-#include "contract/compare.h"
+#include "contract/match.h"
 #include "contract/value.h"
 #include "support/check.h"
 
@@ -264,9 +264,13 @@ static troupe_change_t versions_judge(const versions_t *versions)
     const packed_t *new = &versions->descriptions[1];
     CHECK_OK(troupe_contract_compare(versions->contracts[0], versions->contracts[1], NULL, NULL,
                                      &change));
-    bool goes = trp_contract_goes_with(trp_view_make(old->data, old->size),
-                                       trp_view_make(new->data, new->size), reason, sizeof(reason));
-    CHECK_EQ_U64(goes, change != TROUPE_CHANGE_BREAKING);
+    troupe_change_t back = TROUPE_CHANGE_NONE;
+    CHECK_OK(
+        troupe_contract_compare(versions->contracts[1], versions->contracts[0], NULL, NULL, &back));
+    const bool is_refused = change == TROUPE_CHANGE_BREAKING && back == TROUPE_CHANGE_BREAKING;
+    CHECK_ERR(trp_match_service(trp_view_make(old->data, old->size),
+                                trp_view_make(new->data, new->size), reason, sizeof(reason)),
+              is_refused ? TROUPE_EVERSION : TROUPE_OK);
     return change;
 }
 

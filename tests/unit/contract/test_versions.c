@@ -10,8 +10,8 @@
 #include <troupe/contract.h>
 
 #include "base/memory.h"
-#include "contract/compare.h"
 #include "contract/description.h"
+#include "contract/match.h"
 #include "support/check.h"
 #include "zoo.h"
 
@@ -211,11 +211,16 @@ static void check_change(const char *before, const char *after, troupe_change_t 
     CHECK_EQ_U64(change, expected);
     CHECK_EQ_U64(heard.worst, expected);
     CHECK_STR(heard.text, text);
-    bool goes = trp_contract_goes_with(trp_view_make(descriptions[0].data, descriptions[0].size),
-                                       trp_view_make(descriptions[1].data, descriptions[1].size),
-                                       reason, sizeof(reason));
-    CHECK_EQ_U64(goes, expected != TROUPE_CHANGE_BREAKING);
-    CHECK_EQ_U64(reason[0] != '\0', expected == TROUPE_CHANGE_BREAKING);
+    CHECK_OK(troupe_contract_compare(contracts[1], contracts[0], NULL, NULL, &change));
+    const bool is_refused = expected == TROUPE_CHANGE_BREAKING && change == expected;
+    for (int i = 0; i < 2; i++) { /* Whichever side asks. */
+        const trp_view_t ours = trp_view_make(descriptions[i].data, descriptions[i].size);
+        const trp_view_t theirs = trp_view_make(descriptions[1 - i].data, descriptions[1 - i].size);
+        const troupe_err_t verdict = is_refused ? TROUPE_EVERSION : TROUPE_OK;
+        CHECK_ERR(trp_match_service(ours, theirs, reason, sizeof(reason)), verdict);
+        CHECK_ERR(trp_match_message(ours, theirs, reason, sizeof(reason)), verdict);
+        CHECK_EQ_U64(reason[0] != '\0', is_refused);
+    }
     troupe_contract_destroy(&contracts[0]);
     troupe_contract_destroy(&contracts[1]);
 }
@@ -381,14 +386,59 @@ static void each_change_of_an_enum_is_judged_once(void)
                "was reserved: old peers may mean something else");
 }
 
+/* A description around two gaps: for what changes, and for the revision. */
+typedef struct revised {
+    const char *head;
+    const char *middle;
+    const char *tail;
+} revised_t;
+
+/* `newer` has the higher revision: it is the new one in both orders. */
+static void check_revised(revised_t form, const char *older, const char *newer,
+                          troupe_change_t change, const char *text)
+{
+    char texts[2][1024];
+    (void)snprintf(texts[0], sizeof(texts[0]), "%s%s%s%s", form.head, older, form.middle,
+                   form.tail);
+    (void)snprintf(texts[1], sizeof(texts[1]), "%s%s%s,'revision':1%s", form.head, newer,
+                   form.middle, form.tail);
+    quote(texts[0]);
+    quote(texts[1]);
+    check_change(texts[0], texts[1], change, text);
+    check_change(texts[1], texts[0], change, text);
+}
+
+static void revisions_say_which_version_is_the_new_one(void)
+{
+    const revised_t message = {
+        "{'name':'x','messages':[{'name':'x.m','fields':[{'number':1,'name':'a','type':{'kind':'",
+        "'}}]", "}]}"};
+    const revised_t service = {
+        "{'name':'x','services':[{'name':'x.s','methods':[{'number':1,'name':'go'}", "]", "}]}"};
+    const revised_t imported = {
+        "{'name':'x','enums':[{'name':'y.e','choices':[{'number':1,'name':'a'}", "]",
+        "}],'messages':[{'name':'x.m','fields':["
+        "{'number':1,'name':'a','type':{'kind':'enum','name':'y.e'}}]}]}"};
+    static const char *const second = ",{'number':2,'name':'b'}";
+    check_revised(message, "i64", "i64", SAME, "");
+    check_revised(message, "i64", "i32", BAD, "x.m, field 1 a i64 became i32");
+    check_revised(message, "i32", "i64", GOOD,
+                  "x.m, field 1 a i32 became i64; old peers refuse what they can't hold");
+    check_revised(service, second, "", BAD,
+                  "x.s, method 2 b is gone, and old callers call it; reserve its number");
+    check_revised(service, "", second, GOOD, "x.s, method 2 b is new; old servants don't know it");
+    check_revised(imported, second, "", BAD, "y.e, value 2 b is gone, and old peers send it");
+}
+
 static void what_can_not_be_read_does_not_go(void)
 {
     described_t described = describe(&zoo);
     trp_view_t good = trp_view_make(described.data, described.size);
     char reason[128];
-    CHECK(trp_contract_goes_with(good, good, reason, sizeof(reason)));
+    CHECK_OK(trp_match_service(good, good, reason, sizeof(reason)));
     CHECK_STR(reason, "");
-    CHECK_FALSE(trp_contract_goes_with(good, trp_view_make("abc", 3), reason, sizeof(reason)));
+    CHECK_ERR(trp_match_service(good, trp_view_make("abc", 3), reason, sizeof(reason)),
+              TROUPE_EVERSION);
     CHECK_STR(reason, "a description can't be read: no message, but an integer");
 }
 
@@ -419,6 +469,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_change_of_a_field_is_judged),
     CHECK_CASE(each_change_of_a_method_is_judged),
     CHECK_CASE(each_change_of_an_enum_is_judged_once),
+    CHECK_CASE(revisions_say_which_version_is_the_new_one),
     CHECK_CASE(what_can_not_be_read_does_not_go),
     CHECK_CASE(misuse_is_an_error),
 };

@@ -1,0 +1,91 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "contract/match.h"
+
+#include <troupe/contract.h>
+
+#include "base/assert.h"
+#include "base/text.h"
+#include "contract/compare.h"
+#include "contract/loader.h"
+#include "contract/problem.h"
+
+/* For the tables of a service. */
+#define MATCH_MEMORY_MAX (64u * 1024u * 1024u)
+/* Of messages: for each byte of the descriptions, and for the smallest. A field of 12 bytes takes some 300. */
+#define MATCH_MEMORY_FACTOR 64u
+#define MATCH_MEMORY_MIN (64u * 1024u)
+
+typedef struct match_reason {
+    char *text;
+    size_t size;
+} match_reason_t;
+
+static void match_keep(void *context, troupe_change_t change, const char *place, const char *text)
+{
+    const match_reason_t *reason = context;
+    (void)change;
+    (void)trp_text_format(reason->text, reason->size, "%s %s", place, text);
+}
+
+/* EVERSION: the change breaks; `reason` gets the first difference that does, unless it is NULL. */
+static troupe_err_t match_change(const troupe_contract_t *before, const troupe_contract_t *after,
+                                 match_reason_t *reason)
+{
+    troupe_change_t change = TROUPE_CHANGE_BREAKING;
+    trp_comparison_t comparison = {
+        .on_change = reason != NULL ? match_keep : NULL, .context = reason, .is_brief = true};
+    troupe_err_t err = trp_compare_run(&comparison, before, after, &change);
+    if (err != TROUPE_OK && reason != NULL) {
+        (void)trp_text_format(reason->text, reason->size, "they can't be compared: %s",
+                              troupe_err_text(err));
+    }
+    return err == TROUPE_OK && change == TROUPE_CHANGE_BREAKING ? TROUPE_EVERSION : err;
+}
+
+static troupe_err_t match_load(trp_view_t description, size_t memory_max,
+                               const match_reason_t *reason, troupe_contract_t **ret_contract)
+{
+    troupe_problem_t problem;
+    trp_problem_clear(&problem);
+    troupe_err_t err = trp_contract_load(description, memory_max, ret_contract, &problem);
+    if (err != TROUPE_OK) {
+        (void)trp_text_format(reason->text, reason->size, "a description can't be read: %s",
+                              problem.text[0] != '\0' ? problem.text : troupe_err_text(err));
+    }
+    return err;
+}
+
+static troupe_err_t match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
+                          match_reason_t reason)
+{
+    troupe_contract_t *own = NULL;
+    troupe_contract_t *other = NULL;
+    TRP_ASSERT(reason.size > 0);
+    troupe_err_t err = match_load(ours, memory_max, &reason, &own);
+    if (err == TROUPE_OK) {
+        err = match_load(theirs, memory_max, &reason, &other);
+    }
+    if (err == TROUPE_OK) {
+        err = match_change(own, other, &reason);
+        err = err == TROUPE_EVERSION ? match_change(other, own, NULL) : err;
+    }
+    troupe_contract_destroy(&own);
+    troupe_contract_destroy(&other);
+    if (err == TROUPE_OK) {
+        reason.text[0] = '\0';
+    }
+    return err == TROUPE_OK || err == TROUPE_ENOMEM ? err : TROUPE_EVERSION;
+}
+
+troupe_err_t trp_match_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
+{
+    return match(ours, theirs, MATCH_MEMORY_MAX, (match_reason_t){reason, size});
+}
+
+troupe_err_t trp_match_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
+{
+    const size_t memory_max = MATCH_MEMORY_MIN + MATCH_MEMORY_FACTOR * (ours.size + theirs.size);
+    return match(ours, theirs, memory_max, (match_reason_t){reason, size});
+}

@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Whether two versions go together, by their descriptions: what peers ask that meet.
+ *
+ * Revisions say which is the newer one. Where they don't, either may be: the two go together if one of them is a
+ * compatible change of the other.
+ *
+ * Both functions: EVERSION when they don't go together, and `reason` names what breaks or what is wrong with a
+ * description; ENOMEM when that can't be told now.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_CONTRACT_MATCH_H
+#define TROUPE_CONTRACT_MATCH_H
+
+#include <troupe/error.h>
+
+#include "base/view.h"
+
+/* Of a service that this side has asked for. */
+troupe_err_t trp_match_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
+
+/* Of a single message, which a peer may bring unasked: it takes time and memory in proportion to the descriptions. */
+troupe_err_t trp_match_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
+
+#endif
