@@ -51,7 +51,8 @@ typedef struct troupe_proxy_options {
      * NULL below; else any instance in the cluster, in turn.
      *   "/user/bank"                    an actor of this node
      *   "troupe://host:port/user/bank"  an actor of another member, which is asked for it
-     *   "troupe+tcp://host:port"        an endpoint (<troupe/endpoint.h>), "troupe+tls://": over TLS. Needs no node */
+     *   "troupe+tcp://host:port"        an endpoint (<troupe/endpoint.h>), "troupe+tls://": over TLS. Needs no node
+     *   "troupe+tcp://unix:/run/bank"   the same on a unix socket */
     const char *address;
     troupe_ref_t servant;         /* Or this very actor, of any node: see troupe_lookup_at. */
     uint32_t timeout_ms;          /* Of each call; 0: the contract's, or TROUPE_CALL_TIMEOUT_MS. */

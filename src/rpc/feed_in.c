@@ -13,6 +13,37 @@
 
 /* ---- what came ------------------------------------------------------------------------------- */
 
+/* Takes the first reply of a row. False: there is no whole one. */
+static bool feed_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)
+{
+    trp_answer_body_t item = {.is_kept = false};
+    uint32_t size = 0;
+    if (trp_view_take_u32(rest, &size) != TROUPE_OK) {
+        return false;
+    }
+    if (is_local && (size & TRP_FEED_OBJECT) != 0) {
+        size -= TRP_FEED_OBJECT;
+        item.is_object = true;
+    }
+    if (trp_view_take_view(rest, size, &item.bytes) != TROUPE_OK) {
+        return false;
+    }
+    *ret_item = item;
+    return true;
+}
+
+/* Else a reply that is cut off would look like the end of the row. */
+static bool feed_is_whole(trp_view_t row, bool is_local)
+{
+    trp_answer_body_t item;
+    while (row.size > 0) {
+        if (!feed_cut(&row, is_local, &item)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 troupe_err_t trp_feed_take(trp_feed_in_t *stream, trp_outcome_t *outcome)
 {
     trp_answer_t answer;
@@ -31,8 +62,13 @@ troupe_err_t trp_feed_take(trp_feed_in_t *stream, trp_outcome_t *outcome)
     if (answer.status != TROUPE_OK) {
         return (troupe_err_t)answer.status;
     }
+    /* With an error of its own the outcome isn't read as the answer of a whole call. */
+    if (!feed_is_whole(body, outcome->is_local)) {
+        outcome->error = TROUPE_EPROTOCOL;
+        return TROUPE_EPROTOCOL;
+    }
     if (!trp_bytes_set(&stream->items, body.data, body.size)) {
-        outcome->error = TROUPE_ENOMEM; /* It isn't read as the answer of a whole call. */
+        outcome->error = TROUPE_ENOMEM;
         return TROUPE_ENOMEM;
     }
     stream->has_more = (answer.flags & TRP_ANSWER_MORE) != 0;
@@ -46,20 +82,10 @@ bool trp_feed_next(trp_feed_in_t *stream, trp_answer_body_t *ret_item)
 {
     trp_view_t rest =
         trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
-    trp_answer_body_t item = {.is_kept = false};
-    uint32_t size = 0;
-    if (trp_view_take_u32(&rest, &size) != TROUPE_OK) {
+    if (!feed_cut(&rest, stream->is_local, ret_item)) {
         return false;
     }
-    if (stream->is_local && (size & TRP_FEED_OBJECT) != 0) {
-        size -= TRP_FEED_OBJECT;
-        item.is_object = true;
-    }
-    if (trp_view_take_view(&rest, size, &item.bytes) != TROUPE_OK) {
-        return false;
-    }
-    *ret_item = item;
-    stream->at += TRP_FEED_ITEM_HEAD + size;
+    stream->at = stream->items.size - rest.size;
     return true;
 }
 

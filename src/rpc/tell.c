@@ -14,11 +14,10 @@
 #include "base/text.h"
 #include "net/link/limits.h"
 #include "rpc/judge.h"
+#include "rpc/offer.h"
 #include "rpc/quiet.h"
 #include "rpc/room.h"
 
-#define TELL_HEAD_SIZE 8u
-#define TELL_ITEM_SIZE 20u /* Without the name. */
 #define TELL_AGAIN_NS (100 * TRP_NS_PER_MS)
 
 static void tell_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
@@ -67,54 +66,18 @@ static troupe_err_t tell_reserve(void **items, size_t len, size_t *capacity, siz
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-/* Locked. How many servants others hear of. */
-static size_t tell_len(const trp_tell_t *tell)
-{
-    return tell->is_draining ? 0 : tell->own_len;
-}
-
-/* Locked. */
-static size_t tell_size(const trp_tell_t *tell)
-{
-    size_t size = TELL_HEAD_SIZE;
-    for (size_t i = 0; i < tell_len(tell); i++) {
-        size += TELL_ITEM_SIZE + strlen(tell->own[i].name);
-    }
-    return size;
-}
-
-static uint8_t *tell_put_item(uint8_t *out, const trp_servant_info_t *info)
-{
-    size_t size = strlen(info->name);
-    trp_store_le64(out, info->contract);
-    trp_store_le64(out + 8, info->servant.id);
-    out[16] = info->instances;
-    out[17] = 0;
-    trp_store_le16(out + 18, (uint16_t)size);
-    memcpy(out + TELL_ITEM_SIZE, info->name, size);
-    return out + TELL_ITEM_SIZE + size;
-}
-
 /* All that this node serves. NULL without memory. */
 static uint8_t *tell_write(trp_rpc_t *rpc, size_t *ret_size)
 {
     trp_tell_t *tell = &rpc->tell;
     (void)pthread_mutex_lock(&tell->mutex);
-    size_t size = tell_size(tell);
-    uint8_t *data = trp_alloc(size);
-    if (data != NULL) {
-        memset(data, 0, TELL_HEAD_SIZE);
-        data[0] = TRP_TELL_SERVES;
-        data[1] = TRP_TELL_KNOWS_QUIET | (tell->is_draining ? TRP_TELL_STOPS : 0);
-        trp_store_le32(data + 4, (uint32_t)tell_len(tell));
-        uint8_t *at = data + TELL_HEAD_SIZE;
-        for (size_t i = 0; i < tell_len(tell); i++) {
-            at = tell_put_item(at, &tell->own[i]);
-        }
-        TRP_ASSERT(at == data + size);
-    }
+    const trp_offer_t offer = {
+        .servants = tell->own,
+        .len = tell->is_draining ? 0 : (uint32_t)tell->own_len,
+        .flags = TRP_TELL_KNOWS_QUIET | (tell->is_draining ? TRP_TELL_STOPS : 0),
+    };
+    uint8_t *data = trp_offer_write(&offer, ret_size);
     (void)pthread_mutex_unlock(&tell->mutex);
-    *ret_size = size;
     return data;
 }
 
@@ -202,7 +165,7 @@ troupe_err_t trp_tell_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
     if (tell_find(tell, info->servant) == NULL) {
         void *own = tell->own;
         err = tell_reserve(&own, tell->own_len, &tell->own_capacity, sizeof(*tell->own),
-                           TRP_TELL_OWN_MAX);
+                           TRP_OFFER_LEN_MAX);
         tell->own = own;
         if (err == TROUPE_OK) {
             tell->own[tell->own_len++] = *info;
@@ -312,52 +275,19 @@ void trp_tell_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_
 
 /* ---- what others tell ------------------------------------------------------------------------ */
 
-static troupe_err_t told_read_item(trp_view_t *data, uint64_t uid, trp_servant_info_t *ret_info)
-{
-    const uint8_t *item = NULL;
-    const uint8_t *name = NULL;
-    troupe_err_t err = trp_view_take(data, TELL_ITEM_SIZE, &item);
-    size_t size = err == TROUPE_OK ? trp_load_le16(item + 18) : 0;
-    if (err != TROUPE_OK || size == 0 || size > TRP_KNOWN_NAME_SIZE_MAX ||
-        trp_view_take(data, size, &name) != TROUPE_OK || memchr(name, '\0', size) != NULL ||
-        item[16] > TROUPE_INSTANCE_KEY) {
-        return TROUPE_EPROTOCOL;
-    }
-    memset(ret_info, 0, sizeof(*ret_info));
-    ret_info->contract = trp_load_le64(item);
-    ret_info->servant = (troupe_ref_t){uid, trp_load_le64(item + 8)};
-    ret_info->instances = item[16];
-    ret_info->is_reachable = true;
-    memcpy(ret_info->name, name, size);
-    return TROUPE_OK;
-}
-
 static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
-    const uint8_t *head = NULL;
-    if (trp_view_take(&data, TELL_HEAD_SIZE, &head) != TROUPE_OK) {
-        return TROUPE_EPROTOCOL;
+    trp_offer_t offer;
+    troupe_err_t err = trp_offer_read(data, uid, &offer);
+    if (err != TROUPE_OK) {
+        return err;
     }
-    uint32_t len = trp_load_le32(head + 4);
-    if (len > TRP_TELL_OWN_MAX || len > data.size / TELL_ITEM_SIZE) {
-        return TROUPE_EPROTOCOL;
-    }
-    trp_servant_info_t *infos = trp_calloc(len + 1u, sizeof(*infos));
-    if (infos == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
-        err = told_read_item(&data, uid, &infos[i]);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_known_set_node(&rpc->known, uid, infos, len);
-    }
-    trp_free(infos);
-    if (err == TROUPE_OK && (head[1] & TRP_TELL_KNOWS_QUIET) != 0) {
+    err = trp_known_set_node(&rpc->known, uid, offer.servants, offer.len);
+    trp_free(offer.servants);
+    if (err == TROUPE_OK && (offer.flags & TRP_TELL_KNOWS_QUIET) != 0) {
         tell_set_knows_quiet(&rpc->tell, uid, true);
     }
-    if (err == TROUPE_OK && (head[1] & TRP_TELL_STOPS) != 0) {
+    if (err == TROUPE_OK && (offer.flags & TRP_TELL_STOPS) != 0) {
         trp_quiet_begin(rpc, d, uid);
     }
     return err;

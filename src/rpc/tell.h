@@ -22,7 +22,6 @@
 #include "rpc/room.h"
 
 #define TRP_TELL_PEERS_MAX 4096u
-#define TRP_TELL_OWN_MAX 4096u /* Servants of one node that others are told of. */
 
 void trp_tell_init(trp_tell_t *tell);
 void trp_tell_fini(trp_tell_t *tell);

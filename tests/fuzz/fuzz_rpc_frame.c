@@ -2,13 +2,17 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Requests and answers, with their headers and bodies, as the service `bank.teller` has them: whatever comes is refused, or
- * is the same when it is written again. An answer is read as a caller reads it, for the method that its call id says. */
+ * is the same when it is written again. An answer is read as a caller reads it, for the method that its call id says, and
+ * as a stream's. Likewise the offers in which nodes tell what they serve. */
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "bank.troupe.h"
+#include "base/memory.h"
+#include "rpc/feed.h"
 #include "rpc/frame.h"
+#include "rpc/offer.h"
 #include "rpc/proxy.h"
 
 #define MEMORY_MAX (1024u * 1024u)
@@ -118,6 +122,46 @@ static void fuzz_answer(const trp_answer_t *answer, trp_view_t frame)
     troupe_result_free(&result);
 }
 
+/* Of an answer that is taken no byte is passed over. */
+static void fuzz_stream(trp_view_t frame, trp_view_t body)
+{
+    trp_feed_in_t stream = {.at = 0};
+    trp_outcome_t outcome = {.error = TROUPE_OK, .frame = frame};
+    trp_answer_body_t item;
+    size_t size = 0;
+    if (trp_feed_take(&stream, &outcome) == TROUPE_OK) {
+        while (trp_feed_next(&stream, &item)) {
+            must(!item.is_object);
+            size += TRP_FEED_ITEM_HEAD + item.bytes.size;
+        }
+        must(size == body.size);
+    }
+    trp_free(stream.items.data);
+}
+
+static void fuzz_offer(trp_view_t data)
+{
+    trp_offer_t offer;
+    trp_offer_t again;
+    size_t size = 0;
+    if (trp_offer_read(data, 1, &offer) != TROUPE_OK) {
+        return;
+    }
+    uint8_t *written = trp_offer_write(&offer, &size);
+    must(written != NULL && size <= data.size);
+    must(trp_offer_read(trp_view_make(written, size), 1, &again) == TROUPE_OK);
+    must(again.len == offer.len && again.flags == offer.flags);
+    for (uint32_t i = 0; i < offer.len; i++) {
+        const trp_servant_info_t *was = &offer.servants[i];
+        const trp_servant_info_t *is = &again.servants[i];
+        must(troupe_ref_equal(was->servant, is->servant) && was->contract == is->contract);
+        must(was->instances == is->instances && strcmp(was->name, is->name) == 0);
+    }
+    trp_free(again.servants);
+    trp_free(written);
+    trp_free(offer.servants);
+}
+
 /* ---- frames ------------------------------------------------------------------------------------ */
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
@@ -141,6 +185,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         must(TRP_ANSWER_SIZE + headers.size + body.size == size);
         fuzz_headers(headers);
         fuzz_answer(&answer, frame);
+        fuzz_stream(frame, body);
     }
+    fuzz_offer(frame);
     return 0;
 }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <unistd.h>
 
 #include "base/memory.h"
 #include "booth.h"
@@ -28,6 +29,21 @@ static void a_client_without_a_node_calls(void)
     }
     const troupe_request_t ping = calc_request(proxy, CALC_PING, NULL);
     CHECK_OK(troupe_proxy_call(&ping, NULL));
+    troupe_proxy_close(&proxy);
+    booth_close(&booth);
+}
+
+static void a_client_calls_by_a_unix_socket(void)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    booth_t booth;
+    char address[64];
+    (void)snprintf(address, sizeof(address), "unix:/tmp/troupe-endpoint-%ld", (long)getpid());
+    options.listener.address = address;
+    booth_open(&booth, &options);
+    CHECK_STR(booth.address, address);
+    troupe_proxy_t *proxy = booth_proxy(&booth);
+    CHECK_OK(booth_add(proxy, 1, 2));
     troupe_proxy_close(&proxy);
     booth_close(&booth);
 }
@@ -563,6 +579,7 @@ static void misuse_is_refused(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_client_without_a_node_calls),
+    CHECK_CASE(a_client_calls_by_a_unix_socket),
     CHECK_CASE(errors_arrive_as_what_they_are),
     CHECK_CASE(steady_calls_allocate_nothing),
     CHECK_CASE(large_messages_go_both_ways),

@@ -200,6 +200,7 @@ typedef struct villain {
     int listener;
     uint8_t bytes[64]; /* Instead of an answer to the first call. */
     size_t size;
+    bool is_reply;        /* They are not instead of it, but its body. */
     bool is_known;        /* Whether it describes the service before that. */
     _Atomic uint32_t met; /* Connections. */
     uint32_t partings; /* So many clients hear a good-bye with the greeting; others are served. */
@@ -226,13 +227,28 @@ static void villain_answer(int fd, bool parts)
     fd_send(fd, answers, parts ? 2 * SIZE : SIZE);
 }
 
+static void villain_reply(const villain_t *villain, int fd)
+{
+    uint8_t request[4 + TRP_REQUEST_SIZE];
+    uint8_t answer[4 + TRP_ANSWER_SIZE];
+    if (fd_receive(fd, request, sizeof(request))) {
+        const trp_answer_t head = {.id = trp_load_le64(request + 4 + TRP_REQUEST_ID_OFFSET)};
+        trp_store_le32(answer, (uint32_t)(TRP_ANSWER_SIZE + villain->size));
+        trp_answer_put(answer + 4, &head);
+        fd_send(fd, answer, sizeof(answer));
+        fd_send(fd, villain->bytes, villain->size);
+    }
+}
+
 static void villain_serve(const villain_t *villain, int fd)
 {
     uint8_t first = 0;
     if (villain->is_known) {
         villain_answer(fd, false);
     }
-    if (fd_receive(fd, &first, 1)) {
+    if (villain->is_reply) {
+        villain_reply(villain, fd);
+    } else if (fd_receive(fd, &first, 1)) {
         fd_send(fd, villain->bytes, villain->size);
     }
 }
@@ -312,6 +328,35 @@ static void answers_that_are_none_end_calls(void)
     CHECK_ERR(call_villain(&villain), TROUPE_EUNREACHABLE);
 }
 
+/* How the stream ends. */
+static troupe_err_t read_villain(villain_t *villain, uint32_t replies)
+{
+    troupe_proxy_t *proxy = villain_begin(villain);
+    const calc_pair_t pair = {1, 2};
+    const troupe_request_t request = calc_request(proxy, CALC_COUNT, &pair);
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_t *slot = NULL;
+    REQUIRE_OK(troupe_proxy_begin(&request, &slot));
+    for (uint32_t i = 0; i < replies; i++) {
+        CHECK_OK(troupe_slot_next(slot, PATIENCE_MS, &result));
+    }
+    const troupe_err_t err = troupe_slot_next(slot, PATIENCE_MS, &result);
+    troupe_result_free(&result);
+    troupe_slot_cancel(&slot);
+    villain_end(villain, &proxy);
+    return err;
+}
+
+static void a_stream_whose_reply_is_cut_off_has_not_ended_well(void)
+{
+    villain_t villain = {.is_known = true, .is_reply = true, .size = 14};
+    memcpy(villain.bytes, "\3\0\0\0\x81\1\1\3\0\0\0\x81\1\2", villain.size);
+    CHECK_ERR(read_villain(&villain, 2), TROUPE_EEND);
+    for (villain.size = 13; villain.size > 7; villain.size--) {
+        CHECK_ERR(read_villain(&villain, 0), TROUPE_EPROTOCOL);
+    }
+}
+
 static void who_is_no_endpoint_is_found_out(void)
 {
     villain_t villain = {.is_known = false};
@@ -389,6 +434,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(random_bytes_harm_nobody),
     CHECK_CASE(who_does_not_read_is_sent_away),
     CHECK_CASE(answers_that_are_none_end_calls),
+    CHECK_CASE(a_stream_whose_reply_is_cut_off_has_not_ended_well),
     CHECK_CASE(who_is_no_endpoint_is_found_out),
     CHECK_CASE(an_endpoint_that_stops_as_it_greets_costs_no_call),
     CHECK_CASE(who_is_sent_away_does_not_run_in_circles),
