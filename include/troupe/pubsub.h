@@ -277,7 +277,8 @@ typedef struct troupe_pubsub_stats {
     uint64_t digests_sent;
     uint64_t gossip_bytes_sent;
     uint64_t gossip_bytes_received;
-    uint64_t refused; /* Frames that were malformed, or not for their sender to send. */
+    uint64_t
+        refused; /* Frames that were malformed, not their sender's to send, without room, or of no member (yet). */
 } troupe_pubsub_stats_t;
 
 /* ENOTREADY when the node runs no pub/sub. The figures are those of the last second. */

@@ -284,6 +284,13 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
     mediator_synced(mediator);
 }
 
+void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid)
+{
+    if (mediator->d != NULL) {
+        trp_registry_on_session(&mediator->registry, uid, mediator->d->now);
+    }
+}
+
 /* ---- time --------------------------------------------------------------------------------------- */
 
 static void mediator_stats(trp_mediator_t *mediator)

@@ -21,5 +21,7 @@ void trp_mediator_detach(trp_mediator_t *mediator);
 
 /* A control message of another node's mediator. */
 void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t bytes);
+/* A session with that node has begun. */
+void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid);
 
 #endif

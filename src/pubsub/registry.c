@@ -220,6 +220,27 @@ void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_
     registry->sink.acked(registry->sink.context);
 }
 
+/* Whether the copy of its bucket is known to miss something. */
+static bool registry_misses(const trp_registry_peer_t *peer)
+{
+    return peer->bucket.version < peer->head || !peer->is_synced;
+}
+
+void trp_registry_on_session(trp_registry_t *registry, uint64_t uid, uint64_t now)
+{
+    trp_registry_peer_t *peer = trp_registry_peer(registry, uid);
+    if (peer == NULL || !peer->is_reachable) {
+        return;
+    }
+    if (registry_misses(peer)) {
+        peer->want_until = 0;
+        trp_registry_want(registry, peer, now);
+    }
+    if (peer->acked < registry->own.version) {
+        trp_registry_probe(registry, peer, now);
+    }
+}
+
 bool trp_registry_is_synced(const trp_registry_t *registry)
 {
     for (uint32_t i = 0; i < registry->peer_len; i++) {
@@ -349,7 +370,7 @@ static uint64_t registry_tick_peer(trp_registry_t *registry, trp_registry_peer_t
         }
         next = peer->probe_at;
     }
-    if (peer->bucket.version < peer->head || !peer->is_synced) {
+    if (registry_misses(peer)) {
         trp_registry_want(registry, peer, now);
         next = peer->want_until < next ? peer->want_until : next;
     }

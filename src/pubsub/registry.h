@@ -62,6 +62,8 @@ troupe_err_t trp_registry_add_node(trp_registry_t *registry, uint64_t uid, uint6
 void trp_registry_remove_node(trp_registry_t *registry, uint64_t uid);
 void trp_registry_set_reachable(trp_registry_t *registry, uint64_t uid, bool is_reachable,
                                 uint64_t now);
+/* A session with the node has begun: what either has said before may have been lost, and is not waited for. */
+void trp_registry_on_session(trp_registry_t *registry, uint64_t uid, uint64_t now);
 /* Whether every reachable member's bucket has been taken in once. */
 bool trp_registry_is_synced(const trp_registry_t *registry);
 /* ---- messages and time ----------------------------------------------------------------------- */

@@ -287,6 +287,15 @@ static void remote_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
     trp_mediator_receive(pubsub->mediator, uid, data);
 }
 
+static void remote_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
+{
+    trp_pubsub_t *pubsub = context;
+    (void)d;
+    if (event->kind == TRP_LINK_EVENT_UP) {
+        trp_mediator_on_session(pubsub->mediator, event->uid);
+    }
+}
+
 troupe_err_t trp_remote_register(trp_pubsub_t *pubsub)
 {
     trp_link_topic_hooks_t hooks = {
@@ -302,7 +311,9 @@ troupe_err_t trp_remote_register(trp_pubsub_t *pubsub)
         return TROUPE_OK;
     }
     trp_link_set_topic_hooks(pubsub->link, &hooks);
-    return trp_link_service_register(pubsub->link, TRP_SERVICE_PUBSUB,
-                                     trp_runtime_system_index(pubsub->runtime), remote_on_control,
-                                     pubsub);
+    const uint32_t system = trp_runtime_system_index(pubsub->runtime);
+    troupe_err_t err = trp_link_listen(pubsub->link, system, remote_on_event, pubsub);
+    return err == TROUPE_OK ? trp_link_service_register(pubsub->link, TRP_SERVICE_PUBSUB, system,
+                                                        remote_on_control, pubsub)
+                            : err;
 }

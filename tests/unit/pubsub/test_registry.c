@@ -188,6 +188,25 @@ static void who_learns_of_this_node_late_is_asked_again_once(void)
     finish();
 }
 
+static void a_question_that_found_no_session_is_put_when_there_is_one(void)
+{
+    start();
+    sent = 0;
+    (void)trp_registry_tick(&registry, now_ns);
+    trp_registry_on_session(&registry, STRANGER, now_ns);
+    CHECK_EQ_U64(sent, 0);
+    trp_registry_on_session(&registry, PEER, now_ns);
+    CHECK_EQ_U64(last.kind, TRP_GOSSIP_WANT);
+    const trp_gossip_t answer = {.owner = PEER, .nonce = last.nonce};
+    REQUIRE_OK(trp_gossip_put_delta(&buf, &answer));
+    CHECK_OK(receive(PEER));
+    CHECK(trp_registry_is_synced(&registry));
+    sent = 0;
+    trp_registry_on_session(&registry, PEER, now_ns);
+    CHECK_EQ_U64(sent, 0);
+    finish();
+}
+
 static void a_false_hint_costs_one_question(void)
 {
     start();
@@ -315,6 +334,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_removed_node_is_heard_no_more),
     CHECK_CASE(nothing_is_merged_over_a_gap),
     CHECK_CASE(who_learns_of_this_node_late_is_asked_again_once),
+    CHECK_CASE(a_question_that_found_no_session_is_put_when_there_is_one),
     CHECK_CASE(a_false_hint_costs_one_question),
     CHECK_CASE(an_acknowledgement_of_what_was_never_said_is_ignored),
     CHECK_CASE(entries_beyond_the_bound_are_refused_and_counted),
