@@ -81,6 +81,12 @@ static void table_show_head(const bench_context_t *context, const table_t *table
                  "at start", "at end");
 }
 
+/* At the median rate: runs differ in their counts. */
+static double table_total_ms(const bench_row_t *row)
+{
+    return (double)row->runs.messages / bench_runs_values(&row->runs).median * 1e3;
+}
+
 static void table_show_row(const bench_context_t *context, const table_t *table,
                            const bench_stage_t *stage, const bench_row_t *row,
                            const bench_histogram_t *latency)
@@ -101,7 +107,7 @@ static void table_show_row(const bench_context_t *context, const table_t *table,
                  (unsigned long long)stage->setup.clients,
                  (unsigned long long)table_actors(table, &stage->setup),
                  (unsigned long long)per_client, (unsigned long long)total, spread.median,
-                 spread.min, spread.max, (double)total / spread.median * 1e3,
+                 spread.min, spread.max, table_total_ms(row),
                  (unsigned long long)stage->threads_start, (unsigned long long)stage->threads_end);
     (void)printf(
         " %9.1f %9.1f %9.1f %10s %9.1f %5llu", (double)bench_histogram_quantile(latency, 0.5) / 1e3,
@@ -130,7 +136,7 @@ static void table_add_companions(const bench_context_t *context, const bench_sta
         {"threads-start", "threads", (double)stage->threads_start},
         {"threads-end", "threads", (double)stage->threads_end},
         {"total", "msg", (double)row->runs.messages},
-        {"total-time", "ms", (double)row->runs.elapsed_ns / 1e6},
+        {"total-time", "ms", table_total_ms(row)},
     };
     for (size_t i = 0; i < sizeof(values) / sizeof(values[0]); i++) {
         bench_row_t *companion =

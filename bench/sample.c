@@ -51,7 +51,6 @@ void bench_runs_add(bench_runs_t *runs, const bench_sample_t *sample)
     runs->has_allocs = runs->has_allocs || sample->counted > 0;
     runs->count++;
     runs->messages = sample->messages;
-    runs->elapsed_ns = sample->elapsed_ns;
     runs->lost += sample->lost;
     runs->counted += sample->counted;
     runs->allocs += sample->allocs;

@@ -38,7 +38,6 @@ typedef struct bench_runs {
     bool has_baseline;
     bool has_allocs;
     uint64_t messages;                                /* Of the last run. */
-    uint64_t elapsed_ns;                              /* Of the last run. */
     uint64_t lost;                                    /* Over all runs. */
     uint64_t counted, allocs, zmq_allocs, zmq_frames; /* Over all runs. */
     uint64_t tls_allocs;

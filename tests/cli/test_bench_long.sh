@@ -21,7 +21,15 @@ run 0 "$BENCH" pubsub --case hot-topics,random-topics,idle --nodes 2 --runs 1 --
 has_cases pubsub hot-topics-before hot-topics random-topics idle-cpu
 nothing_lost
 
+# ---- a million actors
+run 0 "$BENCH" actor --case tree --runs 1 --messages 1 --json
+has_cases actor tree
+nothing_lost
+
 # ---- large messages between two processes
+run 0 "$BENCH" link --case oneway,roundtrip --size 1048576 --curve off --runs 1 --messages 20 --json
+has OUT '"case":"oneway","params":{"size":1048576'
+nothing_lost
 run 0 "$BENCH" link --case bulk --runs 1 --seconds 0.1 --json
 has_cases link bulk bulk-roundtrip-p99 bulk-suspicions
 nothing_lost
