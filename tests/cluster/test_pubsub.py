@@ -65,13 +65,6 @@ def received(node, name):
     return node.counts(name)["received"]
 
 
-def gave_in_order(node, name, count):
-    """All of `count` came, none skipped, repeated, or before its acknowledgement."""
-    counts = node.counts(name)
-    wanted = {"received": count, "gaps": 0, "repeats": 0, "early": 0, "late": 0}
-    assert {key: counts[key] for key in wanted} == wanted, counts
-
-
 def do_all(node, commands):
     """Gives many commands and then takes their answers."""
     numbers = [node.tell(command) for command in commands]
