@@ -34,6 +34,16 @@ void bench_must(troupe_err_t err, const char *what)
     }
 }
 
+void bench_node_on_log(const troupe_log_record_t *record, void *user)
+{
+    (void)user;
+    for (size_t i = 0; i < record->field_count && strcmp(record->event, "link.lost") == 0; i++) {
+        if (strcmp(record->fields[i].value, troupe_err_name(TROUPE_EPROTOCOL)) == 0) {
+            node_give_up(TROUPE_EPROTOCOL, "a session between two nodes has ended");
+        }
+    }
+}
+
 static bool node_register(troupe_node_t *node, const char *name, size_t fixed, size_t max,
                           troupe_type_t *ret_type)
 {
@@ -63,6 +73,10 @@ bool bench_node_open(const troupe_node_options_t *options, uint64_t dispatchers,
     memset(&node, 0, sizeof(node));
     if (options != NULL) {
         given = *options;
+    }
+    if (given.log == NULL) {
+        given.log = bench_node_on_log;
+        given.log_level = TROUPE_LOG_WARN;
     }
     node.dispatchers = dispatchers > 0 ? (uint32_t)dispatchers : (uint32_t)processors;
     given.dispatchers = node.dispatchers;

@@ -107,6 +107,10 @@ bool bench_node_collect_within(bench_node_t *node, bench_op_t op, uint64_t answe
 
 /* For actors: a benchmark can't go on when a send is refused, so it ends the process and says why. */
 void bench_must(troupe_err_t err, const char *what);
+
+/* The log's sink of nodes that have no other. Ends the process when one of them has broken the protocol: their session
+ * is made anew and loses nothing, but what is measured then is that. */
+void bench_node_on_log(const troupe_log_record_t *record, void *user);
 void bench_send_order(troupe_actor_t *self, const bench_node_t *node, troupe_ref_t to,
                       const bench_order_t *order);
 

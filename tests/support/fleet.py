@@ -269,10 +269,14 @@ class Fleet:
     def __exit__(self, kind, *_):
         for node in self.nodes:
             node.end()
+        # A session that breaks is made anew and loses nothing, so no test would notice.
+        broken = [line for node in self.nodes for line in node.log().splitlines()
+                  if "link.lost" in line and "TROUPE_EPROTOCOL" in line]
         if kind is not None:
             for node in self.nodes:
                 print(f"--- node {node.index}\n{node.log()[-6000:]}")
         shutil.rmtree(self.folder)
+        assert kind is not None or not broken, f"nodes broke the protocol: {broken[:3]}"
 
     def __getitem__(self, index):
         return self.nodes[index]

@@ -116,22 +116,14 @@ static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer, const t
     return err;
 }
 
-/* Gives a frame that was checked to the dispatchers that it is for; if it has only answers for callers, there are none,
- * and it is done. */
-static troupe_err_t receive_give(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *message,
-                                 trp_lane_t lane, const trp_walk_t *walk)
+/* A frame that has only answers for callers is for none. */
+static bool receive_is_for_dispatchers(const trp_walk_t *walk)
 {
     uint64_t any = 0;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         any |= walk->mask[word];
     }
-    if (any != 0) {
-        return trp_deliver_post_frame(link, peer, lane, message, walk);
-    }
-    if (lane == TRP_LANE_ORDINARY) {
-        trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
-    }
-    return TROUPE_OK;
+    return any != 0;
 }
 
 /* What the link thread itself takes out of a frame that was given. */
@@ -173,13 +165,18 @@ static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *m
         (void)zmq_msg_copy(&kept, message);
     }
     err = receive_standins(link, peer, &walk, receive_view(message), false);
-    if (err == TROUPE_OK) {
-        err = receive_give(link, peer, message, (trp_lane_t)header->lane, &walk);
+    const bool is_posted = receive_is_for_dispatchers(&walk);
+    if (err == TROUPE_OK && is_posted) {
+        err = trp_deliver_post_frame(link, peer, (trp_lane_t)header->lane, message, &walk);
     }
     if (err == TROUPE_OK) {
         *next += header->count;
         trp_counter_add(&peer->messages_in, header->count);
         trp_counter_add(&peer->unknown_types, walk.unknown_types);
+        /* Only now that it counts as taken: an ack may go at once, and one that releases more breaks the protocol. */
+        if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
+            trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
+        }
         trp_credit_took(link, peer);
         err = receive_own(link, peer, &walk, receive_view(&kept));
     }

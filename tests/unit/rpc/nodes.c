@@ -9,6 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "net/link/link.h"
+#include "node/node_private.h"
 #include "support/check.h"
 
 #define UP_MS 20000u
@@ -41,8 +43,20 @@ troupe_proxy_t *node_proxy(troupe_node_t *node)
     return proxy;
 }
 
+/* A session that breaks is made anew, and nothing is lost: nothing but its counter shows that it has. */
+static void node_check_links(troupe_node_t *node)
+{
+    trp_link_peer_info_t peers[8];
+    trp_link_t *link = trp_node_of(node)->link;
+    const size_t len = link != NULL ? trp_link_peers(link, peers, TRP_ARRAY_LEN(peers)) : 0;
+    for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(peers); i++) {
+        CHECK_EQ_U64(peers[i].protocol_errors, 0);
+    }
+}
+
 void node_end(troupe_node_t **node)
 {
+    node_check_links(*node);
     CHECK_OK(troupe_node_stop(*node, 20000));
     troupe_node_destroy(node);
 }

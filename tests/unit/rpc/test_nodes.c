@@ -144,6 +144,27 @@ static void large_messages_cross_both_ways(void)
     node_end(&server);
 }
 
+/* Frames of nothing but answers are done with on the link's thread, which gives credit for them there and then.
+ * node_end looks whether a session has broken. */
+static void answers_beyond_the_window_leave_the_session_standing(void)
+{
+    static char text[60000]; /* Large enough that credit is due before so many frames are. */
+    troupe_node_t *server = node_up(NULL);
+    troupe_node_t *client = node_up(server);
+    troupe_proxy_t *proxy = node_proxy(client);
+    (void)node_serve(server);
+    REQUIRE_OK(troupe_proxy_wait(proxy, 10000 * (uint32_t)check_slowness()));
+    memset(text, 'y', sizeof(text));
+    const calc_line_t line = {{text, sizeof(text)}};
+    const troupe_request_t echo = calc_request(proxy, CALC_ECHO, &line);
+    for (uint32_t i = 0; i < 1000; i++) {
+        REQUIRE_OK(troupe_proxy_call(&echo, NULL));
+    }
+    troupe_proxy_close(&proxy);
+    node_end(&server);
+    node_end(&client);
+}
+
 static void a_deadline_travels(void)
 {
     troupe_node_t *server = node_up(NULL);
@@ -436,6 +457,7 @@ static void no_call_is_lost_when_its_key_moves(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_service_is_found_by_its_name),
     CHECK_CASE(large_messages_cross_both_ways),
+    CHECK_CASE(answers_beyond_the_window_leave_the_session_standing),
     CHECK_CASE(a_deadline_travels),
     CHECK_CASE(a_crowd_of_threads_shares_a_proxy),
     CHECK_CASE(a_call_ends_when_its_node_goes),
