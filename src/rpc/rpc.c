@@ -207,10 +207,20 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
     return err;
 }
 
+/* Nothing would join the calls that the thread has made until it has an answer. */
+static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
+{
+    const trp_rpc_t *rpc = context;
+    if (rpc->doors != NULL) {
+        trp_doors_flush(rpc->doors);
+    }
+    (void)trp_latch_wait(latch, deadline_ns);
+}
+
 static troupe_err_t rpc_hook(trp_rpc_t *rpc)
 {
     const trp_runtime_hook_t hook = {rpc, site_attach, site_detach};
-    const trp_desk_hooks_t desk_hooks = {.context = rpc, .again = trp_slot_again};
+    const trp_desk_hooks_t desk_hooks = {.context = rpc, .again = trp_slot_again, .wait = rpc_wait};
     troupe_err_t err = trp_desk_create(&desk_hooks, &rpc->desk);
     if (err == TROUPE_OK) {
         err = rpc_register_types(rpc);

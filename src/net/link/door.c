@@ -15,16 +15,32 @@
 #include "net/link/loop.h"
 #include "net/link/outbox.h"
 
+typedef enum door_state {
+    DOOR_CALM,    /* The link thread knows of nothing in it. */
+    DOOR_GIVEN,   /* The item is on its way to the link thread. */
+    DOOR_FLOODED, /* The link thread comes by itself. It alone sets and ends this. */
+} door_state_t;
+
 typedef struct trp_door {
     TRP_ALIGNED(TRP_CACHE_LINE) pthread_mutex_t mutex;
     trp_item_t item;
-    bool is_given; /* The item is on its way to the link thread. */
+    door_state_t state;
+    uint64_t given; /* Messages that their threads have left to the link thread. */
     trp_outbox_t outbox;
     _Atomic uint64_t made; /* Messages; written under the mutex. */
 } trp_door_t;
 
+/* What the link thread knows of a door without its lock. */
+typedef struct door_visit {
+    uint64_t at_ns; /* Of the last one, */
+    uint64_t given; /* and the door's count then. */
+    bool is_flooded;
+} door_visit_t;
+
 struct trp_doors {
     trp_door_t doors[TRP_LINK_DOORS];
+    door_visit_t visits[TRP_LINK_DOORS];
+    TRP_ALIGNED(TRP_CACHE_LINE)
     trp_link_t *link;
 };
 
@@ -63,14 +79,14 @@ troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint
         peer = door_short(link, door, what->to.node);
     }
     trp_remote_verdict_t verdict = trp_outbox_put(&door->outbox, what);
-    const bool is_first = verdict.is_sent && !door->is_given;
-    const bool must_give = is_first && !is_last;
+    const bool must_give = verdict.is_sent && !is_last && door->state == DOOR_CALM;
     if (verdict.is_sent) {
         trp_counter_add(&door->made, 1);
+        door->given += is_last ? 0 : 1;
     }
     if (must_give) {
-        door->is_given = true;
-    } else if (is_first) {
+        door->state = DOOR_GIVEN;
+    } else if (is_last && door->state != DOOR_GIVEN) {
         trp_outbox_seal_all(&door->outbox, 1);
     }
     (void)pthread_mutex_unlock(&door->mutex);
@@ -80,16 +96,58 @@ troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint
     return verdict.is_sent ? TROUPE_OK : trp_drop_error(verdict.reason);
 }
 
+void trp_doors_flush(trp_doors_t *doors)
+{
+    trp_door_t *door = door_own(doors);
+    (void)pthread_mutex_lock(&door->mutex);
+    if (door->state == DOOR_FLOODED) {
+        trp_outbox_seal_all(&door->outbox, 1);
+    }
+    (void)pthread_mutex_unlock(&door->mutex);
+}
+
 /* ---- the link's port ------------------------------------------------------------------------- */
 
-/* Hands all open frames over: the link thread takes them next. */
-static void door_take(trp_item_t *item)
+/* Whether more is likely to come at once, after `len` messages since the last visit. */
+static bool door_is_flooded(const trp_link_t *link, const door_visit_t *last, uint64_t len)
 {
-    trp_door_t *door = TRP_CONTAINER_OF(item, trp_door_t, item);
+    if (len == 0 || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
+        return false;
+    }
+    return len >= TRP_LINK_FLOOD_LEN || link->now - last->at_ns < TRP_LINK_FLOOD_NS;
+}
+
+/* Hands all open frames over: the link thread takes them next. */
+static void door_visit(trp_doors_t *doors, size_t index)
+{
+    trp_link_t *link = doors->link;
+    trp_door_t *door = &doors->doors[index];
+    door_visit_t *last = &doors->visits[index];
     (void)pthread_mutex_lock(&door->mutex);
-    door->is_given = false;
+    const uint64_t given = door->given;
+    const bool is_flooded = door_is_flooded(link, last, given - last->given);
+    door->state = is_flooded ? DOOR_FLOODED : DOOR_CALM;
     trp_outbox_seal_all(&door->outbox, 0);
     (void)pthread_mutex_unlock(&door->mutex);
+    link->doors.flooded_len += (uint32_t)is_flooded - (uint32_t)last->is_flooded;
+    *last = (door_visit_t){link->now, given, is_flooded};
+}
+
+static void doors_take(trp_doors_t *doors, trp_item_t *item)
+{
+    door_visit(doors, (size_t)(TRP_CONTAINER_OF(item, trp_door_t, item) - doors->doors));
+}
+
+static void doors_visit(trp_doors_t *doors)
+{
+    const trp_link_t *link = doors->link;
+    const bool must_stop = atomic_load_explicit(&link->must_stop, memory_order_relaxed);
+    for (size_t i = 0; i < TRP_LINK_DOORS; i++) {
+        const door_visit_t *last = &doors->visits[i];
+        if (last->is_flooded && (must_stop || link->now - last->at_ns >= TRP_LINK_FLOOD_NS)) {
+            door_visit(doors, i);
+        }
+    }
 }
 
 static uint64_t doors_count_made(const trp_doors_t *doors)
@@ -128,7 +186,7 @@ troupe_err_t trp_doors_create(trp_link_t *link, trp_doors_t **ret_doors)
     }
     TRP_ASSERT(link->runtime != NULL && link->doors.doors == NULL);
     doors_init(doors, link);
-    link->doors = (trp_door_port_t){doors, door_take, doors_count_made};
+    link->doors = (trp_door_port_t){doors, doors_take, doors_visit, doors_count_made, 0};
     *ret_doors = doors;
     return TROUPE_OK;
 }
@@ -145,6 +203,6 @@ void trp_doors_destroy(trp_doors_t **doors_p)
         trp_outbox_fini(&doors->doors[i].outbox);
         (void)pthread_mutex_destroy(&doors->doors[i].mutex);
     }
-    doors->link->doors = (trp_door_port_t){NULL, NULL, NULL};
+    doors->link->doors = (trp_door_port_t){.doors = NULL};
     trp_free(doors);
 }

@@ -7,7 +7,11 @@
  *     thread --writes--> door's open frame
  *        `--item, unless one is under way--> link thread: takes all that was written meanwhile
  *
- * An idle link is given each message at once, and a busy one whole frames. Thread rule: functions say so. */
+ * An idle link is given each message at once, and a busy one whole frames. A door that is *flooded* gives no items: a link
+ * thread that came for each few messages would do little else. It comes by itself then, every 50 to 100 us, until it finds
+ * next to nothing.
+ *
+ * Thread rule: functions say so. */
 
 #ifndef TROUPE_LINK_DOOR_H
 #define TROUPE_LINK_DOOR_H
@@ -32,6 +36,9 @@ void trp_doors_destroy(trp_doors_t **doors_p);
  * would join it in its frame; on an idle link it sends that itself (turn.h). */
 troupe_err_t trp_doors_send(trp_doors_t *doors, const trp_outgoing_t *what, uint64_t deadline_ns,
                             bool is_last);
+
+/* The thread is about to wait for answers: what it has written into a flooded door leaves now. Any thread. */
+void trp_doors_flush(trp_doors_t *doors);
 
 /* What is done with messages of one type as they come in. Before the link starts. */
 void trp_link_set_timed(trp_link_t *link, const trp_timed_t *timed);

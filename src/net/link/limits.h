@@ -48,6 +48,10 @@
 
 /* Outboxes that plain threads share: as many as may write at once on a small machine. */
 #define TRP_LINK_DOORS 4u
+/* A door is flooded that has so many messages at once, or some again within this time; it is then visited once in
+ * that time, to which the kernel's timer slack adds as much again. */
+#define TRP_LINK_FLOOD_LEN 8u
+#define TRP_LINK_FLOOD_NS 50000u
 
 /* ---- tables ---------------------------------------------------------------------------------- */
 

@@ -6,6 +6,7 @@
 
 #include "net/link/loop.h"
 
+#include <poll.h>
 #include <pthread.h>
 #include <sys/epoll.h>
 #include <unistd.h>
@@ -130,7 +131,7 @@ static void loop_item(trp_link_t *link, trp_item_t *item)
         loop_command(link, TRP_CONTAINER_OF(item, trp_command_t, item));
         break;
     case TRP_ITEM_DOOR:
-        link->doors.take(item);
+        link->doors.take(link->doors.doors, item);
         break;
     case TRP_ITEM_ROOM:
         loop_room(link, TRP_CONTAINER_OF(item, trp_peer_t, late.room));
@@ -238,6 +239,16 @@ static int loop_timeout_ms(trp_link_t *link)
     return wait_ms > (uint64_t)max_ms ? max_ms : (int)wait_ms;
 }
 
+/* Until flooded doors are due, or something happens. epoll_wait counts in milliseconds. */
+static void loop_nap(trp_link_t *link)
+{
+    const struct timespec nap = {0, TRP_LINK_FLOOD_NS};
+    struct pollfd any = {.fd = link->epoll_fd, .events = POLLIN};
+    trp_turn_end(&link->turn);
+    (void)ppoll(&any, 1, &nap, NULL);
+    trp_turn_begin(&link->turn);
+}
+
 static void loop_sleep(trp_link_t *link)
 {
     atomic_store_explicit(&link->handover.waker->is_sleeping, true, memory_order_relaxed);
@@ -246,7 +257,11 @@ static void loop_sleep(trp_link_t *link)
     bool has_work = !trp_handover_is_empty(&link->handover) || !trp_list_is_empty(&link->pump) ||
                     atomic_load_explicit(&link->must_stop, memory_order_relaxed) ||
                     (link->has_endpoint && trp_endpoint_wants_room(&link->endpoint));
-    loop_poll(link, has_work ? 0 : loop_timeout_ms(link));
+    const bool naps = !has_work && link->doors.flooded_len > 0;
+    if (naps) {
+        loop_nap(link);
+    }
+    loop_poll(link, has_work || naps ? 0 : loop_timeout_ms(link));
 }
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
@@ -266,6 +281,9 @@ static void loop_tell(trp_link_t *link)
 static bool loop_round(trp_link_t *link)
 {
     link->now = trp_clock_now();
+    if (link->doors.flooded_len > 0) {
+        link->doors.visit(link->doors.doors);
+    }
     bool has_done = trp_loop_take(link);
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) || has_done;
     has_done = trp_pump_run(link) || has_done; /* After receiving: an ack lets go on at once. */
@@ -298,7 +316,8 @@ static bool loop_has_waiting(trp_link_t *link)
 {
     loop_waiting_t waiting = {0};
     trp_peers_visit(&link->registry, loop_count_waiting, &waiting);
-    return waiting.frames > 0 || !trp_handover_is_empty(&link->handover);
+    return waiting.frames > 0 || link->doors.flooded_len > 0 ||
+           !trp_handover_is_empty(&link->handover);
 }
 
 static void loop_bye(trp_peer_t *peer, void *context)

@@ -41,8 +41,11 @@
 typedef struct trp_door_port {
     struct trp_doors *doors; /* NULL: there are none. */
     /* An item of theirs has come. The link thread. */
-    void (*take)(trp_item_t *item);
+    void (*take)(struct trp_doors *doors, trp_item_t *item);
+    /* Takes from those that are flooded, if it is time. The link thread. */
+    void (*visit)(struct trp_doors *doors);
     uint64_t (*count_made)(const struct trp_doors *doors); /* Any thread. */
+    uint32_t flooded_len; /* Doors that give no item, and are to be visited. The link thread. */
 } trp_door_port_t;
 
 typedef struct trp_service {

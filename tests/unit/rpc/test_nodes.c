@@ -11,6 +11,8 @@
 #include <string.h>
 
 #include "calc.h"
+#include "net/link/state.h"
+#include "node/node_private.h"
 #include "nodes.h"
 #include "support/check.h"
 
@@ -163,6 +165,40 @@ static void answers_beyond_the_window_leave_the_session_standing(void)
     troupe_proxy_close(&proxy);
     node_end(&server);
     node_end(&client);
+}
+
+static uint32_t node_flooded_doors(troupe_node_t *node)
+{
+    trp_link_t *link = trp_node_of(node)->link;
+    trp_turn_begin(&link->turn);
+    const uint32_t len = link->doors.flooded_len;
+    trp_turn_end(&link->turn);
+    return len;
+}
+
+/* Nothing comes behind a burst that would take its last calls along, and the link's thread does not look on for ever. */
+static void the_end_of_a_burst_leaves_by_itself(void)
+{
+    const uint32_t patience_ms = 10000 * (uint32_t)check_slowness();
+    troupe_node_t *server = node_up(NULL);
+    troupe_node_t *client = node_up(server);
+    troupe_proxy_t *proxy = node_proxy(client);
+    (void)node_serve(server);
+    REQUIRE_OK(troupe_proxy_wait(proxy, patience_ms));
+    const calc_pair_t pair = {1, 0};
+    const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
+    for (int64_t len = 1; len < 100000; len *= 3) {
+        atomic_store(&nodes_noted, 0);
+        for (int64_t i = 0; i < len; i++) {
+            REQUIRE_OK(troupe_proxy_send(&note));
+        }
+        CHECK_EVENTUALLY(atomic_load(&nodes_noted) == len, patience_ms);
+        CHECK_EVENTUALLY(node_flooded_doors(client) == 0, patience_ms);
+    }
+    atomic_store(&nodes_noted, 0);
+    troupe_proxy_close(&proxy);
+    node_end(&client);
+    node_end(&server);
 }
 
 static void a_deadline_travels(void)
@@ -458,6 +494,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_service_is_found_by_its_name),
     CHECK_CASE(large_messages_cross_both_ways),
     CHECK_CASE(answers_beyond_the_window_leave_the_session_standing),
+    CHECK_CASE(the_end_of_a_burst_leaves_by_itself),
     CHECK_CASE(a_deadline_travels),
     CHECK_CASE(a_crowd_of_threads_shares_a_proxy),
     CHECK_CASE(a_call_ends_when_its_node_goes),
