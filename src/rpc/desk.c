@@ -31,6 +31,12 @@ static uint32_t desk_own_shard(void)
     return (uint32_t)(trp_hash_u64((uint64_t)pthread_self()) >> (64u - TRP_DESK_SHARD_BITS));
 }
 
+/* Locked. Release: pairs with the acquire in slot_is_done (desk_wait.c); what became of the call was written before. */
+static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
+{
+    atomic_store_explicit(&slot->state, (uint8_t)state, memory_order_release);
+}
+
 /* ---- taking and giving back ------------------------------------------------------------------ */
 
 void trp_slot_renew_id(troupe_slot_t *slot)
@@ -43,7 +49,7 @@ void trp_slot_renew_id(troupe_slot_t *slot)
 /* Locked. */
 static void shard_put(trp_desk_shard_t *shard, troupe_slot_t *slot)
 {
-    slot->state = TRP_SLOT_FREE;
+    slot_set_state(slot, TRP_SLOT_FREE);
     slot->done = NULL;
     slot->underway.proxy = NULL;
     slot->stream = NULL;
@@ -83,7 +89,7 @@ static troupe_slot_t *shard_take_fresh(trp_desk_t *desk, trp_desk_shard_t *shard
 /* Locked. */
 static void slot_begin_wait(trp_desk_shard_t *shard, troupe_slot_t *slot, uint64_t deadline_ns)
 {
-    slot->state = TRP_SLOT_WAITING;
+    slot_set_state(slot, TRP_SLOT_WAITING);
     slot->attempt.deadline_ns = deadline_ns;
     slot->error = TROUPE_OK;
     slot->size = 0;
@@ -177,7 +183,7 @@ static desk_news_t slot_done(trp_desk_shard_t *shard, troupe_slot_t *slot)
 {
     desk_news_t news = {slot->done != NULL ? slot : NULL, NULL};
     trp_sleeper_t *sleeper = slot->sleeper;
-    slot->state = TRP_SLOT_DONE;
+    slot_set_state(slot, TRP_SLOT_DONE);
     shard->waiting--;
     /* Acquire and release: who counts the last one down has seen all the others. */
     if (sleeper != NULL &&
@@ -268,7 +274,7 @@ bool trp_slot_abandon(troupe_slot_t *slot, uint64_t *ret_id, troupe_ref_t *ret_s
     *ret_id = slot->id;
     *ret_servant = slot->attempt.servant;
     if (is_ours) {
-        slot->state = TRP_SLOT_DONE;
+        slot_set_state(slot, TRP_SLOT_DONE);
         shard->waiting--;
     }
     (void)pthread_mutex_unlock(&shard->mutex);
@@ -324,107 +330,6 @@ void trp_desk_answer_all(trp_desk_t *desk, trp_slot_is_one_fn is_one, const void
         while (index != UINT32_MAX) {
             index = shard_end_next(desk, &desk->shards[i], index, answer, is_one, context);
         }
-    }
-}
-
-/* ---- waiting --------------------------------------------------------------------------------- */
-
-/* Whether one wait of the desk's owner does for all. */
-static bool slots_are_together(troupe_slot_t *const *slots, size_t len)
-{
-    for (size_t i = 1; i < len; i++) {
-        if (slots[i]->desk != slots[0]->desk) {
-            return false;
-        }
-    }
-    return true;
-}
-
-/* Nobody waits by the desk's own way: its owner has to see to the answers. */
-static troupe_err_t desk_attend(const trp_desk_t *desk)
-{
-    return desk->hooks.attend != NULL ? desk->hooks.attend(desk->hooks.context) : TROUPE_OK;
-}
-
-bool trp_slot_is_done(troupe_slot_t *slot)
-{
-    trp_desk_shard_t *shard = slot->shard;
-    (void)pthread_mutex_lock(&shard->mutex);
-    bool is_done = slot->state == TRP_SLOT_DONE;
-    (void)pthread_mutex_unlock(&shard->mutex);
-    if (!is_done) { /* Who only looks doesn't wait. */
-        (void)!desk_attend(slot->desk);
-    }
-    return is_done;
-}
-
-/* Says who waits for it. False: it is done, and knows nobody. */
-static bool slot_set_sleeper(troupe_slot_t *slot, trp_sleeper_t *sleeper)
-{
-    trp_desk_shard_t *shard = slot->shard;
-    (void)pthread_mutex_lock(&shard->mutex);
-    TRP_ASSERT(slot->sleeper == NULL);
-    bool must_wait = slot->state != TRP_SLOT_DONE;
-    slot->sleeper = must_wait ? sleeper : NULL;
-    (void)pthread_mutex_unlock(&shard->mutex);
-    if (!must_wait && atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1) {
-        (void)trp_latch_set(&sleeper->latch); /* Nobody sleeps yet. */
-    }
-    return must_wait;
-}
-
-static void slot_clear_sleeper(troupe_slot_t *slot)
-{
-    trp_desk_shard_t *shard = slot->shard;
-    (void)pthread_mutex_lock(&shard->mutex);
-    slot->sleeper = NULL;
-    (void)pthread_mutex_unlock(&shard->mutex);
-}
-
-bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min, uint64_t deadline_ns)
-{
-    TRP_ASSERT(done_min > 0 && done_min <= len);
-    trp_sleeper_t sleeper;
-    trp_latch_init(&sleeper.latch);
-    atomic_init(&sleeper.left, (int32_t)done_min);
-    bool must_wait = false;
-    for (size_t i = 0; i < len; i++) {
-        must_wait = slot_set_sleeper(slots[i], &sleeper) || must_wait;
-    }
-    if (!must_wait) { /* So it is with calls whose answers have come together. */
-        return true;
-    }
-    const trp_desk_hooks_t *hooks = &slots[0]->desk->hooks;
-    if (trp_latch_is_set(&sleeper.latch)) {
-        /* There is nothing to wait for. */
-    } else if (hooks->wait != NULL && slots_are_together(slots, len)) {
-        hooks->wait(hooks->context, &sleeper.latch, deadline_ns);
-    } else {
-        for (size_t i = 0; i < len; i++) {
-            (void)!desk_attend(slots[i]->desk); /* Else the deadline ends the wait. */
-        }
-        (void)trp_latch_wait(&sleeper.latch, deadline_ns);
-    }
-    /* Under the locks: whoever counts down has done so when this returns. */
-    for (size_t i = 0; i < len; i++) {
-        slot_clear_sleeper(slots[i]);
-    }
-    return trp_latch_is_set(&sleeper.latch);
-}
-
-void trp_slot_give(troupe_slot_t *slot, trp_slot_fn done)
-{
-    trp_desk_t *desk = slot->desk;
-    trp_desk_shard_t *shard = slot->shard;
-    (void)pthread_mutex_lock(&shard->mutex);
-    slot->done = done;
-    bool is_done = slot->state == TRP_SLOT_DONE;
-    trp_caller_answer_t failure = {.id = slot->id, .error = TROUPE_ENOMEM};
-    (void)pthread_mutex_unlock(&shard->mutex);
-    if (is_done) {
-        done(slot); /* On a thread that nobody waits for. */
-    } else if (desk_attend(desk) != TROUPE_OK) {
-        (void)trp_desk_answer(desk, &failure); /* Nobody else would end it. */
     }
 }
 

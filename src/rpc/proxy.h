@@ -23,9 +23,10 @@
 #define TRP_KEY_SIZE_MAX 255u
 
 struct troupe_proxy {
+    /* Each call writes these two, on whichever thread, and reads the rest: hence the lines. */
     _Atomic uint32_t refs; /* One, one for each call under way, and those that are `held`. */
     _Atomic uint32_t turn; /* For choosing servants in turn. */
-    trp_rpc_t *rpc;        /* NULL: it has a carrier. */
+    TRP_ALIGNED(TRP_CACHE_LINE) trp_rpc_t *rpc; /* NULL: it has a carrier. */
     trp_carrier_t *carrier;
     trp_desk_t *desk;
     const troupe_service_t *service;

@@ -80,7 +80,8 @@ struct troupe_slot {
     trp_desk_shard_t *shard;
     /* Under the shard's lock, as long as it waits. */
     uint64_t id;
-    uint8_t state;      /* trp_slot_state_t */
+    _Atomic uint8_t
+        state; /* trp_slot_state_t. Its taker may look without the lock whether it is done. */
     uint32_t next_free; /* Index + 1. */
     trp_sleeper_t *sleeper;
     trp_slot_fn done; /* Not NULL: called when it is done, to end the slot. */
