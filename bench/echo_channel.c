@@ -90,9 +90,14 @@ static SSL_CTX *context_make(const SSL_METHOD *method)
     return context;
 }
 
+/* One cipher, so that each server has the same, whichever it prefers. */
 SSL_CTX *bench_echo_client_context(void)
 {
-    return context_make(TLS_client_method());
+    SSL_CTX *context = context_make(TLS_client_method());
+    if (context != NULL) { /* TLS 1.3 demands this one of everybody. */
+        (void)SSL_CTX_set_ciphersuites(context, "TLS_AES_128_GCM_SHA256");
+    }
+    return context;
 }
 
 SSL_CTX *bench_echo_server_context(const bench_echo_papers_t *papers)

@@ -327,8 +327,13 @@ static bool option_take(int argc, char **argv, int *at, bench_options_t *options
         argument = argv[++*at];
     }
     if (!option_read(spec, argument, options)) {
-        bench_complain("--%s wants %s, not '%s'; see 'troupe-bench %s --help'", spec->name,
-                       spec->argument, argument, options->command);
+        char range[48] = "";
+        if (spec->kind == OPTION_COUNT || spec->kind == OPTION_LIST) {
+            (void)snprintf(range, sizeof(range), " (N from 1 to %llu)",
+                           (unsigned long long)spec->max);
+        }
+        bench_complain("--%s wants %s, not '%s'%s; see 'troupe-bench %s --help'", spec->name,
+                       spec->argument, argument, range, options->command);
         return false;
     }
     return true;

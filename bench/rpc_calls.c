@@ -15,10 +15,10 @@
 #include "rpc_stage.h"
 
 #define CALLS_PUBLISHED 100000u
-/* In parallel runs. gRPC has as many threads, each with a window that suits it best: with more calls under way it has
- * fewer a second. */
+/* In parallel runs. Both have as many threads, each with a window that suits them: with more calls under way gRPC has
+ * fewer a second; with half as many Troupe leaves the processors idle for a fifth of the time. */
 #define CALLS_THREADS 4u
-#define CALLS_WINDOW 512u
+#define CALLS_WINDOW 1024u
 #define CALLS_GRPC_WINDOW 16u
 /* What Troupe puts around a message, and so does who only moves bytes. */
 #define CALLS_REQUEST_HEAD 36u

@@ -14,7 +14,7 @@ has ERR "no benchmark 'gatway'"
 run 2 "$BENCH" gateway --case roundtrip,nonsense
 has ERR "no case 'nonsense' in gateway"
 run 2 "$BENCH" gateway --clients 0
-has ERR "--clients wants N,..., not '0'"
+has ERR "--clients wants N,..., not '0' (N from 1 to "
 run 2 "$BENCH" actor --published
 has ERR "unknown argument '--published'"
 run 2 "$BENCH" actor --plot chart.txt
