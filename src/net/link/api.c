@@ -111,6 +111,7 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
         return api_count(link, deadline_ns, ret_user, ret_system);
     }
     trp_turn_begin(&link->turn); /* Dispatchers may look for theirs. */
+    (void)trp_loop_take(link);
     trp_count_in_flight(link, ret_user, ret_system);
     trp_turn_end(&link->turn);
     return TROUPE_OK;

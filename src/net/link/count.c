@@ -42,7 +42,6 @@ static void count_peer(trp_peer_t *peer, void *context)
 
 void trp_count_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system)
 {
-    (void)trp_loop_take(link); /* So that nothing lies between the places that are walked. */
     count_flight_t flight = {0, 0};
     trp_peers_visit(&link->registry, count_peer, &flight);
     *ret_user = flight.user;

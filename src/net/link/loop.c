@@ -106,7 +106,9 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
         trp_dials_renew(link, command->address);
         break;
     case TRP_COMMAND_COUNT:
-        loop_answer(link, command);
+        /* Later: frames may be behind it, which are older than any that could be taken now. */
+        command->item.next = link->counts;
+        link->counts = &command->item;
         return; /* The caller frees it. */
     }
     trp_free(command);
@@ -162,6 +164,11 @@ bool trp_loop_take(trp_link_t *link)
     bool has_done = false;
     if (loop_take_once(link, &has_done)) {
         (void)loop_take_once(link, &has_done);
+    }
+    while (link->counts != NULL) {
+        trp_item_t *item = link->counts;
+        link->counts = item->next;
+        loop_answer(link, TRP_CONTAINER_OF(item, trp_command_t, item));
     }
     return has_done;
 }

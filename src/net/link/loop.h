@@ -22,7 +22,7 @@ void trp_link_end(trp_link_t *link);
 troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,
                                 uint64_t *ret_system);
 
-/* Counts what waits for peers, in all places. The link thread, or while there is none. */
+/* Counts what waits for peers, in all places but the hand-over: after trp_loop_take. The link thread, or while there is none. */
 void trp_count_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
 
 #endif

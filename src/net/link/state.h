@@ -100,7 +100,8 @@ struct trp_link {
     trp_frame_pool_t frames;
     trp_peers_t registry;
     trp_door_port_t doors;
-    trp_room_t room; /* Plain threads that wait for some peer. */
+    trp_item_t *counts; /* Commands to count, which wait for the end of a take. */
+    trp_room_t room;    /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t held_size;      /* Mail held back behind bulk bodies, all dispatchers. */

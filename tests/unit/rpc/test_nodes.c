@@ -11,6 +11,7 @@
 #include <string.h>
 
 #include "calc.h"
+#include "net/link/loop.h"
 #include "net/link/state.h"
 #include "node/node_private.h"
 #include "nodes.h"
@@ -18,6 +19,8 @@
 
 static _Atomic int64_t nodes_noted;
 static _Atomic uint32_t nodes_ended;
+static _Atomic uint32_t
+    nodes_misplaced; /* Notes whose `b` is not 0, and not one more than was noted. */
 
 static troupe_err_t far_add(troupe_actor_t *self, void *state, troupe_call_t *call,
                             const calc_pair_t *request)
@@ -34,6 +37,9 @@ static troupe_err_t far_note(troupe_actor_t *self, void *state, troupe_call_t *c
     (void)self;
     (void)state;
     (void)call;
+    if (request->b != 0 && request->b != atomic_load(&nodes_noted) + 1) {
+        atomic_fetch_add(&nodes_misplaced, 1);
+    }
     atomic_fetch_add(&nodes_noted, request->a);
     return TROUPE_OK;
 }
@@ -195,6 +201,42 @@ static void the_end_of_a_burst_leaves_by_itself(void)
         CHECK_EVENTUALLY(atomic_load(&nodes_noted) == len, patience_ms);
         CHECK_EVENTUALLY(node_flooded_doors(client) == 0, patience_ms);
     }
+    atomic_store(&nodes_noted, 0);
+    troupe_proxy_close(&proxy);
+    node_end(&client);
+    node_end(&server);
+}
+
+static void send_numbered(troupe_proxy_t *proxy, int64_t first, int64_t last)
+{
+    for (int64_t number = first; number <= last; number++) {
+        const calc_pair_t pair = {1, number};
+        const troupe_request_t note = calc_request(proxy, CALC_NOTE, &pair);
+        REQUIRE_OK(troupe_proxy_send(&note));
+    }
+}
+
+/* The link's thread finds a door, a wish to count, and a full frame of that door, whose open one is newer. */
+static void counting_what_is_in_flight_leaves_the_order(void)
+{
+    const uint32_t patience_ms = 10000 * (uint32_t)check_slowness();
+    troupe_node_t *server = node_up(NULL);
+    troupe_node_t *client = node_up(server);
+    troupe_proxy_t *proxy = node_proxy(client);
+    trp_link_t *link = trp_node_of(client)->link;
+    uint64_t user = 0;
+    uint64_t system = 0;
+    (void)node_serve(server);
+    REQUIRE_OK(troupe_proxy_wait(proxy, patience_ms));
+    atomic_store(&nodes_noted, 0);
+    atomic_store(&nodes_misplaced, 0);
+    trp_turn_begin(&link->turn);
+    send_numbered(proxy, 1, 1);
+    CHECK_ERR(trp_link_in_flight(link, 1, &user, &system), TROUPE_ETIMEOUT);
+    send_numbered(proxy, 2, 3000);
+    trp_turn_end(&link->turn);
+    CHECK_EVENTUALLY(atomic_load(&nodes_noted) == 3000, patience_ms);
+    CHECK_EQ_U64(atomic_load(&nodes_misplaced), 0);
     atomic_store(&nodes_noted, 0);
     troupe_proxy_close(&proxy);
     node_end(&client);
@@ -495,6 +537,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(large_messages_cross_both_ways),
     CHECK_CASE(answers_beyond_the_window_leave_the_session_standing),
     CHECK_CASE(the_end_of_a_burst_leaves_by_itself),
+    CHECK_CASE(counting_what_is_in_flight_leaves_the_order),
     CHECK_CASE(a_deadline_travels),
     CHECK_CASE(a_crowd_of_threads_shares_a_proxy),
     CHECK_CASE(a_call_ends_when_its_node_goes),
