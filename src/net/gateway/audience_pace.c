@@ -63,14 +63,12 @@ static size_t member_mark(const trp_membership_t *member)
     return half < TRP_GATEWAY_BEHIND_SIZE ? half : TRP_GATEWAY_BEHIND_SIZE;
 }
 
-/* How far a straggler may be behind. All of them leave most of the node's room for output to others. */
-static size_t member_leeway(const trp_membership_t *member)
+/* Whether a straggler may fall further behind. Those of all audiences leave most of the node's room for output to others. */
+static bool member_has_leeway(const trp_membership_t *member)
 {
-    const troupe_audience_t *audience = member->part->audience;
-    size_t half = member->session->source->rules.send_size_max / 2;
-    size_t share =
-        member->part->front->memory.size_max / 4 / audience->parts_len / TRP_GATEWAY_STRAGGLERS_MAX;
-    return half < share ? half : share;
+    const trp_output_memory_t *memory = &member->part->front->memory;
+    return member->session->output.size < member->session->source->rules.send_size_max / 2 &&
+           trp_output_memory_total(memory) < memory->size_max / 4;
 }
 
 static uint32_t member_lag(const trp_membership_t *member)
@@ -78,8 +76,7 @@ static uint32_t member_lag(const trp_membership_t *member)
     if (!member->is_behind || member->is_given_up) {
         return 0;
     }
-    return member->session->output.size < member_leeway(member) ? 1
-                                                                : TRP_GATEWAY_STRAGGLERS_MAX + 1;
+    return member_has_leeway(member) ? 1 : TRP_GATEWAY_STRAGGLERS_MAX + 1;
 }
 
 /* When many are behind, the sender is too fast. A few of many may have stopped: that shows while the others go on. */

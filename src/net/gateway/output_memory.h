@@ -27,11 +27,15 @@ typedef struct trp_output_memory {
     bool is_crowded;  /* They had more when some was taken; writer_crowd.c sees to it. */
 } trp_output_memory_t;
 
-/* Whether all dispatchers have too much together, as far as the depot knows. */
+/* What all dispatchers have together, as far as the depot knows. */
+static inline size_t trp_output_memory_total(const trp_output_memory_t *memory)
+{
+    return atomic_load_explicit(&memory->pool->depot->output, memory_order_relaxed);
+}
+
 static inline bool trp_output_memory_is_over(const trp_output_memory_t *memory)
 {
-    return atomic_load_explicit(&memory->pool->depot->output, memory_order_relaxed) >
-           memory->size_max;
+    return trp_output_memory_total(memory) > memory->size_max;
 }
 
 /* The depot has just been told of more. */

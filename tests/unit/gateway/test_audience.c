@@ -521,9 +521,10 @@ static void a_paced_sender_is_as_fast_as_its_clients(void)
 }
 
 /* A crowd that bears one straggler, and never gives it up. */
-static void begin_patiently(uint32_t send_size_max)
+static void begin_patiently(uint32_t send_size_max, size_t output_size_max)
 {
     lobby_prepare(&lobby, &guest_behavior);
+    lobby.output_size_max = output_size_max;
     lobby.runtime.dispatchers = 1;
     lobby.options.session.send_size_max = send_size_max;
     begin_with(true, UINT32_MAX);
@@ -533,7 +534,7 @@ static void begin_patiently(uint32_t send_size_max)
 static void a_straggler_holds_nobody_up(void)
 {
     reader_t readers[CROWD];
-    begin_patiently(24 * 1024 * 1024);
+    begin_patiently(24 * 1024 * 1024, 0);
     flood_readers(readers, CROWD, 8000);
     read_all(&readers[1], CROWD - 1);
     read_all(&readers[0], 1);
@@ -546,10 +547,9 @@ static void *read_late(void *argument)
     return reader_main(argument);
 }
 
-static void a_straggler_is_waited_for_before_it_misses_anything(void)
+static void check_late_reader(void)
 {
     reader_t readers[CROWD];
-    begin_patiently(2 * 1024 * 1024);
     flood_readers(readers, CROWD, 10000);
     REQUIRE(pthread_create(&readers[0].thread, NULL, read_late, &readers[0]) == 0);
     read_all(&readers[1], CROWD - 1);
@@ -558,6 +558,18 @@ static void a_straggler_is_waited_for_before_it_misses_anything(void)
     CHECK_EQ_U64(hall_info().dropped, 0);
     (void)close(readers[0].fd);
     finish();
+}
+
+static void a_straggler_is_waited_for_before_it_misses_anything(void)
+{
+    begin_patiently(2 * 1024 * 1024, 0);
+    check_late_reader();
+}
+
+static void a_straggler_is_waited_for_before_the_node_has_no_room(void)
+{
+    begin_patiently(24 * 1024 * 1024, (size_t)3 * 1024 * 1024);
+    check_late_reader();
 }
 
 static void a_paced_sender_does_not_wait_for_clients_that_take_nothing(void)
@@ -762,6 +774,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_paced_sender_does_not_wait_for_clients_that_take_nothing),
     CHECK_CASE(a_paced_sender_goes_on_when_the_last_client_goes),
     CHECK_CASE(a_paced_sender_does_not_wait_for_who_caught_up_in_its_turn),
+    CHECK_CASE(a_straggler_is_waited_for_before_the_node_has_no_room),
     CHECK_CASE(a_straggler_holds_nobody_up),
     CHECK_CASE(a_straggler_is_waited_for_before_it_misses_anything),
     CHECK_CASE(a_client_has_its_patience_from_when_it_fell_behind),
