@@ -148,7 +148,7 @@ typedef void (*troupe_change_fn)(void *context, troupe_change_t change, const ch
 
 /* Whether peers with the old and with the new version of a contract can work together, in both
  * directions: old messages are read by new peers, and new ones by old peers. Of two versions of a
- * service, message or enum that differ in their revisions the higher one is the new one, whichever
+ * service, message or enum that differ in the revision of one contract the higher one is the new one, whichever
  * argument has it. Each difference is told to `on_change` (NULL: to nobody); `ret_change` is the
  * worst of them. EINVAL, EFULL (more than 65,536 pairs of messages), ENOMEM. */
 TROUPE_API troupe_err_t troupe_contract_compare(const troupe_contract_t *before,

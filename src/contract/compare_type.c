@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <stdarg.h>
 #include <stdio.h>
+#include <string.h>
 
 #include "base/hash.h"
 #include "base/memory.h"
@@ -166,10 +167,19 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
     }
 }
 
+/* Each contract counts its own revisions: of a type that has moved into another one they say nothing. */
+static bool compare_is_reversed(const char *before, uint32_t before_revision, const char *after,
+                                uint32_t after_revision)
+{
+    return after_revision < before_revision &&
+           strncmp(before, after, strcspn(before, ".") + 1) == 0;
+}
+
 void trp_compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
                          const troupe_layout_t *after)
 {
-    const bool is_reversed = after->revision < before->revision;
+    const bool is_reversed =
+        compare_is_reversed(before->name, before->revision, after->name, after->revision);
     compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, false}
                                         : (trp_compare_pair_t){before, after, false});
 }
@@ -177,7 +187,8 @@ void trp_compare_layouts(trp_comparison_t *comparison, const troupe_layout_t *be
 void trp_compare_enums(trp_comparison_t *comparison, const troupe_layout_enum_t *before,
                        const troupe_layout_enum_t *after)
 {
-    const bool is_reversed = after->revision < before->revision;
+    const bool is_reversed =
+        compare_is_reversed(before->name, before->revision, after->name, after->revision);
     compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, true}
                                         : (trp_compare_pair_t){before, after, true});
 }

@@ -3,7 +3,7 @@
 
 /* Whether two versions go together, by their descriptions: what peers ask that meet.
  *
- * Revisions say which is the newer one. Where they don't, either may be: the two go together if one of them is a
+ * Revisions say which is the newer one, also of what it refers to and has none of its own. Where none says it, either may be: the two go together if one of them is a
  * compatible change of the other.
  *
  * Both functions: EVERSION when they don't go together, and `reason` names what breaks or what is wrong with a

@@ -430,6 +430,22 @@ static void revisions_say_which_version_is_the_new_one(void)
     check_revised(imported, second, "", BAD, "y.e, value 2 b is gone, and old peers send it");
 }
 
+/* An enum has moved into an import, whose revisions are counted apart. */
+static void revisions_of_different_contracts_say_nothing(void)
+{
+    char before[] =
+        "{'name':'x','enums':[{'name':'x.e','choices':[{'number':1,'name':'a'}],'revision':7}],"
+        "'messages':[{'name':'x.m','fields':["
+        "{'number':1,'name':'a','type':{'kind':'enum','name':'x.e'}}],'revision':7}]}";
+    char after[] = "{'name':'x','enums':[{'name':'xy.e','choices':[{'number':1,'name':'a'},"
+                   "{'number':2,'name':'b'}],'revision':1}],'messages':[{'name':'x.m','fields':["
+                   "{'number':1,'name':'a','type':{'kind':'enum','name':'xy.e'}}],'revision':8}]}";
+    quote(before);
+    quote(after);
+    check_change(before, after, GOOD, "xy.e, value 2 b is new; old peers read it as none");
+    check_change(after, before, GOOD, "xy.e, value 2 b is new; old peers read it as none");
+}
+
 static void what_can_not_be_read_does_not_go(void)
 {
     described_t described = describe(&zoo);
@@ -470,6 +486,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(each_change_of_a_method_is_judged),
     CHECK_CASE(each_change_of_an_enum_is_judged_once),
     CHECK_CASE(revisions_say_which_version_is_the_new_one),
+    CHECK_CASE(revisions_of_different_contracts_say_nothing),
     CHECK_CASE(what_can_not_be_read_does_not_go),
     CHECK_CASE(misuse_is_an_error),
 };
