@@ -212,6 +212,8 @@ bool bench_fanout_run(bench_fanout_client_t *client, uint64_t deliveries)
 {
     const uint64_t readers = client->len - (client->is_stalling ? 1 : 0);
     const uint64_t frames = deliveries / readers;
-    return (!client->is_stalling || client_renew(client)) && client_order(client, frames) &&
+    const bool must_renew = client->has_stalled;
+    client->has_stalled = client->is_stalling;
+    return (!must_renew || client_renew(client)) && client_order(client, frames) &&
            client_take_all(client, frames * readers);
 }

@@ -26,8 +26,8 @@ typedef struct bench_fanout_client {
     int worker_fd; /* Of the server process, which is told to flood. */
     uint32_t len;
     uint16_t port;
-    bool
-        is_stalling; /* In each run the first of them is a new one, and stops reading on the way. */
+    bool is_stalling; /* In the next run the first of them stops reading on the way. */
+    bool has_stalled; /* It has in the last one: a new one takes its place. */
     bench_fanout_socket_t *sockets;
     SSL_CTX *context;
     uint64_t lost;   /* Frames that did not come in their turn. */

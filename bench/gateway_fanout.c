@@ -27,7 +27,7 @@ typedef struct fanout_side {
 
 typedef struct fanout_pair {
     fanout_side_t server;
-    fanout_side_t other; /* The twin, or a server without a client that does not read. */
+    fanout_side_t other; /* The twin. */
 } fanout_pair_t;
 
 static bool fanout_run(void *client, uint64_t messages)
@@ -121,30 +121,40 @@ bool bench_gateway_fanout_small(bench_context_t *context)
            fanout_measure(context, "fanout-small", (fanout_way_t){false, 16});
 }
 
-/* What the server keeps at the end for the client that has stopped. */
-static bool stalled_add_kept(const bench_context_t *context, const fanout_pair_t *pair,
-                             const bench_params_t *params)
+/* ---- a client that stops reading ------------------------------------------------------------- */
+
+/* Runs with such a client, or those without. Both are of one server: two processes differ by a fifth, as the kernel
+ * deals out their clients. */
+typedef struct stalled_way {
+    fanout_side_t *server;
+    bool is_stalling;
+    uint64_t gap_ns;            /* The longest in all runs. */
+    bench_echo_counts_t counts; /* After the last. */
+} stalled_way_t;
+
+static bool stalled_run(void *context, uint64_t messages, bench_sample_t *ret_sample)
 {
-    bench_echo_counts_t with = {0};
-    bench_echo_counts_t without = {0};
-    if (!bench_side_count(&pair->server.side, &with) ||
-        !bench_side_count(&pair->other.side, &without)) {
-        return false;
-    }
-    bench_report_value(context->report, "gateway", "stalled-kept", "bytes", params,
-                       (double)with.memory_size - (double)without.memory_size);
-    return true;
+    stalled_way_t *way = context;
+    fanout_side_t *server = way->server;
+    server->client.is_stalling = way->is_stalling;
+    server->client.gap_ns = way->gap_ns;
+    const bool ok = bench_side_run(&server->side, messages, ret_sample);
+    way->gap_ns = server->client.gap_ns;
+    return ok && bench_side_count(&server->side, &way->counts);
 }
 
-/* The longest time in which a client that reads got nothing, over that where none stops. */
-static void stalled_add_gap(const bench_context_t *context, const fanout_pair_t *pair,
-                            const bench_params_t *params)
+/* What the server keeps at the end for the client that has stopped; and the longest time in which a client that reads got
+ * nothing, over that where none stops. */
+static void stalled_add_companions(const bench_context_t *context, const stalled_way_t *with,
+                                   const stalled_way_t *without, const bench_params_t *params)
 {
+    bench_report_value(context->report, "gateway", "stalled-kept", "bytes", params,
+                       (double)with->counts.memory_size - (double)without->counts.memory_size);
     bench_row_t *row = bench_report_add(context->report, "gateway", "stalled-gap", "ms");
-    bench_sample_t gap = {.baseline = (double)pair->other.client.gap_ns / BENCH_NS_PER_MS};
+    bench_sample_t gap = {.baseline = (double)without->gap_ns / BENCH_NS_PER_MS};
     if (row != NULL) {
         row->params = *params;
-        bench_sample_set(&gap, (double)pair->server.client.gap_ns / BENCH_NS_PER_MS);
+        bench_sample_set(&gap, (double)with->gap_ns / BENCH_NS_PER_MS);
         bench_runs_add(&row->runs, &gap);
         bench_report_show(context->report, row);
     }
@@ -153,17 +163,24 @@ static void stalled_add_gap(const bench_context_t *context, const fanout_pair_t 
 bool bench_gateway_stalled(bench_context_t *context)
 {
     const fanout_way_t way = {false, BENCH_FANOUT_BATCH};
-    fanout_pair_t pair;
-    bench_plan_t plan = fanout_plan(&pair);
+    fanout_side_t server;
+    stalled_way_t with = {.server = &server, .is_stalling = true};
+    stalled_way_t without = {.server = &server};
+    const bench_plan_t plan = {.run = stalled_run,
+                               .context = &with,
+                               .baseline = stalled_run,
+                               .baseline_context = &without,
+                               .messages_start = FANOUT_START,
+                               .seconds = BENCH_SIDE_SECONDS,
+                               .runs_min = FANOUT_PAIRS};
     bench_row_t *row = fanout_row(context, "stalled", way);
-    bool ok = row != NULL && fanout_open(context, &pair.server, false, way) &&
-              fanout_open(context, &pair.other, false, way);
-    plan.runs_min = FANOUT_PAIRS;
-    pair.server.client.is_stalling = true;
-    ok = ok && bench_measure(context, &plan, row) && stalled_add_kept(context, &pair, &row->params);
+    memset(&server, 0, sizeof(server));
+    const bool ok = row != NULL && fanout_open(context, &server, false, way) &&
+                    bench_measure(context, &plan, row);
     if (ok) {
-        stalled_add_gap(context, &pair, &row->params);
+        stalled_add_companions(context, &with, &without, &row->params);
     }
-    fanout_close(&pair);
+    bench_fanout_disconnect(&server.client);
+    bench_side_stop(&server.side);
     return ok;
 }
