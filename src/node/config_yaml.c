@@ -425,9 +425,10 @@ static troupe_err_t config_check_text(config_reader_t *reader, const char *text,
         return trp_config_complain(reader->config, &reader->place, "larger than %u bytes",
                                    TROUPE_CONFIG_FILE_SIZE_MAX);
     }
-    const char *line = text;
-    for (reader->place.line = 1; line < text + size; reader->place.line++) {
-        size_t left = size - (size_t)(line - text);
+    size_t at = 0;
+    for (reader->place.line = 1; at < size; reader->place.line++) {
+        const char *line = text + at;
+        size_t left = size - at;
         const char *end = memchr(line, '\n', left);
         size_t line_size = end != NULL ? (size_t)(end - line) : left;
         bool is_text = trp_text_is_utf8(line, line_size);
@@ -439,7 +440,7 @@ static troupe_err_t config_check_text(config_reader_t *reader, const char *text,
             return trp_config_complain(reader->config, &reader->place,
                                        "has bytes that are no UTF-8 text");
         }
-        line += line_size + 1;
+        at += line_size + 1;
     }
     reader->place.line = 1;
     return TROUPE_OK;

@@ -35,6 +35,9 @@ bool trp_bytes_set(trp_bytes_t *bytes, const void *data, size_t size)
 bool trp_bytes_append(trp_bytes_t *bytes, const void *data, size_t size)
 {
     size_t whole = bytes->size + size;
+    if (size == 0) {
+        return true;
+    }
     if (whole > bytes->capacity) {
         void *grown = whole <= UINT32_MAX / 2 ? trp_realloc(bytes->data, whole * 2) : NULL;
         if (grown == NULL) {

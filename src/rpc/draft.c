@@ -21,10 +21,9 @@ _Static_assert(TRP_DRAFT_ROOM >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
 
 static troupe_err_t request_check(const troupe_request_t *request)
 {
-    const troupe_service_t *service = request->proxy->service;
     const troupe_method_t *method = request->method;
     const troupe_call_options_t *options = request->options;
-    if (method < service->methods || method >= service->methods + service->method_len ||
+    if (!trp_proxy_has_method(request->proxy, method) ||
         (method->request != NULL) != (request->message != NULL)) {
         return TROUPE_EINVAL;
     }

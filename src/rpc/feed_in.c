@@ -80,6 +80,9 @@ troupe_err_t trp_feed_take(trp_feed_in_t *stream, trp_outcome_t *outcome)
 
 bool trp_feed_next(trp_feed_in_t *stream, trp_answer_body_t *ret_item)
 {
+    if (stream->at == stream->items.size) { /* Rows that were all empty have no memory. */
+        return false;
+    }
     trp_view_t rest =
         trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
     if (!feed_cut(&rest, stream->is_local, ret_item)) {

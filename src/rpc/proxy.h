@@ -98,6 +98,13 @@ static inline bool trp_proxy_is_local(const troupe_proxy_t *proxy, const trp_cho
     return choice->service == proxy->service;
 }
 
+/* Whether a method, which may be anybody's, is in the table of the proxy's service. One without methods has no table. */
+static inline bool trp_proxy_has_method(const troupe_proxy_t *proxy, const troupe_method_t *method)
+{
+    const troupe_service_t *service = proxy->service;
+    return (uintptr_t)method - (uintptr_t)service->methods < service->method_len * sizeof(*method);
+}
+
 /* Makes a frame one for that servant, with that id to answer to. */
 void trp_request_aim(const troupe_proxy_t *proxy, uint8_t *frame, const trp_choice_t *choice,
                      uint64_t id, trp_time_left_t time);

@@ -262,8 +262,7 @@ static void underway_count(const trp_underway_t *underway, troupe_err_t error)
 {
     const troupe_proxy_t *proxy = underway->proxy;
     const troupe_service_t *service = proxy->service;
-    if (underway->method >= service->methods &&
-        underway->method < service->methods + service->method_len) {
+    if (trp_proxy_has_method(proxy, underway->method)) {
         bool is_oneway = (underway->method->flags & TROUPE_METHOD_ONEWAY) != 0;
         trp_usage_count(proxy->usage, (uint32_t)(underway->method - service->methods),
                         &underway->tally, is_oneway ? 0 : underway->begun_ns, error);

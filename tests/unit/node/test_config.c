@@ -388,6 +388,8 @@ static void misuse_is_an_error(void)
     CHECK_ERR(troupe_config_create(NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_config_load_file(NULL, "x"), TROUPE_EINVAL);
     CHECK_ERR(troupe_config_load_text(config, NULL, "", 0), TROUPE_EINVAL);
+    CHECK_ERR(troupe_config_load_text(config, "t.yaml", NULL, 1), TROUPE_EINVAL);
+    CHECK_OK(troupe_config_load_text(config, "t.yaml", NULL, 0)); /* No text is an empty one. */
     CHECK_ERR(troupe_config_load_environment(config, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_config_set(config, TROUPE_CONFIG_FLAG, NULL, ""), TROUPE_EINVAL);
     CHECK_ERR(troupe_config_check(NULL), TROUPE_EINVAL);

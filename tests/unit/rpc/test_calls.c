@@ -242,6 +242,27 @@ static void many_slots_are_waited_for_together(void)
     scene_end(&scene);
 }
 
+static void a_method_of_another_service_is_refused(void)
+{
+    scene_t scene;
+    scene_begin(&scene);
+    const calc_pair_t pair = {2, 3};
+    troupe_request_t request = calc_request(scene.proxy, CALC_ADD, &pair);
+    const troupe_method_t copy = *request.method;
+    request.method = &copy;
+    CHECK_ERR(troupe_proxy_call(&request, NULL), TROUPE_EINVAL);
+    troupe_service_t empty = calc_desk_service; /* As troupec makes one without methods. */
+    empty.methods = NULL;
+    empty.method_len = 0;
+    troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
+    options.service = &empty;
+    request = calc_request(scene.proxy, CALC_ADD, &pair);
+    REQUIRE_OK(troupe_proxy_open(scene.node, &options, &request.proxy));
+    CHECK_ERR(troupe_proxy_call(&request, NULL), TROUPE_EINVAL);
+    troupe_proxy_close(&request.proxy);
+    scene_end(&scene);
+}
+
 static void a_slot_is_awaited_once_in_a_row(void)
 {
     scene_t scene;
@@ -420,6 +441,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(texts_and_headers_come_back),
     CHECK_CASE(a_reply_may_be_too_big),
     CHECK_CASE(many_slots_are_waited_for_together),
+    CHECK_CASE(a_method_of_another_service_is_refused),
     CHECK_CASE(a_slot_is_awaited_once_in_a_row),
     CHECK_CASE(a_slot_may_call_back),
     CHECK_CASE(an_answer_may_come_later),
