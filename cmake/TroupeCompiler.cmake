@@ -63,7 +63,7 @@ if(TROUPE_SANITIZE)
             troupe_flags INTERFACE -Wno-format-truncation -Wno-maybe-uninitialized
                                    -Wno-array-bounds -Wno-stringop-overflow)
     endif()
-    if(TROUPE_SANITIZE STREQUAL "thread" AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
+    if(TROUPE_SANITIZE MATCHES "thread" AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
         # libtsan knows no atomic_thread_fence; gcc says so for each use. Code that synchronizes by
         # fences alone marks it with TRP_HANDOFF_GIVE and TRP_HANDOFF_TAKE.
         target_compile_options(troupe_flags INTERFACE -Wno-tsan)

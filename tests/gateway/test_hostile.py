@@ -39,7 +39,7 @@ SLACK = int(8 * SLOWNESS) << 20  # What the allocator and the pools may have on 
 POOL_SLACK = 4 << 20  # What the node's own pools may, by their own count.
 # ThreadSanitizer keeps a shadow of the memory that is in use, which is several times as large: what is resident says
 # nothing there. The pools' own count does everywhere.
-IS_MEASURED = os.environ.get("TROUPE_TEST_SANITIZER") != "thread"
+IS_MEASURED = "thread" not in os.environ.get("TROUPE_TEST_SANITIZER", "")
 
 # What 99 of 100 answers to the neighbours took at most, as a multiple of that in the quiet before the attack. The
 # quiet says how fast the machine is, but not who else comes to it: on two cores with a dozen other busy threads an
