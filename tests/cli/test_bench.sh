@@ -129,6 +129,8 @@ nothing_lost
 if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then # It takes seconds, however few they are.
     run 0 "$BENCH" gateway --case connections --connections 20 --runs 1 --json
     has OUT '"unit":"connections","median":20,'
+    run 0 "$BENCH" gateway --case stalled --seconds 0.1 --json
+    has_cases gateway stalled stalled-gap stalled-kept
 fi
 
 # ---- the codec, by way of the command line, which passes on arguments and status

@@ -66,6 +66,21 @@ def a_seed_that_pauses_is_reachable_again_for_all_and_others_join():
         wait(10, "four members", lambda: are_whole(fleet.nodes))
 
 
+def a_joiner_does_not_wait_for_ever_for_the_topics_of_a_silent_member():
+    with Fleet(3, **PATIENCE, **{"cluster.suspicion_ms": 60000}) as fleet:  # It stays reachable.
+        for node in fleet.nodes:
+            node.seeds = [fleet[0].address]
+        for node in fleet.nodes[:2]:
+            node.start()
+        wait(10, "two members", lambda: are_whole(fleet.nodes[:2]))
+        assert "node.topics_late" not in fleet[1].log(), "it was late though all answer"
+        fleet[1].signal(signal.SIGSTOP)
+        fleet[2].start()
+        wait(15, "it says that it goes on", lambda: "node.topics_late" in fleet[2].log())
+        fleet[1].signal(signal.SIGCONT)
+        wait(15, "three members", lambda: are_whole(fleet.nodes))
+
+
 def a_restarted_seed_lets_others_join():
     with Fleet(3) as fleet:
         for node in fleet.nodes:
@@ -148,6 +163,7 @@ def is_silent(listener, seconds):
 CASES = [
     a_restarted_node_is_let_in_while_another_can_not_be_reached,
     a_seed_that_pauses_is_reachable_again_for_all_and_others_join,
+    a_joiner_does_not_wait_for_ever_for_the_topics_of_a_silent_member,
     a_restarted_seed_lets_others_join,
     a_node_that_seeks_in_vain_can_leave,
     a_member_that_is_still_joining_can_leave,
