@@ -23,12 +23,12 @@ troupe_err_t trp_injector_init(trp_injector_t *injector)
     for (uint32_t i = 0; i < TRP_INJECTOR_WAYS / 64u; i++) {
         atomic_init(&injector->shut[i], 0);
     }
-    return trp_room_init(&injector->room);
+    return trp_space_wait_init(&injector->room);
 }
 
 void trp_injector_fini(trp_injector_t *injector)
 {
-    trp_room_fini(&injector->room);
+    trp_space_wait_fini(&injector->room);
 }
 
 static uint32_t injector_load_of(const trp_message_t *message)
@@ -57,7 +57,7 @@ static void injector_taken(trp_injector_t *injector, uint32_t load)
 {
     uint32_t before = atomic_fetch_sub_explicit(&injector->load, load, memory_order_seq_cst);
     if (before > TRP_INJECTOR_LOW && before - load <= TRP_INJECTOR_LOW) {
-        trp_room_tell(&injector->room);
+        trp_space_wait_tell(&injector->room);
     }
 }
 
@@ -96,7 +96,7 @@ void trp_injector_shut_way(trp_injector_t *injector, uint32_t way)
 void trp_injector_open_way(trp_injector_t *injector, uint32_t way)
 {
     atomic_fetch_and(&injector->shut[way / 64u], ~(UINT64_C(1) << (way % 64u)));
-    trp_room_tell(&injector->room);
+    trp_space_wait_tell(&injector->room);
 }
 
 typedef struct injector_wish {
@@ -113,5 +113,5 @@ static bool injector_is_full(void *context)
 troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns)
 {
     injector_wish_t wish = {injector, way};
-    return trp_room_wait(&injector->room, injector_is_full, &wish, deadline_ns);
+    return trp_space_wait_wait(&injector->room, injector_is_full, &wish, deadline_ns);
 }

@@ -23,7 +23,7 @@
 
 #include "actor/message.h"
 #include "base/attr.h"
-#include "base/room.h"
+#include "base/space_wait.h"
 
 /* In loads: a message is one, and one more for each 4 KiB of its body. */
 #define TRP_INJECTOR_HIGH 4096u /* At which ports have to wait. */
@@ -37,7 +37,7 @@ typedef struct trp_injector {
     _Atomic uint64_t shut[TRP_INJECTOR_WAYS / 64u];  /* Ways; a bit each. The owner writes. */
     TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *head; /* Owner's. */
     trp_message_t stub;
-    trp_room_t room; /* Where ports wait. */
+    trp_space_wait_t room; /* Where ports wait. */
 } trp_injector_t;
 
 troupe_err_t trp_injector_init(trp_injector_t *injector);
@@ -62,7 +62,7 @@ static inline bool trp_injector_is_empty(trp_injector_t *injector)
 
 static inline bool trp_injector_has_room(trp_injector_t *injector, uint32_t way)
 {
-    /* Sequentially consistent: see base/room.h. */
+    /* Sequentially consistent: see base/space_wait.h. */
     return atomic_load(&injector->load) < TRP_INJECTOR_HIGH &&
            (atomic_load(&injector->shut[way / 64u]) >> (way % 64u) & 1u) == 0;
 }

@@ -4,8 +4,8 @@
 #include "actor/pool.h"
 
 #include "base/assert.h"
-#include "base/brief.h"
 #include "base/memory.h"
+#include "base/spin_lock.h"
 
 #define SLAB_SIZE ((size_t)256 * 1024) /* Blocks of one class. */
 #define REGION_SIZE (8 * SLAB_SIZE)    /* A huge page. */

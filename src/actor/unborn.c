@@ -3,8 +3,8 @@
 
 #include "actor/unborn.h"
 
+#include "base/fair_share.h"
 #include "base/memory.h"
-#include "base/share.h"
 
 /* A node whose mail waits; this one is 0. */
 typedef struct unborn_source {
@@ -145,7 +145,7 @@ static unborn_queue_t *queue_get(trp_unborn_t *unborn, unborn_source_t *source, 
 static bool source_has_room(const trp_unborn_t *unborn, const unborn_source_t *source)
 {
     return source->size < TRP_MAILBOX_SIZE_MAX &&
-           trp_share_allows(source->messages, unborn->messages, TRP_UNBORN_LEN_MAX, 1);
+           trp_fair_share_allows(source->messages, unborn->messages, TRP_UNBORN_LEN_MAX, 1);
 }
 
 /* Where the message is to be put; NULL: there is no room for it. */

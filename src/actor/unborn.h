@@ -3,7 +3,7 @@
 
 /* Mail for leased slots whose spawn has not come yet: a reference can reach a third dispatcher, and its
  * messages this one, before the spawn itself. Bounded, and no node can fill it: each has its share
- * (base/share.h), and of bytes as many as a mailbox. Thread rule: owner dispatcher. */
+ * (base/fair_share.h), and of bytes as many as a mailbox. Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_UNBORN_H
 #define TROUPE_ACTOR_UNBORN_H

@@ -14,13 +14,13 @@ troupe_err_t trp_bridge_queue_init(trp_bridge_queue_t *queue, const troupe_hub_t
     queue->policy = policy;
     trp_list_init(&queue->items);
     (void)pthread_mutex_init(&queue->mutex, NULL);
-    return trp_room_init(&queue->room);
+    return trp_space_wait_init(&queue->room);
 }
 
 void trp_bridge_queue_fini(trp_bridge_queue_t *queue)
 {
     TRP_ASSERT(trp_list_is_empty(&queue->items));
-    trp_room_fini(&queue->room);
+    trp_space_wait_fini(&queue->room);
     (void)pthread_mutex_destroy(&queue->mutex);
 }
 
@@ -31,7 +31,7 @@ static trp_bridge_item_t *queue_pop(trp_bridge_queue_t *queue)
     if (--queue->account.queued == queue->policy->queue_len_max / 2) {
         queue->has_waited = false;
         atomic_store(&queue->is_crowded, false);
-        trp_room_tell(&queue->room);
+        trp_space_wait_tell(&queue->room);
     }
     queue->account.delivering++;
     return TRP_CONTAINER_OF(trp_list_pop_front(&queue->items), trp_bridge_item_t, link);
@@ -66,7 +66,7 @@ static void queue_wait(trp_bridge_queue_t *queue)
     queue->has_waited = true;
     atomic_store(&queue->is_crowded, true);
     (void)pthread_mutex_unlock(&queue->mutex);
-    (void)!trp_room_wait(&queue->room, queue_is_crowded, queue, deadline_ns);
+    (void)!trp_space_wait_wait(&queue->room, queue_is_crowded, queue, deadline_ns);
     (void)pthread_mutex_lock(&queue->mutex);
 }
 

@@ -16,7 +16,7 @@
 
 #include <troupe/backplane.h>
 
-#include "base/room.h"
+#include "base/space_wait.h"
 #include "hub/state.h"
 
 typedef struct trp_bridge_item {
@@ -29,8 +29,8 @@ typedef struct trp_bridge_item {
 typedef struct trp_bridge_queue {
     const troupe_hub_t *hub;
     const troupe_backplane_policy_t *policy;
-    trp_room_t room;
-    /* From when it is full until half of it is free. Sequentially consistent: base/room.h. */
+    trp_space_wait_t room;
+    /* From when it is full until half of it is free. Sequentially consistent: base/space_wait.h. */
     _Atomic bool is_crowded;
     pthread_mutex_t mutex; /* Guards the rest. */
     bool has_waited;       /* Since it is crowded. */

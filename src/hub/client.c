@@ -280,8 +280,9 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
     bool may_wait = !trp_outside_is_inside(client->runtime);
     do {
         troupe_hub_client_dispose(client);
-    } while (may_wait && trp_room_wait(&client->room, client_is_in_use, client,
-                                       trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
+    } while (may_wait &&
+             trp_space_wait_wait(&client->room, client_is_in_use, client,
+                                 trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
     trp_hubc_unref(client);
     *client_p = NULL;
 }

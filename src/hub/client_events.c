@@ -107,7 +107,7 @@ void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event)
         queue_push(client, event);
     }
     trp_hubc_unlock(client);
-    trp_room_tell(&client->room);
+    trp_space_wait_tell(&client->room);
     if (client->options.on_event != NULL) {
         client->options.on_event(client->options.context, event);
     }
@@ -153,7 +153,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     }
     taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
-    troupe_err_t err = trp_room_wait(&client->room, taking_must_wait, &taking, deadline_ns);
+    troupe_err_t err = trp_space_wait_wait(&client->room, taking_must_wait, &taking, deadline_ns);
     trp_hubc_unref(client);
     return err == TROUPE_OK ? taking.err : err;
 }

@@ -18,7 +18,7 @@
 #include <troupe/hub_client.h>
 
 #include "base/list.h"
-#include "base/room.h"
+#include "base/space_wait.h"
 #include "hub/client_groups.h"
 #include "hub/client_url.h"
 #include "net/gateway/connector.h"
@@ -50,7 +50,7 @@ struct troupe_hub_client {
     char *headers;
 
     /* Under the room's mutex. The state is written, and freely read, by the dispatcher alone. */
-    trp_room_t room;
+    trp_space_wait_t room;
     uint32_t refs; /* The program's, and one for whatever may still call it back. */
     bool is_disposed;
     troupe_hub_client_info_t info;

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "base/brief.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/spin_lock.h"
 #include "rpc/desk_parts.h"
 
 /* A slot that has come so far isn't taken again. The rest is for one call, which may renew its id: when it is

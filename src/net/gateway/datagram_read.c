@@ -187,11 +187,11 @@ static void peer_touch(trp_datagram_door_t *door, trp_datagram_peer_t *peer)
 /* What a client sends beyond its rate is dropped before anybody looks at it. */
 static TRP_NOINLINE void peer_meter(trp_datagram_peer_t *peer, entry_t *entry)
 {
-    const trp_bucket_t *rate = &peer->session.source->rules.frames;
+    const trp_token_bucket_t *rate = &peer->session.source->rules.frames;
     const uint64_t now = peer->session.front->d->now;
-    const uint64_t level = trp_bucket_level(rate, &peer->session.meter, now) / TRP_NS_PER_S;
+    const uint64_t level = trp_token_bucket_level(rate, &peer->session.meter, now) / TRP_NS_PER_S;
     const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
-    (void)trp_bucket_take(rate, &peer->session.meter, taken, now);
+    (void)trp_token_bucket_take(rate, &peer->session.meter, taken, now);
     if (taken == entry->left) {
         return;
     }

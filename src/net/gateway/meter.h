@@ -11,7 +11,7 @@
 /* What is metered of one stream. */
 typedef struct trp_meter {
     const trp_source_t *source;
-    trp_bucket_fill_t *tokens;
+    trp_token_bucket_fill_t *tokens;
     size_t *metered_size;
     trp_framer_state_t framing; /* At the front of its bytes. */
 } trp_meter_t;

@@ -9,13 +9,13 @@
 
 void trp_news_tell(trp_news_t *news, trp_dispatcher_t *d, const trp_news_item_t *item)
 {
-    static const trp_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
+    static const trp_token_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
     char text[TROUPE_EVENT_TEXT_SIZE];
     troupe_event_t event;
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
-    if (news != NULL && !trp_bucket_take(&rate, &news->fill, 1, trp_dispatcher_now(d))) {
+    if (news != NULL && !trp_token_bucket_take(&rate, &news->fill, 1, trp_dispatcher_now(d))) {
         news->untold++;
         return;
     }

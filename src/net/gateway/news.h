@@ -10,11 +10,11 @@
 #include <troupe/traffic.h>
 
 #include "actor/dispatcher.h"
-#include "base/bucket.h"
+#include "base/token_bucket.h"
 
 /* Of one kind. Zeroed memory is one of which nothing was told. */
 typedef struct trp_news {
-    trp_bucket_fill_t fill;
+    trp_token_bucket_fill_t fill;
     uint64_t untold; /* Since the last one that was. */
 } trp_news_t;
 

@@ -24,8 +24,8 @@
 #include <troupe/traffic.h>
 
 #include "actor/dispatcher.h"
-#include "base/bucket.h"
 #include "base/list.h"
+#include "base/token_bucket.h"
 #include "net/gateway/attributes.h"
 #include "net/gateway/datagram_facts.h"
 #include "net/gateway/framer.h"
@@ -100,7 +100,7 @@ struct trp_gateway_session {
     trp_alarm_t deadline; /* Of greeting, of the client's patience, of flushing and lingering. */
     uint64_t since_ns;    /* It was opened. */
     uint64_t leave; /* Leaving: the bytes up to which it reads; then how long mail is waited for. */
-    trp_bucket_fill_t meter; /* Of frames, where the client has a rate. */
+    trp_token_bucket_fill_t meter; /* Of frames, where the client has a rate. */
     uint64_t frames_in;
     uint64_t frames_out;
     uint64_t frames_refused;

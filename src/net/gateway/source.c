@@ -145,7 +145,8 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->keepalive_ms = wish_or(options->keepalive_ms, rules->stall_ms / 2);
     rules->slow_client = options->slow_client;
     rules->half_closed_ms = options->half_closed_ms;
-    rules->frames = (trp_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
+    rules->frames =
+        (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
     rules->patience.idle_ns = wish_ns(options->idle_ms);
     rules->patience.frame_ns = wish_ns(wish_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
     rules->patience.first_ns = wish_ns(options->first_frame_ms);

@@ -18,7 +18,7 @@
 #include <troupe/websocket.h>
 
 #include "actor/runtime.h"
-#include "base/bucket.h"
+#include "base/token_bucket.h"
 #include "net/gateway/framer.h"
 #include "net/gateway/mail_mark.h"
 #include "net/gateway/patience.h"
@@ -45,8 +45,8 @@ typedef struct trp_session_rules {
     uint32_t stall_ms;
     uint32_t keepalive_ms; /* Less than stall_ms, or TROUPE_KEEPALIVE_NEVER. */
     troupe_slow_client_t slow_client;
-    uint32_t half_closed_ms; /* 0: the client's end is that of its session. */
-    trp_bucket_t frames;     /* That a client may send. */
+    uint32_t half_closed_ms;   /* 0: the client's end is that of its session. */
+    trp_token_bucket_t frames; /* That a client may send. */
     uint32_t heartbeat_size;
     unsigned char heartbeat[TROUPE_HEARTBEAT_SIZE_MAX];
     troupe_websocket_options_t websocket; /* With their defaults. */

@@ -72,13 +72,13 @@ static ssize_t tls_explain(trp_gateway_session_t *session)
 static void tls_on_message(int is_written, int version, int type, const void *data, size_t size,
                            SSL *ssl, void *argument)
 {
-    static const trp_bucket_t rate = {1, TRP_GATEWAY_KEY_UPDATES};
+    static const trp_token_bucket_t rate = {1, TRP_GATEWAY_KEY_UPDATES};
     trp_gateway_session_t *session = argument;
     (void)version;
     (void)ssl;
     if (is_written == 0 && type == SSL3_RT_HANDSHAKE && size > 0 &&
         *(const unsigned char *)data == SSL3_MT_KEY_UPDATE &&
-        !trp_bucket_take(&rate, &session->tls->key_updates, 1, session->front->d->now)) {
+        !trp_token_bucket_take(&rate, &session->tls->key_updates, 1, session->front->d->now)) {
         (void)shutdown(session->poll.fd, SHUT_RDWR);
     }
 }

@@ -8,7 +8,7 @@
 #ifndef TROUPE_GATEWAY_TLS_H
 #define TROUPE_GATEWAY_TLS_H
 
-#include "base/bucket.h"
+#include "base/token_bucket.h"
 #include "net/gateway/tls_context.h"
 #include "net/gateway/tls_cooler.h"
 #include "net/gateway/transport.h"
@@ -21,7 +21,7 @@ typedef struct trp_tls {
     trp_tls_warmth_t warmth;
     bool is_greeted; /* The handshake is through. */
     bool is_over;    /* What comes next from OpenSSL is the end or an error. */
-    trp_bucket_fill_t key_updates;
+    trp_token_bucket_fill_t key_updates;
     trp_greeting_queue_t
         *queue; /* That its handshake has to pass; NULL: it has, or there is none. */
 } trp_tls_t;

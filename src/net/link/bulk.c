@@ -8,8 +8,8 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/fair_share.h"
 #include "base/memory.h"
-#include "base/share.h"
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -207,7 +207,7 @@ static void bulk_set_forget(trp_bulk_set_t *set, trp_bulk_budget_t *budget, uint
 /* Reserves the memory of a body at its first chunk, when its sender may have so much more. */
 static void bulk_open(trp_bulk_set_t *set, trp_bulk_budget_t *budget, trp_bulk_in_t *bulk)
 {
-    if (trp_share_allows(set->size, budget->used, budget->size_max, bulk->size)) {
+    if (trp_fair_share_allows(set->size, budget->used, budget->size_max, bulk->size)) {
         bulk->body = trp_body_new(budget->depot, (size_t)bulk->size, false);
     }
     if (bulk->body == NULL) {

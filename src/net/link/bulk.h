@@ -98,7 +98,7 @@ typedef struct trp_bulk_late {
 } trp_bulk_late_t;
 
 /* Where the memory of bodies comes from, and how much of it all peers may take: each gets its share of it
- * (base/share.h). */
+ * (base/fair_share.h). */
 typedef struct trp_bulk_budget {
     trp_depot_t *depot;
     size_t size_max;

@@ -389,12 +389,12 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
      * just set its bit sees the room, or we see the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_WAIT_FRAMES]) ||
         atomic_load(&peer->outstanding) <= link->park_low) {
-        trp_room_tell(&link->room);
+        trp_space_wait_tell(&link->room);
         credit_release(link, peer, TRP_WAIT_FRAMES);
     }
     if (atomic_load(&peer->is_stalled[TRP_WAIT_BULK]) ||
         !trp_credit_is_short(link, peer, TRP_WAIT_BULK)) {
-        trp_room_tell(&link->room);
+        trp_space_wait_tell(&link->room);
         credit_release(link, peer, TRP_WAIT_BULK);
     }
 }

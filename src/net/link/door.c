@@ -8,9 +8,9 @@
 
 #include "actor/deliver.h"
 #include "base/assert.h"
-#include "base/brief.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/spin_lock.h"
 #include "net/link/credit.h"
 #include "net/link/loop.h"
 #include "net/link/outbox.h"

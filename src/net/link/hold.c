@@ -9,8 +9,8 @@
 
 #include "actor/dispatcher.h"
 #include "base/assert.h"
+#include "base/fair_share.h"
 #include "base/memory.h"
-#include "base/share.h"
 #include "net/link/state.h"
 
 void trp_holds_init(trp_holds_t *holds)
@@ -105,7 +105,7 @@ static bool held_charge(trp_peer_t *peer, uint64_t size)
     trp_link_t *link = peer->link;
     uint64_t own = atomic_fetch_add_explicit(&peer->held_size, size, memory_order_relaxed);
     uint64_t used = atomic_fetch_add_explicit(&link->held_size, size, memory_order_relaxed);
-    if (trp_share_allows(own, used, link->budget.size_max, size)) {
+    if (trp_fair_share_allows(own, used, link->budget.size_max, size)) {
         return true;
     }
     held_discharge(peer, size);

@@ -69,7 +69,7 @@ trp_hold_t *trp_holds_match(trp_holds_t *holds, uint64_t uid, const trp_envelope
 troupe_err_t trp_holds_begin(trp_holds_t *holds, uint64_t uid, const trp_envelope_t *envelope,
                              uint64_t bulk_id, bool is_first);
 /* An envelope of that peer with its body, to be put aside. ENOMEM; EFULL: too much of the peer is held
- * back (base/share.h). */
+ * back (base/fair_share.h). */
 troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
                           trp_held_t **ret_held);
 /* Puts it behind a hold of its pair. */

@@ -90,7 +90,7 @@
  * with more its chunks get no credit. 192 MiB: with 64, a stream of bodies of 64 MiB stopped after each. */
 #define TRP_LINK_BULK_WAIT_MAX(size_max) ((size_max) / 4u)
 /* Bulk bodies being put together on a node; and, counted apart, mail held back behind them. No peer can use
- * it up (base/share.h): alone it gets 512 MiB, and the largest body still has room beside that. */
+ * it up (base/fair_share.h): alone it gets 512 MiB, and the largest body still has room beside that. */
 #define TRP_LINK_REASSEMBLY_SIZE_MAX ((size_t)768 * 1024 * 1024)
 /* Of the node's ceiling for message memory, when that is less: what comes in leaves a quarter. */
 #define TRP_LINK_REASSEMBLY_SHARE(ceiling) ((ceiling) / 4u * 3u)

@@ -137,19 +137,19 @@ static troupe_err_t link_init_state(trp_link_t *link)
     link->own_waker.fd = -1;
     trp_memory_keep(link->window);
     link->budget = link_budget(link->runtime);
-    err = trp_room_init(&link->room);
+    err = trp_space_wait_init(&link->room);
     if (err != TROUPE_OK) {
         return err;
     }
     err = trp_frame_pool_init(&link->frames);
     if (err != TROUPE_OK) {
-        trp_room_fini(&link->room);
+        trp_space_wait_fini(&link->room);
         return err;
     }
     err = trp_peers_init(&link->registry, seed ^ 2u);
     if (err != TROUPE_OK) {
         trp_frame_pool_fini(&link->frames);
-        trp_room_fini(&link->room);
+        trp_space_wait_fini(&link->room);
         return err;
     }
     trp_turn_init(&link->turn);
@@ -173,7 +173,7 @@ static void link_free(trp_link_t *link)
     trp_objects_fini(&link->objects);
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
-    trp_room_fini(&link->room);
+    trp_space_wait_fini(&link->room);
     memset(&link->secret_key, 0, sizeof(link->secret_key));
     trp_free(link->keys);
     trp_free(link);

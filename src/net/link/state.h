@@ -17,7 +17,7 @@
 #include "actor/runtime.h"
 #include "base/log.h"
 #include "base/random.h"
-#include "base/room.h"
+#include "base/space_wait.h"
 #include "base/wheel.h"
 #include "net/link/frame.h"
 #include "net/link/handover.h"
@@ -100,8 +100,8 @@ struct trp_link {
     trp_frame_pool_t frames;
     trp_peers_t registry;
     trp_door_port_t doors;
-    trp_item_t *counts; /* Commands to count, which wait for the end of a take. */
-    trp_room_t room;    /* Plain threads that wait for some peer. */
+    trp_item_t *counts;    /* Commands to count, which wait for the end of a take. */
+    trp_space_wait_t room; /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t held_size;      /* Mail held back behind bulk bodies, all dispatchers. */

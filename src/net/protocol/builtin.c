@@ -68,7 +68,7 @@ troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate
     trp_step_t step = {rate_begin, NULL, protocol, true};
     troupe_err_t err = trp_protocol_add_step(protocol, &step);
     if (err == TROUPE_OK) {
-        protocol->rate = (trp_bucket_t){rate, burst};
+        protocol->rate = (trp_token_bucket_t){rate, burst};
     }
     return err;
 }

@@ -52,8 +52,8 @@ struct troupe_protocol {
     uint32_t use_len;
     bool is_built;
     bool has_metrics;
-    trp_bucket_t rate; /* 0 a second: there is none. */
-    trp_log_t log;     /* Sink NULL: none. */
+    trp_token_bucket_t rate; /* 0 a second: there is none. */
+    trp_log_t log;           /* Sink NULL: none. */
     trp_log_limit_t log_limit;
     trp_counts_t counts;
     trp_scratch_pool_t scratches;

@@ -9,14 +9,14 @@
 
 #include <troupe/handler.h>
 
-#include "base/bucket.h"
+#include "base/token_bucket.h"
 
 /* Takes tokens for `cost` messages; false: there are not so many, and none was taken. */
-static inline bool trp_rate_take(const trp_bucket_t *rate, troupe_protocol_session_t *session,
+static inline bool trp_rate_take(const trp_token_bucket_t *rate, troupe_protocol_session_t *session,
                                  uint32_t cost, uint64_t now_ns)
 {
-    trp_bucket_fill_t fill = {session->tokens, session->metered_ns, session->is_metered != 0};
-    bool is_enough = trp_bucket_take(rate, &fill, cost, now_ns);
+    trp_token_bucket_fill_t fill = {session->tokens, session->metered_ns, session->is_metered != 0};
+    bool is_enough = trp_token_bucket_take(rate, &fill, cost, now_ns);
     session->tokens = fill.tokens;
     session->metered_ns = fill.at_ns;
     session->is_metered = 1;

@@ -4,7 +4,7 @@
 /* No peer uses up a node's memory: what waits for dispatchers that hang is bounded, and of what peers share
  * each gets a part. */
 
-#include "base/share.h"
+#include "base/fair_share.h"
 #include "net/link/hold.h"
 #include "net/link/state.h"
 #include "puppeteer.h"
@@ -269,13 +269,13 @@ static void bodies_that_come_before_their_turn_count_as_held_back(void)
 
 static void one_gets_two_thirds_and_the_next_two_thirds_of_the_rest(void)
 {
-    CHECK_TRUE(trp_share_allows(0, 0, 900, 600));
-    CHECK_FALSE(trp_share_allows(0, 0, 900, 601));
-    CHECK_FALSE(trp_share_allows(600, 600, 900, 1));
-    CHECK_TRUE(trp_share_allows(0, 600, 900, 200));
-    CHECK_FALSE(trp_share_allows(0, 600, 900, 201));
-    CHECK_FALSE(trp_share_allows(0, 901, 900, 0));
-    CHECK_FALSE(trp_share_allows(0, 0, 900, UINT64_MAX));
+    CHECK_TRUE(trp_fair_share_allows(0, 0, 900, 600));
+    CHECK_FALSE(trp_fair_share_allows(0, 0, 900, 601));
+    CHECK_FALSE(trp_fair_share_allows(600, 600, 900, 1));
+    CHECK_TRUE(trp_fair_share_allows(0, 600, 900, 200));
+    CHECK_FALSE(trp_fair_share_allows(0, 600, 900, 201));
+    CHECK_FALSE(trp_fair_share_allows(0, 901, 900, 0));
+    CHECK_FALSE(trp_fair_share_allows(0, 0, 900, UINT64_MAX));
 }
 
 static const check_case_t cases[] = {

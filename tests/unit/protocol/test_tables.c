@@ -92,7 +92,7 @@ static void names_are_found_and_others_are_not(void)
 
 static void a_new_session_has_a_burst_and_then_its_rate(void)
 {
-    trp_bucket_t bucket = {10, 3};
+    trp_token_bucket_t bucket = {10, 3};
     troupe_protocol_session_t session = {0};
     uint64_t now = 5 * TRP_NS_PER_S;
     for (int i = 0; i < 3; i++) {
@@ -112,7 +112,7 @@ static void a_new_session_has_a_burst_and_then_its_rate(void)
 
 static void a_clock_that_goes_back_gives_nothing(void)
 {
-    trp_bucket_t bucket = {1000000, 1};
+    trp_token_bucket_t bucket = {1000000, 1};
     troupe_protocol_session_t session = {0};
     CHECK_TRUE(trp_rate_take(&bucket, &session, 1, 1000));
     CHECK_FALSE(trp_rate_take(&bucket, &session, 1, 10));
@@ -121,7 +121,7 @@ static void a_clock_that_goes_back_gives_nothing(void)
 
 static void a_costly_message_takes_all_of_its_cost_or_nothing(void)
 {
-    trp_bucket_t bucket = {1, 5};
+    trp_token_bucket_t bucket = {1, 5};
     troupe_protocol_session_t session = {0};
     CHECK_TRUE(trp_rate_take(&bucket, &session, 3, 0));
     CHECK_FALSE(trp_rate_take(&bucket, &session, 3, 0));
@@ -135,8 +135,8 @@ static void what_passes_is_bounded_by_rate_and_burst(void)
     trp_random_t random;
     trp_random_seed(&random, check_seed());
     for (int round = 0; round < 200; round++) {
-        trp_bucket_t bucket = {1 + (uint32_t)trp_random_below(&random, 1000000),
-                               1 + (uint32_t)trp_random_below(&random, 1000)};
+        trp_token_bucket_t bucket = {1 + (uint32_t)trp_random_below(&random, 1000000),
+                                     1 + (uint32_t)trp_random_below(&random, 1000)};
         troupe_protocol_session_t session = {0};
         uint64_t now = 0;
         uint64_t passed = 0;

@@ -6,8 +6,8 @@
  *
  * Thread rule: any. */
 
-#ifndef TROUPE_BASE_BRIEF_H
-#define TROUPE_BASE_BRIEF_H
+#ifndef TROUPE_BASE_SPIN_LOCK_H
+#define TROUPE_BASE_SPIN_LOCK_H
 
 #include <pthread.h>
 

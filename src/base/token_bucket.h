@@ -5,8 +5,8 @@
  * a second adds exactly one for each nanosecond. Pure. Thread rule: a fill belongs to one thread at a
  * time. */
 
-#ifndef TROUPE_BASE_BUCKET_H
-#define TROUPE_BASE_BUCKET_H
+#ifndef TROUPE_BASE_TOKEN_BUCKET_H
+#define TROUPE_BASE_TOKEN_BUCKET_H
 
 #include <stdbool.h>
 #include <stdint.h>
@@ -14,21 +14,21 @@
 #include "base/clock.h"
 
 /* What it is like. */
-typedef struct trp_bucket {
+typedef struct trp_token_bucket {
     uint32_t per_s; /* Times a second, and tokens a nanosecond; 0: without a bound. */
     uint32_t burst; /* Times at once. */
-} trp_bucket_t;
+} trp_token_bucket_t;
 
 /* What is in it. Zeroed memory is a full one. */
-typedef struct trp_bucket_fill {
+typedef struct trp_token_bucket_fill {
     uint64_t tokens;
     uint64_t at_ns; /* When they were counted. */
     bool is_used;
-} trp_bucket_fill_t;
+} trp_token_bucket_fill_t;
 
 /* With what has come in since it was counted; never more than the burst. */
-static inline uint64_t trp_bucket_level(const trp_bucket_t *bucket, const trp_bucket_fill_t *fill,
-                                        uint64_t now_ns)
+static inline uint64_t trp_token_bucket_level(const trp_token_bucket_t *bucket,
+                                              const trp_token_bucket_fill_t *fill, uint64_t now_ns)
 {
     uint64_t full = (uint64_t)bucket->burst * TRP_NS_PER_S;
     if (!fill->is_used || bucket->per_s == 0) {
@@ -40,11 +40,12 @@ static inline uint64_t trp_bucket_level(const trp_bucket_t *bucket, const trp_bu
 }
 
 /* Takes tokens for `cost` times; false: there are not so many, and none was taken. */
-static inline bool trp_bucket_take(const trp_bucket_t *bucket, trp_bucket_fill_t *fill,
-                                   uint32_t cost, uint64_t now_ns)
+static inline bool trp_token_bucket_take(const trp_token_bucket_t *bucket,
+                                         trp_token_bucket_fill_t *fill, uint32_t cost,
+                                         uint64_t now_ns)
 {
     uint64_t price = (uint64_t)cost * TRP_NS_PER_S;
-    uint64_t level = trp_bucket_level(bucket, fill, now_ns);
+    uint64_t level = trp_token_bucket_level(bucket, fill, now_ns);
     bool is_enough = bucket->per_s == 0 || level >= price;
     fill->tokens = is_enough && level >= price ? level - price : level;
     fill->at_ns = now_ns;
@@ -53,10 +54,10 @@ static inline bool trp_bucket_take(const trp_bucket_t *bucket, trp_bucket_fill_t
 }
 
 /* How long to wait before one may be taken; 0: it may now. */
-static inline uint64_t trp_bucket_wait(const trp_bucket_t *bucket, const trp_bucket_fill_t *fill,
-                                       uint64_t now_ns)
+static inline uint64_t trp_token_bucket_wait(const trp_token_bucket_t *bucket,
+                                             const trp_token_bucket_fill_t *fill, uint64_t now_ns)
 {
-    uint64_t level = trp_bucket_level(bucket, fill, now_ns);
+    uint64_t level = trp_token_bucket_level(bucket, fill, now_ns);
     return bucket->per_s == 0 || level >= TRP_NS_PER_S
                ? 0
                : (TRP_NS_PER_S - level + bucket->per_s - 1) / bucket->per_s;

@@ -9,22 +9,22 @@
  *
  * Thread rule: pure functions. */
 
-#ifndef TROUPE_BASE_SHARE_H
-#define TROUPE_BASE_SHARE_H
+#ifndef TROUPE_BASE_FAIR_SHARE_H
+#define TROUPE_BASE_FAIR_SHARE_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#define TRP_SHARE_OF_REST 2u
+#define TRP_FAIR_SHARE_OF_REST 2u
 
 /* Whether one who has `own` of the `used` may have `more`, when there are `max` for all. */
-static inline bool trp_share_allows(uint64_t own, uint64_t used, uint64_t max, uint64_t more)
+static inline bool trp_fair_share_allows(uint64_t own, uint64_t used, uint64_t max, uint64_t more)
 {
     if (used > max || more > max - used) {
         return false;
     }
     uint64_t left = max - used - more;
-    return own + more <= TRP_SHARE_OF_REST * left;
+    return own + more <= TRP_FAIR_SHARE_OF_REST * left;
 }
 
 #endif

@@ -3,16 +3,16 @@
 
 /* Room: threads sleep until there is room in something that others fill and empty without a lock.
  *
- *     who sends:   trp_room_wait(&room, is_full, what, deadline)
- *     who empties: take some out; trp_room_tell(&room)
+ *     who sends:   trp_space_wait_wait(&room, is_full, what, deadline)
+ *     who empties: take some out; trp_space_wait_tell(&room)
  *
  * Both sides change and read what `is_full` looks at sequentially consistently: either the sleeper sees the room, or
  * who has made it sees the sleeper. To tell costs one look while nobody sleeps.
  *
  * Thread rule: any. */
 
-#ifndef TROUPE_BASE_ROOM_H
-#define TROUPE_BASE_ROOM_H
+#ifndef TROUPE_BASE_SPACE_WAIT_H
+#define TROUPE_BASE_SPACE_WAIT_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -21,23 +21,23 @@
 
 #include <troupe/error.h>
 
-typedef struct trp_room {
-    _Atomic uint32_t waiting; /* Threads in trp_room_wait. */
+typedef struct trp_space_wait {
+    _Atomic uint32_t waiting; /* Threads in trp_space_wait_wait. */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
-} trp_room_t;
+} trp_space_wait_t;
 
 /* Must not block: it is called with the mutex held. */
-typedef bool (*trp_room_is_full_fn)(void *context);
+typedef bool (*trp_space_wait_is_full_fn)(void *context);
 
 /* ESYSTEM. */
-troupe_err_t trp_room_init(trp_room_t *room);
-void trp_room_fini(trp_room_t *room);
+troupe_err_t trp_space_wait_init(trp_space_wait_t *room);
+void trp_space_wait_fini(trp_space_wait_t *room);
 
 /* ETIMEOUT: it was still full when the deadline had passed. */
-troupe_err_t trp_room_wait(trp_room_t *room, trp_room_is_full_fn is_full, void *context,
-                           uint64_t deadline_ns);
+troupe_err_t trp_space_wait_wait(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
+                                 void *context, uint64_t deadline_ns);
 /* There may be room for those who wait. */
-void trp_room_tell(trp_room_t *room);
+void trp_space_wait_tell(trp_space_wait_t *room);
 
 #endif

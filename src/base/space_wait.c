@@ -1,14 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "base/room.h"
+#include "base/space_wait.h"
 
 #include <errno.h>
 #include <time.h>
 
 #include "base/clock.h"
 
-troupe_err_t trp_room_init(trp_room_t *room)
+troupe_err_t trp_space_wait_init(trp_space_wait_t *room)
 {
     pthread_condattr_t attributes;
     atomic_init(&room->waiting, 0);
@@ -29,14 +29,14 @@ troupe_err_t trp_room_init(trp_room_t *room)
     return TROUPE_OK;
 }
 
-void trp_room_fini(trp_room_t *room)
+void trp_space_wait_fini(trp_space_wait_t *room)
 {
     (void)pthread_cond_destroy(&room->changed);
     (void)pthread_mutex_destroy(&room->mutex);
 }
 
-troupe_err_t trp_room_wait(trp_room_t *room, trp_room_is_full_fn is_full, void *context,
-                           uint64_t deadline_ns)
+troupe_err_t trp_space_wait_wait(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
+                                 void *context, uint64_t deadline_ns)
 {
     const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
                                       (long)(deadline_ns % TRP_NS_PER_S)};
@@ -56,7 +56,7 @@ troupe_err_t trp_room_wait(trp_room_t *room, trp_room_is_full_fn is_full, void *
     return must_wait ? TROUPE_ETIMEOUT : TROUPE_OK;
 }
 
-void trp_room_tell(trp_room_t *room)
+void trp_space_wait_tell(trp_space_wait_t *room)
 {
     if (atomic_load(&room->waiting) > 0) {
         (void)pthread_mutex_lock(&room->mutex);
