@@ -7,7 +7,7 @@
 
 #include "base/attr.h"
 #include "base/bytes.h"
-#include "contract/real.h"
+#include "contract/float_text.h"
 
 #define JSON_EACH_BYTE UINT64_C(0x0101010101010101)
 
@@ -184,7 +184,7 @@ bool trp_json_take_number(trp_json_t *json, troupe_text_t *ret_number)
 static TRP_NOINLINE bool json_skip_real(trp_json_t *json)
 {
     troupe_text_t number;
-    return trp_json_take_number(json, &number) && trp_real_check(number.data, number.size);
+    return trp_json_take_number(json, &number) && trp_float_text_check(number.data, number.size);
 }
 
 /* Most are some digits, with a comma or a bracket behind them. */
@@ -196,7 +196,7 @@ static bool json_skip_number(trp_json_t *json)
     }
     const size_t size = (size_t)(at - json->at);
     const bool is_whole =
-        size == 1 || (size > 1 && size <= TRP_REAL_DIGITS_MAX && *json->at != '0');
+        size == 1 || (size > 1 && size <= TRP_FLOAT_TEXT_DIGITS_MAX && *json->at != '0');
     if (!is_whole || at == json->end || (*at != ',' && *at != ']' && *at != '}')) {
         return json_skip_real(json);
     }

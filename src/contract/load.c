@@ -5,8 +5,8 @@
  * codec has checked its limits, and all that the tables promise is checked here. */
 
 #include "base/memory.h"
+#include "contract/error_path.h"
 #include "contract/loader.h"
-#include "contract/problem.h"
 #include "contract/value.h"
 
 /* Memory for the tables, and for what is read meanwhile. */

@@ -9,7 +9,7 @@
 
 #include "contract/loader.h"
 
-#include "contract/problem.h"
+#include "contract/error_path.h"
 #include "contract/value.h"
 
 #define LOAD_ALIGN 8u

@@ -6,7 +6,7 @@
 #include "contract/loader.h"
 
 #include "base/hash.h"
-#include "contract/problem.h"
+#include "contract/error_path.h"
 #include "contract/value.h"
 
 void *trp_loader_take(trp_loader_t *loader, size_t len, size_t size)

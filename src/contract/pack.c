@@ -10,9 +10,9 @@
 #include <troupe/ref.h>
 
 #include "base/utf8.h"
+#include "contract/error_path.h"
+#include "contract/fast_path.h"
 #include "contract/msgpack_write.h"
-#include "contract/problem.h"
-#include "contract/quick.h"
 #include "contract/value.h"
 
 typedef struct packer {
@@ -206,7 +206,7 @@ static uint8_t *pack_fields(packer_t *packer, uint8_t *at, const troupe_layout_t
     uint32_t len = 0;
     for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
         const troupe_layout_field_t *first = field;
-        field = trp_quick_pack(first, end, message, &at, packer->writer.end);
+        field = trp_fast_path_pack(first, end, message, &at, packer->writer.end);
         len += (uint32_t)(field - first);
         if (field == end) {
             break;

@@ -14,9 +14,9 @@
 #include <troupe/ref.h>
 
 #include "base/utf8.h"
+#include "contract/error_path.h"
+#include "contract/fast_path.h"
 #include "contract/msgpack_read.h"
-#include "contract/problem.h"
-#include "contract/quick.h"
 #include "contract/value.h"
 
 typedef struct unpacker {
@@ -353,7 +353,7 @@ static inline const uint8_t *unpack_expected(const unpacker_t *unpacker, const u
 {
     const troupe_layout_field_t *first = walk->field;
     const troupe_layout_field_t *last = *len < walk->end - first ? first + *len : walk->end;
-    walk->field = trp_quick_unpack(first, last, message, &at, unpacker->end);
+    walk->field = trp_fast_path_unpack(first, last, message, &at, unpacker->end);
     if (walk->field != first) {
         walk->number = walk->field[-1].number;
         *len -= (uint32_t)(walk->field - first);

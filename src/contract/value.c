@@ -7,7 +7,7 @@
 
 #include <troupe/ref.h>
 
-#include "contract/problem.h"
+#include "contract/error_path.h"
 
 /* What the generated code and the loader of descriptions rely on. */
 _Static_assert(sizeof(bool) == 1, "a bool is a byte");

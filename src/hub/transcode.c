@@ -8,10 +8,10 @@
 
 #include "base/utf8.h"
 #include "contract/base64.h"
+#include "contract/float_text.h"
 #include "contract/json_token.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
-#include "contract/real.h"
 
 #define ENVELOPE_DEPTH_MAX (TRP_HUB_DEPTH_MAX + 1) /* It bounds both recursions. */
 
@@ -55,8 +55,8 @@ static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t siz
 
 static troupe_err_t write_real(trp_buf_t *out, double real)
 {
-    char digits[TRP_REAL_SIZE];
-    return isfinite(real) ? trp_buf_append(out, digits, trp_real_format(real, false, digits))
+    char digits[TRP_FLOAT_TEXT_SIZE];
+    return isfinite(real) ? trp_buf_append(out, digits, trp_float_text_format(real, false, digits))
                           : TROUPE_EBODY;
 }
 
@@ -174,7 +174,7 @@ static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE
         bits - 1 <= INT64_MAX) {
         return trp_msgpack_signed(room, -(int64_t)(bits - 1) - 1);
     }
-    if (!trp_real_parse(text.data, text.size, &real) || !isfinite(real)) {
+    if (!trp_float_text_parse(text.data, text.size, &real) || !isfinite(real)) {
         room[0] = TRP_MSGPACK_NIL; /* What JavaScript makes of 1e999, too. */
         return 1;
     }

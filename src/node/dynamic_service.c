@@ -12,7 +12,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "contract/description.h"
-#include "contract/source.h"
+#include "contract/print_idl.h"
 #include "node/dynamic.h"
 #include "rpc/carrier.h"
 #include "rpc/judge.h"

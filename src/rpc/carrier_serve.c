@@ -13,8 +13,8 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "contract/match.h"
-#include "contract/repeat.h"
+#include "contract/compatible.h"
+#include "contract/retry_safe.h"
 #include "rpc/desk_marks.h"
 #include "rpc/proxy.h"
 
@@ -106,7 +106,7 @@ troupe_err_t trp_carrier_judge(const trp_carrier_t *carrier, trp_view_t frame,
     ret_terms->is_once = answer.detail != service->hash && !trp_contract_may_repeat(ours, body);
     return answer.detail == service->hash
                ? TROUPE_OK
-               : trp_match_service(ours, body, ret_text, TRP_CARRIER_TEXT_SIZE);
+               : trp_compatible_service(ours, body, ret_text, TRP_CARRIER_TEXT_SIZE);
 }
 
 /* ---- parked calls ---------------------------------------------------------------------------- */

@@ -13,8 +13,8 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "contract/match.h"
-#include "contract/repeat.h"
+#include "contract/compatible.h"
+#include "contract/retry_safe.h"
 #include "rpc/frame.h"
 #include "rpc/room.h"
 
@@ -109,7 +109,7 @@ static void judge_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, trp_vi
         judge_refuse(rpc, unjudged, "its description is of another version");
         return;
     }
-    const troupe_err_t err = trp_match_service(ours, theirs, reason, sizeof(reason));
+    const troupe_err_t err = trp_compatible_service(ours, theirs, reason, sizeof(reason));
     if (err == TROUPE_ENOMEM) { /* No verdict: one would be kept for good. */
         trp_known_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
     } else if (err == TROUPE_OK) {

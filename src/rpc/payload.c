@@ -10,17 +10,17 @@
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/text.h"
-#include "contract/image.h"
+#include "contract/flat_copy.h"
 #include "rpc/frame.h"
 
 /* In front of a struct: its address when its pointers were right. */
 #define OBJECT_HEAD_SIZE sizeof(uint64_t)
 
-_Static_assert(OBJECT_HEAD_SIZE % TRP_IMAGE_ALIGN == 0, "a struct behind its head is aligned");
+_Static_assert(OBJECT_HEAD_SIZE % TRP_FLAT_ALIGN == 0, "a struct behind its head is aligned");
 
 static size_t object_gap(size_t at)
 {
-    return (0 - at) % TRP_IMAGE_ALIGN;
+    return (0 - at) % TRP_FLAT_ALIGN;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -33,7 +33,7 @@ static bool payload_write_object(trp_payload_t *payload, trp_payload_room_t *roo
     bool has_room = at <= room->capacity;
     size_t size = 0;
     uint8_t *out = has_room ? room->frame + at : NULL;
-    TRP_ASSERT((uintptr_t)room->frame % TRP_IMAGE_ALIGN == 0);
+    TRP_ASSERT((uintptr_t)room->frame % TRP_FLAT_ALIGN == 0);
     if (!trp_layout_image_checked(payload->layout, payload->message, out,
                                   has_room ? room->capacity - at : 0, &size) ||
         size > TRP_OBJECT_SIZE_MAX) {

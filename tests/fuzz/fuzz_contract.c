@@ -17,9 +17,9 @@
 
 #include "base/assert.h"
 #include "base/view.h"
+#include "contract/compatible.h"
 #include "contract/description.h"
-#include "contract/image.h"
-#include "contract/match.h"
+#include "contract/flat_copy.h"
 
 #define MEMORY_MAX (1024u * 1024u)
 
@@ -129,7 +129,7 @@ static void compare_both(trp_view_t input)
     trp_view_t first;
     if (trp_view_take_u16(&input, &size) == TROUPE_OK &&
         trp_view_take_view(&input, size, &first) == TROUPE_OK) {
-        bool goes = trp_match_service(first, input, reason, sizeof(reason)) == TROUPE_OK;
+        bool goes = trp_compatible_service(first, input, reason, sizeof(reason)) == TROUPE_OK;
         TRP_ASSERT(goes == (reason[0] == '\0'));
     }
 }

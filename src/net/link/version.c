@@ -10,7 +10,7 @@
 #include "actor/types.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "contract/match.h"
+#include "contract/compatible.h"
 #include "net/link/limits.h"
 
 #define VERSION_CONTRACT_SIZE 64u /* Of a contract's name; the language allows 48. */
@@ -64,7 +64,8 @@ static troupe_err_t version_compare(const troupe_layout_t *layout, trp_view_t th
     uint8_t *data = trp_alloc(TRP_LINK_DESCRIPTION_SIZE_MAX);
     troupe_err_t err = data != NULL ? trp_version_describe(layout, data, &size) : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
-        err = trp_match_message(trp_view_make(data, size), theirs, reason, TRP_VERSION_REASON_SIZE);
+        err = trp_compatible_message(trp_view_make(data, size), theirs, reason,
+                                     TRP_VERSION_REASON_SIZE);
     } else if (err != TROUPE_ENOMEM) {
         (void)trp_text_copy(reason, TRP_VERSION_REASON_SIZE, "no room to describe it");
         err = TROUPE_EVERSION;

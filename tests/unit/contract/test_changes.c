@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "breed.h"
-#include "contract/match.h"
+#include "contract/compatible.h"
 #include "contract/value.h"
 #include "support/check.h"
 
@@ -268,8 +268,8 @@ static troupe_change_t versions_judge(const versions_t *versions)
     CHECK_OK(
         troupe_contract_compare(versions->contracts[1], versions->contracts[0], NULL, NULL, &back));
     const bool is_refused = change == TROUPE_CHANGE_BREAKING && back == TROUPE_CHANGE_BREAKING;
-    CHECK_ERR(trp_match_service(trp_view_make(old->data, old->size),
-                                trp_view_make(new->data, new->size), reason, sizeof(reason)),
+    CHECK_ERR(trp_compatible_service(trp_view_make(old->data, old->size),
+                                     trp_view_make(new->data, new->size), reason, sizeof(reason)),
               is_refused ? TROUPE_EVERSION : TROUPE_OK);
     return change;
 }

@@ -8,7 +8,7 @@
 #include <troupe/contract.h>
 
 #include "base/memory.h"
-#include "contract/image.h"
+#include "contract/flat_copy.h"
 #include "support/check.h"
 #include "zoo.h"
 

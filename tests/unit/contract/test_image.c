@@ -3,7 +3,7 @@
 
 /* Images: they may be copied as bytes, and there is one of what can be packed, and of nothing else. */
 
-#include "contract/image.h"
+#include "contract/flat_copy.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -10,8 +10,8 @@
 #include <troupe/contract.h>
 
 #include "base/memory.h"
+#include "contract/compatible.h"
 #include "contract/description.h"
-#include "contract/match.h"
 #include "support/check.h"
 #include "zoo.h"
 
@@ -217,8 +217,8 @@ static void check_change(const char *before, const char *after, troupe_change_t 
         const trp_view_t ours = trp_view_make(descriptions[i].data, descriptions[i].size);
         const trp_view_t theirs = trp_view_make(descriptions[1 - i].data, descriptions[1 - i].size);
         const troupe_err_t verdict = is_refused ? TROUPE_EVERSION : TROUPE_OK;
-        CHECK_ERR(trp_match_service(ours, theirs, reason, sizeof(reason)), verdict);
-        CHECK_ERR(trp_match_message(ours, theirs, reason, sizeof(reason)), verdict);
+        CHECK_ERR(trp_compatible_service(ours, theirs, reason, sizeof(reason)), verdict);
+        CHECK_ERR(trp_compatible_message(ours, theirs, reason, sizeof(reason)), verdict);
         CHECK_EQ_U64(reason[0] != '\0', is_refused);
     }
     troupe_contract_destroy(&contracts[0]);
@@ -451,9 +451,9 @@ static void what_can_not_be_read_does_not_go(void)
     described_t described = describe(&zoo);
     trp_view_t good = trp_view_make(described.data, described.size);
     char reason[128];
-    CHECK_OK(trp_match_service(good, good, reason, sizeof(reason)));
+    CHECK_OK(trp_compatible_service(good, good, reason, sizeof(reason)));
     CHECK_STR(reason, "");
-    CHECK_ERR(trp_match_service(good, trp_view_make("abc", 3), reason, sizeof(reason)),
+    CHECK_ERR(trp_compatible_service(good, trp_view_make("abc", 3), reason, sizeof(reason)),
               TROUPE_EVERSION);
     CHECK_STR(reason, "a description can't be read: no message, but an integer");
 }

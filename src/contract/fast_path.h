@@ -8,8 +8,8 @@
  *
  * Thread rule: pure functions. */
 
-#ifndef TROUPE_CONTRACT_QUICK_H
-#define TROUPE_CONTRACT_QUICK_H
+#ifndef TROUPE_CONTRACT_FAST_PATH_H
+#define TROUPE_CONTRACT_FAST_PATH_H
 
 #include <stdint.h>
 
@@ -17,13 +17,14 @@
 
 /* Writes fields from `field` on, before `last`, to `*at`, which is moved. Returns the first that is not
  * written; bytes between `*at` and `end` may have been changed. */
-const troupe_layout_field_t *trp_quick_pack(const troupe_layout_field_t *field,
-                                            const troupe_layout_field_t *last, const char *message,
-                                            uint8_t **at, const uint8_t *end);
+const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,
+                                                const troupe_layout_field_t *last,
+                                                const char *message, uint8_t **at,
+                                                const uint8_t *end);
 
 /* Reads them likewise. Of the first that is not read nothing is changed in the message. */
-const troupe_layout_field_t *trp_quick_unpack(const troupe_layout_field_t *field,
-                                              const troupe_layout_field_t *last, char *message,
-                                              const uint8_t **at, const uint8_t *end);
+const troupe_layout_field_t *trp_fast_path_unpack(const troupe_layout_field_t *field,
+                                                  const troupe_layout_field_t *last, char *message,
+                                                  const uint8_t **at, const uint8_t *end);
 
 #endif

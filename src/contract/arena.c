@@ -10,21 +10,21 @@
 
 #include "base/memory.h"
 
-#define MEMORY_ALIGN 16u
+#define ARENA_ALIGN 16u
 /* The first block, unless one value needs more; each next one is as large as all before. */
-#define MEMORY_BLOCK_SIZE 1024u
+#define ARENA_BLOCK_SIZE 1024u
 
-typedef struct memory_block {
-    struct memory_block *next;
+typedef struct arena_block {
+    struct arena_block *next;
     uint64_t unused; /* What follows is aligned. */
-} memory_block_t;
+} arena_block_t;
 
-_Static_assert(sizeof(memory_block_t) % MEMORY_ALIGN == 0, "what follows a block is aligned");
+_Static_assert(sizeof(arena_block_t) % ARENA_ALIGN == 0, "what follows a block is aligned");
 
 /* Takes from what is at hand, if there is enough. */
-static bool memory_take_here(troupe_memory_t *memory, size_t size, void **ret_data)
+static bool arena_take_here(troupe_memory_t *memory, size_t size, void **ret_data)
 {
-    size_t gap = (0 - (uintptr_t)memory->at) % MEMORY_ALIGN;
+    size_t gap = (0 - (uintptr_t)memory->at) % ARENA_ALIGN;
     if (memory->left < gap || memory->left - gap < size) {
         return false;
     }
@@ -34,16 +34,16 @@ static bool memory_take_here(troupe_memory_t *memory, size_t size, void **ret_da
     return true;
 }
 
-static troupe_err_t memory_grow(troupe_memory_t *memory, size_t size)
+static troupe_err_t arena_grow(troupe_memory_t *memory, size_t size)
 {
     size_t allowed = memory->size_max - memory->allocated;
-    size_t wanted = memory->allocated > MEMORY_BLOCK_SIZE ? memory->allocated : MEMORY_BLOCK_SIZE;
+    size_t wanted = memory->allocated > ARENA_BLOCK_SIZE ? memory->allocated : ARENA_BLOCK_SIZE;
     if (size > allowed) {
         return TROUPE_ETOOBIG;
     }
     wanted = wanted < size ? size : wanted;
     wanted = wanted > allowed ? allowed : wanted;
-    memory_block_t *block = trp_alloc(sizeof(*block) + wanted);
+    arena_block_t *block = trp_alloc(sizeof(*block) + wanted);
     if (block == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -64,12 +64,12 @@ troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret
         memory->at = memory->room;
         memory->left = memory->room_size;
     }
-    if (memory->at != NULL && memory_take_here(memory, size, ret_data)) {
+    if (memory->at != NULL && arena_take_here(memory, size, ret_data)) {
         return TROUPE_OK;
     }
-    troupe_err_t err = memory_grow(memory, size);
+    troupe_err_t err = arena_grow(memory, size);
     if (err == TROUPE_OK) {
-        (void)memory_take_here(memory, size, ret_data);
+        (void)arena_take_here(memory, size, ret_data);
     }
     return err;
 }
@@ -79,9 +79,9 @@ void troupe_memory_free(troupe_memory_t *memory)
     if (memory == NULL) {
         return;
     }
-    memory_block_t *block = memory->blocks;
+    arena_block_t *block = memory->blocks;
     while (block != NULL) {
-        memory_block_t *next = block->next;
+        arena_block_t *next = block->next;
         trp_free(block);
         block = next;
     }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "contract/source.h"
+#include "contract/print_idl.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -10,35 +10,35 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
-#include "contract/real.h"
+#include "contract/float_text.h"
 
-#define SOURCE_KIB 1024u
-#define SOURCE_MIB (1024u * SOURCE_KIB)
-#define SOURCE_S 1000u
-#define SOURCE_MIN (60u * SOURCE_S)
+#define IDL_KIB 1024u
+#define IDL_MIB (1024u * IDL_KIB)
+#define IDL_S 1000u
+#define IDL_MIN (60u * IDL_S)
 
 typedef struct source {
     const trp_description_t *description;
     troupe_text_t contract; /* Whose declarations are being written. */
     trp_buf_t *out;
     troupe_err_t error; /* The first one. */
-} source_t;
+} idl_t;
 
 /* ---- words ----------------------------------------------------------------------------------- */
 
-static void put_text(source_t *source, troupe_text_t text)
+static void put_text(idl_t *source, troupe_text_t text)
 {
     if (source->error == TROUPE_OK) {
         source->error = trp_buf_append(source->out, text.data, text.size);
     }
 }
 
-static void put(source_t *source, const char *text)
+static void put(idl_t *source, const char *text)
 {
     put_text(source, troupe_text_from(text));
 }
 
-static void put_number(source_t *source, const char *before, uint64_t number, const char *after)
+static void put_number(idl_t *source, const char *before, uint64_t number, const char *after)
 {
     if (source->error == TROUPE_OK) {
         source->error =
@@ -53,13 +53,13 @@ static troupe_text_t contract_of(troupe_text_t name)
     return (troupe_text_t){name.data, dot != NULL ? (size_t)(dot - name.data) : 0};
 }
 
-static bool is_own(const source_t *source, troupe_text_t name)
+static bool is_own(const idl_t *source, troupe_text_t name)
 {
     return troupe_text_equal(contract_of(name), source->contract);
 }
 
 /* A contract calls its own declarations without its name. */
-static void put_name(source_t *source, troupe_text_t name)
+static void put_name(idl_t *source, troupe_text_t name)
 {
     if (is_own(source, name)) {
         size_t skipped = source->contract.size + 1;
@@ -68,18 +68,18 @@ static void put_name(source_t *source, troupe_text_t name)
     put_text(source, name);
 }
 
-static void put_size(source_t *source, uint32_t size)
+static void put_size(idl_t *source, uint32_t size)
 {
-    if (size % SOURCE_MIB == 0) {
-        put_number(source, "(", size / SOURCE_MIB, "MiB)");
-    } else if (size % SOURCE_KIB == 0) {
-        put_number(source, "(", size / SOURCE_KIB, "KiB)");
+    if (size % IDL_MIB == 0) {
+        put_number(source, "(", size / IDL_MIB, "MiB)");
+    } else if (size % IDL_KIB == 0) {
+        put_number(source, "(", size / IDL_KIB, "KiB)");
     } else {
         put_number(source, "(", size, ")");
     }
 }
 
-static void put_reserved(source_t *source, const uint16_t *numbers, uint32_t len)
+static void put_reserved(idl_t *source, const uint16_t *numbers, uint32_t len)
 {
     for (uint32_t i = 0; i < len; i++) {
         put_number(source, i == 0 ? "    reserved " : ", ", numbers[i], i + 1 == len ? ";\n" : "");
@@ -88,7 +88,7 @@ static void put_reserved(source_t *source, const uint16_t *numbers, uint32_t len
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-static void put_type(source_t *source, const trp_description_type_t *type)
+static void put_type(idl_t *source, const trp_description_type_t *type)
 {
     static const char *const names[] = {"",    "bool", "u8",  "u16", "u32",  "u64",   "i8", "i16",
                                         "i32", "i64",  "f32", "f64", "text", "bytes", "ref"};
@@ -102,7 +102,7 @@ static void put_type(source_t *source, const trp_description_type_t *type)
     }
 }
 
-static void put_form(source_t *source, const trp_description_field_t *field)
+static void put_form(idl_t *source, const trp_description_field_t *field)
 {
     bool is_map = field->form == TROUPE_FORM_MAP && field->key != NULL;
     bool is_many = is_map || field->form == TROUPE_FORM_LIST;
@@ -125,7 +125,7 @@ static void put_form(source_t *source, const trp_description_field_t *field)
     }
 }
 
-static void put_string(source_t *source, troupe_text_t text)
+static void put_string(idl_t *source, troupe_text_t text)
 {
     static const char bytes[] = "\"\\\n\r\t";
     static const char letters[] = "\"\\nrt";
@@ -143,7 +143,7 @@ static void put_string(source_t *source, troupe_text_t text)
 }
 
 /* The name that a value of an enum has. */
-static void put_choice(source_t *source, troupe_text_t name, uint64_t number)
+static void put_choice(idl_t *source, troupe_text_t name, uint64_t number)
 {
     const trp_description_t *description = source->description;
     for (uint32_t i = 0; i < description->enums_len; i++) {
@@ -158,16 +158,16 @@ static void put_choice(source_t *source, troupe_text_t name, uint64_t number)
     }
 }
 
-static void put_default(source_t *source, const trp_description_field_t *field)
+static void put_default(idl_t *source, const trp_description_field_t *field)
 {
-    char real[TRP_REAL_SIZE];
+    char real[TRP_FLOAT_TEXT_SIZE];
     bool is_there =
         field->has_unsigned_value || field->has_signed_value || field->has_real || field->has_text;
     put(source, is_there ? " = " : "");
     if (field->has_text) {
         put_string(source, field->text);
     } else if (field->has_real) {
-        (void)trp_real_format(field->real, field->type.kind == TROUPE_VALUE_F32, real);
+        (void)trp_float_text_format(field->real, field->type.kind == TROUPE_VALUE_F32, real);
         put(source, real);
     } else if (field->has_signed_value && source->error == TROUPE_OK) {
         source->error = trp_buf_append_format(source->out, "%" PRId64, field->signed_value);
@@ -182,7 +182,7 @@ static void put_default(source_t *source, const trp_description_field_t *field)
 
 /* ---- declarations ---------------------------------------------------------------------------- */
 
-static void write_enum(source_t *source, const trp_description_choices_t *choices)
+static void write_enum(idl_t *source, const trp_description_choices_t *choices)
 {
     put(source, "\nenum ");
     put_name(source, choices->name);
@@ -196,7 +196,7 @@ static void write_enum(source_t *source, const trp_description_choices_t *choice
     put(source, "}\n");
 }
 
-static void write_message(source_t *source, const trp_description_layout_t *layout)
+static void write_message(idl_t *source, const trp_description_layout_t *layout)
 {
     put(source, layout->has_error ? "\nerror " : "\nmessage ");
     if (layout->has_error) {
@@ -221,18 +221,18 @@ static void write_message(source_t *source, const trp_description_layout_t *layo
     put(source, is_empty ? "" : "}\n");
 }
 
-static void put_deadline(source_t *source, uint32_t ms)
+static void put_deadline(idl_t *source, uint32_t ms)
 {
-    if (ms % SOURCE_MIN == 0) {
-        put_number(source, " deadline ", ms / SOURCE_MIN, "min");
-    } else if (ms % SOURCE_S == 0) {
-        put_number(source, " deadline ", ms / SOURCE_S, "s");
+    if (ms % IDL_MIN == 0) {
+        put_number(source, " deadline ", ms / IDL_MIN, "min");
+    } else if (ms % IDL_S == 0) {
+        put_number(source, " deadline ", ms / IDL_S, "s");
     } else {
         put_number(source, " deadline ", ms, "ms");
     }
 }
 
-static void write_method(source_t *source, const trp_description_method_t *method)
+static void write_method(idl_t *source, const trp_description_method_t *method)
 {
     put_number(source, "    ", method->number, method->oneway ? " oneway " : " ");
     put_text(source, method->name);
@@ -260,7 +260,7 @@ static void write_method(source_t *source, const trp_description_method_t *metho
     put(source, ";\n");
 }
 
-static void write_service(source_t *source, const trp_description_service_t *service)
+static void write_service(idl_t *source, const trp_description_service_t *service)
 {
     put(source, "\nservice ");
     put_name(source, service->name);
@@ -302,7 +302,7 @@ static troupe_text_t contract_next(const trp_description_t *description, troupe_
     return next;
 }
 
-static void write_imports(source_t *source)
+static void write_imports(idl_t *source)
 {
     troupe_text_t contract = contract_next(source->description, (troupe_text_t){NULL, 0});
     bool is_first = true;
@@ -317,7 +317,7 @@ static void write_imports(source_t *source)
 }
 
 /* Each of the contract's declarations has it. */
-static uint16_t contract_revision(const source_t *source)
+static uint16_t contract_revision(const idl_t *source)
 {
     const trp_description_t *description = source->description;
     for (uint32_t i = 0; i < description->services_len; i++) {
@@ -338,7 +338,7 @@ static uint16_t contract_revision(const source_t *source)
     return 0;
 }
 
-static void write_contract(source_t *source, troupe_text_t contract)
+static void write_contract(idl_t *source, troupe_text_t contract)
 {
     const trp_description_t *description = source->description;
     source->contract = contract;
@@ -373,7 +373,7 @@ troupe_err_t trp_description_write(const trp_description_t *description, trp_buf
 {
     TRP_ASSERT(description != NULL);
     TRP_ASSERT(out != NULL);
-    source_t source = {.description = description, .out = out, .error = TROUPE_OK};
+    idl_t source = {.description = description, .out = out, .error = TROUPE_OK};
     write_contract(&source, description->name);
     troupe_text_t contract = contract_next(description, (troupe_text_t){NULL, 0});
     for (; contract.size > 0; contract = contract_next(description, contract)) {

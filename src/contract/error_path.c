@@ -3,7 +3,7 @@
 
 /* Problems in words. */
 
-#include "contract/problem.h"
+#include "contract/error_path.h"
 
 #include <stdarg.h>
 #include <stdio.h>

@@ -5,8 +5,8 @@
  *
  * Thread rule: any thread. */
 
-#ifndef TROUPE_CONTRACT_REPEAT_H
-#define TROUPE_CONTRACT_REPEAT_H
+#ifndef TROUPE_CONTRACT_RETRY_SAFE_H
+#define TROUPE_CONTRACT_RETRY_SAFE_H
 
 #include <stdbool.h>
 

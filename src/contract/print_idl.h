@@ -6,8 +6,8 @@
  *
  * Thread rule: a pure function. */
 
-#ifndef TROUPE_CONTRACT_SOURCE_H
-#define TROUPE_CONTRACT_SOURCE_H
+#ifndef TROUPE_CONTRACT_PRINT_IDL_H
+#define TROUPE_CONTRACT_PRINT_IDL_H
 
 #include <troupe/error.h>
 

@@ -10,14 +10,14 @@
  *
  * Thread rule: pure, on the caller's memory. */
 
-#ifndef TROUPE_CONTRACT_IMAGE_H
-#define TROUPE_CONTRACT_IMAGE_H
+#ifndef TROUPE_CONTRACT_FLAT_COPY_H
+#define TROUPE_CONTRACT_FLAT_COPY_H
 
 #include <stdbool.h>
 
 #include <troupe/layout.h>
 
-#define TRP_IMAGE_ALIGN                                                                            \
+#define TRP_FLAT_ALIGN                                                                             \
     8u /* Of images, and of structs and elements in them: no member needs more. */
 
 /* Bytes of the message's image; 0: it has more levels than TROUPE_LAYOUT_DEPTH_MAX. */

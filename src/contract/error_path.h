@@ -8,8 +8,8 @@
  *
  * Thread rule: pure, on the caller's memory. A problem may be NULL everywhere: nobody asked. */
 
-#ifndef TROUPE_CONTRACT_PROBLEM_H
-#define TROUPE_CONTRACT_PROBLEM_H
+#ifndef TROUPE_CONTRACT_ERROR_PATH_H
+#define TROUPE_CONTRACT_ERROR_PATH_H
 
 #include <inttypes.h>
 

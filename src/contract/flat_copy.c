@@ -3,7 +3,7 @@
 
 /* Images are made by one walk, which counts what it has no room for; without any room it only counts. */
 
-#include "contract/image.h"
+#include "contract/flat_copy.h"
 
 #include <stddef.h>
 #include <string.h>
@@ -14,7 +14,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/utf8.h"
-#include "contract/problem.h"
+#include "contract/error_path.h"
 #include "contract/value.h"
 
 /* More than these take when they are packed, texts aside: the head of a message; a field's number with the largest value
@@ -31,13 +31,12 @@ typedef struct image {
     uint32_t depth;      /* Messages that are open. */
     bool is_checked;     /* It may be anything, and is to be what its layout allows. */
     bool is_wrong;
-} image_t;
+} flat_t;
 
-static void image_message(image_t *image, const troupe_layout_t *layout, const char *from,
-                          char *to);
+static void flat_message(flat_t *image, const troupe_layout_t *layout, const char *from, char *to);
 
 /* Copies a piece behind the others; returns where it is, NULL when it is only counted. */
-static char *image_put(image_t *image, const void *data, size_t size, size_t align)
+static char *flat_put(flat_t *image, const void *data, size_t size, size_t align)
 {
     size_t at = (image->size + align - 1) / align * align;
     image->size = at + size;
@@ -78,11 +77,10 @@ static bool value_is_good(const troupe_layout_type_t *type, const char *from)
 }
 
 /* What a value points to; the value itself has been copied to `to` as it is. */
-static void image_value(image_t *image, const troupe_layout_type_t *type, const char *from,
-                        char *to)
+static void flat_value(flat_t *image, const troupe_layout_type_t *type, const char *from, char *to)
 {
     if (type->value == TROUPE_VALUE_MESSAGE) {
-        image_message(image, type->message, from, to);
+        flat_message(image, type->message, from, to);
         return;
     }
     if (image->is_checked && !value_is_good(type, from)) {
@@ -94,7 +92,7 @@ static void image_value(image_t *image, const troupe_layout_type_t *type, const 
     }
     troupe_text_t text = trp_value_text(from);
     image->packed_max += text.size;
-    text.data = text.size > 0 ? image_put(image, text.data, text.size, 1) : "";
+    text.data = text.size > 0 ? flat_put(image, text.data, text.size, 1) : "";
     if (to != NULL) {
         memcpy(to, &text, sizeof(text));
     }
@@ -107,8 +105,8 @@ static bool elements_are_good(const troupe_layout_field_t *field, uint32_t len, 
     return from != NULL && trp_field_check_len(field, len, NULL);
 }
 
-static void image_elements(image_t *image, const troupe_layout_field_t *field, const char *message,
-                           char *copy)
+static void flat_elements(flat_t *image, const troupe_layout_field_t *field, const char *message,
+                          char *copy)
 {
     uint32_t len = trp_field_len(field, message);
     const char *from = trp_value_pointer(message + field->offset);
@@ -116,7 +114,7 @@ static void image_elements(image_t *image, const troupe_layout_field_t *field, c
         image->is_wrong = true;
         return;
     }
-    char *to = image_put(image, from, (size_t)len * field->element_size, TRP_IMAGE_ALIGN);
+    char *to = flat_put(image, from, (size_t)len * field->element_size, TRP_FLAT_ALIGN);
     image->packed_max += (uint64_t)len * 2 * PACKED_VALUE_MAX;
     if (copy != NULL) {
         trp_field_set_elements(field, copy, to, len);
@@ -126,53 +124,53 @@ static void image_elements(image_t *image, const troupe_layout_field_t *field, c
     }
     for (uint32_t i = 0; i < len && !image->is_wrong; i++) {
         if (field->form == TROUPE_FORM_MAP) {
-            image_value(image, field->key, from, to);
+            flat_value(image, field->key, from, to);
         }
-        image_value(image, &field->type, from + field->value_offset,
-                    to != NULL ? to + field->value_offset : NULL);
+        flat_value(image, &field->type, from + field->value_offset,
+                   to != NULL ? to + field->value_offset : NULL);
         from += field->element_size;
         to = to != NULL ? to + field->element_size : NULL;
     }
 }
 
-static void image_pointed(image_t *image, const troupe_layout_field_t *field, const char *message,
-                          char *copy)
+static void flat_pointed(flat_t *image, const troupe_layout_field_t *field, const char *message,
+                         char *copy)
 {
     const troupe_layout_t *layout = field->type.message;
     const char *from = trp_value_pointer(message + field->offset);
-    char *to = image_put(image, from, layout->size, TRP_IMAGE_ALIGN);
+    char *to = flat_put(image, from, layout->size, TRP_FLAT_ALIGN);
     if (copy != NULL) {
         memcpy(copy + field->offset, &to, sizeof(to));
     }
-    image_message(image, layout, from, to);
+    flat_message(image, layout, from, to);
 }
 
 /* What isn't there may be anything, a pointer to what has gone above all. */
-static void image_absent(const troupe_layout_field_t *field, char *copy)
+static void flat_absent(const troupe_layout_field_t *field, char *copy)
 {
     bool is_pointer = field->form != TROUPE_FORM_OPTIONAL;
     size_t size = is_pointer ? sizeof(void *) : trp_value_kinds[field->type.value].size;
     memset(copy + field->offset, 0, size);
 }
 
-static void image_field(image_t *image, const troupe_layout_field_t *field, const char *message,
-                        char *copy)
+static void flat_field(flat_t *image, const troupe_layout_field_t *field, const char *message,
+                       char *copy)
 {
     if (!trp_field_is_there(field, message)) {
         if (copy != NULL) {
-            image_absent(field, copy);
+            flat_absent(field, copy);
         }
     } else if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
-        image_elements(image, field, message, copy);
+        flat_elements(image, field, message, copy);
     } else if (field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE) {
-        image_pointed(image, field, message, copy);
+        flat_pointed(image, field, message, copy);
     } else {
-        image_value(image, &field->type, message + field->offset,
-                    copy != NULL ? copy + field->offset : NULL);
+        flat_value(image, &field->type, message + field->offset,
+                   copy != NULL ? copy + field->offset : NULL);
     }
 }
 
-static void image_message(image_t *image, const troupe_layout_t *layout, const char *from, char *to)
+static void flat_message(flat_t *image, const troupe_layout_t *layout, const char *from, char *to)
 {
     const troupe_layout_field_t *end = trp_layout_end(layout);
     if (image->depth == TROUPE_LAYOUT_DEPTH_MAX) {
@@ -183,7 +181,7 @@ static void image_message(image_t *image, const troupe_layout_t *layout, const c
     image->packed_max += PACKED_MESSAGE_MAX + (uint64_t)layout->field_len * PACKED_FIELD_MAX;
     for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
         if (field->form != TROUPE_FORM_PLAIN || !trp_value_is_free(field->type.value)) {
-            image_field(image, field, from, to);
+            flat_field(image, field, from, to);
         }
     }
     image->depth -= 1;
@@ -191,31 +189,31 @@ static void image_message(image_t *image, const troupe_layout_t *layout, const c
 
 /* ---- images ---------------------------------------------------------------------------------- */
 
-static void image_whole(image_t *image, const troupe_layout_t *layout, const void *message)
+static void flat_whole(flat_t *image, const troupe_layout_t *layout, const void *message)
 {
-    char *to = image_put(image, message, layout->size, TRP_IMAGE_ALIGN);
-    image_message(image, layout, message, to);
+    char *to = flat_put(image, message, layout->size, TRP_FLAT_ALIGN);
+    flat_message(image, layout, message, to);
 }
 
 size_t trp_layout_image_size(const troupe_layout_t *layout, const void *message)
 {
-    image_t image = {.room = NULL};
-    image_whole(&image, layout, message);
+    flat_t image = {.room = NULL};
+    flat_whole(&image, layout, message);
     return image.is_wrong ? 0 : image.size;
 }
 
 void trp_layout_image(const troupe_layout_t *layout, const void *message, void *room)
 {
-    image_t image = {.room = room, .capacity = SIZE_MAX};
-    image_whole(&image, layout, message);
+    flat_t image = {.room = room, .capacity = SIZE_MAX};
+    flat_whole(&image, layout, message);
     TRP_ASSERT(!image.is_wrong);
 }
 
 bool trp_layout_image_checked(const troupe_layout_t *layout, const void *message, void *room,
                               size_t capacity, size_t *ret_size)
 {
-    image_t image = {.room = room, .capacity = capacity, .is_checked = true};
-    image_whole(&image, layout, message);
+    flat_t image = {.room = room, .capacity = capacity, .is_checked = true};
+    flat_whole(&image, layout, message);
     if (image.is_wrong) {
         return false;
     }
@@ -252,12 +250,12 @@ troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *messa
 }
 
 /* A message that is read on the stack, if it is not too large for that. */
-#define IMAGE_READ_SIZE 1024u
+#define FLAT_READ_SIZE 1024u
 
 troupe_err_t troupe_layout_unpack_copy(const troupe_layout_t *layout, const void *data, size_t size,
                                        size_t size_max, void **ret_copy, troupe_problem_t *problem)
 {
-    _Alignas(max_align_t) char room[IMAGE_READ_SIZE];
+    _Alignas(max_align_t) char room[FLAT_READ_SIZE];
     void *message = NULL;
     trp_problem_clear(problem);
     if (layout == NULL || ret_copy == NULL) {

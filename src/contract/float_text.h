@@ -5,23 +5,23 @@
  *
  * Thread rule: pure functions; the calling thread's locale is changed within them. */
 
-#ifndef TROUPE_CONTRACT_REAL_H
-#define TROUPE_CONTRACT_REAL_H
+#ifndef TROUPE_CONTRACT_FLOAT_TEXT_H
+#define TROUPE_CONTRACT_FLOAT_TEXT_H
 
 #include <stdbool.h>
 #include <stddef.h>
 
-#define TRP_REAL_SIZE 32u /* Bytes that any of them needs, with the terminating zero. */
-#define TRP_REAL_DIGITS_MAX                                                                        \
+#define TRP_FLOAT_TEXT_SIZE 32u /* Bytes that any of them needs, with the terminating zero. */
+#define TRP_FLOAT_TEXT_DIGITS_MAX                                                                  \
     63u /* Bytes of a number that is read: enough for any that was printed. */
 
 /* The fewest digits that are read as the same number; `is_single`: as the same float. Returns the
  * size. */
-size_t trp_real_format(double value, bool is_single, char text[TRP_REAL_SIZE]);
+size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE]);
 
 /* Whether it is a number as JSON has it, of no more digits than are read. */
-bool trp_real_check(const char *text, size_t size);
+bool trp_float_text_check(const char *text, size_t size);
 /* Reads a number as JSON has it. False: it is none, or has too many digits. */
-bool trp_real_parse(const char *text, size_t size, double *ret_value);
+bool trp_float_text_parse(const char *text, size_t size, double *ret_value);
 
 #endif

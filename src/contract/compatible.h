@@ -11,17 +11,17 @@
  *
  * Thread rule: any thread. */
 
-#ifndef TROUPE_CONTRACT_MATCH_H
-#define TROUPE_CONTRACT_MATCH_H
+#ifndef TROUPE_CONTRACT_COMPATIBLE_H
+#define TROUPE_CONTRACT_COMPATIBLE_H
 
 #include <troupe/error.h>
 
 #include "base/view.h"
 
 /* Of a service that this side has asked for. */
-troupe_err_t trp_match_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
+troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
 
 /* Of a single message, which a peer may bring unasked: it takes time and memory in proportion to the descriptions. */
-troupe_err_t trp_match_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
+troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size);
 
 #endif

@@ -1,41 +1,42 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "contract/match.h"
+#include "contract/compatible.h"
 
 #include <troupe/contract.h>
 
 #include "base/assert.h"
 #include "base/text.h"
 #include "contract/compare.h"
+#include "contract/error_path.h"
 #include "contract/loader.h"
-#include "contract/problem.h"
 
 /* For the tables of a service. */
-#define MATCH_MEMORY_MAX (64u * 1024u * 1024u)
+#define COMPATIBLE_MEMORY_MAX (64u * 1024u * 1024u)
 /* Of messages: for each byte of the descriptions, and for the smallest. A field of 12 bytes takes some 300. */
-#define MATCH_MEMORY_FACTOR 64u
-#define MATCH_MEMORY_MIN (64u * 1024u)
+#define COMPATIBLE_MEMORY_FACTOR 64u
+#define COMPATIBLE_MEMORY_MIN (64u * 1024u)
 
-typedef struct match_reason {
+typedef struct compatible_reason {
     char *text;
     size_t size;
-} match_reason_t;
+} compatible_reason_t;
 
-static void match_keep(void *context, troupe_change_t change, const char *place, const char *text)
+static void compatible_keep(void *context, troupe_change_t change, const char *place,
+                            const char *text)
 {
-    const match_reason_t *reason = context;
+    const compatible_reason_t *reason = context;
     (void)change;
     (void)trp_text_format(reason->text, reason->size, "%s %s", place, text);
 }
 
 /* EVERSION: the change breaks; `reason` gets the first difference that does, unless it is NULL. */
-static troupe_err_t match_change(const troupe_contract_t *before, const troupe_contract_t *after,
-                                 match_reason_t *reason)
+static troupe_err_t compatible_change(const troupe_contract_t *before,
+                                      const troupe_contract_t *after, compatible_reason_t *reason)
 {
     troupe_change_t change = TROUPE_CHANGE_BREAKING;
     trp_comparison_t comparison = {
-        .on_change = reason != NULL ? match_keep : NULL, .context = reason, .is_brief = true};
+        .on_change = reason != NULL ? compatible_keep : NULL, .context = reason, .is_brief = true};
     troupe_err_t err = trp_compare_run(&comparison, before, after, &change);
     if (err != TROUPE_OK && reason != NULL) {
         (void)trp_text_format(reason->text, reason->size, "they can't be compared: %s",
@@ -44,8 +45,9 @@ static troupe_err_t match_change(const troupe_contract_t *before, const troupe_c
     return err == TROUPE_OK && change == TROUPE_CHANGE_BREAKING ? TROUPE_EVERSION : err;
 }
 
-static troupe_err_t match_load(trp_view_t description, size_t memory_max,
-                               const match_reason_t *reason, troupe_contract_t **ret_contract)
+static troupe_err_t compatible_load(trp_view_t description, size_t memory_max,
+                                    const compatible_reason_t *reason,
+                                    troupe_contract_t **ret_contract)
 {
     troupe_problem_t problem;
     trp_problem_clear(&problem);
@@ -58,18 +60,18 @@ static troupe_err_t match_load(trp_view_t description, size_t memory_max,
 }
 
 static troupe_err_t match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
-                          match_reason_t reason)
+                          compatible_reason_t reason)
 {
     troupe_contract_t *own = NULL;
     troupe_contract_t *other = NULL;
     TRP_ASSERT(reason.size > 0);
-    troupe_err_t err = match_load(ours, memory_max, &reason, &own);
+    troupe_err_t err = compatible_load(ours, memory_max, &reason, &own);
     if (err == TROUPE_OK) {
-        err = match_load(theirs, memory_max, &reason, &other);
+        err = compatible_load(theirs, memory_max, &reason, &other);
     }
     if (err == TROUPE_OK) {
-        err = match_change(own, other, &reason);
-        err = err == TROUPE_EVERSION ? match_change(other, own, NULL) : err;
+        err = compatible_change(own, other, &reason);
+        err = err == TROUPE_EVERSION ? compatible_change(other, own, NULL) : err;
     }
     troupe_contract_destroy(&own);
     troupe_contract_destroy(&other);
@@ -79,13 +81,14 @@ static troupe_err_t match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
     return err == TROUPE_OK || err == TROUPE_ENOMEM ? err : TROUPE_EVERSION;
 }
 
-troupe_err_t trp_match_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
+troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
-    return match(ours, theirs, MATCH_MEMORY_MAX, (match_reason_t){reason, size});
+    return match(ours, theirs, COMPATIBLE_MEMORY_MAX, (compatible_reason_t){reason, size});
 }
 
-troupe_err_t trp_match_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
+troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
-    const size_t memory_max = MATCH_MEMORY_MIN + MATCH_MEMORY_FACTOR * (ours.size + theirs.size);
-    return match(ours, theirs, memory_max, (match_reason_t){reason, size});
+    const size_t memory_max =
+        COMPATIBLE_MEMORY_MIN + COMPATIBLE_MEMORY_FACTOR * (ours.size + theirs.size);
+    return match(ours, theirs, memory_max, (compatible_reason_t){reason, size});
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "contract/repeat.h"
+#include "contract/retry_safe.h"
 
 #include <string.h>
 

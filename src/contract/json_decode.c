@@ -14,53 +14,53 @@
 #include "base/attr.h"
 #include "base/text.h"
 #include "contract/base64.h"
+#include "contract/error_path.h"
+#include "contract/float_text.h"
 #include "contract/json_token.h"
-#include "contract/problem.h"
-#include "contract/real.h"
 #include "contract/value.h"
 
 /* What is shown of a name or a value that is wrong. */
-#define HEAR_SHOWN_SIZE 48u
+#define DECODE_SHOWN_SIZE 48u
 /* Names of members with escapes are read up to this size; no field has a longer one. */
-#define HEAR_NAME_SIZE 512u
+#define DECODE_NAME_SIZE 512u
 
-typedef struct hearer {
+typedef struct decoder {
     trp_json_t json;
     troupe_memory_t *memory; /* NULL: there is none. */
     uint32_t depth;          /* Messages that are open. */
     troupe_err_t err;
     troupe_problem_t *problem;
     bool has_stranger; /* The problem names a member that was skipped. */
-} hearer_t;
+} decoder_t;
 
-static bool hear_message(hearer_t *hearer, const troupe_layout_t *layout, char *message);
+static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
 
 /* ---- trouble and memory ---------------------------------------------------------------------- */
 
 /* The value that begins at `at`, and is shown up to the next comma or bracket, is not what it must
  * be. */
-static bool hear_wrong(const hearer_t *hearer, const char *at, const char *wanted)
+static bool decode_wrong(const decoder_t *decoder, const char *at, const char *wanted)
 {
-    char shown[HEAR_SHOWN_SIZE];
+    char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
-    while (at + size < hearer->json.end && size < sizeof(shown) &&
+    while (at + size < decoder->json.end && size < sizeof(shown) &&
            (size == 0 || strchr(",}]", at[size]) == NULL)) {
         size += 1;
     }
-    return trp_problem_say(hearer->problem, "no %s: %s", wanted,
+    return trp_problem_say(decoder->problem, "no %s: %s", wanted,
                            trp_text_escape(shown, sizeof(shown), at, size));
 }
 
-static void *hear_take(hearer_t *hearer, uint64_t size)
+static void *decode_take(decoder_t *decoder, uint64_t size)
 {
     void *data = NULL;
     troupe_err_t err = TROUPE_ETOOBIG;
-    if (hearer->memory != NULL && size <= PTRDIFF_MAX) {
-        err = troupe_memory_take(hearer->memory, (size_t)size, &data);
+    if (decoder->memory != NULL && size <= PTRDIFF_MAX) {
+        err = troupe_memory_take(decoder->memory, (size_t)size, &data);
     }
     if (err != TROUPE_OK) {
-        hearer->err = err;
-        (void)trp_problem_say(hearer->problem, "no memory for %" PRIu64 " bytes", size);
+        decoder->err = err;
+        (void)trp_problem_say(decoder->problem, "no memory for %" PRIu64 " bytes", size);
     }
     return data;
 }
@@ -68,18 +68,18 @@ static void *hear_take(hearer_t *hearer, uint64_t size)
 /* ---- texts ----------------------------------------------------------------------------------- */
 
 /* A string as it is meant: where it stands, or in memory when it has escapes. */
-static bool hear_string(hearer_t *hearer, troupe_text_t *ret_text)
+static bool decode_string(decoder_t *decoder, troupe_text_t *ret_text)
 {
-    const char *from = hearer->json.at;
+    const char *from = decoder->json.at;
     trp_json_string_t string = {{NULL, 0}, false};
-    if (!trp_json_take_string(&hearer->json, &string)) {
-        return hear_wrong(hearer, from, "text");
+    if (!trp_json_take_string(&decoder->json, &string)) {
+        return decode_wrong(decoder, from, "text");
     }
     *ret_text = string.raw;
     if (!string.has_escapes) {
         return true;
     }
-    char *data = hear_take(hearer, string.raw.size);
+    char *data = decode_take(decoder, string.raw.size);
     if (data == NULL) {
         return false;
     }
@@ -87,47 +87,48 @@ static bool hear_string(hearer_t *hearer, troupe_text_t *ret_text)
     return true;
 }
 
-static bool hear_check_size(const hearer_t *hearer, const troupe_layout_type_t *type, size_t size)
+static bool decode_check_size(const decoder_t *decoder, const troupe_layout_type_t *type,
+                              size_t size)
 {
     return type->size_max == 0 || size <= type->size_max ||
-           trp_problem_say(hearer->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
+           trp_problem_say(decoder->problem, "%zu bytes, at most %" PRIu32, size, type->size_max);
 }
 
-static bool hear_text(hearer_t *hearer, const troupe_layout_type_t *type, char *to)
+static bool decode_text(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     troupe_text_t text = {NULL, 0};
-    if (!hear_string(hearer, &text)) {
+    if (!decode_string(decoder, &text)) {
         return false;
     }
     memcpy(to, &text, sizeof(text));
-    return hear_check_size(hearer, type, text.size);
+    return decode_check_size(decoder, type, text.size);
 }
 
-static bool hear_bytes(hearer_t *hearer, const troupe_layout_type_t *type, char *to)
+static bool decode_bytes(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
-    const char *from = hearer->json.at;
+    const char *from = decoder->json.at;
     troupe_text_t text = {NULL, 0};
     troupe_bytes_t bytes = {NULL, 0};
-    if (!hear_string(hearer, &text)) {
+    if (!decode_string(decoder, &text)) {
         return false;
     }
-    uint8_t *data = hear_take(hearer, TRP_BASE64_SIZE_MAX(text.size));
+    uint8_t *data = decode_take(decoder, TRP_BASE64_SIZE_MAX(text.size));
     if (data == NULL) {
         return false;
     }
     if (!trp_base64_decode(text.data, text.size, data, &bytes.size)) {
-        return hear_wrong(hearer, from, "base64");
+        return decode_wrong(decoder, from, "base64");
     }
     bytes.data = data;
     memcpy(to, &bytes, sizeof(bytes));
-    return hear_check_size(hearer, type, bytes.size);
+    return decode_check_size(decoder, type, bytes.size);
 }
 
 /* A short string, zero-terminated; false: it is none, or does not fit. */
-static bool hear_short(hearer_t *hearer, char *out, size_t capacity)
+static bool decode_short(decoder_t *decoder, char *out, size_t capacity)
 {
     trp_json_string_t string;
-    if (!trp_json_take_string(&hearer->json, &string) || string.raw.size >= capacity) {
+    if (!trp_json_take_string(&decoder->json, &string) || string.raw.size >= capacity) {
         return false;
     }
     size_t size = trp_json_unescape(&string, out);
@@ -135,28 +136,28 @@ static bool hear_short(hearer_t *hearer, char *out, size_t capacity)
     return strlen(out) == size;
 }
 
-static bool hear_ref(hearer_t *hearer, char *to)
+static bool decode_ref(decoder_t *decoder, char *to)
 {
-    const char *from = hearer->json.at;
+    const char *from = decoder->json.at;
     char text[TROUPE_REF_TEXT_SIZE];
     troupe_ref_t ref;
-    if (!hear_short(hearer, text, sizeof(text)) || troupe_ref_parse(text, &ref) != TROUPE_OK) {
-        return hear_wrong(hearer, from, "ref");
+    if (!decode_short(decoder, text, sizeof(text)) || troupe_ref_parse(text, &ref) != TROUPE_OK) {
+        return decode_wrong(decoder, from, "ref");
     }
     memcpy(to, &ref, sizeof(ref));
     return true;
 }
 
-static bool hear_enum(hearer_t *hearer, const troupe_layout_type_t *type, char *to)
+static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
-    const char *from = hearer->json.at;
-    char name[HEAR_SHOWN_SIZE + 1];
+    const char *from = decoder->json.at;
+    char name[DECODE_SHOWN_SIZE + 1];
     const troupe_layout_choice_t *choice = NULL;
-    if (hear_short(hearer, name, sizeof(name))) {
+    if (decode_short(decoder, name, sizeof(name))) {
         choice = trp_enum_find_name(type->choices, troupe_text_from(name));
     }
     if (choice == NULL) {
-        return hear_wrong(hearer, from, type->choices->name);
+        return decode_wrong(decoder, from, type->choices->name);
     }
     trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice->number);
     return true;
@@ -165,7 +166,7 @@ static bool hear_enum(hearer_t *hearer, const troupe_layout_type_t *type, char *
 /* ---- numbers --------------------------------------------------------------------------------- */
 
 /* A whole decimal number. False: it is none, or has more than 64 bits. */
-static bool hear_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_negative)
+static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_negative)
 {
     const char *at = text.data;
     const char *end = at + text.size;
@@ -187,38 +188,38 @@ static bool hear_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_nega
 }
 
 /* Integers may be texts: those of JavaScript beyond 2^53, and all keys. */
-static bool hear_integer(hearer_t *hearer, troupe_value_t value, char *to)
+static bool decode_integer(decoder_t *decoder, troupe_value_t value, char *to)
 {
     const trp_value_kind_t *kind = &trp_value_kinds[value];
-    const char *from = hearer->json.at;
+    const char *from = decoder->json.at;
     trp_json_string_t string;
     troupe_text_t digits = {NULL, 0};
     uint64_t amount = 0;
     bool is_negative = false;
     bool is_there = false;
-    if (trp_json_peek(&hearer->json) == '"') {
-        is_there = trp_json_take_string(&hearer->json, &string);
+    if (trp_json_peek(&decoder->json) == '"') {
+        is_there = trp_json_take_string(&decoder->json, &string);
         digits = is_there ? string.raw : digits;
     } else {
-        is_there = trp_json_take_number(&hearer->json, &digits);
+        is_there = trp_json_take_number(&decoder->json, &digits);
     }
-    if (!is_there || !hear_digits(digits, &amount, &is_negative)) {
-        return hear_wrong(hearer, from, kind->name);
+    if (!is_there || !decode_digits(digits, &amount, &is_negative)) {
+        return decode_wrong(decoder, from, kind->name);
     }
     if (is_negative ? amount > 0 - (uint64_t)kind->min : amount > kind->max) {
-        return trp_problem_say(hearer->problem, "a number beyond %s", kind->name);
+        return trp_problem_say(decoder->problem, "a number beyond %s", kind->name);
     }
     trp_value_set_integer(value, to, is_negative ? 0 - amount : amount);
     return true;
 }
 
 /* What JSON has no numbers for. */
-static bool hear_special(hearer_t *hearer, double *ret_real)
+static bool decode_special(decoder_t *decoder, double *ret_real)
 {
     static const char *const names[] = {"\"NaN\"", "\"Infinity\"", "\"-Infinity\""};
     const double reals[] = {(double)NAN, (double)INFINITY, -(double)INFINITY};
     for (size_t i = 0; i < TRP_ARRAY_LEN(names); i++) {
-        if (trp_json_take_word(&hearer->json, names[i])) {
+        if (trp_json_take_word(&decoder->json, names[i])) {
             *ret_real = reals[i];
             return true;
         }
@@ -226,14 +227,15 @@ static bool hear_special(hearer_t *hearer, double *ret_real)
     return false;
 }
 
-static bool hear_real(hearer_t *hearer, troupe_value_t value, char *to)
+static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
 {
-    const char *from = hearer->json.at;
+    const char *from = decoder->json.at;
     troupe_text_t number;
     double real = 0;
-    if (!hear_special(hearer, &real) && (!trp_json_take_number(&hearer->json, &number) ||
-                                         !trp_real_parse(number.data, number.size, &real))) {
-        return hear_wrong(hearer, from, trp_value_kinds[value].name);
+    if (!decode_special(decoder, &real) &&
+        (!trp_json_take_number(&decoder->json, &number) ||
+         !trp_float_text_parse(number.data, number.size, &real))) {
+        return decode_wrong(decoder, from, trp_value_kinds[value].name);
     }
     float narrow = (float)real;
     if (value == TROUPE_VALUE_F64) {
@@ -241,47 +243,49 @@ static bool hear_real(hearer_t *hearer, troupe_value_t value, char *to)
         return true;
     }
     memcpy(to, &narrow, sizeof(narrow));
-    return !isinf(narrow) || isinf(real) || trp_problem_say(hearer->problem, "a number beyond f32");
+    return !isinf(narrow) || isinf(real) ||
+           trp_problem_say(decoder->problem, "a number beyond f32");
 }
 
-static bool hear_bool(hearer_t *hearer, char *to)
+static bool decode_bool(decoder_t *decoder, char *to)
 {
-    const char *from = hearer->json.at;
-    bool value = trp_json_take_word(&hearer->json, "true");
+    const char *from = decoder->json.at;
+    bool value = trp_json_take_word(&decoder->json, "true");
     memcpy(to, &value, sizeof(value));
-    return value || trp_json_take_word(&hearer->json, "false") || hear_wrong(hearer, from, "bool");
+    return value || trp_json_take_word(&decoder->json, "false") ||
+           decode_wrong(decoder, from, "bool");
 }
 
-static bool hear_value(hearer_t *hearer, const troupe_layout_type_t *type, char *to)
+static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
-    (void)trp_json_peek(&hearer->json);
+    (void)trp_json_peek(&decoder->json);
     switch (type->value) {
     case TROUPE_VALUE_BOOL:
-        return hear_bool(hearer, to);
+        return decode_bool(decoder, to);
     case TROUPE_VALUE_F32:
     case TROUPE_VALUE_F64:
-        return hear_real(hearer, type->value, to);
+        return decode_real(decoder, type->value, to);
     case TROUPE_VALUE_TEXT:
-        return hear_text(hearer, type, to);
+        return decode_text(decoder, type, to);
     case TROUPE_VALUE_BYTES:
-        return hear_bytes(hearer, type, to);
+        return decode_bytes(decoder, type, to);
     case TROUPE_VALUE_REF:
-        return hear_ref(hearer, to);
+        return decode_ref(decoder, to);
     case TROUPE_VALUE_ENUM:
-        return hear_enum(hearer, type, to);
+        return decode_enum(decoder, type, to);
     case TROUPE_VALUE_MESSAGE:
-        return hear_message(hearer, type->message, to);
+        return decode_message(decoder, type->message, to);
     default:
-        return hear_integer(hearer, type->value, to);
+        return decode_integer(decoder, type->value, to);
     }
 }
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
 /* Elements up to the bracket that closes them, which are passed only to be counted. */
-static bool hear_count(const hearer_t *hearer, bool is_map, uint32_t *ret_len)
+static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_len)
 {
-    trp_json_t ahead = hearer->json;
+    trp_json_t ahead = decoder->json;
     trp_json_string_t key;
     uint32_t len = 0;
     if (trp_json_peek(&ahead) == (is_map ? '}' : ']')) {
@@ -290,10 +294,10 @@ static bool hear_count(const hearer_t *hearer, bool is_map, uint32_t *ret_len)
     }
     do {
         if (is_map && (!trp_json_take_string(&ahead, &key) || !trp_json_take(&ahead, ':'))) {
-            return hear_wrong(hearer, ahead.at, "key");
+            return decode_wrong(decoder, ahead.at, "key");
         }
         if (!trp_json_skip(&ahead, TROUPE_LAYOUT_DEPTH_MAX)) {
-            return hear_wrong(hearer, ahead.at, "value");
+            return decode_wrong(decoder, ahead.at, "value");
         }
         len += 1;
     } while (trp_json_take(&ahead, ','));
@@ -301,67 +305,68 @@ static bool hear_count(const hearer_t *hearer, bool is_map, uint32_t *ret_len)
     return true;
 }
 
-static bool hear_element(hearer_t *hearer, const troupe_layout_field_t *field, char *element)
+static bool decode_element(decoder_t *decoder, const troupe_layout_field_t *field, char *element)
 {
     if (field->form == TROUPE_FORM_MAP &&
-        !(hear_value(hearer, field->key, element) && trp_json_take(&hearer->json, ':'))) {
+        !(decode_value(decoder, field->key, element) && trp_json_take(&decoder->json, ':'))) {
         return false;
     }
-    return hear_value(hearer, &field->type, element + field->value_offset);
+    return decode_value(decoder, &field->type, element + field->value_offset);
 }
 
-static bool hear_elements(hearer_t *hearer, const troupe_layout_field_t *field, char *message)
+static bool decode_elements(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = 0;
-    if (!trp_json_take(&hearer->json, is_map ? '{' : '[')) {
-        return hear_wrong(hearer, hearer->json.at, is_map ? "map" : "list");
+    if (!trp_json_take(&decoder->json, is_map ? '{' : '[')) {
+        return decode_wrong(decoder, decoder->json.at, is_map ? "map" : "list");
     }
-    if (!hear_count(hearer, is_map, &len) || !trp_field_check_len(field, len, hearer->problem)) {
+    if (!decode_count(decoder, is_map, &len) ||
+        !trp_field_check_len(field, len, decoder->problem)) {
         return false;
     }
-    char *element = len > 0 ? hear_take(hearer, (uint64_t)len * field->element_size) : NULL;
+    char *element = len > 0 ? decode_take(decoder, (uint64_t)len * field->element_size) : NULL;
     if (element == NULL && len > 0) {
         return false;
     }
     trp_field_set_elements(field, message, element, len);
     for (uint32_t i = 0; i < len; i++, element += field->element_size) {
-        if ((i > 0 && !trp_json_take(&hearer->json, ',')) ||
-            !hear_element(hearer, field, element)) {
-            trp_problem_at(hearer->problem, i);
+        if ((i > 0 && !trp_json_take(&decoder->json, ',')) ||
+            !decode_element(decoder, field, element)) {
+            trp_problem_at(decoder->problem, i);
             return false;
         }
     }
-    return trp_json_take(&hearer->json, is_map ? '}' : ']') ||
-           hear_wrong(hearer, hearer->json.at, is_map ? "end of the map" : "end of the list");
+    return trp_json_take(&decoder->json, is_map ? '}' : ']') ||
+           decode_wrong(decoder, decoder->json.at, is_map ? "end of the map" : "end of the list");
 }
 
-static bool hear_field(hearer_t *hearer, const troupe_layout_field_t *field, char *message)
+static bool decode_field(decoder_t *decoder, const troupe_layout_field_t *field, char *message)
 {
     void *pointed = NULL;
     if (field->form == TROUPE_FORM_PLAIN) {
-        return hear_value(hearer, &field->type, message + field->offset);
+        return decode_value(decoder, &field->type, message + field->offset);
     }
     if (field->form != TROUPE_FORM_OPTIONAL) {
-        return hear_elements(hearer, field, message);
+        return decode_elements(decoder, field, message);
     }
     if (field->type.value != TROUPE_VALUE_MESSAGE) {
         message[field->side_offset] = (char)true;
-        return hear_value(hearer, &field->type, message + field->offset);
+        return decode_value(decoder, &field->type, message + field->offset);
     }
-    pointed = hear_take(hearer, field->type.message->size);
+    pointed = decode_take(decoder, field->type.message->size);
     memcpy(message + field->offset, &pointed, sizeof(pointed));
-    return pointed != NULL && hear_value(hearer, &field->type, pointed);
+    return pointed != NULL && decode_value(decoder, &field->type, pointed);
 }
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
 /* The first member that the layout does not have is named, once. */
-static void hear_stranger(hearer_t *hearer, const troupe_layout_t *layout, troupe_text_t name)
+static void decode_stranger(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name)
 {
     const char *names[TROUPE_LAYOUT_FIELDS_MAX];
-    char shown[HEAR_SHOWN_SIZE];
-    if (hearer->problem == NULL || hearer->has_stranger) {
+    char shown[DECODE_SHOWN_SIZE];
+    if (decoder->problem == NULL || decoder->has_stranger) {
         return;
     }
     for (uint32_t i = 0; i < layout->field_len; i++) {
@@ -369,79 +374,79 @@ static void hear_stranger(hearer_t *hearer, const troupe_layout_t *layout, troup
     }
     (void)trp_text_escape(shown, sizeof(shown), name.data, name.size);
     const char *near = trp_text_suggest(shown, names, layout->field_len);
-    (void)trp_problem_say(hearer->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
+    (void)trp_problem_say(decoder->problem, "%s has no \"%s\"%s%s%s", layout->name, shown,
                           near != NULL ? ": is it \"" : "", near != NULL ? near : "",
                           near != NULL ? "\"?" : "");
-    hearer->has_stranger = true;
+    decoder->has_stranger = true;
 }
 
 /* A member behind its name. `seen` has a bit for each field. */
-static bool hear_member(hearer_t *hearer, const troupe_layout_t *layout, troupe_text_t name,
-                        uint64_t *seen, char *message)
+static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, troupe_text_t name,
+                          uint64_t *seen, char *message)
 {
     const troupe_layout_field_t *field = trp_layout_find_name(layout, name);
     if (field == NULL) {
-        hear_stranger(hearer, layout, name);
-        return trp_json_skip(&hearer->json, TROUPE_LAYOUT_DEPTH_MAX) ||
-               hear_wrong(hearer, hearer->json.at, "value");
+        decode_stranger(decoder, layout, name);
+        return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
+               decode_wrong(decoder, decoder->json.at, "value");
     }
-    if (trp_json_take_word(&hearer->json, "null")) {
+    if (trp_json_take_word(&decoder->json, "null")) {
         return true;
     }
     size_t index = (size_t)(field - layout->fields);
     bool is_twice = (seen[index / 64] >> index % 64 & 1) != 0;
     seen[index / 64] |= (uint64_t)1 << index % 64;
-    if (is_twice ? !trp_problem_say(hearer->problem, "there twice")
-                 : !hear_field(hearer, field, message)) {
-        trp_problem_in(hearer->problem, field->name);
+    if (is_twice ? !trp_problem_say(decoder->problem, "there twice")
+                 : !decode_field(decoder, field, message)) {
+        trp_problem_in(decoder->problem, field->name);
         return false;
     }
     return true;
 }
 
-static bool hear_members(hearer_t *hearer, const troupe_layout_t *layout, uint64_t *seen,
-                         char *message)
+static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, uint64_t *seen,
+                           char *message)
 {
-    if (trp_json_take(&hearer->json, '}')) {
+    if (trp_json_take(&decoder->json, '}')) {
         return true;
     }
     do {
-        const char *from = hearer->json.at;
+        const char *from = decoder->json.at;
         trp_json_string_t name;
-        if (!trp_json_take_string(&hearer->json, &name) || !trp_json_take(&hearer->json, ':')) {
-            return hear_wrong(hearer, from, "name");
+        if (!trp_json_take_string(&decoder->json, &name) || !trp_json_take(&decoder->json, ':')) {
+            return decode_wrong(decoder, from, "name");
         }
-        char plain[HEAR_NAME_SIZE];
+        char plain[DECODE_NAME_SIZE];
         if (name.has_escapes && name.raw.size <= sizeof(plain)) {
             name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
         }
-        if (!hear_member(hearer, layout, name.raw, seen, message)) {
+        if (!decode_member(decoder, layout, name.raw, seen, message)) {
             return false;
         }
-    } while (trp_json_take(&hearer->json, ','));
-    return trp_json_take(&hearer->json, '}') ||
-           hear_wrong(hearer, hearer->json.at, "end of the message");
+    } while (trp_json_take(&decoder->json, ','));
+    return trp_json_take(&decoder->json, '}') ||
+           decode_wrong(decoder, decoder->json.at, "end of the message");
 }
 
-static bool hear_message(hearer_t *hearer, const troupe_layout_t *layout, char *message)
+static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message)
 {
     uint64_t seen[TROUPE_LAYOUT_FIELDS_MAX / 64] = {0};
     TRP_ASSERT(layout->field_len <= TROUPE_LAYOUT_FIELDS_MAX);
-    if (hearer->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        return trp_problem_say(hearer->problem, "more than %u levels of messages",
+    if (decoder->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        return trp_problem_say(decoder->problem, "more than %u levels of messages",
                                TROUPE_LAYOUT_DEPTH_MAX);
     }
-    if (!trp_json_take(&hearer->json, '{')) {
-        return hear_wrong(hearer, hearer->json.at, "message");
+    if (!trp_json_take(&decoder->json, '{')) {
+        return decode_wrong(decoder, decoder->json.at, "message");
     }
     memcpy(message, layout->defaults, layout->size);
-    hearer->depth += 1;
-    bool is_good = hear_members(hearer, layout, seen, message);
-    hearer->depth -= 1;
+    decoder->depth += 1;
+    bool is_good = decode_members(decoder, layout, seen, message);
+    decoder->depth -= 1;
     for (uint32_t i = 0; i < layout->field_len && is_good; i++) {
         if ((seen[i / 64] >> i % 64 & 1) == 0 &&
-            !trp_field_check_missing(&layout->fields[i], hearer->problem)) {
-            trp_problem_in(hearer->problem, layout->fields[i].name);
+            !trp_field_check_missing(&layout->fields[i], decoder->problem)) {
+            trp_problem_in(decoder->problem, layout->fields[i].name);
             is_good = false;
         }
     }
@@ -457,12 +462,12 @@ troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char
         return TROUPE_EINVAL;
     }
     const char *from = size > 0 ? text : "";
-    hearer_t hearer = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false};
+    decoder_t decoder = {{from, from + size}, memory, 0, TROUPE_EBODY, problem, false};
     bool is_good = trp_text_is_utf8(from, size) || trp_problem_say(problem, "not UTF-8");
-    is_good = is_good && hear_message(&hearer, layout, ret_message);
-    if (is_good && (trp_json_peek(&hearer.json) != '\0' || hearer.json.at < hearer.json.end)) {
-        is_good = hear_wrong(&hearer, hearer.json.at, "end of the text");
+    is_good = is_good && decode_message(&decoder, layout, ret_message);
+    if (is_good && (trp_json_peek(&decoder.json) != '\0' || decoder.json.at < decoder.json.end)) {
+        is_good = decode_wrong(&decoder, decoder.json.at, "end of the text");
     }
     trp_problem_end(problem);
-    return is_good ? TROUPE_OK : hearer.err;
+    return is_good ? TROUPE_OK : decoder.err;
 }

@@ -3,7 +3,7 @@
 
 /* The C library's conversions, which are exact, within the C locale. That takes no memory. */
 
-#include "contract/real.h"
+#include "contract/float_text.h"
 
 #include <locale.h>
 #include <stdio.h>
@@ -11,16 +11,16 @@
 #include <string.h>
 
 /* Digits that always suffice, and that often do. */
-#define REAL_SINGLE_DIGITS 9
-#define REAL_DOUBLE_DIGITS 17
-#define REAL_DIGITS_SPARED 3
+#define FLOAT_TEXT_SINGLE_DIGITS 9
+#define FLOAT_TEXT_DOUBLE_DIGITS 17
+#define FLOAT_TEXT_DIGITS_SPARED 3
 
-static size_t real_format_here(double value, bool is_single, char text[TRP_REAL_SIZE])
+static size_t float_text_format_here(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE])
 {
-    int enough = is_single ? REAL_SINGLE_DIGITS : REAL_DOUBLE_DIGITS;
+    int enough = is_single ? FLOAT_TEXT_SINGLE_DIGITS : FLOAT_TEXT_DOUBLE_DIGITS;
     int size = 0;
-    for (int digits = enough - REAL_DIGITS_SPARED; digits <= enough; digits++) {
-        size = snprintf(text, TRP_REAL_SIZE, "%.*g", digits, value);
+    for (int digits = enough - FLOAT_TEXT_DIGITS_SPARED; digits <= enough; digits++) {
+        size = snprintf(text, TRP_FLOAT_TEXT_SIZE, "%.*g", digits, value);
         double again = is_single ? (double)strtof(text, NULL) : strtod(text, NULL);
         if (!(again < value || again > value)) {
             break;
@@ -29,11 +29,11 @@ static size_t real_format_here(double value, bool is_single, char text[TRP_REAL_
     return size > 0 ? (size_t)size : 0;
 }
 
-size_t trp_real_format(double value, bool is_single, char text[TRP_REAL_SIZE])
+size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE])
 {
     locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);
     locale_t before = uselocale(plain);
-    size_t size = real_format_here(value, is_single, text);
+    size_t size = float_text_format_here(value, is_single, text);
     (void)uselocale(before);
     if (plain != (locale_t)0) {
         freelocale(plain);
@@ -42,48 +42,48 @@ size_t trp_real_format(double value, bool is_single, char text[TRP_REAL_SIZE])
 }
 
 /* The digits from `at` on; NULL: there are none. */
-static const char *real_pass_digits(const char *at)
+static const char *float_text_pass_digits(const char *at)
 {
     size_t len = strspn(at, "0123456789");
     return len > 0 ? at + len : NULL;
 }
 
 /* As RFC 8259 has it: no plus, no needless zeros, digits on both sides of the point. */
-static bool real_is_number(const char *at)
+static bool float_text_is_number(const char *at)
 {
     at += *at == '-' ? 1 : 0;
-    at = *at == '0' ? at + 1 : real_pass_digits(at);
+    at = *at == '0' ? at + 1 : float_text_pass_digits(at);
     if (at != NULL && *at == '.') {
-        at = real_pass_digits(at + 1);
+        at = float_text_pass_digits(at + 1);
     }
     if (at != NULL && (*at == 'e' || *at == 'E')) {
         at += 1;
-        at = real_pass_digits(at + (*at == '+' || *at == '-' ? 1 : 0));
+        at = float_text_pass_digits(at + (*at == '+' || *at == '-' ? 1 : 0));
     }
     return at != NULL && *at == '\0';
 }
 
 /* A copy with a zero at its end, if it is a number. */
-static bool real_copy(const char *text, size_t size, char copy[TRP_REAL_DIGITS_MAX + 1])
+static bool float_text_copy(const char *text, size_t size, char copy[TRP_FLOAT_TEXT_DIGITS_MAX + 1])
 {
-    if (size == 0 || size > TRP_REAL_DIGITS_MAX || memchr(text, '\0', size) != NULL) {
+    if (size == 0 || size > TRP_FLOAT_TEXT_DIGITS_MAX || memchr(text, '\0', size) != NULL) {
         return false;
     }
     memcpy(copy, text, size);
     copy[size] = '\0';
-    return real_is_number(copy);
+    return float_text_is_number(copy);
 }
 
-bool trp_real_check(const char *text, size_t size)
+bool trp_float_text_check(const char *text, size_t size)
 {
-    char copy[TRP_REAL_DIGITS_MAX + 1];
-    return real_copy(text, size, copy);
+    char copy[TRP_FLOAT_TEXT_DIGITS_MAX + 1];
+    return float_text_copy(text, size, copy);
 }
 
-bool trp_real_parse(const char *text, size_t size, double *ret_value)
+bool trp_float_text_parse(const char *text, size_t size, double *ret_value)
 {
-    char copy[TRP_REAL_DIGITS_MAX + 1];
-    if (!real_copy(text, size, copy)) {
+    char copy[TRP_FLOAT_TEXT_DIGITS_MAX + 1];
+    if (!float_text_copy(text, size, copy)) {
         return false;
     }
     locale_t plain = newlocale(LC_ALL_MASK, "C", (locale_t)0);

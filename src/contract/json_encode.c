@@ -13,17 +13,17 @@
 
 #include "base/text.h"
 #include "contract/base64.h"
-#include "contract/problem.h"
-#include "contract/real.h"
+#include "contract/error_path.h"
+#include "contract/float_text.h"
 #include "contract/value.h"
 
 /* What people are shown of a text, of bytes, of a list or a map. */
-#define SAY_TEXT_SIZE_MAX 64u
-#define SAY_BYTES_SIZE_MAX 16u
-#define SAY_ELEMENTS_MAX 8u
+#define ENCODE_TEXT_SIZE_MAX 64u
+#define ENCODE_BYTES_SIZE_MAX 16u
+#define ENCODE_ELEMENTS_MAX 8u
 
 /* JavaScript's numbers tell integers apart up to here. Larger ones are texts. */
-#define SAY_INTEGER_MAX (((uint64_t)1 << 53) - 1)
+#define ENCODE_INTEGER_MAX (((uint64_t)1 << 53) - 1)
 
 typedef struct say {
     char *out;
@@ -31,11 +31,11 @@ typedef struct say {
     size_t size; /* Of the whole text, also of what found no room. */
     uint32_t depth;
     bool is_json;
-} say_t;
+} encode_t;
 
-static void say_message(say_t *say, const troupe_layout_t *layout, const char *message);
+static void encode_message(encode_t *say, const troupe_layout_t *layout, const char *message);
 
-static void say_put(say_t *say, const char *text, size_t size)
+static void encode_put(encode_t *say, const char *text, size_t size)
 {
     if (say->size < say->capacity) {
         size_t left = say->capacity - say->size;
@@ -44,14 +44,14 @@ static void say_put(say_t *say, const char *text, size_t size)
     say->size += size;
 }
 
-static void say_words(say_t *say, const char *text)
+static void encode_words(encode_t *say, const char *text)
 {
-    say_put(say, text, strlen(text));
+    encode_put(say, text, strlen(text));
 }
 
 /* ---- texts and bytes ------------------------------------------------------------------------- */
 
-static void say_character(say_t *say, char c)
+static void encode_character(encode_t *say, char c)
 {
     static const char plain[] = "\"\\\n\r\t\b\f";
     static const char names[] = "\"\\nrtbf";
@@ -59,198 +59,200 @@ static void say_character(say_t *say, char c)
     const char *special = c != '\0' ? strchr(plain, c) : NULL;
     if (special != NULL) {
         text[1] = names[special - plain];
-        say_put(say, text, 2);
+        encode_put(say, text, 2);
     } else if ((uint8_t)c < ' ' || c == 0x7f) {
-        say_put(say, text, trp_text_format(text, sizeof(text), "\\u%04x", (unsigned)(uint8_t)c));
+        encode_put(say, text, trp_text_format(text, sizeof(text), "\\u%04x", (unsigned)(uint8_t)c));
     } else {
-        say_put(say, &c, 1);
+        encode_put(say, &c, 1);
     }
 }
 
-static void say_text(say_t *say, troupe_text_t text)
+static void encode_text(encode_t *say, troupe_text_t text)
 {
-    char escaped[SAY_TEXT_SIZE_MAX + sizeof("...")];
-    say_words(say, "\"");
+    char escaped[ENCODE_TEXT_SIZE_MAX + sizeof("...")];
+    encode_words(say, "\"");
     if (!say->is_json && !trp_text_is_utf8(text.data, text.size)) {
-        say_words(say, trp_text_escape(escaped, sizeof(escaped), text.data, text.size));
+        encode_words(say, trp_text_escape(escaped, sizeof(escaped), text.data, text.size));
         text.size = 0;
     }
-    bool is_cut = !say->is_json && text.size > SAY_TEXT_SIZE_MAX;
-    size_t size = is_cut ? SAY_TEXT_SIZE_MAX : text.size;
+    bool is_cut = !say->is_json && text.size > ENCODE_TEXT_SIZE_MAX;
+    size_t size = is_cut ? ENCODE_TEXT_SIZE_MAX : text.size;
     while (is_cut && size > 0 && (text.data[size] & 0xc0) == 0x80) {
         size -= 1; /* Not within a character. */
     }
     for (size_t i = 0; i < size; i++) {
-        say_character(say, text.data[i]);
+        encode_character(say, text.data[i]);
     }
-    say_words(say, is_cut ? "...\"" : "\"");
+    encode_words(say, is_cut ? "...\"" : "\"");
 }
 
-static void say_bytes(say_t *say, troupe_bytes_t bytes)
+static void encode_bytes(encode_t *say, troupe_bytes_t bytes)
 {
     const uint8_t *data = bytes.data;
     char text[4];
     if (say->is_json) {
-        say_words(say, "\"");
+        encode_words(say, "\"");
         for (size_t i = 0; i < bytes.size; i += 3) {
             trp_base64_encode(data + i, bytes.size - i, text);
-            say_put(say, text, sizeof(text));
+            encode_put(say, text, sizeof(text));
         }
-        say_words(say, "\"");
+        encode_words(say, "\"");
         return;
     }
-    say_words(say, "<");
-    for (size_t i = 0; i < bytes.size && i < SAY_BYTES_SIZE_MAX; i++) {
-        say_put(say, text, trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
+    encode_words(say, "<");
+    for (size_t i = 0; i < bytes.size && i < ENCODE_BYTES_SIZE_MAX; i++) {
+        encode_put(say, text,
+                   trp_text_format(text, sizeof(text), i > 0 ? " %02x" : "%02x", data[i]));
     }
-    say_words(say, bytes.size > SAY_BYTES_SIZE_MAX ? " ...>" : ">");
+    encode_words(say, bytes.size > ENCODE_BYTES_SIZE_MAX ? " ...>" : ">");
 }
 
 /* ---- other values ---------------------------------------------------------------------------- */
 
-static void say_integer(say_t *say, const troupe_layout_type_t *type, const char *at, bool is_key)
+static void encode_integer(encode_t *say, const troupe_layout_type_t *type, const char *at,
+                           bool is_key)
 {
     uint64_t bits = trp_value_integer(type->value, at);
     bool is_negative = trp_value_is_signed(type->value) && (int64_t)bits < 0;
     uint64_t amount = is_negative ? 0 - bits : bits;
-    bool is_text = say->is_json && (is_key || amount > SAY_INTEGER_MAX);
+    bool is_text = say->is_json && (is_key || amount > ENCODE_INTEGER_MAX);
     char text[32];
-    say_put(say, text,
-            trp_text_format(text, sizeof(text), "%s%s%" PRIu64 "%s", is_text ? "\"" : "",
-                            is_negative ? "-" : "", amount, is_text ? "\"" : ""));
+    encode_put(say, text,
+               trp_text_format(text, sizeof(text), "%s%s%" PRIu64 "%s", is_text ? "\"" : "",
+                               is_negative ? "-" : "", amount, is_text ? "\"" : ""));
 }
 
-static void say_real(say_t *say, troupe_value_t value, const char *at)
+static void encode_real(encode_t *say, troupe_value_t value, const char *at)
 {
     bool is_single = value == TROUPE_VALUE_F32;
     double real = is_single ? (double)trp_value_f32(at) : trp_value_f64(at);
-    char text[TRP_REAL_SIZE];
+    char text[TRP_FLOAT_TEXT_SIZE];
     if (isnan(real)) {
-        say_words(say, "\"NaN\"");
+        encode_words(say, "\"NaN\"");
     } else if (isinf(real)) {
-        say_words(say, real > 0 ? "\"Infinity\"" : "\"-Infinity\"");
+        encode_words(say, real > 0 ? "\"Infinity\"" : "\"-Infinity\"");
     } else {
-        say_put(say, text, trp_real_format(real, is_single, text));
+        encode_put(say, text, trp_float_text_format(real, is_single, text));
     }
 }
 
-static void say_enum(say_t *say, const troupe_layout_type_t *type, const char *at)
+static void encode_enum(encode_t *say, const troupe_layout_type_t *type, const char *at)
 {
     uint32_t number = trp_value_u32(at);
     const troupe_layout_choice_t *choice = trp_enum_find(type->choices, number);
     char text[16];
-    say_words(say, say->is_json ? "\"" : "");
+    encode_words(say, say->is_json ? "\"" : "");
     if (choice != NULL) {
-        say_words(say, choice->name);
+        encode_words(say, choice->name);
     } else {
         (void)trp_text_format(text, sizeof(text), "?%" PRIu32, number);
-        say_words(say, text);
+        encode_words(say, text);
     }
-    say_words(say, say->is_json ? "\"" : "");
+    encode_words(say, say->is_json ? "\"" : "");
 }
 
-static void say_ref(say_t *say, const char *at)
+static void encode_ref(encode_t *say, const char *at)
 {
     troupe_ref_t ref;
     char text[TROUPE_REF_TEXT_SIZE];
     memcpy(&ref, at, sizeof(ref));
-    say_words(say, say->is_json ? "\"" : "");
-    say_words(say, troupe_ref_format(ref, text));
-    say_words(say, say->is_json ? "\"" : "");
+    encode_words(say, say->is_json ? "\"" : "");
+    encode_words(say, troupe_ref_format(ref, text));
+    encode_words(say, say->is_json ? "\"" : "");
 }
 
-static void say_value(say_t *say, const troupe_layout_type_t *type, const char *at)
+static void encode_value(encode_t *say, const troupe_layout_type_t *type, const char *at)
 {
     switch (type->value) {
     case TROUPE_VALUE_BOOL:
-        say_words(say, *(const uint8_t *)at != 0 ? "true" : "false");
+        encode_words(say, *(const uint8_t *)at != 0 ? "true" : "false");
         break;
     case TROUPE_VALUE_F32:
     case TROUPE_VALUE_F64:
-        say_real(say, type->value, at);
+        encode_real(say, type->value, at);
         break;
     case TROUPE_VALUE_TEXT:
-        say_text(say, trp_value_text(at));
+        encode_text(say, trp_value_text(at));
         break;
     case TROUPE_VALUE_BYTES:
-        say_bytes(say, trp_value_bytes(at));
+        encode_bytes(say, trp_value_bytes(at));
         break;
     case TROUPE_VALUE_REF:
-        say_ref(say, at);
+        encode_ref(say, at);
         break;
     case TROUPE_VALUE_ENUM:
-        say_enum(say, type, at);
+        encode_enum(say, type, at);
         break;
     case TROUPE_VALUE_MESSAGE:
-        say_message(say, type->message, at);
+        encode_message(say, type->message, at);
         break;
     default:
-        say_integer(say, type, at, false);
+        encode_integer(say, type, at, false);
         break;
     }
 }
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
-static void say_elements(say_t *say, const troupe_layout_field_t *field, const char *message)
+static void encode_elements(encode_t *say, const troupe_layout_field_t *field, const char *message)
 {
     bool is_map = field->form == TROUPE_FORM_MAP;
     uint32_t len = trp_field_len(field, message);
-    uint32_t shown = say->is_json || len < SAY_ELEMENTS_MAX ? len : SAY_ELEMENTS_MAX;
+    uint32_t shown = say->is_json || len < ENCODE_ELEMENTS_MAX ? len : ENCODE_ELEMENTS_MAX;
     const char *element = trp_value_pointer(message + field->offset);
     char text[32];
     shown = element != NULL ? shown : 0; /* Of a message that is wrong. */
-    say_words(say, is_map ? "{" : "[");
+    encode_words(say, is_map ? "{" : "[");
     for (uint32_t i = 0; i < shown; i++, element += field->element_size) {
-        say_words(say, i == 0 ? "" : say->is_json ? "," : ", ");
+        encode_words(say, i == 0 ? "" : say->is_json ? "," : ", ");
         if (is_map) {
             bool is_integer =
                 trp_value_is_signed(field->key->value) || trp_value_is_unsigned(field->key->value);
             if (is_integer) {
-                say_integer(say, field->key, element, true);
+                encode_integer(say, field->key, element, true);
             } else {
-                say_value(say, field->key, element);
+                encode_value(say, field->key, element);
             }
-            say_words(say, say->is_json ? ":" : ": ");
+            encode_words(say, say->is_json ? ":" : ": ");
         }
-        say_value(say, &field->type, element + field->value_offset);
+        encode_value(say, &field->type, element + field->value_offset);
     }
     if (shown < len) {
         (void)trp_text_format(text, sizeof(text), ", %" PRIu32 " more", len - shown);
-        say_words(say, text);
+        encode_words(say, text);
     }
-    say_words(say, is_map ? "}" : "]");
+    encode_words(say, is_map ? "}" : "]");
 }
 
-static void say_field(say_t *say, const troupe_layout_field_t *field, const char *message)
+static void encode_field(encode_t *say, const troupe_layout_field_t *field, const char *message)
 {
-    say_words(say, say->is_json ? "\"" : "");
-    say_words(say, field->name);
-    say_words(say, say->is_json ? "\":" : ": ");
+    encode_words(say, say->is_json ? "\"" : "");
+    encode_words(say, field->name);
+    encode_words(say, say->is_json ? "\":" : ": ");
     if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
-        say_elements(say, field, message);
+        encode_elements(say, field, message);
     } else {
-        say_value(say, &field->type, trp_field_at(field, message));
+        encode_value(say, &field->type, trp_field_at(field, message));
     }
 }
 
-static void say_message(say_t *say, const troupe_layout_t *layout, const char *message)
+static void encode_message(encode_t *say, const troupe_layout_t *layout, const char *message)
 {
     const char *between = "";
     if (say->depth == TROUPE_LAYOUT_DEPTH_MAX) {
-        say_words(say, "..."); /* For people alone: JSON was checked. */
+        encode_words(say, "..."); /* For people alone: JSON was checked. */
         return;
     }
     say->depth += 1;
-    say_words(say, "{");
+    encode_words(say, "{");
     for (uint32_t i = 0; i < layout->field_len; i++) {
         if (trp_field_is_there(&layout->fields[i], message)) {
-            say_words(say, between);
-            say_field(say, &layout->fields[i], message);
+            encode_words(say, between);
+            encode_field(say, &layout->fields[i], message);
             between = say->is_json ? "," : ", ";
         }
     }
-    say_words(say, "}");
+    encode_words(say, "}");
     say->depth -= 1;
 }
 
@@ -267,8 +269,8 @@ troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, const void *
     if (err != TROUPE_OK) {
         return err;
     }
-    say_t say = {out, capacity, 0, 0, true};
-    say_message(&say, layout, message);
+    encode_t say = {out, capacity, 0, 0, true};
+    encode_message(&say, layout, message);
     *ret_size = say.size;
     return TROUPE_OK;
 }
@@ -280,9 +282,9 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
     if (layout == NULL || message == NULL || out == NULL || capacity == 0) {
         return "";
     }
-    say_t say = {out, capacity - 1, 0, 0, false};
-    say_words(&say, layout->name);
-    say_message(&say, layout, message);
+    encode_t say = {out, capacity - 1, 0, 0, false};
+    encode_words(&say, layout->name);
+    encode_message(&say, layout, message);
     if (say.size < capacity) {
         out[say.size] = '\0';
     } else {

@@ -1,0 +1,229 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "contract/fast_path.h"
+
+#include <troupe/ref.h>
+
+#include "base/copy.h"
+#include "base/utf8.h"
+#include "contract/msgpack_read.h"
+#include "contract/msgpack_write.h"
+#include "contract/value.h"
+
+#define FAST_PATH_NUMBER_MAX 0x7fu  /* Of a field: it is one byte. */
+#define FAST_PATH_TEXT_SIZE_MAX 31u /* It is counted in its head. */
+#define FAST_PATH_FIELD_SIZE_MAX (2 + (ptrdiff_t)FAST_PATH_TEXT_SIZE_MAX)
+#define FAST_PATH_F64_SIZE 9u
+#define FAST_PATH_REF_SIZE (2 + sizeof(troupe_ref_t))
+
+static TRP_ALWAYS_INLINE bool fast_path_is_text(const troupe_layout_type_t *type,
+                                                troupe_text_t text)
+{
+    return text.size <= FAST_PATH_TEXT_SIZE_MAX && text.data != NULL &&
+           (text.size <= type->size_max || type->size_max == 0) &&
+           trp_utf8_is_ascii(text.data, text.size);
+}
+
+/* Of an enum that is numbered 1, 2, 3. */
+static TRP_ALWAYS_INLINE bool fast_path_is_choice(const troupe_layout_enum_t *choices,
+                                                  uint32_t number)
+{
+    return number - 1 < choices->choice_len && choices->choices[number - 1].number == number;
+}
+
+/* ---- packing: each returns the size that it wrote, 0 for what is not quick --------------------- */
+
+static TRP_ALWAYS_INLINE uint64_t fast_path_load_u64(const char *from)
+{
+    uint64_t bits;
+    memcpy(&bits, from, sizeof(bits));
+    return bits;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_pack_text(uint8_t *room, const troupe_layout_type_t *type,
+                                                    troupe_text_t text)
+{
+    if (!fast_path_is_text(type, text)) {
+        return 0;
+    }
+    trp_copy_short(room + 1, text.data, text.size);
+    return trp_msgpack_text(room, (uint32_t)text.size) + text.size;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_pack_ref(uint8_t *room, const char *from)
+{
+    size_t head = trp_msgpack_bytes(room, sizeof(troupe_ref_t));
+    trp_store_le64(room + head, fast_path_load_u64(from + offsetof(troupe_ref_t, node)));
+    trp_store_le64(room + head + sizeof(uint64_t),
+                   fast_path_load_u64(from + offsetof(troupe_ref_t, id)));
+    return FAST_PATH_REF_SIZE;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_pack_value(uint8_t *room,
+                                                     const troupe_layout_type_t *type,
+                                                     const char *from)
+{
+    switch (type->value) {
+    case TROUPE_VALUE_BOOL:
+        return trp_msgpack_bool(room, *from != 0);
+    case TROUPE_VALUE_U32:
+        return trp_msgpack_unsigned(room, trp_value_u32(from));
+    case TROUPE_VALUE_U64:
+        return trp_msgpack_unsigned(room, fast_path_load_u64(from));
+    case TROUPE_VALUE_I32:
+        return trp_msgpack_signed(room, (int32_t)trp_value_u32(from));
+    case TROUPE_VALUE_I64:
+        return trp_msgpack_signed(room, (int64_t)fast_path_load_u64(from));
+    case TROUPE_VALUE_F64:
+        return trp_msgpack_f64(room, fast_path_load_u64(from));
+    case TROUPE_VALUE_TEXT:
+        return fast_path_pack_text(room, type, trp_value_text(from));
+    case TROUPE_VALUE_REF:
+        return fast_path_pack_ref(room, from);
+    case TROUPE_VALUE_ENUM:
+        return fast_path_is_choice(type->choices, trp_value_u32(from))
+                   ? trp_msgpack_unsigned(room, trp_value_u32(from))
+                   : 0;
+    default:
+        return 0;
+    }
+}
+
+static TRP_ALWAYS_INLINE bool fast_path_is_there(const troupe_layout_field_t *field,
+                                                 const char *message)
+{
+    return TRP_LIKELY(field->form == TROUPE_FORM_PLAIN) ||
+           (field->form == TROUPE_FORM_OPTIONAL && trp_field_is_there(field, message));
+}
+
+TRP_NOINLINE const troupe_layout_field_t *trp_fast_path_pack(const troupe_layout_field_t *field,
+                                                             const troupe_layout_field_t *last,
+                                                             const char *message, uint8_t **at,
+                                                             const uint8_t *end)
+{
+    uint8_t *room = *at;
+    for (; field < last && end - room >= FAST_PATH_FIELD_SIZE_MAX; field++) {
+        if (field->number > FAST_PATH_NUMBER_MAX || !fast_path_is_there(field, message)) {
+            break;
+        }
+        room[0] = (uint8_t)field->number;
+        size_t size = fast_path_pack_value(room + 1, &field->type, message + field->offset);
+        if (TRP_UNLIKELY(size == 0)) {
+            break;
+        }
+        room += 1 + size;
+    }
+    *at = room;
+    return field;
+}
+
+/* ---- unpacking: each has `left` bytes, one at least, and returns how many it took, or 0 -------- */
+
+/* One that lies between `min`, which is not above 0, and `max`, into four or eight bytes. */
+static TRP_ALWAYS_INLINE size_t fast_path_unpack_integer(const uint8_t *at, size_t left,
+                                                         int64_t min, uint64_t max, char *to)
+{
+    trp_msgpack_integer_t integer = {0, false};
+    size_t size = trp_msgpack_read_common(at, left, &integer);
+    if (size == 0 || (integer.is_negative ? (int64_t)integer.bits < min : integer.bits > max)) {
+        return 0;
+    }
+    if (max <= UINT32_MAX) {
+        uint32_t narrow = (uint32_t)integer.bits;
+        memcpy(to, &narrow, sizeof(narrow));
+    } else {
+        memcpy(to, &integer.bits, sizeof(integer.bits));
+    }
+    return size;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_unpack_f64(const uint8_t *at, size_t left, char *to)
+{
+    if (left < FAST_PATH_F64_SIZE || at[0] != 0xcb) {
+        return 0;
+    }
+    uint64_t bits = trp_load_be64(at + 1);
+    memcpy(to, &bits, sizeof(bits));
+    return FAST_PATH_F64_SIZE;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_unpack_text(const uint8_t *at, size_t left,
+                                                      const troupe_layout_type_t *type, char *to)
+{
+    const troupe_text_t text = {(const char *)at + 1,
+                                at[0] ^ 0xa0u}; /* Too long for other heads. */
+    if (text.size >= left || !fast_path_is_text(type, text)) {
+        return 0;
+    }
+    memcpy(to, &text, sizeof(text));
+    return 1 + text.size;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_unpack_ref(const uint8_t *at, size_t left, char *to)
+{
+    if (left < FAST_PATH_REF_SIZE || at[0] != 0xc4 || at[1] != sizeof(troupe_ref_t)) {
+        return 0;
+    }
+    const troupe_ref_t ref = {trp_load_le64(at + 2), trp_load_le64(at + 2 + sizeof(ref.node))};
+    if (ref.node == 0) {
+        return 0;
+    }
+    memcpy(to, &ref, sizeof(ref));
+    return FAST_PATH_REF_SIZE;
+}
+
+static TRP_ALWAYS_INLINE size_t fast_path_unpack_value(const uint8_t *at, size_t left,
+                                                       const troupe_layout_type_t *type, char *to)
+{
+    switch (type->value) {
+    case TROUPE_VALUE_BOOL:
+        return trp_msgpack_read_bool(at, at + left, (bool *)to) != NULL ? 1 : 0;
+    case TROUPE_VALUE_U32:
+        return fast_path_unpack_integer(at, left, 0, UINT32_MAX, to);
+    case TROUPE_VALUE_U64:
+        return fast_path_unpack_integer(at, left, 0, UINT64_MAX, to);
+    case TROUPE_VALUE_I32:
+        return fast_path_unpack_integer(at, left, INT32_MIN, INT32_MAX, to);
+    case TROUPE_VALUE_I64:
+        return fast_path_unpack_integer(at, left, INT64_MIN, INT64_MAX, to);
+    case TROUPE_VALUE_F64:
+        return fast_path_unpack_f64(at, left, to);
+    case TROUPE_VALUE_TEXT:
+        return fast_path_unpack_text(at, left, type, to);
+    case TROUPE_VALUE_REF:
+        return fast_path_unpack_ref(at, left, to);
+    case TROUPE_VALUE_ENUM:
+        return at[0] <= FAST_PATH_NUMBER_MAX && fast_path_is_choice(type->choices, at[0])
+                   ? fast_path_unpack_integer(at, left, 0, UINT32_MAX, to)
+                   : 0;
+    default:
+        return 0;
+    }
+}
+
+TRP_NOINLINE const troupe_layout_field_t *trp_fast_path_unpack(const troupe_layout_field_t *field,
+                                                               const troupe_layout_field_t *last,
+                                                               char *message, const uint8_t **at,
+                                                               const uint8_t *end)
+{
+    const uint8_t *next = *at;
+    for (; field < last && end - next >= 2; field++) {
+        bool is_plain = field->form == TROUPE_FORM_PLAIN;
+        if (next[0] != field->number || next[0] > FAST_PATH_NUMBER_MAX ||
+            (!is_plain && field->form != TROUPE_FORM_OPTIONAL)) {
+            break;
+        }
+        size_t size = fast_path_unpack_value(next + 1, (size_t)(end - next) - 1, &field->type,
+                                             message + field->offset);
+        if (TRP_UNLIKELY(size == 0)) {
+            break;
+        }
+        if (TRP_UNLIKELY(!is_plain)) {
+            message[field->side_offset] = (char)true;
+        }
+        next += 1 + size;
+    }
+    *at = next;
+    return field;
+}
