@@ -11,7 +11,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "sim/queue.h"
+#include "sim/event_queue.h"
 
 #define SIM_START (UINT64_C(3600) * TRP_NS_PER_S)
 

@@ -3,7 +3,7 @@
 
 /* The heap. */
 
-#include "sim/queue.h"
+#include "sim/event_queue.h"
 
 #include <string.h>
 

@@ -6,8 +6,8 @@
  *
  * Thread rule: belongs to its world. */
 
-#ifndef TROUPE_SIM_QUEUE_H
-#define TROUPE_SIM_QUEUE_H
+#ifndef TROUPE_SIM_EVENT_QUEUE_H
+#define TROUPE_SIM_EVENT_QUEUE_H
 
 #include <stdbool.h>
 #include <stddef.h>
