@@ -5,9 +5,9 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
-#include "actor/extra.h"
-#include "actor/here.h"
+#include "actor/delivery/deliver.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -79,7 +79,7 @@ troupe_err_t troupe_events_subscribe(troupe_actor_t *self, uint32_t mask)
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = hub_set(self->dispatcher->endpoint.runtime->events, self->id, mask);
+    troupe_err_t err = hub_set(self->dispatcher->channel_set.runtime->events, self->id, mask);
     if (err == TROUPE_OK) {
         extra->is_event_subscriber = mask != 0;
     }
@@ -90,7 +90,7 @@ void trp_events_forget(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if (cell->extra != NULL && cell->extra->is_event_subscriber) {
         cell->extra->is_event_subscriber = false;
-        (void)!hub_set(d->endpoint.runtime->events, cell->id, 0);
+        (void)!hub_set(d->channel_set.runtime->events, cell->id, 0);
     }
 }
 
@@ -118,7 +118,7 @@ void trp_event_set_path(troupe_event_t *event, const troupe_actor_t *cell)
 static void event_send(trp_dispatcher_t *d, const troupe_event_t *event, uint64_t to)
 {
     bool is_overload = event->kind == TROUPE_EVENT_OVERLOAD;
-    trp_message_t *message = trp_message_take(&d->endpoint.pool, 0, sizeof(*event), is_overload);
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(*event), is_overload);
     d->user.made++;
     if (message == NULL) {
         d->user.dropped[TROUPE_DROP_OVERLOAD]++;
@@ -134,7 +134,7 @@ static void event_send(trp_dispatcher_t *d, const troupe_event_t *event, uint64_
 
 void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event)
 {
-    trp_event_hub_t *hub = d->endpoint.runtime->events;
+    trp_event_hub_t *hub = d->channel_set.runtime->events;
     trp_event_subscriber_t wanting[TRP_EVENT_SUBSCRIBERS_MAX];
     uint32_t len = 0;
     pthread_mutex_lock(&hub->mutex);
@@ -156,7 +156,7 @@ void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     event.target = trp_dispatcher_ref(d, cell->id);
     event.error = (uint16_t)error;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->endpoint.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "actor.failed",
+    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "actor.failed",
             "path=%s error=%s", event.text, troupe_err_name(error));
     if (trp_events_wanted(d, TROUPE_EVENT_FAILURE)) {
         trp_events_raise(d, &event);
@@ -170,7 +170,7 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
     event.target = trp_dispatcher_ref(d, cell->id);
     event.count = cell->mail_len;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->endpoint.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
+    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
             "path=%s messages=%u bytes=%zu", event.text, cell->mail_len, cell->mail_size);
     if (trp_events_wanted(d, TROUPE_EVENT_MAILBOX_FULL)) {
         trp_events_raise(d, &event);
@@ -179,7 +179,7 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_events_overload(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     uint64_t episode = atomic_load_explicit(&runtime->depot.episodes, memory_order_relaxed);
     uint64_t told =
         atomic_exchange_explicit(&runtime->events->overload_episode, episode, memory_order_relaxed);
@@ -202,7 +202,7 @@ void trp_events_overload(trp_dispatcher_t *d)
 
 void trp_events_overload_end(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     trp_event_hub_t *hub = runtime->events;
     uint64_t told = atomic_load_explicit(&hub->overload_episode, memory_order_relaxed);
     if (told == hub->overload_ended ||

@@ -12,7 +12,7 @@
 
 #include <troupe/events.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 
 #define TRP_EVENT_SUBSCRIBERS_MAX 256u
 
@@ -37,7 +37,7 @@ void trp_events_destroy(trp_event_hub_t **hub);
 
 static inline bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind)
 {
-    return (atomic_load_explicit(&d->endpoint.runtime->events->mask, memory_order_relaxed) &
+    return (atomic_load_explicit(&d->channel_set.runtime->events->mask, memory_order_relaxed) &
             kind) != 0;
 }
 

@@ -10,15 +10,15 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "actor/events.h"
-#include "actor/here.h"
-#include "actor/life.h"
-#include "actor/offload.h"
-#include "actor/outside.h"
-#include "actor/processors.h"
-#include "actor/spawn.h"
-#include "actor/watchdog.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/scheduler/cpu_set.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/scheduler/watchdog.h"
+#include "actor/threads/external_send.h"
+#include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -36,7 +36,7 @@
 
 static void options_fill(trp_runtime_options_t *options)
 {
-    options->dispatchers = options->dispatchers == 0 ? trp_processors_len() : options->dispatchers;
+    options->dispatchers = options->dispatchers == 0 ? trp_cpu_set_len() : options->dispatchers;
     options->ceiling = options->ceiling == 0 ? CEILING_DEFAULT : options->ceiling;
     options->throughput = options->throughput == 0 ? THROUGHPUT_DEFAULT : options->throughput;
     options->slice_ns = options->slice_ns == 0 ? SLICE_NS_DEFAULT : options->slice_ns;
@@ -128,8 +128,8 @@ static troupe_err_t dispatchers_create(trp_runtime_t *runtime)
     for (uint32_t i = 0; i < runtime->len; i++) {
         troupe_err_t err = trp_dispatcher_create(runtime, i, &runtime->dispatchers[i]);
         if (err == TROUPE_OK) {
-            runtime->endpoints[i] = &runtime->dispatchers[i]->endpoint;
-            err = trp_endpoint_connect(runtime->endpoints[i]);
+            runtime->endpoints[i] = &runtime->dispatchers[i]->channel_set;
+            err = trp_channel_set_connect(runtime->endpoints[i]);
         }
         if (err != TROUPE_OK) {
             return err;
@@ -198,7 +198,7 @@ void trp_runtime_set_topic_fn(trp_runtime_t *runtime, trp_topic_fn fn, void *con
 
 static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     troupe_err_t err = TROUPE_OK;
     if (d->index == trp_runtime_system_index(runtime)) {
         err = trp_guardians_spawn(d);
@@ -213,8 +213,8 @@ static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
 
 static void dispatcher_detach(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
-    trp_life_end_all(d);
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_lifecycle_end_all(d);
     while (d->hooks_attached > 0) {
         d->hooks_attached--;
         runtime->hooks[d->hooks_attached].detach(runtime->hooks[d->hooks_attached].context, d);
@@ -224,10 +224,10 @@ static void dispatcher_detach(trp_dispatcher_t *d)
 static void *dispatcher_main(void *argument)
 {
     trp_dispatcher_t *d = argument;
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     trp_here_enter(&d->current);
     if (runtime->options.pin_threads) {
-        trp_processors_pin(d->index, runtime->log);
+        trp_cpu_set_pin(d->index, runtime->log);
     }
     troupe_err_t err = dispatcher_attach(d);
     pthread_mutex_lock(&runtime->life_mutex);
@@ -288,10 +288,10 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 /* ---- stopping -------------------------------------------------------------------------------- */
 
 /* Frees what a dispatcher that has ended will not take any more, so that bodies and jobs in it end and
- * whoever waits for a task is told. The outboxes of `producers` endpoints have no owner any more. */
+ * whoever waits for a task is told. The outboxes of `producers` channel sets have no owner any more. */
 static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     trp_message_t *message = NULL;
     while ((message = trp_injector_pop(&d->injector)) != NULL) {
         trp_leftover_free(d, message);
@@ -334,7 +334,7 @@ void trp_runtime_stop(trp_runtime_t *runtime)
         trp_dispatcher_t *d = runtime->dispatchers[i];
         if (d != NULL) {
             atomic_store_explicit(&d->must_end, true, memory_order_release);
-            trp_waker_wake(&d->endpoint.waker);
+            trp_waker_wake(&d->channel_set.waker);
         }
     }
     for (uint32_t i = 0; i < runtime->len; i++) {
@@ -384,7 +384,7 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
             trp_free(runtime->channels[from][to]);
         }
     }
-    trp_wards_end(&runtime->wards);
+    trp_node_cleanups_end(&runtime->cleanups);
     trp_free(runtime->watchdog);
     trp_events_destroy(&runtime->events);
     trp_types_fini(&runtime->types);

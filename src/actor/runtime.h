@@ -17,14 +17,14 @@
 #include <troupe/actor.h>
 #include <troupe/events.h>
 
-#include "actor/caller.h"
-#include "actor/endpoint.h"
-#include "actor/groups.h"
-#include "actor/names.h"
-#include "actor/pool.h"
-#include "actor/remote.h"
-#include "actor/types.h"
-#include "actor/ward.h"
+#include "actor/delivery/channel_set.h"
+#include "actor/delivery/remote_hooks.h"
+#include "actor/lifecycle/names.h"
+#include "actor/memory/pool.h"
+#include "actor/memory/types.h"
+#include "actor/node_cleanup.h"
+#include "actor/scheduler/groups.h"
+#include "actor/threads/blocking_caller.h"
 #include "base/log.h"
 
 typedef struct trp_offload trp_offload_t;
@@ -82,8 +82,8 @@ struct trp_runtime {
     trp_group_t groups[TRP_GROUPS_MAX];
     trp_dispatcher_t *dispatchers[TRP_DISPATCHERS_MAX];
     trp_channel_t *channels[TRP_ENDPOINTS_MAX][TRP_DISPATCHERS_MAX];
-    trp_endpoint_t *endpoints[TRP_ENDPOINTS_MAX]; /* Of other threads at len and above. */
-    _Atomic uint32_t endpoints_len;               /* Channels below may exist. */
+    trp_channel_set_t *endpoints[TRP_ENDPOINTS_MAX]; /* Of other threads at len and above. */
+    _Atomic uint32_t endpoints_len;                  /* Channels below may exist. */
     pthread_mutex_t endpoints_mutex;
     trp_runtime_options_t options;
     trp_depot_t depot;
@@ -118,7 +118,7 @@ struct trp_runtime {
     _Atomic uint64_t outside_made_system;
     _Atomic uint64_t outside_refused; /* By the ceiling. */
     _Atomic uint32_t refs;            /* The node's, and one for each letter that a thread has. */
-    trp_wards_t wards;
+    trp_node_cleanups_t cleanups;
 };
 
 /* The node begins with its runtime (see src/node). */
@@ -175,7 +175,7 @@ bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id);
 
 /* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
-/* A part of that: its callers (caller.h). */
+/* A part of that: its callers (threads/blocking_caller.h). */
 void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
 /* Another: one dispatcher, as a task. */
 typedef struct trp_node_down {

@@ -7,12 +7,12 @@
 
 #include <troupe/inbox.h>
 
-#include "actor/answer.h"
-#include "actor/deliver.h"
-#include "actor/outside.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/lifecycle/watch.h"
 #include "actor/runtime.h"
-#include "actor/spawn.h"
-#include "actor/watch.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 
 /* ---- spawning ---------------------------------------------------------------------------- */
@@ -52,7 +52,7 @@ troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
                                const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
 {
-    if (trp_outside_is_inside(runtime)) {
+    if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_spawn_waiter_t waiter;
@@ -96,7 +96,7 @@ bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
     trp_runtime_t *runtime = context;
     uint32_t index = trp_id_dispatcher(id);
     return index < runtime->len &&
-           trp_slots_has_child(&runtime->dispatchers[index]->slots, id, parent_id);
+           trp_slot_table_has_child(&runtime->dispatchers[index]->slots, id, parent_id);
 }
 
 troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_ref_t *ret_ref)

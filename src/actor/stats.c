@@ -6,17 +6,17 @@
 
 #include <troupe/stats.h>
 
-#include "actor/census.h"
-#include "actor/deliver.h"
-#include "actor/extra.h"
-#include "actor/outside.h"
-#include "actor/unborn.h"
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/early_mail.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scatter_gather.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 
-typedef struct stats_census {
-    trp_census_t base;
+typedef struct stats_gather {
+    trp_scatter_gather_t base;
     troupe_stats_t sum;
-} stats_census_t;
+} stats_gather_t;
 
 /* ---- walking --------------------------------------------------------------------------------- */
 
@@ -64,7 +64,7 @@ static void count_cell(troupe_stats_t *stats, const troupe_actor_t *cell)
 static void count_cells(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
     trp_slot_t *entry = NULL;
-    for (uint32_t slot = 1; (entry = trp_slots_entry(&d->slots, slot)) != NULL; slot++) {
+    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
         if (entry->actor != NULL) {
             count_cell(stats, entry->actor);
         }
@@ -74,7 +74,7 @@ static void count_cells(troupe_stats_t *stats, trp_dispatcher_t *d)
 /* What lies in the channels towards this dispatcher, and in its own outboxes. */
 static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->endpoint.runtime;
+    trp_runtime_t *runtime = d->channel_set.runtime;
     uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
@@ -88,8 +88,8 @@ static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
         }
     }
     for (uint32_t to = 0; to < runtime->len; to++) {
-        if (d->endpoint.out[to] != NULL) {
-            count_list(stats, d->endpoint.out[to]->outbox_head);
+        if (d->channel_set.out[to] != NULL) {
+            count_list(stats, d->channel_set.out[to]->outbox_head);
         }
     }
 }
@@ -110,19 +110,19 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     add_flow(&stats->system, &d->system);
     count_cells(stats, d);
     count_channels(stats, d);
-    trp_unborn_count(d, &stats->user.in_flight, &stats->system.in_flight);
+    trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += d->spawned;
     stats->asks += d->asks.len;
     stats->timers += trp_wheel_len(&d->wheel);
     stats->parked += d->parked;
-    stats->wakeups += atomic_load_explicit(&d->endpoint.waker.wakeups, memory_order_relaxed);
+    stats->wakeups += atomic_load_explicit(&d->channel_set.waker.wakeups, memory_order_relaxed);
 }
 
 /* ---- asking the dispatchers ------------------------------------------------------------------ */
 
-static void stats_visit(trp_census_t *census, trp_dispatcher_t *d)
+static void stats_visit(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
-    count_dispatcher(&((stats_census_t *)census)->sum, d);
+    count_dispatcher(&((stats_gather_t *)gather)->sum, d);
 }
 
 /* What belongs to no dispatcher. */
@@ -148,22 +148,22 @@ troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
-    if (trp_outside_is_inside(runtime)) {
+    if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
-    stats_census_t *census = trp_census_new(sizeof(*census), stats_visit, NULL);
-    if (census == NULL) {
+    stats_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), stats_visit, NULL);
+    if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
     uint64_t deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
-    troupe_err_t err = trp_census_take(&census->base, runtime, deadline_ns);
+    troupe_err_t err = trp_scatter_gather_take(&gather->base, runtime, deadline_ns);
     if (err == TROUPE_OK) {
-        err = add_outside(runtime, deadline_ns, &census->sum);
+        err = add_outside(runtime, deadline_ns, &gather->sum);
     }
     if (err == TROUPE_OK) {
-        *ret_stats = census->sum;
+        *ret_stats = gather->sum;
         ret_stats->size = sizeof(*ret_stats);
     }
-    trp_census_unref(&census->base);
+    trp_scatter_gather_unref(&gather->base);
     return err;
 }

@@ -5,8 +5,8 @@
 
 #include <troupe/cluster.h>
 
-#include "actor/dispatcher.h"
-#include "actor/here.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
 #include "cluster/driver.h"
 #include "cluster/driver_state.h"
 

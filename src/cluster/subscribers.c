@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "actor/send.h"
+#include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "cluster/driver_state.h"

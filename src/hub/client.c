@@ -8,8 +8,8 @@
 
 #include <troupe/inbox.h>
 
-#include "actor/outside.h"
-#include "actor/system.h"
+#include "actor/delivery/system_message.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -262,7 +262,7 @@ void troupe_hub_client_dispose(troupe_hub_client_t *client)
     trp_hubc_lock(client);
     client->is_disposed = true;
     trp_hubc_unlock(client);
-    (void)!trp_outside_system(client->runtime, client->ref, TRP_SYSTEM_POISON);
+    (void)!trp_external_system(client->runtime, client->ref, TRP_SYSTEM_POISON);
 }
 
 static bool client_is_in_use(void *context)
@@ -277,7 +277,7 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
     if (client == NULL) {
         return;
     }
-    bool may_wait = !trp_outside_is_inside(client->runtime);
+    bool may_wait = !trp_external_is_inside(client->runtime);
     do {
         troupe_hub_client_dispose(client);
     } while (may_wait &&

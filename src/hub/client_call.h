@@ -8,7 +8,7 @@
 #ifndef TROUPE_HUB_CLIENT_CALL_H
 #define TROUPE_HUB_CLIENT_CALL_H
 
-#include "actor/alarm.h"
+#include "actor/scheduler/alarm.h"
 #include "base/buf.h"
 #include "hub/client_state.h"
 

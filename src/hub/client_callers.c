@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-#include "actor/answer.h"
-#include "actor/here.h"
-#include "actor/outside.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
@@ -90,7 +90,7 @@ static void waiter_keep(trp_dispatcher_t *d, void *context, const troupe_hub_rep
 static troupe_err_t waiter_call(waiter_t *waiter, troupe_hub_client_t *client,
                                 const troupe_hub_call_t *call)
 {
-    if (trp_outside_is_inside(client->runtime)) {
+    if (trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_latch_init(&waiter->done);
@@ -147,7 +147,7 @@ static void asker_keep(trp_dispatcher_t *d, void *context, const troupe_hub_repl
     asker_t *asker = context;
     waiter_keep(d, &asker->waiter, reply);
     if (d != NULL) {
-        trp_answer_fail(d, trp_dispatcher_ref(d, asker->ask), TROUPE_EEND);
+        trp_ask_reply_fail(d, trp_dispatcher_ref(d, asker->ask), TROUPE_EEND);
     }
     asker_unref(d, asker);
 }

@@ -3,9 +3,9 @@
 
 #include "hub/client_driver.h"
 
-#include "actor/deliver.h"
-#include "actor/spawn.h"
-#include "actor/system.h"
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/system_message.h"
+#include "actor/lifecycle/spawn.h"
 #include "base/text.h"
 #include "hub/client_events.h"
 #include "hub/client_pending.h"

@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "actor/outside.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "hub/client_state.h"
@@ -148,7 +148,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     if (client == NULL || ret_event == NULL || client->options.on_event != NULL) {
         return TROUPE_EINVAL;
     }
-    if (timeout_ms > 0 && trp_outside_is_inside(client->runtime)) {
+    if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
         return TROUPE_ETHREAD;
     }
     taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};

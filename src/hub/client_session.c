@@ -10,7 +10,7 @@
 
 #include <troupe/offload.h>
 
-#include "actor/cell.h"
+#include "actor/memory/cell.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "hub/client_driver.h"

@@ -3,7 +3,7 @@
 
 #include "hub/connection_actor.h"
 
-#include "actor/here.h"
+#include "actor/scheduler/thread_check.h"
 #include "hub/auth.h"
 #include "hub/cast.h"
 #include "hub/deadline.h"

@@ -8,7 +8,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/outside.h"
+#include "actor/threads/external_send.h"
 #include "hub/bridge_out.h"
 #include "hub/receipt.h"
 #include "hub/spread.h"
@@ -186,10 +186,10 @@ troupe_err_t trp_ferry_spawn(troupe_actor_t *self, trp_bridge_t *bridge)
 
 void trp_ferry_wake(trp_bridge_t *bridge)
 {
-    const trp_outside_letter_t wake = {.to = bridge->ferry,
-                                       .type = bridge->hub->types[TRP_HUB_MAIL_WAKE]};
+    const trp_external_letter_t wake = {.to = bridge->ferry,
+                                        .type = bridge->hub->types[TRP_HUB_MAIL_WAKE]};
     if (!atomic_exchange(&bridge->is_woken, true) &&
-        trp_outside_send(bridge->hub->runtime, &wake) != TROUPE_OK) {
+        trp_external_send(bridge->hub->runtime, &wake) != TROUPE_OK) {
         atomic_store(&bridge->is_woken, false);
     }
 }

@@ -48,7 +48,7 @@ static void shard_fini(trp_hub_shard_t *shard)
     (void)pthread_mutex_destroy(&shard->mutex);
 }
 
-static void hub_destroy(trp_ward_t *ward)
+static void hub_destroy(trp_node_cleanup_t *ward)
 {
     troupe_hub_t *hub = TRP_CONTAINER_OF(ward, troupe_hub_t, ward);
     trp_bridge_destroy(hub);
@@ -97,7 +97,7 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     }
     memset(hub, 0, size);
     hub_init(hub, runtime, options, seed);
-    trp_wards_add(&runtime->wards, &hub->ward);
+    trp_node_cleanups_add(&runtime->cleanups, &hub->ward);
     *ret_hub = hub;
     return troupe_port_open(runtime->node, &hub->port);
 }

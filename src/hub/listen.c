@@ -14,11 +14,11 @@
 /* The program's routes, guarded if there is an authenticator. A listener may restart, so they are
  * the node's. */
 typedef struct paths {
-    trp_ward_t ward;
+    trp_node_cleanup_t ward;
     troupe_websocket_route_t routes[];
 } paths_t;
 
-static void paths_destroy(trp_ward_t *ward)
+static void paths_destroy(trp_node_cleanup_t *ward)
 {
     trp_free(TRP_CONTAINER_OF(ward, paths_t, ward));
 }
@@ -30,7 +30,7 @@ static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *
         return TROUPE_ENOMEM;
     }
     paths->ward.destroy = paths_destroy;
-    trp_wards_add(&hub->runtime->wards, &paths->ward);
+    trp_node_cleanups_add(&hub->runtime->cleanups, &paths->ward);
     for (size_t i = 0; i < websocket->route_len; i++) {
         paths->routes[i] = websocket->routes[i];
         paths->routes[i].is_guarded = hub->options.authenticate != NULL;

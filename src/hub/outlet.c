@@ -3,7 +3,7 @@
 
 #include "hub/outlet.h"
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "hub/transcode.h"
 #include "net/gateway/websocket_write.h"
 #include "net/gateway/writer.h"

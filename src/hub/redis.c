@@ -6,7 +6,7 @@
 
 #include <troupe/redis.h>
 
-#include "actor/errand.h"
+#include "actor/threads/detached_job.h"
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -47,7 +47,7 @@ static bool redis_resolve(redis_t *redis)
         return true;
     }
     troupe_err_t err =
-        trp_errand_run(trp_target_resolve, target, sizeof(*target), &client->is_stopping);
+        trp_detached_job_run(trp_target_resolve, target, sizeof(*target), &client->is_stopping);
     if (err != TROUPE_OK) {
         (void)trp_text_copy(client->why, sizeof(client->why),
                             err == TROUPE_ENOENT ? target->text : troupe_err_text(err));

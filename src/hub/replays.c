@@ -7,7 +7,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "hub/call.h"
 #include "hub/charge.h"
 #include "hub/membership.h"

@@ -5,7 +5,7 @@
 
 #include <troupe/hub_request.h>
 
-#include "actor/here.h"
+#include "actor/scheduler/thread_check.h"
 #include "hub/call.h"
 #include "hub/connection_actor.h"
 #include "hub/fanout.h"

@@ -3,7 +3,7 @@
 
 #include "hub/send.h"
 
-#include "actor/here.h"
+#include "actor/scheduler/thread_check.h"
 #include "hub/bridge_out.h"
 #include "hub/envelope.h"
 #include "hub/numbered.h"
@@ -49,7 +49,7 @@ static troupe_err_t actor_cast_of(const troupe_actor_t *self, troupe_hub_t *hub,
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->endpoint.runtime) {
+    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->channel_set.runtime) {
         return TROUPE_EINVAL;
     }
     return trp_hub_cast_of(

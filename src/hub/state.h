@@ -88,7 +88,7 @@ typedef struct trp_hub_shard {
 } trp_hub_shard_t;
 
 struct troupe_hub {
-    trp_ward_t ward;
+    trp_node_cleanup_t ward;
     trp_runtime_t *runtime;
     troupe_hub_options_t options; /* With their defaults. */
     char errors[TROUPE_HUB_ERROR_LEN][TROUPE_HUB_NAME_SIZE_MAX + 1];

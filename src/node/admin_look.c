@@ -10,7 +10,7 @@
 #include <troupe/stats.h>
 #include <troupe/version.h>
 
-#include "actor/cell.h"
+#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"

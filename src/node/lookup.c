@@ -7,10 +7,10 @@
 
 #include <string.h>
 
-#include "actor/answer.h"
-#include "actor/deliver.h"
-#include "actor/here.h"
-#include "actor/names.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/names.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/memory.h"
@@ -173,7 +173,7 @@ static void lookup_answer(troupe_actor_t *self, const lookup_t *lookup, troupe_r
         err = troupe_tell(self, asker, lookup->node->lookup_type, &ref, sizeof(ref));
     }
     if (err != TROUPE_OK) {
-        trp_answer_fail(self->dispatcher, asker, err);
+        trp_ask_reply_fail(self->dispatcher, asker, err);
     }
 }
 

@@ -12,7 +12,7 @@
 #include <troupe/endpoint.h>
 #include <troupe/protocol.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"

@@ -8,11 +8,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actor/cell.h"
-#include "actor/census.h"
-#include "actor/dispatcher.h"
-#include "actor/extra.h"
-#include "actor/names.h"
+#include "actor/lifecycle/names.h"
+#include "actor/memory/cell.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scatter_gather.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/buf.h"
 #include "base/clock.h"
@@ -22,7 +22,7 @@
 #define TREE_SIZE_MAX ((size_t)512 * 1024 * 1024)
 
 typedef struct tree_census {
-    trp_census_t base;
+    trp_scatter_gather_t base;
     uint32_t len;
     uint32_t len_max;
     bool is_cut;
@@ -32,7 +32,7 @@ typedef struct tree_census {
 
 /* ---- on the dispatchers ------------------------------------------------------------------------- */
 
-static void census_fini(trp_census_t *census)
+static void census_fini(trp_scatter_gather_t *census)
 {
     trp_buf_fini(&((tree_census_t *)census)->rows);
 }
@@ -59,11 +59,11 @@ static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell
     return err == TROUPE_OK ? census_append_text(&census->rows, behavior) : err;
 }
 
-static void census_visit(trp_census_t *base, trp_dispatcher_t *d)
+static void census_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     tree_census_t *census = (tree_census_t *)base;
     trp_slot_t *entry = NULL;
-    for (uint32_t slot = 1; (entry = trp_slots_entry(&d->slots, slot)) != NULL; slot++) {
+    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
         if (entry->actor == NULL) {
             continue;
         }
@@ -113,21 +113,21 @@ troupe_err_t trp_node_tree(trp_node_t *node, uint32_t len_max, uint64_t deadline
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TREE_LEN_MAX);
     trp_tree_t tree = {NULL, 0, false, NULL};
     size_t size = 0;
-    tree_census_t *census = trp_census_new(sizeof(*census), census_visit, census_fini);
+    tree_census_t *census = trp_scatter_gather_new(sizeof(*census), census_visit, census_fini);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
     trp_buf_init(&census->rows, TREE_SIZE_MAX);
     census->error = TROUPE_OK;
     census->len_max = len_max;
-    troupe_err_t err = trp_census_take(&census->base, node->base.runtime, deadline_ns);
+    troupe_err_t err = trp_scatter_gather_take(&census->base, node->base.runtime, deadline_ns);
     err = err == TROUPE_OK ? census->error : err;
     if (err == TROUPE_OK) {
         tree.memory = trp_buf_take(&census->rows, &size);
         tree.len = census->len;
         tree.is_cut = census->is_cut;
     }
-    trp_census_unref(&census->base);
+    trp_scatter_gather_unref(&census->base);
     if (err == TROUPE_OK) {
         err = tree_index(&tree);
     }

@@ -14,8 +14,8 @@
 #include <troupe/cluster.h>
 #include <troupe/timer.h>
 
-#include "actor/offload.h"
 #include "actor/runtime.h"
+#include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -192,7 +192,7 @@ static troupe_err_t resolver_look(trp_resolver_t *resolver, troupe_actor_t *self
     look->resolver = resolver;
     look->index = index;
     memcpy(look->host, parts.host, sizeof(look->host));
-    err = trp_offload_errand(self, look_run, look_done, look, sizeof(*look));
+    err = trp_offload_job(self, look_run, look_done, look, sizeof(*look));
     if (err != TROUPE_OK) {
         trp_free(look);
         return err;

@@ -14,8 +14,8 @@
 #include <troupe/offload.h>
 #include <troupe/timer.h>
 
-#include "actor/offload.h"
 #include "actor/runtime.h"
+#include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -251,8 +251,8 @@ static bool seeker_ask(troupe_actor_t *self, const char *name)
     }
     troupe_err_t err = trp_node_address_parse(name, &question->address);
     TRP_ASSERT(err == TROUPE_OK); /* The settings were looked over. */
-    err = trp_offload_errand(self, seeds_question_run, seeds_question_done, question,
-                             sizeof(*question));
+    err =
+        trp_offload_job(self, seeds_question_run, seeds_question_done, question, sizeof(*question));
     if (err != TROUPE_OK) {
         trp_free(question);
     }

@@ -43,7 +43,7 @@ void trp_arrive_held(trp_site_t *site, trp_replica_topic_t *topic)
         trp_routing_words_t words;
         trp_publication_of(message, &what, &words);
         trp_arrive(site, topic, &what, &words);
-        trp_message_free(&site->d->endpoint.pool, message);
+        trp_message_free(&site->d->channel_set.pool, message);
         message = next;
     }
 }
@@ -97,7 +97,7 @@ static TRP_NOINLINE void arrive_any(trp_site_t *site, trp_message_t *message)
     trp_routing_words_t words;
     trp_publication_of(message, &what, &words);
     trp_arrive(site, topic, &what, &words);
-    trp_message_free(&d->endpoint.pool, message);
+    trp_message_free(&d->channel_set.pool, message);
 }
 
 void trp_arrive_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message)

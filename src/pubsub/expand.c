@@ -30,7 +30,7 @@ TRP_NOINLINE bool trp_expand_offer(trp_site_t *site, const trp_replica_topic_t *
     }
     trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, cell->id), trp_message_sender(d, message),
                         message->type, is_told ? text : NULL);
-    trp_message_free(&d->endpoint.pool, message);
+    trp_message_free(&d->channel_set.pool, message);
     return false;
 }
 
@@ -71,7 +71,7 @@ static inline expand_outcome_t expand_one(trp_site_t *site, const trp_replica_to
     }
     troupe_actor_t *cell = trp_cell_find(site->d, subscriber->actor);
     if (TRP_UNLIKELY(cell == NULL)) {
-        trp_message_free(&site->d->endpoint.pool, message);
+        trp_message_free(&site->d->channel_set.pool, message);
         return EXPAND_ABSENT;
     }
     return trp_expand_put(site, topic, cell, message) ? EXPAND_TAKEN : EXPAND_MISSED;

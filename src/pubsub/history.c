@@ -45,7 +45,8 @@ troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note
         whole.position = excerpt->start;
         whole.entries = trp_view_make(NULL, excerpt->size);
     }
-    troupe_body_t *body = trp_body_new(&d->endpoint.runtime->depot, trp_note_size(&whole), false);
+    troupe_body_t *body =
+        trp_body_new(&d->channel_set.runtime->depot, trp_note_size(&whole), false);
     if (body == NULL) {
         trp_events_overload(d);
         return TROUPE_EOVERLOAD;

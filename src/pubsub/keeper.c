@@ -7,7 +7,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/send.h"
+#include "actor/delivery/send.h"
 #include "base/clock.h"
 #include "pubsub/claims.h"
 #include "pubsub/handover.h"

@@ -92,7 +92,7 @@ trp_publish_cell(trp_site_t *site, const trp_publication_t *what, uint32_t words
     bool is_foreign = what->sender_node != 0;
     size_t room = what->shared != NULL ? sizeof(what->shared) : what->size;
     trp_message_t *message =
-        trp_message_take(&d->endpoint.pool, words + (is_foreign ? 1 : 0), room, false);
+        trp_message_take(&d->channel_set.pool, words + (is_foreign ? 1 : 0), room, false);
     if (TRP_UNLIKELY(message == NULL)) {
         trp_publish_refused(d, what);
         return NULL;

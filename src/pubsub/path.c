@@ -6,8 +6,8 @@
 
 #include <string.h>
 
+#include "actor/delivery/send.h"
 #include "actor/events.h"
-#include "actor/send.h"
 #include "base/assert.h"
 #include "pubsub/choose.h"
 #include "pubsub/expand.h"
@@ -89,7 +89,7 @@ static void path_go(trp_site_t *site, trp_replica_topic_t *topic, const trp_publ
 static troupe_err_t path_large(trp_site_t *site, trp_replica_topic_t *topic,
                                trp_publication_t *what, const path_send_t *send)
 {
-    trp_body_t *body = trp_body_new(&site->d->endpoint.runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_new(&site->d->channel_set.runtime->depot, what->size, false);
     if (body == NULL) {
         trp_events_overload(site->d);
         return TROUPE_EOVERLOAD;

@@ -7,9 +7,9 @@
 
 #include <string.h>
 
+#include "actor/delivery/send.h"
 #include "actor/events.h"
-#include "actor/here.h"
-#include "actor/send.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "pubsub/expand.h"
 
@@ -83,7 +83,7 @@ static TRP_NOINLINE troupe_err_t publish_misfit(trp_site_t *site, const troupe_a
 static TRP_NOINLINE troupe_err_t publish_large(trp_site_t *site, trp_replica_topic_t *topic,
                                                trp_publication_t *what)
 {
-    trp_body_t *body = trp_body_new(&site->d->endpoint.runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_new(&site->d->channel_set.runtime->depot, what->size, false);
     if (body == NULL) {
         trp_events_overload(site->d);
         return TROUPE_EOVERLOAD;

@@ -157,7 +157,7 @@ static troupe_err_t remote_body(trp_site_t *site, const trp_link_topic_in_t *in,
     if (in->shared != NULL || in->body.size <= TRP_PUBLISH_INLINE_MAX) {
         return TROUPE_OK;
     }
-    trp_body_t *body = trp_body_new(&site->d->endpoint.runtime->depot, in->body.size, false);
+    trp_body_t *body = trp_body_new(&site->d->channel_set.runtime->depot, in->body.size, false);
     if (body == NULL) {
         return TROUPE_EOVERLOAD;
     }

@@ -13,9 +13,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/deliver.h"
-#include "actor/dispatcher.h"
-#include "actor/here.h"
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
 #include "net/link/link.h"
 #include "pubsub/pubsub.h"
 #include "pubsub/replica.h"

@@ -5,8 +5,8 @@
 
 #include <string.h>
 
+#include "actor/delivery/mailbox.h"
 #include "actor/events.h"
-#include "actor/mailbox.h"
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
@@ -123,7 +123,7 @@ static bool slow_drop_oldest(trp_dispatcher_t *d, const trp_replica_topic_t *top
     }
     const slow_loss_t loss = {topic->name, trp_message_sender(d, victim), victim->type};
     slow_dropped(d, subscription, &loss);
-    trp_message_free(&d->endpoint.pool, victim);
+    trp_message_free(&d->channel_set.pool, victim);
     return true;
 }
 

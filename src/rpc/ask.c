@@ -3,9 +3,9 @@
 
 #include "rpc/ask.h"
 
-#include "actor/answer.h"
-#include "actor/here.h"
-#include "actor/send.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/send.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -51,7 +51,7 @@ bool trp_ask_is_actor(const troupe_proxy_t *proxy)
 {
     const troupe_actor_t *self = *trp_here;
     return self != NULL && proxy->rpc != NULL &&
-           self->dispatcher->endpoint.runtime == proxy->rpc->runtime;
+           self->dispatcher->channel_set.runtime == proxy->rpc->runtime;
 }
 
 TRP_NOINLINE troupe_err_t trp_ask_send(const trp_draft_t *draft)

@@ -11,7 +11,7 @@
 
 #include <string.h>
 
-#include "actor/answer.h"
+#include "actor/behavior/ask_reply.h"
 #include "base/assert.h"
 #include "rpc/ask.h"
 #include "rpc/desk_marks.h"
@@ -27,7 +27,7 @@ typedef struct far_answer {
 
 static void far_count_retries(trp_dispatcher_t *d, const far_answer_t *answer)
 {
-    const trp_ask_t *ask = answer->retries > 0 ? trp_asks_find(&d->asks, answer->ask) : NULL;
+    const trp_ask_t *ask = answer->retries > 0 ? trp_ask_table_find(&d->asks, answer->ask) : NULL;
     if (ask != NULL) {
         trp_asked_t *asked = ask->context;
         asked->underway.tally.retries += answer->retries;
@@ -46,7 +46,7 @@ static void far_arrive(trp_dispatcher_t *d, void *payload, size_t size)
         trp_body_unref(answer.body);
     }
     if (answer.error != TROUPE_OK) {
-        trp_answer_fail(d, asker, answer.error);
+        trp_ask_reply_fail(d, asker, answer.error);
     }
 }
 

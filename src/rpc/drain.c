@@ -6,7 +6,7 @@
 #include <errno.h>
 #include <time.h>
 
-#include "actor/answer.h"
+#include "actor/behavior/ask_reply.h"
 #include "base/attr.h"
 #include "base/clock.h"
 #include "rpc/frame.h"
@@ -31,7 +31,7 @@ bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
     if (!is_call || message->sender.node == d->uid) {
         return false;
     }
-    trp_answer_fail(d, message->sender, TROUPE_ESTOPPED);
+    trp_ask_reply_fail(d, message->sender, TROUPE_ESTOPPED);
     return true;
 }
 

@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
-#include "actor/here.h"
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

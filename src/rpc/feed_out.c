@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/endpoint.h"
+#include "actor/delivery/channel_set.h"
 
 #define TRP_FIGURES_SAMPLE 8u  /* One call of so many is timed. */
 #define TRP_FIGURES_TIMES 168u /* Four steps an octave, up to 2^42 ns. */

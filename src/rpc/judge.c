@@ -7,8 +7,8 @@
 
 #include <troupe/contract.h>
 
-#include "actor/here.h"
-#include "actor/outside.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -191,7 +191,7 @@ troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t de
     if (rpc == NULL || ret_size == NULL || (out == NULL && capacity > 0)) {
         return rpc == NULL && node != NULL ? TROUPE_ENOTREADY : TROUPE_EINVAL;
     }
-    if (trp_outside_is_inside(rpc->runtime)) {
+    if (trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     troupe_slot_t *slot = NULL;

@@ -8,7 +8,7 @@
 #include <errno.h>
 #include <time.h>
 
-#include "actor/message.h"
+#include "actor/memory/message.h"
 #include "base/clock.h"
 #include "base/text.h"
 

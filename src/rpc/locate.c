@@ -8,8 +8,8 @@
 #include <troupe/inbox.h>
 #include <troupe/lookup.h>
 
-#include "actor/here.h"
-#include "actor/outside.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "rpc/room.h"
 
@@ -35,9 +35,9 @@ static troupe_err_t locate_begin(trp_rpc_t *rpc, troupe_ref_t lookup, const char
     if (err != TROUPE_OK) {
         return err;
     }
-    const trp_outside_letter_t letter = {
+    const trp_external_letter_t letter = {
         lookup, {rpc->runtime->uid, slot->id}, type, address, strlen(address), deadline_ns};
-    err = trp_outside_send(rpc->runtime, &letter);
+    err = trp_external_send(rpc->runtime, &letter);
     if (err != TROUPE_OK) {
         trp_desk_put(slot);
         return err;
@@ -75,7 +75,7 @@ troupe_err_t trp_locate(troupe_node_t *node, const char *address, uint32_t timeo
     if (strncmp(address, LOCATE_SCHEME, strlen(LOCATE_SCHEME)) != 0) {
         return troupe_node_lookup(node, address, ret_ref);
     }
-    if (*trp_here != NULL || trp_desk_telling > 0 || trp_outside_is_inside(rpc->runtime)) {
+    if (*trp_here != NULL || trp_desk_telling > 0 || trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     troupe_err_t err = troupe_node_lookup(node, LOCATE_PATH, &lookup);

@@ -6,8 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "actor/answer.h"
-#include "actor/send.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -13,7 +13,7 @@
 
 #include <troupe/actor.h>
 
-#include "actor/alarm.h"
+#include "actor/scheduler/alarm.h"
 #include "base/view.h"
 #include "rpc/guest.h"
 

@@ -5,9 +5,9 @@
 
 #include <string.h>
 
-#include "actor/answer.h"
-#include "actor/remote.h"
-#include "actor/send.h"
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/remote_hooks.h"
+#include "actor/delivery/send.h"
 #include "base/memory.h"
 #include "rpc/frame.h"
 
@@ -32,7 +32,7 @@ typedef struct pieces {
 
 static bool pieces_must_wait(trp_dispatcher_t *d, const pieces_t *pieces)
 {
-    const trp_remote_port_t *port = &d->endpoint.runtime->remote;
+    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
     return port->is_waiting != NULL && port->is_waiting(port->context, d, pieces->caller.node);
 }
 

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "actor/here.h"
-#include "actor/outside.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -232,7 +232,7 @@ troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
     if (proxy->entry == NULL && proxy->judge == NULL) {
         return TROUPE_OK;
     }
-    if (trp_outside_is_inside(proxy->rpc->runtime)) {
+    if (trp_external_is_inside(proxy->rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_rpc_judge(proxy->rpc); /* What could not be found out before. */

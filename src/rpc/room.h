@@ -16,7 +16,7 @@
 #include <troupe/node.h>
 #include <troupe/service.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "net/link/door.h"

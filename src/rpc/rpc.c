@@ -10,7 +10,7 @@
 
 #include <troupe/services.h>
 
-#include "actor/outside.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/hash.h"
@@ -124,9 +124,9 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
         };
         return trp_doors_send(rpc->doors, &message, room_deadline_ns, is_last);
     }
-    const trp_outside_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
-                                         frame.data, frame.size, room_deadline_ns};
-    return trp_outside_send(rpc->runtime, &letter);
+    const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
+                                          frame.data, frame.size, room_deadline_ns};
+    return trp_external_send(rpc->runtime, &letter);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */

@@ -16,7 +16,7 @@
 
 #include <troupe/service.h>
 
-#include "actor/alarm.h"
+#include "actor/scheduler/alarm.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "rpc/exchange.h"

@@ -8,8 +8,8 @@
 #include <troupe/inbox.h>
 #include <troupe/timer.h>
 
-#include "actor/outside.h"
-#include "actor/send.h"
+#include "actor/delivery/send.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -290,7 +290,7 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
     if (rpc == NULL) {
         return TROUPE_ENOTREADY;
     }
-    if (trp_outside_is_inside(rpc->runtime)) {
+    if (trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_served_t *served = NULL;

@@ -16,7 +16,7 @@
 
 #include <troupe/call.h>
 
-#include "actor/caller.h"
+#include "actor/threads/blocking_caller.h"
 #include "base/attr.h"
 #include "base/latch.h"
 #include "rpc/bytes.h"

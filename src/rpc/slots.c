@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "actor/here.h"
-#include "actor/outside.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "rpc/ask.h"
@@ -170,7 +170,7 @@ static troupe_err_t request_check(const troupe_request_t *request, uint32_t flag
 
 static bool proxy_is_inside(const troupe_proxy_t *proxy)
 {
-    return thread_is_busy() || (proxy->rpc != NULL && trp_outside_is_inside(proxy->rpc->runtime));
+    return thread_is_busy() || (proxy->rpc != NULL && trp_external_is_inside(proxy->rpc->runtime));
 }
 
 troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t *result)

@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/alarm.h"
+#include "actor/scheduler/alarm.h"
 #include "base/view.h"
 #include "net/link/event.h"
 #include "rpc/room.h"

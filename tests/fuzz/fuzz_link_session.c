@@ -14,8 +14,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actor/dispatcher.h"
 #include "actor/runtime.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/link/bulk_lane.h"
@@ -132,7 +132,7 @@ static void fuzz_open(void)
     must(trp_link_service_register(fuzzed, TRP_SERVICE_TEST, 0, fuzz_on_service, NULL) ==
          TROUPE_OK);
     must(trp_runtime_start(runtime) == TROUPE_OK);
-    must(trp_endpoint_open(&fuzzed->endpoint, runtime) == TROUPE_OK);
+    must(trp_channel_set_open(&fuzzed->endpoint, runtime) == TROUPE_OK);
     fuzzed->has_endpoint = true;
     fuzzed->handover.waker = &fuzzed->endpoint.waker;
     fuzz_open_router();
@@ -272,7 +272,7 @@ static void fuzz_round(void)
     (void)trp_pump_run(fuzzed);
     (void)trp_owed_run(&fuzzed->owed);
     trp_turn_end(&fuzzed->turn);
-    (void)trp_endpoint_flush(&fuzzed->endpoint);
+    (void)trp_channel_set_flush(&fuzzed->endpoint);
     trp_turn_begin(&fuzzed->turn);
     trp_conn_bury(fuzzed);
     uint8_t refusal[TRP_LINK_HELLO_SIZE_MAX];

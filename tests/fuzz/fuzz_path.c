@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-#include "actor/names.h"
+#include "actor/lifecycle/names.h"
 #include "base/assert.h"
 #include "base/text.h"
 

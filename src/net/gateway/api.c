@@ -6,8 +6,8 @@
 #include <troupe/gateway.h>
 #include <troupe/node.h>
 
-#include "actor/activation.h"
-#include "actor/here.h"
+#include "actor/scheduler/activation.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/text.h"
 #include "net/gateway/datagram.h"
 #include "net/gateway/front.h"
@@ -92,7 +92,8 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
     if (self == NULL || ret_listener == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = listen_prepare(self->dispatcher->endpoint.runtime, options, &args, &spawn);
+    troupe_err_t err =
+        listen_prepare(self->dispatcher->channel_set.runtime, options, &args, &spawn);
     return err == TROUPE_OK
                ? troupe_spawn(self, &trp_gateway_listener_behavior, &spawn, ret_listener)
                : err;
@@ -308,7 +309,7 @@ static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_
     if (session == NULL || attribute == NULL) {
         return TROUPE_EINVAL;
     }
-    return trp_attributes_get(&session->attributes, &session->front->d->endpoint.pool, attribute,
+    return trp_attributes_get(&session->attributes, &session->front->d->channel_set.pool, attribute,
                               ret_value);
 }
 

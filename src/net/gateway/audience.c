@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "actor/dispatcher.h"
-#include "actor/here.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -143,7 +143,7 @@ static void membership_end(trp_membership_t **at)
     trp_list_remove(&member->link);
     atomic_fetch_sub_explicit(&part->members_len, 1, memory_order_relaxed);
     trp_audience_forget(member);
-    trp_pool_put(&part->front->d->endpoint.pool, MEMBERSHIP_CLASS, member);
+    trp_pool_put(&part->front->d->channel_set.pool, MEMBERSHIP_CLASS, member);
     trp_audience_unref(part->audience);
 }
 
@@ -214,7 +214,7 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
         return err;
     }
     trp_dispatcher_t *d = session->front->d;
-    trp_membership_t *member = trp_pool_take(&d->endpoint.pool, MEMBERSHIP_CLASS, false);
+    trp_membership_t *member = trp_pool_take(&d->channel_set.pool, MEMBERSHIP_CLASS, false);
     if (member == NULL) {
         return TROUPE_EOVERLOAD;
     }

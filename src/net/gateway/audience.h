@@ -21,7 +21,7 @@
 
 #include <troupe/audience.h>
 
-#include "actor/parking.h"
+#include "actor/scheduler/parking.h"
 #include "base/list.h"
 #include "net/gateway/front.h"
 #include "net/gateway/round.h"

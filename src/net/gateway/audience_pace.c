@@ -3,7 +3,7 @@
 
 /* Pace: who sends to a paced audience waits for its members. */
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "net/gateway/audience.h"
 #include "net/gateway/limits.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "net/gateway/audience.h"
@@ -198,7 +198,7 @@ static void round_send_soon(trp_audience_part_t *part)
 
 static trp_round_t round_new(const trp_audience_part_t *part, trp_round_notes_t notes, size_t size)
 {
-    return (trp_round_t){.body = trp_body_new(part->front->d->endpoint.pool.depot, size, false),
+    return (trp_round_t){.body = trp_body_new(part->front->d->channel_set.pool.depot, size, false),
                          .notes = notes};
 }
 

@@ -7,8 +7,8 @@
 #ifndef TROUPE_GATEWAY_AWAITING_H
 #define TROUPE_GATEWAY_AWAITING_H
 
-#include "actor/cell.h"
-#include "actor/extra.h"
+#include "actor/memory/cell.h"
+#include "actor/memory/cell_extra.h"
 
 static inline bool trp_is_awaiting(const troupe_actor_t *cell)
 {

@@ -5,8 +5,8 @@
 
 #include <troupe/client.h>
 
-#include "actor/dispatcher.h"
-#include "actor/here.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/log.h"
 #include "net/gateway/connector.h"
 #include "net/gateway/connector_actor.h"
@@ -46,7 +46,8 @@ troupe_err_t troupe_connect(troupe_actor_t *self, const troupe_connect_options_t
     if (self == NULL || ret_connector == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = connect_prepare(self->dispatcher->endpoint.runtime, options, &args, &spawn);
+    troupe_err_t err =
+        connect_prepare(self->dispatcher->channel_set.runtime, options, &args, &spawn);
     return err == TROUPE_OK ? troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector)
                             : err;
 }

@@ -6,7 +6,7 @@
 #include <errno.h>
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"

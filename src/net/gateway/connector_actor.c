@@ -15,9 +15,9 @@
 
 #include <unistd.h>
 
-#include "actor/deliver.h"
-#include "actor/offload.h"
-#include "actor/system.h"
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/system_message.h"
+#include "actor/threads/offload.h"
 #include "base/backoff.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -80,12 +80,12 @@ static void connector_tell(const connector_t *own, bool is_last, const char *tex
                                   own->self->id, own->shared->config.address, text};
     trp_news_tell(is_last ? NULL : &front->attempts, front->d, &item);
     if (is_last) { /* Once a connector: it must not get lost among others. */
-        TRP_LOG(front->d->endpoint.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+        TRP_LOG(front->d->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
                 "connector.gives_up", "address=%s attempts=%u text=\"%s\"",
                 own->shared->config.address, (unsigned)own->failures, text);
         return;
     }
-    TRP_LOG_LIMITED(front->d->endpoint.runtime->log, &front->log_limit,
+    TRP_LOG_LIMITED(front->d->channel_set.runtime->log, &front->log_limit,
                     trp_dispatcher_now(front->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
                     "connector.failed", "address=%s attempt=%u text=\"%s\"",
                     own->shared->config.address, (unsigned)own->failures, text);
@@ -116,7 +116,7 @@ static void connector_pass_over(const connector_t *own, const char *text)
     const trp_gateway_place_t *place = &own->target.places[own->next - 1];
     char peer[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_gateway_place_format((const void *)&place->address, place->size, peer, sizeof(peer));
-    TRP_LOG(own->self->dispatcher->endpoint.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
+    TRP_LOG(own->self->dispatcher->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
             "connector.address_failed", "address=%s peer=%s text=\"%s\"",
             own->shared->config.address, peer, text);
 }
@@ -251,8 +251,8 @@ static void connector_resolve(connector_t *own)
     troupe_err_t err = TROUPE_ENOMEM;
     if (target != NULL) {
         *target = own->shared->config.target;
-        err = trp_offload_errand(own->self, trp_target_resolve, connector_on_resolved, target,
-                                 sizeof(*target));
+        err = trp_offload_job(own->self, trp_target_resolve, connector_on_resolved, target,
+                              sizeof(*target));
     }
     if (err != TROUPE_OK) {
         trp_free(target);

@@ -5,8 +5,8 @@
 
 #include <errno.h>
 
-#include "actor/deliver.h"
-#include "actor/spawn.h"
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/spawn.h"
 #include "net/gateway/datagram.h"
 #include "net/gateway/datagram_socket.h"
 

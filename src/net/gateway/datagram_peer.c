@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "net/gateway/datagram_credit.h"
@@ -67,7 +67,7 @@ void trp_datagram_peer_confirm(trp_datagram_peer_t *peer)
 static trp_datagram_peer_t *peer_new(trp_datagram_door_t *door, const peer_key_t *key)
 {
     trp_front_t *front = door->front;
-    trp_datagram_peer_t *peer = trp_pool_take(&front->d->endpoint.pool, PEER_CLASS, false);
+    trp_datagram_peer_t *peer = trp_pool_take(&front->d->channel_set.pool, PEER_CLASS, false);
     if (peer == NULL) {
         return NULL;
     }
@@ -198,7 +198,7 @@ static void peer_free(trp_datagram_peer_t *peer)
     trp_source_t *source = peer->session.source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
     trp_source_remember(source, &traffic, peer->session.end);
-    trp_pool_put(&d->endpoint.pool, PEER_CLASS, peer);
+    trp_pool_put(&d->channel_set.pool, PEER_CLASS, peer);
     trp_source_leave(source);
     trp_source_unref(source);
 }

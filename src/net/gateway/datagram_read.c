@@ -7,8 +7,8 @@
 #include <netinet/udp.h>
 #include <string.h>
 
-#include "actor/activation.h"
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/activation.h"
 #include "base/assert.h"
 #include "net/gateway/datagram_credit.h"
 #include "net/gateway/limits.h"

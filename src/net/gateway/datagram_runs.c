@@ -68,7 +68,7 @@ static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
 {
     trp_datagram_door_t *door = peer->door;
     trp_datagram_queue_t *queue = &door->queue;
-    trp_datagram_run_t *run = trp_pool_take(&door->front->d->endpoint.pool, RUN_CLASS, false);
+    trp_datagram_run_t *run = trp_pool_take(&door->front->d->channel_set.pool, RUN_CLASS, false);
     if (run == NULL) {
         return NULL;
     }
@@ -128,7 +128,7 @@ static void run_end(trp_datagram_run_t *run)
         run->piece->runs_len--;
         piece_release(door, run->piece);
     }
-    trp_pool_put(&door->front->d->endpoint.pool, RUN_CLASS, run);
+    trp_pool_put(&door->front->d->channel_set.pool, RUN_CLASS, run);
     if (TRP_UNLIKELY(peer->session.company != NULL)) {
         peer->session.company->sent(&peer->session);
     }

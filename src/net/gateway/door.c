@@ -9,7 +9,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "net/gateway/front.h"

@@ -7,7 +7,7 @@
 #ifndef TROUPE_GATEWAY_DOOR_H
 #define TROUPE_GATEWAY_DOOR_H
 
-#include "actor/cell.h"
+#include "actor/memory/cell.h"
 #include "net/gateway/front.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener.h"

@@ -5,8 +5,8 @@
 
 #include <troupe/client.h>
 
-#include "actor/outside.h"
-#include "actor/system.h"
+#include "actor/delivery/system_message.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "net/gateway/connector.h"
 #include "net/gateway/drain.h"
@@ -47,7 +47,7 @@ static troupe_err_t source_drain(trp_source_t *source, troupe_ref_t who, uint32_
     if (err == TROUPE_ESTOPPED || err == TROUPE_ENOMEM) {
         return err;
     }
-    (void)!trp_outside_system(source->turnstile->runtime, who, TRP_SYSTEM_POISON);
+    (void)!trp_external_system(source->turnstile->runtime, who, TRP_SYSTEM_POISON);
     uint64_t until = trp_clock_now() + trp_clock_from_ms(TRP_GATEWAY_CUT_MS);
     troupe_err_t end = trp_drain_wait_closed(source, until);
     return err == TROUPE_OK ? end : err;
@@ -63,7 +63,7 @@ static troupe_err_t drain_check(const troupe_node_t *node, trp_gateway_t **ret_g
     if (*ret_gateway == NULL) {
         return TROUPE_ENOENT;
     }
-    return trp_outside_is_inside(runtime) ? TROUPE_ETHREAD : TROUPE_OK;
+    return trp_external_is_inside(runtime) ? TROUPE_ETHREAD : TROUPE_OK;
 }
 
 troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms,

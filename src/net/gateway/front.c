@@ -3,7 +3,7 @@
 
 #include "net/gateway/front.h"
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"
@@ -27,7 +27,7 @@ troupe_err_t trp_front_create(trp_gateway_t *gateway, trp_dispatcher_t *d, trp_f
     trp_list_init(&front->gatherers);
     trp_tls_cooler_init(&front->cooler, d);
     trp_ws_kit_init(&front->websockets);
-    front->memory.pool = &d->endpoint.pool;
+    front->memory.pool = &d->channel_set.pool;
     front->buffer = trp_alloc(TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE);
     if (front->buffer == NULL) {
         trp_front_destroy(&front);

@@ -3,7 +3,7 @@
 
 #include "net/gateway/gateway.h"
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/memory.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"

@@ -3,7 +3,7 @@
 
 #include "net/gateway/greeting.h"
 
-#include "actor/cell.h"
+#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
@@ -27,7 +27,7 @@ static void greeting_note(trp_gateway_session_t *session, const char *text)
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     atomic_fetch_add_explicit(&session->source->handshakes_failed, 1, memory_order_relaxed);
     trp_gateway_place_format(&session->client.any, session->client_size, client, sizeof(client));
-    TRP_LOG_LIMITED(front->d->endpoint.runtime->log, &front->log_limit,
+    TRP_LOG_LIMITED(front->d->channel_set.runtime->log, &front->log_limit,
                     trp_dispatcher_now(front->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
                     greeting_wants_tls(session) ? "tls.handshake.failed"
                                                 : "websocket.upgrade.failed",

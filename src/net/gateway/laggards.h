@@ -23,7 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/endpoint.h"
+#include "actor/delivery/channel_set.h"
 #include "base/list.h"
 
 #define TRP_LAGGARD_RANKS 24u /* From the last one on, all sizes. */

@@ -6,8 +6,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/deliver.h"
-#include "actor/dispatcher.h"
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

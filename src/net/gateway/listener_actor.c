@@ -3,8 +3,8 @@
 
 #include "net/gateway/listener_actor.h"
 
-#include "actor/cell.h"
-#include "actor/dispatcher.h"
+#include "actor/memory/cell.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/text.h"
 #include "net/gateway/datagram_socket.h"
 #include "net/gateway/door.h"

@@ -34,7 +34,7 @@ static void lookout_tell(const trp_lookout_t *lookout, uint32_t news, uint64_t c
     const bool is_over = (news & TROUPE_NEWS_OVER) != 0;
     const char *text = news_texts[news & ~(uint32_t)TROUPE_NEWS_OVER];
     troupe_event_t event;
-    TRP_LOG(d->endpoint.runtime->log, TROUPE_LOG_GATEWAY,
+    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_GATEWAY,
             count > 0 && !is_over ? TROUPE_LOG_WARN : TROUPE_LOG_INFO, "listener.news",
             "listener=%s text=\"%s\" over=%s count=%llu", source->address, text,
             is_over ? "yes" : "no", (unsigned long long)count);

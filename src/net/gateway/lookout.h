@@ -11,7 +11,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/listener.h"
 
 #define TRP_LOOKOUT_LEN 5u /* Kinds of episodes: from TROUPE_NEWS_FULL on. */

@@ -9,7 +9,7 @@
 
 #include <troupe/traffic.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/token_bucket.h"
 
 /* Of one kind. Zeroed memory is one of which nothing was told. */

@@ -8,8 +8,8 @@
 #ifndef TROUPE_GATEWAY_OUTBOUND_H
 #define TROUPE_GATEWAY_OUTBOUND_H
 
-#include "actor/alarm.h"
-#include "actor/dispatcher.h"
+#include "actor/scheduler/alarm.h"
+#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/place.h"
 #include "net/gateway/source.h"
 

@@ -24,7 +24,7 @@
 #include <string.h>
 #include <sys/uio.h>
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 #include "base/attr.h"
 #include "base/view.h"
 #include "net/gateway/output_memory.h"

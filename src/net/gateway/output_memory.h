@@ -16,7 +16,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "actor/pool.h"
+#include "actor/memory/pool.h"
 
 #define TRP_OUTPUT_STEP_SIZE ((ptrdiff_t)256 * 1024)
 

@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/activation.h"
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/activation.h"
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
@@ -263,7 +263,7 @@ static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
     trp_front_t *front = session->front;
     trp_input_t *input = &session->input;
     if (input->size > TRP_GATEWAY_HEADROOM_SIZE) {
-        if (!trp_input_reserve(input, &front->d->endpoint.pool, TRP_GATEWAY_READ_SIZE)) {
+        if (!trp_input_reserve(input, &front->d->channel_set.pool, TRP_GATEWAY_READ_SIZE)) {
             return false;
         }
         *ret_place = input->data + input->size;
@@ -295,13 +295,13 @@ void trp_reader_write_off(trp_gateway_session_t *session)
 {
     trp_input_t *input = &session->input;
     reader_drop(session, trp_view_make(input->data, input->size));
-    trp_input_clear(input, &session->front->d->endpoint.pool);
+    trp_input_clear(input, &session->front->d->channel_set.pool);
 }
 
 /* Handles what the session's own input holds, and takes it off. */
 static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 {
-    trp_pool_t *pool = &session->front->d->endpoint.pool;
+    trp_pool_t *pool = &session->front->d->channel_set.pool;
     trp_input_t *input = &session->input;
     trp_view_t bytes = trp_view_make(input->data, input->size);
     reader_verdict_t verdict = reader_serve(session, &bytes);
@@ -317,7 +317,7 @@ static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 /* Handles `got` bytes at `place` together with what was left before; keeps what is left now. */
 static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *place, size_t got)
 {
-    trp_pool_t *pool = &session->front->d->endpoint.pool;
+    trp_pool_t *pool = &session->front->d->channel_set.pool;
     trp_input_t *input = &session->input;
     if (input->data != NULL && place == input->data + input->size) {
         input->size += got;

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actor/census.h"
+#include "actor/scatter_gather.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -15,7 +15,7 @@
 
 /* The rows are a heap: the least busy is the first, and the next to make room. */
 typedef struct roll_census {
-    trp_census_t base;
+    trp_scatter_gather_t base;
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* "": all. */
     trp_roll_t roll;
     size_t len_max;
@@ -93,12 +93,12 @@ static void roll_add(trp_gateway_session_t *session, void *context)
     }
 }
 
-static void roll_visit(trp_census_t *base, trp_dispatcher_t *d)
+static void roll_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     trp_front_visit(trp_front_of(d), roll_add, base);
 }
 
-static void roll_free(trp_census_t *base)
+static void roll_free(trp_scatter_gather_t *base)
 {
     trp_roll_fini(&((roll_census_t *)base)->roll);
 }
@@ -116,7 +116,7 @@ troupe_err_t trp_roll_take(trp_gateway_t *gateway, const char *source, size_t le
                            uint64_t deadline_ns, trp_roll_t *ret_roll)
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_ROLL_LEN_MAX);
-    roll_census_t *census = trp_census_new(sizeof(*census), roll_visit, roll_free);
+    roll_census_t *census = trp_scatter_gather_new(sizeof(*census), roll_visit, roll_free);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -124,14 +124,14 @@ troupe_err_t trp_roll_take(trp_gateway_t *gateway, const char *source, size_t le
     census->len_max = len_max;
     census->roll.rows = trp_calloc(len_max, sizeof(*census->roll.rows));
     troupe_err_t err = census->roll.rows != NULL
-                           ? trp_census_take(&census->base, gateway->runtime, deadline_ns)
+                           ? trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns)
                            : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         qsort(census->roll.rows, census->roll.len, sizeof(*census->roll.rows), roll_compare);
         *ret_roll = census->roll;
         census->roll = (trp_roll_t){.rows = NULL};
     }
-    trp_census_unref(&census->base);
+    trp_scatter_gather_unref(&census->base);
     return err;
 }
 

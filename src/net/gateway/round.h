@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 
 typedef enum trp_round_notes {
     TRP_ROUND_BARE, /* There are none. */

@@ -7,8 +7,8 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "actor/deliver.h"
-#include "actor/spawn.h"
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/spawn.h"
 #include "base/assert.h"
 #include "net/gateway/front.h"
 #include "net/gateway/limits.h"
@@ -102,7 +102,8 @@ static void session_set_deadline(trp_gateway_session_t *session,
 
 static trp_gateway_session_t *session_new(trp_front_t *front, trp_source_t *source, int fd)
 {
-    trp_gateway_session_t *session = trp_pool_take(&front->d->endpoint.pool, SESSION_CLASS, false);
+    trp_gateway_session_t *session =
+        trp_pool_take(&front->d->channel_set.pool, SESSION_CLASS, false);
     if (session == NULL) {
         return NULL;
     }
@@ -310,7 +311,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session)
 void trp_gateway_session_free(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->front->d;
-    trp_pool_t *pool = &d->endpoint.pool;
+    trp_pool_t *pool = &d->channel_set.pool;
     TRP_ASSERT(session->cell == NULL);
     if (session->events != 0) {
         trp_dispatcher_poll_remove(d, &session->poll);
@@ -357,7 +358,7 @@ static void session_cut_off(trp_gateway_session_t *session)
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
-    trp_attributes_end(&session->attributes, &d->endpoint.pool);
+    trp_attributes_end(&session->attributes, &d->channel_set.pool);
     bool was_ended = session->is_ended;
     if (session->company != NULL) {
         session->company->ended(session);

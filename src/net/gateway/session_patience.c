@@ -3,7 +3,7 @@
 
 /* How a session's one alarm looks after the client's silence, and after ours. */
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "net/gateway/awaiting.h"
 #include "net/gateway/front.h"
 #include "net/gateway/session.h"

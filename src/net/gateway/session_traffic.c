@@ -3,7 +3,7 @@
 
 /* What a session has received and sent, and what became of it. */
 
-#include "actor/cell.h"
+#include "actor/memory/cell.h"
 #include "net/gateway/datagram.h"
 #include "net/gateway/session.h"
 

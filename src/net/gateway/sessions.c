@@ -6,8 +6,8 @@
 #include <troupe/node.h>
 #include <troupe/traffic.h>
 
-#include "actor/census.h"
-#include "actor/outside.h"
+#include "actor/scatter_gather.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/gateway/front.h"
@@ -26,7 +26,7 @@ typedef struct sessions_row {
 } sessions_row_t;
 
 typedef struct sessions_census {
-    trp_census_t base;
+    trp_scatter_gather_t base;
     const trp_source_t *source; /* Only compared: the asker may have given it up. */
     sessions_row_t *rows;
     size_t len;
@@ -53,12 +53,12 @@ static void sessions_add(trp_gateway_session_t *session, void *context)
     row->info = trp_gateway_session_info(session);
 }
 
-static void sessions_visit(trp_census_t *base, trp_dispatcher_t *d)
+static void sessions_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     trp_front_visit(trp_front_of(d), sessions_add, base);
 }
 
-static void sessions_free(trp_census_t *base)
+static void sessions_free(trp_scatter_gather_t *base)
 {
     trp_free(((sessions_census_t *)base)->rows);
 }
@@ -68,7 +68,8 @@ static void sessions_free(trp_census_t *base)
 static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_source_t *source,
                                   uint64_t deadline_ns, sessions_census_t **ret_census)
 {
-    sessions_census_t *census = trp_census_new(sizeof(*census), sessions_visit, sessions_free);
+    sessions_census_t *census =
+        trp_scatter_gather_new(sizeof(*census), sessions_visit, sessions_free);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -77,10 +78,10 @@ static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_source_t *so
     census->capacity = now + now / 8 + SESSIONS_MORE;
     census->rows = trp_calloc(census->capacity, sizeof(*census->rows));
     troupe_err_t err = census->rows != NULL
-                           ? trp_census_take(&census->base, gateway->runtime, deadline_ns)
+                           ? trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns)
                            : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
-        trp_census_unref(&census->base);
+        trp_scatter_gather_unref(&census->base);
         return err;
     }
     *ret_census = census;
@@ -96,7 +97,7 @@ static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_source_t
         if (err != TROUPE_OK || !(*ret_census)->is_full) {
             return err;
         }
-        trp_census_unref(&(*ret_census)->base);
+        trp_scatter_gather_unref(&(*ret_census)->base);
         if (trp_clock_now() >= deadline_ns) {
             return TROUPE_ETIMEOUT;
         }
@@ -123,7 +124,7 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
-    if (gateway != NULL && trp_outside_is_inside(gateway->runtime)) {
+    if (gateway != NULL && trp_external_is_inside(gateway->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_gateway_listener_t *listener = gateway == NULL ? NULL : trp_gateway_find(gateway, who.id);
@@ -135,7 +136,7 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
     trp_gateway_listener_unref(&listener);
     if (err == TROUPE_OK) {
         sessions_show(census, visit, context);
-        trp_census_unref(&census->base);
+        trp_scatter_gather_unref(&census->base);
     }
     return err;
 }

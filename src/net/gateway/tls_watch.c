@@ -3,7 +3,7 @@
 
 #include "net/gateway/tls_watch.h"
 
-#include "actor/offload.h"
+#include "actor/threads/offload.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"

@@ -16,7 +16,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/listener.h"
 
 /* Part of the state of the listener's actor. */

@@ -5,8 +5,8 @@
 
 #include <troupe/node.h>
 
-#include "actor/census.h"
-#include "actor/outside.h"
+#include "actor/scatter_gather.h"
+#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/gateway/connector.h"
@@ -14,7 +14,7 @@
 #include "net/gateway/listener.h"
 
 typedef struct traffic_census {
-    trp_census_t base;
+    trp_scatter_gather_t base;
     trp_traffic_table_t table;
     size_t last; /* Row of the last session: the next one's is mostly the same. */
 } traffic_census_t;
@@ -60,12 +60,12 @@ static void census_add(trp_gateway_session_t *session, void *context)
     census_add_sent(&row->traffic.sent, &own.sent);
 }
 
-static void traffic_visit(trp_census_t *base, trp_dispatcher_t *d)
+static void traffic_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     trp_front_visit(trp_front_of(d), census_add, base);
 }
 
-static void traffic_free(trp_census_t *base)
+static void traffic_free(trp_scatter_gather_t *base)
 {
     trp_traffic_fini(&((traffic_census_t *)base)->table);
 }
@@ -113,7 +113,7 @@ static void table_add_all(trp_traffic_table_t *table, trp_gateway_t *gateway)
 troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_source_t *only, uint64_t deadline_ns,
                               trp_traffic_table_t *ret_table)
 {
-    traffic_census_t *census = trp_census_new(sizeof(*census), traffic_visit, traffic_free);
+    traffic_census_t *census = trp_scatter_gather_new(sizeof(*census), traffic_visit, traffic_free);
     if (census == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -126,13 +126,13 @@ troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_source_t *only, uint64
         table_add_all(table, gateway);
     }
     if (err == TROUPE_OK && table->len > 0) {
-        err = trp_census_take(&census->base, gateway->runtime, deadline_ns);
+        err = trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns);
     }
     if (err == TROUPE_OK) {
         *ret_table = *table;
         *table = (trp_traffic_table_t){.rows = NULL};
     }
-    trp_census_unref(&census->base);
+    trp_scatter_gather_unref(&census->base);
     return err;
 }
 
@@ -153,7 +153,7 @@ troupe_err_t troupe_listener_count(troupe_node_t *node, troupe_ref_t who, uint32
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
-    if (gateway != NULL && trp_outside_is_inside(gateway->runtime)) {
+    if (gateway != NULL && trp_external_is_inside(gateway->runtime)) {
         return TROUPE_ETHREAD;
     }
     trp_gateway_listener_t *listener = gateway == NULL ? NULL : trp_gateway_find(gateway, who.id);

@@ -41,7 +41,7 @@ static void upgrade_end(trp_gateway_session_t *session, trp_ws_state_t state)
 static void websocket_release(trp_gateway_session_t *session)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
-    trp_pool_t *pool = &session->front->d->endpoint.pool;
+    trp_pool_t *pool = &session->front->d->channel_set.pool;
     upgrade_end(session, TRP_WS_REFUSED);
     trp_input_clear(&ws->decoder.message, pool);
     trp_input_clear(&ws->rest, pool);
@@ -56,7 +56,8 @@ static void websocket_release(trp_gateway_session_t *session)
 
 troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
 {
-    trp_websocket_t *ws = trp_pool_take(&session->front->d->endpoint.pool, WEBSOCKET_CLASS, false);
+    trp_websocket_t *ws =
+        trp_pool_take(&session->front->d->channel_set.pool, WEBSOCKET_CLASS, false);
     if (ws == NULL) {
         return TROUPE_EOVERLOAD;
     }
@@ -98,7 +99,7 @@ static troupe_err_t upgrade_read(trp_gateway_session_t *session)
     }
     session->bytes_in += (uint64_t)got;
     ws->fetched = (uint32_t)got;
-    return trp_input_append(&ws->rest, &session->front->d->endpoint.pool,
+    return trp_input_append(&ws->rest, &session->front->d->channel_set.pool,
                             trp_view_make(buffer, (size_t)got), false)
                ? TROUPE_OK
                : TROUPE_EOVERLOAD;
@@ -216,7 +217,7 @@ static troupe_err_t server_parse(trp_gateway_session_t *session, size_t size)
         return TROUPE_EOVERLOAD;
     }
     memcpy(ws->upgrade->text, ws->rest.data, size);
-    trp_input_consume(&ws->rest, &session->front->d->endpoint.pool, size);
+    trp_input_consume(&ws->rest, &session->front->d->channel_set.pool, size);
     return trp_http_parse(ws->upgrade->text, size, false, &ws->upgrade->head);
 }
 
@@ -272,7 +273,7 @@ static trp_upgrade_step_t client_judge(trp_gateway_session_t *session, size_t si
     if (text != NULL) {
         return failure(text);
     }
-    trp_input_consume(&ws->rest, &session->front->d->endpoint.pool, size);
+    trp_input_consume(&ws->rest, &session->front->d->channel_set.pool, size);
     upgrade_end(session, TRP_WS_OPEN);
     return (trp_upgrade_step_t){.result = TRP_UPGRADE_DONE};
 }

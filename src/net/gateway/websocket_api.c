@@ -5,7 +5,7 @@
 
 #include <troupe/websocket.h>
 
-#include "actor/here.h"
+#include "actor/scheduler/thread_check.h"
 #include "base/utf8.h"
 #include "net/gateway/upgrade.h"
 #include "net/gateway/websocket_write.h"

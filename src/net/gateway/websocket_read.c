@@ -15,7 +15,7 @@
 
 static trp_pool_t *pool_of(const trp_gateway_session_t *session)
 {
-    return &session->front->d->endpoint.pool;
+    return &session->front->d->channel_set.pool;
 }
 
 /* Whether there is something to do of which the kernel will not tell. */

@@ -89,7 +89,7 @@ static TRP_NOINLINE troupe_err_t send_deflated(trp_gateway_session_t *session,
                                                trp_ws_opcode_t opcode, const trp_view_t *views,
                                                size_t len)
 {
-    trp_pool_t *pool = &session->front->d->endpoint.pool;
+    trp_pool_t *pool = &session->front->d->channel_set.pool;
     trp_input_t whole = {NULL, 0, 0};
     bool is_whole = true;
     for (size_t i = 0; is_whole && i < len; i++) {

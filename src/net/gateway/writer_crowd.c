@@ -3,7 +3,7 @@
 
 /* When too much waits for all clients of the node together: who has the most pays. */
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "net/gateway/datagram_write.h"
 #include "net/gateway/source.h"
@@ -13,7 +13,7 @@ static void crowd_note(trp_front_t *front, trp_source_t *source, size_t size, bo
 {
     trp_output_memory_tell(&front->memory); /* So that nobody pays for what is free by now. */
     trp_source_count(&source->crowded);
-    TRP_LOG_LIMITED(front->d->endpoint.runtime->log, &front->log_limit,
+    TRP_LOG_LIMITED(front->d->channel_set.runtime->log, &front->log_limit,
                     trp_dispatcher_now(front->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
                     "output.crowded", "listener=%s waiting=%zu is_sent_away=%d text=%s",
                     source->address, size, is_sent_away, "too much waits for clients");

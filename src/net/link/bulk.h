@@ -16,7 +16,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 #include "base/table.h"
 #include "net/link/handover.h"
 #include "net/link/topic.h"

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/types.h"
+#include "actor/memory/types.h"
 #include "base/memory.h"
 #include "net/link/version.h"
 

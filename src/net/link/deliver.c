@@ -7,9 +7,9 @@
 
 #include <string.h>
 
-#include "actor/activation.h"
-#include "actor/deliver.h"
-#include "actor/mailbox.h"
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/mailbox.h"
+#include "actor/scheduler/activation.h"
 #include "base/clock.h"
 #include "base/copy.h"
 #include "net/link/parcel.h"
@@ -62,7 +62,7 @@ static TRP_NOINLINE void deliver_other(trp_outbox_t *outbox, trp_received_t *rec
         parcel.number = tally->len;
         trp_tally_add(tally, trp_parcel_deliver(outbox, &parcel));
     } else if (((envelope.kind == TRP_ENVELOPE_USER || envelope.kind == TRP_ENVELOPE_SYSTEM) &&
-                trp_walk_index(envelope.target, d->endpoint.runtime->len) == d->index)) {
+                trp_walk_index(envelope.target, d->channel_set.runtime->len) == d->index)) {
         (void)trp_parcel_deliver(outbox, &parcel);
     } else if (envelope.kind == TRP_ENVELOPE_VOID && is_first) {
         d->user.received++;
@@ -79,7 +79,7 @@ static inline trp_message_t *deliver_cell(trp_dispatcher_t *d, uint64_t uid, con
                                           uint64_t target)
 {
     size_t size = trp_load_le32(at);
-    trp_message_t *message = trp_message_take(&d->endpoint.pool, 1, size, false);
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 1, size, false);
     if (TRP_UNLIKELY(message == NULL)) {
         return NULL;
     }
@@ -172,7 +172,7 @@ typedef struct deliver_pace {
 static void deliver_run(trp_dispatcher_t *d, deliver_pace_t *pace)
 {
     if (pace->end_ns == 0) {
-        trp_slice_look(&d->slices);
+        trp_time_slice_look(&d->slices);
         pace->end_ns = d->slices.looked + DELIVER_SLICE_NS;
         pace->is_over = d->slices.looked >= d->now + TRP_ROUND_NS;
     }
@@ -182,7 +182,7 @@ static void deliver_run(trp_dispatcher_t *d, deliver_pace_t *pace)
             trp_activation_run(d);
         }
     }
-    trp_slice_look(&d->slices);
+    trp_time_slice_look(&d->slices);
     pace->is_over = pace->is_over || d->slices.looked >= pace->end_ns;
 }
 

@@ -6,7 +6,7 @@
 #include <pthread.h>
 #include <string.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"

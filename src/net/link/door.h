@@ -20,7 +20,7 @@
 
 #include <troupe/type.h>
 
-#include "actor/remote.h"
+#include "actor/delivery/remote_hooks.h"
 #include "net/link/link.h"
 #include "net/link/timed.h"
 

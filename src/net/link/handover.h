@@ -19,7 +19,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/endpoint.h"
+#include "actor/delivery/channel_set.h"
 #include "base/attr.h"
 
 typedef enum trp_item_kind {

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/fair_share.h"
 #include "base/memory.h"

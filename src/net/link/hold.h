@@ -19,7 +19,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 #include "base/list.h"
 #include "base/view.h"
 #include "net/link/wire.h"

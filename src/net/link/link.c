@@ -252,7 +252,7 @@ static troupe_err_t link_open_waker(trp_link_t *link)
         link->handover.waker = &link->own_waker;
         return err;
     }
-    troupe_err_t err = trp_endpoint_open(&link->endpoint, link->runtime);
+    troupe_err_t err = trp_channel_set_open(&link->endpoint, link->runtime);
     link->has_endpoint = err == TROUPE_OK;
     if (err == TROUPE_OK) {
         link->handover.waker = &link->endpoint.waker;
@@ -311,7 +311,7 @@ troupe_err_t trp_link_start(trp_link_t *link)
         atomic_store(&link->is_running, false);
         link_close(link);
         if (link->has_endpoint) {
-            trp_endpoint_close(&link->endpoint);
+            trp_channel_set_close(&link->endpoint);
             link->has_endpoint = false;
         }
     }
@@ -343,7 +343,7 @@ void trp_link_destroy(trp_link_t **link_p)
     trp_link_stop(link);
     trp_link_end(link);
     if (link->has_endpoint) {
-        trp_endpoint_close(&link->endpoint);
+        trp_channel_set_close(&link->endpoint);
     }
     link_free(link);
 }

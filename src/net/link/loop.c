@@ -263,7 +263,7 @@ static void loop_sleep(trp_link_t *link)
     atomic_thread_fence(memory_order_seq_cst);
     bool has_work = !trp_handover_is_empty(&link->handover) || !trp_list_is_empty(&link->pump) ||
                     atomic_load_explicit(&link->must_stop, memory_order_relaxed) ||
-                    (link->has_endpoint && trp_endpoint_wants_room(&link->endpoint));
+                    (link->has_endpoint && trp_channel_set_wants_room(&link->endpoint));
     const bool naps = !has_work && link->doors.flooded_len > 0;
     if (naps) {
         loop_nap(link);
@@ -280,7 +280,7 @@ static void loop_tell(trp_link_t *link)
     (void)trp_owed_run(&link->owed);
     if (link->endpoint.dirty_len > 0) {
         trp_turn_end(&link->turn);
-        (void)trp_endpoint_flush(&link->endpoint);
+        (void)trp_channel_set_flush(&link->endpoint);
         trp_turn_begin(&link->turn);
     }
 }
@@ -397,7 +397,7 @@ static void loop_say_bye(trp_link_t *link)
 static bool loop_owes(trp_link_t *link)
 {
     bool has_given = trp_owed_run(&link->owed);
-    return trp_endpoint_flush(&link->endpoint) || !has_given;
+    return trp_channel_set_flush(&link->endpoint) || !has_given;
 }
 
 static void loop_finish(trp_link_t *link)
@@ -424,7 +424,7 @@ void trp_link_end(trp_link_t *link)
     trp_conn_bury(link);
     trp_owed_fini(&link->owed);
     if (link->has_endpoint) {
-        trp_endpoint_abandon(&link->endpoint);
+        trp_channel_set_abandon(&link->endpoint);
         (void)trp_loop_take(link); /* Frames that dispatchers had not come to. */
     }
     trp_deliver_fini(link);

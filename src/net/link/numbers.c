@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/types.h"
+#include "actor/memory/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"

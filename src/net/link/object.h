@@ -15,8 +15,8 @@
 
 #include <troupe/events.h>
 
-#include "actor/body.h"
-#include "actor/types.h"
+#include "actor/memory/body.h"
+#include "actor/memory/types.h"
 #include "base/view.h"
 
 #define TRP_OBJECT_LOCKS 16u

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "actor/outside.h"
-#include "actor/watch.h"
+#include "actor/lifecycle/watch.h"
+#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"
@@ -348,7 +348,7 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
     }
     outbox_wish_t wish = outbox_wish(peer, size);
     if (TRP_UNLIKELY(outbox_is_full(&wish))) {
-        if (!trp_outside_is_inside(link->runtime)) {
+        if (!trp_external_is_inside(link->runtime)) {
             (void)trp_space_wait_wait(&link->room, outbox_must_wait, &wish, deadline_ns);
         }
         if (outbox_is_full(&wish)) { /* Of a stalled peer at once. */

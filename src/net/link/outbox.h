@@ -14,7 +14,7 @@
 #ifndef TROUPE_LINK_OUTBOX_H
 #define TROUPE_LINK_OUTBOX_H
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "net/link/hold.h"
 #include "net/link/state.h"
 

@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 
-void trp_owed_init(trp_owed_t *owed, trp_endpoint_t *endpoint)
+void trp_owed_init(trp_owed_t *owed, trp_channel_set_t *endpoint)
 {
     owed->endpoint = endpoint;
     owed->first = 0;
@@ -17,7 +17,7 @@ void trp_owed_init(trp_owed_t *owed, trp_endpoint_t *endpoint)
 }
 
 /* Gives the task to those in the mask that there is memory for, and takes them out of it. */
-static bool owed_give(trp_endpoint_t *endpoint, uint64_t mask[TRP_LINK_MASK_WORDS],
+static bool owed_give(trp_channel_set_t *endpoint, uint64_t mask[TRP_LINK_MASK_WORDS],
                       const trp_task_t *task)
 {
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
@@ -28,7 +28,7 @@ static bool owed_give(trp_endpoint_t *endpoint, uint64_t mask[TRP_LINK_MASK_WORD
                 return false;
             }
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
-            (void)trp_endpoint_put(endpoint, index, message);
+            (void)trp_channel_set_put(endpoint, index, message);
         }
     }
     return true;

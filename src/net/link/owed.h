@@ -18,7 +18,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/endpoint.h"
+#include "actor/delivery/channel_set.h"
 #include "net/link/topic.h"
 
 #define TRP_OWED_LEN_MAX 256u
@@ -32,13 +32,13 @@ typedef struct trp_owed_task {
 } trp_owed_task_t;
 
 typedef struct trp_owed {
-    trp_endpoint_t *endpoint; /* Borrowed. */
+    trp_channel_set_t *endpoint; /* Borrowed. */
     trp_owed_task_t ring[TRP_OWED_LEN_MAX];
     uint32_t first;
     uint32_t len;
 } trp_owed_t;
 
-void trp_owed_init(trp_owed_t *owed, trp_endpoint_t *endpoint);
+void trp_owed_init(trp_owed_t *owed, trp_channel_set_t *endpoint);
 
 /* Gives the task to each dispatcher in the mask, now or later, behind those that are owed already. EFULL:
  * to none; too many are owed. */

@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
-#include "actor/unborn.h"
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/early_mail.h"
 #include "base/memory.h"
 #include "net/link/system_code.h"
 
@@ -48,7 +48,7 @@ static troupe_drop_t parcel_object(trp_outbox_t *outbox, const trp_parcel_t *par
 static troupe_drop_t parcel_copy(trp_dispatcher_t *d, uint16_t type, trp_view_t bytes,
                                  trp_body_t **ret_body)
 {
-    trp_body_t *body = trp_body_new(&d->endpoint.runtime->depot, bytes.size, false);
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, bytes.size, false);
     if (body == NULL) {
         return TROUPE_DROP_OVERLOAD;
     }
@@ -165,7 +165,7 @@ static bool parcel_take(trp_outbox_t *outbox, const trp_parcel_t *parcel)
 {
     trp_dispatcher_t *d = outbox->d;
     bool is_taken = true;
-    d->unborn->link = parcel->uid; /* Whatever node the envelope names as its sender's. */
+    d->early_mail->link = parcel->uid; /* Whatever node the envelope names as its sender's. */
     switch (parcel->envelope->kind) {
     case TRP_ENVELOPE_USER:
         parcel_user(outbox, parcel);
@@ -179,7 +179,7 @@ static bool parcel_take(trp_outbox_t *outbox, const trp_parcel_t *parcel)
     default:
         break;
     }
-    d->unborn->link = 0;
+    d->early_mail->link = 0;
     return is_taken;
 }
 

@@ -134,7 +134,7 @@ static void post_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
             first = message->next;
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(bits);
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
-            (void)trp_endpoint_put(&link->endpoint, index, message);
+            (void)trp_channel_set_put(&link->endpoint, index, message);
         }
     }
     TRP_ASSERT(first == NULL);

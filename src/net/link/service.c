@@ -151,7 +151,7 @@ static troupe_err_t service_post(trp_link_t *link, const trp_service_t *service,
         return TROUPE_ENOMEM;
     }
     message->target = trp_id_make(service->dispatcher_index, TRP_SLOT_DISPATCHER, 0);
-    (void)trp_endpoint_put(&link->endpoint, service->dispatcher_index, message);
+    (void)trp_channel_set_put(&link->endpoint, service->dispatcher_index, message);
     return TROUPE_OK;
 }
 

@@ -117,7 +117,7 @@ struct trp_link {
     trp_turn_t turn; /* Who has it may touch what follows (turn.h). */
     /* ---- the link thread's own ---- */
     trp_waker_t own_waker; /* Without a runtime. */
-    trp_endpoint_t endpoint;
+    trp_channel_set_t endpoint;
     bool has_endpoint;
     void *context;
     void *router;

@@ -19,8 +19,8 @@
 #include <troupe/error.h>
 #include <troupe/ref.h>
 
-#include "actor/body.h"
-#include "actor/remote.h"
+#include "actor/delivery/remote_hooks.h"
+#include "actor/memory/body.h"
 #include "base/view.h"
 
 typedef struct trp_link trp_link_t;

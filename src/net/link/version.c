@@ -7,7 +7,7 @@
 
 #include <troupe/contract.h>
 
-#include "actor/types.h"
+#include "actor/memory/types.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "contract/compatible.h"

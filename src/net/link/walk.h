@@ -14,7 +14,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/caller.h"
+#include "actor/threads/blocking_caller.h"
 #include "net/link/numbers.h"
 #include "net/link/system_code.h"
 #include "net/link/timed.h"
@@ -60,7 +60,7 @@ static inline uint32_t trp_walk_placed_topic(uint64_t target)
     return (uint32_t)target;
 }
 
-/* Whether a message is an answer for a caller (actor/caller.h): a reply, or the news that there is none. The link thread
+/* Whether a message is an answer for a caller (actor/threads/blocking_caller.h): a reply, or the news that there is none. The link thread
  * gives it to who waits, and no dispatcher takes it. */
 static inline bool trp_walk_is_answer(uint8_t kind, uint8_t flags, uint16_t type, uint64_t target)
 {

@@ -3,7 +3,7 @@
 
 /* Bodies: objects that end once, shared and large ones, and those that don't fit. */
 
-#include "actor/body.h"
+#include "actor/memory/body.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 
 /* The channel between two dispatchers: order, marks, the outbox, and two threads at its ends. */
 
-#include "actor/channel.h"
+#include "actor/delivery/channel.h"
 
 #include <pthread.h>
 #include <sched.h>

@@ -6,8 +6,8 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
-#include "actor/far_watch.h"
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/remote_watch.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/runtime.h"
@@ -312,7 +312,7 @@ static void who_ends_meanwhile_is_no_watcher_afterwards(void)
 
 static troupe_err_t act_count_pairs(troupe_actor_t *self, probe_t *probe, void *argument)
 {
-    const trp_far_watches_t *watches = self->dispatcher->far_watches;
+    const trp_remote_watch_watches_t *watches = self->dispatcher->far_watches;
     (void)probe;
     *(size_t *)argument = watches != NULL ? trp_table_len(&watches->pairs) : 0;
     return TROUPE_OK;

@@ -3,7 +3,7 @@
 
 /* The injector: many producers, one owner; nothing lost, each producer's order kept, waiting for room. */
 
-#include "actor/injector.h"
+#include "actor/delivery/injector.h"
 
 #include <sched.h>
 #include <string.h>

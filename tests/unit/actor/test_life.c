@@ -3,13 +3,13 @@
 
 /* The life of actors: spawning, mail before birth, stopping, killing, poisoning, names. */
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 
 #include <stdio.h>
 #include <string.h>
 
-#include "actor/outside.h"
-#include "actor/spawn.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/threads/external_send.h"
 #include "support/runtime.h"
 
 static stage_t stage;
@@ -294,7 +294,7 @@ static void the_system_s_dispatcher_takes_its_own_actors_only(void)
     CHECK_ERR(troupe_node_spawn(&stage.node, &puppet_behavior, &options, &refused), TROUPE_EPERM);
     CHECK_ERR(stage_do(&stage, stage_puppet(&stage, &parent, NULL), spawn_among_the_system, NULL),
               TROUPE_EPERM);
-    CHECK_OK(trp_outside_system(stage.node.runtime, ref, TRP_SYSTEM_KILL));
+    CHECK_OK(trp_external_system(stage.node.runtime, ref, TRP_SYSTEM_KILL));
     CHECK_TRUE(stage_is_gone(&stage, ref));
     stage_close(&stage);
 }
@@ -720,7 +720,7 @@ static void nobody_ends_what_is_the_node_s_own(void)
     CHECK_OK(trp_runtime_spawn_system(stage.node.runtime, &puppet_behavior, &options, &own));
     check_refused(own, by);
     CHECK_EQ_U64(probe_count(&child, PROBE_STOP), 0);
-    CHECK_OK(trp_outside_system(stage.node.runtime, own, TRP_SYSTEM_KILL)); /* The node does. */
+    CHECK_OK(trp_external_system(stage.node.runtime, own, TRP_SYSTEM_KILL)); /* The node does. */
     CHECK_TRUE(stage_is_gone(&stage, own));
     (void)stage_puppet(&stage, &other, NULL); /* There are still children of /user. */
     stage_close(&stage);

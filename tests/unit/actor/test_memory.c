@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "actor/cell.h"
-#include "actor/dispatcher.h"
+#include "actor/memory/cell.h"
+#include "actor/scheduler/dispatcher.h"
 #include "support/runtime.h"
 
 #define STEPS_MAX 1000u /* A call that fails for longer never ends. */
@@ -358,7 +358,7 @@ static troupe_err_t kill_without_memory(troupe_actor_t *self, probe_t *probe, vo
     enum { LEN = 100000 };
     static void *blocks[LEN];
     uint32_t len = 0;
-    trp_pool_t *pool = &self->dispatcher->endpoint.pool;
+    trp_pool_t *pool = &self->dispatcher->channel_set.pool;
     (void)probe;
     (void)argument;
     trp_memory_fail_after(0);

@@ -3,7 +3,7 @@
 
 /* The directory of names: paths to and fro, percent-encoding, limits, wildcards. */
 
-#include "actor/names.h"
+#include "actor/lifecycle/names.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/offload.h"
+#include "actor/threads/offload.h"
 #include "support/runtime.h"
 
 static stage_t stage;
@@ -280,7 +280,7 @@ static troupe_err_t offload_errand(troupe_actor_t *self, probe_t *probe, void *a
     work->probe = probe;
     work->caller = pthread_self();
     work->number = 7;
-    return trp_offload_errand(self, errand_run, work_done, work, sizeof(*work));
+    return trp_offload_job(self, errand_run, work_done, work, sizeof(*work));
 }
 
 static void begin_errand(bool may_end)

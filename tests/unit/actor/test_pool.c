@@ -3,13 +3,13 @@
 
 /* The message pools and their depot: magazines, the ceiling, and what comes back. */
 
-#include "actor/pool.h"
+#include "actor/memory/pool.h"
 
 #include <pthread.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "actor/endpoint.h"
+#include "actor/delivery/channel_set.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/check.h"

@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/injector.h"
+#include "actor/delivery/injector.h"
 #include "base/clock.h"
 #include "support/runtime.h"
 

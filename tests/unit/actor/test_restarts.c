@@ -4,7 +4,7 @@
 /* The history of a child's restarts: never too many within any window, and a back-off that grows until
  * the child has been calm. The time is made up. */
 
-#include "actor/restarts.h"
+#include "actor/lifecycle/restart_window.h"
 
 #include "base/clock.h"
 #include "support/check.h"
@@ -22,18 +22,19 @@ static troupe_supervision_t wish_of(uint32_t restarts_max, uint32_t window_ms)
 
 static void restarts_on_both_sides_of_an_edge_count_together(void)
 {
-    trp_restarts_t restarts = {0};
+    trp_restart_window_t restarts = {0};
     troupe_supervision_t wish = wish_of(3, 1000);
-    CHECK_TRUE(trp_restarts_add(&restarts, &wish, 1 * MS));
-    CHECK_TRUE(trp_restarts_add(&restarts, &wish, 990 * MS));
-    CHECK_TRUE(trp_restarts_add(&restarts, &wish, 1000 * MS));
-    CHECK_FALSE(trp_restarts_add(&restarts, &wish, 1001 * MS));
-    CHECK_TRUE(trp_restarts_add(&restarts, &wish, 1002 * MS)); /* The first has left the window. */
-    CHECK_FALSE(trp_restarts_add(&restarts, &wish, 1003 * MS));
-    CHECK_EQ_U64(trp_restarts_count(&restarts, &wish, 1990 * MS), 3);
-    CHECK_EQ_U64(trp_restarts_count(&restarts, &wish, 1991 * MS), 2);
-    CHECK_EQ_U64(trp_restarts_count(&restarts, &wish, 9000 * MS), 0);
-    trp_restarts_fini(&restarts);
+    CHECK_TRUE(trp_restart_window_add(&restarts, &wish, 1 * MS));
+    CHECK_TRUE(trp_restart_window_add(&restarts, &wish, 990 * MS));
+    CHECK_TRUE(trp_restart_window_add(&restarts, &wish, 1000 * MS));
+    CHECK_FALSE(trp_restart_window_add(&restarts, &wish, 1001 * MS));
+    CHECK_TRUE(
+        trp_restart_window_add(&restarts, &wish, 1002 * MS)); /* The first has left the window. */
+    CHECK_FALSE(trp_restart_window_add(&restarts, &wish, 1003 * MS));
+    CHECK_EQ_U64(trp_restart_window_count(&restarts, &wish, 1990 * MS), 3);
+    CHECK_EQ_U64(trp_restart_window_count(&restarts, &wish, 1991 * MS), 2);
+    CHECK_EQ_U64(trp_restart_window_count(&restarts, &wish, 9000 * MS), 0);
+    trp_restart_window_fini(&restarts);
 }
 
 /* All restarts that were allowed, and those among them that are within the window. */
@@ -68,7 +69,7 @@ static void random_failures_are_allowed_as_a_plain_model_says(void)
 {
     trp_random_seed(&random_source, check_seed());
     for (uint64_t round = 0; round < check_count(500, 20000); round++) {
-        trp_restarts_t restarts = {0};
+        trp_restart_window_t restarts = {0};
         troupe_supervision_t wish = wish_of((uint32_t)trp_random_below(&random_source, 20) + 1,
                                             (uint32_t)trp_random_below(&random_source, 100) + 1);
         uint64_t window_ns = trp_clock_from_ms(wish.window_ms);
@@ -78,64 +79,65 @@ static void random_failures_are_allowed_as_a_plain_model_says(void)
             uint64_t many = trp_random_below(&random_source, 8);
             now += many == 0 ? random_step(window_ns) : trp_random_below(&random_source, MS);
             uint32_t count = model_count(window_ns, now);
-            CHECK_EQ_U64(trp_restarts_count(&restarts, &wish, now), count);
-            bool is_allowed = trp_restarts_add(&restarts, &wish, now);
+            CHECK_EQ_U64(trp_restart_window_count(&restarts, &wish, now), count);
+            bool is_allowed = trp_restart_window_add(&restarts, &wish, now);
             if (is_allowed != (count < wish.restarts_max)) {
                 CHECK_FAIL("%u of %u in %u ms", count, wish.restarts_max, wish.window_ms);
             }
             model[model_len] = now;
             model_len += is_allowed;
         }
-        trp_restarts_fini(&restarts);
+        trp_restart_window_fini(&restarts);
     }
 }
 
 static void a_generous_bound_takes_little_memory_and_holds_all_the_same(void)
 {
-    static const uint32_t bounds[] = {TRP_RESTARTS_TIMES_MAX, TRP_RESTARTS_TIMES_MAX + 1, 3000};
+    static const uint32_t bounds[] = {TRP_RESTART_WINDOW_TIMES_MAX,
+                                      TRP_RESTART_WINDOW_TIMES_MAX + 1, 3000};
     for (size_t i = 0; i < TRP_ARRAY_LEN(bounds); i++) {
-        trp_restarts_t restarts = {0};
+        trp_restart_window_t restarts = {0};
         troupe_supervision_t wish = wish_of(bounds[i], 1000);
         uint64_t now = 0;
         model_len = 0;
-        while (trp_restarts_add(&restarts, &wish, now)) {
+        while (trp_restart_window_add(&restarts, &wish, now)) {
             model[model_len++] = now;
             now += MS / 10;
         }
         CHECK_EQ_U64(model_len, bounds[i]);
         for (int k = 0; k < 20000 && model_len < MODEL_LEN_MAX; k++) {
             now += MS / 10;
-            if (trp_restarts_add(&restarts, &wish, now)) {
+            if (trp_restart_window_add(&restarts, &wish, now)) {
                 model[model_len++] = now;
                 CHECK_LE_U64(model_count(1000 * MS, now), bounds[i]);
             }
         }
         CHECK_GT_U64(model_len, bounds[i]);
-        CHECK_LE_U64(restarts.capacity, TRP_RESTARTS_TIMES_MAX);
-        trp_restarts_fini(&restarts);
+        CHECK_LE_U64(restarts.capacity, TRP_RESTART_WINDOW_TIMES_MAX);
+        trp_restart_window_fini(&restarts);
     }
 }
 
 static void without_a_bound_to_speak_of_it_is_never_reached(void)
 {
-    trp_restarts_t restarts = {0};
+    trp_restart_window_t restarts = {0};
     troupe_supervision_t wish = wish_of(UINT32_MAX, UINT32_MAX);
     for (uint64_t i = 0; i < 100000; i++) {
-        CHECK_TRUE(trp_restarts_add(&restarts, &wish, i));
+        CHECK_TRUE(trp_restart_window_add(&restarts, &wish, i));
     }
-    CHECK_EQ_U64(trp_restarts_count(&restarts, &wish, 100000), 100000);
-    trp_restarts_fini(&restarts);
+    CHECK_EQ_U64(trp_restart_window_count(&restarts, &wish, 100000), 100000);
+    trp_restart_window_fini(&restarts);
 }
 
 static void without_memory_a_restart_is_not_allowed(void)
 {
-    trp_restarts_t restarts = {0};
+    trp_restart_window_t restarts = {0};
     troupe_supervision_t wish = wish_of(3, 1000);
     trp_memory_fail_once(0);
-    CHECK_FALSE(trp_restarts_add(&restarts, &wish, 0));
+    CHECK_FALSE(trp_restart_window_add(&restarts, &wish, 0));
     (void)trp_memory_fail_off();
-    CHECK_TRUE(trp_restarts_add(&restarts, &wish, 0));
-    trp_restarts_fini(&restarts);
+    CHECK_TRUE(trp_restart_window_add(&restarts, &wish, 0));
+    trp_restart_window_fini(&restarts);
 }
 
 /* ---- back-off -------------------------------------------------------------------------------- */
@@ -143,12 +145,12 @@ static void without_memory_a_restart_is_not_allowed(void)
 /* A child that fails again `runs_ms` after each start. Returns the wait after that many failures. */
 static uint64_t wait_ms_after(const troupe_supervision_t *wish, uint32_t failures, uint64_t runs_ms)
 {
-    trp_restarts_t restarts = {0};
+    trp_restart_window_t restarts = {0};
     uint64_t delay_ns = 0;
     uint64_t now = 5 * MS;
     for (uint32_t i = 0; i < failures; i++) {
         now += delay_ns + trp_clock_from_ms(runs_ms);
-        delay_ns = trp_restarts_delay(&restarts, wish, now, &random_source);
+        delay_ns = trp_restart_window_delay(&restarts, wish, now, &random_source);
     }
     return delay_ns / MS;
 }

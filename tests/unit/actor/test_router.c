@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "support/runtime.h"
 
 #define ROUTEES 5u

@@ -10,7 +10,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "support/runtime.h"
@@ -127,7 +127,7 @@ static troupe_err_t farewell_attach(void *context, trp_dispatcher_t *d)
 static void farewell_detach(void *context, trp_dispatcher_t *d)
 {
     const trp_task_t task = {farewell_end, farewell_end, &context, sizeof(context)};
-    for (uint32_t to = 0; to < d->endpoint.runtime->len; to++) {
+    for (uint32_t to = 0; to < d->channel_set.runtime->len; to++) {
         CHECK_OK(trp_dispatcher_post_task(d, to, &task));
     }
 }
@@ -308,15 +308,15 @@ static void posts_of_a_thread_keep_their_order_through_closing_and_reopening(voi
     uint64_t sent[2] = {0, 0};
     stage_open(&stage, NULL);
     for (int round = 0; round < 20; round++) {
-        trp_endpoint_t endpoint;
-        REQUIRE_OK(trp_endpoint_open(&endpoint, stage.node.runtime));
+        trp_channel_set_t endpoint;
+        REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
         CHECK_EQ_U64(endpoint.index, STAGE_DISPATCHERS + 1);
         for (int i = 0; i < 3000; i++) {
             uint32_t to = (uint32_t)i % 2;
             order_check_t check = {&next[to], sent[to]++};
-            CHECK_OK(trp_endpoint_post(&endpoint, to, number_task, &check, sizeof(check)));
+            CHECK_OK(trp_channel_set_post(&endpoint, to, number_task, &check, sizeof(check)));
         }
-        trp_endpoint_close(&endpoint);
+        trp_channel_set_close(&endpoint);
     }
     for (size_t i = 0; i < 2; i++) {
         CHECK_EVENTUALLY(atomic_load(&next[i]) == sent[i], STAGE_PATIENCE_MS);
@@ -330,41 +330,41 @@ static void what_an_endpoint_left_behind_is_sent_by_the_next(void)
     _Atomic bool may_go_on = false;
     _Atomic bool *pointer = &may_go_on;
     _Atomic uint64_t next = 0;
-    trp_endpoint_t endpoint;
+    trp_channel_set_t endpoint;
     stage_open(&stage, NULL);
-    REQUIRE_OK(trp_endpoint_open(&endpoint, stage.node.runtime));
-    CHECK_OK(trp_endpoint_post(&endpoint, 0, sleep_task, &pointer, sizeof(pointer)));
+    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
+    CHECK_OK(trp_channel_set_post(&endpoint, 0, sleep_task, &pointer, sizeof(pointer)));
     for (uint64_t i = 0; i < 2000; i++) {
         order_check_t check = {&next, i};
-        CHECK_OK(trp_endpoint_post(&endpoint, 0, number_task, &check, sizeof(check)));
+        CHECK_OK(trp_channel_set_post(&endpoint, 0, number_task, &check, sizeof(check)));
     }
-    trp_endpoint_close(&endpoint); /* Gives up after a while. */
-    REQUIRE_OK(trp_endpoint_open(&endpoint, stage.node.runtime));
+    trp_channel_set_close(&endpoint); /* Gives up after a while. */
+    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
     atomic_store(&may_go_on, true);
     for (uint64_t i = 2000; i < 2003; i++) {
         order_check_t check = {&next, i};
-        CHECK_OK(trp_endpoint_post(&endpoint, 0, number_task, &check, sizeof(check)));
+        CHECK_OK(trp_channel_set_post(&endpoint, 0, number_task, &check, sizeof(check)));
     }
-    CHECK_EVENTUALLY((trp_endpoint_flush(&endpoint), atomic_load(&next) == 2003),
+    CHECK_EVENTUALLY((trp_channel_set_flush(&endpoint), atomic_load(&next) == 2003),
                      STAGE_PATIENCE_MS);
-    trp_endpoint_close(&endpoint);
+    trp_channel_set_close(&endpoint);
     stage_close(&stage);
 }
 
 static void an_endpoint_that_waits_for_room_is_woken(void)
 {
     _Atomic uint64_t next = 0;
-    trp_endpoint_t endpoint;
+    trp_channel_set_t endpoint;
     stage_open(&stage, NULL);
-    REQUIRE_OK(trp_endpoint_open(&endpoint, stage.node.runtime));
+    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
     uint64_t len = check_count(50000, 1000000);
     for (uint64_t i = 0; i < len; i++) {
         order_check_t check = {&next, i};
-        REQUIRE_OK(trp_endpoint_post(&endpoint, 1, number_task, &check, sizeof(check)));
-        while (trp_endpoint_flush(&endpoint)) {
+        REQUIRE_OK(trp_channel_set_post(&endpoint, 1, number_task, &check, sizeof(check)));
+        while (trp_channel_set_flush(&endpoint)) {
             struct pollfd poll_fd = {.fd = endpoint.waker.fd, .events = POLLIN};
             atomic_store(&endpoint.waker.is_sleeping, true);
-            if (!trp_endpoint_wants_room(&endpoint)) {
+            if (!trp_channel_set_wants_room(&endpoint)) {
                 REQUIRE(poll(&poll_fd, 1, 20000) == 1);
             }
             atomic_store(&endpoint.waker.is_sleeping, false);
@@ -373,23 +373,23 @@ static void an_endpoint_that_waits_for_room_is_woken(void)
         }
     }
     CHECK_EVENTUALLY(atomic_load(&next) == len, STAGE_PATIENCE_MS);
-    trp_endpoint_close(&endpoint);
+    trp_channel_set_close(&endpoint);
     stage_close(&stage);
 }
 
 static void there_is_a_greatest_number_of_endpoints(void)
 {
-    static trp_endpoint_t endpoints[TRP_ENDPOINTS_MAX];
+    static trp_channel_set_t endpoints[TRP_ENDPOINTS_MAX];
     uint32_t len = 0;
-    trp_endpoint_t one_more;
+    trp_channel_set_t one_more;
     trp_runtime_options_t options = {.dispatchers = 125};
     stage_open(&stage, &options);
     while (len < 6) {
-        REQUIRE_OK(trp_endpoint_open(&endpoints[len++], stage.node.runtime));
+        REQUIRE_OK(trp_channel_set_open(&endpoints[len++], stage.node.runtime));
     }
-    CHECK_ERR(trp_endpoint_open(&one_more, stage.node.runtime), TROUPE_EFULL);
+    CHECK_ERR(trp_channel_set_open(&one_more, stage.node.runtime), TROUPE_EFULL);
     while (len > 0) {
-        trp_endpoint_close(&endpoints[--len]);
+        trp_channel_set_close(&endpoints[--len]);
     }
     stage_close(&stage);
 }

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "support/runtime.h"
 

@@ -4,7 +4,7 @@
 /* Slots and their generations: leasing, reuse first in first out, retirement, whose child an actor without a
  * name is. */
 
-#include "actor/slots.h"
+#include "actor/memory/slot_table.h"
 
 #include <string.h>
 
@@ -14,12 +14,12 @@
 
 #define DISPATCHER 7u
 
-static trp_slots_t slots;
+static trp_slot_table_t slots;
 
 static void open_slots(void)
 {
     memset(&slots, 0, sizeof(slots));
-    REQUIRE_OK(trp_slots_init(&slots, DISPATCHER));
+    REQUIRE_OK(trp_slot_table_init(&slots, DISPATCHER));
 }
 
 static void a_lease_gives_ids_that_nobody_had(void)
@@ -27,16 +27,16 @@ static void a_lease_gives_ids_that_nobody_had(void)
     trp_lease_t a = {0};
     trp_lease_t b = {0};
     open_slots();
-    CHECK_NULL(trp_slots_entry(&slots, 1));
-    CHECK_OK(trp_slots_lease(&slots, &a));
-    CHECK_OK(trp_slots_lease(&slots, &b));
+    CHECK_NULL(trp_slot_table_entry(&slots, 1));
+    CHECK_OK(trp_slot_table_lease(&slots, &a));
+    CHECK_OK(trp_slot_table_lease(&slots, &b));
     CHECK_EQ_U64(a.len, TRP_LEASE_LEN);
     CHECK_EQ_U64(b.len, TRP_LEASE_LEN);
     for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
         CHECK_EQ_U64(trp_id_dispatcher(a.ids[i]), DISPATCHER);
         CHECK_NE_U64(trp_id_slot(a.ids[i]), TRP_SLOT_DISPATCHER);
         CHECK_NE_U64(trp_id_generation(a.ids[i]), 0);
-        const trp_slot_t *entry = trp_slots_entry(&slots, trp_id_slot(a.ids[i]));
+        const trp_slot_t *entry = trp_slot_table_entry(&slots, trp_id_slot(a.ids[i]));
         REQUIRE_NOT_NULL(entry);
         CHECK_EQ_U64(entry->generation, trp_id_generation(a.ids[i]));
         CHECK_NULL(entry->actor);
@@ -44,16 +44,16 @@ static void a_lease_gives_ids_that_nobody_had(void)
             CHECK_NE_U64(a.ids[i], b.ids[k]);
         }
     }
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 static void slots_of_asks_and_beyond_are_no_actors(void)
 {
     open_slots();
-    CHECK_NULL(trp_slots_entry(&slots, TRP_SLOTS_MAX));
-    CHECK_NULL(trp_slots_entry(&slots, TRP_SLOT_ASK | 5));
-    CHECK_NULL(trp_slots_entry(&slots, (1u << TRP_SLOT_BITS) - 1));
-    trp_slots_fini(&slots);
+    CHECK_NULL(trp_slot_table_entry(&slots, TRP_SLOT_TABLE_MAX));
+    CHECK_NULL(trp_slot_table_entry(&slots, TRP_SLOT_ASK | 5));
+    CHECK_NULL(trp_slot_table_entry(&slots, (1u << TRP_SLOT_BITS) - 1));
+    trp_slot_table_fini(&slots);
 }
 
 static void freed_slots_come_back_first_in_first_out_with_the_next_generation(void)
@@ -61,54 +61,54 @@ static void freed_slots_come_back_first_in_first_out_with_the_next_generation(vo
     trp_lease_t lease = {0};
     uint64_t ids[TRP_LEASE_LEN];
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     memcpy(ids, lease.ids, sizeof(ids));
     lease.len = 0;
     for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
-        trp_slots_free(&slots, trp_id_slot(ids[i]));
+        trp_slot_table_free(&slots, trp_id_slot(ids[i]));
     }
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     for (uint32_t i = 0; i < TRP_LEASE_LEN; i++) {
         CHECK_EQ_U64(trp_id_slot(lease.ids[i]), trp_id_slot(ids[i]));
         CHECK_EQ_U64(trp_id_generation(lease.ids[i]), trp_id_generation(ids[i]) + 1);
     }
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 static void a_slot_whose_generations_are_used_up_is_retired(void)
 {
     trp_lease_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     uint32_t slot = trp_id_slot(lease.ids[0]);
-    trp_slots_entry(&slots, slot)->generation = TRP_GENERATION_MAX;
+    trp_slot_table_entry(&slots, slot)->generation = TRP_GENERATION_MAX;
     uint32_t len = lease.len;
     lease.len = 0;
     for (uint32_t i = 0; i < len; i++) {
-        trp_slots_free(&slots, trp_id_slot(lease.ids[i]));
+        trp_slot_table_free(&slots, trp_id_slot(lease.ids[i]));
     }
     for (int round = 0; round < 4; round++) {
         lease.len = 0;
-        REQUIRE_OK(trp_slots_lease(&slots, &lease));
+        REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
         for (uint32_t i = 0; i < lease.len; i++) {
             CHECK_NE_U64(trp_id_slot(lease.ids[i]), slot);
         }
     }
-    CHECK_EQ_U64(trp_slots_entry(&slots, slot)->generation, 0);
-    trp_slots_fini(&slots);
+    CHECK_EQ_U64(trp_slot_table_entry(&slots, slot)->generation, 0);
+    trp_slot_table_fini(&slots);
 }
 
 static void what_was_leased_and_not_used_can_be_given_back(void)
 {
     trp_lease_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     uint64_t last = lease.ids[TRP_LEASE_LEN - 1];
-    trp_slots_unlease(&slots, &lease);
+    trp_slot_table_unlease(&slots, &lease);
     CHECK_EQ_U64(lease.len, 0);
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     CHECK_EQ_U64(lease.ids[0], last); /* Unused, so the generation stays. */
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 /* The whole life of many slots at random: no id is ever given out twice. */
@@ -126,7 +126,7 @@ static void no_id_is_ever_given_out_twice(void)
     for (int i = 0; i < ROUNDS; i++) {
         if (len < HELD && trp_random_below(&random, 2) == 0) {
             if (lease.len == 0) {
-                REQUIRE_OK(trp_slots_lease(&slots, &lease));
+                REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
             }
             uint64_t id = lease.ids[--lease.len];
             REQUIRE(trp_id_slot(id) < TRP_ARRAY_LEN(last_generation));
@@ -135,23 +135,23 @@ static void no_id_is_ever_given_out_twice(void)
             held[len++] = id;
         } else if (len > 0) {
             uint32_t at = (uint32_t)trp_random_below(&random, len);
-            trp_slots_free(&slots, trp_id_slot(held[at]));
+            trp_slot_table_free(&slots, trp_id_slot(held[at]));
             held[at] = held[--len];
         }
     }
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 static void when_all_slots_are_in_use_leasing_says_full(void)
 {
     trp_lease_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
-    slots.fresh = TRP_SLOTS_MAX; /* As if the rest had been given out. */
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
+    slots.fresh = TRP_SLOT_TABLE_MAX; /* As if the rest had been given out. */
     lease.len = 0;
-    CHECK_ERR(trp_slots_lease(&slots, &lease), TROUPE_EFULL);
+    CHECK_ERR(trp_slot_table_lease(&slots, &lease), TROUPE_EFULL);
     CHECK_EQ_U64(lease.len, 0);
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 static void a_child_without_a_name_is_its_parents_until_its_slot_is_freed(void)
@@ -159,20 +159,20 @@ static void a_child_without_a_name_is_its_parents_until_its_slot_is_freed(void)
     const uint64_t parent = trp_id_make(3, 77, 5);
     trp_lease_t lease = {0};
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     for (uint32_t i = 0; i < lease.len; i++) {
         uint64_t id = lease.ids[i];
-        CHECK_FALSE(trp_slots_has_child(&slots, id, parent));
-        trp_slots_set_parent(trp_slots_entry(&slots, trp_id_slot(id)), parent);
-        CHECK_TRUE(trp_slots_has_child(&slots, id, parent));
-        CHECK_FALSE(trp_slots_has_child(&slots, id, trp_id_make(4, 77, 5)));
-        CHECK_FALSE(trp_slots_has_child(&slots, id, trp_id_make(3, 78, 5)));
-        CHECK_FALSE(trp_slots_has_child(&slots, id + 1, parent));
-        trp_slots_free(&slots, trp_id_slot(id));
-        CHECK_FALSE(trp_slots_has_child(&slots, id, parent));
-        CHECK_FALSE(trp_slots_has_child(&slots, id + 1, parent));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id, parent));
+        trp_slot_table_set_parent(trp_slot_table_entry(&slots, trp_id_slot(id)), parent);
+        CHECK_TRUE(trp_slot_table_has_child(&slots, id, parent));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id, trp_id_make(4, 77, 5)));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id, trp_id_make(3, 78, 5)));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id + 1, parent));
+        trp_slot_table_free(&slots, trp_id_slot(id));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id, parent));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id + 1, parent));
     }
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 /* The owner gives two slots to two parents in turn: who looks on sees no child of the wrong one. */
@@ -183,9 +183,9 @@ static void *look_on(void *argument)
 {
     uint64_t first = *(const uint64_t *)argument;
     for (uint64_t i = 0; !atomic_load(&has_ended); i++) {
-        uint32_t generation = trp_slot_generation(trp_slots_entry(&slots, trp_id_slot(first)));
+        uint32_t generation = trp_slot_generation(trp_slot_table_entry(&slots, trp_id_slot(first)));
         uint64_t id = (first & ~(uint64_t)UINT32_MAX) | (generation - i % 2);
-        CHECK_FALSE(trp_slots_has_child(&slots, id, parents[(id + 1) % 2]));
+        CHECK_FALSE(trp_slot_table_has_child(&slots, id, parents[(id + 1) % 2]));
     }
     return NULL;
 }
@@ -195,21 +195,21 @@ static void who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent(v
     trp_lease_t lease = {0};
     pthread_t thread;
     open_slots();
-    REQUIRE_OK(trp_slots_lease(&slots, &lease));
+    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     uint64_t first = lease.ids[0];
     atomic_store(&has_ended, false);
     REQUIRE(pthread_create(&thread, NULL, look_on, &first) == 0);
     for (uint64_t i = 0; i < check_count(200000, 20000000); i++) {
         if (lease.len == 0) {
-            REQUIRE_OK(trp_slots_lease(&slots, &lease));
+            REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
         }
         uint64_t id = lease.ids[--lease.len];
-        trp_slots_set_parent(trp_slots_entry(&slots, trp_id_slot(id)), parents[id % 2]);
-        trp_slots_free(&slots, trp_id_slot(id));
+        trp_slot_table_set_parent(trp_slot_table_entry(&slots, trp_id_slot(id)), parents[id % 2]);
+        trp_slot_table_free(&slots, trp_id_slot(id));
     }
     atomic_store(&has_ended, true);
     (void)pthread_join(thread, NULL);
-    trp_slots_fini(&slots);
+    trp_slot_table_fini(&slots);
 }
 
 static troupe_err_t lease_step(void *user)
@@ -217,8 +217,8 @@ static troupe_err_t lease_step(void *user)
     trp_lease_t lease = {0};
     (void)user;
     open_slots();
-    troupe_err_t err = trp_slots_lease(&slots, &lease);
-    trp_slots_fini(&slots);
+    troupe_err_t err = trp_slot_table_lease(&slots, &lease);
+    trp_slot_table_fini(&slots);
     return err;
 }
 

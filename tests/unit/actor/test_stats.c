@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "base/random.h"
 #include "support/runtime.h"
 

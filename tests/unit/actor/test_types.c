@@ -3,7 +3,7 @@
 
 /* Message types: what may be registered, under what limits, and what fits them. */
 
-#include "actor/types.h"
+#include "actor/memory/types.h"
 
 #include <stdio.h>
 #include <string.h>

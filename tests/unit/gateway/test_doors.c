@@ -5,7 +5,7 @@
 
 #include <fcntl.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "lobby.h"
 #include "net/gateway/listener.h"
 #include "papers.h"

@@ -5,7 +5,7 @@
 
 #include <troupe/audience.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "lobby.h"
 #include "net/gateway/audience.h"
 #include "net/gateway/front.h"

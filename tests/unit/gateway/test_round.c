@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/pool.h"
+#include "actor/memory/pool.h"
 #include "base/random.h"
 #include "net/gateway/round.h"
 #include "support/check.h"

@@ -3,7 +3,7 @@
 
 /* Which frames are taken out of the read buffer, and which go through the mailbox, at five times the cost. */
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/bytes.h"
 #include "lobby.h"
 #include "net/gateway/limits.h"

@@ -3,7 +3,7 @@
 
 /* What the link thread has to give to dispatchers when there is no memory. */
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "net/link/events.h"
 #include "scene.h"
 

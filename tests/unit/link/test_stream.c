@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/pool.h"
+#include "actor/memory/pool.h"
 #include "base/memory.h"
 #include "net/link/bulk.h"
 #include "net/link/frame.h"

@@ -3,8 +3,8 @@
 
 /* Publishes across a link: names that become numbers, routes, tokens, order with tells. */
 
-#include "actor/cell.h"
-#include "actor/dispatcher.h"
+#include "actor/memory/cell.h"
+#include "actor/scheduler/dispatcher.h"
 #include "scene.h"
 
 #define UID_A UINT64_C(0xa1a1a1a1a1)

@@ -3,7 +3,7 @@
 
 /* Messages between actors of two nodes: order, counting, what is refused. */
 
-#include "actor/system.h"
+#include "actor/delivery/system_message.h"
 #include "net/link/state.h"
 #include "scene.h"
 

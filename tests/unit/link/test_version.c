@@ -8,7 +8,7 @@
 
 #include <troupe/contract.h>
 
-#include "actor/types.h"
+#include "actor/memory/types.h"
 #include "base/memory.h"
 #include "contract/description.h"
 #include "net/link/define.h"

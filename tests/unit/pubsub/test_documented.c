@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/message.h"
+#include "actor/memory/message.h"
 #include "net/link/walk.h"
 #include "pubsub/codec.h"
 #include "pubsub/outgoing.h"

@@ -9,7 +9,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/deliver.h"
+#include "actor/delivery/deliver.h"
 #include "base/clock.h"
 #include "base/memory.h"
 

@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "nodes.h"
 #include "rpc/servant.h"
 #include "support/check.h"
@@ -37,7 +37,7 @@ static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *c
         return troupe_call_reply(call, &(calc_sum_t){0});
     }
     if (request->a == CONNECTION_ENDS) { /* Its session has asked, on the only dispatcher. */
-        const trp_ask_t *ask = trp_asks_find(&self->dispatcher->asks, call->caller.id);
+        const trp_ask_t *ask = trp_ask_table_find(&self->dispatcher->asks, call->caller.id);
         troupe_kill(self, trp_dispatcher_ref(self->dispatcher, ask->owner->id));
     } else {
         troupe_stop(self);

@@ -9,8 +9,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actor/dispatcher.h"
-#include "actor/here.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
 #include "booth.h"
 #include "rpc/frame.h"
 

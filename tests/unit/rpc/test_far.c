@@ -7,7 +7,7 @@
 
 #include <troupe/inbox.h>
 
-#include "actor/dispatcher.h"
+#include "actor/scheduler/dispatcher.h"
 #include "booth.h"
 
 #define PATIENCE_MS 60000u

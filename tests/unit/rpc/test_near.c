@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/message.h"
+#include "actor/memory/message.h"
 #include "rpc/known.h"
 #include "support/check.h"
 

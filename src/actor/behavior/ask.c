@@ -1,0 +1,329 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include <troupe/ask.h>
+
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/mailbox.h"
+#include "actor/delivery/send.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+
+static trp_ask_t *ask_of_link(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, trp_ask_t, owner_link);
+}
+
+/* Takes an ask out of everything and makes its id stale. */
+static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
+{
+    trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
+    trp_list_remove(&ask->owner_link);
+    trp_ask_table_put(&d->asks, ask);
+}
+
+/* ---- answers come in ------------------------------------------------------------------------- */
+
+static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *message)
+{
+    trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
+    ask->is_answered = true;
+    trp_ask_table_warm_later(&d->asks, ask);
+    troupe_actor_t *owner = ask->owner;
+    __builtin_prefetch(&owner->urgent); /* What its activation will need. */
+    __builtin_prefetch(owner->state);
+    __builtin_prefetch(ask->owner_link.next);
+    trp_mailbox_append_answer(d, owner, message);
+}
+
+static void failure_make(trp_message_t *message, uint64_t ask_id, troupe_err_t error)
+{
+    message->target = ask_id;
+    message->sender = 0;
+    message->type = 0;
+    message->flags = TRP_MESSAGE_SYSTEM | TRP_MESSAGE_FAILED;
+    message->size = (uint32_t)error;
+}
+
+/* Puts a failure into the asker's mailbox. Without memory the time-out tries again a tick later. */
+static void ask_failed(trp_dispatcher_t *d, trp_ask_t *ask, troupe_err_t error)
+{
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, 0, true);
+    if (message == NULL) {
+        trp_alarm_set(d, &ask->alarm, d->now + TRP_NS_PER_MS);
+        return;
+    }
+    d->system.made++;
+    failure_make(message, ask->id, error);
+    ask_answered(d, ask, message);
+}
+
+static void ask_timed_out(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    ask_failed(d, TRP_CONTAINER_OF(alarm, trp_ask_t, alarm), TROUPE_ETIMEOUT);
+}
+
+/* What ASK_FAILED says: an error, or (above an error of 0) how many copies there are of the question. */
+#define COPIES_SHIFT 32u
+
+/* Nodes of earlier versions don't: there the first refusal ends the ask. */
+static bool asker_counts_copies(trp_dispatcher_t *d, troupe_ref_t asker)
+{
+    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    return asker.node == d->uid ||
+           (port->counts_copies != NULL && port->counts_copies(port->context, d, asker.node));
+}
+
+void trp_ask_reply_count_copies(trp_dispatcher_t *d, trp_message_t *message, size_t copies)
+{
+    uint64_t id = message->sender;
+    if (copies < 2 || !trp_id_is_ask(id) || trp_id_is_caller(id)) {
+        return;
+    }
+    if ((id & TRP_ASK_COPY) != 0) {
+        message->sender = id | TRP_ASK_AGAIN;
+        return;
+    }
+    if (!asker_counts_copies(d, trp_message_sender(d, message))) {
+        return;
+    }
+    uint64_t body = (uint64_t)copies << COPIES_SHIFT;
+    trp_system_send(d, trp_message_sender(d, message), TRP_SYSTEM_ASK_FAILED, 0, &body,
+                    sizeof(body));
+    message->sender = id | TRP_ASK_COPY;
+}
+
+/* Takes note of how many copies there are, or of the end of one: these may come in any order. False: the ask has
+ * failed, and the message says why. */
+static bool ask_goes_on(trp_ask_t *ask, trp_message_t *message, uint64_t marks)
+{
+    uint64_t body = 0;
+    if (message->size != sizeof(body)) {
+        return false;
+    }
+    memcpy(&body, trp_message_payload(message), sizeof(body));
+    if (body >> COPIES_SHIFT != 0) {
+        ask->copies = (uint32_t)(body >> COPIES_SHIFT);
+    } else if (marks == TRP_ASK_COPY) {
+        ask->refusals++;
+        ask->refusal = (uint16_t)(body <= TROUPE_EINTERNAL ? body : TROUPE_EFAILED);
+    } else {
+        return marks != 0;
+    }
+    body = (uint64_t)ask->refusal;
+    memcpy(trp_message_payload(message), &body, sizeof(body));
+    return ask->copies == 0 || ask->refusals < ask->copies;
+}
+
+/* The failure that another node or dispatcher reports, as a local one. */
+static void failure_unpack(trp_message_t *message)
+{
+    uint64_t error = TROUPE_EFAILED;
+    if (message->size == sizeof(error)) {
+        memcpy(&error, trp_message_payload(message), sizeof(error));
+    }
+    bool is_known = error > TROUPE_OK && error <= TROUPE_EINTERNAL;
+    failure_make(message, message->target, is_known ? (troupe_err_t)error : TROUPE_EFAILED);
+}
+
+void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    uint64_t marks = message->target & TRP_ASK_MARKS;
+    message->target -= marks;
+    trp_ask_t *ask = trp_ask_table_find(&d->asks, message->target);
+    if (ask == NULL || ask->is_answered) {
+        trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
+        return;
+    }
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    if (TRP_UNLIKELY(is_system) && (message->flags & TRP_MESSAGE_FAILED) == 0) {
+        if (message->type != TRP_SYSTEM_ASK_FAILED) {
+            trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+            return;
+        }
+        if (ask_goes_on(ask, message, marks)) {
+            d->system.taken++;
+            trp_message_free(&d->channel_set.pool, message);
+            return;
+        }
+        failure_unpack(message);
+    }
+    ask_answered(d, ask, message);
+}
+
+void trp_ask_reply_fail(trp_dispatcher_t *d, troupe_ref_t asker, troupe_err_t error)
+{
+    uint64_t body = (uint64_t)error;
+    trp_system_send(d, asker, TRP_SYSTEM_ASK_FAILED, 0, &body, sizeof(body));
+}
+
+troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    trp_ask_t *ask = trp_ask_table_find(&d->asks, message->target);
+    bool is_failure = (message->flags & TRP_MESSAGE_FAILED) != 0;
+    if (ask == NULL) { /* The asker restarted since. */
+        trp_dispatcher_flow(d, is_failure)->dropped[TROUPE_DROP_LATE_REPLY]++;
+        return TROUPE_OK;
+    }
+    TRP_ASSERT(ask->owner == cell);
+    troupe_reply_fn on_reply = ask->on_reply;
+    void *context = ask->context;
+    trp_ask_table_warm_later(&d->asks, ask);
+    ask_end(d, ask);
+    trp_dispatcher_flow(d, is_failure)->taken++;
+    troupe_reply_t reply;
+    if (TRP_UNLIKELY(is_failure)) {
+        reply = (troupe_reply_t){.error = (troupe_err_t)message->size};
+    } else {
+        reply.error = TROUPE_OK;
+        trp_message_show(d, message, &reply.message);
+        d->message = message;
+    }
+    return on_reply(cell, cell->state, &reply, context);
+}
+
+/* ---- ends ------------------------------------------------------------------------------------ */
+
+void trp_asks_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if (cell->extra == NULL) {
+        return;
+    }
+    while (!trp_list_is_empty(&cell->extra->asks)) {
+        trp_ask_t *ask = ask_of_link(trp_list_first(&cell->extra->asks));
+        trp_ask_abandon_fn on_abandon = ask->on_abandon;
+        void *context = ask->context;
+        ask_end(d, ask);
+        if (on_abandon != NULL) {
+            on_abandon(d, context);
+        }
+    }
+}
+
+void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
+{
+    for (uint32_t i = 0; i < d->asks.fresh; i++) {
+        trp_ask_t *ask = trp_ask_table_at(&d->asks, i);
+        if (ask->owner != NULL && !ask->is_answered && ask->target_node == node) {
+            ask_failed(d, ask, reason);
+        }
+    }
+}
+
+bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on_abandon)
+{
+    for (uint32_t i = 0; i < d->asks.fresh; i++) {
+        const trp_ask_t *ask = trp_ask_table_at(&d->asks, i);
+        if (ask->owner != NULL && !ask->is_answered && ask->target_node == node &&
+            ask->on_abandon == on_abandon) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t target_node,
+                             trp_ask_t **ret_ask)
+{
+    trp_extra_t *extra = TRP_LIKELY(self->extra != NULL) ? self->extra : trp_extra_get(self);
+    if (extra == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if ((self->flags & TRP_CELL_STOPPING) != 0) {
+        return TROUPE_ESTOPPED;
+    }
+    trp_ask_t *ask = trp_ask_table_take(&d->asks);
+    if (ask == NULL) {
+        return TROUPE_EFULL;
+    }
+    ask->owner = self;
+    ask->target_node = target_node;
+    trp_list_push_back(&extra->asks, &ask->owner_link);
+    *ret_ask = ask;
+    return TROUPE_OK;
+}
+
+/* The asks of one round mostly have the same. */
+static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadline_ns)
+{
+    trp_ask_t *last = trp_ask_table_last(&d->asks);
+    ask->alarm.fn = ask_timed_out;
+    if (TRP_LIKELY(last != NULL && last->alarm.timer.deadline_ns == deadline_ns &&
+                   trp_wheel_is_armed(&last->alarm.timer))) {
+        trp_wheel_add_behind(&d->wheel, &ask->alarm.timer, &last->alarm.timer);
+    } else {
+        trp_alarm_set(d, &ask->alarm, deadline_ns);
+    }
+}
+
+troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
+                          troupe_reply_fn on_reply, void *context, uint64_t *ret_id)
+{
+    if (on_reply == NULL || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
+        return TROUPE_EINVAL;
+    }
+    trp_dispatcher_t *d = cell->dispatcher;
+    trp_ask_t *ask = NULL;
+    troupe_err_t err = ask_take(d, cell, node, &ask);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    ask->on_reply = on_reply;
+    ask->context = context;
+    ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
+    trp_ask_table_trail(&d->asks, ask, trp_pool_peek(&d->channel_set.pool, 0));
+    *ret_id = ask->id;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t timeout_ms,
+                     troupe_reply_fn on_reply, void *context)
+{
+    troupe_err_t err =
+        trp_ask_open(cell, question->to.node, timeout_ms, on_reply, context, &question->sender);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_dispatcher_t *d = cell->dispatcher;
+    if (question->to.node == d->uid &&
+        trp_short_fits(d, question->type, question->body, question->size)) {
+        return trp_short_send(d, question->to.id, question->sender, question->type, question->body,
+                              question->size);
+    }
+    err = trp_send(d, question);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(d, question->sender);
+    }
+    return err;
+}
+
+uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon)
+{
+    TRP_ASSERT(!trp_list_is_empty(&cell->extra->asks));
+    trp_ask_t *ask = ask_of_link(trp_list_last(&cell->extra->asks));
+    ask->on_abandon = on_abandon;
+    return ask->id;
+}
+
+TRP_NOINLINE void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
+{
+    trp_ask_t *ask = trp_ask_table_find(&d->asks, id);
+    if (ask != NULL) {
+        ask_end(d, ask);
+    }
+}
+
+TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                                    const void *body, size_t size, uint32_t timeout_ms,
+                                    troupe_reply_fn on_reply, void *context)
+{
+    trp_letter_spec_t question = {to, 0, type, body, size};
+    return trp_is_here(self) ? trp_ask(self, &question, timeout_ms, on_reply, context)
+                             : trp_here_error(self);
+}

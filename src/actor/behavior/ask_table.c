@@ -1,0 +1,84 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/behavior/ask_table.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+_Static_assert(TRP_ASK_TABLE_MAX <= TRP_ASK_COPY >> 32, "an ask's index leaves room for the marks");
+_Static_assert(TRP_ASK_AGAIN >> 32 < TRP_SLOT_ASK, "the marks are beside the bit of all asks");
+
+void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher)
+{
+    memset(asks, 0, sizeof(*asks));
+    asks->dispatcher = dispatcher;
+}
+
+void trp_ask_table_fini(trp_ask_table_t *asks)
+{
+    for (uint32_t i = 0; i < TRP_ASK_CHUNKS; i++) {
+        trp_free(asks->chunks[i]);
+    }
+}
+
+static TRP_NOINLINE trp_ask_t *ask_table_take_fresh(trp_ask_table_t *asks)
+{
+    if (asks->fresh == TRP_ASK_TABLE_MAX) {
+        return NULL;
+    }
+    trp_ask_t **chunk = &asks->chunks[asks->fresh >> TRP_ASK_CHUNK_BITS];
+    if (*chunk == NULL) {
+        /* Of the first, few pages are ever touched in most nodes. */
+        const size_t size = TRP_ASK_CHUNK_LEN * sizeof(**chunk);
+        *chunk =
+            asks->fresh == 0 ? trp_alloc_aligned(sizeof(**chunk), size) : trp_alloc_large(size);
+        if (*chunk == NULL) {
+            return NULL;
+        }
+    }
+    uint32_t index = asks->fresh++;
+    trp_ask_t *ask = trp_ask_table_at(asks, index);
+    *ask = (trp_ask_t){.id = trp_id_make(asks->dispatcher, index | TRP_SLOT_ASK, 1)};
+    return ask;
+}
+
+trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks)
+{
+    trp_ask_t *ask = asks->free_first;
+    if (TRP_LIKELY(ask != NULL)) {
+        asks->free_first = ask->next_free;
+    } else {
+        ask = ask_table_take_fresh(asks);
+    }
+    if (ask != NULL) {
+        asks->len++;
+        ask->is_answered = false;
+        ask->on_abandon = NULL;
+        ask->later = 0;
+        ask->copies = 0;
+        ask->refusals = 0;
+    }
+    return ask;
+}
+
+void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask)
+{
+    TRP_ASSERT_DEBUG(!trp_wheel_is_armed(&ask->alarm.timer));
+    TRP_ASSERT_DEBUG(!trp_list_is_linked(&ask->owner_link));
+    ask->owner = NULL;
+    asks->len--;
+    if (TRP_UNLIKELY(trp_id_generation(ask->id) == UINT32_MAX)) {
+        return; /* Retired. */
+    }
+    ask->id++; /* Its generation. */
+    ask->next_free = NULL;
+    if (asks->free_first == NULL) {
+        asks->free_first = ask;
+    } else {
+        asks->free_last->next_free = ask;
+    }
+    asks->free_last = ask;
+}

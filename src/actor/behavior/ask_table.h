@@ -1,0 +1,138 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Asks that wait for their reply. An ask is the sender of its message: its id has the bit TRP_SLOT_ASK
+ * in the slot and a generation, so that a late reply is recognised and never meets a stranger. Slots
+ * are reused first-in-first-out and retired when their generations are used up.
+ *
+ *     slot of an ask:  | 1 | again | copy | 0 | index: 20 bits |
+ *
+ * A broadcast gives the question to several, in the name of the same ask with a mark: so it can be told that one of
+ * them has refused from that nobody will answer (see trp_ask_reply_count_copies).
+ *
+ * Tens of thousands of asks don't fit the caches, and question, ask and asker would be three misses in a row. But they
+ * are mostly answered in the order in which they were made, so each knows a *later* one, which is fetched meanwhile
+ * (Roth, Sohi: "Effective Jump-Pointer Prefetching for Linked Data Structures", 1999).
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ACTOR_BEHAVIOR_ASK_TABLE_H
+#define TROUPE_ACTOR_BEHAVIOR_ASK_TABLE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/ask.h>
+
+#include "actor/memory/message.h"
+#include "actor/scheduler/alarm.h"
+#include "base/list.h"
+
+#define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
+#define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
+#define TRP_ASK_TABLE_MAX (1u << 20) /* Waiting at once on one dispatcher. */
+#define TRP_ASK_CHUNKS (TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN)
+#define TRP_ASK_LATER 8u                 /* So many asks after another comes its later one. */
+#define TRP_ASK_COPY (UINT64_C(1) << 53) /* Bits of an id: the question is one of several copies, */
+#define TRP_ASK_AGAIN (UINT64_C(1) << 54) /* and was copied once more on its way. */
+#define TRP_ASK_MARKS (TRP_ASK_COPY | TRP_ASK_AGAIN)
+
+/* Ends what an ask's context stands for, when its actor stops or restarts and there is no reply any more. */
+typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
+
+typedef struct trp_ask {
+    uint64_t id;           /* Present id; its generation moves on as the ask ends. */
+    troupe_actor_t *owner; /* NULL: free. An actor that ends takes its asks with it. */
+    troupe_reply_fn on_reply;
+    trp_ask_abandon_fn on_abandon; /* NULL: nothing to be ended. */
+    void *context;
+    uint64_t target_node;
+    trp_alarm_t alarm;          /* Its deadline. */
+    trp_node_link_t owner_link; /* In the asker's list. */
+    union {
+        struct trp_ask *next_free;
+        const void *later_owner; /* Of the later ask. Hints: never followed. */
+    };
+    const void *later_question;
+    uint32_t later;    /* Its index + 1; 0: there is none. */
+    uint32_t copies;   /* That a broadcast has made of the question; 0: none is known of. */
+    uint32_t refusals; /* Of these. */
+    uint16_t refusal;  /* The last; a troupe_err_t. */
+    bool is_answered;  /* Its answer is in the asker's mailbox. */
+} trp_ask_t;
+
+_Static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");
+
+typedef struct trp_ask_table {
+    trp_ask_t *chunks[TRP_ASK_CHUNKS];
+    uint32_t dispatcher;
+    uint32_t fresh; /* Lowest index never used. */
+    trp_ask_t *free_first;
+    trp_ask_t *free_last; /* If there is a first. */
+    size_t len;           /* In use. */
+    size_t trail_len;
+    trp_ask_t *trail[TRP_ASK_LATER]; /* Those made last; a ring. */
+} trp_ask_table_t;
+
+void trp_ask_table_init(trp_ask_table_t *asks, uint32_t dispatcher);
+void trp_ask_table_fini(trp_ask_table_t *asks);
+
+/* A new ask with its id set, all else zero or empty. NULL when all are in use or without memory. */
+trp_ask_t *trp_ask_table_take(trp_ask_table_t *asks);
+/* Ends an ask whose timer and link are out of use: its id is stale from now on. */
+void trp_ask_table_put(trp_ask_table_t *asks, trp_ask_t *ask);
+
+static inline trp_ask_t *trp_ask_table_at(trp_ask_table_t *asks, uint32_t index)
+{
+    return &asks->chunks[index >> TRP_ASK_CHUNK_BITS][index & (TRP_ASK_CHUNK_LEN - 1)];
+}
+
+/* The ask that was made last, which may have ended; NULL: none ever was. */
+static inline trp_ask_t *trp_ask_table_last(const trp_ask_table_t *asks)
+{
+    return asks->trail[(asks->trail_len - 1) % TRP_ASK_LATER];
+}
+
+/* Makes a new ask the later one of another. `question`: where that lies, or NULL. */
+static inline void trp_ask_table_trail(trp_ask_table_t *asks, trp_ask_t *ask, const void *question)
+{
+    trp_ask_t **place = &asks->trail[asks->trail_len++ % TRP_ASK_LATER];
+    trp_ask_t *earlier = *place;
+    *place = ask;
+    if (earlier != NULL && earlier->owner != NULL) {
+        earlier->later = (trp_id_slot(ask->id) & (TRP_SLOT_ASK - 1)) + 1;
+        earlier->later_owner = ask->owner;
+        earlier->later_question = question;
+    }
+}
+
+/* Fetches what the later one of an ask will need. */
+static TRP_ALWAYS_INLINE void trp_ask_table_warm_later(trp_ask_table_t *asks, const trp_ask_t *ask)
+{
+    if (ask->later != 0) {
+        const trp_ask_t *later = trp_ask_table_at(asks, ask->later - 1);
+        __builtin_prefetch(later);
+        __builtin_prefetch(&later->later);
+        __builtin_prefetch(ask->later_owner);
+        trp_prefetch_some(ask->later_question);
+    }
+}
+
+static inline bool trp_id_is_ask(uint64_t id)
+{
+    return (trp_id_slot(id) & TRP_SLOT_ASK) != 0;
+}
+
+/* The ask of that id; NULL when it has ended. */
+static inline trp_ask_t *trp_ask_table_find(trp_ask_table_t *asks, uint64_t id)
+{
+    uint32_t index = trp_id_slot(id) & (TRP_SLOT_ASK - 1);
+    if (index >= asks->fresh) {
+        return NULL;
+    }
+    trp_ask_t *ask = trp_ask_table_at(asks, index);
+    return ask->id == id && ask->owner != NULL ? ask : NULL;
+}
+
+#endif

@@ -1,0 +1,36 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Gauges: how full the mailboxes of some actors are, for other dispatchers of the node to read. An actor whose
+ * gauge is wished for (TRP_SYSTEM_GAUGE) has TRP_CELL_GAUGED from then on: each append and the end of each
+ * activation write it. The others pay nothing.
+ *
+ *     chunks[slot >> 12] -> [slot & 4095] = messages
+ *
+ * Thread rule: the owner dispatcher writes, any thread reads. */
+
+#ifndef TROUPE_ACTOR_BEHAVIOR_MAILBOX_DEPTH_H
+#define TROUPE_ACTOR_BEHAVIOR_MAILBOX_DEPTH_H
+
+#include <stdatomic.h>
+#include <stdint.h>
+
+#include "actor/memory/cell.h"
+#include "actor/memory/slot_table.h"
+
+typedef _Atomic uint32_t trp_mailbox_depth_t;
+
+typedef struct trp_mailbox_depths {
+    trp_mailbox_depth_t *_Atomic chunks[TRP_SLOT_CHUNKS];
+} trp_mailbox_depths_t;
+
+void trp_mailbox_depths_fini(trp_mailbox_depths_t *gauges);
+
+/* From now on the actor has a gauge; without memory it has none. */
+void trp_mailbox_depth_begin(trp_mailbox_depths_t *gauges, troupe_actor_t *cell);
+/* Of an actor with TRP_CELL_GAUGED. */
+void trp_mailbox_depth_write(trp_mailbox_depths_t *gauges, const troupe_actor_t *cell);
+/* 0 without a gauge. */
+uint32_t trp_mailbox_depth_read(const trp_mailbox_depths_t *gauges, uint64_t id);
+
+#endif

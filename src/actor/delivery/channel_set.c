@@ -1,0 +1,350 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/channel_set.h"
+
+#include <poll.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <unistd.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/system_message.h"
+#include "actor/memory/body.h"
+#include "actor/runtime.h"
+#include "actor/scheduler/dispatcher.h"
+#include "base/assert.h"
+#include "base/memory.h"
+
+#define CLOSE_WAIT_MS 10    /* Of one wait for room. */
+#define CLOSE_WAITS_MAX 100 /* Then the rest is left. */
+
+/* ---- waker ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_waker_init(trp_waker_t *waker)
+{
+    atomic_init(&waker->is_sleeping, false);
+    atomic_init(&waker->wakeups, 0);
+    waker->fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    return waker->fd >= 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+void trp_waker_fini(trp_waker_t *waker)
+{
+    if (waker->fd >= 0) {
+        (void)close(waker->fd);
+        waker->fd = -1;
+    }
+}
+
+void trp_waker_write(trp_waker_t *waker)
+{
+    uint64_t one = 1;
+    /* Relaxed: what the sleeper is to see was ordered by the fence before. */
+    if (!atomic_exchange_explicit(&waker->is_sleeping, false, memory_order_relaxed)) {
+        return;
+    }
+    atomic_fetch_add_explicit(&waker->wakeups, 1, memory_order_relaxed);
+    /* The only possible failure, a counter at its maximum, is a descriptor that is readable already. */
+    ssize_t written = write(waker->fd, &one, sizeof(one));
+    (void)written;
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)
+{
+    trp_body_t *body = NULL;
+    memcpy(&body, trp_message_payload(message), sizeof(body));
+    trp_body_unref(body);
+}
+
+static void channel_set_mark_dirty(trp_channel_set_t *channel_set, uint32_t target_index)
+{
+    trp_channel_t *channel = channel_set->out[target_index];
+    if (!channel->is_dirty) {
+        channel->is_dirty = true;
+        channel_set->dirty[channel_set->dirty_len++] = target_index;
+    }
+}
+
+static trp_waker_t *channel_set_target(const trp_channel_set_t *channel_set, uint32_t target_index)
+{
+    return &channel_set->runtime->dispatchers[target_index]->channel_set.waker;
+}
+
+static void channel_set_publish(trp_channel_set_t *channel_set, uint32_t target_index)
+{
+    trp_channel_t *channel = channel_set->out[target_index];
+    if (!trp_channel_publish(channel)) {
+        return;
+    }
+    trp_waker_t *waker = channel_set_target(channel_set, target_index);
+    if (TRP_UNLIKELY(atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed))) {
+        trp_waker_write(waker);
+    }
+    if (!channel->is_unfenced) {
+        channel->is_unfenced = true;
+        channel_set->unfenced[channel_set->unfenced_len++] = target_index;
+    }
+}
+
+void trp_channel_set_settle(trp_channel_set_t *channel_set)
+{
+    if (channel_set->unfenced_len == 0) {
+        return;
+    }
+    /* Pairs with the fence of the sleeper, as in trp_waker_wake. */
+    atomic_thread_fence(memory_order_seq_cst);
+    for (uint32_t i = 0; i < channel_set->unfenced_len; i++) {
+        trp_waker_t *waker = channel_set_target(channel_set, channel_set->unfenced[i]);
+        channel_set->out[channel_set->unfenced[i]]->is_unfenced = false;
+        if (atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed)) {
+            trp_waker_write(waker);
+        }
+    }
+    channel_set->unfenced_len = 0;
+}
+
+static TRP_NOINLINE bool channel_set_put_any(trp_channel_set_t *channel_set, uint32_t target_index,
+                                             trp_message_t *message)
+{
+    trp_channel_t *channel = channel_set->out[target_index];
+    bool is_high = trp_channel_put(channel, message);
+    channel_set_mark_dirty(channel_set, target_index);
+    if (channel->tail - channel->published >= TRP_CHANNEL_CHAIN) {
+        channel_set_publish(channel_set, target_index);
+    }
+    return is_high;
+}
+
+/* Most messages of a flow only lengthen a chain that is begun. */
+bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
+                         trp_message_t *message)
+{
+    trp_channel_t *channel = channel_set->out[target_index];
+    if (TRP_LIKELY(channel->is_dirty && channel->outbox_len == 0 &&
+                   channel->tail - channel->head_seen < TRP_CHANNEL_HIGH &&
+                   channel->tail - channel->published < TRP_CHANNEL_CHAIN - 1 &&
+                   message->size < TRP_CHANNEL_PLACE_SIZE)) {
+        trp_channel_append(channel, message);
+        return false;
+    }
+    return channel_set_put_any(channel_set, target_index, message);
+}
+
+bool trp_channel_set_publish(trp_channel_set_t *channel_set)
+{
+    bool is_waiting = false;
+    uint32_t kept = 0;
+    for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
+        uint32_t target_index = channel_set->dirty[i];
+        trp_channel_t *channel = channel_set->out[target_index];
+        if (channel->outbox_len > 0) {
+            (void)trp_channel_outbox_move(channel);
+        }
+        channel_set_publish(channel_set, target_index);
+        channel->is_dirty = channel->outbox_len > 0 || trp_channel_is_awaited(channel);
+        if (channel->is_dirty) {
+            channel_set->dirty[kept++] = target_index;
+            is_waiting = true;
+        }
+    }
+    channel_set->dirty_len = kept;
+    return is_waiting;
+}
+
+bool trp_channel_set_wants_room(trp_channel_set_t *channel_set)
+{
+    bool has_room = false;
+    for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
+        trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
+        atomic_store_explicit(&channel->wants_room, true, memory_order_relaxed);
+    }
+    /* Pairs with the fence in channel_drain: either it sees the wish, or we see the room. */
+    atomic_thread_fence(memory_order_seq_cst);
+    for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
+        trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
+        uint32_t head = atomic_load_explicit(&channel->head_shared, memory_order_acquire);
+        has_room = has_room || channel->tail - head <= TRP_CHANNEL_LOW;
+    }
+    return has_room;
+}
+
+/* ---- tasks ----------------------------------------------------------------------------------- */
+
+void trp_task_fill(trp_message_t *message, const trp_task_t *task)
+{
+    TRP_ASSERT(trp_message_words(message) == TRP_TASK_WORDS && message->size == task->size);
+    uint64_t *words = trp_message_extension(message);
+    message->type = TRP_SYSTEM_TASK;
+    message->sender = 0;
+    memcpy(&words[0], &task->fn, sizeof(task->fn));
+    memcpy(&words[1], &task->abandon, sizeof(task->abandon));
+    if (task->size > 0) {
+        memcpy(trp_message_payload(message), task->payload, task->size);
+    }
+}
+
+/* Never in a cell of one line. A task leaves its thread, and the cell with it: a trickle of them would deal out the
+ * lines in which dispatchers keep their own short messages, until neighbours are different cores', whose prefetchers
+ * take them from each other. That halves the rate of actors that have nothing to do with the tasks. */
+trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task)
+{
+    TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX);
+    const size_t room = task->size > TRP_CACHE_LINE ? task->size : TRP_CACHE_LINE;
+    trp_message_t *message = trp_message_take(pool, TRP_TASK_WORDS, room, true);
+    if (message != NULL) {
+        message->size = (uint32_t)task->size;
+        trp_task_fill(message, task);
+    }
+    return message;
+}
+
+trp_message_t *trp_task_new(trp_pool_t *pool, trp_task_fn fn, const void *payload, size_t size)
+{
+    trp_task_t task = {fn, NULL, payload, size};
+    return trp_task_make(pool, &task);
+}
+
+void trp_task_abandon(trp_dispatcher_t *d, trp_message_t *message)
+{
+    trp_task_fn abandon = NULL;
+    memcpy(&abandon, &trp_message_extension(message)[1], sizeof(abandon));
+    if (abandon != NULL) {
+        abandon(d, trp_message_payload(message), message->size);
+    }
+}
+
+troupe_err_t trp_channel_set_post(trp_channel_set_t *channel_set, uint32_t target_index,
+                                  trp_task_fn fn, const void *payload, size_t size)
+{
+    trp_message_t *message = trp_task_new(&channel_set->pool, fn, payload, size);
+    if (message == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    message->target = trp_id_make(target_index, TRP_SLOT_DISPATCHER, 0);
+    (void)trp_channel_set_put(channel_set, target_index, message);
+    return TROUPE_OK;
+}
+
+/* ---- channel sets of other threads -------------------------------------------------------------- */
+
+static trp_channel_t *channel_new(void)
+{
+    trp_channel_t *channel = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*channel));
+    if (channel != NULL) {
+        memset(channel, 0, sizeof(*channel));
+    }
+    return channel;
+}
+
+troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
+{
+    trp_runtime_t *runtime = channel_set->runtime;
+    for (uint32_t to = 0; to < runtime->len; to++) {
+        if (to == channel_set->index) {
+            continue;
+        }
+        /* A channel stays when its producer goes: what is in it is still delivered. */
+        if (runtime->channels[channel_set->index][to] == NULL) {
+            trp_channel_t *channel = channel_new();
+            if (channel == NULL) {
+                return TROUPE_ENOMEM;
+            }
+            /* Release: pairs with the acquire in the dispatcher's drain. */
+            __atomic_store_n(&runtime->channels[channel_set->index][to], channel, __ATOMIC_RELEASE);
+        }
+        channel_set->out[to] = runtime->channels[channel_set->index][to];
+        channel_set->out[to]->is_dirty = false;
+        if (channel_set->out[to]->outbox_len > 0) { /* Left by the one before. */
+            channel_set_mark_dirty(channel_set, to);
+        }
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t channel_set_register(trp_channel_set_t *channel_set)
+{
+    trp_runtime_t *runtime = channel_set->runtime;
+    troupe_err_t err = TROUPE_EFULL;
+    pthread_mutex_lock(&runtime->endpoints_mutex);
+    for (uint32_t i = runtime->len; i < TRP_ENDPOINTS_MAX && err == TROUPE_EFULL; i++) {
+        if (runtime->endpoints[i] == NULL) {
+            runtime->endpoints[i] = channel_set;
+            channel_set->index = i;
+            err = trp_channel_set_connect(channel_set);
+            uint32_t seen = atomic_load_explicit(&runtime->endpoints_len, memory_order_relaxed);
+            if (i >= seen) {
+                /* Release: pairs with the acquire in the dispatcher's drain. */
+                atomic_store_explicit(&runtime->endpoints_len, i + 1, memory_order_release);
+            }
+        }
+    }
+    pthread_mutex_unlock(&runtime->endpoints_mutex);
+    return err;
+}
+
+troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_runtime_t *runtime)
+{
+    memset(channel_set, 0, sizeof(*channel_set));
+    channel_set->runtime = runtime;
+    troupe_err_t err = trp_waker_init(&channel_set->waker);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_pool_open(&channel_set->pool, &runtime->depot);
+    if (err != TROUPE_OK) {
+        trp_waker_fini(&channel_set->waker);
+        return err;
+    }
+    err = channel_set_register(channel_set);
+    if (err != TROUPE_OK) {
+        trp_pool_close(&channel_set->pool);
+        trp_waker_fini(&channel_set->waker);
+    }
+    return err;
+}
+
+static void channel_set_wait_for_room(trp_channel_set_t *channel_set)
+{
+    uint64_t count = 0;
+    struct pollfd poll_fd = {.fd = channel_set->waker.fd, .events = POLLIN};
+    atomic_store_explicit(&channel_set->waker.is_sleeping, true, memory_order_relaxed);
+    if (!trp_channel_set_wants_room(channel_set)) {
+        (void)poll(&poll_fd, 1, CLOSE_WAIT_MS);
+    }
+    atomic_store_explicit(&channel_set->waker.is_sleeping, false, memory_order_relaxed);
+    ssize_t got = read(channel_set->waker.fd, &count, sizeof(count));
+    (void)got; /* Nothing to read is as good. */
+}
+
+void trp_channel_set_abandon(trp_channel_set_t *channel_set)
+{
+    trp_runtime_t *runtime = channel_set->runtime;
+    if (atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+        return;
+    }
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        if (channel_set->out[i] != NULL) {
+            trp_leftovers_free(runtime->dispatchers[i], channel_set->out[i], true);
+        }
+    }
+}
+
+/* What finds no room in time stays in the outbox: the next channel set of the same index sends it, or the
+ * end of the node frees it. */
+void trp_channel_set_close(trp_channel_set_t *channel_set)
+{
+    trp_runtime_t *runtime = channel_set->runtime;
+    for (uint32_t i = 0; trp_channel_set_flush(channel_set) && i < CLOSE_WAITS_MAX &&
+                         atomic_load_explicit(&runtime->is_running, memory_order_acquire);
+         i++) {
+        channel_set_wait_for_room(channel_set);
+    }
+    pthread_mutex_lock(&runtime->endpoints_mutex);
+    runtime->endpoints[channel_set->index] = NULL;
+    pthread_mutex_unlock(&runtime->endpoints_mutex);
+    trp_pool_close(&channel_set->pool);
+    trp_waker_fini(&channel_set->waker);
+}

@@ -1,0 +1,458 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/deliver.h"
+
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/behavior/ask_table.h"
+#include "actor/delivery/early_mail.h"
+#include "actor/delivery/mailbox.h"
+#include "actor/delivery/send.h"
+#include "actor/lifecycle/children.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/lifecycle/watch.h"
+#include "actor/memory/cell_extra.h"
+#include "base/assert.h"
+
+/* ---- to a dispatcher ------------------------------------------------------------------------- */
+
+static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message);
+
+static void task_push(trp_dispatcher_t *d, trp_message_t *message)
+{
+    message->next = NULL;
+    if (d->task_first == NULL) {
+        d->task_first = message;
+    } else {
+        d->task_last->next = message;
+    }
+    d->task_last = message;
+}
+
+troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn)
+{
+    const uint8_t nothing = 0;
+    trp_message_t *message = trp_task_new(&d->channel_set.pool, fn, &nothing, sizeof(nothing));
+    if (message == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    task_push(d, message);
+    return TROUPE_OK;
+}
+
+/* A task that is posted inside a callback or another task waits for its end: tasks never nest. Only
+ * tasks and topics are for dispatchers: a reference that names one may come from anywhere. */
+static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
+{
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
+        trp_runtime_t *runtime = d->channel_set.runtime;
+        TRP_ASSERT(runtime->topic_fn != NULL);
+        runtime->topic_fn(runtime->topic_context, d, message);
+        return;
+    }
+    if (!is_system) {
+        trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
+        return;
+    }
+    if (message->type != TRP_SYSTEM_TASK) {
+        deliver_system_dead(d, message);
+        return;
+    }
+    task_push(d, message);
+    if (d->current == NULL && !d->is_in_task) {
+        trp_dispatcher_run_tasks(d);
+    }
+}
+
+/* Up to the last that is there now: one that posts itself again has its next turn in the next round. */
+void trp_dispatcher_run_tasks(trp_dispatcher_t *d)
+{
+    TRP_ASSERT(!d->is_in_task);
+    const trp_message_t *last = d->task_last;
+    d->is_in_task = true;
+    for (bool is_last = false; !is_last && d->task_first != NULL;) {
+        trp_message_t *message = d->task_first;
+        is_last = message == last;
+        d->task_first = message->next;
+        trp_task_fn fn = NULL;
+        memcpy(&fn, trp_message_extension(message), sizeof(fn));
+        fn(d, trp_message_payload(message), message->size);
+        trp_message_free(&d->channel_set.pool, message);
+    }
+    d->is_in_task = false;
+}
+
+/* ---- system messages ------------------------------------------------------------------------- */
+
+/* What is done about a system message whose target has ended or never was. */
+static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message)
+{
+    troupe_ref_t sender = trp_message_sender(d, message);
+    if (message->type == TRP_SYSTEM_WATCH) {
+        trp_terminated_t terminated = {trp_dispatcher_ref(d, message->target), TROUPE_ENOACTOR};
+        trp_system_send(d, sender, TRP_SYSTEM_TERMINATED, message->target, &terminated,
+                        sizeof(terminated));
+    }
+    trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
+}
+
+static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    if (trp_guardian_refuses(d, cell, message)) {
+        trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+        return;
+    }
+    switch ((trp_system_kind_t)message->type) {
+    case TRP_SYSTEM_WATCH:
+        trp_watchers_add(d, cell, trp_message_sender(d, message));
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_UNWATCH:
+        trp_watchers_remove(cell, trp_message_sender(d, message));
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_GAUGE:
+        trp_mailbox_depth_begin(&d->gauges, cell);
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_CHILD_ENDED:
+        trp_children_ended(d, cell, message);
+        return;
+    case TRP_SYSTEM_POISON:
+    case TRP_SYSTEM_TERMINATED:
+    case TRP_SYSTEM_OFFLOADED:
+    case TRP_SYSTEM_SELECT:
+    case TRP_SYSTEM_CLIENT_ENDED:
+    case TRP_SYSTEM_DRAINED:
+        trp_mailbox_append_system(d, cell, message);
+        return;
+    default:
+        trp_mailbox_append_urgent(d, cell, message);
+        return;
+    }
+}
+
+/* ---- everything but the plain case ----------------------------------------------------------- */
+
+static void deliver_dead(trp_dispatcher_t *d, trp_message_t *message)
+{
+    trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(message->target));
+    bool was_alive =
+        entry != NULL && trp_slot_generation(entry) != trp_id_generation(message->target);
+    trp_drop(d, message, was_alive ? TROUPE_DROP_STALE : TROUPE_DROP_NO_ACTOR);
+}
+
+void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
+{
+    uint32_t slot = trp_id_slot(message->target);
+    TRP_ASSERT_DEBUG(trp_id_dispatcher(message->target) == d->index);
+    if (slot == TRP_SLOT_DISPATCHER) {
+        deliver_to_dispatcher(d, message);
+        return;
+    }
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    if ((slot & TRP_SLOT_ASK) != 0) {
+        if (is_system && message->type == TRP_SYSTEM_WATCH) {
+            deliver_system_dead(d, message); /* An ask is no actor: it has ended, as it were. */
+        } else {
+            trp_ask_reply_deliver(d, message);
+        }
+        return;
+    }
+    troupe_actor_t *cell = trp_cell_find(d, message->target);
+    if (cell != NULL) {
+        deliver_system(d, cell, message);
+        return;
+    }
+    trp_slot_t *entry = trp_slot_table_entry(&d->slots, slot);
+    uint32_t generation = trp_id_generation(message->target);
+    if (entry != NULL && entry->actor == NULL && trp_slot_generation(entry) == generation &&
+        generation != 0) { /* 0: retired. */
+        trp_early_mail_add(d, message);
+        return;
+    }
+    if (is_system) {
+        deliver_system_dead(d, message);
+    } else {
+        deliver_dead(d, message);
+    }
+}
+
+/* ---- to callers ------------------------------------------------------------------------------ */
+
+/* Whether a message ends what a caller waits for. */
+static bool caller_is_answer(const trp_message_t *message)
+{
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    return trp_id_is_caller(message->target) && trp_id_is_ask(message->target) &&
+           (!is_system ||
+            (message->type == TRP_SYSTEM_ASK_FAILED && message->size == sizeof(uint64_t)));
+}
+
+/* Gives it to the port, counts it and frees it. */
+static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    const trp_caller_port_t *port = &d->channel_set.runtime->callers;
+    bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
+    trp_caller_answer_t answer = {.id = message->target};
+    if (is_system) {
+        uint64_t error = 0;
+        memcpy(&error, trp_message_payload(message), sizeof(error));
+        answer.error =
+            error > TROUPE_OK && error <= TROUPE_EINTERNAL ? (troupe_err_t)error : TROUPE_EFAILED;
+    } else {
+        troupe_message_t view = trp_message_view(d, message);
+        answer.sender = view.sender;
+        answer.data = view.body;
+        answer.size = view.size;
+        answer.type = view.type.id;
+    }
+    if (port->context == NULL || !port->answer(port->context, &answer)) {
+        trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
+        return;
+    }
+    trp_dispatcher_flow(d, is_system)->taken++;
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+/* ---- to any dispatcher ----------------------------------------------------------------------- */
+
+/* A channel is past its mark: who has sent waits. Without an actor, who may be sending are plain threads. */
+static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
+{
+    trp_channel_t *channel = d->channel_set.out[index];
+    if (d->current != NULL) {
+        d->park_on = &channel->parking;
+        d->attention = true;
+    } else if (!channel->is_shut) {
+        channel->is_shut = true;
+        trp_injector_shut_way(&d->injector, index);
+    }
+}
+
+void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
+{
+    if (TRP_UNLIKELY(index >= d->channel_set.runtime->len)) {
+        if (caller_is_answer(message)) {
+            caller_deliver(d, message);
+        } else if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
+            deliver_system_dead(d, message);
+        } else {
+            trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
+        }
+        return;
+    }
+    if (TRP_UNLIKELY(trp_channel_set_put(&d->channel_set, index, message))) {
+        way_is_full(d, index);
+    }
+}
+
+/* ---- making and sending system messages ------------------------------------------------------ */
+
+troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
+                               uint64_t sender, trp_view_t body)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_outgoing_t out = {
+        .to = to,
+        .sender = trp_dispatcher_ref(d, sender),
+        .data = body.data,
+        .size = body.size,
+        .type = (uint16_t)kind,
+        .is_system = true,
+        .is_urgent = kind == TRP_SYSTEM_KILL,
+    };
+    trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
+    if (runtime->remote.send != NULL) {
+        verdict = runtime->remote.send(runtime->remote.context, d, &out);
+    }
+    if (!verdict.is_sent) {
+        return verdict.reason;
+    }
+    d->system.made++;
+    return TROUPE_DROP_LEN;
+}
+
+static TRP_NOINLINE TRP_COLD trp_message_t *reserve_take(trp_dispatcher_t *d, size_t size)
+{
+    trp_message_t *message = d->reserve;
+    if (message == NULL || trp_pool_class(sizeof(*message) + size) != 0) {
+        return NULL;
+    }
+    d->reserve = message->next;
+    d->reserve_len--;
+    *message = (trp_message_t){.size = (uint32_t)size, .flags = TRP_MESSAGE_SYSTEM};
+    return message;
+}
+
+void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind, uint64_t sender,
+                     const void *body, size_t size)
+{
+    if (to.node != d->uid) {
+        troupe_drop_t reason = trp_system_offer(d, to, kind, sender, (trp_view_t){body, size});
+        if (reason != TROUPE_DROP_LEN) {
+            d->system.made++;
+            trp_dispatcher_drop_system(d, reason);
+        }
+        return;
+    }
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, size, true);
+    d->system.made++;
+    if (TRP_UNLIKELY(message == NULL)) {
+        message = reserve_take(d, size);
+    }
+    if (message == NULL) {
+        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
+        return;
+    }
+    message->target = to.id;
+    message->sender = sender;
+    message->type = (uint16_t)kind;
+    if (size > 0) {
+        memcpy(trp_message_payload(message), body, size);
+    }
+    trp_route(d, message);
+}
+
+/* ---- from links ------------------------------------------------------------------------------ */
+
+static uint64_t *origin_counter(trp_flow_t *flow, trp_origin_t origin)
+{
+    return origin == TRP_ORIGIN_RECEIVED ? &flow->received : &flow->made;
+}
+
+/* Bytes that are too many for a cell go into a body of their own. */
+static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
+{
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, in->size, is_system);
+    if (body == NULL) {
+        return NULL;
+    }
+    trp_incoming_t shared = *in;
+    body->type = in->type;
+    memcpy(body->data, in->data, in->size);
+    shared.shared = body;
+    trp_message_t *message = trp_incoming_cell(d, &shared, is_system);
+    trp_body_unref(body);
+    return message;
+}
+
+trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
+{
+    if (TRP_UNLIKELY(in->shared == NULL && in->size > TRP_INLINE_SIZE_MAX)) {
+        return incoming_large(d, in, is_system);
+    }
+    bool is_foreign = in->sender.node != d->uid && in->sender.node != 0;
+    bool is_shared = in->shared != NULL;
+    size_t size = is_shared ? sizeof(in->shared) : in->size;
+    trp_message_t *message =
+        trp_message_take(&d->channel_set.pool, is_foreign ? 1 : 0, size, is_system);
+    if (message == NULL) {
+        return NULL;
+    }
+    message->target = in->target;
+    message->sender = in->sender.id;
+    message->type = in->type;
+    message->flags |= in->is_frame ? TRP_MESSAGE_FRAME : 0;
+    if (is_foreign) {
+        message->flags |= TRP_MESSAGE_FOREIGN;
+        trp_message_extension(message)[0] = in->sender.node;
+    }
+    if (is_shared) {
+        trp_body_t *body = trp_body_ref(in->shared);
+        message->flags |= TRP_MESSAGE_SHARED;
+        message->size = trp_body_weight(body);
+        memcpy(trp_message_payload(message), &body, sizeof(body));
+    } else if (size > 0) {
+        memcpy(trp_message_payload(message), in->data, size);
+    }
+    return message;
+}
+
+void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in)
+{
+    (*origin_counter(&d->user, in->origin))++;
+    TRP_ASSERT_DEBUG(trp_id_dispatcher(in->target) == d->index);
+    trp_message_t *message = trp_incoming_cell(d, in, false);
+    if (TRP_UNLIKELY(message == NULL)) {
+        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, trp_dispatcher_ref(d, in->target), in->sender,
+                            in->type, NULL);
+        return;
+    }
+    trp_deliver(d, message);
+}
+
+/* What another node may tell an actor of this one, and the size of its body. */
+static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
+{
+    switch (kind) {
+    case TRP_SYSTEM_WATCH:
+    case TRP_SYSTEM_UNWATCH:
+    case TRP_SYSTEM_KILL:
+    case TRP_SYSTEM_POISON:
+        return size == 0;
+    case TRP_SYSTEM_TERMINATED:
+        return size == sizeof(trp_terminated_t);
+    case TRP_SYSTEM_ASK_FAILED:
+        return size == sizeof(uint64_t);
+    default:
+        return false;
+    }
+}
+
+static bool system_is_own(trp_dispatcher_t *d, uint64_t target)
+{
+    const troupe_actor_t *cell = trp_cell_find(d, target);
+    return cell != NULL && trp_guardian_protects(d, cell);
+}
+
+static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
+{
+    trp_terminated_t terminated;
+    bool is_ask = trp_id_is_ask(in->target);
+    if (!system_is_foreign_kind(kind, in->size)) {
+        return false;
+    }
+    switch (kind) {
+    case TRP_SYSTEM_ASK_FAILED:
+        return is_ask;
+    case TRP_SYSTEM_WATCH:
+        return true; /* Of an ask, too: it is answered that there is no such actor. */
+    case TRP_SYSTEM_KILL:
+    case TRP_SYSTEM_POISON:
+        return !is_ask && !system_is_own(d, in->target);
+    case TRP_SYSTEM_TERMINATED: /* A node speaks for its own actors only. */
+        memcpy(&terminated, in->data, sizeof(terminated));
+        return !is_ask && terminated.who.node == in->sender.node;
+    default:
+        return !is_ask;
+    }
+}
+
+void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
+{
+    (*origin_counter(&d->system, in->origin))++;
+    if (!system_may_come(d, in, kind)) {
+        trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
+        return;
+    }
+    trp_message_t *message = trp_incoming_cell(d, in, true);
+    if (message == NULL) {
+        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
+        return;
+    }
+    message->type = (uint16_t)kind;
+    bool is_nobody =
+        trp_id_dispatcher(in->target) != d->index || trp_id_slot(in->target) == TRP_SLOT_DISPATCHER;
+    if (is_nobody) {
+        deliver_system_dead(d, message);
+    } else {
+        trp_deliver(d, message);
+    }
+}

@@ -1,0 +1,227 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/early_mail.h"
+
+#include "base/fair_share.h"
+#include "base/memory.h"
+
+/* A node whose mail waits; this one is 0. */
+typedef struct early_mail_source {
+    trp_table_entry_t entry;
+    uint64_t node;
+    size_t messages;
+    size_t size; /* Bytes of bodies. */
+} early_mail_source_t;
+
+typedef struct early_mail_key {
+    uint64_t id;
+    uint64_t node;
+} early_mail_key_t;
+
+/* In order; messages of different nodes have none between them. Never empty. */
+typedef struct early_mail_queue {
+    trp_table_entry_t entry;
+    early_mail_key_t key;
+    early_mail_source_t *source;
+    trp_message_t *first;
+    trp_message_t *last;
+} early_mail_queue_t;
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_early_mail_init(trp_dispatcher_t *d)
+{
+    d->early_mail = trp_calloc(1, sizeof(*d->early_mail));
+    if (d->early_mail == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_table_init(&d->early_mail->queues, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
+    trp_table_init(&d->early_mail->sources, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
+    return TROUPE_OK;
+}
+
+static early_mail_queue_t *queue_of(trp_table_entry_t *entry)
+{
+    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, early_mail_queue_t, entry);
+}
+
+static early_mail_source_t *source_of(trp_table_entry_t *entry)
+{
+    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, early_mail_source_t, entry);
+}
+
+/* Takes the queue out and frees it, and its source when it was the last; returns its messages. */
+static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t *queue)
+{
+    early_mail_source_t *source = queue->source;
+    trp_message_t *first = queue->first;
+    for (const trp_message_t *at = first; at != NULL; at = at->next) {
+        early_mail->messages--;
+        source->messages--;
+        source->size -= at->size;
+    }
+    trp_table_remove(&early_mail->queues, &queue->entry);
+    trp_free(queue);
+    if (source->messages == 0) {
+        trp_table_remove(&early_mail->sources, &source->entry);
+        trp_free(source);
+    }
+    return first;
+}
+
+void trp_early_mail_fini(trp_dispatcher_t *d)
+{
+    if (d->early_mail == NULL) {
+        return;
+    }
+    TRP_TABLE_FOREACH (entry, &d->early_mail->queues) {
+        trp_message_t *message = queue_end(d->early_mail, queue_of(entry));
+        while (message != NULL) {
+            trp_message_t *next = message->next;
+            trp_leftover_free(d, message);
+            message = next;
+        }
+    }
+    trp_table_fini(&d->early_mail->queues);
+    trp_table_fini(&d->early_mail->sources);
+    trp_free(d->early_mail);
+    d->early_mail = NULL;
+}
+
+/* ---- adding ---------------------------------------------------------------------------------- */
+
+static uint64_t early_mail_node(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (d->early_mail->link != 0) {
+        return d->early_mail->link;
+    }
+    uint64_t node = trp_message_sender(d, message).node;
+    return node == d->uid ? 0 : node;
+}
+
+/* The source of that node, made when there is none; NULL without memory. */
+static early_mail_source_t *source_get(trp_early_mail_t *early_mail, uint64_t node)
+{
+    early_mail_source_t *source =
+        source_of(trp_table_find(&early_mail->sources, &node, sizeof(node)));
+    if (source != NULL) {
+        return source;
+    }
+    source = trp_calloc(1, sizeof(*source));
+    if (source == NULL) {
+        return NULL;
+    }
+    source->node = node;
+    if (trp_table_add(&early_mail->sources, &source->entry, &source->node, sizeof(source->node)) !=
+        TROUPE_OK) {
+        trp_free(source);
+        return NULL;
+    }
+    return source;
+}
+
+/* The queue for that actor, made when there is none; NULL without memory. */
+static early_mail_queue_t *queue_get(trp_early_mail_t *early_mail, early_mail_source_t *source,
+                                     uint64_t id)
+{
+    const early_mail_key_t key = {id, source->node};
+    early_mail_queue_t *queue = queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
+    if (queue != NULL) {
+        return queue;
+    }
+    queue = trp_calloc(1, sizeof(*queue));
+    if (queue == NULL) {
+        return NULL;
+    }
+    queue->key = key;
+    queue->source = source;
+    if (trp_table_add(&early_mail->queues, &queue->entry, &queue->key, sizeof(queue->key)) !=
+        TROUPE_OK) {
+        trp_free(queue);
+        return NULL;
+    }
+    return queue;
+}
+
+static bool source_has_room(const trp_early_mail_t *early_mail, const early_mail_source_t *source)
+{
+    return source->size < TRP_MAILBOX_SIZE_MAX &&
+           trp_fair_share_allows(source->messages, early_mail->messages, TRP_EARLY_MAIL_LEN_MAX, 1);
+}
+
+/* Where the message is to be put; NULL: there is no room for it. */
+static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *message)
+{
+    trp_early_mail_t *early_mail = d->early_mail;
+    early_mail_source_t *source = source_get(early_mail, early_mail_node(d, message));
+    if (source == NULL) {
+        return NULL;
+    }
+    early_mail_queue_t *queue =
+        source_has_room(early_mail, source) ? queue_get(early_mail, source, message->target) : NULL;
+    if (queue == NULL && source->messages == 0) {
+        trp_table_remove(&early_mail->sources, &source->entry);
+        trp_free(source);
+    }
+    return queue;
+}
+
+void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
+{
+    early_mail_queue_t *queue = early_mail_admit(d, message);
+    if (queue == NULL) {
+        trp_drop(d, message, TROUPE_DROP_MAILBOX_FULL);
+        return;
+    }
+    message->next = NULL;
+    if (queue->first == NULL) {
+        queue->first = message;
+    } else {
+        queue->last->next = message;
+    }
+    queue->last = message;
+    queue->source->messages++;
+    queue->source->size += message->size;
+    d->early_mail->messages++;
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+/* All queues of that actor as one. Delivering may bring more mail for others, so nothing is delivered
+ * before the tables are as they should be. */
+static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
+{
+    trp_message_t *all = NULL;
+    TRP_TABLE_FOREACH (entry, &early_mail->sources) {
+        const early_mail_key_t key = {id, source_of(entry)->node};
+        early_mail_queue_t *queue =
+            queue_of(trp_table_find(&early_mail->queues, &key, sizeof(key)));
+        if (queue != NULL) {
+            trp_message_t *last = queue->last;
+            trp_message_t *first = queue_end(early_mail, queue);
+            last->next = all;
+            all = first;
+        }
+    }
+    return all;
+}
+
+void trp_early_mail_claim(trp_dispatcher_t *d, uint64_t id)
+{
+    trp_message_t *message = early_mail_take(d->early_mail, id);
+    while (message != NULL) {
+        trp_message_t *next = message->next;
+        trp_deliver(d, message);
+        message = next;
+    }
+}
+
+void trp_early_mail_count(const trp_dispatcher_t *d, uint64_t *user, uint64_t *system)
+{
+    TRP_TABLE_FOREACH (entry, &d->early_mail->queues) {
+        for (trp_message_t *at = queue_of(entry)->first; at != NULL; at = at->next) {
+            *((at->flags & TRP_MESSAGE_SYSTEM) != 0 ? system : user) += 1;
+        }
+    }
+}

@@ -1,0 +1,117 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/injector.h"
+
+/* `next` of a message is written by its successor's producer while the owner reads it. */
+static void next_store(trp_message_t *message, trp_message_t *next)
+{
+    __atomic_store_n(&message->next, next, __ATOMIC_RELEASE);
+}
+
+static trp_message_t *next_load(trp_message_t *message)
+{
+    return __atomic_load_n(&message->next, __ATOMIC_ACQUIRE);
+}
+
+troupe_err_t trp_injector_init(trp_injector_t *injector)
+{
+    injector->stub.next = NULL;
+    injector->head = &injector->stub;
+    atomic_init(&injector->tail, &injector->stub);
+    atomic_init(&injector->load, 0);
+    for (uint32_t i = 0; i < TRP_INJECTOR_WAYS / 64u; i++) {
+        atomic_init(&injector->shut[i], 0);
+    }
+    return trp_space_wait_init(&injector->room);
+}
+
+void trp_injector_fini(trp_injector_t *injector)
+{
+    trp_space_wait_fini(&injector->room);
+}
+
+static uint32_t injector_load_of(const trp_message_t *message)
+{
+    return 1 + message->size / TRP_MESSAGE_WEIGHT;
+}
+
+static void injector_link(trp_injector_t *injector, trp_message_t *message)
+{
+    next_store(message, NULL);
+    /* Acquire and release: the predecessor's contents are there before its `next` is set. */
+    trp_message_t *before =
+        atomic_exchange_explicit(&injector->tail, message, memory_order_acq_rel);
+    next_store(before, message);
+}
+
+void trp_injector_push(trp_injector_t *injector, trp_message_t *message)
+{
+    /* Counted first, so that the owner's subtraction can't come before. An owner that sees the count
+     * and not yet the message looks again. */
+    atomic_fetch_add_explicit(&injector->load, injector_load_of(message), memory_order_release);
+    injector_link(injector, message);
+}
+
+static void injector_taken(trp_injector_t *injector, uint32_t load)
+{
+    uint32_t before = atomic_fetch_sub_explicit(&injector->load, load, memory_order_seq_cst);
+    if (before > TRP_INJECTOR_LOW && before - load <= TRP_INJECTOR_LOW) {
+        trp_space_wait_tell(&injector->room);
+    }
+}
+
+trp_message_t *trp_injector_pop(trp_injector_t *injector)
+{
+    trp_message_t *head = injector->head;
+    trp_message_t *next = next_load(head);
+    if (head == &injector->stub) {
+        if (next == NULL) {
+            return NULL;
+        }
+        injector->head = next;
+        head = next;
+        next = next_load(head);
+    }
+    if (next == NULL) {
+        if (head != atomic_load_explicit(&injector->tail, memory_order_acquire)) {
+            return NULL; /* A producer is between its exchange and its link. */
+        }
+        injector_link(injector, &injector->stub);
+        next = next_load(head);
+        if (next == NULL) {
+            return NULL;
+        }
+    }
+    injector->head = next;
+    injector_taken(injector, injector_load_of(head));
+    return head;
+}
+
+void trp_injector_shut_way(trp_injector_t *injector, uint32_t way)
+{
+    atomic_fetch_or(&injector->shut[way / 64u], UINT64_C(1) << (way % 64u));
+}
+
+void trp_injector_open_way(trp_injector_t *injector, uint32_t way)
+{
+    atomic_fetch_and(&injector->shut[way / 64u], ~(UINT64_C(1) << (way % 64u)));
+    trp_space_wait_tell(&injector->room);
+}
+
+typedef struct injector_wish {
+    trp_injector_t *injector;
+    uint32_t way;
+} injector_wish_t;
+
+static bool injector_is_full(void *context)
+{
+    const injector_wish_t *wish = context;
+    return !trp_injector_has_room(wish->injector, wish->way);
+}
+
+troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns)
+{
+    injector_wish_t wish = {injector, way};
+    return trp_space_wait_wait(&injector->room, injector_is_full, &wish, deadline_ns);
+}

@@ -1,0 +1,245 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/selection.h"
+
+#include <stdatomic.h>
+#include <string.h>
+
+#include "actor/delivery/send.h"
+#include "actor/events.h"
+#include "actor/lifecycle/children.h"
+#include "actor/lifecycle/names.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/memory.h"
+#include "base/text.h"
+
+/* What all branches of a selection share; in a body, so that the last one ends it. */
+typedef struct search {
+    _Atomic uint32_t branches; /* Under way. */
+    _Atomic bool has_match;    /* Somebody got the message. */
+    char pattern[];
+} search_t;
+
+/* What walks: the message, shared by all branches, and how much of the pattern is done. */
+typedef struct selection {
+    trp_body_t *body;   /* The user's message. */
+    trp_body_t *search; /* A search_t. */
+    uint64_t sender;
+    size_t at; /* Where in the pattern the next component begins. */
+} selection_t;
+
+_Static_assert(offsetof(trp_body_t, data) % _Alignof(search_t) == 0, "a body can hold a search");
+
+static search_t *search_of(const selection_t *selection)
+{
+    return (search_t *)(void *)selection->search->data;
+}
+
+/* A selection without a match is one dropped message that names its pattern. */
+static void selection_unmatched(trp_dispatcher_t *d, const selection_t *selection)
+{
+    char text[TROUPE_EVENT_TEXT_SIZE];
+    const char *pattern = search_of(selection)->pattern;
+    trp_text_escape(text, sizeof(text), pattern, strlen(pattern));
+    d->user.made++;
+    trp_dispatcher_drop(d, TROUPE_DROP_NO_MATCH, troupe_ref_none(),
+                        trp_dispatcher_ref(d, selection->sender), selection->body->type, text);
+}
+
+/* The last branch knows whether any had a match. */
+static void selection_end(trp_dispatcher_t *d, selection_t *selection)
+{
+    search_t *search = search_of(selection);
+    /* Release and acquire: the last one sees what the others found. */
+    if (atomic_fetch_sub_explicit(&search->branches, 1, memory_order_acq_rel) == 1 &&
+        !atomic_load_explicit(&search->has_match, memory_order_relaxed)) {
+        selection_unmatched(d, selection);
+    }
+    trp_body_unref(selection->body);
+    trp_body_unref(selection->search);
+}
+
+/* Hands a branch over to an actor, whose children are next. */
+static void selection_go_on(trp_dispatcher_t *d, const selection_t *branch, uint64_t id)
+{
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(*branch), true);
+    if (message == NULL) {
+        /* Nobody knows whom it would have reached; it is counted here. */
+        atomic_store_explicit(&search_of(branch)->has_match, true, memory_order_relaxed);
+        d->user.made++;
+        trp_dispatcher_drop(d, TROUPE_DROP_NO_MEMORY, trp_dispatcher_ref(d, id),
+                            trp_dispatcher_ref(d, branch->sender), branch->body->type, NULL);
+        return;
+    }
+    (void)trp_body_ref(branch->body);
+    (void)trp_body_ref(branch->search);
+    /* Relaxed: the caller has a branch itself. */
+    atomic_fetch_add_explicit(&search_of(branch)->branches, 1, memory_order_relaxed);
+    d->system.made++;
+    message->target = id;
+    message->sender = branch->sender;
+    message->type = TRP_SYSTEM_SELECT;
+    memcpy(trp_message_payload(message), branch, sizeof(*branch));
+    trp_route(d, message);
+}
+
+/* Sends a branch to one actor: the message itself when the pattern is used up. */
+static void selection_branch(trp_dispatcher_t *d, const selection_t *selection, uint64_t id,
+                             size_t at)
+{
+    search_t *search = search_of(selection);
+    if (search->pattern[at] == '\0') {
+        atomic_store_explicit(&search->has_match, true, memory_order_relaxed);
+        (void)!trp_send_shared(d, trp_dispatcher_ref(d, id), selection->sender, selection->body);
+        return;
+    }
+    selection_t branch = *selection;
+    branch.at = at;
+    selection_go_on(d, &branch, id);
+}
+
+/* The name of a child, as text; unnamed ones are "$<id>". */
+static bool child_matches(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
+                          const char *component)
+{
+    char name[TROUPE_NAME_SIZE_MAX + 1];
+    trp_names_t *names = &d->channel_set.runtime->names;
+    if (!trp_names_child_text(names, cell->id, child, name)) {
+        (void)trp_text_format(name, sizeof(name), "$%llx", (unsigned long long)child);
+    }
+    return trp_names_match(component, name);
+}
+
+void trp_selection_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    selection_t selection;
+    TRP_ASSERT(message->size == sizeof(selection));
+    memcpy(&selection, trp_message_payload(message), sizeof(selection));
+    const char *pattern = search_of(&selection)->pattern;
+    const char *component = pattern + selection.at;
+    const char *rest = component;
+    char name[TROUPE_NAME_SIZE_MAX + 1];
+    size_t size = 0;
+    if (trp_names_component(&rest, name, &size) == TROUPE_OK && cell->extra != NULL) {
+        uint32_t index = 0;
+        uint64_t child = 0;
+        while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {
+            if (child_matches(d, cell, child, component)) {
+                selection_branch(d, &selection, child, (size_t)(rest - pattern));
+            }
+        }
+    }
+    selection_end(d, &selection);
+}
+
+void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message)
+{
+    selection_t selection;
+    TRP_ASSERT(message->size == sizeof(selection));
+    memcpy(&selection, trp_message_payload(message), sizeof(selection));
+    selection_end(d, &selection);
+    d->system.taken++;
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+/* ---- starting -------------------------------------------------------------------------------- */
+
+static troupe_err_t pattern_check(const char *pattern)
+{
+    if (pattern == NULL || pattern[0] != '/' || strlen(pattern) > TROUPE_PATH_SIZE_MAX) {
+        return TROUPE_EINVAL;
+    }
+    const char *rest = pattern + 1;
+    char component[TROUPE_NAME_SIZE_MAX + 1];
+    size_t size = 0;
+    troupe_err_t err = TROUPE_OK;
+    for (uint32_t depth = 0; err == TROUPE_OK; depth++) {
+        err = depth > TRP_PATH_DEPTH_MAX ? TROUPE_EINVAL
+                                         : trp_names_component(&rest, component, &size);
+    }
+    return err == TROUPE_ENOENT && rest != pattern + 1 ? TROUPE_OK : TROUPE_EINVAL;
+}
+
+static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
+                                  const trp_letter_spec_t *spec, selection_t *selection)
+{
+    size_t size = strlen(pattern) + 1;
+    trp_depot_t *depot = &d->channel_set.runtime->depot;
+    selection->body = trp_body_new(depot, spec->size, false);
+    selection->search = trp_body_new(depot, sizeof(search_t) + size, false);
+    if (selection->body == NULL || selection->search == NULL) {
+        if (selection->body != NULL) {
+            trp_body_unref(selection->body);
+        }
+        if (selection->search != NULL) {
+            trp_body_unref(selection->search);
+        }
+        return TROUPE_EOVERLOAD;
+    }
+    selection->body->type = spec->type.id;
+    if (spec->size > 0) {
+        memcpy(selection->body->data, spec->body, spec->size);
+    }
+    search_t *search = search_of(selection);
+    atomic_init(&search->branches, 1);
+    atomic_init(&search->has_match, false);
+    memcpy(search->pattern, pattern, size);
+    selection->sender = spec->sender;
+    selection->at = 1;
+    return TROUPE_OK;
+}
+
+/* The top level has no parent actor: its names are few and all named. */
+static void selection_start(trp_dispatcher_t *d, const selection_t *selection)
+{
+    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const struct {
+        const char *name;
+        uint64_t id;
+    } tops[] = {{"user", runtime->guardian_user},
+                {"system", runtime->guardian_system},
+                {"temp", runtime->guardian_temp},
+                {"remote", runtime->guardian_remote}};
+    const char *pattern = search_of(selection)->pattern;
+    const char *component = pattern + selection->at;
+    const char *rest = component;
+    char name[TROUPE_NAME_SIZE_MAX + 1];
+    size_t size = 0;
+    if (trp_names_component(&rest, name, &size) == TROUPE_OK) {
+        for (size_t i = 0; i < TRP_ARRAY_LEN(tops); i++) {
+            if (trp_names_match(component, tops[i].name)) {
+                selection_branch(d, selection, tops[i].id, (size_t)(rest - pattern));
+            }
+        }
+    }
+}
+
+troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern, troupe_type_t type,
+                                   const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
+    troupe_err_t err = pattern_check(pattern);
+    if (err == TROUPE_OK && body == NULL && size > 0) {
+        err = TROUPE_EINVAL;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!trp_types_fits(d->types, type, size)) {
+        return trp_types_check(d->types, type, size);
+    }
+    selection_t selection;
+    err = selection_new(d, pattern, &spec, &selection);
+    if (err == TROUPE_OK) {
+        selection_start(d, &selection);
+        selection_end(d, &selection);
+    }
+    return err;
+}

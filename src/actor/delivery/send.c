@@ -1,0 +1,404 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/delivery/send.h"
+
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/events.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/copy.h"
+
+/* ---- to other nodes -------------------------------------------------------------------------- */
+
+static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    bool is_nobody = out->to.node == 0;
+    trp_remote_verdict_t verdict = {
+        false, is_nobody ? TROUPE_DROP_NO_ACTOR : TROUPE_DROP_UNKNOWN_NODE, NULL};
+    d->user.made++;
+    if (runtime->remote.send != NULL && !is_nobody) {
+        verdict = runtime->remote.send(runtime->remote.context, d, out);
+    }
+    if (TRP_UNLIKELY(!verdict.is_sent)) {
+        trp_dispatcher_drop(d, verdict.reason, out->to, out->sender, out->type, NULL);
+    } else if (TRP_UNLIKELY(verdict.parking != NULL) && d->current != NULL) {
+        d->park_on = verdict.parking;
+        d->attention = true;
+    }
+    return TROUPE_OK;
+}
+
+/* ---- making ---------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE TRP_COLD troupe_err_t memory_refused(trp_dispatcher_t *d)
+{
+    trp_events_overload(d);
+    return TROUPE_EOVERLOAD;
+}
+
+/* A message that can't be made is counted as made and dropped, as one that does not fit its type is. */
+static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
+{
+    d->user.made++;
+    d->user.dropped[TROUPE_DROP_OVERLOAD]++;
+    return memory_refused(d);
+}
+
+static troupe_err_t message_make_shared(trp_dispatcher_t *d, trp_body_t *body,
+                                        trp_message_t **ret_message)
+{
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(body), false);
+    if (message == NULL) {
+        return send_refused(d);
+    }
+    message->flags |= TRP_MESSAGE_SHARED;
+    message->size = trp_body_weight(body);
+    message->type = body->type;
+    memcpy(trp_message_payload(message), &body, sizeof(body));
+    *ret_message = message;
+    return TROUPE_OK;
+}
+
+static inline bool spec_lacks_body(const trp_letter_spec_t *spec)
+{
+    return spec->body == NULL && spec->size > 0;
+}
+
+static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+{
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, spec->size, false);
+    if (body == NULL) {
+        return send_refused(d);
+    }
+    body->type = spec->type.id;
+    memcpy(body->data, spec->body, spec->size);
+    troupe_err_t err = trp_send_shared(d, spec->to, spec->sender, body);
+    trp_body_unref(body);
+    return err;
+}
+
+TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+{
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
+        return trp_send_misfit(d, spec);
+    }
+    if (TRP_UNLIKELY(spec->to.node != d->uid)) {
+        trp_outgoing_t out = {
+            .to = spec->to,
+            .sender = trp_dispatcher_ref(d, spec->sender),
+            .data = spec->body,
+            .size = spec->size,
+            .type = spec->type.id,
+        };
+        return send_remote(d, &out);
+    }
+    if (TRP_UNLIKELY(spec->size > TRP_INLINE_SIZE_MAX)) {
+        return send_large(d, spec);
+    }
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, spec->size, false);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return send_refused(d);
+    }
+    d->user.made++;
+    message->target = spec->to.id;
+    message->sender = spec->sender;
+    message->type = spec->type.id;
+    trp_copy(message + 1, spec->body, spec->size);
+    trp_route(d, message);
+    return TROUPE_OK;
+}
+
+/* An over-size or unknown message is never made, but a sender that ignores the error is not to lose it
+ * silently either: it is counted as made and dropped. */
+troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
+{
+    troupe_err_t err = trp_types_check(d->types, spec->type, spec->size);
+    err = err == TROUPE_OK && spec_lacks_body(spec) ? TROUPE_EINVAL : err;
+    TRP_ASSERT(err != TROUPE_OK);
+    troupe_drop_t reason = err == TROUPE_ETOOBIG ? TROUPE_DROP_OVERSIZE
+                           : err == TROUPE_ETYPE ? TROUPE_DROP_UNKNOWN_TYPE
+                                                 : TROUPE_DROP_BAD_BODY;
+    d->user.made++;
+    trp_dispatcher_drop(d, reason, spec->to, troupe_ref_none(), spec->type.id, NULL);
+    return err;
+}
+
+troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
+                             trp_body_t *body)
+{
+    if (to.node != d->uid) {
+        trp_outgoing_t out = {
+            .to = to,
+            .sender = trp_dispatcher_ref(d, sender),
+            .size = body->size,
+            .shared = body,
+            .type = body->type,
+        };
+        return send_remote(d, &out);
+    }
+    trp_message_t *message = NULL;
+    troupe_err_t err = message_make_shared(d, body, &message);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    (void)trp_body_ref(body);
+    d->user.made++;
+    message->target = to.id;
+    message->sender = sender;
+    trp_route(d, message);
+    return TROUPE_OK;
+}
+
+void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
+{
+    TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
+    message->flags &= (uint8_t) ~(TRP_MESSAGE_TIMER | TRP_MESSAGE_FRAME);
+    if (to.node == d->uid) {
+        message->target = to.id;
+        trp_route(d, message);
+        return;
+    }
+    trp_outgoing_t out = {
+        .to = to,
+        .sender = trp_message_sender(d, message),
+        .data = trp_message_payload(message),
+        .size = message->size,
+        .type = message->type,
+    };
+    if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
+        memcpy(&out.shared, out.data, sizeof(out.shared));
+        out.data = NULL;
+        out.size = out.shared->size;
+    }
+    d->user.made--; /* The same message goes on: send_remote counts it again. */
+    (void)send_remote(d, &out);
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
+{
+    size_t block = trp_pool_block_size(message->shape & 15u);
+    trp_message_t *copy = trp_pool_take(&d->channel_set.pool, message->shape & 15u, false);
+    d->user.made++;
+    if (copy == NULL) {
+        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, trp_message_sender(d, message),
+                            message->type, NULL);
+        return;
+    }
+    memcpy(copy, message, block);
+    if ((copy->flags & TRP_MESSAGE_SHARED) != 0) {
+        trp_body_t *body = NULL;
+        memcpy(&body, trp_message_payload(copy), sizeof(body));
+        (void)trp_body_ref(body);
+    }
+    trp_send_on(d, copy, to);
+}
+
+/* ---- public ---------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE troupe_err_t tell_any(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                                          const void *body, size_t size)
+{
+    trp_letter_spec_t spec = {to, self->id, type, body, size};
+    return trp_send(self->dispatcher, &spec);
+}
+
+static TRP_NOINLINE troupe_err_t tell_remote(troupe_actor_t *self, troupe_ref_t to,
+                                             troupe_type_t type, const void *body, size_t size)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    if (TRP_UNLIKELY(!trp_types_fits(d->types, type, size) || (body == NULL && size > 0))) {
+        return tell_any(self, to, type, body, size);
+    }
+    const trp_outgoing_t out = {
+        .to = to, .sender = {d->uid, self->id}, .data = body, .size = size, .type = type.id};
+    return send_remote(d, &out);
+}
+
+TRP_NOINLINE troupe_err_t trp_send_made(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (trp_id_is_ask(message->target) && trp_id_dispatcher(message->target) == d->index) {
+        trp_ask_reply_deliver(d, message);
+    } else {
+        trp_route(d, message);
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                         const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    if (TRP_UNLIKELY(to.node != d->uid)) {
+        return tell_remote(self, to, type, body, size);
+    }
+    if (!trp_short_fits(d, type, body, size)) {
+        return tell_any(self, to, type, body, size);
+    }
+    return trp_short_send(d, to.id, self->id, type, body, size);
+}
+
+static troupe_err_t object_find_type(trp_dispatcher_t *d, troupe_type_t type, void *const *object,
+                                     const trp_type_t **ret_type)
+{
+    const trp_type_t *found = trp_types_at(d->types, type.id);
+    if (found == NULL) {
+        return TROUPE_ETYPE;
+    }
+    *ret_type = found;
+    return found->encode == NULL || object == NULL || *object == NULL ? TROUPE_EINVAL : TROUPE_OK;
+}
+
+/* The object stays the caller's until `free_object` is set. NULL without memory. */
+static trp_body_t *object_lend(trp_dispatcher_t *d, const trp_type_t *type, void *object)
+{
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, 0, false);
+    if (body == NULL) {
+        return NULL;
+    }
+    if (!trp_body_set_object(body, object, trp_type_weigh(type, object, 0))) {
+        trp_body_unref(body);
+        return NULL;
+    }
+    body->type = type->id;
+    return body;
+}
+
+troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
+                                void **object)
+{
+    const trp_type_t *found = NULL;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    troupe_err_t err = object_find_type(d, type, object, &found);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_body_t *body = object_lend(d, found, *object);
+    if (body == NULL) {
+        return send_refused(d);
+    }
+    err = trp_send_shared(d, to, self->id, body);
+    if (err == TROUPE_OK) {
+        body->free_object = found->free_object;
+        *object = NULL;
+    }
+    trp_body_unref(body);
+    return err;
+}
+
+troupe_err_t troupe_body_create_object(troupe_actor_t *self, troupe_type_t type, void **object,
+                                       troupe_body_t **ret_body)
+{
+    const trp_type_t *found = NULL;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    troupe_err_t err = object_find_type(self->dispatcher, type, object, &found);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_body_t *body = object_lend(self->dispatcher, found, *object);
+    if (body == NULL) {
+        return memory_refused(self->dispatcher);
+    }
+    body->free_object = found->free_object;
+    *object = NULL;
+    *ret_body = body;
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type, const void *data,
+                                size_t size, troupe_body_t **ret_body)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    if ((data == NULL && size > 0) || ret_body == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_types_fits(d->types, type, size)) {
+        return trp_types_check(d->types, type, size);
+    }
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, size, false);
+    if (body == NULL) {
+        return memory_refused(d);
+    }
+    body->type = type.id;
+    if (size > 0) {
+        memcpy(body->data, data, size);
+    }
+    *ret_body = body;
+    return TROUPE_OK;
+}
+
+troupe_body_t *troupe_body_ref(troupe_body_t *body)
+{
+    return trp_body_ref(body);
+}
+
+void troupe_body_unref(troupe_body_t **body)
+{
+    if (*body != NULL) {
+        trp_body_unref(*body);
+        *body = NULL;
+    }
+}
+
+troupe_err_t troupe_tell_shared(troupe_actor_t *self, troupe_ref_t to, troupe_body_t *body)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    return body == NULL ? TROUPE_EINVAL : trp_send_shared(self->dispatcher, to, self->id, body);
+}
+
+troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    if (d->message == NULL) {
+        return TROUPE_EAGAIN;
+    }
+    if (d->fate != TRP_FATE_FREE) {
+        return TROUPE_EBUSY;
+    }
+    /* Sent after the callback has returned: until then it reads the body. */
+    d->fate = TRP_FATE_FORWARD;
+    d->forward_to = to;
+    return TROUPE_OK;
+}
+
+static TRP_NOINLINE troupe_err_t reply_any(troupe_actor_t *self, troupe_type_t type,
+                                           const void *body, size_t size)
+{
+    troupe_ref_t to = troupe_sender(self);
+    return troupe_ref_is_none(to) ? TROUPE_ENOENT : troupe_tell(self, to, type, body, size);
+}
+
+troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    const trp_message_t *question = d->message;
+    if (TRP_UNLIKELY(question == NULL || (question->flags & TRP_MESSAGE_FOREIGN) != 0 ||
+                     question->sender == 0) ||
+        !trp_short_fits(d, type, body, size)) {
+        return reply_any(self, type, body, size);
+    }
+    return trp_short_send(d, question->sender, self->id, type, body, size);
+}

@@ -1,0 +1,152 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Guardians: the actors at the top of the tree, and who may end them and what is the node's own. */
+
+#include <errno.h>
+#include <sched.h>
+#include <string.h>
+#include <time.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/events.h"
+#include "actor/lifecycle/spawn.h"
+#include "base/assert.h"
+#include "base/clock.h"
+
+/* ---- their life ------------------------------------------------------------------------------ */
+
+static troupe_err_t guardian_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK; /* Nobody has business with a guardian; the message counts as taken. */
+}
+
+static const troupe_behavior_t guardian_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.guardian",
+    .receive = guardian_receive,
+};
+
+troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    const struct {
+        const char *name;
+        uint64_t *id;
+    } guardians[] = {{"user", &runtime->guardian_user},
+                     {"system", &runtime->guardian_system},
+                     {"temp", &runtime->guardian_temp},
+                     {"remote", &runtime->guardian_remote}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
+        troupe_err_t err =
+            trp_spawn_guardian(d, &guardian_behavior, guardians[i].name, guardians[i].id);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    return TROUPE_OK;
+}
+
+void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id)
+{
+    pthread_mutex_lock(&runtime->life_mutex);
+    if (id == runtime->guardian_user) {
+        runtime->is_user_ended = true;
+    } else if (id == runtime->guardian_system) {
+        runtime->is_system_ended = true;
+    }
+    pthread_cond_broadcast(&runtime->life_changed);
+    pthread_mutex_unlock(&runtime->life_mutex);
+}
+
+/* ---- their end ------------------------------------------------------------------------------- */
+
+/* Guardians obey no others: see delivery/deliver.c. */
+static void guardian_kill(trp_dispatcher_t *d, uint64_t guardian)
+{
+    trp_system_send(d, trp_dispatcher_ref(d, guardian), TRP_SYSTEM_KILL, guardian, NULL, 0);
+}
+
+static void guardian_kill_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint64_t guardian = 0;
+    TRP_ASSERT(size == sizeof(guardian));
+    memcpy(&guardian, payload, sizeof(guardian));
+    guardian_kill(d, guardian);
+}
+
+static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, const bool *is_ended,
+                                  uint64_t deadline_ns)
+{
+    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                                (long)(deadline_ns % TRP_NS_PER_S)};
+    int result = 0;
+    if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+        return TROUPE_OK;
+    }
+    while (trp_runtime_post(runtime, trp_runtime_system_index(runtime), guardian_kill_task,
+                            &guardian, sizeof(guardian)) == TROUPE_ENOMEM &&
+           trp_clock_now() < deadline_ns) {
+        (void)sched_yield();
+    }
+    pthread_mutex_lock(&runtime->life_mutex);
+    while (!*is_ended && result != ETIMEDOUT) {
+        result = pthread_cond_timedwait(&runtime->life_changed, &runtime->life_mutex, &deadline);
+    }
+    troupe_err_t err = *is_ended ? TROUPE_OK : TROUPE_ETIMEOUT;
+    pthread_mutex_unlock(&runtime->life_mutex);
+    return err;
+}
+
+troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns)
+{
+    return guardian_stop(runtime, runtime->guardian_user, &runtime->is_user_ended, deadline_ns);
+}
+
+troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns)
+{
+    return guardian_stop(runtime, runtime->guardian_system, &runtime->is_system_ended, deadline_ns);
+}
+
+void trp_runtime_end_users(trp_dispatcher_t *d)
+{
+    guardian_kill(d, d->channel_set.runtime->guardian_user);
+}
+
+/* ---- others ---------------------------------------------------------------------------------- */
+
+bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell)
+{
+    return cell->parent == 0 || cell->parent == d->channel_set.runtime->guardian_system;
+}
+
+/* The node's own parts say nothing (0), or live on the system's dispatcher, as no actor of the program does. */
+static bool sender_may_end(const trp_dispatcher_t *d, const troupe_actor_t *cell, uint64_t sender)
+{
+    if (cell->parent == 0) {
+        return sender == cell->id;
+    }
+    return sender == 0 ||
+           trp_id_dispatcher(sender) == trp_runtime_system_index(d->channel_set.runtime);
+}
+
+bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
+                          const trp_message_t *message)
+{
+    bool is_end = message->type == TRP_SYSTEM_KILL || message->type == TRP_SYSTEM_POISON;
+    if (!is_end || !trp_guardian_protects(d, cell) || sender_may_end(d, cell, message->sender)) {
+        return false;
+    }
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    char target[TROUPE_REF_TEXT_SIZE];
+    char sender[TROUPE_REF_TEXT_SIZE];
+    TRP_LOG_LIMITED(runtime->log, &runtime->events->refusal_limit, d->now, TROUPE_LOG_ACTOR,
+                    TROUPE_LOG_WARN, "end.refused", "target=%s sender=%s",
+                    troupe_ref_format(trp_dispatcher_ref(d, cell->id), target),
+                    troupe_ref_format(trp_dispatcher_ref(d, message->sender), sender));
+    return true;
+}

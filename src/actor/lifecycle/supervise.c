@@ -1,0 +1,247 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/lifecycle/supervise.h"
+
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/children.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/restart_window.h"
+#include "base/assert.h"
+#include "base/memory.h"
+
+static trp_restart_window_t *restarts_of(trp_table_entry_t *entry)
+{
+    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_restart_window_t, entry);
+}
+
+/* ---- a child's history ----------------------------------------------------------------------- */
+
+/* All-for-one restarts all children at once: that is one restart, in one history. */
+static uint64_t restarts_key(const trp_extra_t *extra, uint64_t child)
+{
+    return extra->supervision.all_for_one ? 0 : child;
+}
+
+static trp_restart_window_t *restarts_find(trp_extra_t *extra, uint64_t key)
+{
+    if (!extra->has_restarts) {
+        return NULL;
+    }
+    return restarts_of(trp_table_find(&extra->restarts, &key, sizeof(key)));
+}
+
+static trp_restart_window_t *restarts_get(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t key)
+{
+    trp_restart_window_t *restarts = restarts_find(extra, key);
+    if (restarts != NULL) {
+        return restarts;
+    }
+    if (!extra->has_restarts) {
+        trp_table_init(&extra->restarts, trp_random_next(&d->random), TRP_RESTARTS_LEN_MAX);
+        extra->has_restarts = true;
+    }
+    restarts = trp_calloc(1, sizeof(*restarts));
+    if (restarts == NULL) {
+        return NULL;
+    }
+    restarts->child = key;
+    if (trp_table_add(&extra->restarts, &restarts->entry, &restarts->child,
+                      sizeof(restarts->child)) != TROUPE_OK) {
+        trp_free(restarts);
+        return NULL;
+    }
+    return restarts;
+}
+
+static void restarts_forget(trp_extra_t *extra, trp_restart_window_t *restarts)
+{
+    trp_table_remove(&extra->restarts, &restarts->entry);
+    trp_restart_window_fini(restarts);
+    trp_free(restarts);
+}
+
+void trp_supervise_fini(trp_extra_t *extra)
+{
+    if (!extra->has_restarts) {
+        return;
+    }
+    TRP_TABLE_FOREACH (entry, &extra->restarts) {
+        restarts_forget(extra, restarts_of(entry));
+    }
+    trp_table_fini(&extra->restarts);
+    extra->has_restarts = false;
+}
+
+/* ---- deciding -------------------------------------------------------------------------------- */
+
+/* Filled in defaults of the spawner's wishes. */
+static troupe_supervision_t supervision_of(const trp_extra_t *extra)
+{
+    troupe_supervision_t wish = extra->supervision;
+    wish.directive = (int)wish.directive == 0 ? TROUPE_RESTART : wish.directive;
+    wish.restarts_max = wish.restarts_max == 0 ? TRP_RESTARTS_MAX_DEFAULT : wish.restarts_max;
+    wish.window_ms = wish.window_ms == 0 ? TRP_WINDOW_MS_DEFAULT : wish.window_ms;
+    wish.backoff_max_ms =
+        wish.backoff_max_ms == 0 ? TRP_BACKOFF_MAX_MS_DEFAULT : wish.backoff_max_ms;
+    if (wish.backoff_max_ms < wish.backoff_min_ms) {
+        wish.backoff_max_ms = wish.backoff_min_ms;
+    }
+    return wish;
+}
+
+/* Books a restart; false when there were too many within the window. */
+static bool restart_allowed(trp_dispatcher_t *d, trp_extra_t *extra, uint64_t child,
+                            uint64_t *ret_delay_ns)
+{
+    troupe_supervision_t wish = supervision_of(extra);
+    trp_restart_window_t *restarts = restarts_get(d, extra, restarts_key(extra, child));
+    if (restarts == NULL || !trp_restart_window_add(restarts, &wish, d->now)) {
+        return false;
+    }
+    *ret_delay_ns = trp_restart_window_delay(restarts, &wish, d->now, &d->random);
+    return true;
+}
+
+static troupe_directive_t decide(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                 const trp_child_failed_t *failed)
+{
+    troupe_supervision_t wish = supervision_of(cell->extra);
+    troupe_directive_t directive = wish.directive;
+    if (cell->behavior->supervise != NULL && (cell->flags & TRP_CELL_NO_INIT) == 0) {
+        trp_restart_window_t *restarts =
+            restarts_find(cell->extra, restarts_key(cell->extra, failed->child));
+        troupe_failure_t failure = {
+            .child = trp_dispatcher_ref(d, failed->child),
+            .error = (troupe_err_t)failed->error,
+            .restart_count =
+                restarts == NULL ? 0 : trp_restart_window_count(restarts, &wish, d->now),
+        };
+        directive = cell->behavior->supervise(cell, cell->state, &failure);
+    }
+    return directive;
+}
+
+/* ---- acting ---------------------------------------------------------------------------------- */
+
+static void child_tell(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
+                       troupe_directive_t directive, uint64_t delay_ns)
+{
+    troupe_ref_t to = trp_dispatcher_ref(d, child);
+    if (directive == TROUPE_RESUME) {
+        trp_system_send(d, to, TRP_SYSTEM_RESUME, cell->id, NULL, 0);
+    } else if (directive == TROUPE_RESTART) {
+        trp_system_send(d, to, TRP_SYSTEM_RESTART, cell->id, &delay_ns, sizeof(delay_ns));
+    } else {
+        trp_system_send(d, to, TRP_SYSTEM_KILL, cell->id, NULL, 0);
+    }
+}
+
+static void verdict_apply(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_verdict_t verdict = cell->extra->verdict;
+    cell->extra->verdict.token = 0;
+    uint32_t index = 0;
+    uint64_t child = 0;
+    while ((child = trp_children_next(&cell->extra->children, &index)) != 0) {
+        child_tell(d, cell, child, verdict.directive, verdict.delay_ns);
+    }
+}
+
+static void verdict_answered(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_verdict_t *verdict = &cell->extra->verdict;
+    TRP_ASSERT(verdict->waiting > 0);
+    verdict->waiting--;
+    if (verdict->waiting == 0) {
+        verdict_apply(d, cell);
+    }
+}
+
+/* Asks all siblings to suspend; the decision is carried out when all have answered or ended. */
+static void verdict_open(trp_dispatcher_t *d, troupe_actor_t *cell,
+                         const trp_child_failed_t *failed, troupe_directive_t directive,
+                         uint64_t delay_ns)
+{
+    trp_extra_t *extra = cell->extra;
+    trp_children_t *children = &extra->children;
+    extra->token_next = extra->token_next == UINT32_MAX ? 1 : extra->token_next + 1;
+    extra->verdict = (trp_verdict_t){.token = extra->token_next,
+                                     .waiting = 1, /* For the loop itself. */
+                                     .child = failed->child,
+                                     .directive = directive,
+                                     .delay_ns = delay_ns};
+    for (uint32_t index = 0; index < children->len;) {
+        uint64_t child = trp_children_next(children, &index);
+        if (child != 0 && child != failed->child) {
+            children->marks[index - 1] |= TRP_CHILD_AWAITED;
+            extra->verdict.waiting++;
+            trp_system_send(d, trp_dispatcher_ref(d, child), TRP_SYSTEM_SUSPEND, cell->id,
+                            &extra->verdict.token, sizeof(extra->verdict.token));
+        }
+    }
+    verdict_answered(d, cell);
+}
+
+void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_failed_t *failed)
+{
+    trp_extra_t *extra = cell->extra;
+    if ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) != 0 || extra == NULL ||
+        !trp_children_has(&extra->children, failed->child, failed->child_index)) {
+        return; /* The child is being ended anyway, or has ended. */
+    }
+    uint64_t delay_ns = 0;
+    troupe_directive_t directive = decide(d, cell, failed);
+    bool is_joining = extra->verdict.token != 0; /* A sibling's failure is being dealt with. */
+    if (directive == TROUPE_RESTART && !is_joining &&
+        !restart_allowed(d, extra, failed->child, &delay_ns)) {
+        directive = TROUPE_STOP;
+    }
+    if (directive == TROUPE_ESCALATE) {
+        extra->is_escalated = true;
+        trp_fail(d, cell, (troupe_err_t)failed->error);
+        return;
+    }
+    if (!extra->supervision.all_for_one) {
+        child_tell(d, cell, failed->child, directive, delay_ns);
+        return;
+    }
+    if (is_joining) { /* One answer more. */
+        if ((extra->children.marks[failed->child_index] & TRP_CHILD_AWAITED) == 0) {
+            return;
+        }
+        extra->children.marks[failed->child_index] &= (uint8_t)~TRP_CHILD_AWAITED;
+        verdict_answered(d, cell);
+        return;
+    }
+    verdict_open(d, cell, failed, directive, delay_ns);
+}
+
+void trp_supervise_suspended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
+                             const trp_suspended_t *suspended)
+{
+    trp_extra_t *extra = cell->extra;
+    if (extra == NULL || extra->verdict.token == 0 || extra->verdict.token != suspended->token ||
+        !trp_children_has(&extra->children, child, suspended->child_index)) {
+        return;
+    }
+    uint8_t *mark = &extra->children.marks[suspended->child_index];
+    if ((*mark & TRP_CHILD_AWAITED) != 0) {
+        *mark &= (uint8_t)~TRP_CHILD_AWAITED;
+        verdict_answered(d, cell);
+    }
+}
+
+void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
+                               bool was_awaited)
+{
+    trp_extra_t *extra = cell->extra;
+    uint64_t key = restarts_key(extra, child);
+    trp_restart_window_t *restarts = restarts_find(extra, key);
+    if (restarts != NULL && (key != 0 || extra->children.alive == 0)) {
+        restarts_forget(extra, restarts);
+    }
+    if (was_awaited && extra->verdict.token != 0) {
+        verdict_answered(d, cell);
+    }
+}

@@ -1,0 +1,399 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/lifecycle/watch.h"
+
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/system_message.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/remote_watch.h"
+#include "actor/memory/slot_table.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/memory.h"
+
+#define WATCHING_MAX (1u << 22) /* Of one actor. */
+/* How often to look whether a link has room again, and how much is said at once then. */
+#define FAR_LOOK_NS (50 * TRP_NS_PER_MS)
+#define FAR_TURN_LEN_MAX 16384u
+
+/* What one actor watches. */
+typedef struct trp_watching {
+    trp_table_entry_t entry;
+    troupe_ref_t who; /* Key. */
+} trp_watching_t;
+
+static trp_watching_t *watching_of(trp_table_entry_t *entry)
+{
+    return entry == NULL ? NULL : TRP_CONTAINER_OF(entry, trp_watching_t, entry);
+}
+
+/* ---- the watched's side ---------------------------------------------------------------------- */
+
+static void tell_terminated(trp_dispatcher_t *d, troupe_ref_t watcher, troupe_ref_t who,
+                            troupe_err_t reason)
+{
+    trp_terminated_t terminated = {who, (uint64_t)reason};
+    trp_system_send(d, watcher, TRP_SYSTEM_TERMINATED, who.id, &terminated, sizeof(terminated));
+}
+
+static bool watchers_grow(trp_watchers_t *watchers)
+{
+    uint32_t capacity = watchers->capacity == 0 ? 4 : watchers->capacity * 2;
+    if (capacity > TRP_WATCHERS_MAX) {
+        return false;
+    }
+    troupe_ref_t *refs = trp_realloc(watchers->refs, capacity * sizeof(*refs));
+    if (refs == NULL) {
+        return false;
+    }
+    watchers->refs = refs;
+    watchers->capacity = capacity;
+    return true;
+}
+
+/* The watcher's own table keeps it from asking twice, so there is no search here. */
+void trp_watchers_add(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t watcher)
+{
+    trp_extra_t *extra = trp_extra_get(cell);
+    if (extra == NULL ||
+        (extra->watchers.len == extra->watchers.capacity && !watchers_grow(&extra->watchers))) {
+        tell_terminated(d, watcher, trp_dispatcher_ref(d, cell->id), TROUPE_ENOMEM);
+        return;
+    }
+    extra->watchers.refs[extra->watchers.len++] = watcher;
+}
+
+void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
+{
+    if (cell->extra == NULL) {
+        return;
+    }
+    trp_watchers_t *watchers = &cell->extra->watchers;
+    for (uint32_t i = 0; i < watchers->len; i++) {
+        if (troupe_ref_equal(watchers->refs[i], watcher)) {
+            watchers->refs[i] = watchers->refs[--watchers->len];
+            return;
+        }
+    }
+}
+
+/* ---- to other nodes -------------------------------------------------------------------------- */
+
+/* While the link takes what it is given, each WATCH and UNWATCH is a message. When a node is slow, or away,
+ * the first one for a pair of watcher and watched waits in the link, in its place among the mail. From then
+ * on only the last word is kept, and said once there is room: however often an actor changes its mind, there
+ * is one message and one entry for the pair, and none is lost. */
+
+/* Whether what is given to the link now would wait there. */
+static bool far_is_waiting(trp_dispatcher_t *d, uint64_t node)
+{
+    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    return port->is_waiting != NULL && port->is_waiting(port->context, d, node);
+}
+
+/* False: there is no room, and it has to be said later. */
+static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_system_kind_t kind)
+{
+    troupe_drop_t reason = trp_system_offer(d, key->who, kind, key->watcher, (trp_view_t){NULL, 0});
+    if (reason == TROUPE_DROP_LEN) {
+        return true;
+    }
+    if (reason == TROUPE_DROP_LINK_QUEUE_FULL || reason == TROUPE_DROP_NO_MEMORY) {
+        return false;
+    }
+    d->system.made++;
+    trp_dispatcher_drop_system(d, reason);
+    if (kind == TRP_SYSTEM_WATCH) { /* Nobody else will tell of an end. */
+        tell_terminated(d, trp_dispatcher_ref(d, key->watcher), key->who, trp_drop_error(reason));
+    }
+    return true;
+}
+
+/* Says what is unsaid as long as there is room. Returns whether that was all. */
+static bool far_catch_up(trp_dispatcher_t *d, trp_remote_watch_node_t *node)
+{
+    trp_remote_watch_pair_t *pair = NULL;
+    for (uint32_t len = 0; (pair = trp_remote_watch_node_first(node)) != NULL; len++) {
+        if (len == FAR_TURN_LEN_MAX || far_is_waiting(d, node->uid) ||
+            (pair->unsaid != 0 && !far_say(d, &pair->key, (trp_system_kind_t)pair->unsaid))) {
+            return false;
+        }
+        trp_remote_watch_pair_remove(d->far_watches, pair);
+    }
+    return true;
+}
+
+static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_remote_watch_watches_t *watches = d->far_watches;
+    TRP_TABLE_FOREACH (entry, &watches->nodes) {
+        trp_remote_watch_node_t *node = TRP_CONTAINER_OF(entry, trp_remote_watch_node_t, entry);
+        if (far_catch_up(d, node)) {
+            trp_remote_watch_node_remove(watches, node);
+        }
+    }
+    if (trp_table_len(&watches->nodes) > 0) {
+        trp_alarm_set(d, alarm, d->now + FAR_LOOK_NS);
+    }
+}
+
+/* Keeps a pair until there is room; false without memory. */
+static bool far_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uint32_t unsaid)
+{
+    if (d->far_watches == NULL) {
+        d->far_watches = trp_alloc(sizeof(*d->far_watches));
+        if (d->far_watches == NULL) {
+            return false;
+        }
+        trp_remote_watch_watches_init(d->far_watches, trp_random_next(&d->random));
+        d->far_watches->alarm.fn = far_look;
+    }
+    bool is_first = trp_table_len(&d->far_watches->nodes) == 0;
+    bool is_kept = trp_remote_watch_pair_add(d->far_watches, key, unsaid);
+    if (is_kept && is_first) {
+        trp_alarm_set(d, &d->far_watches->alarm, trp_dispatcher_now(d) + FAR_LOOK_NS);
+    }
+    return is_kept;
+}
+
+static trp_remote_watch_pair_t *far_find(const trp_dispatcher_t *d,
+                                         const trp_remote_watch_key_t *key)
+{
+    return d->far_watches == NULL ? NULL : trp_remote_watch_pair_find(d->far_watches, key);
+}
+
+void trp_watch_fini(trp_dispatcher_t *d)
+{
+    if (d->far_watches != NULL) {
+        trp_remote_watch_watches_fini(d->far_watches);
+        trp_free(d->far_watches);
+        d->far_watches = NULL;
+    }
+}
+
+/* ---- the watcher's side ---------------------------------------------------------------------- */
+
+/* WATCH or UNWATCH, which come in turn. ENOMEM: it was not said, nor will be. */
+static troupe_err_t watching_say(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who,
+                                 trp_system_kind_t kind)
+{
+    if (who.node == d->uid) {
+        trp_system_send(d, who, kind, watcher, NULL, 0);
+        return TROUPE_OK;
+    }
+    const trp_remote_watch_key_t key = {watcher, who};
+    trp_remote_watch_pair_t *pair = far_find(d, &key);
+    if (pair != NULL) {
+        pair->unsaid = pair->unsaid == 0 ? (uint32_t)kind : 0; /* Takes back what is unsaid. */
+        return TROUPE_OK;
+    }
+    bool is_waiting = far_is_waiting(d, who.node);
+    bool is_said = far_say(d, &key, kind);
+    if (is_said && !is_waiting) {
+        return TROUPE_OK;
+    }
+    bool is_kept = far_keep(d, &key, is_said ? 0 : (uint32_t)kind);
+    return is_said || is_kept ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+static trp_watching_t *watching_find(troupe_actor_t *cell, troupe_ref_t who)
+{
+    if (cell->extra == NULL || !cell->extra->has_watching) {
+        return NULL;
+    }
+    return watching_of(trp_table_find(&cell->extra->watching, &who, sizeof(who)));
+}
+
+static void watching_remove(troupe_actor_t *cell, trp_watching_t *watching)
+{
+    trp_table_remove(&cell->extra->watching, &watching->entry);
+    trp_free(watching);
+}
+
+troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_extra_t *extra = trp_extra_get(self);
+    if (troupe_ref_is_none(who) || who.id == 0) {
+        return TROUPE_EINVAL;
+    }
+    if (extra == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (watching_find(self, who) != NULL) {
+        return TROUPE_OK;
+    }
+    if (!extra->has_watching) {
+        trp_table_init(&extra->watching, trp_random_next(&d->random), WATCHING_MAX);
+        extra->has_watching = true;
+    }
+    trp_watching_t *watching = trp_calloc(1, sizeof(*watching));
+    if (watching == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    watching->who = who;
+    troupe_err_t err =
+        trp_table_add(&extra->watching, &watching->entry, &watching->who, sizeof(watching->who));
+    if (err != TROUPE_OK) {
+        trp_free(watching);
+        return err;
+    }
+    err = watching_say(d, self->id, who, TRP_SYSTEM_WATCH);
+    if (err != TROUPE_OK) {
+        watching_remove(self, watching);
+    }
+    return err;
+}
+
+void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who)
+{
+    if (!trp_is_here(self)) {
+        return;
+    }
+    trp_watching_t *watching = watching_find(self, who);
+    if (watching == NULL) {
+        return;
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    watching_remove(self, watching);
+    (void)!watching_say(d, self->id, who, TRP_SYSTEM_UNWATCH); /* Else news of it is ignored. */
+}
+
+troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    trp_terminated_t terminated;
+    TRP_ASSERT(message->size == sizeof(terminated));
+    memcpy(&terminated, trp_message_payload(message), sizeof(terminated));
+    /* A peer may speak for its own actors only. */
+    troupe_ref_t sender = trp_message_sender(d, message);
+    bool is_credible = sender.node == terminated.who.node || sender.node == 0 ||
+                       (message->flags & TRP_MESSAGE_FOREIGN) == 0;
+    const trp_remote_watch_key_t key = {cell->id, terminated.who};
+    trp_remote_watch_pair_t *pair = is_credible ? far_find(d, &key) : NULL;
+    if (pair != NULL) {
+        pair->unsaid = 0; /* Who has ended knows no watchers any more. */
+    }
+    trp_watching_t *watching = watching_find(cell, terminated.who);
+    if (watching == NULL || !is_credible) {
+        return TROUPE_OK; /* Unwatched since, or told already. */
+    }
+    watching_remove(cell, watching);
+    uint64_t reason = terminated.reason <= TROUPE_EINTERNAL ? terminated.reason : TROUPE_EFAILED;
+    return trp_signal(d, cell, TROUPE_SIGNAL_TERMINATED, terminated.who, (troupe_err_t)reason);
+}
+
+/* The last word of a watcher that ends. Where nothing is left to be said its pair goes, for many may come and go
+ * while a node is slow. */
+static void watching_end(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
+{
+    const trp_remote_watch_key_t key = {watcher, who};
+    (void)!watching_say(d, watcher, who, TRP_SYSTEM_UNWATCH);
+    trp_remote_watch_pair_t *pair = who.node != d->uid ? far_find(d, &key) : NULL;
+    if (pair != NULL && pair->unsaid == 0) {
+        trp_remote_watch_pair_remove(d->far_watches, pair);
+    }
+}
+
+void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
+{
+    trp_extra_t *extra = cell->extra;
+    if (extra == NULL) {
+        return;
+    }
+    troupe_ref_t self = trp_dispatcher_ref(d, cell->id);
+    for (uint32_t i = 0; i < extra->watchers.len; i++) {
+        tell_terminated(d, extra->watchers.refs[i], self, reason);
+    }
+    extra->watchers.len = 0;
+    if (!extra->has_watching) {
+        return;
+    }
+    TRP_TABLE_FOREACH (entry, &extra->watching) {
+        trp_watching_t *watching = watching_of(entry);
+        watching_end(d, cell->id, watching->who);
+        watching_remove(cell, watching);
+    }
+    trp_table_fini(&extra->watching);
+    extra->has_watching = false;
+}
+
+/* ---- a node goes ----------------------------------------------------------------------------- */
+
+static void cell_node_down(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t node,
+                           troupe_err_t reason)
+{
+    trp_watchers_t *watchers = &cell->extra->watchers;
+    for (uint32_t i = 0; i < watchers->len;) {
+        if (watchers->refs[i].node == node) {
+            watchers->refs[i] = watchers->refs[--watchers->len];
+        } else {
+            i++;
+        }
+    }
+    if (!cell->extra->has_watching) {
+        return;
+    }
+    TRP_TABLE_FOREACH (entry, &cell->extra->watching) {
+        troupe_ref_t who = watching_of(entry)->who;
+        if (who.node == node) {
+            trp_terminated_t terminated = {who, (uint64_t)reason};
+            trp_system_send(d, trp_dispatcher_ref(d, cell->id), TRP_SYSTEM_TERMINATED, 0,
+                            &terminated, sizeof(terminated));
+        }
+    }
+}
+
+/* Walks all actors: a node's end is rare, and an index of remote watches would cost every watch. */
+void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
+{
+    trp_slot_t *entry = NULL;
+    trp_remote_watch_node_t *far =
+        d->far_watches == NULL ? NULL : trp_remote_watch_node_find(d->far_watches, node);
+    if (far != NULL) {
+        trp_remote_watch_node_remove(d->far_watches, far);
+    }
+    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
+        if (entry->actor != NULL && entry->actor->extra != NULL) {
+            cell_node_down(d, entry->actor, node, reason);
+        }
+    }
+}
+
+/* ---- a node has missed something ------------------------------------------------------------- */
+
+/* The node may know of the watch or not: after an unwatch it surely doesn't. */
+static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who)
+{
+    const trp_remote_watch_key_t key = {watcher, who};
+    trp_remote_watch_pair_t *pair = far_find(d, &key);
+    if (pair != NULL) {
+        trp_remote_watch_pair_remove(d->far_watches, pair);
+    }
+    (void)far_say(d, &key, TRP_SYSTEM_UNWATCH);
+    troupe_err_t err = watching_say(d, watcher, who, TRP_SYSTEM_WATCH);
+    if (err != TROUPE_OK) {
+        tell_terminated(d, trp_dispatcher_ref(d, watcher), who, err);
+    }
+}
+
+void trp_watch_again(trp_dispatcher_t *d, uint64_t node)
+{
+    trp_slot_t *entry = NULL;
+    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
+        troupe_actor_t *cell = entry->actor;
+        if (cell == NULL || cell->extra == NULL || !cell->extra->has_watching) {
+            continue;
+        }
+        TRP_TABLE_FOREACH (watched, &cell->extra->watching) {
+            if (watching_of(watched)->who.node == node) {
+                watching_say_again(d, cell->id, watching_of(watched)->who);
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/memory/body.h"
+
+#include <string.h>
+
+#include "actor/memory/pool.h"
+#include "base/assert.h"
+#include "base/memory.h"
+
+/* A small body comes from the depot's blocks, so that publishing allocates nothing in steady state; a
+ * larger one from the system, charged to the ceiling. */
+trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system)
+{
+    size_t need = sizeof(trp_body_t) + size;
+    trp_body_t *body = NULL;
+    if (need <= TRP_POOL_BLOCK_MAX) {
+        uint32_t class_index = trp_pool_class(need);
+        body = trp_depot_take(depot, class_index, is_system);
+        need = trp_pool_block_size(class_index);
+    } else if (trp_depot_charge(depot, need, is_system)) {
+        body = trp_alloc_large(need);
+        if (body == NULL) {
+            trp_depot_discharge(depot, need);
+        }
+    }
+    if (body == NULL) {
+        return NULL;
+    }
+    memset(body, 0, sizeof(*body));
+    atomic_init(&body->refs, 1);
+    body->depot = depot;
+    body->size = size;
+    body->charge = need;
+    return body;
+}
+
+bool trp_body_set_object(trp_body_t *body, void *object, size_t weight)
+{
+    TRP_ASSERT(body->size == 0 && !body->is_object);
+    size_t counted = weight < UINT32_MAX ? weight : UINT32_MAX; /* What a message's cell can say. */
+    if (!trp_depot_charge(body->depot, counted, false)) {
+        return false;
+    }
+    body->is_object = true;
+    body->object = object;
+    body->weight = counted;
+    return true;
+}
+
+bool trp_body_enter_output(trp_body_t *body)
+{
+    bool is_first = atomic_fetch_add_explicit(&body->clients, 1, memory_order_relaxed) == 0;
+    if (is_first) {
+        trp_depot_count_output(body->depot, body->charge);
+    }
+    return is_first;
+}
+
+void trp_body_leave_output(trp_body_t *body)
+{
+    /* Release and acquire: whoever takes it out does so after it was counted. */
+    if (atomic_fetch_sub_explicit(&body->clients, 1, memory_order_acq_rel) == 1) {
+        trp_depot_count_output(body->depot, 0 - body->charge);
+    }
+}
+
+static void body_end_object(const trp_body_t *body)
+{
+    if (body->free_object != NULL) {
+        body->free_object(body->object);
+    }
+    trp_depot_discharge(body->depot, body->weight);
+}
+
+static void body_free(trp_body_t *body)
+{
+    if (body->is_object) {
+        body_end_object(body);
+    }
+    if (body->twin != NULL) {
+        trp_body_unref(body->twin);
+    }
+    if (body->release != NULL) {
+        body->release(body->release_context);
+    }
+    trp_depot_t *depot = body->depot;
+    size_t charge = body->charge;
+    if (charge <= TRP_POOL_BLOCK_MAX) {
+        trp_depot_put(depot, trp_pool_class(charge), body);
+        return;
+    }
+    trp_free(body);
+    trp_depot_discharge(depot, charge);
+}
+
+void trp_body_unref(trp_body_t *body)
+{
+    /* Release: what this thread did with the body comes before its end; acquire pairs with it in the
+     * thread that takes the last reference away. */
+    uint32_t before = atomic_fetch_sub_explicit(&body->refs, 1, memory_order_acq_rel);
+    TRP_ASSERT(before > 0);
+    if (before == 1) {
+        body_free(body);
+    }
+}

@@ -1,0 +1,438 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/memory/pool.h"
+
+#include "base/assert.h"
+#include "base/memory.h"
+#include "base/spin_lock.h"
+
+#define SLAB_SIZE ((size_t)256 * 1024) /* Blocks of one class. */
+#define REGION_SIZE (8 * SLAB_SIZE)    /* A huge page. */
+#define SYSTEM_RESERVE_SHARE 16u       /* System messages may go 1/16 above the ceiling. */
+#define SHED_END_NUM 4u                /* Shedding ends at 4/5 of the ceiling. */
+#define SHED_END_DEN 5u
+/* Of the smallest blocks a shelf holds what a core's cache does, of each larger class half as many bytes; less
+ * under a low ceiling, so that the shelves of all threads can't keep shedding from ending. */
+#define SHELF_SIZE_MAX ((size_t)512 * 1024)
+#define SHELF_CEILING_SHARE 2048u
+
+static uint32_t magazine_capacity(uint32_t class_index)
+{
+    size_t fit = (SLAB_SIZE / 4) / trp_pool_block_size(class_index);
+    if (fit > TRP_MAGAZINE_LEN_MAX) {
+        return TRP_MAGAZINE_LEN_MAX;
+    }
+    return fit < 2 ? 2 : (uint32_t)fit;
+}
+
+static void magazines_push(trp_magazine_t **first, trp_magazine_t *magazine)
+{
+    magazine->next = *first;
+    *first = magazine;
+}
+
+/* NULL when there is none. */
+static trp_magazine_t *magazines_pop(trp_magazine_t **first)
+{
+    trp_magazine_t *magazine = *first;
+    if (magazine != NULL) {
+        *first = magazine->next;
+    }
+    return magazine;
+}
+
+/* One from the depot lies in another core's cache: all its lines are asked for at once, not one by one. */
+static void magazine_warm(const trp_magazine_t *magazine)
+{
+    for (size_t at = 0; at < sizeof(*magazine); at += TRP_CACHE_LINE) {
+        trp_prefetch_write((const char *)magazine + at);
+    }
+}
+
+/* ---- depot ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_depot_init(trp_depot_t *depot, size_t ceiling)
+{
+    *depot = (trp_depot_t){.ceiling = ceiling};
+    trp_mutex_init_brief(&depot->mutex);
+    return TROUPE_OK;
+}
+
+static void magazines_free(trp_magazine_t *magazine)
+{
+    while (magazine != NULL) {
+        trp_magazine_t *next = magazine->next;
+        trp_free(magazine);
+        magazine = next;
+    }
+}
+
+void trp_depot_fini(trp_depot_t *depot)
+{
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        magazines_free(depot->classes[i].full);
+        magazines_free(depot->classes[i].empty);
+    }
+    while (depot->regions != NULL) {
+        trp_region_t *region = depot->regions;
+        depot->regions = region->next;
+        trp_free(region->bytes);
+        trp_free(region);
+    }
+    (void)pthread_mutex_destroy(&depot->mutex);
+}
+
+static size_t depot_limit(const trp_depot_t *depot, bool is_system)
+{
+    return is_system ? depot->ceiling + depot->ceiling / SYSTEM_RESERVE_SHARE : depot->ceiling;
+}
+
+/* Counters are relaxed: they bound memory, they order nothing. */
+bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system)
+{
+    if (!is_system && atomic_load_explicit(&depot->is_shedding, memory_order_relaxed)) {
+        return false;
+    }
+    size_t before = atomic_fetch_add_explicit(&depot->used, size, memory_order_relaxed);
+    if (before + size <= depot_limit(depot, is_system)) {
+        return true;
+    }
+    if (!is_system && !atomic_exchange_explicit(&depot->is_shedding, true, memory_order_relaxed)) {
+        atomic_fetch_add_explicit(&depot->episodes, 1, memory_order_relaxed);
+    }
+    /* Last: where only this one was too large, that ends the shedding. Nothing else may ever be freed. */
+    trp_depot_discharge(depot, size);
+    return false;
+}
+
+void trp_depot_discharge(trp_depot_t *depot, size_t size)
+{
+    size_t before = atomic_fetch_sub_explicit(&depot->used, size, memory_order_relaxed);
+    TRP_ASSERT(before >= size);
+    if (atomic_load_explicit(&depot->is_shedding, memory_order_relaxed) &&
+        before - size <= depot->ceiling / SHED_END_DEN * SHED_END_NUM) {
+        atomic_store_explicit(&depot->is_shedding, false, memory_order_relaxed);
+    }
+}
+
+size_t trp_depot_kept(trp_depot_t *depot)
+{
+    pthread_mutex_lock(&depot->mutex);
+    size_t kept = depot->slab_bytes;
+    pthread_mutex_unlock(&depot->mutex);
+    return kept;
+}
+
+static trp_magazine_t *depot_magazine_new(uint32_t class_index)
+{
+    trp_magazine_t *magazine = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*magazine));
+    if (magazine != NULL) {
+        magazine->next = NULL;
+        magazine->len = 0;
+        magazine->capacity = magazine_capacity(class_index);
+    }
+    return magazine;
+}
+
+/* A node with few messages takes slab after slab. With many, which lie all over their memory, translating the address
+ * is a miss of its own unless the pages are huge. */
+static bool depot_region_new(trp_depot_t *depot)
+{
+    const size_t size = depot->slab_bytes < REGION_SIZE / 2 ? SLAB_SIZE : REGION_SIZE;
+    trp_region_t *region = trp_alloc(sizeof(*region));
+    char *bytes = region != NULL ? trp_alloc_large(size) : NULL;
+    if (bytes == NULL) {
+        trp_free(region);
+        return false;
+    }
+    *region = (trp_region_t){depot->regions, bytes, size};
+    depot->regions = region;
+    return true;
+}
+
+static bool depot_slab_new(trp_depot_t *depot, uint32_t class_index)
+{
+    if ((depot->regions == NULL || depot->regions->left == 0) && !depot_region_new(depot)) {
+        return false;
+    }
+    depot->regions->left -= SLAB_SIZE;
+    depot->slab_bytes += SLAB_SIZE;
+    depot->classes[class_index].cut = depot->regions->bytes + depot->regions->left;
+    depot->classes[class_index].cut_len = SLAB_SIZE / trp_pool_block_size(class_index);
+    return true;
+}
+
+/* Makes a magazine of new blocks. Called with the mutex held; false without memory. */
+static bool depot_grow(trp_depot_t *depot, uint32_t class_index)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    size_t block = trp_pool_block_size(class_index);
+    if (class->cut_len == 0 && !depot_slab_new(depot, class_index)) {
+        return false;
+    }
+    trp_magazine_t *magazine = depot_magazine_new(class_index);
+    if (magazine == NULL) {
+        return false;
+    }
+    size_t len = class->cut_len < magazine->capacity ? class->cut_len : magazine->capacity;
+    for (size_t i = len; i-- > 0;) { /* Handed out from the end, so in rising addresses. */
+        magazine->items[magazine->len++] = class->cut + i * block;
+    }
+    class->cut += len * block;
+    class->cut_len -= len;
+    magazines_push(&class->full, magazine);
+    return true;
+}
+
+/* Fills an empty magazine with single blocks that threads without a pool gave back: else what flows from
+ * pools to such threads (inboxes) would never come back. Called with the mutex held. */
+static bool depot_gather(trp_depot_t *depot, uint32_t class_index)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    if (class->loose == NULL) {
+        return false;
+    }
+    trp_magazine_t *magazine = magazines_pop(&class->empty);
+    if (magazine == NULL) {
+        magazine = depot_magazine_new(class_index);
+        if (magazine == NULL) {
+            return false;
+        }
+    }
+    while (class->loose != NULL && magazine->len < magazine->capacity) {
+        void *block = class->loose;
+        class->loose = *(void **)block;
+        magazine->items[magazine->len++] = block;
+    }
+    magazines_push(&class->full, magazine);
+    return true;
+}
+
+/* Takes a magazine with blocks out and charges them. NULL at the ceiling or without memory. */
+static trp_magazine_t *depot_take_full(trp_depot_t *depot, uint32_t class_index, bool is_system)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    trp_magazine_t *magazine = NULL;
+    pthread_mutex_lock(&depot->mutex);
+    if (class->full != NULL || depot_gather(depot, class_index) || depot_grow(depot, class_index)) {
+        magazine_warm(class->full);
+        size_t charge = class->full->len * trp_pool_block_size(class_index);
+        if (trp_depot_charge(depot, charge, is_system)) {
+            magazine = magazines_pop(&class->full);
+        }
+    }
+    pthread_mutex_unlock(&depot->mutex);
+    return magazine;
+}
+
+static void depot_put_full(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    size_t charge = magazine->len * trp_pool_block_size(class_index);
+    pthread_mutex_lock(&depot->mutex);
+    magazines_push(&class->full, magazine);
+    pthread_mutex_unlock(&depot->mutex);
+    trp_depot_discharge(depot, charge);
+}
+
+static trp_magazine_t *depot_take_empty(trp_depot_t *depot, uint32_t class_index)
+{
+    trp_depot_class_t *class = &depot->classes[class_index];
+    pthread_mutex_lock(&depot->mutex);
+    trp_magazine_t *magazine = magazines_pop(&class->empty);
+    pthread_mutex_unlock(&depot->mutex);
+    if (magazine == NULL) {
+        return depot_magazine_new(class_index);
+    }
+    magazine_warm(magazine);
+    return magazine;
+}
+
+static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazine_t *magazine)
+{
+    TRP_ASSERT(magazine->len == 0);
+    trp_depot_class_t *class = &depot->classes[class_index];
+    pthread_mutex_lock(&depot->mutex);
+    magazines_push(&class->empty, magazine);
+    pthread_mutex_unlock(&depot->mutex);
+}
+
+void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system)
+{
+    TRP_ASSERT(class_index < TRP_POOL_CLASSES);
+    size_t block = trp_pool_block_size(class_index);
+    if (!trp_depot_charge(depot, block, is_system)) {
+        return NULL;
+    }
+    trp_depot_class_t *class = &depot->classes[class_index];
+    void *item = NULL;
+    pthread_mutex_lock(&depot->mutex);
+    if (class->loose != NULL) {
+        item = class->loose;
+        class->loose = *(void **)item;
+    } else if (class->full != NULL || depot_grow(depot, class_index)) {
+        item = class->full->items[--class->full->len];
+        if (class->full->len == 0) {
+            magazines_push(&class->empty, magazines_pop(&class->full));
+        }
+    }
+    pthread_mutex_unlock(&depot->mutex);
+    if (item == NULL) {
+        trp_depot_discharge(depot, block);
+    }
+    return item;
+}
+
+void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
+{
+    TRP_ASSERT(class_index < TRP_POOL_CLASSES);
+    trp_depot_class_t *class = &depot->classes[class_index];
+    pthread_mutex_lock(&depot->mutex);
+    *(void **)block = class->loose;
+    class->loose = block;
+    pthread_mutex_unlock(&depot->mutex);
+    trp_depot_discharge(depot, trp_pool_block_size(class_index));
+}
+
+/* ---- pools ----------------------------------------------------------------------------------- */
+
+static void hand_load(trp_hand_t *hand, trp_magazine_t *magazine)
+{
+    void **items = magazine->items;
+    *hand = (trp_hand_t){items + magazine->len, items, items + magazine->capacity, magazine};
+}
+
+/* The loaded magazine, with its length put right; NULL when there is none. */
+static trp_magazine_t *hand_magazine(const trp_hand_t *hand)
+{
+    if (hand->magazine != NULL) {
+        hand->magazine->len = (uint32_t)(hand->top - hand->begin);
+    }
+    return hand->magazine;
+}
+
+static uint32_t shelf_capacity(const trp_depot_t *depot, uint32_t class_index)
+{
+    size_t share = depot->ceiling / SHELF_CEILING_SHARE;
+    size_t size = (share < SHELF_SIZE_MAX ? share : SHELF_SIZE_MAX) >> class_index;
+    return (uint32_t)(size / (magazine_capacity(class_index) * trp_pool_block_size(class_index)));
+}
+
+/* What lies in a pool's magazines counts as in use: nobody else can have it. */
+troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot)
+{
+    *pool = (trp_pool_t){.depot = depot};
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        pool->shelves[i].room = shelf_capacity(depot, i);
+        pool->spare[i] = depot_take_empty(depot, i);
+        trp_magazine_t *loaded = pool->spare[i] != NULL ? depot_take_empty(depot, i) : NULL;
+        if (loaded == NULL) {
+            trp_pool_close(pool);
+            return TROUPE_ENOMEM;
+        }
+        hand_load(&pool->loaded[i], loaded);
+    }
+    return TROUPE_OK;
+}
+
+/* Empties a magazine block by block: its blocks were charged to whoever took them. */
+static void pool_close_magazine(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *magazine)
+{
+    if (magazine == NULL) {
+        return;
+    }
+    while (magazine->len > 0) {
+        trp_depot_put(pool->depot, class_index, magazine->items[--magazine->len]);
+    }
+    depot_put_empty(pool->depot, class_index, magazine);
+}
+
+void trp_pool_close(trp_pool_t *pool)
+{
+    for (uint32_t i = 0; i < TRP_POOL_CLASSES; i++) {
+        pool_close_magazine(pool, i, hand_magazine(&pool->loaded[i]));
+        pool_close_magazine(pool, i, pool->spare[i]);
+        trp_shelf_t *shelf = &pool->shelves[i];
+        while (shelf->full != NULL || shelf->empty != NULL) {
+            pool_close_magazine(pool, i, magazines_pop(&shelf->full));
+            pool_close_magazine(pool, i, magazines_pop(&shelf->empty));
+        }
+        pool->loaded[i] = (trp_hand_t){0};
+        pool->spare[i] = NULL;
+    }
+}
+
+/* A magazine with blocks for an empty one. NULL at the ceiling or without memory: it stays the caller's. */
+static trp_magazine_t *pool_trade_empty(trp_pool_t *pool, uint32_t class_index,
+                                        trp_magazine_t *empty, bool is_system)
+{
+    trp_shelf_t *shelf = &pool->shelves[class_index];
+    if (shelf->full != NULL) {
+        magazines_push(&shelf->empty, empty);
+        return magazines_pop(&shelf->full);
+    }
+    trp_magazine_t *full = depot_take_full(pool->depot, class_index, is_system);
+    if (full != NULL) {
+        depot_put_empty(pool->depot, class_index, empty);
+        shelf->drawn += shelf->drawn < shelf->room ? 1 : 0;
+    }
+    return full;
+}
+
+/* An empty magazine for a full one. NULL without memory: it stays the caller's. */
+static trp_magazine_t *pool_trade_full(trp_pool_t *pool, uint32_t class_index, trp_magazine_t *full)
+{
+    trp_shelf_t *shelf = &pool->shelves[class_index];
+    if (shelf->empty != NULL) {
+        magazines_push(&shelf->full, full);
+        return magazines_pop(&shelf->empty);
+    }
+    trp_magazine_t *empty = depot_take_empty(pool->depot, class_index);
+    if (empty != NULL && shelf->drawn > 0) {
+        shelf->drawn--;
+        shelf->room--;
+        magazines_push(&shelf->full, full);
+    } else if (empty != NULL) {
+        depot_put_full(pool->depot, class_index, full);
+    }
+    return empty;
+}
+
+TRP_NOINLINE void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system)
+{
+    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_magazine_t *full = pool->spare[class_index];
+    TRP_ASSERT(hand->top == hand->begin);
+    if (full->len > 0) {
+        pool->spare[class_index] = hand_magazine(hand);
+    } else {
+        full = pool_trade_empty(pool, class_index, hand_magazine(hand), is_system);
+    }
+    if (full == NULL) {
+        return NULL;
+    }
+    hand_load(hand, full);
+    for (uint32_t i = 1; i <= TRP_POOL_PREFETCH && i <= full->len; i++) {
+        trp_prefetch_write(full->items[full->len - i]);
+    }
+    return trp_pool_pop(pool, class_index);
+}
+
+TRP_NOINLINE void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block)
+{
+    trp_hand_t *hand = &pool->loaded[class_index];
+    trp_magazine_t *empty = pool->spare[class_index];
+    TRP_ASSERT(hand->top == hand->end);
+    if (empty->len == 0) {
+        pool->spare[class_index] = hand_magazine(hand);
+    } else {
+        empty = pool_trade_full(pool, class_index, hand_magazine(hand));
+    }
+    if (empty == NULL) {
+        trp_depot_put(pool->depot, class_index, block);
+        return;
+    }
+    hand_load(hand, empty);
+    *hand->top++ = block;
+}

@@ -1,0 +1,184 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/memory/slot_table.h"
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, uint32_t dispatcher)
+{
+    for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
+        atomic_init(&slots->chunks[i], NULL);
+    }
+    slots->dispatcher = dispatcher;
+    slots->fresh = 1; /* Slot 0 is the dispatcher itself. */
+    slots->free_first = 0;
+    slots->free_last = 0;
+    slots->freed_len = 0;
+    return pthread_mutex_init(&slots->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+void trp_slot_table_fini(trp_slot_table_t *slots)
+{
+    for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
+        trp_free(atomic_load_explicit(&slots->chunks[i], memory_order_relaxed));
+    }
+    (void)pthread_mutex_destroy(&slots->mutex);
+}
+
+static trp_slot_t *slot_table_at(trp_slot_table_t *slots, uint32_t slot)
+{
+    trp_slot_t *entry = trp_slot_table_entry(slots, slot);
+    TRP_ASSERT(entry != NULL);
+    return entry;
+}
+
+static bool slot_table_chunk_new(trp_slot_table_t *slots, uint32_t chunk_index)
+{
+    trp_slot_t *chunk = trp_calloc(TRP_SLOT_CHUNK_LEN, sizeof(*chunk));
+    if (chunk == NULL) {
+        return false;
+    }
+    for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
+        atomic_init(&chunk[i].generation, 1);
+    }
+    /* Release: pairs with the acquire in trp_slot_table_entry. */
+    atomic_store_explicit(&slots->chunks[chunk_index], chunk, memory_order_release);
+    return true;
+}
+
+/* With the mutex held. 0 when there is none. */
+static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
+{
+    if (slots->fresh >= TRP_SLOT_TABLE_MAX) {
+        return 0;
+    }
+    uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
+    if (trp_slot_table_entry(slots, slots->fresh) == NULL &&
+        !slot_table_chunk_new(slots, chunk_index)) {
+        return 0;
+    }
+    return slots->fresh++;
+}
+
+static uint32_t slot_table_take_freed(trp_slot_table_t *slots)
+{
+    uint32_t slot = slots->free_first;
+    if (slot != 0) {
+        slots->free_first =
+            atomic_load_explicit(&slot_table_at(slots, slot)->next, memory_order_relaxed);
+        if (slots->free_first == 0) {
+            slots->free_last = 0;
+        }
+    }
+    return slot;
+}
+
+troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease)
+{
+    TRP_ASSERT(lease->len == 0);
+    pthread_mutex_lock(&slots->mutex);
+    while (lease->len < TRP_LEASE_LEN) {
+        uint32_t slot = slot_table_take_freed(slots);
+        if (slot == 0) {
+            slot = slot_table_take_fresh(slots);
+        }
+        if (slot == 0) {
+            break;
+        }
+        uint32_t generation = trp_slot_generation(slot_table_at(slots, slot));
+        lease->ids[lease->len++] = trp_id_make(slots->dispatcher, slot, generation);
+    }
+    bool is_used_up = slots->fresh >= TRP_SLOT_TABLE_MAX;
+    pthread_mutex_unlock(&slots->mutex);
+    if (lease->len > 0) {
+        return TROUPE_OK;
+    }
+    return is_used_up ? TROUPE_EFULL : TROUPE_ENOMEM;
+}
+
+/* With the mutex held. */
+static void slot_table_append(trp_slot_table_t *slots, uint32_t slot)
+{
+    atomic_store_explicit(&slot_table_at(slots, slot)->next, 0, memory_order_relaxed);
+    if (slots->free_last == 0) {
+        slots->free_first = slot;
+    } else {
+        atomic_store_explicit(&slot_table_at(slots, slots->free_last)->next, slot,
+                              memory_order_relaxed);
+    }
+    slots->free_last = slot;
+}
+
+void trp_slot_table_unlease(trp_slot_table_t *slots, trp_lease_t *lease)
+{
+    pthread_mutex_lock(&slots->mutex);
+    while (lease->len > 0) {
+        slot_table_append(slots, trp_id_slot(lease->ids[--lease->len]));
+    }
+    pthread_mutex_unlock(&slots->mutex);
+}
+
+static void slot_table_flush_freed(trp_slot_table_t *slots)
+{
+    pthread_mutex_lock(&slots->mutex);
+    for (uint32_t i = 0; i < slots->freed_len; i++) {
+        slot_table_append(slots, slots->freed[i]);
+    }
+    pthread_mutex_unlock(&slots->mutex);
+    slots->freed_len = 0;
+}
+
+/* ---- children without a name ----------------------------------------------------------------- */
+
+/* The parent's dispatcher and slot, with a bit that tells it from a slot number of the free list. */
+static uint32_t slot_table_parent_word(uint64_t parent)
+{
+    return (uint32_t)(parent >> 32) | TRP_SLOT_ASK;
+}
+
+void trp_slot_table_set_parent(trp_slot_t *entry, uint64_t parent)
+{
+    /* Release: who reads this sees the slot's present generation, too. */
+    atomic_store_explicit(&entry->next, slot_table_parent_word(parent), memory_order_release);
+}
+
+bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t parent)
+{
+    const trp_slot_t *entry = trp_slot_table_entry(slots, trp_id_slot(id));
+    if (entry == NULL || trp_id_generation(id) == 0) {
+        return false;
+    }
+    /* Acquire: pairs with slot_table_leave. Once the generation is there, the parent before it is gone; and if
+     * it is still there afterwards, the parent is not yet that of the next. */
+    uint32_t generation = atomic_load_explicit(&entry->generation, memory_order_acquire);
+    uint32_t word = atomic_load_explicit(&entry->next, memory_order_acquire);
+    return generation == trp_id_generation(id) && word == slot_table_parent_word(parent) &&
+           trp_slot_generation(entry) == generation;
+}
+
+/* ---- freeing --------------------------------------------------------------------------------- */
+
+/* The next generation; 0 when they are used up: no reference has that. */
+static uint32_t slot_table_leave(trp_slot_t *entry)
+{
+    uint32_t generation = trp_slot_generation(entry);
+    generation = generation == TRP_GENERATION_MAX ? 0 : generation + 1;
+    entry->actor = NULL;
+    atomic_store_explicit(&entry->next, 0, memory_order_relaxed);
+    /* Release: pairs with the acquire in trp_slot_table_has_child. */
+    atomic_store_explicit(&entry->generation, generation, memory_order_release);
+    return generation;
+}
+
+void trp_slot_table_free(trp_slot_table_t *slots, uint32_t slot)
+{
+    if (slot_table_leave(slot_table_at(slots, slot)) == 0) {
+        return; /* Retired. */
+    }
+    slots->freed[slots->freed_len++] = slot;
+    if (slots->freed_len == TRP_LEASE_LEN) {
+        slot_table_flush_freed(slots);
+    }
+}

@@ -1,0 +1,433 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/scheduler/activation.h"
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/behavior/stash.h"
+#include "actor/behavior/timers.h"
+#include "actor/delivery/mailbox.h"
+#include "actor/delivery/selection.h"
+#include "actor/delivery/send.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/supervise.h"
+#include "actor/lifecycle/watch.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scheduler/prefetch.h"
+#include "actor/threads/offload.h"
+#include "base/assert.h"
+
+#define LOOK_LEN 16u /* Messages between two looks at the clock. */
+#define LOOK_LEN_TIMED 1u
+#define LOOK_LEN_BRISK 48u /* Once, after the first ones have taken less than */
+#define BRISK_NS 1000u     /* this: a look would cost a tenth of what they do. */
+
+/* ---- after a callback ------------------------------------------------------------------------ */
+
+/* Frees, forwards or stashes the message that was handled. */
+static void message_finish(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    trp_message_fate_t fate = d->fate;
+    d->fate = TRP_FATE_FREE;
+    if (fate == TRP_FATE_FORWARD) {
+        d->user.taken--; /* It is in flight again. */
+        trp_send_on(d, message, d->forward_to);
+    } else if (fate == TRP_FATE_STASH) {
+        d->user.taken--;
+        trp_stash_put(cell, message);
+    } else if (fate == TRP_FATE_FREE) {
+        trp_message_free(&d->channel_set.pool, message);
+    }
+}
+
+static void cell_park(trp_dispatcher_t *d, troupe_actor_t *cell, trp_parking_t *parking)
+{
+    cell->flags |= TRP_CELL_PARKED;
+    cell->parking = parking;
+    cell->park_next = NULL;
+    if (parking->first == NULL) {
+        parking->first = cell;
+    } else {
+        parking->last->park_next = cell;
+    }
+    parking->last = cell;
+    parking->len++;
+    d->parked++;
+}
+
+/* Acts on what the callback asked for. Parking waits for the end of the activation. */
+static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    d->attention = false;
+    if (d->must_stop) {
+        d->must_stop = false;
+        trp_stop_begin(d, cell, TROUPE_OK);
+    }
+}
+
+/* ---- one message ----------------------------------------------------------------------------- */
+
+/* Everything in the mailbox that is not a plain user message. */
+static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                               trp_message_t *message)
+{
+    troupe_err_t err = TROUPE_OK;
+    if (trp_id_is_ask(message->target)) {
+        err = trp_ask_reply_take(d, cell, message);
+    } else if ((message->flags & TRP_MESSAGE_TIMER) != 0) {
+        err = trp_timer_take(d, cell, message);
+    } else {
+        err = trp_system_take(d, cell, message);
+    }
+    d->message = NULL;
+    message_finish(d, cell, message);
+    if (err != TROUPE_OK) {
+        trp_fail(d, cell, err);
+    }
+}
+
+/* After a receive that has failed, or has other plans for its message. */
+static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                           trp_message_t *message, troupe_err_t err)
+{
+    message_finish(d, cell, message);
+    if (err != TROUPE_OK) {
+        trp_fail(d, cell, err);
+    }
+}
+
+static TRP_NOINLINE TRP_FLATTEN void
+activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    troupe_err_t err = trp_ask_reply_take(d, cell, message);
+    d->message = NULL;
+    if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
+        activation_settle(d, cell, message, err);
+    } else {
+        trp_message_free(&d->channel_set.pool, message);
+    }
+}
+
+/* False: the message is settled; else it is to be freed. */
+static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                 trp_message_t *message)
+{
+    troupe_message_t view;
+    trp_message_show(d, message, &view);
+    d->message = message;
+    d->user.taken++;
+    troupe_err_t err = cell->receive(cell, cell->state, &view);
+    d->message = NULL;
+    if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
+        activation_settle(d, cell, message, err);
+        return false;
+    }
+    return true;
+}
+
+/* Of a short message from this node the compiler knows so much that half of the work falls away. */
+static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                              trp_message_t *message)
+{
+    if (TRP_UNLIKELY(trp_id_is_ask(message->target))) {
+        activation_take_answer(d, cell, message);
+    } else if (TRP_LIKELY(message->flags == 0) && TRP_LIKELY(message->shape == 0)) {
+        if (activation_receive(d, cell, message)) {
+            trp_pool_put(&d->channel_set.pool, 0, message);
+        }
+    } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
+        activation_take_other(d, cell, message);
+    } else if (activation_receive(d, cell, message)) {
+        trp_message_free(&d->channel_set.pool, message);
+    }
+}
+
+/* An answer or a signal that overtook the mail of a held actor; it is no business of one that is
+ * suspended, restarts or stops. */
+static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *message)
+{
+    const uint32_t waiting = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING;
+    if (TRP_LIKELY((cell->flags & waiting) == 0)) {
+        return false;
+    }
+    return trp_id_is_ask(message->target) || message->type == TRP_SYSTEM_TERMINATED ||
+           message->type == TRP_SYSTEM_CHILD_ENDED ||
+           (message->type == TRP_SYSTEM_OFFLOADED && (cell->flags & TRP_CELL_STOPPING) == 0);
+}
+
+/* False: it has had its turn, and there is more. One that stops takes all at once. */
+static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_message_t *message = NULL;
+    uint32_t taken = 0;
+    if ((cell->flags & TRP_CELL_PENDING) != 0) {
+        trp_lifecycle_pending(d, cell);
+        activation_attend(d, cell);
+    }
+    while ((message = trp_mailbox_pop_urgent(d, cell)) != NULL) {
+        if (TRP_UNLIKELY(urgent_must_wait(cell, message))) {
+            trp_mailbox_push(d, cell, message);
+            continue;
+        }
+        activation_take_other(d, cell, message);
+        if (d->attention) {
+            activation_attend(d, cell);
+        }
+        bool is_over = ++taken >= d->throughput || ((cell->flags & TRP_CELL_TIMED) != 0 &&
+                                                    trp_time_slice_is_over(&d->slices, cell));
+        if (is_over && cell->urgent != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Takes so many messages. False: the rest has to wait, since there was none or something asks for attention:
+ * whatever blocks the actor or overtakes its mail during its own receive says so. */
+static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t len)
+{
+    for (; len > 0; len--) {
+        trp_message_t *message = trp_mailbox_pop(d, cell);
+        if (TRP_UNLIKELY(message == NULL)) {
+            return false; /* A newcomer pushed the rest out. */
+        }
+        activation_take(d, cell, message);
+        if (TRP_UNLIKELY(d->attention)) {
+            activation_attend(d, cell);
+            if ((cell->flags & TRP_CELL_BLOCKED) != 0 || cell->urgent != NULL ||
+                d->park_on != NULL) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+/* The same until the slice is over, with a look at the clock after each `look_len`. */
+static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                              uint32_t len, uint32_t look_len)
+{
+    if (look_len == LOOK_LEN) { /* Of one that is timed the clock runs already. */
+        trp_time_slice_start(&d->slices);
+    }
+    uint32_t step = look_len;
+    while (activation_take_some(d, cell, len < step ? len : step) && len > step &&
+           !trp_time_slice_is_over(&d->slices, cell)) {
+        len -= step;
+        step = step == LOOK_LEN && d->slices.looked - d->slices.began < BRISK_NS ? LOOK_LEN_BRISK
+                                                                                 : look_len;
+    }
+}
+
+static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t look_len)
+{
+    uint32_t budget = cell->mail_len < d->throughput ? cell->mail_len : d->throughput;
+    if (budget > look_len) {
+        activation_take_many(d, cell, budget, look_len);
+    } else {
+        (void)activation_take_some(d, cell, budget);
+    }
+}
+
+/* ---- the activation -------------------------------------------------------------------------- */
+
+/* What only some actors need at the end of an activation. False: the cell is gone. */
+static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if ((cell->flags & TRP_CELL_TIMED) != 0) {
+        trp_time_slice_end_timed(&d->slices, cell);
+    }
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 && trp_stop_try_finish(d, cell)) {
+        return false;
+    }
+    /* Also of one that is parked now: without mail it would not be activated again to say so. */
+    if ((cell->flags & TRP_CELL_AWAITED) != 0) {
+        d->channel_set.runtime->attach.eased(d, trp_cell_attachment(cell));
+    }
+    if ((cell->flags & TRP_CELL_GAUGED) != 0) {
+        trp_mailbox_depth_write(&d->gauges, cell);
+    }
+    return true;
+}
+
+static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_parking_t *parking = d->park_on;
+    d->park_on = NULL;
+    cell->flags &= ~(uint32_t)TRP_CELL_RUNNING;
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TRAILING) != 0) && !activation_trail(d, cell)) {
+        return;
+    }
+    if (TRP_UNLIKELY(parking != NULL) && (cell->flags & TRP_CELL_PARKED) == 0) {
+        if (cell->urgent == NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+            cell_park(d, cell, parking);
+            return;
+        }
+    }
+    if (trp_cell_is_runnable(cell)) {
+        trp_schedule(d, cell);
+    }
+}
+
+/* With many actors in the run queue their cells have left the caches. Fetched meanwhile are
+ * the cell of the one after next, and of the next, whose cell was fetched before, the first
+ * message and where its asks are listed. */
+static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
+{
+    const troupe_actor_t *next = d->run_first;
+    if (next == NULL) {
+        return;
+    }
+    trp_prefetch_some(next->head);
+    if (next->extra != NULL) {
+        __builtin_prefetch(&next->extra->asks);
+    }
+    if (next->run_next != NULL) {
+        __builtin_prefetch(next->run_next);
+        __builtin_prefetch(&next->run_next->urgent);
+        __builtin_prefetch(next->run_next->state);
+    }
+    if (TRP_UNLIKELY(d->backlog >= TRP_PREFETCH_BACKLOG) && next->mail_len > 1) {
+        d->scouted = (d->scouted > 0 ? d->scouted : trp_prefetch_mail(next)) - 1;
+    }
+}
+
+static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    cell->flags |= TRP_CELL_RUNNING;
+    d->current = cell;
+    trp_time_slice_begin(&d->slices, cell);
+}
+
+/* The cell may be gone then. */
+static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_time_slice_end(&d->slices);
+    d->current = NULL;
+    activation_end(d, cell);
+    if (TRP_UNLIKELY(d->task_first != NULL) && !d->is_in_task) {
+        trp_dispatcher_run_tasks(d);
+    }
+}
+
+/* What goes before its mail. Returns how many messages go before a look at the clock; 0: none, since its turn
+ * is over. */
+static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    uint32_t look_len = LOOK_LEN;
+    if ((cell->flags & TRP_CELL_TIMED) != 0) {
+        trp_channel_set_settle(
+            &d->channel_set); /* Who has mail of the others must not wait for it. */
+        trp_time_slice_start(&d->slices);
+        look_len = LOOK_LEN_TIMED;
+    }
+    return activation_take_urgent(d, cell) ? look_len : 0;
+}
+
+/* Its birth and its mail. */
+static TRP_ALWAYS_INLINE void activation_take_turn(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                   uint32_t look_len)
+{
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_NEWBORN) != 0) &&
+        (cell->flags & TRP_CELL_BLOCKED) == 0) {
+        trp_birth(d, cell);
+        if (d->attention) {
+            activation_attend(d, cell);
+        }
+    }
+    if (cell->head != NULL && (cell->flags & TRP_CELL_BLOCKED) == 0) {
+        activation_take_mail(d, cell, look_len);
+        if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
+            trp_idle_touch(d, cell);
+        }
+    }
+}
+
+void trp_activation_run(trp_dispatcher_t *d)
+{
+    troupe_actor_t *cell = d->run_first;
+    d->run_first = cell->run_next;
+    activation_look_ahead(d);
+    cell->flags &= ~(uint32_t)TRP_CELL_SCHEDULED;
+    if (!trp_cell_is_runnable(cell)) {
+        return;
+    }
+    activation_enter(d, cell);
+    uint32_t look_len = LOOK_LEN;
+    if (TRP_UNLIKELY(cell->urgent != NULL ||
+                     (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED)) != 0)) {
+        look_len = activation_prepare(d, cell);
+    }
+    if (TRP_LIKELY(look_len > 0)) {
+        activation_take_turn(d, cell, look_len);
+    }
+    activation_leave(d, cell);
+}
+
+/* ---- on the spot ------------------------------------------------------------------------------ */
+
+void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot)
+{
+    TRP_ASSERT_DEBUG(trp_spot_is_free(cell) && d->current == NULL);
+    activation_enter(d, cell);
+    ret_spot->header = (trp_message_t){.target = cell->id, .type = TROUPE_TYPE_BYTES.id};
+    ret_spot->view = (troupe_message_t){.type = TROUPE_TYPE_BYTES, .is_frame = true};
+    ret_spot->left = d->throughput;
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_TIMED) != 0)) {
+        ret_spot->left = activation_prepare(d, cell);
+    }
+    ret_spot->rest = d->throughput - ret_spot->left;
+}
+
+/* The message is to stay: it gets a cell of its own. */
+static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *header,
+                                   trp_view_t body)
+{
+    trp_incoming_t in = {.target = header->target,
+                         .data = body.data,
+                         .size = body.size,
+                         .type = header->type,
+                         .is_frame = true};
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    if (message != NULL) {
+        message_finish(d, cell, message);
+        return;
+    }
+    troupe_ref_t to =
+        d->fate == TRP_FATE_FORWARD ? d->forward_to : trp_dispatcher_ref(d, header->target);
+    d->fate = TRP_FATE_FREE;
+    d->user.taken--;
+    trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), header->type, NULL);
+}
+
+bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err)
+{
+    if (d->fate != TRP_FATE_FREE) {
+        spot_keep(d, cell, &spot->header, trp_view_make(spot->view.body, spot->view.size));
+    }
+    if (err != TROUPE_OK) {
+        trp_fail(d, cell, err);
+    }
+    if (d->attention) {
+        activation_attend(d, cell);
+    }
+    if (cell->head != NULL || cell->urgent != NULL || d->park_on != NULL ||
+        (cell->flags & TRP_CELL_BLOCKED) != 0) {
+        return false;
+    }
+    if (spot->left == 0 && spot->rest > 0 && !trp_time_slice_is_over(&d->slices, cell)) {
+        spot->left++;
+        spot->rest--;
+    }
+    return spot->left > 0;
+}
+
+void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_IDLE_TIMER) != 0)) {
+        trp_idle_touch(d, cell);
+    }
+    activation_leave(d, cell);
+}

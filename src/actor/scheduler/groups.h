@@ -1,0 +1,37 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Groups of dispatchers, and on which of them a new actor lives. Thread rule: groups don't change once the
+ * runtime is made; the turns belong to the spawner's dispatcher. */
+
+#ifndef TROUPE_ACTOR_SCHEDULER_GROUPS_H
+#define TROUPE_ACTOR_SCHEDULER_GROUPS_H
+
+#include <stdint.h>
+
+#include <troupe/actor.h>
+
+#define TRP_GROUPS_MAX 16u
+#define TRP_GROUP_NAME_SIZE_MAX 31u
+#define TRP_GROUP_SYSTEM "system" /* One dispatcher, always there. */
+#define TRP_GROUP_DEFAULT "default"
+
+typedef struct trp_group {
+    char name[TRP_GROUP_NAME_SIZE_MAX + 1];
+    uint32_t first; /* Index of its first dispatcher. */
+    uint32_t len;
+} trp_group_t;
+
+/* What a dispatcher knows when it spawns. */
+typedef struct trp_groups {
+    const trp_group_t *items; /* The first is the default one. */
+    uint32_t len;
+    uint32_t own;                  /* The dispatcher's index. */
+    uint32_t next[TRP_GROUPS_MAX]; /* Turns of the default place, by group. */
+} trp_groups_t;
+
+/* `options` may be NULL. ENOENT: no such group or place. */
+troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options,
+                               uint32_t *ret_index);
+
+#endif

@@ -1,0 +1,73 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/scheduler/time_slice.h"
+
+#include "base/attr.h"
+#include "base/clock.h"
+
+#define SHORT_DIVISOR 16u /* An activation is short when it takes less than this part of a slice. */
+
+void trp_time_slices_init(trp_time_slices_t *slices, trp_slot_table_t *slots, uint64_t slice_ns)
+{
+    slices->slots = slots;
+    slices->slice_ns = slice_ns;
+    slices->looked = trp_clock_now();
+}
+
+/* Those whose turns began since the last look, without the one that is on. */
+static void time_slice_blame(trp_time_slices_t *slices, uint64_t end)
+{
+    bool are_kept = end - slices->looked_turn <= TRP_TIME_SLICES_KEPT;
+    for (uint64_t at = are_kept ? slices->looked_turn : end - TRP_TIME_SLICES_KEPT; at != end;
+         at++) {
+        uint64_t id =
+            atomic_load_explicit(&slices->ids[at % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
+        const trp_slot_t *entry = trp_slot_table_entry(slices->slots, trp_id_slot(id));
+        if (entry != NULL && entry->actor != NULL && entry->actor->id == id) {
+            entry->actor->flags |= TRP_CELL_TIMED;
+        }
+    }
+}
+
+void trp_time_slice_look(trp_time_slices_t *slices)
+{
+    uint64_t now = trp_clock_now();
+    uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed) / 2;
+    if (TRP_UNLIKELY(now - slices->looked >= TRP_ROUND_NS)) {
+        time_slice_blame(slices, turn);
+    }
+    slices->looked = now;
+    slices->looked_turn = turn;
+}
+
+void trp_time_slice_start(trp_time_slices_t *slices)
+{
+    trp_time_slice_look(slices);
+    slices->began = slices->looked;
+}
+
+bool trp_time_slice_is_over(trp_time_slices_t *slices, troupe_actor_t *cell)
+{
+    trp_time_slice_end(slices);
+    trp_time_slice_look(slices);
+    trp_time_slice_begin(slices, cell);
+    if (slices->looked - slices->began < slices->slice_ns) {
+        return false;
+    }
+    cell->flags |= TRP_CELL_TIMED;
+    return true;
+}
+
+void trp_time_slice_end_timed(trp_time_slices_t *slices, troupe_actor_t *cell)
+{
+    trp_time_slice_look(slices);
+    if (slices->looked >= slices->round_end) {
+        slices->left = 1; /* This one. */
+    }
+    if (slices->looked - slices->began < slices->slice_ns / SHORT_DIVISOR) {
+        cell->flags &= ~(uint32_t)(TRP_CELL_TIMED | TRP_CELL_SLOW);
+    } else {
+        cell->flags |= TRP_CELL_SLOW;
+    }
+}

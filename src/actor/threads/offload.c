@@ -1,0 +1,314 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/threads/offload.h"
+
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+
+#include <troupe/offload.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/detached_job.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+
+/* A job and, inside it, the message that brings its result back: so that a result is never lost for
+ * want of memory. */
+typedef struct offload_job {
+    struct offload_job *next;
+    troupe_work_fn work;
+    troupe_done_fn done;
+    void *context;
+    size_t job_size; /* Of the context of a detached job; 0: it is none. */
+    troupe_err_t result;
+    uint32_t incarnation;
+    trp_message_t *message;
+    const troupe_behavior_t *behavior; /* Whose work it is. */
+} offload_job_t;
+
+typedef struct offload_worker {
+    trp_offload_t *offload;
+    pthread_t thread;
+    const troupe_behavior_t *busy_for; /* Whose work it runs; NULL: none. */
+} offload_worker_t;
+
+struct trp_offload {
+    trp_runtime_t *runtime;
+    pthread_mutex_t mutex;
+    pthread_cond_t filled;
+    pthread_cond_t worked; /* Some work has ended after `must_end`. */
+    offload_job_t *first;
+    offload_job_t *last;
+    uint32_t len;
+    uint32_t len_max;
+    _Atomic bool must_end; /* Written under the mutex; detached jobs look without it. */
+    uint32_t workers_len;
+    offload_worker_t workers[];
+};
+
+/* ---- the pool's threads ---------------------------------------------------------------------- */
+
+static offload_job_t *offload_next(offload_worker_t *worker)
+{
+    trp_offload_t *offload = worker->offload;
+    offload_job_t *job = NULL;
+    pthread_mutex_lock(&offload->mutex);
+    worker->busy_for = NULL;
+    if (offload->must_end) {
+        pthread_cond_signal(&offload->worked);
+    }
+    while (offload->first == NULL && !offload->must_end) {
+        (void)pthread_cond_wait(&offload->filled, &offload->mutex);
+    }
+    if (offload->first != NULL) {
+        job = offload->first;
+        offload->first = job->next;
+        offload->len--;
+        if (offload->must_end) {
+            job->result = TROUPE_ECANCELED;
+        } else {
+            worker->busy_for = job->behavior;
+        }
+    }
+    pthread_mutex_unlock(&offload->mutex);
+    return job;
+}
+
+static troupe_err_t job_work(const trp_offload_t *offload, const offload_job_t *job)
+{
+    return job->job_size == 0
+               ? job->work(job->context)
+               : trp_detached_job_run(job->work, job->context, job->job_size, &offload->must_end);
+}
+
+static void *offload_run(void *argument)
+{
+    offload_worker_t *worker = argument;
+    trp_offload_t *offload = worker->offload;
+    offload_job_t *job = NULL;
+    while ((job = offload_next(worker)) != NULL) {
+        if (job->result == TROUPE_OK) {
+            job->result = job_work(offload, job);
+        }
+        atomic_fetch_add_explicit(&offload->runtime->outside_made_system, 1, memory_order_relaxed);
+        trp_runtime_inject(offload->runtime, job->message);
+    }
+    return NULL;
+}
+
+static void offload_init(trp_offload_t *offload)
+{
+    pthread_condattr_t attributes;
+    (void)pthread_mutex_init(&offload->mutex, NULL);
+    (void)pthread_cond_init(&offload->filled, NULL);
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(&offload->worked, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
+troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32_t queue_max,
+                                trp_offload_t **ret_offload)
+{
+    trp_offload_t *offload = trp_calloc(1, sizeof(*offload) + threads * sizeof(offload_worker_t));
+    if (offload == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    offload->runtime = runtime;
+    offload->len_max = queue_max;
+    offload_init(offload);
+    for (; offload->workers_len < threads; offload->workers_len++) {
+        offload_worker_t *worker = &offload->workers[offload->workers_len];
+        worker->offload = offload;
+        if (pthread_create(&worker->thread, NULL, offload_run, worker) != 0) {
+            trp_offload_destroy(&offload);
+            return TROUPE_ESYSTEM;
+        }
+    }
+    *ret_offload = offload;
+    return TROUPE_OK;
+}
+
+static bool offload_is_busy(const trp_offload_t *offload)
+{
+    bool is_busy = false;
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        is_busy = is_busy || offload->workers[i].busy_for != NULL;
+    }
+    return is_busy;
+}
+
+static void worker_say_awaited(offload_worker_t *worker)
+{
+    trp_offload_t *offload = worker->offload;
+    pthread_mutex_lock(&offload->mutex);
+    const troupe_behavior_t *behavior = worker->busy_for;
+    pthread_mutex_unlock(&offload->mutex);
+    if (behavior != NULL) {
+        TRP_LOG(offload->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "offload.awaited",
+                "behavior=%s", behavior->name != NULL ? behavior->name : "");
+    }
+}
+
+/* A thread can't be ended from outside. Whose work holds up the node's end is said once that takes long. */
+static void offload_wait(trp_offload_t *offload)
+{
+    uint64_t patience_ns = offload->runtime->options.slow_receive_ns;
+    uint64_t end_ns = trp_clock_add(trp_clock_now(), patience_ns);
+    struct timespec end = {(time_t)(end_ns / TRP_NS_PER_S), (long)(end_ns % TRP_NS_PER_S)};
+    int result = 0;
+    pthread_mutex_lock(&offload->mutex);
+    while (offload_is_busy(offload) && result != ETIMEDOUT) {
+        result = pthread_cond_timedwait(&offload->worked, &offload->mutex, &end);
+    }
+    pthread_mutex_unlock(&offload->mutex);
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        worker_say_awaited(&offload->workers[i]);
+    }
+}
+
+void trp_offload_stop(trp_offload_t *offload)
+{
+    pthread_mutex_lock(&offload->mutex);
+    offload->must_end = true;
+    pthread_cond_broadcast(&offload->filled);
+    pthread_mutex_unlock(&offload->mutex);
+    offload_wait(offload);
+    for (uint32_t i = 0; i < offload->workers_len; i++) {
+        (void)pthread_join(offload->workers[i].thread, NULL);
+    }
+    offload->workers_len = 0;
+}
+
+void trp_offload_destroy(trp_offload_t **offload_p)
+{
+    trp_offload_t *offload = *offload_p;
+    if (offload == NULL) {
+        return;
+    }
+    trp_offload_stop(offload);
+    TRP_ASSERT(offload->first == NULL);
+    (void)pthread_cond_destroy(&offload->worked);
+    (void)pthread_cond_destroy(&offload->filled);
+    (void)pthread_mutex_destroy(&offload->mutex);
+    trp_free(offload);
+    *offload_p = NULL;
+}
+
+/* ---- the actor's side ------------------------------------------------------------------------ */
+
+static troupe_err_t offload_push(trp_offload_t *offload, offload_job_t *job)
+{
+    troupe_err_t err = TROUPE_OK;
+    pthread_mutex_lock(&offload->mutex);
+    if (offload->must_end) {
+        err = TROUPE_ESTOPPED;
+    } else if (offload->len >= offload->len_max) {
+        err = TROUPE_EFULL;
+    } else {
+        if (offload->first == NULL) {
+            offload->first = job;
+        } else {
+            offload->last->next = job;
+        }
+        offload->last = job;
+        offload->len++;
+        pthread_cond_signal(&offload->filled);
+    }
+    pthread_mutex_unlock(&offload->mutex);
+    return err;
+}
+
+static offload_job_t *job_new(trp_dispatcher_t *d, troupe_actor_t *self)
+{
+    offload_job_t *job = trp_calloc(1, sizeof(*job));
+    if (job == NULL) {
+        return NULL;
+    }
+    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(job), true);
+    if (message == NULL) {
+        trp_free(job);
+        return NULL;
+    }
+    message->type = TRP_SYSTEM_OFFLOADED;
+    message->target = self->id;
+    message->sender = self->id;
+    memcpy(trp_message_payload(message), &job, sizeof(job));
+    job->message = message;
+    return job;
+}
+
+troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                             void *context, size_t size)
+{
+    trp_dispatcher_t *d = cell->dispatcher;
+    trp_extra_t *extra = trp_extra_get(cell);
+    if (work == NULL || done == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
+        return TROUPE_ESTOPPED;
+    }
+    offload_job_t *job = extra == NULL ? NULL : job_new(d, cell);
+    if (job == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    job->work = work;
+    job->done = done;
+    job->context = context;
+    job->job_size = size;
+    job->incarnation = extra->incarnation;
+    job->behavior = cell->behavior;
+    troupe_err_t err = offload_push(d->channel_set.runtime->offload, job);
+    if (err != TROUPE_OK) {
+        trp_message_free(&d->channel_set.pool, job->message);
+        trp_free(job);
+        return err;
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                         void *context)
+{
+    return trp_offload_job(cell, work, done, context, 0);
+}
+
+troupe_err_t troupe_offload(troupe_actor_t *self, troupe_work_fn work, troupe_done_fn done,
+                            void *context)
+{
+    return trp_is_here(self) ? trp_offload(self, work, done, context) : trp_here_error(self);
+}
+
+static offload_job_t *job_of(trp_message_t *message)
+{
+    offload_job_t *job = NULL;
+    TRP_ASSERT(message->size == sizeof(job));
+    memcpy(&job, trp_message_payload(message), sizeof(job));
+    return job;
+}
+
+troupe_err_t trp_offload_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    (void)d;
+    offload_job_t job = *job_of(message);
+    trp_free(job_of(message));
+    if (job.incarnation != cell->extra->incarnation || (cell->flags & TRP_CELL_STOPPING) != 0) {
+        (void)!job.done(NULL, NULL, job.result, job.context);
+        return TROUPE_OK;
+    }
+    return job.done(cell, cell->state, job.result, job.context);
+}
+
+void trp_offload_abandon(trp_dispatcher_t *d, trp_message_t *message)
+{
+    offload_job_t job = *job_of(message);
+    trp_free(job_of(message));
+    (void)!job.done(NULL, NULL, job.result, job.context);
+    d->system.taken++;
+    trp_message_free(&d->channel_set.pool, message);
+}
