@@ -11,7 +11,7 @@
 #include "base/utf8.h"
 #include "hub/envelope.h"
 #include "hub_wire.h"
-#include "net/gateway/websocket_frame.h"
+#include "net/gateway/websocket/websocket_frame.h"
 
 /* Of RFC 6455, 4.2.2. */
 #define WORK_KEY_NAME "Sec-WebSocket-Key: "

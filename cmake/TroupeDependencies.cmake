@@ -77,7 +77,7 @@ else()
     endif()
     file(GLOB llhttp_sources "${LLHTTP_SOURCE_DIR}/*.c")
     set_source_files_properties(
-        ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/net/gateway/http.c"
+        ${llhttp_sources} "${PROJECT_SOURCE_DIR}/src/net/gateway/websocket/http.c"
         PROPERTIES COMPILE_FLAGS "-isystem ${LLHTTP_HEADER_DIR} -DLLHTTP_STRICT_MODE=1")
     set_source_files_properties(${llhttp_sources} PROPERTIES COMPILE_OPTIONS "-w;-O1;-fno-lto")
     list(APPEND troupe_all_sources ${llhttp_sources})

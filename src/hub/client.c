@@ -64,7 +64,7 @@ static troupe_err_t keeper_signal(troupe_actor_t *self, void *state, const troup
     }
     client->connector = troupe_ref_none();
     /* Relaxed: it was set before connectors were told to end. */
-    if (atomic_load_explicit(&client->connect.config.gateway->turnstile.is_closed,
+    if (atomic_load_explicit(&client->connect.config.gateway->drain_gate.is_closed,
                              memory_order_relaxed)) {
         trp_hubc_halt(client, TROUPE_ESTOPPED, "the node stops");
     } else {

@@ -9,7 +9,7 @@
 #include "base/text.h"
 #include "hub/client_events.h"
 #include "hub/client_pending.h"
-#include "net/gateway/connector_actor.h"
+#include "net/gateway/connector/connector_actor.h"
 
 /* ---- the connection -------------------------------------------------------------------------- */
 

@@ -21,7 +21,7 @@
 #include "base/space_wait.h"
 #include "hub/client_groups.h"
 #include "hub/client_url.h"
-#include "net/gateway/connector.h"
+#include "net/gateway/connector/connector.h"
 
 typedef struct trp_hubc_call trp_hubc_call_t;
 

@@ -10,7 +10,7 @@
 #include "hub/client_events.h"
 #include "hub/envelope.h"
 #include "hub/transcode.h"
-#include "net/gateway/writer.h"
+#include "net/gateway/output/writer.h"
 
 /* The data of `@join`: a group, an epoch and a number, of which the last two are short. */
 #define WIRE_GROUP_ROOM ((size_t)2 * TRP_HUB_NAME_ROOM)

@@ -13,7 +13,7 @@
 #include "hub/pipeline.h"
 #include "hub/resume.h"
 #include "hub/transcode.h"
-#include "net/gateway/websocket.h"
+#include "net/gateway/websocket/websocket.h"
 
 /* ---- beginning ------------------------------------------------------------------------------- */
 

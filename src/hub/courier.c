@@ -10,7 +10,7 @@
 #include "hub/presence_state.h"
 #include "hub/receipt.h"
 #include "hub/replays.h"
-#include "net/gateway/websocket_write.h"
+#include "net/gateway/websocket/websocket_write.h"
 #include "pubsub/history.h"
 
 typedef struct courier {

@@ -4,7 +4,7 @@
 #include "hub/deadline.h"
 
 #include "hub/outlet.h"
-#include "net/gateway/writer.h"
+#include "net/gateway/output/writer.h"
 
 #define DEADLINE_LOOKS 20u /* Within `broadcast_ms`. */
 

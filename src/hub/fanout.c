@@ -8,8 +8,8 @@
 #include "hub/outlet.h"
 #include "hub/transcode.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/websocket_write.h"
-#include "net/gateway/writer.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/websocket/websocket_write.h"
 
 #define ROUND_SIZE ((size_t)TRP_POOL_BLOCK_MAX - sizeof(trp_body_t))
 
@@ -75,7 +75,7 @@ static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_
     }
     memcpy(body->data, frames.data, frames.size);
     (void)trp_body_enter_output(body); /* Here, so that it is not counted anew for each socket. */
-    trp_output_memory_look(&trp_front_of(delivery->shard->d)->memory);
+    trp_output_memory_look(&trp_gateway_shard_of(delivery->shard->d)->memory);
 }
 
 /* ---- delivering ------------------------------------------------------------------------------ */
@@ -90,7 +90,7 @@ static bool socket_take(const delivery_t *delivery, trp_hub_connection_t *connec
     if (trp_writer_put_body(socket, body, delivery->len, is_copied) != TROUPE_OK) {
         return false;
     }
-    if (delivery->is_last && socket->front->current != socket) {
+    if (delivery->is_last && socket->shard->current != socket) {
         trp_writer_flush(socket);
     } else {
         (void)!trp_writer_leave(socket, TROUPE_OK);
@@ -155,7 +155,7 @@ static uint64_t round_seal(trp_hub_shard_t *shard, bool is_last)
     return delivery.taken;
 }
 
-static void round_on_turn(trp_outbox_t *outbox)
+static void round_on_turn(trp_gateway_outbox_t *outbox)
 {
     (void)round_seal(TRP_CONTAINER_OF(outbox, trp_hub_shard_t, round), true);
 }
@@ -196,7 +196,7 @@ void trp_hub_fanout_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast, trou
     }
     shard->round_len++;
     shard->round.send = round_on_turn;
-    trp_front_gather(trp_front_of(shard->d), &shard->round, 0);
+    trp_gateway_shard_gather(trp_gateway_shard_of(shard->d), &shard->round, 0);
 }
 
 bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_t *cast,

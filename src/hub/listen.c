@@ -7,7 +7,7 @@
 
 #include "hub/connection_actor.h"
 #include "hub/envelope.h"
-#include "net/gateway/websocket_options.h"
+#include "net/gateway/websocket/websocket_options.h"
 
 #define LISTEN_PING_MS 30000u
 

@@ -5,8 +5,8 @@
 
 #include "actor/delivery/deliver.h"
 #include "hub/transcode.h"
-#include "net/gateway/websocket_write.h"
-#include "net/gateway/writer.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/websocket/websocket_write.h"
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
@@ -37,7 +37,7 @@ void trp_hub_outlet_cut(trp_hub_connection_t *connection)
     trp_gateway_session_t *socket = connection->socket;
     if (socket != NULL && !socket->is_mute) {
         trp_gateway_session_send_away(socket);
-        trp_front_flush_soon(socket);
+        trp_gateway_shard_flush_soon(socket);
     } else if (socket == NULL && !connection->is_closing) {
         connection->is_closing = true;
         trp_hub_count(connection->shard, TRP_HUB_CUT, 1);
@@ -106,7 +106,7 @@ bool trp_hub_outlet_send_success(trp_hub_connection_t *connection, troupe_text_t
     const size_t frame_size = trp_ws_head_size(size) + size;
     trp_gateway_session_t *socket = connection->socket;
     if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 ||
-                     socket->front->current != socket ||
+                     socket->shard->current != socket ||
                      size > connection->hub->options.limits.message_size_max ||
                      !trp_writer_has_room(socket, frame_size))) {
         return false;

@@ -14,7 +14,7 @@
 #include "base/thread.h"
 #include "hub/options.h"
 #include "hub/redis_visit.h"
-#include "net/gateway/target.h"
+#include "net/gateway/connector/resolve.h"
 
 #define REDIS_ADDRESS "127.0.0.1:6379"
 #define REDIS_TIMEOUT_MS 5000u
@@ -31,7 +31,7 @@ typedef struct redis {
     troupe_backplane_t backplane;
     trp_redis_client_t client;
     char *strings[REDIS_STRINGS]; /* Those of the options. */
-    trp_target_t target;
+    trp_resolve_t target;
     trp_backoff_t backoff;
     trp_random_t random;
     pthread_t thread;
@@ -42,12 +42,12 @@ typedef struct redis {
 static bool redis_resolve(redis_t *redis)
 {
     trp_redis_client_t *client = &redis->client;
-    trp_target_t *target = &redis->target;
+    trp_resolve_t *target = &redis->target;
     if (target->is_known) {
         return true;
     }
     troupe_err_t err =
-        trp_detached_job_run(trp_target_resolve, target, sizeof(*target), &client->is_stopping);
+        trp_detached_job_run(trp_resolve_resolve, target, sizeof(*target), &client->is_stopping);
     if (err != TROUPE_OK) {
         (void)trp_text_copy(client->why, sizeof(client->why),
                             err == TROUPE_ENOENT ? target->text : troupe_err_text(err));
@@ -203,7 +203,7 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *giv
                      trp_clock_from_ms(options->backoff_max_ms), REDIS_BACKOFF_JITTER);
     troupe_err_t err = trp_redis_outbox_init(&redis->client.outbox, options->outbox_size_max);
     if (err == TROUPE_OK) {
-        err = trp_target_parse(options->address, &redis->target);
+        err = trp_resolve_parse(options->address, &redis->target);
     }
     return err == TROUPE_OK ? redis_copy_strings(redis) : err;
 }

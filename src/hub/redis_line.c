@@ -96,14 +96,14 @@ static bool line_create_reader(trp_redis_line_t *line)
     return true;
 }
 
-bool trp_redis_line_open(trp_redis_line_t *line, const trp_gateway_place_t *place)
+bool trp_redis_line_open(trp_redis_line_t *line, const trp_sockaddr_t *place)
 {
     trp_buf_init(&line->output, SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
     line_set_due(line);
     if (!line_create_reader(line)) {
         return trp_redis_line_fail(line, troupe_err_text(TROUPE_ENOMEM));
     }
-    line->fd = trp_gateway_place_connect(place, line->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
+    line->fd = trp_sockaddr_connect(place, line->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
     return line->fd >= 0 || trp_redis_line_fail(line, trp_text_of_errno(errno));
 }
 

@@ -15,7 +15,7 @@
 #include <poll.h>
 
 #include "base/buf.h"
-#include "net/gateway/place.h"
+#include "net/gateway/sockaddr.h"
 
 #define TRP_REDIS_WORDS_MAX 3u /* Of a command. */
 #define TRP_REDIS_WHY_SIZE 160u
@@ -57,7 +57,7 @@ struct trp_redis_line {
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len);
 
 /* Begins to connect. It must be closed, whether or not that works. */
-bool trp_redis_line_open(trp_redis_line_t *line, const trp_gateway_place_t *place);
+bool trp_redis_line_open(trp_redis_line_t *line, const trp_sockaddr_t *place);
 void trp_redis_line_close(trp_redis_line_t *line);
 
 /* Queues a command, of which arguments that are NULL are left out. */

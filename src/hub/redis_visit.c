@@ -69,7 +69,7 @@ static bool subscriber_on_reply(trp_redis_line_t *line, const trp_redis_reply_t 
     return reply->kind != TRP_REDIS_ERROR || trp_redis_line_fail(line, reply->text);
 }
 
-static bool visit_open_line(visit_t *visit, const trp_gateway_place_t *place)
+static bool visit_open_line(visit_t *visit, const trp_sockaddr_t *place)
 {
     const troupe_redis_options_t *options = &visit->client->options;
     bool is_publisher = visit->line_len == VISIT_PUBLISHER;
@@ -88,7 +88,7 @@ static bool visit_open_line(visit_t *visit, const trp_gateway_place_t *place)
                         : trp_redis_line_ask(line, "SUBSCRIBE", options->channel, NULL);
 }
 
-static bool visit_open(visit_t *visit, const trp_gateway_place_t *place)
+static bool visit_open(visit_t *visit, const trp_sockaddr_t *place)
 {
     if (!visit_open_line(visit, place)) {
         return false;
@@ -152,7 +152,7 @@ static bool visit_turn(visit_t *visit)
     return true;
 }
 
-bool trp_redis_visit(trp_redis_client_t *client, const trp_gateway_place_t *place)
+bool trp_redis_visit(trp_redis_client_t *client, const trp_sockaddr_t *place)
 {
     visit_t visit = {.client = client, .end_ns = TRP_CLOCK_NEVER};
     bool goes_on = visit_open(&visit, place);

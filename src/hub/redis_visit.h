@@ -39,6 +39,6 @@ static inline bool trp_redis_is_stopping(const trp_redis_client_t *client)
 }
 
 /* Returns when it has ended: whether the host was told `connected`. Of the end it was not told. */
-bool trp_redis_visit(trp_redis_client_t *client, const trp_gateway_place_t *place);
+bool trp_redis_visit(trp_redis_client_t *client, const trp_sockaddr_t *place);
 
 #endif

@@ -16,7 +16,7 @@
 #include "base/latch.h"
 #include "base/table.h"
 #include "hub/routes.h"
-#include "net/gateway/front.h"
+#include "net/gateway/shard.h"
 
 #define TRP_HUB_TOPIC_SIZE 128u
 
@@ -78,7 +78,7 @@ typedef struct trp_hub_shard {
     const troupe_actor_t *courier_cell; /* NULL: it has not begun, or has ended. */
     trp_parking_t senders;              /* pace.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
-    trp_outbox_t round;
+    trp_gateway_outbox_t round;
     uint32_t round_len;
     trp_list_t debtors; /* deadline.h */
     trp_alarm_t dunning;

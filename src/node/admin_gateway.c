@@ -6,9 +6,9 @@
 #include <troupe/gateway.h>
 
 #include "base/clock.h"
-#include "net/gateway/connector.h"
-#include "net/gateway/listener.h"
-#include "net/gateway/roll.h"
+#include "net/gateway/connector/connector.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/stats/top_sessions.h"
 #include "node/admin_frame.h"
 #include "node/admin_ops.h"
 
@@ -241,17 +241,18 @@ void trp_admin_gateways_write(trp_json_t *json, const trp_admin_gateways_t *gate
 
 /* One look, or two that are `between_ns` apart. */
 typedef struct rolls {
-    trp_roll_t before;
-    trp_roll_t now;
+    trp_top_sessions_t before;
+    trp_top_sessions_t now;
     uint64_t between_ns;
 } rolls_t;
 
 static troupe_err_t rolls_look(const trp_admin_session_t *session,
                                const trp_admin_request_t *request, uint32_t limit,
-                               trp_roll_t *ret_roll)
+                               trp_top_sessions_t *ret_roll)
 {
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
-    return trp_roll_take(session->node->gateway, request->target, limit, deadline, ret_roll);
+    return trp_top_sessions_take(session->node->gateway, request->target, limit, deadline,
+                                 ret_roll);
 }
 
 /* Who is among the busiest then may not have been before. */
@@ -259,11 +260,11 @@ static troupe_err_t rolls_take(const trp_admin_session_t *session,
                                const trp_admin_request_t *request, uint32_t limit, rolls_t *rolls)
 {
     if (request->wait_ms > 0) {
-        troupe_err_t err = rolls_look(session, request, TRP_ROLL_LEN_MAX, &rolls->before);
+        troupe_err_t err = rolls_look(session, request, TRP_TOP_SESSIONS_LEN_MAX, &rolls->before);
         if (err != TROUPE_OK) {
             return err;
         }
-        trp_roll_index(&rolls->before);
+        trp_top_sessions_index(&rolls->before);
         rolls->between_ns = gateway_pause(session, request->wait_ms);
     }
     return rolls_look(session, request, limit, &rolls->now);
@@ -271,18 +272,19 @@ static troupe_err_t rolls_take(const trp_admin_session_t *session,
 
 static void rolls_fini(rolls_t *rolls)
 {
-    trp_roll_fini(&rolls->before);
-    trp_roll_fini(&rolls->now);
+    trp_top_sessions_fini(&rolls->before);
+    trp_top_sessions_fini(&rolls->now);
 }
 
 /* One that has begun since did all that it has done in between. */
-static void write_session_rates(trp_json_t *json, const rolls_t *rolls, const trp_roll_row_t *row)
+static void write_session_rates(trp_json_t *json, const rolls_t *rolls,
+                                const trp_top_sessions_row_t *row)
 {
     static const troupe_traffic_t nothing;
     if (rolls->between_ns == 0) {
         return;
     }
-    const trp_roll_row_t *before = trp_roll_find(&rolls->before, row);
+    const trp_top_sessions_row_t *before = trp_top_sessions_find(&rolls->before, row);
     if (before != NULL || row->age_ns <= rolls->between_ns) {
         write_rates(json, before != NULL ? &before->traffic : &nothing, &row->traffic,
                     rolls->between_ns);
@@ -297,7 +299,7 @@ static void write_reason(trp_json_t *json, const char *reason, uint64_t frames)
 }
 
 /* Frames in either direction that came to nothing. */
-static void write_losses(trp_json_t *json, const trp_roll_row_t *row)
+static void write_losses(trp_json_t *json, const trp_top_sessions_row_t *row)
 {
     trp_json_object_begin(json, "dropped");
     write_reason(json, "refused", row->traffic.frames_refused - row->dropped.unconfirmed);
@@ -311,7 +313,7 @@ static void write_losses(trp_json_t *json, const trp_roll_row_t *row)
     trp_json_object_end(json);
 }
 
-static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_roll_row_t *row)
+static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_top_sessions_row_t *row)
 {
     char who[TROUPE_REF_TEXT_SIZE];
     trp_json_object_begin(json, NULL);
@@ -334,7 +336,7 @@ troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_re
 {
     rolls_t rolls = {.between_ns = 0};
     uint32_t limit = request->limit > 0 ? request->limit : GATEWAY_SESSIONS_LIMIT;
-    limit = limit < TRP_ROLL_LEN_MAX ? limit : TRP_ROLL_LEN_MAX;
+    limit = limit < TRP_TOP_SESSIONS_LEN_MAX ? limit : TRP_TOP_SESSIONS_LEN_MAX;
     troupe_err_t err = rolls_take(session, request, limit, &rolls);
     if (err != TROUPE_OK) {
         rolls_fini(&rolls);

@@ -9,7 +9,7 @@
 #ifndef TROUPE_NODE_ADMIN_OPS_H
 #define TROUPE_NODE_ADMIN_OPS_H
 
-#include "net/gateway/traffic.h"
+#include "net/gateway/stats/traffic.h"
 #include "node/admin_request.h"
 #include "node/admin_session.h"
 #include "node/dynamic.h"

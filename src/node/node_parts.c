@@ -113,7 +113,7 @@ troupe_err_t trp_node_make_gateway(trp_node_t *node)
     troupe_err_t err = trp_gateway_create(node->base.runtime, &node->gateway);
     if (err == TROUPE_OK) {
         node->gateway->read_protocol = node_read_protocol;
-        node->gateway->turnstile.connections_max =
+        node->gateway->drain_gate.connections_max =
             node->settings.values.node.gateway_connections_max;
         node->gateway->gather_ns_max = node->settings.values.node.gateway_gather_us * TRP_NS_PER_US;
         if (node->settings.values.node.output_size_max != 0) {

@@ -176,7 +176,7 @@ void trp_carrier_hang_up(trp_carrier_t *carrier)
 static troupe_err_t line_open(trp_carrier_t *carrier, uint64_t deadline_ns,
                               char ret_text[TRP_CARRIER_TEXT_SIZE])
 {
-    trp_target_t *target = &carrier->target;
+    trp_resolve_t *target = &carrier->target;
     troupe_err_t err =
         target->is_known ? TROUPE_OK : trp_resolver_ask(&carrier->resolver, target, deadline_ns);
     if (err != TROUPE_OK) {
@@ -185,7 +185,7 @@ static troupe_err_t line_open(trp_carrier_t *carrier, uint64_t deadline_ns,
         return TROUPE_EUNREACHABLE;
     }
     for (uint32_t i = 0; i < target->len; i++) {
-        const trp_gateway_place_t *place = &target->places[carrier->place % target->len];
+        const trp_sockaddr_t *place = &target->places[carrier->place % target->len];
         err = trp_wire_open(&carrier->wire, place, carrier->tls, deadline_ns, ret_text);
         if (err == TROUPE_OK) {
             return TROUPE_OK;

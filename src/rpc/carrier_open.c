@@ -21,7 +21,7 @@
 /* ---- opening ------------------------------------------------------------------------------------ */
 
 /* Splits "troupe+tls://host:port". */
-static troupe_err_t address_parse(const char *address, trp_target_t *ret_target, bool *ret_is_tls)
+static troupe_err_t address_parse(const char *address, trp_resolve_t *ret_target, bool *ret_is_tls)
 {
     static const char tcp[] = TRP_CARRIER_SCHEME "tcp://";
     static const char tls[] = TRP_CARRIER_SCHEME "tls://";
@@ -29,7 +29,7 @@ static troupe_err_t address_parse(const char *address, trp_target_t *ret_target,
     if (!*ret_is_tls && strncmp(address, tcp, strlen(tcp)) != 0) {
         return TROUPE_EINVAL;
     }
-    return trp_target_parse(address + strlen(tcp), ret_target);
+    return trp_resolve_parse(address + strlen(tcp), ret_target);
 }
 
 static troupe_err_t carrier_set_tls(trp_carrier_t *carrier,

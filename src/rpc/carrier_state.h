@@ -16,7 +16,7 @@
 
 #include "base/backoff.h"
 #include "base/buf.h"
-#include "net/gateway/target.h"
+#include "net/gateway/connector/resolve.h"
 #include "rpc/attendant.h"
 #include "rpc/carrier.h"
 #include "rpc/frame.h"
@@ -69,7 +69,7 @@ struct trp_carrier {
         heard_ns; /* When something was read last, or looked for; of the coarse clock. */
     trp_lead_t lead;
     /* Of who leads. */
-    trp_target_t target;
+    trp_resolve_t target;
     trp_resolver_t resolver;
     uint32_t place; /* Of the target: where to try first. */
     trp_intake_t in;

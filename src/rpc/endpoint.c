@@ -13,8 +13,8 @@
 
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/gateway/hearing.h"
-#include "net/gateway/session.h"
+#include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/session/session.h"
 #include "rpc/near.h"
 #include "rpc/pass.h"
 #include "rpc/room.h"
@@ -253,7 +253,7 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
     if (listener.session.idle_ms == 0) { /* One of its own sees to that. */
         listener.session.idle_ms = TROUPE_IDLE_FOREVER;
     }
-    const trp_hearing_t hearing = {trp_near_place, trp_rpc_of(node), TRP_NEAR_CLIENTS_MAX};
+    const trp_peek_t hearing = {trp_near_place, trp_rpc_of(node), TRP_NEAR_CLIENTS_MAX};
     bool is_free = hearing.context != NULL && listener.tls == NULL && listener.usher == NULL &&
                    listener.spread == TROUPE_SPREAD_BY_KERNEL;
     return trp_gateway_listen(node, &listener, is_free ? &hearing : NULL, ret_listener);

@@ -16,7 +16,7 @@
 /* Clients that a dispatcher can serve beside its servants before the others had better help. */
 #define TRP_NEAR_CLIENTS_MAX 4u
 
-/* A trp_hearing_t's `place`, with the node's trp_rpc_t: the dispatcher of the servant that the first request is for. */
+/* A trp_peek_t's `place`, with the node's trp_rpc_t: the dispatcher of the servant that the first request is for. */
 uint32_t trp_near_place(void *context, trp_view_t first, uint32_t own);
 
 #endif

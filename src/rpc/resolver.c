@@ -17,7 +17,7 @@ typedef struct trp_search {
     trp_latch_t latch; /* Open: the rest is there to be read. */
     troupe_err_t error;
     uint64_t ended_ns;
-    trp_target_t target;
+    trp_resolve_t target;
 } trp_search_t;
 
 static void search_unref(trp_search_t *search)
@@ -31,7 +31,7 @@ static void search_unref(trp_search_t *search)
 static void *search_run(void *context)
 {
     trp_search_t *search = context;
-    search->error = trp_target_resolve(&search->target);
+    search->error = trp_resolve_resolve(&search->target);
     search->ended_ns = trp_clock_now();
     if (trp_latch_set(&search->latch)) {
         trp_latch_wake(&search->latch);
@@ -41,7 +41,7 @@ static void *search_run(void *context)
 }
 
 /* NULL without memory for it, or for a thread. */
-static trp_search_t *search_start(const trp_target_t *target)
+static trp_search_t *search_start(const trp_resolve_t *target)
 {
     pthread_t thread;
     trp_search_t *search = trp_calloc(1, sizeof(*search));
@@ -69,7 +69,7 @@ static void resolver_drop_old(trp_resolver_t *resolver, uint64_t now_ns)
     }
 }
 
-troupe_err_t trp_resolver_ask(trp_resolver_t *resolver, trp_target_t *target, uint64_t deadline_ns)
+troupe_err_t trp_resolver_ask(trp_resolver_t *resolver, trp_resolve_t *target, uint64_t deadline_ns)
 {
     uint64_t now = trp_clock_now();
     resolver_drop_old(resolver, now);

@@ -15,7 +15,7 @@
 
 #include <troupe/error.h>
 
-#include "net/gateway/target.h"
+#include "net/gateway/connector/resolve.h"
 
 typedef struct trp_resolver {
     struct trp_search *search;     /* That goes on though its time was over; NULL: none does. */
@@ -25,7 +25,8 @@ typedef struct trp_resolver {
 
 /* Fills the places of a target that was parsed. ENOENT, with the target's text; ENOMEM; ETIMEOUT: who asks next waits for
  * the same search, or takes its result, unless that is too old. */
-troupe_err_t trp_resolver_ask(trp_resolver_t *resolver, trp_target_t *target, uint64_t deadline_ns);
+troupe_err_t trp_resolver_ask(trp_resolver_t *resolver, trp_resolve_t *target,
+                              uint64_t deadline_ns);
 void trp_resolver_fini(trp_resolver_t *resolver);
 
 #endif

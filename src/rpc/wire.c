@@ -16,7 +16,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "net/gateway/tls_socket.h"
+#include "net/gateway/tls/tls_bio.h"
 
 #define WIRE_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
 #define WIRE_STALL_MS                                                                              \
@@ -165,12 +165,12 @@ static bool wire_set_blocking(int fd)
            setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice)) == 0;
 }
 
-static troupe_err_t wire_connect(trp_wire_t *wire, const trp_gateway_place_t *place,
+static troupe_err_t wire_connect(trp_wire_t *wire, const trp_sockaddr_t *place,
                                  uint64_t deadline_ns, char ret_text[TRP_WIRE_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
-    wire->fd = trp_gateway_place_connect(place, WIRE_STALL_MS, WIRE_KEEPALIVE_MS, 0);
+    wire->fd = trp_sockaddr_connect(place, WIRE_STALL_MS, WIRE_KEEPALIVE_MS, 0);
     if (wire->fd < 0) {
         error = errno;
     } else if (!wire_wait(wire, POLLOUT, deadline_ns)) {
@@ -186,9 +186,8 @@ static troupe_err_t wire_connect(trp_wire_t *wire, const trp_gateway_place_t *pl
     return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_wire_open(trp_wire_t *wire, const trp_gateway_place_t *place,
-                           trp_tls_client_t *tls, uint64_t deadline_ns,
-                           char ret_text[TRP_WIRE_TEXT_SIZE])
+troupe_err_t trp_wire_open(trp_wire_t *wire, const trp_sockaddr_t *place, trp_tls_client_t *tls,
+                           uint64_t deadline_ns, char ret_text[TRP_WIRE_TEXT_SIZE])
 {
     TRP_ASSERT(wire->fd < 0);
     ret_text[0] = '\0';

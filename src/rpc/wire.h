@@ -15,8 +15,8 @@
 #include <stdint.h>
 
 #include "base/view.h"
-#include "net/gateway/place.h"
-#include "net/gateway/tls_client.h"
+#include "net/gateway/sockaddr.h"
+#include "net/gateway/tls/tls_client.h"
 
 #define TRP_WIRE_TEXT_SIZE 256u /* Room for what went wrong, in words. */
 
@@ -33,9 +33,8 @@ void trp_wire_fini(trp_wire_t *wire);
 
 /* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: it isn't who it should be; EPROTOCOL: the
  * handshake has failed; ENOMEM. `ret_text` says more. */
-troupe_err_t trp_wire_open(trp_wire_t *wire, const trp_gateway_place_t *place,
-                           trp_tls_client_t *tls, uint64_t deadline_ns,
-                           char ret_text[TRP_WIRE_TEXT_SIZE]);
+troupe_err_t trp_wire_open(trp_wire_t *wire, const trp_sockaddr_t *place, trp_tls_client_t *tls,
+                           uint64_t deadline_ns, char ret_text[TRP_WIRE_TEXT_SIZE]);
 /* Nothing is done for one that is closed. */
 void trp_wire_close(trp_wire_t *wire);
 /* `to`, which is closed, gets the connection. */

@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "base/random.h"
-#include "net/gateway/framer.h"
+#include "net/gateway/framing/framer.h"
 
 #define INPUT_SIZE_MAX 4096u
 #define OPTIONS_SIZE 5u

@@ -8,7 +8,7 @@
 #define TROUPE_TESTS_FUZZ_LENDER_H
 
 #include "base/assert.h"
-#include "net/gateway/deflate.h"
+#include "net/gateway/websocket/deflate.h"
 
 /* So low that blocks which are not given back soon show as TROUPE_EOVERLOAD. */
 #define LENDER_CEILING ((size_t)8 << 20)

@@ -9,15 +9,15 @@
 #include "actor/scheduler/activation.h"
 #include "actor/scheduler/thread_check.h"
 #include "base/text.h"
-#include "net/gateway/datagram.h"
-#include "net/gateway/front.h"
 #include "net/gateway/gateway.h"
-#include "net/gateway/hearing.h"
-#include "net/gateway/listener.h"
-#include "net/gateway/listener_actor.h"
-#include "net/gateway/place.h"
-#include "net/gateway/tls.h"
-#include "net/gateway/writer.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/listener/listener_actor.h"
+#include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/shard.h"
+#include "net/gateway/sockaddr.h"
+#include "net/gateway/tls/tls.h"
+#include "net/gateway/udp/udp.h"
 
 static const char *const end_names[] = {
     [TROUPE_SESSION_OPEN] = "open",
@@ -73,7 +73,7 @@ static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
     }
     args->config.gateway = trp_gateway_of(runtime);
     args->config.runtime = args->config.gateway->runtime;
-    args->config.turnstile = &args->config.gateway->turnstile;
+    args->config.drain_gate = &args->config.gateway->drain_gate;
     *ret_spawn = (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
     ret_spawn->name = options->name;
     ret_spawn->args = args;
@@ -100,7 +100,7 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
 }
 
 troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
-                                const trp_hearing_t *hearing, troupe_ref_t *ret_listener)
+                                const trp_peek_t *peek, troupe_ref_t *ret_listener)
 {
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
@@ -109,8 +109,8 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
     troupe_err_t err = listen_prepare(runtime, options, &args, &spawn);
-    if (err == TROUPE_OK && hearing != NULL) {
-        args.config.hearing = *hearing;
+    if (err == TROUPE_OK && peek != NULL) {
+        args.config.peek = *peek;
     }
     return err == TROUPE_OK
                ? trp_runtime_spawn(runtime, runtime->guardian_user, &trp_gateway_listener_behavior,
@@ -192,7 +192,7 @@ TRP_FLATTEN troupe_err_t troupe_session_send(troupe_actor_t *self, const void *b
     if (session->transport->put != NULL) {
         return session->transport->put(session, trp_view_make(body, size));
     }
-    if (TRP_LIKELY(session->front->current == session) &&
+    if (TRP_LIKELY(session->shard->current == session) &&
         trp_writer_put_short(session, trp_view_make(body, size))) {
         return TROUPE_OK; /* It leaves when the input is handled, and has taken no memory. */
     }
@@ -230,8 +230,8 @@ troupe_err_t troupe_session_shut(troupe_actor_t *self)
         session->company->settle(session); /* What its audiences were sent before. */
     }
     session->is_mute = true;
-    if (session->front->current != session) {
-        trp_front_flush_soon(session);
+    if (session->shard->current != session) {
+        trp_gateway_shard_flush_soon(session);
     }
     return TROUPE_OK;
 }
@@ -248,11 +248,11 @@ troupe_err_t troupe_session_close(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
-/* Of datagrams the door's socket may be bound to all addresses: the client's last one said which it uses. */
+/* Of datagrams the acceptor's socket may be bound to all addresses: the client's last one said which it uses. */
 static void session_format_local(trp_gateway_session_t *session, char *ret_text, size_t capacity)
 {
     if (session->transport != &trp_transport_datagram) {
-        trp_gateway_place_format_own(session->poll.fd, NULL, ret_text, capacity);
+        trp_sockaddr_format_own(session->poll.fd, NULL, ret_text, capacity);
         return;
     }
     const trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
@@ -262,8 +262,8 @@ static void session_format_local(trp_gateway_session_t *session, char *ret_text,
                    ? (const void *)&peer->local.in.ipi_spec_dst
                    : &peer->local.in6.ipi6_addr;
     }
-    trp_gateway_place_format_own(peer->door == NULL ? -1 : peer->door->poll.fd, host, ret_text,
-                                 capacity);
+    trp_sockaddr_format_own(peer->udp_socket == NULL ? -1 : peer->udp_socket->poll.fd, host,
+                            ret_text, capacity);
 }
 
 troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret_info)
@@ -276,8 +276,8 @@ troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret
         return TROUPE_EINVAL;
     }
     troupe_session_info_t info = trp_gateway_session_info(session);
-    trp_gateway_place_format(&session->client.any, session->client_size, info.client,
-                             sizeof(info.client));
+    trp_sockaddr_format(&session->client.any, session->client_size, info.client,
+                        sizeof(info.client));
     session_format_local(session, info.local, sizeof(info.local));
     *ret_info = info;
     return TROUPE_OK;
@@ -309,7 +309,7 @@ static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_
     if (session == NULL || attribute == NULL) {
         return TROUPE_EINVAL;
     }
-    return trp_attributes_get(&session->attributes, &session->front->d->channel_set.pool, attribute,
+    return trp_attributes_get(&session->attributes, &session->shard->d->channel_set.pool, attribute,
                               ret_value);
 }
 

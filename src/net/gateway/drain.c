@@ -8,24 +8,24 @@
 #include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/clock.h"
-#include "net/gateway/awaiting.h"
-#include "net/gateway/front.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/unread.h"
-#include "net/gateway/websocket.h"
+#include "net/gateway/session/bytes_readable.h"
+#include "net/gateway/session/has_open_asks.h"
+#include "net/gateway/shard.h"
+#include "net/gateway/websocket/websocket.h"
 
-static bool drain_is_cut(const trp_source_t *source)
+static bool drain_is_cut(const trp_session_origin_t *source)
 {
     return atomic_load_explicit(&source->is_cut, memory_order_relaxed) ||
-           atomic_load_explicit(&source->turnstile->is_cut, memory_order_relaxed);
+           atomic_load_explicit(&source->drain_gate->is_cut, memory_order_relaxed);
 }
 
-static void front_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm);
+static void shard_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm);
 
-static void front_step_after(trp_front_t *front, uint32_t after_ms)
+static void shard_step_after(trp_gateway_shard_t *shard, uint32_t after_ms)
 {
-    front->step.fn = front_on_step;
-    trp_alarm_set(front->d, &front->step, front->d->now + trp_clock_from_ms(after_ms));
+    shard->step.fn = shard_on_step;
+    trp_alarm_set(shard->d, &shard->step, shard->d->now + trp_clock_from_ms(after_ms));
 }
 
 /* ---- a session ------------------------------------------------------------------------------- */
@@ -49,7 +49,7 @@ static bool session_has_more(const trp_gateway_session_t *session)
 {
     return session_is_stream(session) && session_handled(session) < session->leave &&
            (session->is_paused || trp_list_is_linked(&session->resume_link) ||
-            trp_unread(session->poll.fd) > 0);
+            trp_bytes_readable(session->poll.fd) > 0);
 }
 
 /* Whether the actor still has something to do for its client: it may have asked somebody. Mail alone is
@@ -59,20 +59,20 @@ static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
     return trp_is_awaiting(cell) || session->is_owing ||
-           (cell->head != NULL && session->front->d->now < session->leave);
+           (cell->head != NULL && session->shard->d->now < session->leave);
 }
 
 static void session_stop_reading(trp_gateway_session_t *session)
 {
     session->is_read_out = true;
-    session->leave = session->front->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
+    session->leave = session->shard->d->now + trp_clock_from_ms(TRP_GATEWAY_LEAVE_MS);
     if (session_is_stream(session)) {
         session->is_paused = true; /* For good: no mailbox and no alarm has anything to tell. */
         session->resume_ns = TRP_CLOCK_NEVER;
         session->ahead = 0;
         session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
         trp_gateway_session_watch(session);
-        trp_dispatcher_t *d = session->front->d;
+        trp_dispatcher_t *d = session->shard->d;
         trp_system_send(d, trp_dispatcher_ref(d, session->actor), TRP_SYSTEM_DRAINED, 0, NULL, 0);
     }
 }
@@ -100,24 +100,24 @@ bool trp_drain_look(trp_gateway_session_t *session)
 
 void trp_drain_session(trp_gateway_session_t *session)
 {
-    trp_front_t *front = session->front;
+    trp_gateway_shard_t *shard = session->shard;
     if (session->is_leaving) {
         return;
     }
     session->is_leaving = true;
-    session->leave = session->bytes_in + trp_unread(session->poll.fd);
+    session->leave = session->bytes_in + trp_bytes_readable(session->poll.fd);
     trp_list_remove(&session->link);
-    trp_list_push_back(&front->leaving, &session->link);
-    front_step_after(front, 0);
+    trp_list_push_back(&shard->leaving, &session->link);
+    shard_step_after(shard, 0);
 }
 
 /* Time is up. One that has sent all, and waits for its client to close, has lost nothing. */
 static void session_cut(trp_gateway_session_t *session)
 {
-    trp_dispatcher_t *d = session->front->d;
+    trp_dispatcher_t *d = session->shard->d;
     const troupe_actor_t *cell = session->cell;
     if (cell != NULL || session->output.size > 0) {
-        trp_source_count(&session->source->cut);
+        trp_session_origin_count(&session->source->cut);
     }
     if (cell == NULL) {
         if (session_is_stream(session)) {
@@ -137,14 +137,14 @@ static void session_cut(trp_gateway_session_t *session)
 static void session_step(trp_gateway_session_t *session, void *context)
 {
     (void)context;
-    if (!trp_source_is_draining(session->source)) {
+    if (!trp_session_origin_is_draining(session->source)) {
         return;
     }
-    if (session->is_greeting && !trp_source_greets(session->source)) {
-        session->deadline.fn(session->front->d,
+    if (session->is_handshaking && !trp_session_origin_greets(session->source)) {
+        session->deadline.fn(session->shard->d,
                              &session->deadline); /* Heard: it is let in, and leaves. */
-    } else if (session->is_greeting) {
-        trp_source_count(&session->source->refused);
+    } else if (session->is_handshaking) {
+        trp_session_origin_count(&session->source->refused);
         trp_gateway_session_free(session);
     } else if (drain_is_cut(session->source)) {
         session_cut(session);
@@ -155,40 +155,40 @@ static void session_step(trp_gateway_session_t *session, void *context)
 
 /* ---- steps ----------------------------------------------------------------------------------- */
 
-static bool front_look(trp_front_t *front)
+static bool shard_look(trp_gateway_shard_t *shard)
 {
     bool must_look = false;
-    TRP_LIST_FOREACH (at, &front->leaving) {
+    TRP_LIST_FOREACH (at, &shard->leaving) {
         must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
     }
     return must_look;
 }
 
-static void front_take_steps(trp_front_t *front)
+static void shard_take_steps(trp_gateway_shard_t *shard)
 {
-    uint32_t steps = front->steps;
-    front->steps = 0;
-    TRP_LIST_FOREACH (at, &front->entrances) {
+    uint32_t steps = shard->steps;
+    shard->steps = 0;
+    TRP_LIST_FOREACH (at, &shard->entrances) {
         trp_entrance_t *entrance = TRP_CONTAINER_OF(at, trp_entrance_t, link);
-        if (trp_source_is_draining(entrance->source)) {
+        if (trp_session_origin_is_draining(entrance->source)) {
             entrance->close(entrance);
         }
     }
-    trp_front_visit(front, session_step, NULL);
-    trp_turnstile_step(front->turnstile, -(int32_t)steps);
+    trp_gateway_shard_visit(shard, session_step, NULL);
+    trp_drain_gate_step(shard->drain_gate, -(int32_t)steps);
 }
 
-static void front_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void shard_on_step(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)d;
-    trp_front_t *front = TRP_CONTAINER_OF(alarm, trp_front_t, step);
-    if (front->steps > 0) {
-        front_take_steps(front);
+    trp_gateway_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_gateway_shard_t, step);
+    if (shard->steps > 0) {
+        shard_take_steps(shard);
     }
-    if (front_look(front)) {
-        front_step_after(front, TRP_GATEWAY_LOOK_MS);
+    if (shard_look(shard)) {
+        shard_step_after(shard, TRP_GATEWAY_LOOK_MS);
     } else {
-        trp_alarm_cancel(front->d, &front->step); /* Those that have begun to leave set it. */
+        trp_alarm_cancel(shard->d, &shard->step); /* Those that have begun to leave set it. */
     }
 }
 
@@ -197,80 +197,82 @@ static void step_arrive(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)payload;
     (void)size;
-    trp_front_t *front = trp_front_of(d);
-    front->steps++;
-    front_step_after(front, 0);
+    trp_gateway_shard_t *shard = trp_gateway_shard_of(d);
+    shard->steps++;
+    shard_step_after(shard, 0);
 }
 
 /* The node ends. */
 static void step_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)d;
-    trp_turnstile_t *turnstile = NULL;
-    TRP_ASSERT(size == sizeof(turnstile));
-    memcpy(&turnstile, payload, sizeof(turnstile));
-    trp_turnstile_step(turnstile, -1);
+    trp_drain_gate_t *drain_gate = NULL;
+    TRP_ASSERT(size == sizeof(drain_gate));
+    memcpy(&drain_gate, payload, sizeof(drain_gate));
+    trp_drain_gate_step(drain_gate, -1);
 }
 
 /* All steps are owed before the first is taken: what is left tells who has not come to it. */
-static troupe_err_t drain_post(trp_turnstile_t *turnstile)
+static troupe_err_t drain_post(trp_drain_gate_t *drain_gate)
 {
-    const trp_task_t task = {step_arrive, step_abandon, &turnstile, sizeof(turnstile)};
-    const uint32_t len = turnstile->runtime->len;
+    const trp_task_t task = {step_arrive, step_abandon, &drain_gate, sizeof(drain_gate)};
+    const uint32_t len = drain_gate->runtime->len;
     uint32_t posted = 0;
     troupe_err_t err = TROUPE_OK;
-    trp_turnstile_step(turnstile, (int32_t)len);
+    trp_drain_gate_step(drain_gate, (int32_t)len);
     while (posted < len && err == TROUPE_OK) {
-        err = trp_runtime_post_task(turnstile->runtime, posted, &task);
+        err = trp_runtime_post_task(drain_gate->runtime, posted, &task);
         posted += err == TROUPE_OK ? 1 : 0;
     }
-    trp_turnstile_step(turnstile, (int32_t)posted - (int32_t)len);
+    trp_drain_gate_step(drain_gate, (int32_t)posted - (int32_t)len);
     return err;
 }
 
 /* ---- who waits ------------------------------------------------------------------------------- */
 
 /* Of a source; NULL: of all. */
-static bool drain_is_over(const trp_turnstile_t *turnstile, const void *what)
+static bool drain_is_over(const trp_drain_gate_t *drain_gate, const void *what)
 {
-    const trp_source_t *source = what;
+    const trp_session_origin_t *source = what;
     const _Atomic uint64_t *connections =
-        source != NULL ? &source->connections : &turnstile->connections;
-    return turnstile->steps == 0 && atomic_load_explicit(connections, memory_order_seq_cst) == 0;
+        source != NULL ? &source->connections : &drain_gate->connections;
+    return drain_gate->steps == 0 && atomic_load_explicit(connections, memory_order_seq_cst) == 0;
 }
 
-static bool drain_is_closed(const trp_turnstile_t *turnstile, const void *source)
+static bool drain_is_closed(const trp_drain_gate_t *drain_gate, const void *source)
 {
-    (void)turnstile;
-    return atomic_load_explicit(&((const trp_source_t *)source)->is_closed, memory_order_relaxed);
+    (void)drain_gate;
+    return atomic_load_explicit(&((const trp_session_origin_t *)source)->is_closed,
+                                memory_order_relaxed);
 }
 
-troupe_err_t trp_drain_wait_closed(trp_source_t *source, uint64_t deadline_ns)
+troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadline_ns)
 {
-    return trp_turnstile_wait(source->turnstile, drain_is_closed, source, deadline_ns);
+    return trp_drain_gate_wait(source->drain_gate, drain_is_closed, source, deadline_ns);
 }
 
 /* What is left is cut off. An actor that does not return can't be waited for. */
-static void drain_cut(trp_turnstile_t *turnstile, const trp_source_t *source)
+static void drain_cut(trp_drain_gate_t *drain_gate, const trp_session_origin_t *source)
 {
-    if (drain_post(turnstile) == TROUPE_OK) {
+    if (drain_post(drain_gate) == TROUPE_OK) {
         uint64_t until = trp_clock_now() + trp_clock_from_ms(TRP_GATEWAY_CUT_MS);
-        (void)!trp_turnstile_wait(turnstile, drain_is_over, source, until);
+        (void)!trp_drain_gate_wait(drain_gate, drain_is_over, source, until);
     }
 }
 
-troupe_err_t trp_drain(trp_turnstile_t *turnstile, trp_source_t *source, uint64_t deadline_ns)
+troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source,
+                       uint64_t deadline_ns)
 {
-    atomic_store_explicit(source != NULL ? &source->is_draining : &turnstile->is_closed, true,
+    atomic_store_explicit(source != NULL ? &source->is_draining : &drain_gate->is_closed, true,
                           memory_order_seq_cst);
-    troupe_err_t err = drain_post(turnstile);
+    troupe_err_t err = drain_post(drain_gate);
     if (err == TROUPE_OK) {
-        err = trp_turnstile_wait(turnstile, drain_is_over, source, deadline_ns);
+        err = trp_drain_gate_wait(drain_gate, drain_is_over, source, deadline_ns);
     }
     if (err == TROUPE_ETIMEOUT) {
-        atomic_store_explicit(source != NULL ? &source->is_cut : &turnstile->is_cut, true,
+        atomic_store_explicit(source != NULL ? &source->is_cut : &drain_gate->is_cut, true,
                               memory_order_relaxed);
-        drain_cut(turnstile, source);
+        drain_cut(drain_gate, source);
     }
     return err;
 }

@@ -13,14 +13,15 @@
 #ifndef TROUPE_GATEWAY_DRAIN_H
 #define TROUPE_GATEWAY_DRAIN_H
 
-#include "net/gateway/source.h"
+#include "net/gateway/session_origin.h"
 
 /* Drains a source; NULL: all there are, and none can begin any more. ETIMEOUT: at the deadline there were
  * sessions left; they were cut off, and are counted in their source. ESTOPPED: the node ended meanwhile. Any
  * thread but a dispatcher's. */
-troupe_err_t trp_drain(trp_turnstile_t *turnstile, trp_source_t *source, uint64_t deadline_ns);
+troupe_err_t trp_drain(trp_drain_gate_t *drain_gate, trp_session_origin_t *source,
+                       uint64_t deadline_ns);
 /* Waits until the source's actor has ended. ETIMEOUT. */
-troupe_err_t trp_drain_wait_closed(trp_source_t *source, uint64_t deadline_ns);
+troupe_err_t trp_drain_wait_closed(trp_session_origin_t *source, uint64_t deadline_ns);
 
 /* A session of a stream ends as soon as what its client has sent by now is handled. Its dispatcher. */
 void trp_drain_session(trp_gateway_session_t *session);

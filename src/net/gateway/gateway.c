@@ -5,23 +5,23 @@
 
 #include "actor/scheduler/dispatcher.h"
 #include "base/memory.h"
-#include "net/gateway/front.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/listener.h"
-#include "net/gateway/reader.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/session/reader.h"
+#include "net/gateway/shard.h"
 
-/* ---- fronts ---------------------------------------------------------------------------------- */
+/* ---- shards ---------------------------------------------------------------------------------- */
 
 static troupe_err_t gateway_attach(void *context, trp_dispatcher_t *d)
 {
-    trp_front_t *front = NULL;
-    troupe_err_t err = trp_front_create(context, d, &front);
+    trp_gateway_shard_t *shard = NULL;
+    troupe_err_t err = trp_gateway_shard_create(context, d, &shard);
     if (err == TROUPE_OK) {
-        front->turnstile = &front->gateway->turnstile;
-        trp_laggards_init(&front->laggards, &front->gateway->laggards, d->index);
-        front->memory.size_max = front->gateway->output_size_max;
-        front->gather_ns_max = front->gateway->gather_ns_max;
-        d->ext[TRP_EXT_GATEWAY] = front;
+        shard->drain_gate = &shard->gateway->drain_gate;
+        trp_slow_clients_init(&shard->slow_clients, &shard->gateway->slow_clients, d->index);
+        shard->memory.size_max = shard->gateway->output_size_max;
+        shard->gather_ns_max = shard->gateway->gather_ns_max;
+        d->ext[TRP_EXT_GATEWAY] = shard;
     }
     return err;
 }
@@ -29,9 +29,9 @@ static troupe_err_t gateway_attach(void *context, trp_dispatcher_t *d)
 static void gateway_detach(void *context, trp_dispatcher_t *d)
 {
     (void)context;
-    trp_front_t *front = trp_front_of(d);
+    trp_gateway_shard_t *shard = trp_gateway_shard_of(d);
     d->ext[TRP_EXT_GATEWAY] = NULL;
-    trp_front_destroy(&front);
+    trp_gateway_shard_destroy(&shard);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -54,7 +54,7 @@ troupe_err_t trp_gateway_create(trp_runtime_t *runtime, trp_gateway_t **ret_gate
     gateway->output_size_max = runtime->options.ceiling / TRP_GATEWAY_OUTPUT_SHARE;
     gateway->gather_ns_max = (uint64_t)TRP_GATEWAY_GATHER_US * TRP_NS_PER_US;
     (void)pthread_mutex_init(&gateway->mutex, NULL);
-    trp_turnstile_init(&gateway->turnstile, runtime);
+    trp_drain_gate_init(&gateway->drain_gate, runtime);
     trp_list_init(&gateway->listeners);
     trp_list_init(&gateway->connectors);
     *ret_gateway = gateway;
@@ -68,7 +68,7 @@ void trp_gateway_destroy(trp_gateway_t **gateway_p)
     if (gateway == NULL) {
         return;
     }
-    trp_turnstile_fini(&gateway->turnstile);
+    trp_drain_gate_fini(&gateway->drain_gate);
     (void)pthread_mutex_destroy(&gateway->mutex);
     trp_free(gateway);
 }
@@ -92,7 +92,7 @@ void trp_gateway_leave(trp_gateway_t *gateway, trp_gateway_listener_t *listener)
     pthread_mutex_lock(&gateway->mutex);
     trp_list_remove(&listener->link);
     pthread_mutex_unlock(&gateway->mutex);
-    trp_source_close(&listener->source);
+    trp_session_origin_close(&listener->source);
 }
 
 trp_gateway_listener_t *trp_gateway_find(trp_gateway_t *gateway, uint64_t id)

@@ -10,8 +10,8 @@
 
 #include "actor/runtime.h"
 #include "base/list.h"
-#include "net/gateway/laggards.h"
-#include "net/gateway/turnstile.h"
+#include "net/gateway/drain_gate.h"
+#include "net/gateway/output/slow_clients.h"
 
 typedef struct trp_gateway_listener trp_gateway_listener_t;
 struct troupe_protocol;
@@ -21,11 +21,11 @@ typedef struct trp_gateway {
     pthread_mutex_t mutex;
     trp_list_t listeners; /* Those that listen. */
     trp_list_t connectors;
-    trp_turnstile_t turnstile;
+    trp_drain_gate_t drain_gate;
     /* Reads the counters of a protocol, by troupe_outcome_t; set by the node before the start, since
      * protocols are above this room. NULL: nobody does. */
     void (*read_protocol)(const struct troupe_protocol *protocol, uint64_t *ret_counts);
-    trp_laggards_board_t laggards;
+    trp_slow_clients_board_t slow_clients;
     /* Before the runtime's start: */
     size_t output_size_max; /* Bytes that may wait for all clients. */
     uint64_t gather_ns_max; /* What clients are sent waits for more, at most. */

@@ -45,7 +45,7 @@
 /* Questions whether a silent client lives, from the first until it is given up: some may get lost. */
 #define TRP_GATEWAY_KEEPALIVES 5u
 /* How long a client's first bytes are waited for where they tell which dispatcher suits it. */
-#define TRP_GATEWAY_HEARING_MS 1000u
+#define TRP_GATEWAY_PEEK_MS 1000u
 /* How long a client may take for its TLS handshake. */
 #define TRP_GATEWAY_HANDSHAKE_MS 10000u
 /* A client of TLS 1.3 may ask for new keys so often, and once a second after that. */
@@ -89,7 +89,7 @@
 #define TRP_GATEWAY_CLOSING_MS 100u
 
 /* Between two looks at a listener's counters; and so many without news end an episode. */
-#define TRP_GATEWAY_LOOKOUT_MS 1000u
+#define TRP_GATEWAY_MONITOR_MS 1000u
 #define TRP_GATEWAY_QUIET_LEN 10u
 
 /* Between two looks at the files of a listener's certificates, and between two tries to use the same ones. */

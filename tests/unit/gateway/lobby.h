@@ -21,7 +21,7 @@
 
 #include "base/memory.h"
 #include "net/gateway/gateway.h"
-#include "net/gateway/place.h"
+#include "net/gateway/sockaddr.h"
 #include "support/runtime.h"
 
 #define LOBBY_PATIENCE_S 20
@@ -166,9 +166,9 @@ static inline void lobby_make_busy(lobby_t *lobby)
 
 static int client_connect_to(const char *address)
 {
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int fd = socket(place.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     REQUIRE(fd >= 0);
     (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));

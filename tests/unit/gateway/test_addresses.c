@@ -13,7 +13,7 @@
 
 #include "base/clock.h"
 #include "lobby.h"
-#include "net/gateway/target.h"
+#include "net/gateway/connector/resolve.h"
 #include "papers.h"
 
 #define NAME "both.test"
@@ -278,13 +278,13 @@ static void datagrams_find_the_host_that_answers(void)
     }
 }
 
-static void target_fill(trp_target_t *target, const char *hosts)
+static void target_fill(trp_resolve_t *target, const char *hosts)
 {
     memset(target, 0, sizeof(*target));
     for (const char *at = hosts; *at != '\0'; at++) {
         char address[32];
         (void)snprintf(address, sizeof(address), "192.0.2.%c:7000", *at);
-        REQUIRE_OK(trp_gateway_place_parse(address, &target->places[target->len++]));
+        REQUIRE_OK(trp_sockaddr_parse(address, &target->places[target->len++]));
     }
 }
 
@@ -295,12 +295,12 @@ static void addresses_are_turned_to_begin_with_one(void)
         const char *answer, *wish, *turned;
     } turns[] = {{"123", "1", "123"}, {"123", "2", "231"}, {"123", "3", "312"},
                  {"123", "4", "123"}, {"1", "1", "1"},     {"1", "2", "1"}};
-    trp_target_t answer, wish, turned;
+    trp_resolve_t answer, wish, turned;
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(turns); i++) {
         target_fill(&answer, turns[i].answer);
         target_fill(&wish, turns[i].wish);
         target_fill(&turned, turns[i].turned);
-        trp_target_begin_with(&answer, &wish.places[0]);
+        trp_resolve_begin_with(&answer, &wish.places[0]);
         CHECK_EQ_U64(answer.len, turned.len);
         CHECK_EQ_BYTES(answer.places, sizeof(answer.places), turned.places, sizeof(turned.places));
     }

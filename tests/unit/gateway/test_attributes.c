@@ -206,8 +206,8 @@ static void sessions_of_datagrams_have_them_too(void)
     lobby.options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
     lobby.options.session.framing = (troupe_framing_t)TROUPE_FRAMING_INIT;
     lobby_start(&lobby);
-    trp_gateway_place_t place;
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    trp_sockaddr_t place;
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     int client = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
     (void)setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));

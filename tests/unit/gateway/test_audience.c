@@ -9,8 +9,8 @@
 #include <troupe/audience.h>
 
 #include "lobby.h"
-#include "net/gateway/audience.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/output/audience.h"
 
 #define CROWD 8u
 #define KEYS 10u /* Of news. */

@@ -247,7 +247,7 @@ static void a_session_knows_its_client_s_address(void)
     begin();
     int client = udp_open();
     REQUIRE(getsockname(client, (struct sockaddr *)&name, &size) == 0);
-    trp_gateway_place_format((const void *)&name, size, text, sizeof(text));
+    trp_sockaddr_format((const void *)&name, size, text, sizeof(text));
     CHECK_TRUE(udp_send(client, "a", 1));
     check_answer(client, text, strlen(text));
     (void)close(client);
@@ -1004,11 +1004,11 @@ static void flood_from(const struct sockaddr_in *to, uint32_t host)
 static void a_flood_of_addresses_comes_and_goes(void)
 {
     uint32_t len = (uint32_t)check_count(5000, 20000);
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     prepare();
     lobby.options.session.idle_ms = 2000;
     lobby_start(&lobby);
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     int client = udp_open();
     check_echo(client, "e");
     for (uint32_t i = 1; i <= len; i++) {

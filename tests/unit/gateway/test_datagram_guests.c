@@ -75,12 +75,12 @@ static void prepare(void)
 /* A client at 127.0.0.`host`. */
 static int client_at(uint8_t host)
 {
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct sockaddr_in from = {.sin_family = AF_INET};
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
     from.sin_addr.s_addr = htonl((127u << 24) + host);
     int fd = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     REQUIRE(bind(fd, (const struct sockaddr *)&from, sizeof(from)) == 0);
     REQUIRE(connect(fd, (const struct sockaddr *)&place.address, place.size) == 0);

@@ -7,7 +7,7 @@
 
 #include "actor/scheduler/dispatcher.h"
 #include "lobby.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
 #include "papers.h"
 
 static lobby_t lobby;
@@ -112,7 +112,7 @@ static void without_memory_a_listener_has_all_its_doors_or_none(void)
     check_memory(TROUPE_TRANSPORT_DATAGRAM);
 }
 
-static uint32_t drain_steps(trp_turnstile_t *turnstile)
+static uint32_t drain_steps(trp_drain_gate_t *turnstile)
 {
     (void)pthread_mutex_lock(&turnstile->mutex);
     uint32_t steps = turnstile->steps;
@@ -123,7 +123,7 @@ static uint32_t drain_steps(trp_turnstile_t *turnstile)
 /* Lets a client in while the listener is drained, when the other dispatcher has done its part of that. */
 static uint32_t dawdling_usher(const struct sockaddr *client, size_t size, void *context)
 {
-    trp_turnstile_t *turnstile = &lobby.gateway->turnstile;
+    trp_drain_gate_t *turnstile = &lobby.gateway->drain_gate;
     (void)client;
     (void)size;
     atomic_store((_Atomic bool *)context, true);
@@ -194,7 +194,7 @@ static troupe_err_t block(troupe_actor_t *self, probe_t *probe, void *argument)
     (void)probe;
     (void)argument;
     atomic_store(&may_enter, true);
-    CHECK_EVENTUALLY(drain_steps(&lobby.gateway->turnstile) == 0, STAGE_PATIENCE_MS);
+    CHECK_EVENTUALLY(drain_steps(&lobby.gateway->drain_gate) == 0, STAGE_PATIENCE_MS);
     CHECK_EQ_U64(lobby_info(&lobby).connections, 1);
     return TROUPE_OK;
 }
@@ -225,7 +225,7 @@ static void a_drain_waits_for_who_is_between_two_doors(void)
     CHECK_TRUE(client_send(client, "hello", 5));
     CHECK_EVENTUALLY(atomic_load(&is_asked), STAGE_PATIENCE_MS);
     REQUIRE(pthread_create(&drain, NULL, drain_main, &info) == 0);
-    CHECK_EVENTUALLY(drain_steps(&lobby.gateway->turnstile) == 1, STAGE_PATIENCE_MS);
+    CHECK_EVENTUALLY(drain_steps(&lobby.gateway->drain_gate) == 1, STAGE_PATIENCE_MS);
     CHECK_OK(stage_do(&lobby.stage, puppets[1], block, NULL));
     CHECK_EQ_I64(client_receive(client, body, sizeof(body)), 5);
     REQUIRE(pthread_join(drain, NULL) == 0);

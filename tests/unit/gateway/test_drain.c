@@ -190,8 +190,8 @@ static bool has_output(int client)
 
 static void check_refused(const char *address)
 {
-    trp_gateway_place_t place;
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
+    trp_sockaddr_t place;
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int fd = socket(place.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     CHECK_EQ_I64(connect(fd, (const struct sockaddr *)&place.address, place.size), -1);
     CHECK_TRUE(errno == ECONNREFUSED || errno == ENOENT);
@@ -451,12 +451,12 @@ static void datagrams_that_had_come_are_answered(void)
     char body[8];
     drain_t drain;
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     prepare();
     lobby.options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
     lobby.options.session.framing.kind = TROUPE_FRAMING_NONE;
     lobby_start(&lobby);
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     int client = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     (void)setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     REQUIRE(connect(client, (const struct sockaddr *)&place.address, place.size) == 0);

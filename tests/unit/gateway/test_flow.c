@@ -5,7 +5,7 @@
 
 #include "lobby.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/session.h"
+#include "net/gateway/session/session.h"
 
 #define MIB ((size_t)1024 * 1024)
 #define LARGE_SIZE 3000u /* Of a frame that is put aside. */

@@ -136,12 +136,12 @@ static void a_datagram_is_a_frame_at_once_and_later(void)
 {
     static const char *const orders[] = {"s", "h", "x"};
     const struct timeval patience = {LOBBY_PATIENCE_S, 0};
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     lobby_prepare(&lobby, &guest_behavior);
     lobby.options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
     lobby.options.session.framing = (troupe_framing_t)TROUPE_FRAMING_INIT;
     lobby_start(&lobby);
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     int client = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     (void)setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     REQUIRE(connect(client, (const struct sockaddr *)&place.address, place.size) == 0);

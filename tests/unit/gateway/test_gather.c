@@ -7,9 +7,9 @@
 
 #include "actor/scheduler/dispatcher.h"
 #include "lobby.h"
-#include "net/gateway/audience.h"
-#include "net/gateway/front.h"
 #include "net/gateway/limits.h"
+#include "net/gateway/output/audience.h"
+#include "net/gateway/shard.h"
 
 #define WORDS 200u
 #define WORD_SIZE 32u
@@ -52,7 +52,7 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
         REQUIRE(message->size == sizeof(*own));
         memcpy(own, message->body, sizeof(*own));
         /* As if the last write had taken so long. */
-        trp_front_of(self->dispatcher)->write_ns = AGE_NS;
+        trp_gateway_shard_of(self->dispatcher)->write_ns = AGE_NS;
         own->bytes_out = trp_gateway_session_of(self)->bytes_out;
     } else {
         atomic_fetch_add(&refused, speaker_say(self, own) == TROUPE_OK ? 0 : 1);
@@ -91,7 +91,7 @@ static troupe_err_t herald_receive(troupe_actor_t *self, void *state,
     static const uint8_t word[WORD_SIZE];
     uint32_t *said = state;
     if (*said == 0) {
-        trp_front_of(self->dispatcher)->gather_ns_max = AGE_NS;
+        trp_gateway_shard_of(self->dispatcher)->gather_ns_max = AGE_NS;
         atomic_store(&hall->write_ns, AGE_NS); /* As if its members took so long to write to. */
     }
     if (*said == WORDS - 1) {

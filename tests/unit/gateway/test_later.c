@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "lobby.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
 
 #define BEAT_MS 1000
 

@@ -5,7 +5,7 @@
 
 #include "base/clock.h"
 #include "lobby.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
 
@@ -379,10 +379,10 @@ static void a_slow_client_may_be_sent_away_instead(void)
 
 static int connect_from(const char *source)
 {
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct sockaddr_in from = {.sin_family = AF_INET};
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     REQUIRE(inet_pton(AF_INET, source, &from.sin_addr) == 1);
     int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     REQUIRE(fd >= 0 && bind(fd, (const struct sockaddr *)&from, sizeof(from)) == 0);

@@ -8,7 +8,7 @@
 #include <troupe/client.h>
 
 #include "lobby.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/udp/udp.h"
 
 static lobby_t lobby; /* The server's side. */
 static troupe_connect_options_t options;
@@ -63,7 +63,7 @@ static troupe_err_t asker_init(troupe_actor_t *self, void *state, const void *ar
 static bool asker_is_timed(const troupe_actor_t *self)
 {
     const trp_datagram_peer_t *peer = trp_datagram_peer_of(trp_gateway_session_of(self));
-    return trp_wheel_is_armed(&peer->door->idle.timer);
+    return trp_wheel_is_armed(&peer->udp_socket->idle.timer);
 }
 
 static troupe_err_t asker_receive(troupe_actor_t *self, void *state,

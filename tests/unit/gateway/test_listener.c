@@ -115,10 +115,10 @@ static void a_dead_listener_s_unix_socket_is_taken_over_and_a_living_one_s_is_no
     char address[64];
     troupe_ref_t second;
     (void)snprintf(address, sizeof(address), "unix:/tmp/troupe-test-%d.sock", (int)getpid());
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     int dead = -1;
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
-    REQUIRE_OK(trp_gateway_place_listen(
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
+    REQUIRE_OK(trp_sockaddr_listen(
         &place, &(trp_gateway_listening_t){.backlog = 1, .shares = false}, &dead));
     (void)close(dead); /* Its file stays. */
     begin_at(address);
@@ -135,11 +135,11 @@ static void a_port_is_one_listener_s(void)
     troupe_ref_t second;
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     int other = -1;
-    trp_gateway_place_t place;
-    REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:0", &place));
-    REQUIRE_OK(trp_gateway_place_listen(
+    trp_sockaddr_t place;
+    REQUIRE_OK(trp_sockaddr_parse("127.0.0.1:0", &place));
+    REQUIRE_OK(trp_sockaddr_listen(
         &place, &(trp_gateway_listening_t){.backlog = 1, .shares = false}, &other));
-    trp_gateway_place_format((const void *)&place.address, place.size, address, sizeof(address));
+    trp_sockaddr_format((const void *)&place.address, place.size, address, sizeof(address));
     begin_at("127.0.0.1:0");
     lobby.options.address = address;
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &second), TROUPE_EADDRINUSE);
@@ -170,9 +170,9 @@ static void addresses_that_are_none_are_refused(void)
         "1.2.3.4.5:7",
         "[127.0.0.1]:7",
     };
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     for (size_t i = 0; i < TRP_ARRAY_LEN(bad); i++) {
-        if (!CHECK_ERR(trp_gateway_place_parse(bad[i], &place), TROUPE_EINVAL)) {
+        if (!CHECK_ERR(trp_sockaddr_parse(bad[i], &place), TROUPE_EINVAL)) {
             printf("  %s\n", bad[i]);
         }
     }
@@ -243,8 +243,8 @@ static void without_descriptors_clients_wait_and_others_go_on(void)
     int first = client_connect(&lobby);
     CHECK_TRUE(is_echoed(first));
     int waiting = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    trp_gateway_place_t place;
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    trp_sockaddr_t place;
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     REQUIRE(getrlimit(RLIMIT_NOFILE, &before) == 0);
     struct rlimit none = {(rlim_t)waiting + 1, before.rlim_max};
     REQUIRE(setrlimit(RLIMIT_NOFILE, &none) == 0);
@@ -282,14 +282,14 @@ static void sessions_come_and_go_without_a_trace(void)
 static void check_keepalive(uint32_t stall_ms, uint32_t keepalive_ms, int idle_s, int interval_s)
 {
     int timeout = 0;
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     const trp_gateway_listening_t how = {1, stall_ms, keepalive_ms, 0, false};
     int fd = -1;
     int idle = 0;
     int interval = 0;
     socklen_t size = sizeof(int);
-    REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:0", &place));
-    REQUIRE_OK(trp_gateway_place_listen(&place, &how, &fd));
+    REQUIRE_OK(trp_sockaddr_parse("127.0.0.1:0", &place));
+    REQUIRE_OK(trp_sockaddr_listen(&place, &how, &fd));
     CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_KEEPIDLE, &idle, &size), 0);
     CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_KEEPINTVL, &interval, &size), 0);
     CHECK_EQ_I64(getsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &timeout, &size), 0);

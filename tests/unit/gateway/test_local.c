@@ -30,7 +30,7 @@ static void check_local(const char *listens_at, const char *host, troupe_transpo
 {
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     char answer[TROUPE_CLIENT_ADDRESS_SIZE] = "";
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
     lobby_prepare(&lobby, &guide_behavior);
     lobby.options.address = listens_at;
@@ -39,7 +39,7 @@ static void check_local(const char *listens_at, const char *host, troupe_transpo
     lobby_start(&lobby);
     (void)snprintf(address, sizeof(address), "%s%s", host,
                    strrchr(lobby_info(&lobby).address, ':'));
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int client = socket(place.address.ss_family,
                         transport == TROUPE_TRANSPORT_STREAM ? SOCK_STREAM : SOCK_DGRAM, 0);
     (void)setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));

@@ -6,7 +6,7 @@
 #include <troupe/client.h>
 
 #include "lobby.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/udp/udp.h"
 #include "tls_client.h"
 
 #define FILL_SIZE 65536u  /* Bodies of others, */
@@ -36,9 +36,9 @@ static uint64_t buffer_size(trp_gateway_session_t *session, int name)
     int value = 0;
     socklen_t size = sizeof(value);
     const bool is_stream = session->transport->read != NULL;
-    const int fd = is_stream
-                       ? session->poll.fd
-                       : TRP_CONTAINER_OF(session, trp_datagram_peer_t, session)->door->poll.fd;
+    const int fd =
+        is_stream ? session->poll.fd
+                  : TRP_CONTAINER_OF(session, trp_datagram_peer_t, session)->udp_socket->poll.fd;
     CHECK_EQ_I64(getsockopt(fd, SOL_SOCKET, name, &value, &size), 0);
     return (uint64_t)value;
 }

@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "net/gateway/connector.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/connector/connector.h"
+#include "net/gateway/listener/listener.h"
 #include "support/check.h"
 
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
@@ -174,7 +174,7 @@ static void without_a_wish_a_stream_s_session_has_the_documented_bounds(void)
 static void a_listener_s_clients_may_not_be_silent_for_ever_from_the_beginning(void)
 {
     troupe_session_options_t options = session_options(TROUPE_TRANSPORT_STREAM);
-    const trp_patience_limits_t *patience = &listener.config.rules.patience;
+    const trp_timeouts_limits_t *patience = &listener.config.rules.patience;
     configure_listener(&options);
     configure_connector(&options, 0, 0);
     CHECK_EQ_U64(patience->first_ns, 60 * TRP_NS_PER_S);

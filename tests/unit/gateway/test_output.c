@@ -10,9 +10,9 @@
 #include <troupe/send.h>
 
 #include "base/clock.h"
-#include "net/gateway/front.h"
-#include "net/gateway/listener.h"
-#include "net/gateway/output_memory.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/output/output_memory.h"
+#include "net/gateway/shard.h"
 #include "tls_client.h"
 
 /* ---- a session that sends as many frames as it is asked for ----------------------------------- */
@@ -82,7 +82,7 @@ static void frame_fill(uint32_t *frame, uint32_t size, uint32_t number)
 
 static void note_waiting(const troupe_actor_t *self)
 {
-    const trp_front_t *front = trp_gateway_session_of(self)->front;
+    const trp_gateway_shard_t *front = trp_gateway_session_of(self)->shard;
     uint64_t size = atomic_load(&front->memory.pool->depot->output);
     uint64_t most = atomic_load(&record.most);
     while (size > most && !atomic_compare_exchange_weak(&record.most, &most, size)) {
@@ -282,7 +282,7 @@ static void what_waits_when_the_node_stops_is_counted(void)
     REQUIRE(listener != NULL);
     troupe_port_close(&lobby.stage.port);
     trp_runtime_stop(lobby.stage.node.runtime);
-    const trp_source_past_t *past = &listener->source.past;
+    const trp_session_origin_past_t *past = &listener->source.past;
     uint64_t stopped = atomic_load(&past->unsent[TROUPE_UNSENT_STOPPED]);
     CHECK_GT_U64(stopped, 0);
     CHECK_EQ_U64(atomic_load(&past->frames_out), 2000);

@@ -9,7 +9,7 @@
 #include <troupe/client.h>
 
 #include "lobby.h"
-#include "net/gateway/crowd.h"
+#include "net/gateway/listener/address_limit.h"
 
 static lobby_t lobby;
 static _Atomic uint64_t echoes;
@@ -18,13 +18,12 @@ static _Atomic uint64_t echoes;
 
 static void check_place(const char *text, const char *written)
 {
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     char again[TROUPE_CLIENT_ADDRESS_SIZE];
-    CHECK_OK(trp_gateway_place_parse(text, &place));
+    CHECK_OK(trp_sockaddr_parse(text, &place));
     CHECK_EQ_U64(((const struct sockaddr_in6 *)&place.address)->sin6_scope_id,
                  if_nametoindex("lo"));
-    trp_gateway_place_format((const struct sockaddr *)&place.address, place.size, again,
-                             sizeof(again));
+    trp_sockaddr_format((const struct sockaddr *)&place.address, place.size, again, sizeof(again));
     CHECK_STR(again, written);
 }
 
@@ -43,12 +42,12 @@ static void an_interface_that_is_not_there_is_told_from_what_is_no_address(void)
                                          "[fe80::1%0]:1"};
     static const char *const wrong[] = {"[fe80::1]:1",    "[fe80::1%]:1",   "[%lo]:1",
                                         "127.0.0.1%lo:1", "[fe80::x%lo]:1", "fe80::1%lo:1"};
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(absent); i++) {
-        CHECK_ERR(trp_gateway_place_parse(absent[i], &place), TROUPE_ENOENT);
+        CHECK_ERR(trp_sockaddr_parse(absent[i], &place), TROUPE_ENOENT);
     }
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
-        CHECK_ERR(trp_gateway_place_parse(wrong[i], &place), TROUPE_EINVAL);
+        CHECK_ERR(trp_sockaddr_parse(wrong[i], &place), TROUPE_EINVAL);
     }
 }
 
@@ -122,17 +121,17 @@ static void listeners_and_connectors_take_them(void)
 
 static void neighbours_are_counted_one_by_one(void)
 {
-    trp_gateway_place_t one, other;
-    trp_crowd_t crowd;
-    REQUIRE_OK(trp_gateway_place_parse("[fe80::1%lo]:1", &one));
-    REQUIRE_OK(trp_gateway_place_parse("[fe80::2%lo]:1", &other));
-    trp_crowd_init(&crowd, 1);
-    CHECK_TRUE(trp_crowd_enter(&crowd, (const struct sockaddr *)&one.address));
-    CHECK_FALSE(trp_crowd_enter(&crowd, (const struct sockaddr *)&one.address));
-    CHECK_TRUE(trp_crowd_enter(&crowd, (const struct sockaddr *)&other.address));
-    trp_crowd_leave(&crowd, (const struct sockaddr *)&one.address);
-    trp_crowd_leave(&crowd, (const struct sockaddr *)&other.address);
-    trp_crowd_fini(&crowd);
+    trp_sockaddr_t one, other;
+    trp_address_limit_t crowd;
+    REQUIRE_OK(trp_sockaddr_parse("[fe80::1%lo]:1", &one));
+    REQUIRE_OK(trp_sockaddr_parse("[fe80::2%lo]:1", &other));
+    trp_address_limit_init(&crowd, 1);
+    CHECK_TRUE(trp_address_limit_enter(&crowd, (const struct sockaddr *)&one.address));
+    CHECK_FALSE(trp_address_limit_enter(&crowd, (const struct sockaddr *)&one.address));
+    CHECK_TRUE(trp_address_limit_enter(&crowd, (const struct sockaddr *)&other.address));
+    trp_address_limit_leave(&crowd, (const struct sockaddr *)&one.address);
+    trp_address_limit_leave(&crowd, (const struct sockaddr *)&other.address);
+    trp_address_limit_fini(&crowd);
 }
 
 static const check_case_t cases[] = {

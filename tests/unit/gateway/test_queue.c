@@ -4,8 +4,8 @@
 /* What output consists of, without sockets: pieces and units, frames aside, laggards, and their memory. */
 
 #include "base/memory.h"
-#include "net/gateway/laggards.h"
-#include "net/gateway/latest.h"
+#include "net/gateway/output/conflation.h"
+#include "net/gateway/output/slow_clients.h"
 #include "support/check.h"
 
 typedef struct scene {
@@ -14,7 +14,7 @@ typedef struct scene {
     trp_output_memory_t memory;
     trp_random_t random;
     trp_output_queue_t output;
-    trp_latest_t *latest;
+    trp_conflation_t *latest;
 } scene_t;
 
 static uint8_t bytes[50000];
@@ -31,7 +31,7 @@ static troupe_err_t scene_open(scene_t *scene)
 /* All that was counted as waiting is taken back. */
 static void scene_close(scene_t *scene)
 {
-    (void)trp_latest_clear(&scene->latest, &scene->memory);
+    (void)trp_conflation_clear(&scene->latest, &scene->memory);
     (void)trp_output_clear(&scene->output, &scene->memory);
     trp_output_memory_tell(&scene->memory);
     CHECK_EQ_U64(atomic_load(&scene->depot.output), 0);
@@ -61,7 +61,8 @@ static bool put_shared(scene_t *scene, size_t size)
 static bool put_aside(scene_t *scene, uint64_t key, size_t size)
 {
     const trp_parts_t parts = {.body = trp_view_make(bytes, size), .frames = 1};
-    return trp_latest_put(&scene->latest, &scene->memory, &scene->random, key, &parts) == TROUPE_OK;
+    return trp_conflation_put(&scene->latest, &scene->memory, &scene->random, key, &parts) ==
+           TROUPE_OK;
 }
 
 /* ---- output ---------------------------------------------------------------------------------- */
@@ -114,12 +115,12 @@ static void a_newer_frame_takes_the_turn_of_its_key(void)
     REQUIRE_OK(scene_open(&scene));
     CHECK_TRUE(put_aside(&scene, 7, 3000) && put_aside(&scene, 8, 4000));
     CHECK_TRUE(put_aside(&scene, 7, 5000));
-    CHECK_EQ_U64(trp_latest_len(scene.latest), 2);
-    CHECK_EQ_U64(trp_latest_size(scene.latest, 7), 5000);
+    CHECK_EQ_U64(trp_conflation_len(scene.latest), 2);
+    CHECK_EQ_U64(trp_conflation_size(scene.latest, 7), 5000);
     CHECK_EQ_U64(scene.latest->size, 9000);
-    trp_latest_join(&scene.latest, &scene.output, &scene.memory, 1);
+    trp_conflation_join(&scene.latest, &scene.output, &scene.memory, 1);
     CHECK_EQ_U64(scene.output.size, 5000);
-    trp_latest_join(&scene.latest, &scene.output, &scene.memory, SIZE_MAX);
+    trp_conflation_join(&scene.latest, &scene.output, &scene.memory, SIZE_MAX);
     CHECK_NULL(scene.latest);
     CHECK_EQ_U64(trp_output_peek(&scene.output, pieces, TRP_ARRAY_LEN(pieces)), 2);
     CHECK_EQ_U64(pieces[0].iov_len, 5000);
@@ -139,9 +140,9 @@ static troupe_err_t put_all_ways(void *user)
     bool is_done = err == TROUPE_OK && put(&scene, 100) && put(&scene, 40000) &&
                    put_shared(&scene, 5000) && put_shared(&scene, 200000);
     for (uint64_t key = 0; key < 100 && is_done; key++) {
-        uint64_t len = trp_latest_len(scene.latest);
+        uint64_t len = trp_conflation_len(scene.latest);
         is_done = put_aside(&scene, key, 1000);
-        CHECK_EQ_U64(trp_latest_len(scene.latest), len + (is_done ? 1 : 0));
+        CHECK_EQ_U64(trp_conflation_len(scene.latest), len + (is_done ? 1 : 0));
     }
     if (err == TROUPE_OK) {
         scene_close(&scene);
@@ -160,29 +161,29 @@ static void without_memory_nothing_is_half_done(void)
 
 static void the_slowest_of_the_node_is_found(void)
 {
-    static trp_laggards_board_t board;
-    trp_laggards_t here;
-    trp_laggards_t there;
+    static trp_slow_clients_board_t board;
+    trp_slow_clients_t here;
+    trp_slow_clients_t there;
     trp_node_link_t links[3] = {{NULL, NULL}};
-    trp_laggards_init(&here, &board, 0);
-    trp_laggards_init(&there, &board, 5);
-    CHECK_NULL(trp_laggards_slowest(&here, TRP_LAGGARD_SESSION));
-    uint8_t small = trp_laggards_place(&here, TRP_LAGGARD_SESSION, &links[0], 0, 1);
-    uint8_t large = trp_laggards_place(&here, TRP_LAGGARD_DOOR, &links[1], 0, 1 << 20);
-    CHECK_EQ_PTR(trp_laggards_slowest(&here, TRP_LAGGARD_DOOR), &links[1]);
-    CHECK_NULL(trp_laggards_slowest(&here, TRP_LAGGARD_SESSION));
-    uint8_t other = trp_laggards_place(&there, TRP_LAGGARD_SESSION, &links[2], 0, 1 << 22);
-    CHECK_EQ_U64(trp_laggards_find(&here), 5);
-    CHECK_EQ_U64(trp_laggards_place(&there, TRP_LAGGARD_SESSION, &links[2], other, 0), 0);
-    CHECK_EQ_U64(trp_laggards_find(&there), 0);
-    CHECK_EQ_U64(trp_laggards_place(&here, TRP_LAGGARD_DOOR, &links[1], large, 0), 0);
-    CHECK_NULL(trp_laggards_slowest(&here, TRP_LAGGARD_DOOR));
-    CHECK_EQ_PTR(trp_laggards_slowest(&here, TRP_LAGGARD_SESSION), &links[0]);
+    trp_slow_clients_init(&here, &board, 0);
+    trp_slow_clients_init(&there, &board, 5);
+    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));
+    uint8_t small = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_SESSION, &links[0], 0, 1);
+    uint8_t large = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_DOOR, &links[1], 0, 1 << 20);
+    CHECK_EQ_PTR(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_DOOR), &links[1]);
+    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));
+    uint8_t other = trp_slow_clients_place(&there, TRP_SLOW_CLIENT_SESSION, &links[2], 0, 1 << 22);
+    CHECK_EQ_U64(trp_slow_clients_find(&here), 5);
+    CHECK_EQ_U64(trp_slow_clients_place(&there, TRP_SLOW_CLIENT_SESSION, &links[2], other, 0), 0);
+    CHECK_EQ_U64(trp_slow_clients_find(&there), 0);
+    CHECK_EQ_U64(trp_slow_clients_place(&here, TRP_SLOW_CLIENT_DOOR, &links[1], large, 0), 0);
+    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_DOOR));
+    CHECK_EQ_PTR(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION), &links[0]);
     /* There is no higher rank. */
-    small = trp_laggards_place(&here, TRP_LAGGARD_SESSION, &links[0], small, SIZE_MAX);
-    CHECK_EQ_U64(small, TRP_LAGGARD_RANKS - 1);
-    CHECK_EQ_U64(trp_laggards_place(&here, TRP_LAGGARD_SESSION, &links[0], small, 0), 0);
-    CHECK_NULL(trp_laggards_slowest(&here, TRP_LAGGARD_SESSION));
+    small = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_SESSION, &links[0], small, SIZE_MAX);
+    CHECK_EQ_U64(small, TRP_SLOW_CLIENT_RANKS - 1);
+    CHECK_EQ_U64(trp_slow_clients_place(&here, TRP_SLOW_CLIENT_SESSION, &links[0], small, 0), 0);
+    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));
 }
 
 static const check_case_t cases[] = {

@@ -7,7 +7,7 @@
 
 #include "actor/memory/pool.h"
 #include "base/random.h"
-#include "net/gateway/round.h"
+#include "net/gateway/output/frame_batch.h"
 #include "support/check.h"
 
 #define FRAMES_MAX 3000u
@@ -21,14 +21,14 @@ static frame_t frames[FRAMES_MAX];
 static trp_random_t chance;
 
 /* As many frames as there is room for; each byte says whose it is. */
-static uint32_t fill(trp_round_t *round)
+static uint32_t fill(trp_batch_t *round)
 {
     uint32_t len = 0;
     size_t size = trp_random_below(&chance, 100);
-    while (len < FRAMES_MAX && size + TRP_ROUND_NOTE_SIZE <= trp_round_room(round)) {
+    while (len < FRAMES_MAX && size + TRP_BATCH_NOTE_SIZE <= trp_batch_room(round)) {
         frames[len] = (frame_t){size, trp_random_next(&chance)};
         memset(round->body->data + round->size, (int)(len % 251), size);
-        trp_round_note(round, &frames[len].key, size);
+        trp_batch_note(round, &frames[len].key, size);
         len++;
         if (trp_random_below(&chance, 5) == 0) { /* Else there is another one of that size. */
             size = trp_random_below(&chance, trp_random_below(&chance, 50) == 0 ? 60000 : 100);
@@ -37,7 +37,7 @@ static uint32_t fill(trp_round_t *round)
     return len;
 }
 
-static void check_frame(const trp_round_span_t *span, uint32_t at, uint32_t number)
+static void check_frame(const trp_batch_span_t *span, uint32_t at, uint32_t number)
 {
     const uint8_t *bytes = span->data + at * span->cut;
     REQUIRE_EQ_U64(span->cut, frames[number].size);
@@ -46,23 +46,23 @@ static void check_frame(const trp_round_span_t *span, uint32_t at, uint32_t numb
     }
 }
 
-static void check_round(trp_depot_t *depot, trp_round_notes_t notes)
+static void check_round(trp_depot_t *depot, trp_batch_notes_t notes)
 {
-    trp_round_t round = {.body = trp_body_new(depot, 65000, false), .notes = notes};
-    trp_round_span_t span = {.next = 0};
+    trp_batch_t round = {.body = trp_body_new(depot, 65000, false), .notes = notes};
+    trp_batch_span_t span = {.next = 0};
     uint32_t number = 0;
     uint32_t len = fill(&round);
     CHECK_EQ_U64(round.frames, len);
-    while (trp_round_next(&round, &span)) {
+    while (trp_batch_next(&round, &span)) {
         REQUIRE(span.frames > 0 && number + span.frames <= len);
         for (uint32_t i = 0; i < span.frames; i++) {
             check_frame(&span, i, number++);
         }
         CHECK_TRUE(number == len || frames[number].size != span.cut); /* One span a size. */
     }
-    CHECK_EQ_U64(number, notes == TRP_ROUND_BARE ? 0 : len);
-    for (uint32_t i = 0; i < len && notes == TRP_ROUND_KEYS; i++) {
-        CHECK_EQ_U64(trp_round_key(&round, i)->key, frames[i].key);
+    CHECK_EQ_U64(number, notes == TRP_BATCH_BARE ? 0 : len);
+    for (uint32_t i = 0; i < len && notes == TRP_BATCH_KEYS; i++) {
+        CHECK_EQ_U64(trp_batch_key(&round, i)->key, frames[i].key);
     }
     trp_body_unref(round.body);
 }
@@ -73,10 +73,10 @@ static void frames_are_found_as_they_were_written(void)
     trp_random_seed(&chance, check_seed());
     REQUIRE_OK(trp_depot_init(&depot, (size_t)16 << 20));
     for (uint64_t i = check_count(300, 10000); i > 0; i--) {
-        check_round(&depot, TRP_ROUND_CUTS);
-        check_round(&depot, TRP_ROUND_KEYS);
+        check_round(&depot, TRP_BATCH_CUTS);
+        check_round(&depot, TRP_BATCH_KEYS);
     }
-    check_round(&depot, TRP_ROUND_BARE);
+    check_round(&depot, TRP_BATCH_BARE);
     trp_depot_fini(&depot);
 }
 

@@ -303,9 +303,9 @@ static void datagrams_go_all_ways_too(void)
     lobby.options.session.transport = TROUPE_TRANSPORT_DATAGRAM;
     lobby.options.amplification_max = TROUPE_AMPLIFICATION_ANY;
     begin();
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
-    REQUIRE_OK(trp_gateway_place_parse(lobby_info(&lobby).address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(lobby_info(&lobby).address, &place));
     int client = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     (void)setsockopt(client, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));
     REQUIRE(connect(client, (const struct sockaddr *)&place.address, place.size) == 0);

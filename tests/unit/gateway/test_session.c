@@ -567,8 +567,8 @@ static void a_listener_that_stops_ends_its_sessions(void)
     CHECK_EQ_U64(atomic_load(&record.book.closed), TRP_ARRAY_LEN(clients));
     troupe_listener_info_t info = {.size = sizeof(info)};
     CHECK_ERR(troupe_listener_get(&lobby.stage.node, lobby.listener, &info), TROUPE_ENOENT);
-    trp_gateway_place_t place;
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
+    trp_sockaddr_t place;
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int late = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
     CHECK_EQ_I64(connect(late, (const struct sockaddr *)&place.address, place.size), -1);
     (void)close(late);

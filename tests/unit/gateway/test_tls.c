@@ -5,8 +5,8 @@
 
 #include <fcntl.h>
 
-#include "net/gateway/front.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/shard.h"
 #include "tls_client.h"
 
 /* ---- a session that does what the first letter of a frame says ------------------------------- */
@@ -75,8 +75,9 @@ static troupe_err_t speaker_receive(troupe_actor_t *self, void *state,
         return speaker_shut_late(self);
     }
     if (message->type.id == TROUPE_TYPE_TEXT.id) {
-        atomic_store(&record.is_warm,
-                     !trp_list_is_empty(&trp_front_of(self->dispatcher)->cooler.warm));
+        atomic_store(
+            &record.is_warm,
+            !trp_list_is_empty(&trp_gateway_shard_of(self->dispatcher)->idle_buffers.warm));
         atomic_fetch_add(&record.looks, 1);
         return TROUPE_OK;
     }

@@ -9,7 +9,7 @@
 
 #include "base/clock.h"
 #include "lobby.h"
-#include "net/gateway/roll.h"
+#include "net/gateway/stats/top_sessions.h"
 
 static lobby_t lobby;
 static lobby_book_t book;
@@ -100,7 +100,7 @@ static void the_roll_has_the_busiest_sessions_first(void)
 {
     enum { LEN = 9 };
     int clients[LEN];
-    trp_roll_t roll;
+    trp_top_sessions_t roll;
     prepare();
     lobby_start(&lobby);
     for (uint32_t i = 0; i < LEN; i++) {
@@ -108,7 +108,7 @@ static void the_roll_has_the_busiest_sessions_first(void)
         check_echoes(clients[i], 1 + i * 4 % LEN); /* In some order. */
     }
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(STAGE_PATIENCE_MS);
-    REQUIRE_OK(trp_roll_take(lobby.gateway, NULL, 4, deadline, &roll));
+    REQUIRE_OK(trp_top_sessions_take(lobby.gateway, NULL, 4, deadline, &roll));
     CHECK_EQ_U64(roll.total, LEN);
     REQUIRE_EQ_U64(roll.len, 4);
     for (uint32_t i = 0; i < roll.len; i++) {
@@ -117,10 +117,10 @@ static void the_roll_has_the_busiest_sessions_first(void)
         CHECK_FALSE(troupe_ref_is_none(roll.rows[i].who));
         CHECK_STR(roll.rows[i].source, lobby_info(&lobby).address);
     }
-    trp_roll_fini(&roll);
-    REQUIRE_OK(trp_roll_take(lobby.gateway, "127.0.0.1:1", 4, deadline, &roll));
+    trp_top_sessions_fini(&roll);
+    REQUIRE_OK(trp_top_sessions_take(lobby.gateway, "127.0.0.1:1", 4, deadline, &roll));
     CHECK_EQ_U64(roll.total, 0);
-    trp_roll_fini(&roll);
+    trp_top_sessions_fini(&roll);
     for (uint32_t i = 0; i < LEN; i++) {
         (void)close(clients[i]);
     }
@@ -178,7 +178,7 @@ static void a_client_is_found_and_sent_away(void)
     CHECK_EQ_U64(search.len, LEN);
     CHECK_EQ_U64(search.frames, 2 * LEN);
     REQUIRE(getsockname(clients[7], (struct sockaddr *)&name, &size) == 0);
-    trp_gateway_place_format((const struct sockaddr *)&name, size, client, sizeof(client));
+    trp_sockaddr_format((const struct sockaddr *)&name, size, client, sizeof(client));
     search.client = client;
     CHECK_OK(search_run(&search));
     REQUIRE(!troupe_ref_is_none(search.found));

@@ -4,7 +4,7 @@
 /* Who may come in, and to which dispatcher. */
 
 #include "lobby.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
 
 #define CLIENTS_LEN 20u
 

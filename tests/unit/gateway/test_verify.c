@@ -5,8 +5,8 @@
 
 #include <troupe/client.h>
 
-#include "net/gateway/tls_client.h"
-#include "net/gateway/tls_context.h"
+#include "net/gateway/tls/tls_client.h"
+#include "net/gateway/tls/tls_context.h"
 #include "tls_client.h"
 
 #define DAY_S 86400

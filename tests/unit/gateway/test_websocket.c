@@ -13,8 +13,8 @@
 #include <troupe/websocket.h>
 
 #include "lobby.h"
-#include "net/gateway/deflate.h"
-#include "net/gateway/websocket_frame.h"
+#include "net/gateway/websocket/deflate.h"
+#include "net/gateway/websocket/websocket_frame.h"
 
 #define LARGE_SIZE 60000u
 #define HUGE_SIZE (1u << 20)

@@ -13,7 +13,7 @@
 #include <openssl/ssl.h>
 
 #include "lobby.h"
-#include "net/gateway/listener.h"
+#include "net/gateway/listener/listener.h"
 #include "papers.h"
 
 /* ---- clients --------------------------------------------------------------------------------- */

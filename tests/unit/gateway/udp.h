@@ -11,7 +11,7 @@
 #include <sys/syscall.h>
 
 #include "lobby.h"
-#include "net/gateway/datagram.h"
+#include "net/gateway/udp/udp.h"
 
 /* ---- the kernel's answers -------------------------------------------------------------------- */
 
@@ -84,10 +84,10 @@ static inline void kernel_reset(void)
 
 static inline int udp_open_to(const char *address)
 {
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     struct timeval patience = {LOBBY_PATIENCE_S, 0};
     int size = 4 * 1024 * 1024;
-    REQUIRE_OK(trp_gateway_place_parse(address, &place));
+    REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int fd = socket(place.address.ss_family, SOCK_DGRAM | SOCK_CLOEXEC, 0);
     REQUIRE(fd >= 0);
     (void)setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof(patience));

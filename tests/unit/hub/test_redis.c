@@ -9,7 +9,7 @@
 
 #include "base/memory.h"
 #include "hub/redis_line.h"
-#include "net/gateway/place.h"
+#include "net/gateway/sockaddr.h"
 #include "redis_server.h"
 
 #define CHANNEL "test"
@@ -354,8 +354,8 @@ static void connected_is_not_said_without_the_subscription(void)
 static void arrays_of_a_hostile_server_are_refused(void)
 {
     static const char *const replies[] = {"*1\r\n*1\r\n*1\r\n", "*2147483647\r\n"};
-    trp_gateway_place_t nowhere;
-    REQUIRE_OK(trp_gateway_place_parse("127.0.0.1:1", &nowhere));
+    trp_sockaddr_t nowhere;
+    REQUIRE_OK(trp_sockaddr_parse("127.0.0.1:1", &nowhere));
     for (size_t i = 0; i < TRP_ARRAY_LEN(replies); i++) {
         trp_redis_line_t line = {.reply_size_max = 1024, .timeout_ms = PATIENCE_MS};
         int ends[2];
@@ -416,12 +416,12 @@ static int connect_deaf(const outpost_t *outpost)
     troupe_listener_options_t options = TROUPE_LISTENER_OPTIONS_INIT;
     troupe_listener_info_t info = {.size = sizeof(info)};
     troupe_ref_t listener;
-    trp_gateway_place_t place;
+    trp_sockaddr_t place;
     options.address = "127.0.0.1:0";
     REQUIRE_OK(troupe_hub_listen(outpost->hub, &options, &listener));
     REQUIRE_OK(troupe_listener_get(outpost->node, listener, &info));
-    REQUIRE_OK(trp_gateway_place_parse(info.address, &place));
-    int fd = trp_gateway_place_connect(&place, 0, TROUPE_KEEPALIVE_NEVER, 4096);
+    REQUIRE_OK(trp_sockaddr_parse(info.address, &place));
+    int fd = trp_sockaddr_connect(&place, 0, TROUPE_KEEPALIVE_NEVER, 4096);
     SOON(send(fd, upgrade, sizeof(upgrade) - 1, MSG_NOSIGNAL) > 0);
     SOON(hub_info(outpost).connections == 2);
     return fd;

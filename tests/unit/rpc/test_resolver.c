@@ -89,8 +89,8 @@ static bool is_asked_again(uint64_t keep_ns)
 {
     const _Atomic bool is_closed = false;
     trp_resolver_t resolver = {.is_closed = &is_closed, .keep_ns = keep_ns};
-    trp_target_t target;
-    REQUIRE_OK(trp_target_parse("silent.example:4000", &target));
+    trp_resolve_t target;
+    REQUIRE_OK(trp_resolve_parse("silent.example:4000", &target));
     atomic_store(&lookups_begun, 0);
     atomic_store(&lookups_ended, 0);
     atomic_store(&is_answering, false);

@@ -1,0 +1,35 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* From where a connector connects to, in text, to addresses. Names are looked up by an errand: the
+ * system's resolver blocks. */
+
+#ifndef TROUPE_GATEWAY_CONNECTOR_RESOLVE_H
+#define TROUPE_GATEWAY_CONNECTOR_RESOLVE_H
+
+#include <troupe/client.h>
+#include <troupe/offload.h>
+
+#include "net/gateway/sockaddr.h"
+
+#define TRP_RESOLVE_PLACES_MAX 8u /* Addresses of one name that are tried. */
+
+typedef struct trp_resolve {
+    char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */
+    char port[8];
+    bool is_known;    /* No name, but an address: `places` has it. */
+    const char *text; /* Why there are none; static. */
+    uint32_t len;
+    trp_sockaddr_t places[TRP_RESOLVE_PLACES_MAX];
+} trp_resolve_t;
+
+/* EINVAL: the address is none. */
+troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target);
+/* A troupe_work_fn: fills `places` of a name that was parsed. */
+troupe_err_t trp_resolve_resolve(void *target);
+
+/* Turns the places so that this one is the first, if it is there: names are looked up again, and name services answer
+ * in another order each time. */
+void trp_resolve_begin_with(trp_resolve_t *target, const trp_sockaddr_t *place);
+
+#endif

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The framer: cuts a stream into frames, without a copy. Pure. A framer is immutable and shared by all
+ * sessions of a listener; what is remembered of one stream between two looks is a state of its own.
+ * Nothing that a peer claims is believed before it is compared with the limit.
+ *
+ *     head      body                tail
+ *     00 00 05  h e l l o                     a length, a varint, or what the program wrote
+ *               h e l l o           \r \n     a delimiter or the end of a line
+ *
+ * Lengths of 2 and 4 bytes are what tens of millions of frames a second come with: they are cut
+ * inline, and whatever is not a whole and good frame is left to the function that knows all kinds.
+ *
+ * Thread rule: a framer by any, a state by its owner. */
+
+#ifndef TROUPE_GATEWAY_FRAMING_FRAMER_H
+#define TROUPE_GATEWAY_FRAMING_FRAMER_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/framing.h>
+
+#include "base/attr.h"
+#include "base/bytes.h"
+#include "base/view.h"
+
+#define TRP_FRAMER_HEAD_MAX TROUPE_FRAME_HEAD_SIZE_MAX
+/* The messages of a WebSocket come to be cut behind a little-endian length of 4 bytes, text with this bit. */
+#define TRP_FRAMER_TEXT 0x80000000u
+
+typedef struct trp_framer {
+    size_t frame_size_max; /* Bytes of a body; never more than a length can say. */
+    bool is_plain;         /* A little-endian length of 4 bytes that counts the body alone. */
+    uint8_t inline_size;   /* The length's bytes if they are 2 or 4, else 0. */
+    uint8_t length_size;
+    uint8_t counted_size; /* Of the length's bytes those that it counts: none or all. */
+    uint8_t delimiter_size;
+    bool is_big_endian;
+    uint8_t opcode; /* Of the messages that a WebSocket is sent; 0: it is none. */
+    troupe_framing_kind_t kind;
+    uint8_t delimiter[TROUPE_DELIMITER_SIZE_MAX]; /* LF for lines. */
+    size_t fixed_size;
+    troupe_frame_cut_fn cut;
+    troupe_frame_head_fn head;
+    void *context;
+} trp_framer_t;
+
+/* Zeroed memory is the beginning of a stream. */
+typedef struct trp_framer_state {
+    uint32_t searched; /* Bytes at the front that are not looked at again; CUSTOM: the program's. */
+    /* Written with TRP_FRAMER_MORE: with fewer bytes, from where these began, there is no frame. At
+     * most `frame_size_max` and the overhead, whatever the peer claims. */
+    uint32_t needed;
+} trp_framer_state_t;
+
+typedef struct trp_framed {
+    trp_view_t body; /* Lies in the bytes that were looked at. */
+    size_t consumed; /* Bytes off their shard that the frame takes; never 0. */
+} trp_framed_t;
+
+typedef enum trp_framer_result {
+    TRP_FRAMER_FRAME,
+    TRP_FRAMER_MORE, /* No whole frame is there. */
+    TRP_FRAMER_TOO_LARGE,
+    TRP_FRAMER_BAD,   /* What is there is no frame, and can't become one. */
+    TRP_FRAMER_FAULT, /* The program's `cut` said what can't be; the peer may be innocent. */
+} trp_framer_result_t;
+
+/* EINVAL: `ret_text` says which field is wrong and why; nothing else is written. */
+troupe_err_t trp_framer_init(const troupe_framing_t *framing, trp_framer_t *ret_framer,
+                             const char **ret_text);
+
+/* Whether frames of the one are frames of the other. */
+bool trp_framer_is_same(const trp_framer_t *one, const trp_framer_t *other);
+
+/* The most bytes that a frame takes besides its body. */
+size_t trp_framer_overhead(const trp_framer_t *framer);
+
+/* ---- cutting --------------------------------------------------------------------------------- */
+
+/* The length that stands at `data`. */
+static inline uint64_t trp_framer_load_inline(const trp_framer_t *framer, const uint8_t *data)
+{
+    if (framer->inline_size == sizeof(uint32_t)) {
+        return framer->is_big_endian ? trp_load_be32(data) : trp_load_le32(data);
+    }
+    return framer->is_big_endian ? trp_load_be16(data) : trp_load_le16(data);
+}
+
+trp_framer_result_t trp_framer_next_other(const trp_framer_t *framer, trp_framer_state_t *state,
+                                          trp_view_t bytes, trp_framed_t *ret_frame);
+
+/* Looks for a frame at the front of `bytes`, which begin where the last frame ended, and are no fewer
+ * than at the last look. ret_frame is written with TRP_FRAMER_FRAME only. Any result but
+ * that and TRP_FRAMER_MORE is the end of the stream: what comes behind it can't be cut. */
+static inline trp_framer_result_t trp_framer_next(const trp_framer_t *framer,
+                                                  trp_framer_state_t *state, trp_view_t bytes,
+                                                  trp_framed_t *ret_frame)
+{
+    size_t head = sizeof(uint32_t);
+    uint64_t size = 0;
+    if (TRP_LIKELY(framer->is_plain && bytes.size >= head)) {
+        size = trp_load_le32(bytes.data);
+    } else {
+        head = framer->inline_size;
+        if (head == 0 || bytes.size < head) {
+            return trp_framer_next_other(framer, state, bytes, ret_frame);
+        }
+        /* A length that counts itself and is too small wraps, and is larger than any limit. */
+        size = trp_framer_load_inline(framer, bytes.data) - framer->counted_size;
+    }
+    if (TRP_UNLIKELY(size > framer->frame_size_max || size > bytes.size - head)) {
+        return trp_framer_next_other(framer, state, bytes, ret_frame);
+    }
+    *ret_frame = (trp_framed_t){{bytes.data + head, (size_t)size}, head + (size_t)size};
+    return TRP_FRAMER_FRAME;
+}
+
+/* The same of a WebSocket's messages, whose size was checked as they were decoded. */
+static inline trp_framer_result_t trp_framer_next_message(const trp_framer_t *framer,
+                                                          trp_framer_state_t *state,
+                                                          trp_view_t bytes, trp_framed_t *ret_frame)
+{
+    const size_t head = sizeof(uint32_t);
+    const size_t size = bytes.size >= head ? trp_load_le32(bytes.data) & ~TRP_FRAMER_TEXT : 0;
+    if (TRP_UNLIKELY(head + size > bytes.size)) {
+        return trp_framer_next_other(framer, state, bytes, ret_frame);
+    }
+    *ret_frame = (trp_framed_t){{bytes.data + head, size}, head + size};
+    return TRP_FRAMER_FRAME;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* Writes what goes before a body of that size. ETOOBIG: it is larger than the limit or than its length
+ * can say; EINVAL: it hasn't the fixed size, or the program's `head` claims to have written too much;
+ * what else that one returns. */
+troupe_err_t trp_framer_head(const trp_framer_t *framer, size_t body_size,
+                             uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_size);
+
+/* What goes behind each body; lies in the framer. */
+static inline trp_view_t trp_framer_tail(const trp_framer_t *framer)
+{
+    return trp_view_make(framer->delimiter, framer->delimiter_size);
+}
+
+/* Whether a body comes out at the other end as it went in. EINVAL: a delimiter would be found in it or
+ * across its end, or its last byte would be taken for a part of the line's end. */
+troupe_err_t trp_framer_check(const trp_framer_t *framer, trp_view_t body);
+
+troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
+                                   uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,
+                                   trp_view_t *ret_tail);
+
+/* Head, tail and check of a body that lies in one piece, with their errors. */
+static inline troupe_err_t trp_framer_wrap(const trp_framer_t *framer, trp_view_t body,
+                                           uint8_t ret_head[TRP_FRAMER_HEAD_MAX],
+                                           size_t *ret_head_size, trp_view_t *ret_tail)
+{
+    uint32_t value = (uint32_t)body.size + framer->counted_size;
+    if (TRP_UNLIKELY(framer->inline_size != sizeof(value) || body.size > framer->frame_size_max)) {
+        return trp_framer_wrap_other(framer, body, ret_head, ret_head_size, ret_tail);
+    }
+    if (framer->is_big_endian) {
+        trp_store_be32(ret_head, value);
+    } else {
+        trp_store_le32(ret_head, value);
+    }
+    *ret_head_size = sizeof(value);
+    *ret_tail = trp_framer_tail(framer);
+    return TROUPE_OK;
+}
+
+#endif

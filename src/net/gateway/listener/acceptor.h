@@ -1,0 +1,37 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An acceptor: a listener's actor on one dispatcher. It accepts connections there, whose sessions are its
+ * children. Thread rule: its dispatcher. */
+
+#ifndef TROUPE_GATEWAY_LISTENER_ACCEPTOR_H
+#define TROUPE_GATEWAY_LISTENER_ACCEPTOR_H
+
+#include "actor/memory/cell.h"
+#include "net/gateway/gateway.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/shard.h"
+
+typedef struct trp_acceptor_args {
+    trp_gateway_t *gateway;
+    /* Its id: when the acceptor begins it may have ended, or have had no memory to begin. */
+    uint64_t listener;
+    uint32_t index; /* Among the acceptors. */
+} trp_acceptor_args_t;
+
+/* Lets the listener know the acceptor that has begun. One that begins while the listener drains closes at once: the
+ * listener's own step was taken on this dispatcher before. */
+static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint32_t index,
+                                         uint64_t id, trp_entrance_t *entrance)
+{
+    atomic_store_explicit(&listener->doors[index], id, memory_order_release);
+    if (trp_session_origin_is_draining(&listener->source)) {
+        entrance->close(entrance);
+    }
+}
+
+extern const troupe_behavior_t trp_acceptor_behavior;
+/* Of datagrams; see udp/udp.h. */
+extern const troupe_behavior_t trp_datagram_socket_behavior;
+
+#endif

@@ -1,0 +1,325 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/listener/listener.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/dispatcher.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/gateway/drain.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/session/session.h"
+#include "net/gateway/shard.h"
+#include "net/gateway/sockaddr.h"
+#include "net/gateway/tls/tls.h"
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+static const char *stream_complain(const troupe_listener_options_t *options)
+{
+    if (options->amplification_max != 0 || options->unconfirmed_max != 0) {
+        return "amplification_max and unconfirmed_max are of datagrams: a stream's client has "
+               "answered";
+    }
+    return options->replaces_silent
+               ? "replaces_silent is of datagrams: a stream says when its client goes"
+               : NULL;
+}
+
+/* Which option can't mean anything for the transport, and why; NULL: none. */
+static const char *transport_complain(const troupe_listener_options_t *options,
+                                      const trp_sockaddr_t *place)
+{
+    if (options->session.transport != TROUPE_TRANSPORT_DATAGRAM) {
+        return stream_complain(options);
+    }
+    if (trp_sockaddr_is_unix(place)) {
+        return "address is a unix socket, and there are no datagrams over those";
+    }
+    if (options->tls != NULL) {
+        return "tls is of streams: datagrams are not encrypted";
+    }
+    if (options->backlog != 0) {
+        return "backlog is of streams: datagrams wait in the socket's buffer";
+    }
+    return options->spread != TROUPE_SPREAD_BY_KERNEL
+               ? "spread is of streams: it is the kernel that spreads datagrams"
+               : NULL;
+}
+
+/* NULL: they are all right, as far as they are not those of its sessions. */
+static const char *options_complain(const troupe_listener_options_t *options)
+{
+    trp_sockaddr_t place;
+    troupe_err_t err = TROUPE_EINVAL;
+    if (options->address != NULL && strlen(options->address) < TROUPE_CLIENT_ADDRESS_SIZE) {
+        err = trp_sockaddr_parse(options->address, &place);
+    }
+    if (err == TROUPE_ENOENT) {
+        return "address names an interface that is not there";
+    }
+    if (err != TROUPE_OK) {
+        return "address is none, such as 127.0.0.1:7000, [::1]:7000, [fe80::1%eth0]:7000, *:7000 "
+               "or unix:/path";
+    }
+    if (options->handshakes_per_second_max != 0 && options->tls == NULL) {
+        return "handshakes_per_second_max is of listeners with tls";
+    }
+    return (unsigned)options->spread > TROUPE_SPREAD_IN_TURN ? "spread is none"
+                                                             : transport_complain(options, &place);
+}
+
+/* A listener's clients come unasked: by default those who are there for nothing have to go. Where there is a
+ * heartbeat, it finds out. */
+static void config_set_patience(const troupe_session_options_t *options,
+                                trp_timeouts_limits_t *patience)
+{
+    if (options->idle_ms != 0) {
+        return;
+    }
+    if (options->transport == TROUPE_TRANSPORT_DATAGRAM) {
+        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_IDLE_MS);
+    } else if (options->heartbeat.after_ms == 0) {
+        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_SILENCE_MS);
+        patience->is_mutual = true;
+        if (options->first_frame_ms == 0) {
+            patience->first_ns = trp_clock_from_ms(TRP_GATEWAY_FIRST_MS);
+            patience->lets_listen = true;
+        }
+    }
+}
+
+/* The options are good. */
+static void config_set(const troupe_listener_options_t *options,
+                       trp_gateway_listener_config_t *config)
+{
+    (void)trp_text_copy(config->address, sizeof(config->address), options->address);
+    config->backlog = options->backlog != 0 ? options->backlog : TRP_GATEWAY_BACKLOG;
+    config->connections_max =
+        options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
+    config->connections_per_address_max = options->connections_per_address_max;
+    config->accepts_per_second_max = options->accepts_per_second_max;
+    config->handshakes_per_second_max = options->handshakes_per_second_max;
+    config->spread = options->spread;
+    config->usher = options->usher;
+    config->usher_context = options->usher_context;
+    config->replaces_silent = options->replaces_silent;
+    config->amplification_max =
+        options->amplification_max != 0 ? options->amplification_max : TRP_GATEWAY_AMPLIFICATION;
+    config->unconfirmed_max = options->unconfirmed_max;
+    config->protocol = options->protocol;
+    config->rules.has_tls = options->tls != NULL;
+    config_set_patience(&options->session, &config->rules.patience);
+}
+
+troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
+                                            trp_gateway_listener_args_t *ret_args,
+                                            const char **ret_text)
+{
+    memset(ret_args, 0, sizeof(*ret_args));
+    *ret_text = options->size != sizeof(*options) ? "size is not that of the options"
+                                                  : options_complain(options);
+    if (*ret_text != NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_session_rules_init(&options->session, &ret_args->config.rules, ret_text);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    config_set(options, &ret_args->config);
+    return options->tls != NULL ? trp_tls_config_init(options->tls, &ret_args->tls, ret_text)
+                                : TROUPE_OK;
+}
+
+/* ---- as a source ---------------------------------------------------------------------------- */
+
+/* Its acceptor on that dispatcher; NULL: not there (any more). */
+static troupe_actor_t *listener_parent(trp_session_origin_t *source, trp_dispatcher_t *d)
+{
+    const trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    for (uint32_t i = 0; i < listener->doors_len; i++) {
+        uint64_t id = atomic_load_explicit(&listener->doors[i], memory_order_acquire);
+        if (id != 0 && trp_id_dispatcher(id) == d->index) {
+            return trp_cell_find(d, id);
+        }
+    }
+    return NULL;
+}
+
+static troupe_err_t listener_encrypt(trp_session_origin_t *source, trp_gateway_session_t *session)
+{
+    trp_tls_context_t *context = trp_gateway_listener_tls(trp_gateway_listener_of(source));
+    troupe_err_t err = TROUPE_EOVERLOAD;
+    if (context != NULL) {
+        err = trp_tls_attach(session, trp_tls_context_accept(context), context);
+    }
+    trp_tls_context_unref(&context);
+    return err;
+}
+
+static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t *session,
+                            const char *text)
+{
+    trp_gateway_shard_t *shard = session->shard;
+    char client[TROUPE_CLIENT_ADDRESS_SIZE];
+    trp_sockaddr_format(&session->client.any, session->client_size, client, sizeof(client));
+    const trp_failure_events_item_t item = {TROUPE_NEWS_HANDSHAKE_FAILED,
+                                            trp_gateway_listener_of(source)->id, client, text};
+    trp_failure_events_tell(&shard->handshakes, shard->d, &item);
+}
+
+/* It came in by an acceptor that has closed since. */
+static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t *session)
+{
+    if (trp_session_origin_is_draining(source)) {
+        trp_drain_session(session);
+    }
+}
+
+static void listener_left(trp_session_origin_t *source, trp_gateway_session_t *session)
+{
+    if (session->is_counted) {
+        trp_address_limit_leave(&trp_gateway_listener_of(source)->crowd, &session->client.any);
+    }
+}
+
+static void listener_free(trp_session_origin_t *source)
+{
+    trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    trp_address_limit_fini(&listener->crowd);
+    trp_tls_context_unref(&listener->tls);
+    (void)pthread_mutex_destroy(&listener->tls_mutex);
+    trp_free(listener);
+}
+
+static const trp_session_origin_ops_t listener_ops = {
+    .parent = listener_parent,
+    .encrypt = listener_encrypt,
+    .failed = listener_failed,
+    .opened = listener_opened,
+    .left = listener_left,
+    .free = listener_free,
+};
+
+/* ---- what is shared -------------------------------------------------------------------------- */
+
+troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
+                                         trp_gateway_listener_t **ret_listener)
+{
+    troupe_err_t err = TROUPE_OK;
+    trp_gateway_listener_t *listener = trp_calloc(1, sizeof(*listener));
+    if (listener == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    listener->config = args->config;
+    trp_session_origin_init(&listener->source, args->config.drain_gate, &listener_ops,
+                            &args->config.rules);
+    (void)pthread_mutex_init(&listener->tls_mutex, NULL);
+    trp_address_limit_init(&listener->crowd, args->config.connections_per_address_max);
+    listener->accepts.per_s = args->config.accepts_per_second_max;
+    listener->handshakes.per_s = args->config.handshakes_per_second_max;
+    if (args->config.rules.has_tls) {
+        err = trp_gateway_listener_renew_tls(listener, &args->tls);
+    }
+    if (err != TROUPE_OK) {
+        trp_gateway_listener_unref(&listener);
+        return err;
+    }
+    *ret_listener = listener;
+    return TROUPE_OK;
+}
+
+int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index)
+{
+    /* Pairs with itself: of an acceptor and the listener one has it. */
+    return atomic_exchange_explicit(&listener->sockets[index], -1, memory_order_acq_rel);
+}
+
+/* A unix socket's file goes first: after that its name is free for another listener's. */
+void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd)
+{
+    if (fd < 0) {
+        return;
+    }
+    if (listener->path[0] != '\0') {
+        (void)unlink(listener->path);
+    }
+    (void)close(fd);
+}
+
+void trp_gateway_listener_unref(trp_gateway_listener_t **listener)
+{
+    trp_gateway_listener_t *old = *listener;
+    *listener = NULL;
+    if (old != NULL) {
+        trp_session_origin_unref(&old->source);
+    }
+}
+
+/* ---- certificates ---------------------------------------------------------------------------- */
+
+trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener)
+{
+    pthread_mutex_lock(&listener->tls_mutex);
+    trp_tls_context_t *tls = listener->tls != NULL ? trp_tls_context_ref(listener->tls) : NULL;
+    pthread_mutex_unlock(&listener->tls_mutex);
+    return tls;
+}
+
+static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
+                                      const trp_tls_config_t *config,
+                                      const trp_tls_context_t *before,
+                                      trp_tls_context_t **ret_context)
+{
+    char text[TRP_TLS_TEXT_SIZE] = "";
+    troupe_err_t err = trp_tls_context_create(config, before, text, ret_context);
+    if (err != TROUPE_OK) {
+        TRP_LOG(listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "tls.options",
+                "listener=%s text=\"%s\"", listener->config.address, text);
+    }
+    return err;
+}
+
+/* In the place of `before`; NULL: of whichever is there. */
+static void listener_set_tls(trp_gateway_listener_t *listener, const trp_tls_context_t *before,
+                             trp_tls_context_t *next)
+{
+    trp_tls_context_t *old = next;
+    pthread_mutex_lock(&listener->tls_mutex);
+    if (before == NULL || before == listener->tls) {
+        old = listener->tls;
+        listener->tls = next;
+    }
+    pthread_mutex_unlock(&listener->tls_mutex);
+    trp_tls_context_unref(&old);
+}
+
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
+                                            const trp_tls_config_t *config)
+{
+    trp_tls_context_t *before = trp_gateway_listener_tls(listener);
+    trp_tls_context_t *next = NULL;
+    troupe_err_t err = listener_make_tls(listener, config, before, &next);
+    trp_tls_context_unref(&before);
+    if (err == TROUPE_OK) {
+        listener_set_tls(listener, NULL, next);
+    }
+    return err;
+}
+
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
+                                             const trp_tls_context_t *before)
+{
+    trp_tls_context_t *next = NULL;
+    troupe_err_t err = listener_make_tls(listener, &before->config, before, &next);
+    if (err == TROUPE_OK) {
+        listener_set_tls(listener, before, next);
+    }
+    return err;
+}

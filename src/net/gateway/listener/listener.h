@@ -1,0 +1,121 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A listener: what its acceptors and sessions share. Thread rule: immutable once it listens, but for the atomics. */
+
+#ifndef TROUPE_GATEWAY_LISTENER_LISTENER_H
+#define TROUPE_GATEWAY_LISTENER_LISTENER_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/gateway.h>
+
+#include "actor/runtime.h"
+#include "base/list.h"
+#include "net/gateway/listener/address_limit.h"
+#include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/listener/shared_rate.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/tls/tls_context.h"
+
+typedef struct trp_gateway trp_gateway_t;
+
+/* The options, copied and checked. */
+typedef struct trp_gateway_listener_config {
+    trp_gateway_t *gateway;
+    trp_runtime_t *runtime;
+    trp_drain_gate_t *drain_gate;
+    char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    trp_session_rules_t rules;
+    uint32_t backlog;
+    uint32_t connections_max;
+    uint32_t connections_per_address_max;
+    uint32_t accepts_per_second_max;
+    const struct troupe_protocol *protocol; /* Borrowed; NULL: none. */
+    uint32_t handshakes_per_second_max;
+    troupe_spread_t spread;
+    troupe_usher_fn usher;
+    void *usher_context;
+    bool replaces_silent;
+    uint32_t amplification_max; /* TROUPE_AMPLIFICATION_ANY. */
+    uint32_t unconfirmed_max;   /* 0: no bound. */
+    trp_peek_t peek;
+} trp_gateway_listener_config_t;
+
+/* The args of the listener's actor. Without TLS they end before its part, which is large. */
+typedef struct trp_gateway_listener_args {
+    trp_gateway_listener_config_t config;
+    trp_tls_config_t tls;
+} trp_gateway_listener_args_t;
+
+static inline size_t trp_gateway_listener_args_size(const trp_gateway_listener_args_t *args)
+{
+    return args->config.rules.has_tls ? sizeof(*args) : offsetof(trp_gateway_listener_args_t, tls);
+}
+
+typedef struct trp_gateway_listener {
+    trp_session_origin_t source;
+    trp_gateway_listener_config_t config;
+    char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* Of its unix socket; "": it has none. */
+    uint32_t doors_len;
+    uint32_t sockets_len; /* One an acceptor, or one for all: then the first acceptor hands out. */
+    _Atomic int sockets[TRP_DISPATCHERS_MAX];    /* -1: an acceptor has taken it over. */
+    _Atomic uint64_t doors[TRP_DISPATCHERS_MAX]; /* Ids; 0: not there (yet). */
+    uint64_t id;                                 /* Of the actor. */
+    trp_node_link_t link;                        /* In the gateway's list, under its mutex. */
+    pthread_mutex_t tls_mutex;
+    trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
+    trp_address_limit_t crowd;
+    trp_shared_rate_t accepts; /* Of its acceptors together, as the next one. */
+    trp_shared_rate_t handshakes;
+    _Atomic uint64_t accepted;
+    _Atomic uint64_t refused_address;
+    _Atomic uint64_t refused_rate;
+    trp_gateway_drops_t drops;
+    _Atomic uint64_t errors;
+} trp_gateway_listener_t;
+
+static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin_t *source)
+{
+    return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
+}
+
+/* EINVAL: `ret_text` says what is wrong with the options. */
+troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
+                                            trp_gateway_listener_args_t *ret_args,
+                                            const char **ret_text);
+
+/* The errors of trp_tls_context_create, which are logged. */
+troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args,
+                                         trp_gateway_listener_t **ret_listener);
+static inline trp_gateway_listener_t *trp_gateway_listener_ref(trp_gateway_listener_t *listener)
+{
+    (void)trp_session_origin_ref(&listener->source);
+    return listener;
+}
+/* Nulls the pointer; NULL is allowed. Any thread. */
+void trp_gateway_listener_unref(trp_gateway_listener_t **listener);
+
+/* Its socket of that number, which is the caller's from now on; -1: somebody has taken it, or there is none.
+ * Any thread. */
+int trp_gateway_listener_take_socket(trp_gateway_listener_t *listener, uint32_t index);
+/* Closes a socket of its streams that was taken; -1 is allowed. Any thread. */
+void trp_gateway_listener_close_socket(trp_gateway_listener_t *listener, int fd);
+
+/* Any thread. */
+void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
+                              troupe_listener_info_t *ret_info);
+
+/* A reference to what the next connection's TLS is made of; NULL: it has none. Any thread. */
+trp_tls_context_t *trp_gateway_listener_tls(trp_gateway_listener_t *listener);
+/* Connections to come use these certificates. Any thread. */
+troupe_err_t trp_gateway_listener_renew_tls(trp_gateway_listener_t *listener,
+                                            const trp_tls_config_t *config);
+/* The same with what the files of `before` say now, unless another one has taken its place meanwhile. */
+troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
+                                             const trp_tls_context_t *before);
+
+#endif

@@ -1,0 +1,29 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Peek: what a client says first may tell next to whom its session had better be. Its first bytes are looked at before
+ * it has an actor, and stay in the socket; so it can still go to another acceptor.
+ *
+ *     acceptor --accepts--> peek --first bytes--> a session here, or the same connection to the acceptor that suits it
+ *
+ * Thread rule: functions say so. */
+
+#ifndef TROUPE_GATEWAY_LISTENER_PEEK_PLACEMENT_H
+#define TROUPE_GATEWAY_LISTENER_PEEK_PLACEMENT_H
+
+#include <troupe/gateway.h>
+
+#include "base/view.h"
+
+typedef struct trp_peek {
+    /* The dispatcher for a client that begins so; it is on `own`. On any dispatcher. NULL: nobody is heard. */
+    uint32_t (*place)(void *context, trp_view_t first, uint32_t own);
+    void *context;            /* Lives as long as the listener. */
+    uint32_t connections_max; /* Beyond that it matters more that all dispatchers have clients. */
+} trp_peek_t;
+
+/* Listens as troupe_node_listen does, to streams that aren't encrypted, and hears their clients. Any thread but a dispatcher's. */
+troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_options_t *options,
+                                const trp_peek_t *peek, troupe_ref_t *ret_listener);
+
+#endif

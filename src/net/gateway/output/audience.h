@@ -1,0 +1,117 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An audience: its parts, one a dispatcher, and its members.
+ *
+ *     send on dispatcher 0 -> part 0: the round is being written
+ *          end of the turn, or it is full: sealed
+ *             +-> members of part 0, by reference
+ *             +-> a task -> part 1 -> its members, by reference to the same bytes
+ *
+ * References: one of the program, one of each member, one of each part that has a round, one of each task.
+ *
+ * Thread rule: a part, and the members in it, belong to its dispatcher; the rest is atomic or immutable. */
+
+#ifndef TROUPE_GATEWAY_OUTPUT_AUDIENCE_H
+#define TROUPE_GATEWAY_OUTPUT_AUDIENCE_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/audience.h>
+
+#include "actor/scheduler/parking.h"
+#include "base/list.h"
+#include "net/gateway/output/frame_batch.h"
+#include "net/gateway/shard.h"
+
+typedef struct trp_audience_part {
+    trp_gateway_outbox_t outbox; /* In the front's list while there is a round. */
+    troupe_audience_t *audience;
+    trp_gateway_shard_t *shard; /* Since it was used first. */
+    trp_list_t members;
+    trp_batch_t round;     /* Frames that have not left. */
+    trp_parking_t parking; /* Actors that have sent while members were behind. */
+    uint32_t behind_len;   /* Of its members. */
+    trp_alarm_t patience;  /* While there are some. */
+    uint32_t lag;          /* The sum of its members'. */
+    bool is_waited_for;
+    _Atomic bool is_parking;
+    _Atomic uint32_t members_len;
+    _Atomic uint64_t frames;
+    _Atomic uint64_t deliveries;
+    _Atomic uint64_t dropped;
+} trp_audience_part_t;
+
+struct troupe_audience {
+    _Atomic uint32_t refs;
+    trp_gateway_t *gateway;
+    trp_framer_t framer;
+    bool is_paced;
+    _Atomic bool
+        has_datagrams; /* Of its members one was, ever: rounds keep the borders of frames. */
+    uint64_t patience; /* Nanoseconds for a member that takes nothing. */
+    _Atomic uint32_t members_len;
+    _Atomic uint32_t waited_len;  /* Parts that senders wait for. */
+    _Atomic size_t underway_size; /* Bytes on their way to other dispatchers. */
+    _Atomic uint64_t write_ns;    /* What writing a round took one of them the last time. */
+    uint32_t parts_len;
+    trp_audience_part_t parts[];
+};
+
+/* A session in an audience. */
+struct trp_membership {
+    trp_node_link_t link; /* In the part. */
+    struct trp_membership *next;
+    trp_audience_part_t *part;
+    trp_gateway_session_t *session;
+    uint64_t bytes_out; /* The session's, when it was looked at last. */
+    uint32_t lag;       /* For how many stragglers it counts. */
+    bool is_behind;
+    bool is_given_up; /* It is behind, and took nothing for too long. */
+};
+
+static inline troupe_audience_t *trp_audience_ref(troupe_audience_t *audience)
+{
+    atomic_fetch_add_explicit(&audience->refs, 1, memory_order_relaxed);
+    return audience;
+}
+/* Any thread. */
+void trp_audience_unref(troupe_audience_t *audience);
+
+/* Relaxed: who is told that somebody has joined was told by a message. */
+static inline bool trp_audience_has_datagrams(const troupe_audience_t *audience)
+{
+    return atomic_load_explicit(&audience->has_datagrams, memory_order_relaxed);
+}
+
+/* Of that dispatcher. */
+trp_audience_part_t *trp_audience_part(troupe_audience_t *audience, trp_dispatcher_t *d);
+
+static inline void trp_audience_count(_Atomic uint64_t *counter, uint64_t more)
+{
+    uint64_t now = atomic_load_explicit(counter, memory_order_relaxed);
+    atomic_store_explicit(counter, now + more, memory_order_relaxed);
+}
+
+/* ---- rounds ---------------------------------------------------------------------------------- */
+
+/* Adds a frame to the round. As troupe_audience_send and, with a key, _send_latest. */
+troupe_err_t trp_audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body);
+/* What the round holds is in its members' output when this returns: who joins or leaves does not get it,
+ * and what a member sends itself comes behind it. */
+void trp_audience_settle(trp_audience_part_t *part);
+
+/* ---- pace ------------------------------------------------------------------------------------ */
+
+/* The actor that has just sent is parked after its activation, if members are behind, or their dispatchers. */
+void trp_audience_pace(trp_audience_part_t *part);
+/* So much of what was under way has come to that dispatcher. */
+void trp_audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size);
+/* What waits for a member has become more, or less. */
+void trp_audience_measure(trp_membership_t *member);
+/* It leaves: it isn't waited for any more. */
+void trp_audience_forget(trp_membership_t *member);
+
+#endif

@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What an audience is sent, to those of its members that talk UDP: each frame is a datagram. They lie in
+ * memory once, and the kernel is told where to cut. */
+
+#include "base/assert.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/output/frame_batch.h"
+#include "net/gateway/udp/amplification.h"
+#include "net/gateway/udp/write.h"
+
+/* Short ones are copied: a reference costs as much, and would keep the whole round for them. Returns how many
+ * were taken. */
+static uint32_t peer_copy(trp_datagram_peer_t *peer, const uint8_t *data, size_t cut, uint32_t len)
+{
+    uint32_t taken = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        const trp_parts_t parts = {.body = trp_view_make(data + i * cut, cut)};
+        taken += trp_datagram_put_parts(peer, &parts) == TROUPE_OK ? 1 : 0;
+    }
+    return taken;
+}
+
+static uint32_t peer_share(trp_datagram_peer_t *peer, trp_body_t *body,
+                           const trp_batch_span_t *piece)
+{
+    size_t size = piece->cut * piece->frames;
+    if (size < TRP_GATEWAY_SHARED_SIZE) {
+        return peer_copy(peer, piece->data, piece->cut, piece->frames);
+    }
+    if (!trp_amplification_allows(peer, size, piece->frames) ||
+        trp_datagram_check_room(peer, size) != TROUPE_OK) {
+        return 0;
+    }
+    bool is_taken = trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames) ||
+                    (trp_datagram_relieve(peer->udp_socket) &&
+                     trp_datagram_run_share(peer, body, piece->data, piece->cut, piece->frames));
+    if (!is_taken) {
+        return 0;
+    }
+    trp_amplification_spend(peer, size, piece->frames);
+    return piece->frames;
+}
+
+/* Datagrams that the kernel can cut out of one piece. */
+static uint32_t span_run_len(const trp_batch_span_t *span)
+{
+    size_t len = span->cut == 0 ? TRP_DATAGRAM_RUN_LEN : TRP_DATAGRAM_SIZE_MAX / span->cut;
+    len = len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN;
+    return len < span->frames ? (uint32_t)len : span->frames;
+}
+
+static uint32_t peer_put_span(trp_datagram_peer_t *peer, trp_body_t *body, trp_batch_span_t span)
+{
+    uint32_t taken = 0;
+    if (span.cut > TRP_DATAGRAM_SIZE_MAX) {
+        return 0;
+    }
+    while (span.frames > 0) {
+        trp_batch_span_t piece = span;
+        piece.frames = span_run_len(&span);
+        taken += peer_share(peer, body, &piece);
+        span.data += span.cut * piece.frames;
+        span.frames -= piece.frames;
+    }
+    return taken;
+}
+
+/* Each with its key, as the socket takes nothing. */
+static uint32_t peer_put_aside(trp_datagram_peer_t *peer, const trp_batch_t *round)
+{
+    const uint8_t *bytes = round->body->data;
+    uint64_t begin = 0;
+    uint32_t taken = 0;
+    for (uint32_t i = 0; i < round->frames; i++) {
+        const trp_batch_key_t *key = trp_batch_key(round, i);
+        const trp_parts_t parts = {.body = trp_view_make(bytes + begin, key->end - begin)};
+        troupe_err_t err = parts.body.size > 0 ? trp_datagram_put_aside(peer, key->key, &parts)
+                                               : trp_datagram_put_parts(peer, &parts);
+        taken += err == TROUPE_OK ? 1 : 0;
+        begin = key->end;
+    }
+    return taken;
+}
+
+static uint32_t peer_put(trp_datagram_peer_t *peer, const trp_batch_t *round)
+{
+    trp_batch_span_t span = {.next = 0};
+    uint32_t taken = 0;
+    if (peer->udp_socket == NULL) {
+        return 0;
+    }
+    if (round->notes == TRP_BATCH_KEYS && peer->udp_socket->is_full) {
+        return peer_put_aside(peer, round);
+    }
+    if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) { /* Those come before. */
+        return 0;
+    }
+    while (trp_batch_next(round, &span)) {
+        taken += peer_put_span(peer, round->body, span);
+    }
+    return taken;
+}
+
+uint32_t trp_datagram_put_round(trp_gateway_session_t *session, const trp_batch_t *round)
+{
+    trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    uint32_t taken = peer_put(peer, round);
+    session->frames_out += taken;
+    session->frames_refused += round->frames - taken;
+    if (taken > 0) {
+        trp_datagram_leave(peer);
+    }
+    return taken;
+}

@@ -1,0 +1,162 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* When too much waits for all clients of the node together: who has the most pays. */
+
+#include "actor/delivery/deliver.h"
+#include "base/assert.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/udp/write.h"
+
+static void crowd_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
+                       bool is_sent_away)
+{
+    trp_output_memory_tell(&shard->memory); /* So that nobody pays for what is free by now. */
+    trp_session_origin_count(&source->crowded);
+    TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
+                    trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
+                    "output.crowded", "listener=%s waiting=%zu is_sent_away=%d text=%s",
+                    source->address, size, is_sent_away, "too much waits for clients");
+}
+
+/* Half of what waits is dropped where frames may be; if none can be, or may be, the client is sent away. Returns
+ * how much less waits. */
+static size_t session_pay(trp_gateway_session_t *session)
+{
+    trp_gateway_shard_t *shard = session->shard;
+    size_t size = trp_gateway_session_waiting(session);
+    uint64_t frames = 0;
+    if (session->source->rules.slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        frames = trp_output_drop(&session->output, &shard->memory, size / 2);
+        session->frames_overtaken += frames;
+        trp_gateway_session_lag(session);
+    }
+    if (frames == 0) {
+        trp_gateway_session_send_away(session);
+        trp_gateway_shard_flush_soon(session);
+    }
+    crowd_note(shard, session->source, size, frames == 0);
+    return size - trp_gateway_session_waiting(session);
+}
+
+/* Half of what waits for the socket: no client is to blame for it, and none is sent away. */
+static size_t acceptor_pay(trp_datagram_socket_t *acceptor)
+{
+    size_t size = trp_datagram_waiting(acceptor);
+    trp_datagram_thin(acceptor, size / 2);
+    crowd_note(acceptor->shard, acceptor->plan.source, size, false);
+    return size - trp_datagram_waiting(acceptor);
+}
+
+/* One of those with the most; of two alike, the one that loses datagrams and no client. Adds how much less waits; false:
+ * nobody lags. */
+static bool shard_let_one_pay(trp_gateway_shard_t *shard, size_t *size)
+{
+    trp_node_link_t *acceptor =
+        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_DOOR);
+    trp_node_link_t *session =
+        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
+    if (acceptor != NULL) {
+        *size += acceptor_pay(TRP_CONTAINER_OF(acceptor, trp_datagram_socket_t, slow_client_link));
+    } else if (session != NULL) {
+        *size += session_pay(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
+    }
+    return acceptor != NULL || session != NULL;
+}
+
+/* One after the other, as long as nobody elsewhere has more. */
+static void shard_let_pay(trp_gateway_shard_t *shard)
+{
+    const trp_slow_clients_t *slow_clients = &shard->slow_clients;
+    size_t size = 0;
+    while (trp_gateway_shard_is_crowded(shard) &&
+           trp_slow_clients_find(slow_clients) == slow_clients->index &&
+           shard_let_one_pay(shard, &size)) {
+    }
+}
+
+static void call_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_slow_clients_board_t *const *board = payload;
+    TRP_ASSERT(size == sizeof(*board));
+    if (trp_gateway_shard_of(d) != NULL) {
+        shard_let_pay(trp_gateway_shard_of(d));
+    }
+    atomic_store_explicit(&(*board)->is_called, false, memory_order_relaxed);
+}
+
+/* One call at a time: who has the most may change with each that pays. False: the last one waits for its answer. */
+static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
+{
+    trp_slow_clients_board_t *board = shard->slow_clients.board;
+    const trp_task_t task = {call_arrive, NULL, &board, sizeof(board)};
+    if (atomic_exchange_explicit(&board->is_called, true, memory_order_relaxed)) {
+        return false;
+    }
+    if (trp_dispatcher_post_task(shard->d, index, &task) != TROUPE_OK) {
+        atomic_store_explicit(&board->is_called, false, memory_order_relaxed);
+        return false;
+    }
+    return true;
+}
+
+/* False: somebody elsewhere has more, and does not answer yet. */
+static bool shard_find_payer(trp_gateway_shard_t *shard)
+{
+    uint32_t index = trp_slow_clients_find(&shard->slow_clients);
+    if (index != shard->slow_clients.index) {
+        return shard_call(shard, index);
+    }
+    shard_let_pay(shard);
+    return true;
+}
+
+void trp_writer_judge_crowd(trp_gateway_shard_t *shard)
+{
+    if (TRP_UNLIKELY(trp_gateway_shard_is_crowded(shard))) {
+        (void)shard_find_payer(shard);
+    }
+}
+
+/* ---- during a turn --------------------------------------------------------------------------- */
+
+/* A kernel that was full tells when it no longer is. */
+static void session_push(trp_gateway_session_t *session)
+{
+    if (trp_gateway_session_lags(session)) {
+        trp_gateway_session_lag(session);
+    } else {
+        trp_writer_push(session);
+    }
+}
+
+/* What sessions were sent since the turn began has been shown to no kernel, and none of them is a slow client for it. */
+static void shard_push(trp_gateway_shard_t *shard)
+{
+    if (shard->current != NULL) {
+        session_push(shard->current);
+    }
+    TRP_LIST_FOREACH (at, &shard->dirty) {
+        session_push(TRP_CONTAINER_OF(at, trp_gateway_session_t, dirty_link));
+    }
+    trp_output_memory_tell(&shard->memory);
+}
+
+/* As much goes here as has come since the last time. */
+static void shard_hold(trp_gateway_shard_t *shard)
+{
+    size_t size = 0;
+    while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_crowded(shard) &&
+           shard_let_one_pay(shard, &size)) {
+    }
+}
+
+void trp_writer_relieve(trp_gateway_shard_t *shard)
+{
+    shard->memory.is_crowded = false;
+    shard_push(shard);
+    if (trp_gateway_shard_is_crowded(shard) && !shard_find_payer(shard)) {
+        shard_hold(shard);
+    }
+}

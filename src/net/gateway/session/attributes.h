@@ -1,0 +1,23 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The values of a session's attributes: a list of pool blocks, as most sessions have none to three.
+ * Thread rule: the dispatcher of the pool. */
+
+#ifndef TROUPE_GATEWAY_SESSION_ATTRIBUTES_H
+#define TROUPE_GATEWAY_SESSION_ATTRIBUTES_H
+
+#include <troupe/attribute.h>
+
+#include "actor/memory/pool.h"
+
+typedef struct trp_attribute_value trp_attribute_value_t;
+
+/* The value in that list (NULL: empty), which is made when it is not there. Errors as
+ * troupe_session_attribute has them. */
+troupe_err_t trp_attributes_get(trp_attribute_value_t **values, trp_pool_t *pool,
+                                const troupe_attribute_t *attribute, void **ret_value);
+/* Ends all of them. */
+void trp_attributes_end(trp_attribute_value_t **values, trp_pool_t *pool);
+
+#endif

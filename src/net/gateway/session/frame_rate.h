@@ -1,0 +1,29 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The rate of a stream's frames. Thread rule: the session's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_SESSION_FRAME_RATE_H
+#define TROUPE_GATEWAY_SESSION_FRAME_RATE_H
+
+#include "net/gateway/session_origin.h"
+
+/* What is metered of one stream. */
+typedef struct trp_frame_rate {
+    const trp_session_origin_t *source;
+    trp_token_bucket_fill_t *tokens;
+    size_t *metered_size;
+    trp_framer_state_t framing; /* At the front of its bytes. */
+} trp_frame_rate_t;
+
+/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
+ *
+ *     bytes:  [frame][frame][frame][frame][fra
+ *             metered------>|                     these have their tokens, and may be handled
+ *
+ * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of
+ * them, or 0 when nothing is held back. */
+trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
+                               uint64_t *ret_wait_ns);
+
+#endif

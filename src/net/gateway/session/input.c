@@ -1,0 +1,100 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/session/input.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+static uint8_t *block_take(trp_pool_t *pool, size_t capacity, bool is_pressing)
+{
+    if (capacity <= TRP_POOL_BLOCK_MAX) {
+        return trp_pool_take(pool, trp_pool_class(capacity), is_pressing);
+    }
+    if (!trp_depot_charge(pool->depot, capacity, is_pressing)) {
+        return NULL;
+    }
+    uint8_t *block = trp_alloc(capacity);
+    if (block == NULL) {
+        trp_depot_discharge(pool->depot, capacity);
+    }
+    return block;
+}
+
+static void block_put(trp_pool_t *pool, uint8_t *block, size_t capacity)
+{
+    if (block == NULL) {
+        return;
+    }
+    if (capacity <= TRP_POOL_BLOCK_MAX) {
+        trp_pool_put(pool, trp_pool_class(capacity), block);
+        return;
+    }
+    trp_free(block);
+    trp_depot_discharge(pool->depot, capacity);
+}
+
+/* Powers of two, so that a byte is copied twice at most on the average. */
+static size_t capacity_for(size_t size)
+{
+    size_t capacity = (size_t)1 << TRP_POOL_BLOCK_MIN_BITS;
+    while (capacity < size) {
+        capacity *= 2;
+    }
+    return capacity;
+}
+
+static bool input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room, bool is_pressing)
+{
+    if (input->capacity - input->size >= room) {
+        return true;
+    }
+    size_t capacity = capacity_for(input->size + room);
+    uint8_t *block = block_take(pool, capacity, is_pressing);
+    if (block == NULL) {
+        return false;
+    }
+    if (input->size > 0) {
+        memcpy(block, input->data, input->size);
+    }
+    block_put(pool, input->data, input->capacity);
+    input->data = block;
+    input->capacity = capacity;
+    return true;
+}
+
+bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room)
+{
+    return input_reserve(input, pool, room, false);
+}
+
+bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing)
+{
+    if (!input_reserve(input, pool, bytes.size, is_pressing)) {
+        return false;
+    }
+    if (bytes.size > 0) {
+        memcpy(input->data + input->size, bytes.data, bytes.size);
+    }
+    input->size += bytes.size;
+    return true;
+}
+
+void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size)
+{
+    TRP_ASSERT(size <= input->size);
+    input->size -= size;
+    if (input->size == 0) {
+        trp_input_clear(input, pool);
+    } else if (size > 0) {
+        memmove(input->data, input->data + size, input->size);
+    }
+}
+
+void trp_input_clear(trp_input_t *input, trp_pool_t *pool)
+{
+    block_put(pool, input->data, input->capacity);
+    *input = (trp_input_t){NULL, 0, 0};
+}

@@ -1,0 +1,33 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The beginning of a frame whose rest has not come yet. It grows with what has come, never with what a
+ * client claims will come. Blocks are of the dispatcher's pool, larger ones of the system and charged to
+ * the node's ceiling. Thread rule: the dispatcher that the pool belongs to. */
+
+#ifndef TROUPE_GATEWAY_SESSION_INPUT_H
+#define TROUPE_GATEWAY_SESSION_INPUT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "actor/memory/pool.h"
+#include "base/view.h"
+
+/* Zeroed memory is an empty input. */
+typedef struct trp_input {
+    uint8_t *data;
+    size_t size;
+    size_t capacity;
+} trp_input_t;
+
+/* Makes room for at least `room` more bytes. False: the ceiling is reached; nothing has changed. */
+bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room);
+/* Appends a copy. False as above; `is_pressing`: it may take what is kept for system messages. */
+bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing);
+/* Takes bytes off the shard; an empty input gives its block back. */
+void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size);
+void trp_input_clear(trp_input_t *input, trp_pool_t *pool);
+
+#endif

@@ -1,0 +1,48 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* How much a session's actor may have waiting so that its client goes on being heard. Others fill its mailbox, too:
+ *
+ *     mail:  0 ............... the mark ............... the bound
+ *            frames go in      they wait outside        nobody's message goes in
+ *
+ * What finds a mailbox full is dropped, but a stream has no holes: so it is looked at before each frame.
+ * Thread rule: the actor's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_SESSION_MAILBOX_WATERMARK_H
+#define TROUPE_GATEWAY_SESSION_MAILBOX_WATERMARK_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "actor/delivery/mailbox.h"
+
+typedef struct trp_mail_mark {
+    uint32_t len;
+    size_t size;
+} trp_mail_mark_t;
+
+static inline bool trp_mail_mark_is_reached(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
+{
+    return cell->mail_len >= mark->len || cell->mail_size >= mark->size;
+}
+
+/* Whether there is room for another frame. What the actor has put aside may fill the mailbox before the mark is reached;
+ * only those who have an extra part have that. */
+static inline bool trp_mail_mark_has_room(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
+{
+    return !trp_mail_mark_is_reached(mark, cell) &&
+           (cell->extra == NULL || !trp_mailbox_is_full(cell));
+}
+
+/* Whether a client that had to wait is heard again. An empty mailbox is worth waiting for, as frames are handled on
+ * the spot then. But others may always have something to say: so it is also when the next in turn is none of the
+ * client's, of which there are few left then, or none. */
+static inline bool trp_mail_mark_has_eased(const trp_mail_mark_t *mark, const troupe_actor_t *cell)
+{
+    return cell->head == NULL ||
+           ((cell->head->flags & TRP_MESSAGE_FRAME) == 0 && !trp_mail_mark_is_reached(mark, cell));
+}
+
+#endif

@@ -1,0 +1,475 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/session/reader.h"
+
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/activation.h"
+#include "base/assert.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/session/frame_rate.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/shard.h"
+
+/* What became of the bytes that were looked at. */
+typedef enum reader_verdict {
+    READER_MORE,  /* All frames are handled; the next one isn't there as a whole. */
+    READER_LATER, /* Frames are left, to be handled later. */
+    READER_OVER,  /* Nothing of this session is handled any more. */
+} reader_verdict_t;
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+static bool reader_is_over(const trp_gateway_session_t *session)
+{
+    return session->cell == NULL || session->is_ended;
+}
+
+/* The next frame off the front of `bytes`. READER_LATER: there is one. */
+static TRP_ALWAYS_INLINE reader_verdict_t reader_next(trp_gateway_session_t *session,
+                                                      trp_view_t *bytes, bool has_types,
+                                                      trp_view_t *ret_body)
+{
+    trp_framed_t frame;
+    const trp_framer_t *framer = &session->source->framer;
+    trp_framer_result_t result =
+        has_types ? trp_framer_next_message(framer, &session->framing, *bytes, &frame)
+                  : trp_framer_next(framer, &session->framing, *bytes, &frame);
+    if (TRP_LIKELY(result == TRP_FRAMER_FRAME)) {
+        bytes->data += frame.consumed;
+        bytes->size -= frame.consumed;
+        session->frames_in++;
+        *ret_body = frame.body;
+        return READER_LATER;
+    }
+    if (result == TRP_FRAMER_MORE) {
+        return READER_MORE;
+    }
+    trp_gateway_session_end(session, result == TRP_FRAMER_TOO_LARGE ? TROUPE_SESSION_FRAME_LARGE
+                                                                    : TROUPE_SESSION_BAD_FRAME);
+    return READER_OVER;
+}
+
+/* Of a frame that was just cut. */
+static troupe_type_t reader_type(const trp_gateway_session_t *session, trp_view_t body)
+{
+    const bool is_text = session->source->framer.opcode != 0 &&
+                         (trp_load_le32(body.data - sizeof(uint32_t)) & TRP_FRAMER_TEXT) != 0;
+    return is_text ? TROUPE_TYPE_TEXT : TROUPE_TYPE_BYTES;
+}
+
+/* Frames are taken by the actor out of the buffer as long as it is free for them. */
+static TRP_ALWAYS_INLINE reader_verdict_t reader_hand_over(trp_gateway_session_t *session,
+                                                           trp_view_t *bytes, bool has_types)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    troupe_actor_t *cell = session->cell;
+    reader_verdict_t verdict = READER_LATER;
+    trp_view_t rest = *bytes; /* In registers. */
+    trp_view_t body;
+    bool is_free = true;
+    trp_spot_t spot;
+    trp_spot_begin(d, cell, &spot);
+    while (is_free && (verdict = reader_next(session, &rest, has_types, &body)) == READER_LATER) {
+        if (has_types) {
+            spot.view.type = reader_type(session, body);
+            spot.header.type = spot.view.type.id;
+        }
+        is_free = trp_spot_take(d, cell, &spot, body);
+    }
+    *bytes = rest;
+    trp_spot_end(d, cell);
+    return reader_is_over(session) ? READER_OVER : verdict;
+}
+
+/* Two loops, so that plain frames don't pay for the types of a WebSocket's. */
+static TRP_NOINLINE reader_verdict_t reader_hand_over_bytes(trp_gateway_session_t *session,
+                                                            trp_view_t *bytes)
+{
+    return reader_hand_over(session, bytes, false);
+}
+
+static TRP_NOINLINE reader_verdict_t reader_hand_over_typed(trp_gateway_session_t *session,
+                                                            trp_view_t *bytes)
+{
+    return reader_hand_over(session, bytes, true);
+}
+
+/* There is no memory for what has come: reading goes on when there may be some. */
+static reader_verdict_t reader_starve(trp_gateway_session_t *session)
+{
+    if (session->starved == TRP_GATEWAY_STARVED_MAX) {
+        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
+        return READER_OVER;
+    }
+    session->starved++;
+    trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+    return READER_LATER;
+}
+
+/* Puts a frame into the actor's mailbox. False: there is no memory for it. */
+static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    const trp_incoming_t in = {.target = session->cell->id,
+                               .data = body.data,
+                               .size = body.size,
+                               .type = reader_type(session, body).id,
+                               .is_frame = true};
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return false;
+    }
+    session->starved = 0;
+    d->user.received++;
+    trp_deliver(d, message);
+    return true;
+}
+
+/* Nothing is read until its mailbox has eased. */
+static void reader_await_actor(trp_gateway_session_t *session)
+{
+    session->is_paused = true;
+    session->cell->flags |= TRP_CELL_AWAITED;
+}
+
+/* Whether an actor that works has frames for more than a turn. If reading went on, the mailbox of a client that keeps
+ * sending would never be empty again, and no frame be taken on the spot. Who has a rate is held back by that. */
+static bool reader_is_ahead(const trp_gateway_session_t *session)
+{
+    const troupe_actor_t *cell = session->cell;
+    return (cell->flags & TRP_CELL_BLOCKED) == 0 && session->source->rules.frames.per_s == 0 &&
+           cell->mail_len > session->shard->d->throughput &&
+           (cell->head->flags & TRP_MESSAGE_FRAME) != 0;
+}
+
+/* Whether frames have to wait outside the mailbox. The socket is not read meanwhile. */
+static bool reader_holds_back(trp_gateway_session_t *session)
+{
+    const trp_mail_mark_t *mark = &session->source->rules.mail;
+    const troupe_actor_t *cell = session->cell;
+    if (TRP_LIKELY(trp_mail_mark_has_room(mark, cell))) {
+        return false;
+    }
+    if (trp_mail_mark_is_reached(mark, cell)) {
+        reader_await_actor(session);
+    } else { /* There may be no mail for which the actor will have a turn. */
+        trp_gateway_session_rest(session, trp_clock_from_ms(TRP_GATEWAY_STARVED_MS));
+    }
+    return true;
+}
+
+void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
+{
+    trp_gateway_session_t *session = attachment;
+    (void)d;
+    const bool is_in_vain = session->ahead > 0 && (--session->ahead == 0 ||
+                                                   (session->cell->flags & TRP_CELL_BLOCKED) != 0);
+    if (is_in_vain || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
+        session->ahead = 0;
+        session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
+        trp_gateway_session_resume(session);
+    }
+}
+
+/* The actor is busy or blocked: frames wait in its mailbox, up to a mark. Those that find no room there, or no
+ * memory, stay where they are, since a stream has no holes. */
+static reader_verdict_t reader_queue(trp_gateway_session_t *session, trp_view_t *bytes)
+{
+    const size_t size = bytes->size;
+    while (!reader_holds_back(session)) {
+        const trp_view_t before = *bytes;
+        trp_view_t body;
+        reader_verdict_t verdict = reader_next(session, bytes, false, &body);
+        if (verdict == READER_MORE && bytes->size < size && reader_is_ahead(session)) {
+            session->ahead = UINT8_MAX;
+            reader_await_actor(session);
+            break;
+        }
+        if (verdict != READER_LATER) {
+            return verdict;
+        }
+        if (!reader_mail(session, body)) {
+            *bytes = before;
+            session->frames_in--;
+            return reader_starve(session);
+        }
+    }
+    return READER_LATER;
+}
+
+/* Handles frames until there are no more, or others wait for the dispatcher. */
+static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t *bytes)
+{
+    const trp_dispatcher_t *d = session->shard->d;
+    reader_verdict_t verdict = READER_LATER;
+    while (verdict == READER_LATER && !session->is_paused) {
+        if (reader_is_over(session)) {
+            return READER_OVER;
+        }
+        if (!trp_spot_is_free(session->cell)) {
+            return reader_queue(session, bytes);
+        }
+        verdict = session->source->framer.opcode == 0 ? reader_hand_over_bytes(session, bytes)
+                                                      : reader_hand_over_typed(session, bytes);
+        if (d->run_first != NULL) {
+            break;
+        }
+    }
+    return verdict;
+}
+
+/* ---- the rate of frames ---------------------------------------------------------------------- */
+
+/* As reader_handle, no faster than the client may send. */
+static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t *session,
+                                                           trp_view_t *bytes)
+{
+    uint64_t wait_ns = 0;
+    const trp_frame_rate_t frame_rate = {session->source, &session->frame_rate,
+                                         &session->metered_size, session->framing};
+    trp_view_t part = trp_frame_rate_look(&frame_rate, *bytes, session->shard->d->now, &wait_ns);
+    const size_t size = part.size;
+    reader_verdict_t verdict =
+        size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
+    const size_t taken = size - part.size;
+    session->metered_size -= taken;
+    bytes->data += taken;
+    bytes->size -= taken;
+    if (verdict == READER_MORE && wait_ns > 0) {
+        trp_gateway_session_rest(session, wait_ns);
+        return READER_LATER;
+    }
+    return verdict;
+}
+
+static reader_verdict_t reader_serve(trp_gateway_session_t *session, trp_view_t *bytes)
+{
+    return TRP_UNLIKELY(session->source->rules.frames.per_s != 0)
+               ? reader_handle_metered(session, bytes)
+               : reader_handle(session, bytes);
+}
+
+/* ---- bytes ----------------------------------------------------------------------------------- */
+
+/* Where the next read goes, behind what is left of the last one. */
+static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
+{
+    trp_gateway_shard_t *shard = session->shard;
+    trp_input_t *input = &session->input;
+    if (input->size > TRP_GATEWAY_HEADROOM_SIZE) {
+        if (!trp_input_reserve(input, &shard->d->channel_set.pool, TRP_GATEWAY_READ_SIZE)) {
+            return false;
+        }
+        *ret_place = input->data + input->size;
+        return true;
+    }
+    *ret_place = shard->buffer + TRP_GATEWAY_HEADROOM_SIZE;
+    return true;
+}
+
+/* Frames that came and will not be handled are dead letters as those are that waited in the mailbox. */
+static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    const troupe_ref_t target = trp_dispatcher_ref(d, session->actor);
+    trp_framed_t frame;
+    while (trp_framer_next(&session->source->framer, &session->framing, bytes, &frame) ==
+           TRP_FRAMER_FRAME) {
+        bytes.data += frame.consumed;
+        bytes.size -= frame.consumed;
+        session->frames_in++;
+        d->user.received++;
+        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, target, troupe_ref_none(),
+                            reader_type(session, frame.body).id, NULL);
+    }
+    session->framing = (trp_framer_state_t){0, 0}; /* Of bytes that are gone now. */
+}
+
+void trp_reader_write_off(trp_gateway_session_t *session)
+{
+    trp_input_t *input = &session->input;
+    reader_drop(session, trp_view_make(input->data, input->size));
+    trp_input_clear(input, &session->shard->d->channel_set.pool);
+}
+
+/* Handles what the session's own input holds, and takes it off. */
+static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
+{
+    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_input_t *input = &session->input;
+    trp_view_t bytes = trp_view_make(input->data, input->size);
+    reader_verdict_t verdict = reader_serve(session, &bytes);
+    if (verdict == READER_OVER) {
+        reader_drop(session, bytes);
+        trp_input_clear(input, pool);
+    } else {
+        trp_input_consume(input, pool, input->size - bytes.size);
+    }
+    return verdict;
+}
+
+/* Handles `got` bytes at `place` together with what was left before; keeps what is left now. */
+static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *place, size_t got)
+{
+    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_input_t *input = &session->input;
+    if (input->data != NULL && place == input->data + input->size) {
+        input->size += got;
+        return reader_handle_input(session);
+    }
+    trp_view_t bytes = trp_view_make(place - input->size, input->size + got);
+    if (input->size > 0) {
+        TRP_ASSERT(input->data != NULL);
+        memcpy(place - input->size, input->data, input->size);
+        trp_input_clear(input, pool);
+    }
+    reader_verdict_t verdict = reader_serve(session, &bytes);
+    /* Frames that are there wait for a moment. The beginning of one waits for as long as its client likes,
+     * and gets nothing of what is kept for system messages. */
+    if (verdict != READER_OVER && bytes.size > 0 &&
+        !trp_input_append(input, pool, bytes, verdict == READER_LATER && session->ahead == 0)) {
+        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
+        verdict = READER_OVER;
+    }
+    if (verdict == READER_OVER) {
+        reader_drop(session, bytes);
+    }
+    return verdict;
+}
+
+static bool reader_is_pending(const trp_gateway_session_t *session)
+{
+    return session->transport->is_pending != NULL && session->transport->is_pending(session);
+}
+
+/* One read; ret_may_read says whether there may be more to read. */
+static reader_verdict_t reader_read(trp_gateway_session_t *session, bool *ret_may_read)
+{
+    *ret_may_read = false;
+    uint8_t *place = NULL;
+    if (!reader_place(session, &place)) {
+        return reader_starve(session);
+    }
+    ssize_t got = session->transport->read(session, place, TRP_GATEWAY_READ_SIZE);
+    if (got > 0) {
+        session->bytes_in += (uint64_t)got;
+        session->starved = 0; /* It is not read while it starves. */
+        *ret_may_read = (size_t)got == TRP_GATEWAY_READ_SIZE || reader_is_pending(session);
+        return reader_take(session, place, (size_t)got);
+    }
+    if (got < 0 && (errno == EAGAIN || errno == EINTR)) {
+        return READER_MORE;
+    }
+    trp_gateway_session_end(session, got == 0 ? TROUPE_SESSION_BY_CLIENT : TROUPE_SESSION_LOST);
+    return READER_OVER;
+}
+
+/* What was left over when others had to have their turn. */
+static reader_verdict_t reader_handle_rest(trp_gateway_session_t *session)
+{
+    return session->input.size > 0 ? reader_handle_input(session) : READER_MORE;
+}
+
+/* ---- a turn ---------------------------------------------------------------------------------- */
+
+/* Whether what a read has caused leaves before the next one. A client that is alone works on it meanwhile,
+ * where it would wait for the end of the turn; among many, others work, and fewer system calls are worth
+ * more. */
+static bool reader_sends_early(const trp_gateway_session_t *session)
+{
+    return session->shard->d->ready_len <= 1;
+}
+
+/* Reads until nothing is there, or others must have their turn. */
+static reader_verdict_t reader_read_some(trp_gateway_session_t *session, bool *ret_may_read)
+{
+    reader_verdict_t verdict = READER_MORE;
+    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && verdict == READER_MORE && *ret_may_read;
+         i++) {
+        if (i > 0 && reader_sends_early(session)) {
+            trp_writer_send_some(session);
+        }
+        verdict = reader_read(session, ret_may_read);
+    }
+    return verdict;
+}
+
+static bool reader_is_amid(const trp_gateway_session_t *session)
+{
+    return session->transport->is_amid != NULL && session->transport->is_amid(session);
+}
+
+/* For the client's patience. What is left when all was read is the beginning of a frame, or, below that, of a
+ * record of TLS, which gives no byte until it is whole. The former may have come long ago, and have waited behind
+ * frames that were to be handled later. */
+static void reader_note(trp_gateway_session_t *session, bool has_bytes, bool has_frame, bool is_all)
+{
+    bool is_partial = is_all && (session->input.size > 0 || reader_is_amid(session));
+    if (has_bytes) {
+        trp_gateway_session_heard(session, has_frame, is_partial);
+    } else if (is_all) {
+        trp_gateway_session_note(session, is_partial);
+    }
+}
+
+/* A socket that has more to give is told of again: only frames that are left, and what the transport holds,
+ * must not be forgotten. */
+static void reader_turn(trp_gateway_session_t *session)
+{
+    bool may_read = true;
+    uint64_t bytes_in = session->bytes_in;
+    uint64_t frames_in = session->frames_in;
+    reader_verdict_t verdict = reader_handle_rest(session);
+    if (verdict == READER_MORE) {
+        verdict = reader_read_some(session, &may_read);
+    }
+    bool is_left = verdict == READER_LATER ||
+                   (verdict == READER_MORE && may_read && reader_is_pending(session));
+    reader_note(session, session->bytes_in != bytes_in, session->frames_in != frames_in,
+                verdict == READER_MORE && !is_left);
+    if (is_left && !session->is_paused) {
+        trp_gateway_shard_resume_soon(session);
+    }
+}
+
+void trp_reader_run(trp_gateway_session_t *session)
+{
+    trp_gateway_shard_t *shard = session->shard;
+    if (session->cell == NULL) {
+        trp_reader_discard(session);
+        return;
+    }
+    /* Another read would give the client's end once more, and the second one ends an actor that goes on. */
+    if (TRP_LIKELY(!session->is_ended)) {
+        __builtin_prefetch(session->cell); /* It comes while the kernel reads. */
+        __builtin_prefetch(&session->cell->urgent);
+        __builtin_prefetch(session->cell->state);
+        trp_gateway_shard_enter(session);
+        reader_turn(session);
+        trp_gateway_shard_leave(shard);
+    }
+    trp_writer_flush(session);
+}
+
+void trp_reader_discard(trp_gateway_session_t *session)
+{
+    trp_gateway_shard_t *shard = session->shard;
+    ssize_t got = read(session->poll.fd, shard->buffer, TRP_GATEWAY_READ_SIZE);
+    if (got > 0) {
+        session->bytes_in += (uint64_t)got;
+        return;
+    }
+    if (got == 0 || (errno != EAGAIN && errno != EINTR)) {
+        session->is_ended = true;
+        if (got < 0) {
+            trp_gateway_session_break(session);
+        }
+        trp_gateway_session_finish(session);
+    }
+}

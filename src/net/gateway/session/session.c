@@ -1,0 +1,397 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/session/session.h"
+
+#include <string.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/spawn.h"
+#include "base/assert.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/session/reader.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/shard.h"
+
+#define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
+
+_Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + SESSION_CLASS),
+               "a session fits its block");
+
+/* ---- what is waited for ---------------------------------------------------------------------- */
+
+static uint32_t session_wants(const trp_gateway_session_t *session)
+{
+    bool reads = session->cell != NULL ? !session->is_paused && !session->is_ended
+                                       : (session->is_handshaking && !session->is_paused) ||
+                                             (session->is_shut && !session->is_ended);
+    bool writes = (session->output.size > 0 || session->wants_out) && !session->is_broken;
+    return (reads ? (uint32_t)EPOLLIN : 0) | (writes ? (uint32_t)EPOLLOUT : 0);
+}
+
+/* A descriptor that is waited for nothing is taken out: the kernel would tell of a broken connection
+ * again and again. */
+void trp_gateway_session_watch(trp_gateway_session_t *session)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    uint32_t wants = session_wants(session);
+    if (wants == session->events) {
+        return;
+    }
+    troupe_err_t err = TROUPE_OK;
+    if (session->events == 0) {
+        err = trp_dispatcher_poll_add(d, &session->poll, wants);
+    } else if (wants == 0) {
+        trp_dispatcher_poll_remove(d, &session->poll);
+    } else {
+        err = trp_dispatcher_poll_set(d, &session->poll, wants);
+    }
+    if (err != TROUPE_OK) { /* The kernel has no memory for it. */
+        trp_gateway_session_break(session);
+        trp_gateway_session_end(session, TROUPE_SESSION_OVERLOAD);
+        return;
+    }
+    session->events = (uint8_t)wants;
+}
+
+static void session_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)d;
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll);
+    bool did_want_out = session->wants_out && (events & EPOLLIN) == 0;
+    session->wants_out = false;
+    if (did_want_out && session->cell != NULL) {
+        trp_reader_run(session); /* It was reading that had to write. */
+        return;
+    }
+    if ((events & EPOLLIN) == 0 || (session->events & EPOLLIN) == 0) {
+        trp_writer_flush(session); /* Finds out what is wrong when something is. */
+        return;
+    }
+    trp_reader_run(session);
+}
+
+void trp_gateway_session_lag(trp_gateway_session_t *session)
+{
+    session->slow_client_rank = trp_slow_clients_place(
+        &session->shard->slow_clients, TRP_SLOW_CLIENT_SESSION, &session->slow_client_link,
+        session->slow_client_rank, trp_gateway_session_waiting(session));
+}
+
+static void session_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    trp_gateway_session_discard(session, TROUPE_UNSENT_LATE);
+    trp_gateway_session_free(session);
+}
+
+static void session_set_deadline(trp_gateway_session_t *session,
+                                 void (*fn)(trp_dispatcher_t *d, trp_alarm_t *alarm),
+                                 uint32_t after_ms)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    session->deadline.fn = fn;
+    trp_alarm_set(d, &session->deadline, trp_dispatcher_now(d) + trp_clock_from_ms(after_ms));
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static trp_gateway_session_t *session_new(trp_gateway_shard_t *shard, trp_session_origin_t *source,
+                                          int fd)
+{
+    trp_gateway_session_t *session =
+        trp_pool_take(&shard->d->channel_set.pool, SESSION_CLASS, false);
+    if (session == NULL) {
+        return NULL;
+    }
+    memset(session, 0, sizeof(*session));
+    session->poll = (trp_poll_t){session_on_event, fd};
+    session->transport = &trp_transport_stream;
+    session->shard = shard;
+    session->source = trp_session_origin_ref(source);
+    session->deadline.fn = session_on_deadline;
+    session->since_ns = shard->d->now;
+    if (source->rules.slow_client == TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        trp_output_keep_units(&session->output, source->rules.send_size_max);
+    }
+    trp_list_push_back(&shard->sessions, &session->link);
+    trp_session_origin_enter(source);
+    return session;
+}
+
+/* The actor's args are the user's, and behind them the pointer that attaches the session. */
+troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_actor_t *acceptor,
+                                       const troupe_behavior_t *behavior)
+{
+    const trp_session_rules_t *rules = &session->source->rules;
+    unsigned char args[TROUPE_SESSION_ARGS_SIZE_MAX + sizeof(session)];
+    size_t size = (rules->args_size + sizeof(session) - 1) & ~(sizeof(session) - 1);
+    memcpy(args, rules->args, size);
+    memcpy(args + size, &session, sizeof(session));
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.place = TROUPE_PLACE_SAME;
+    options.args = args;
+    options.args_size = size + sizeof(session);
+    options.mailbox_len_max = rules->mail_len_max;
+    options.mailbox_size_max = rules->mail_size_max;
+    troupe_ref_t who = troupe_ref_none();
+    troupe_err_t err =
+        trp_spawn(acceptor, behavior != NULL ? behavior : rules->behavior, &options, NULL, &who);
+    if (err == TROUPE_OK) {
+        session->cell = trp_cell_find(session->shard->d, who.id);
+        TRP_ASSERT(session->cell != NULL);
+        session->actor = who.id;
+        session->cell->flags |= TRP_CELL_ATTACHED;
+    }
+    return err;
+}
+
+/* From whoever had the connection before. */
+static void session_take_over(trp_gateway_session_t *session)
+{
+    session->is_handshaking = false;
+    session->poll.fn = session_on_event;
+    session->deadline.fn = session_on_deadline;
+    trp_alarm_cancel(session->shard->d, &session->deadline);
+}
+
+troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_actor_t *acceptor,
+                                       const troupe_behavior_t *behavior)
+{
+    session_take_over(session);
+    troupe_err_t err = trp_gateway_session_spawn(session, acceptor, behavior);
+    if (err == TROUPE_OK) {
+        trp_gateway_session_begin_patience(session);
+        trp_gateway_session_watch(session);
+        if (session->source->ops->opened != NULL) {
+            session->source->ops->opened(session->source, session);
+        }
+    }
+    return err;
+}
+
+troupe_err_t trp_gateway_session_open(trp_gateway_shard_t *shard, trp_session_origin_t *source,
+                                      const trp_gateway_client_t *client,
+                                      trp_gateway_session_t **ret_session)
+{
+    trp_gateway_session_t *session = session_new(shard, source, client->fd);
+    if (session == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    bool is_unix = client->address.ss_family == AF_UNIX;
+    session->client_size = is_unix ? sizeof(session->client.any.sa_family) : client->size;
+    memcpy(&session->client, &client->address, session->client_size);
+    if (is_unix) { /* Others have them of their listener, or of the connector. */
+        trp_sockaddr_set_buffers(client->fd, source->rules.socket_buffer_size);
+    }
+    *ret_session = session;
+    return TROUPE_OK;
+}
+
+void trp_gateway_session_dismiss(trp_gateway_session_t *session)
+{
+    session_take_over(session);
+    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
+    trp_writer_flush(session);
+}
+
+void trp_gateway_session_forget(trp_gateway_session_t *session)
+{
+    session->poll.fd = -1;
+    trp_gateway_session_free(session);
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+/* Behind the frames that came before. */
+static void session_tell(trp_gateway_session_t *session, trp_system_kind_t kind)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    trp_system_send(d, trp_dispatcher_ref(d, session->actor), kind, 0, NULL, 0);
+}
+
+static void session_on_half_closed(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_gateway_session_end(TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline),
+                            TROUPE_SESSION_BY_CLIENT);
+}
+
+/* The client may still read what the actor has to say. */
+static void session_half_close(trp_gateway_session_t *session)
+{
+    session->is_half_closed = true;
+    session_tell(session, TRP_SYSTEM_CLIENT_ENDED);
+    session_set_deadline(session, session_on_half_closed, session->source->rules.half_closed_ms);
+}
+
+void trp_gateway_session_end(trp_gateway_session_t *session, troupe_session_end_t end)
+{
+    bool was_ended = session->is_ended && !session->is_half_closed;
+    if (session->end == TROUPE_SESSION_OPEN) {
+        session->end = end;
+    }
+    if (was_ended) {
+        return;
+    }
+    bool is_first = !session->is_ended;
+    session->is_ended = true;
+    session->is_half_closed = false;
+    if (end == TROUPE_SESSION_LOST) {
+        trp_gateway_session_break(session);
+    }
+    if (session->cell == NULL) {
+        return;
+    }
+    if (is_first && end == TROUPE_SESSION_BY_CLIENT && session->source->rules.half_closed_ms > 0) {
+        session_half_close(session);
+    } else {
+        session_tell(session, TRP_SYSTEM_POISON);
+    }
+}
+
+void trp_gateway_session_break(trp_gateway_session_t *session)
+{
+    session->is_broken = true;
+    session->is_mute = true;
+    trp_gateway_session_discard(session, TROUPE_UNSENT_LOST);
+    if (session->cell != NULL) {
+        trp_gateway_session_end(session, TROUPE_SESSION_LOST);
+    }
+}
+
+void trp_gateway_session_send_away(trp_gateway_session_t *session)
+{
+    trp_gateway_session_discard(session, TROUPE_UNSENT_SLOW);
+    trp_gateway_session_end(session, TROUPE_SESSION_SLOW);
+    trp_gateway_session_break(session);
+}
+
+/* Said once: OpenSSL, asked again, would take what the client still sends for a fault. So what the transport
+ * waited for before, and may have had since, must not look like a good-bye that is still to be written. */
+static void session_say_end(trp_gateway_session_t *session)
+{
+    session->wants_out = false;
+    session->is_broken = !session->transport->shut(session);
+    session->is_shut = !session->wants_out;
+}
+
+void trp_gateway_session_shut(trp_gateway_session_t *session)
+{
+    session->is_mute = true;
+    if (session->output.size > 0 || session->is_broken || session->is_shut) {
+        return;
+    }
+    session_say_end(session);
+    if (session->is_broken) {
+        trp_gateway_session_break(session);
+    }
+}
+
+void trp_gateway_session_finish(trp_gateway_session_t *session)
+{
+    TRP_ASSERT(session->cell == NULL);
+    /* Until the client has closed its side, too, the socket stays: closing it with unread bytes would break
+     * the connection off and could cost the client the last of what it was sent. */
+    if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
+        session_say_end(session);
+        session_set_deadline(session, session_on_deadline, TRP_GATEWAY_LINGER_MS);
+    }
+    bool is_read = session->is_shut && session->is_ended;
+    if (session->is_broken || is_read) {
+        trp_gateway_session_free(session);
+        return;
+    }
+    trp_gateway_session_watch(session);
+}
+
+void trp_gateway_session_free(trp_gateway_session_t *session)
+{
+    trp_dispatcher_t *d = session->shard->d;
+    trp_pool_t *pool = &d->channel_set.pool;
+    TRP_ASSERT(session->cell == NULL);
+    if (session->events != 0) {
+        trp_dispatcher_poll_remove(d, &session->poll);
+    }
+    if (session->transport->release != NULL) {
+        session->transport->release(session);
+    }
+    if (session->poll.fd >= 0) {
+        (void)close(session->poll.fd);
+    }
+    trp_alarm_cancel(d, &session->deadline);
+    trp_input_clear(&session->input, pool);
+    trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
+    if (trp_list_is_linked(&session->dirty_link)) {
+        trp_list_remove(&session->dirty_link);
+    }
+    if (trp_list_is_linked(&session->resume_link)) {
+        trp_list_remove(&session->resume_link);
+    }
+    trp_list_remove(&session->link);
+    trp_session_origin_t *source = session->source;
+    const troupe_traffic_t traffic = trp_gateway_session_traffic(session);
+    trp_session_origin_remember(source, &traffic, session->end);
+    source->ops->left(source, session);
+    trp_pool_put(pool, SESSION_CLASS, session);
+    trp_session_origin_leave(source);
+    trp_session_origin_unref(source);
+}
+
+/* ---- hooks of the actor room ----------------------------------------------------------------- */
+
+/* Its actor was killed: the client gets what its kernel takes now, and is not waited for. Only one that got all is told
+ * that this was the end. */
+static void session_cut_off(trp_gateway_session_t *session)
+{
+    trp_writer_push(session);
+    if (session->output.size == 0 && !session->is_broken && !session->is_shut) {
+        session_say_end(session);
+    }
+    trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
+    session->is_broken = true;
+}
+
+void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
+{
+    trp_gateway_session_t *session = attachment;
+    trp_attributes_end(&session->attributes, &d->channel_set.pool);
+    bool was_ended = session->is_ended;
+    if (session->company != NULL) {
+        session->company->ended(session);
+    }
+    if (session->transport->ended != NULL) {
+        session->transport->ended(session);
+        return;
+    }
+    const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
+    session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
+    session->cell = NULL;
+    if (session->shard->current != session) {
+        trp_reader_write_off(session);
+    }
+    if (is_killed) {
+        session_cut_off(session);
+    }
+    if (session->end == TROUPE_SESSION_OPEN) {
+        session->end = TROUPE_SESSION_BY_ACTOR;
+    }
+    /* From here on `is_ended` says that the client has closed its side, which a WebSocket's close
+     * frame does not: pongs and TLS's good-bye may follow. */
+    session->is_ended = was_ended && session->end == TROUPE_SESSION_BY_CLIENT &&
+                        session->source->framer.opcode == 0;
+    session->is_shut = false; /* Whoever shut its side only is closed now. */
+    session_set_deadline(session, session_on_deadline, TRP_GATEWAY_FLUSH_MS);
+    if (session->shard->current != session) {
+        trp_writer_flush(session);
+    }
+}
+
+trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
+{
+    return self == NULL ? NULL : trp_cell_attachment(self);
+}

@@ -1,0 +1,170 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* How long a client is waited for: for anything to come (`idle`), for the rest of a frame (`frame`), which a
+ * byte now and then does not prolong, and, when it was asked whether it is still there (`beat`), for
+ * anything at all (`answer`).
+ *
+ * Times are only noted when bytes come; an alarm at trp_timeouts_due looks at them when it fires, so that
+ * nothing is armed or disarmed on the path of a frame. Pure; thread rule: one at a time. */
+
+#ifndef TROUPE_GATEWAY_SESSION_TIMEOUTS_H
+#define TROUPE_GATEWAY_SESSION_TIMEOUTS_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/session.h>
+
+#include "base/clock.h"
+
+typedef struct trp_timeouts_limits {
+    uint64_t idle_ns;  /* TRP_CLOCK_NEVER: for ever. */
+    uint64_t frame_ns; /* The same, as the others. */
+    uint64_t beat_ns;  /* Silence after which it is asked. */
+    uint64_t answer_ns;
+    uint64_t first_ns; /* Silence before the first frame; see trp_timeouts_silence. */
+    bool lets_listen;  /* That is for those alone who are told nothing. */
+    bool is_mutual;    /* So is `idle_ns`: see trp_timeouts_excuse. */
+} trp_timeouts_limits_t;
+
+typedef struct trp_timeouts {
+    uint64_t heard_ns; /* When something came last. */
+    uint64_t
+        partial_ns; /* When the beginning of a frame came whose rest is missing; 0: there is none. */
+    uint64_t asked_ns; /* When it was asked last; an answer is due if nothing has come since. */
+} trp_timeouts_t;
+
+/* Bytes have come; `has_frame`: the rest of a frame was among them; `is_partial`: they end in the midst of
+ * one. True: a frame has begun, and trp_timeouts_due may be earlier than it was. */
+static inline bool trp_timeouts_heard(trp_timeouts_t *patience, uint64_t now, bool has_frame,
+                                      bool is_partial)
+{
+    patience->heard_ns = now;
+    if (!is_partial) {
+        patience->partial_ns = 0;
+        return false;
+    }
+    if (patience->partial_ns != 0 && !has_frame) {
+        return false;
+    }
+    patience->partial_ns = now;
+    return true;
+}
+
+/* Nothing has come that can be read; `is_partial`: but a part of it. True as above. */
+static inline bool trp_timeouts_note(trp_timeouts_t *patience, uint64_t now, bool is_partial)
+{
+    if (!is_partial) {
+        patience->partial_ns = 0;
+        return false;
+    }
+    if (patience->partial_ns != 0) {
+        return false;
+    }
+    patience->partial_ns = now;
+    return true;
+}
+
+/* Since the client could not be heard it is not to blame. */
+static inline void trp_timeouts_forgive(trp_timeouts_t *patience, uint64_t now)
+{
+    patience->heard_ns = now;
+    patience->partial_ns = 0;
+}
+
+/* How long a client may be silent that has sent a frame before, or not, and is told something, or not: it was sent a
+ * frame, or is in an audience. */
+static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits, bool has_spoken,
+                                            bool is_told)
+{
+    const bool is_listening = limits->lets_listen && is_told;
+    return !has_spoken && !is_listening && limits->first_ns < limits->idle_ns ? limits->first_ns
+                                                                              : limits->idle_ns;
+}
+
+static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *patience,
+                                              const trp_timeouts_limits_t *limits)
+{
+    return patience->partial_ns != 0 ? trp_clock_add(patience->partial_ns, limits->frame_ns)
+                                     : TRP_CLOCK_NEVER;
+}
+
+/* TRP_CLOCK_NEVER: it was not asked, or has answered. */
+static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *patience,
+                                               const trp_timeouts_limits_t *limits)
+{
+    return patience->asked_ns > patience->heard_ns
+               ? trp_clock_add(patience->asked_ns, limits->answer_ns)
+               : TRP_CLOCK_NEVER;
+}
+
+/* When it is to be asked; TRP_CLOCK_NEVER: it was. */
+static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *patience,
+                                             const trp_timeouts_limits_t *limits)
+{
+    return patience->asked_ns > patience->heard_ns
+               ? TRP_CLOCK_NEVER
+               : trp_clock_add(patience->heard_ns, limits->beat_ns);
+}
+
+static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *patience,
+                                             const trp_timeouts_limits_t *limits)
+{
+    return trp_clock_add(patience->heard_ns, limits->idle_ns);
+}
+
+/* When the alarm fires. By a mutual silence a client has its time again if there is a reason to keep it, or it was sent a
+ * frame since it had it last: `frames` were sent by now, and *seen by then. What is sent is not looked at in between: so it may
+ * be silent for twice as long. */
+static inline void trp_timeouts_excuse(trp_timeouts_t *patience,
+                                       const trp_timeouts_limits_t *limits, uint64_t now,
+                                       bool is_kept, uint32_t frames, uint32_t *seen)
+{
+    if (limits->is_mutual && trp_timeouts_idle_due(patience, limits) <= now &&
+        (is_kept || frames != *seen)) {
+        *seen = frames;
+        patience->heard_ns = now;
+    }
+}
+
+static inline uint64_t trp_timeouts_earlier(uint64_t a, uint64_t b)
+{
+    return a < b ? a : b;
+}
+
+/* When it has said nothing for too long, be it asked or not. */
+static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *patience,
+                                                const trp_timeouts_limits_t *limits)
+{
+    return trp_timeouts_earlier(trp_timeouts_answer_due(patience, limits),
+                                trp_timeouts_idle_due(patience, limits));
+}
+
+/* Why the session ends for the client's silence; TROUPE_SESSION_OPEN: it does not. */
+static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *patience,
+                                                      const trp_timeouts_limits_t *limits,
+                                                      uint64_t now)
+{
+    if (trp_timeouts_frame_due(patience, limits) <= now) {
+        return TROUPE_SESSION_FRAME_SLOW;
+    }
+    if (trp_timeouts_answer_due(patience, limits) <= now) {
+        return TROUPE_SESSION_UNANSWERED;
+    }
+    return trp_timeouts_idle_due(patience, limits) <= now ? TROUPE_SESSION_IDLE
+                                                          : TROUPE_SESSION_OPEN;
+}
+
+/* When something is to be done if nothing more comes. */
+static inline uint64_t trp_timeouts_due(const trp_timeouts_t *patience,
+                                        const trp_timeouts_limits_t *limits)
+{
+    uint64_t beat = trp_timeouts_earlier(trp_timeouts_beat_due(patience, limits),
+                                         trp_timeouts_answer_due(patience, limits));
+    uint64_t end = trp_timeouts_earlier(trp_timeouts_idle_due(patience, limits),
+                                        trp_timeouts_frame_due(patience, limits));
+    return trp_timeouts_earlier(beat, end);
+}
+
+#endif

@@ -1,0 +1,35 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The transport of TCP and unix sockets. */
+
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "net/gateway/session/session.h"
+
+static ssize_t tcp_read(trp_gateway_session_t *session, void *to, size_t capacity)
+{
+    return recv(session->poll.fd, to, capacity, 0); /* A shorter way in the kernel than read. */
+}
+
+static ssize_t tcp_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
+{
+    if (len == 1) { /* Cheaper than a message of one piece, by a tenth of a small write. */
+        return send(session->poll.fd, pieces->iov_base, pieces->iov_len,
+                    MSG_NOSIGNAL | MSG_DONTWAIT);
+    }
+    struct msghdr message = {.msg_iov = pieces, .msg_iovlen = len};
+    return sendmsg(session->poll.fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+}
+
+static bool tcp_shut(trp_gateway_session_t *session)
+{
+    return shutdown(session->poll.fd, SHUT_WR) == 0;
+}
+
+const trp_transport_t trp_transport_stream = {
+    .read = tcp_read,
+    .write = tcp_write,
+    .shut = tcp_shut,
+};

@@ -1,0 +1,304 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/session_origin.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/websocket/websocket_options.h"
+
+/* 0 is for ever as well. */
+static uint64_t wish_ns(uint32_t wish_ms)
+{
+    return wish_ms != 0 && wish_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(wish_ms)
+                                                           : TRP_CLOCK_NEVER;
+}
+
+static uint32_t wish_or(uint32_t wish, uint32_t otherwise)
+{
+    return wish != 0 ? wish : otherwise;
+}
+
+/* Which option can't mean anything, and why; NULL: none. */
+static const char *datagram_complain(const troupe_session_options_t *options)
+{
+    const struct {
+        bool is_set;
+        const char *text;
+    } wrong[] = {
+        {options->slow_client == TROUPE_SLOW_CLIENT_CLOSE,
+         "slow_client can't close: datagrams wait for this machine's socket, not for their client"},
+        {options->frame_ms != 0, "frame_ms is of streams: a datagram comes as a whole"},
+        {options->first_frame_ms != 0,
+         "first_frame_ms is of streams: a session of datagrams begins with one"},
+        {options->stall_ms != 0, "stall_ms is of TCP: nobody tells whether datagrams arrive"},
+        {options->keepalive_ms != 0, "keepalive_ms is of TCP: UDP has nothing like it"},
+        {options->handshake_ms != 0, "handshake_ms is of TLS, and datagrams are not encrypted"},
+        {options->half_closed_ms != 0, "half_closed_ms is of streams: datagrams have no end"},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
+        if (wrong[i].is_set) {
+            return wrong[i].text;
+        }
+    }
+    return NULL;
+}
+
+static const char *transport_complain(const troupe_session_options_t *options)
+{
+    if ((unsigned)options->transport > TROUPE_TRANSPORT_DATAGRAM) {
+        return "transport is none";
+    }
+    return options->transport == TROUPE_TRANSPORT_DATAGRAM ? datagram_complain(options) : NULL;
+}
+
+/* NULL: they are all right, as far as they don't need the framing. */
+static const char *options_complain(const troupe_session_options_t *options)
+{
+    if (options->size != sizeof(*options)) {
+        return "size is not that of the session's options";
+    }
+    if (options->behavior == NULL || options->behavior->size != sizeof(*options->behavior) ||
+        options->behavior->receive == NULL) {
+        return "behavior is none, or has no receive";
+    }
+    if (options->args_size > TROUPE_SESSION_ARGS_SIZE_MAX ||
+        (options->args == NULL && options->args_size > 0)) {
+        return "args are too large, or missing";
+    }
+    if ((unsigned)options->slow_client > TROUPE_SLOW_CLIENT_DROP_OLDEST) {
+        return "slow_client is none";
+    }
+    const char *text = transport_complain(options);
+    if (text == NULL && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
+        options->keepalive_ms >= wish_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
+        text = "keepalive_ms is not less than stall_ms";
+    }
+    return text != NULL ? text : trp_ws_options_complain(options);
+}
+
+/* It is a frame that the actor could send as well. NULL: it is, or there is none. */
+static const char *heartbeat_complain(const troupe_session_options_t *options,
+                                      const trp_framer_t *framer)
+{
+    const troupe_heartbeat_t *heartbeat = &options->heartbeat;
+    const bool is_datagram = options->transport == TROUPE_TRANSPORT_DATAGRAM;
+    uint8_t head[TRP_FRAMER_HEAD_MAX];
+    size_t head_size = 0;
+    trp_view_t tail;
+    if (heartbeat->after_ms == 0) {
+        return heartbeat->answer_ms != 0 || heartbeat->size != 0 ? "heartbeat has no after_ms"
+                                                                 : NULL;
+    }
+    if (heartbeat->size > TROUPE_HEARTBEAT_SIZE_MAX ||
+        (heartbeat->body == NULL && heartbeat->size > 0)) {
+        return "heartbeat is too large, or missing";
+    }
+    const trp_view_t body = trp_view_make(heartbeat->body, heartbeat->size);
+    if (trp_framer_wrap(framer, body, head, &head_size, &tail) != TROUPE_OK ||
+        (head_size + body.size + tail.size == 0 && !is_datagram)) {
+        return "heartbeat is no frame";
+    }
+    return NULL;
+}
+
+/* A datagram that has no answer may be lost: it is idle_ms that says when a client has gone. */
+static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session_rules_t *rules)
+{
+    const uint32_t answer_ms =
+        heartbeat->answer_ms != 0 ? heartbeat->answer_ms : heartbeat->after_ms;
+    const bool is_awaited =
+        heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
+    rules->patience.beat_ns = TRP_CLOCK_NEVER;
+    if (heartbeat->after_ms == 0) {
+        return;
+    }
+    rules->patience.beat_ns = trp_clock_from_ms(heartbeat->after_ms);
+    rules->patience.answer_ns = is_awaited ? trp_clock_from_ms(answer_ms) : TRP_CLOCK_NEVER;
+    rules->heartbeat_size = (uint32_t)heartbeat->size;
+    if (heartbeat->size > 0) {
+        memcpy(rules->heartbeat, heartbeat->body, heartbeat->size);
+    }
+}
+
+/* Half of the mailbox is for others, so that a client can't keep them from being heard. */
+static void rules_set_mail(const troupe_session_options_t *options, trp_session_rules_t *rules)
+{
+    const uint32_t len = options->mail_len_max / 2 + options->mail_len_max % 2;
+    const size_t size = options->mail_size_max / 2 + options->mail_size_max % 2;
+    rules->mail_len_max = options->mail_len_max;
+    rules->mail_size_max = options->mail_size_max;
+    rules->mail.len = len != 0 && len < TRP_GATEWAY_MAIL_LEN ? len : TRP_GATEWAY_MAIL_LEN;
+    rules->mail.size = size != 0 && size < TRP_GATEWAY_MAIL_SIZE ? size : TRP_GATEWAY_MAIL_SIZE;
+}
+
+static void rules_set_limits(const troupe_session_options_t *options, trp_session_rules_t *rules)
+{
+    rules->send_size_max =
+        options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
+    rules->socket_buffer_size = options->socket_buffer_size;
+    rules->handshake_ms = wish_or(options->handshake_ms, TRP_GATEWAY_HANDSHAKE_MS);
+    rules->stall_ms = wish_or(options->stall_ms, TRP_GATEWAY_STALL_MS);
+    rules->keepalive_ms = wish_or(options->keepalive_ms, rules->stall_ms / 2);
+    rules->slow_client = options->slow_client;
+    rules->half_closed_ms = options->half_closed_ms;
+    rules->frames =
+        (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
+    rules->patience.idle_ns = wish_ns(options->idle_ms);
+    rules->patience.frame_ns = wish_ns(wish_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
+    rules->patience.first_ns = wish_ns(options->first_frame_ms);
+}
+
+troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
+                                    trp_session_rules_t *ret_rules, const char **ret_text)
+{
+    trp_framer_t framer;
+    *ret_text = options_complain(options);
+    if (*ret_text != NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_framer_init(&options->framing, &framer, ret_text);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    *ret_text = heartbeat_complain(options, &framer);
+    if (*ret_text != NULL) {
+        return TROUPE_EINVAL;
+    }
+    memset(ret_rules, 0, sizeof(*ret_rules));
+    ret_rules->behavior = options->behavior;
+    ret_rules->args_size = (uint32_t)options->args_size;
+    if (options->args_size > 0) {
+        memcpy(ret_rules->args, options->args, options->args_size);
+    }
+    ret_rules->transport = options->transport;
+    ret_rules->framing = options->framing;
+    ret_rules->websocket = trp_ws_options_complete(options->websocket);
+    rules_set_limits(options, ret_rules);
+    rules_set_mail(options, ret_rules);
+    rules_set_heartbeat(&options->heartbeat, ret_rules);
+    return TROUPE_OK;
+}
+
+void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *drain_gate,
+                             const trp_session_origin_ops_t *ops, const trp_session_rules_t *rules)
+{
+    const char *text = NULL;
+    atomic_init(&source->refs, 1);
+    source->drain_gate = drain_gate;
+    source->ops = ops;
+    source->rules = *rules;
+    troupe_err_t err = trp_framer_init(&rules->framing, &source->framer, &text);
+    TRP_ASSERT(err == TROUPE_OK); /* It was checked with the rules. */
+}
+
+void trp_session_origin_unref(trp_session_origin_t *source)
+{
+    /* Acquire and release: whoever ends it sees all that the others did with it. */
+    if (atomic_fetch_sub_explicit(&source->refs, 1, memory_order_acq_rel) == 1) {
+        source->ops->free(source);
+    }
+}
+
+/* ---- connections ----------------------------------------------------------------------------- */
+
+bool trp_session_origin_has_room(const trp_session_origin_t *source, uint32_t connections_max,
+                                 bool is_counted)
+{
+    const trp_drain_gate_t *drain_gate = source->drain_gate;
+    const uint64_t more = is_counted ? 0 : 1;
+    return atomic_load_explicit(&source->connections, memory_order_relaxed) + more <=
+               connections_max &&
+           (drain_gate->connections_max == 0 ||
+            atomic_load_explicit(&drain_gate->connections, memory_order_relaxed) + more <=
+                drain_gate->connections_max);
+}
+
+void trp_session_origin_enter(trp_session_origin_t *source)
+{
+    atomic_fetch_add_explicit(&source->connections, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&source->drain_gate->connections, 1, memory_order_relaxed);
+}
+
+/* Sequentially consistent: pairs with trp_drain, which says that it drains and then counts. One of the two
+ * sees what the other has done. */
+void trp_session_origin_leave(trp_session_origin_t *source)
+{
+    trp_drain_gate_t *drain_gate = source->drain_gate;
+    uint64_t own = atomic_fetch_sub_explicit(&source->connections, 1, memory_order_seq_cst);
+    uint64_t all = atomic_fetch_sub_explicit(&drain_gate->connections, 1, memory_order_seq_cst);
+    if ((own == 1 || all == 1) && trp_session_origin_is_draining(source)) {
+        trp_drain_gate_tell(drain_gate);
+    }
+}
+
+void trp_session_origin_close(trp_session_origin_t *source)
+{
+    atomic_store_explicit(&source->is_closed, true, memory_order_relaxed);
+    trp_drain_gate_tell(source->drain_gate);
+}
+
+/* ---- those that have left -------------------------------------------------------------------- */
+
+static void past_add(_Atomic uint64_t *counter, uint64_t more)
+{
+    if (more > 0) { /* Many are not, and dispatchers share these lines. */
+        atomic_fetch_add_explicit(counter, more, memory_order_relaxed);
+    }
+}
+
+void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
+                                 troupe_session_end_t end)
+{
+    trp_session_origin_past_t *past = &source->past;
+    past_add(&past->frames_in, traffic->frames_in);
+    past_add(&past->frames_out, traffic->frames_out);
+    past_add(&past->frames_refused, traffic->frames_refused);
+    past_add(&past->bytes_in, traffic->bytes_in);
+    past_add(&past->bytes_out, traffic->bytes_out);
+    past_add(&past->written, traffic->sent.written);
+    for (uint32_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
+        past_add(&past->unsent[i], traffic->sent.unsent[i]);
+    }
+    TRP_ASSERT((size_t)end < TROUPE_SESSION_ENDS);
+    if (end != TROUPE_SESSION_OPEN) { /* Else it never began, or goes on elsewhere. */
+        trp_session_origin_count(&past->ended[end]);
+    }
+}
+
+void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic)
+{
+    const trp_session_origin_past_t *past = &source->past;
+    *ret_traffic = (troupe_traffic_t){
+        .frames_in = atomic_load_explicit(&past->frames_in, memory_order_relaxed),
+        .frames_out = atomic_load_explicit(&past->frames_out, memory_order_relaxed),
+        .frames_refused = atomic_load_explicit(&past->frames_refused, memory_order_relaxed),
+        .bytes_in = atomic_load_explicit(&past->bytes_in, memory_order_relaxed),
+        .bytes_out = atomic_load_explicit(&past->bytes_out, memory_order_relaxed),
+        .sent.written = atomic_load_explicit(&past->written, memory_order_relaxed),
+    };
+    for (uint32_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
+        ret_traffic->sent.unsent[i] = atomic_load_explicit(&past->unsent[i], memory_order_relaxed);
+    }
+}
+
+/* ---- datagrams --------------------------------------------------------------------------------- */
+
+static uint64_t drops_load(const _Atomic uint64_t *counter)
+{
+    return atomic_load_explicit(counter, memory_order_relaxed);
+}
+
+void trp_gateway_drops_get(const trp_gateway_drops_t *drops, troupe_datagram_drops_t *ret_drops)
+{
+    ret_drops->busy = drops_load(&drops->busy);
+    ret_drops->bad = drops_load(&drops->bad);
+    ret_drops->unsent = drops_load(&drops->unsent);
+    ret_drops->truncated = drops_load(&drops->truncated);
+    ret_drops->overrun = drops_load(&drops->overrun);
+    ret_drops->hasty = drops_load(&drops->hasty);
+    ret_drops->unconfirmed = drops_load(&drops->unconfirmed);
+}

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Where sessions come from: a listener that accepted them, or a connector that made them. What they share is
+ * here, so that a session does not know which it was.
+ *
+ * Thread rule: immutable once there are sessions, but for the atomics. */
+
+#ifndef TROUPE_GATEWAY_SESSION_ORIGIN_H
+#define TROUPE_GATEWAY_SESSION_ORIGIN_H
+
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/session.h>
+#include <troupe/traffic.h>
+#include <troupe/websocket.h>
+
+#include "actor/runtime.h"
+#include "base/token_bucket.h"
+#include "net/gateway/drain_gate.h"
+#include "net/gateway/framing/framer.h"
+#include "net/gateway/session/mailbox_watermark.h"
+#include "net/gateway/session/timeouts.h"
+
+typedef struct trp_session_origin trp_session_origin_t;
+typedef struct trp_gateway_session trp_gateway_session_t;
+
+/* What a session is, and how long and how much it bears. */
+typedef struct trp_session_rules {
+    const troupe_behavior_t *behavior;
+    uint32_t args_size;
+    unsigned char args[TROUPE_SESSION_ARGS_SIZE_MAX];
+    troupe_transport_t transport;
+    troupe_framing_t framing;
+    size_t send_size_max;
+    bool has_tls;
+    uint32_t handshake_ms;
+    uint32_t mail_len_max; /* 0: the actor room's; the same of the next. */
+    size_t mail_size_max;
+    trp_mail_mark_t mail;           /* From which on the client waits. */
+    uint32_t socket_buffer_size;    /* 0: nobody's wish. */
+    trp_timeouts_limits_t patience; /* DATAGRAM: its idle_ns. */
+    uint32_t stall_ms;
+    uint32_t keepalive_ms; /* Less than stall_ms, or TROUPE_KEEPALIVE_NEVER. */
+    troupe_slow_client_t slow_client;
+    uint32_t half_closed_ms;   /* 0: the client's end is that of its session. */
+    trp_token_bucket_t frames; /* That a client may send. */
+    uint32_t heartbeat_size;
+    unsigned char heartbeat[TROUPE_HEARTBEAT_SIZE_MAX];
+    troupe_websocket_options_t websocket; /* With their defaults. */
+} trp_session_rules_t;
+
+/* EINVAL: `ret_text` says what is wrong. */
+troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,
+                                    trp_session_rules_t *ret_rules, const char **ret_text);
+
+/* As troupe_datagram_drops_t. */
+typedef struct trp_gateway_drops {
+    _Atomic uint64_t busy;
+    _Atomic uint64_t bad;
+    _Atomic uint64_t unsent;
+    _Atomic uint64_t truncated;
+    _Atomic uint64_t overrun;
+    _Atomic uint64_t hasty;
+    _Atomic uint64_t unconfirmed;
+} trp_gateway_drops_t;
+
+/* Any thread. */
+void trp_gateway_drops_get(const trp_gateway_drops_t *drops, troupe_datagram_drops_t *ret_drops);
+
+typedef struct trp_session_origin_ops {
+    /* Whose child the session's actor is; NULL: that one has ended. On the session's dispatcher. */
+    troupe_actor_t *(*parent)(trp_session_origin_t *source, trp_dispatcher_t *d);
+    /* Puts TLS between the session and its socket. EOVERLOAD. */
+    troupe_err_t (*encrypt)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* Its handshake has failed; no actor ever was. NULL: nothing is to be done. */
+    void (*failed)(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text);
+    /* It has passed, or there was none, and its actor is there. NULL: nothing is to be done. */
+    void (*opened)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* Its connection is closed, and its memory about to go. */
+    void (*left)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* The last reference has gone. */
+    void (*free)(trp_session_origin_t *source);
+} trp_session_origin_ops_t;
+
+/* Of sessions that have ended; as troupe_traffic_t. */
+typedef struct trp_session_origin_past {
+    _Atomic uint64_t frames_in;
+    _Atomic uint64_t frames_out;
+    _Atomic uint64_t frames_refused;
+    _Atomic uint64_t bytes_in;
+    _Atomic uint64_t bytes_out;
+    _Atomic uint64_t written;
+    _Atomic uint64_t unsent[TROUPE_UNSENT_LEN];
+    _Atomic uint64_t ended[TROUPE_SESSION_ENDS];
+} trp_session_origin_past_t;
+
+struct trp_session_origin {
+    _Atomic uint32_t refs;
+    _Atomic bool is_draining; /* See drain.h. */
+    _Atomic bool is_cut;      /* Its time for that is up. */
+    _Atomic bool is_closed;   /* So is its actor. */
+    trp_drain_gate_t *drain_gate;
+    const trp_session_origin_ops_t *ops;
+    trp_session_rules_t rules;
+    trp_framer_t framer;
+    const char *host; /* Whom a connector's sessions talk to; NULL: it is a listener. */
+    char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* For people; a listener's with the real port. */
+    _Atomic uint64_t connections;             /* Now. */
+    _Atomic uint64_t refused;
+    _Atomic uint64_t handshakes_failed;
+    _Atomic uint64_t cut; /* Sessions that a drain ended before they had finished. */
+    _Atomic uint64_t refused_full;
+    _Atomic uint64_t refused_memory;
+    _Atomic uint64_t crowded; /* As in troupe_listener_info_t. */
+    trp_session_origin_past_t past;
+    _Atomic uint64_t handshakes_delayed;
+};
+
+/* With one reference; the rules are good. */
+void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *drain_gate,
+                             const trp_session_origin_ops_t *ops, const trp_session_rules_t *rules);
+static inline trp_session_origin_t *trp_session_origin_ref(trp_session_origin_t *source)
+{
+    atomic_fetch_add_explicit(&source->refs, 1, memory_order_relaxed);
+    return source;
+}
+/* Any thread. */
+void trp_session_origin_unref(trp_session_origin_t *source);
+
+/* Whether the gateway, and the source itself, may have this connection, which may be counted already. Any
+ * thread. */
+bool trp_session_origin_has_room(const trp_session_origin_t *source, uint32_t connections_max,
+                                 bool is_counted);
+/* A connection of it comes and goes. Any thread. */
+void trp_session_origin_enter(trp_session_origin_t *source);
+void trp_session_origin_leave(trp_session_origin_t *source);
+
+/* What a session of it did that is about to leave. */
+void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
+                                 troupe_session_end_t end);
+/* The traffic of those that have left. */
+void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffic_t *ret_traffic);
+
+/* Its actor has ended. */
+void trp_session_origin_close(trp_session_origin_t *source);
+
+/* Whether something is said before a session has an actor: see listener/handshake.h. */
+static inline bool trp_session_origin_greets(const trp_session_origin_t *source)
+{
+    return source->rules.has_tls || source->framer.opcode != 0;
+}
+
+/* Whether nobody is let in any more. */
+static inline bool trp_session_origin_is_draining(const trp_session_origin_t *source)
+{
+    /* Sequentially consistent: see trp_session_origin_leave. */
+    return atomic_load_explicit(&source->is_draining, memory_order_seq_cst) ||
+           atomic_load_explicit(&source->drain_gate->is_closed, memory_order_seq_cst);
+}
+
+static inline void trp_session_origin_count(_Atomic uint64_t *counter)
+{
+    atomic_fetch_add_explicit(counter, 1, memory_order_relaxed);
+}
+
+/* A client could not be let in: the monitor tells of it if that was for want of memory. */
+static inline void trp_session_origin_note_refusal(trp_session_origin_t *source, troupe_err_t error)
+{
+    if (error == TROUPE_EOVERLOAD || error == TROUPE_ENOMEM) {
+        trp_session_origin_count(&source->refused_memory);
+    }
+}
+
+#endif

@@ -1,0 +1,73 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Where a listener listens, and where clients come from: between text and what the kernel takes. Pure,
+ * but for the sockets themselves. Thread rule: any. */
+
+#ifndef TROUPE_GATEWAY_SOCKADDR_H
+#define TROUPE_GATEWAY_SOCKADDR_H
+
+#include <netinet/in.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <sys/socket.h>
+
+#include <troupe/error.h>
+
+typedef struct trp_sockaddr {
+    struct sockaddr_storage address;
+    socklen_t size;
+    bool is_dual; /* "*": IPv6 that takes IPv4 as well. */
+} trp_sockaddr_t;
+
+/* "127.0.0.1:7000", "[::1]:7000", "[fe80::1%eth0]:7000", "*:7000", "localhost:7000", "unix:/path". EINVAL; ENOENT:
+ * there is no such interface (now). Names are not looked up: that would block. */
+troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place);
+
+/* A client's: unix sockets' clients have none worth keeping. */
+typedef union trp_gateway_address {
+    struct sockaddr any;
+    struct sockaddr_in in;
+    struct sockaddr_in6 in6;
+} trp_gateway_address_t;
+
+/* Writes it as text, cut off to fit. */
+void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text,
+                         size_t capacity);
+
+/* The same with the socket's own side, asked of the kernel; "": there is no socket. Where that is bound to all
+ * addresses, `host` is the one in question, an in_addr or in6_addr as its family has it; NULL: its own. */
+void trp_sockaddr_format_own(int fd, const void *host, char *ret_text, size_t capacity);
+
+/* How a socket listens; connections inherit it. */
+typedef struct trp_gateway_listening {
+    uint32_t backlog;
+    uint32_t stall_ms; /* What was sent may wait so long. */
+    uint32_t keepalive_ms;
+    uint32_t buffer_size; /* As below. */
+    bool shares;          /* Others may listen at the same port (SO_REUSEPORT). */
+} trp_gateway_listening_t;
+
+/* A socket that listens there. Port 0 is
+ * replaced in *place by the one that it got. A dead unix socket's file is taken over. EADDRINUSE, EPERM,
+ * EINVAL (no such address here), ESYSTEM. */
+troupe_err_t trp_sockaddr_listen(trp_sockaddr_t *place, const trp_gateway_listening_t *how,
+                                 int *ret_fd);
+
+/* A socket on its way to a listener: connected, or it is when it can be written to. -1: errno says why not. */
+int trp_sockaddr_connect(const trp_sockaddr_t *place, uint32_t stall_ms, uint32_t keepalive_ms,
+                         uint32_t buffer_size);
+
+/* How much the kernel keeps of what comes to the socket, and of what leaves it. 0: nothing is set. */
+void trp_sockaddr_set_buffers(int fd, uint32_t size);
+
+/* What errno says of a socket that can't be had there. */
+troupe_err_t trp_sockaddr_error(void);
+
+static inline bool trp_sockaddr_is_unix(const trp_sockaddr_t *place)
+{
+    return place->address.ss_family == AF_UNIX;
+}
+
+#endif

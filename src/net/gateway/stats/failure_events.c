@@ -1,0 +1,33 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/stats/failure_events.h"
+
+#include "actor/events.h"
+#include "base/text.h"
+#include "net/gateway/limits.h"
+
+void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
+                             const trp_failure_events_item_t *item)
+{
+    static const trp_token_bucket_t rate = {TRP_GATEWAY_NEWS_PER_S, TRP_GATEWAY_NEWS_PER_S};
+    char text[TROUPE_EVENT_TEXT_SIZE];
+    troupe_event_t event;
+    if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
+        return;
+    }
+    if (news != NULL && !trp_token_bucket_take(&rate, &news->fill, 1, trp_dispatcher_now(d))) {
+        news->untold++;
+        return;
+    }
+    size_t size = trp_text_format(text, sizeof(text), "%s: %s", item->other, item->text);
+    trp_event_init(&event, TROUPE_EVENT_GATEWAY, text, size);
+    event.reason = item->kind;
+    event.count = 1;
+    event.target = trp_dispatcher_ref(d, item->who);
+    if (news != NULL) {
+        event.count += news->untold;
+        news->untold = 0;
+    }
+    trp_events_raise(d, &event);
+}

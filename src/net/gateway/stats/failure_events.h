@@ -1,0 +1,33 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Single failures as events: a client's handshake, an attempt to connect. (The monitor tells of crowds.) Each kind has
+ * its own bound, so that a flood of one does not hide the others. Thread rule: the dispatcher that has them. */
+
+#ifndef TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H
+#define TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H
+
+#include <troupe/traffic.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "base/token_bucket.h"
+
+/* Of one kind. Zeroed memory is one of which nothing was told. */
+typedef struct trp_failure_events {
+    trp_token_bucket_fill_t fill;
+    uint64_t untold; /* Since the last one that was. */
+} trp_failure_events_t;
+
+/* What is told. */
+typedef struct trp_failure_events_item {
+    troupe_gateway_news_t kind;
+    uint64_t who;      /* The actor that it befell. */
+    const char *other; /* The address of the other side, */
+    const char *text;  /* and what is wrong. */
+} trp_failure_events_item_t;
+
+/* Tells it, or counts it if there are too many. `news` NULL: it is too rare to be too many. */
+void trp_failure_events_tell(trp_failure_events_t *news, trp_dispatcher_t *d,
+                             const trp_failure_events_item_t *item);
+
+#endif

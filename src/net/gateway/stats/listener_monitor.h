@@ -1,0 +1,39 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The monitor of a listener: once a second it compares counters with what they were, and raises an event
+ * when clients begin to be refused, or to fail, and another one when that is over. So nothing is added where
+ * a flood of clients is turned away, and no flood of events follows. Thread rule: the listener's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
+#define TROUPE_GATEWAY_STATS_LISTENER_MONITOR_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "net/gateway/listener/listener.h"
+
+#define TRP_LISTENER_MONITOR_LEN 5u /* Kinds of episodes: from TROUPE_NEWS_FULL on. */
+
+typedef struct trp_episode {
+    uint64_t seen;  /* The counter at the last look. */
+    uint64_t count; /* Since it began; 0: there is none. */
+    uint32_t quiet; /* Looks since it grew. */
+} trp_episode_t;
+
+typedef struct trp_listener_monitor {
+    trp_alarm_t alarm;
+    trp_dispatcher_t *d;
+    trp_gateway_listener_t *listener; /* Its owner's. */
+    trp_episode_t episodes[TRP_LISTENER_MONITOR_LEN];
+    bool has_told_draining;
+} trp_listener_monitor_t;
+
+/* The listener listens. */
+void trp_listener_monitor_begin(trp_listener_monitor_t *monitor, trp_dispatcher_t *d,
+                                trp_gateway_listener_t *listener);
+/* It does not any more. */
+void trp_listener_monitor_end(trp_listener_monitor_t *monitor);
+
+#endif

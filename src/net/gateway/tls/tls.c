@@ -1,0 +1,251 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/tls/tls.h"
+
+#include <errno.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include <openssl/err.h>
+#include <openssl/x509.h>
+
+#include "actor/memory/pool.h"
+#include "base/text.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/shard.h"
+#include "net/gateway/tls/tls_bio.h"
+#include "net/gateway/tls/tls_verify.h"
+
+#define TLS_CLASS 1u /* Of the pool: 128 bytes. */
+
+_Static_assert(sizeof(trp_tls_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + TLS_CLASS),
+               "it fits its block");
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+static void tls_release(trp_gateway_session_t *session)
+{
+    trp_tls_t *tls = session->tls;
+    session->tls = NULL;
+    trp_tls_chill(&session->shard->idle_buffers, &tls->warmth);
+    SSL_free(tls->ssl);
+    trp_tls_context_unref(&tls->context);
+    trp_pool_put(&session->shard->d->channel_set.pool, TLS_CLASS, tls);
+}
+
+/* ---- OpenSSL's answers ----------------------------------------------------------------------- */
+
+/* The errno of a call that gave nothing; 0: the client has ended its side in order. */
+static int tls_judge(trp_gateway_session_t *session)
+{
+    int saved = errno;
+    switch (SSL_get_error(session->tls->ssl, 0)) {
+    case SSL_ERROR_WANT_READ:
+        return EAGAIN;
+    case SSL_ERROR_WANT_WRITE:
+        session->wants_out = true;
+        return EAGAIN;
+    case SSL_ERROR_ZERO_RETURN:
+        return 0;
+    case SSL_ERROR_SYSCALL:
+        return saved != 0 && saved != EAGAIN ? saved : ECONNRESET;
+    default:
+        return EPROTO;
+    }
+}
+
+/* As read(2) and write(2) say it. */
+static ssize_t tls_explain(trp_gateway_session_t *session)
+{
+    int error = tls_judge(session);
+    ERR_clear_error();
+    errno = error; /* Last, as others change it. */
+    return error == 0 ? 0 : -1;
+}
+
+/* ---- new keys -------------------------------------------------------------------------------- */
+
+/* TLS 1.3 has no renegotiation, but a client may change its keys at any time and ask for the same, which costs
+ * it a record of a few bytes. OpenSSL goes on for as long as there are such records, and would never come
+ * back to us: with the stream cut off it does. */
+static void tls_on_message(int is_written, int version, int type, const void *data, size_t size,
+                           SSL *ssl, void *argument)
+{
+    static const trp_token_bucket_t rate = {1, TRP_GATEWAY_KEY_UPDATES};
+    trp_gateway_session_t *session = argument;
+    (void)version;
+    (void)ssl;
+    if (is_written == 0 && type == SSL3_RT_HANDSHAKE && size > 0 &&
+        *(const unsigned char *)data == SSL3_MT_KEY_UPDATE &&
+        !trp_token_bucket_take(&rate, &session->tls->key_updates, 1, session->shard->d->now)) {
+        (void)shutdown(session->poll.fd, SHUT_RDWR);
+    }
+}
+
+static void tls_watch_keys(trp_gateway_session_t *session)
+{
+    SSL *ssl = session->tls->ssl;
+    if (SSL_version(ssl) == TLS1_3_VERSION) {
+        SSL_set_msg_callback(ssl, tls_on_message);
+        SSL_set_msg_callback_arg(ssl, session);
+    }
+}
+
+/* ---- the handshake --------------------------------------------------------------------------- */
+
+trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text)
+{
+    trp_tls_t *tls = session->tls;
+    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    ERR_clear_error();
+    int result = SSL_do_handshake(tls->ssl);
+    if (result == 1) {
+        tls->is_greeted = true;
+        tls_watch_keys(session);
+        return TRP_TLS_DONE;
+    }
+    bool is_verified = SSL_get_verify_mode(tls->ssl) != SSL_VERIFY_NONE;
+    long verdict = is_verified ? SSL_get_verify_result(tls->ssl) : X509_V_OK;
+    const char *reason = verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
+                                              : ERR_reason_error_string(ERR_peek_error());
+    if (tls_explain(session) < 0 && errno == EAGAIN) {
+        return TRP_TLS_WAIT;
+    }
+    *ret_text = reason != NULL ? reason : "the client has gone";
+    return TRP_TLS_FAILED;
+}
+
+bool trp_tls_has_begun(const trp_gateway_session_t *session)
+{
+    return SSL_in_before(session->tls->ssl) == 0;
+}
+
+/* ---- the transport --------------------------------------------------------------------------- */
+
+/* A call of SSL_read gives one record at most, and the kernel does not tell of those that OpenSSL has read
+ * ahead: all that are there are taken in one go. */
+static ssize_t tls_read(trp_gateway_session_t *session, void *to, size_t capacity)
+{
+    trp_tls_t *tls = session->tls;
+    size_t size = 0;
+    size_t got = 0;
+    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    ERR_clear_error();
+    while (SSL_read_ex(tls->ssl, (unsigned char *)to + size, capacity - size, &got) == 1) {
+        size += got;
+        if (size == capacity || SSL_has_pending(tls->ssl) == 0) {
+            return (ssize_t)size;
+        }
+    }
+    ssize_t result = tls_explain(session);
+    if (size > 0) {
+        tls->is_over = result == 0 || errno != EAGAIN;
+        return (ssize_t)size;
+    }
+    return result;
+}
+
+static bool tls_is_pending(const trp_gateway_session_t *session)
+{
+    return session->tls->is_over || SSL_has_pending(session->tls->ssl) != 0;
+}
+
+static bool tls_is_amid(const trp_gateway_session_t *session)
+{
+    return trp_tls_is_amid(session->tls->ssl);
+}
+
+/* A record at a time. One that the socket did not take is encrypted already: OpenSSL is shown the same
+ * bytes again, as they are still in front. */
+static ssize_t tls_write(trp_gateway_session_t *session, struct iovec *pieces, size_t len)
+{
+    (void)len;
+    size_t sent = 0;
+    trp_tls_warm(&session->shard->idle_buffers, &session->tls->warmth);
+    ERR_clear_error();
+    if (SSL_write_ex(session->tls->ssl, pieces[0].iov_base, pieces[0].iov_len, &sent) == 1) {
+        return (ssize_t)sent;
+    }
+    if (tls_explain(session) == 0) {
+        errno = EPIPE;
+    }
+    return -1;
+}
+
+/* A handshake that has failed leaves nothing to say good-bye with: OpenSSL has sent its alert. */
+static bool tls_shut(trp_gateway_session_t *session)
+{
+    const trp_tls_t *tls = session->tls;
+    ERR_clear_error();
+    if (tls->is_greeted && SSL_shutdown(tls->ssl) < 0) {
+        (void)tls_explain(session);
+        if (session->wants_out) {
+            return true; /* It is asked again. */
+        }
+    }
+    if (session->cell != NULL) {
+        return true; /* It goes on reading, for which OpenSSL may have to write. */
+    }
+    return shutdown(session->poll.fd, SHUT_WR) == 0;
+}
+
+static const trp_transport_t tls_transport = {
+    .read = tls_read,
+    .is_pending = tls_is_pending,
+    .is_amid = tls_is_amid,
+    .write = tls_write,
+    .shut = tls_shut,
+    .release = tls_release,
+};
+
+/* ---- beginning ------------------------------------------------------------------------------- */
+
+troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context)
+{
+    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_tls_t *tls = trp_pool_take(pool, TLS_CLASS, false);
+    BIO *bio = trp_tls_socket_new(session->poll.fd);
+    if (tls == NULL || bio == NULL || ssl == NULL) {
+        SSL_free(ssl);
+        BIO_free(bio);
+        if (tls != NULL) {
+            trp_pool_put(pool, TLS_CLASS, tls);
+        }
+        ERR_clear_error();
+        return TROUPE_EOVERLOAD;
+    }
+    SSL_set_bio(ssl, bio, bio);
+    *tls = (trp_tls_t){.ssl = ssl, .warmth = {.ssl = ssl}};
+    tls->context = context != NULL ? trp_tls_context_ref(context) : NULL;
+    session->tls = tls;
+    session->transport = &tls_transport;
+    return TROUPE_OK;
+}
+
+/* ---- facts ----------------------------------------------------------------------------------- */
+
+void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info)
+{
+    const unsigned char *protocol = NULL;
+    unsigned int size = 0;
+    const char *name = SSL_get_servername(tls->ssl, TLSEXT_NAMETYPE_host_name);
+    const char *cipher = SSL_get_cipher_name(tls->ssl);
+    memset(ret_info, 0, sizeof(*ret_info));
+    ret_info->size = sizeof(*ret_info);
+    (void)trp_text_copy(ret_info->version, sizeof(ret_info->version), SSL_get_version(tls->ssl));
+    (void)trp_text_copy(ret_info->cipher, sizeof(ret_info->cipher), cipher != NULL ? cipher : "");
+    (void)trp_text_copy(ret_info->server_name, sizeof(ret_info->server_name),
+                        name != NULL ? name : "");
+    SSL_get0_alpn_selected(tls->ssl, &protocol, &size);
+    if (protocol != NULL && size < sizeof(ret_info->protocol)) {
+        memcpy(ret_info->protocol, protocol, size);
+    }
+    ret_info->is_resumed = SSL_session_reused(tls->ssl) == 1;
+    X509 *certificate = SSL_get1_peer_certificate(tls->ssl);
+    if (certificate != NULL) {
+        trp_tls_peer_name(X509_get_subject_name(certificate), ret_info->subject);
+        trp_tls_peer_fingerprint(certificate, ret_info->fingerprint);
+        X509_free(certificate);
+    }
+}

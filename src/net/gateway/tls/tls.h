@@ -1,0 +1,47 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The transport of encrypted streams: OpenSSL between a session and its socket.
+ *
+ * Thread rule: the session's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_TLS_TLS_H
+#define TROUPE_GATEWAY_TLS_TLS_H
+
+#include "base/token_bucket.h"
+#include "net/gateway/session/transport.h"
+#include "net/gateway/tls/tls_context.h"
+#include "net/gateway/tls/tls_idle_buffers.h"
+
+typedef struct trp_gateway_handshake_queue trp_gateway_handshake_queue_t;
+
+typedef struct trp_tls {
+    SSL *ssl;
+    trp_tls_context_t *context; /* Reference: its callbacks are called during the handshake. */
+    trp_tls_warmth_t warmth;
+    bool is_greeted; /* The handshake is through. */
+    bool is_over;    /* What comes next from OpenSSL is the end or an error. */
+    trp_token_bucket_fill_t key_updates;
+    trp_gateway_handshake_queue_t
+        *queue; /* That its handshake has to pass; NULL: it has, or there is none. */
+} trp_tls_t;
+
+/* What became of a handshake. */
+typedef enum trp_tls_result {
+    TRP_TLS_DONE,
+    TRP_TLS_WAIT, /* For the socket. */
+    TRP_TLS_FAILED,
+} trp_tls_result_t;
+
+/* Makes the session an encrypted one, by a connection of OpenSSL that it takes over (NULL: no memory), and
+ * keeps a reference of what that was made of, or NULL. EOVERLOAD: no memory. */
+troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context);
+
+/* Goes on with the handshake; `ret_text` says why it has failed, static. */
+trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text);
+/* Whether the handshake has made its first step. */
+bool trp_tls_has_begun(const trp_gateway_session_t *session);
+
+void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info);
+
+#endif

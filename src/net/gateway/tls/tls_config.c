@@ -1,0 +1,149 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/tls/tls_config.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/text.h"
+
+/* False: there is none, or it is too long. */
+static bool config_text(char *out, size_t capacity, const char *text)
+{
+    return text != NULL && trp_text_copy(out, capacity, text) == strlen(text);
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+bool trp_tls_name_matches(const char *pattern, const char *name)
+{
+    if (strncmp(pattern, "*.", 2) != 0) {
+        return strcasecmp(pattern, name) == 0;
+    }
+    const char *dot = strchr(name, '.'); /* The star is one label, and not an empty one. */
+    return dot != NULL && dot != name && strcasecmp(pattern + 1, dot) == 0;
+}
+
+/* ---- identities ------------------------------------------------------------------------------ */
+
+static const char *identity_copy(const troupe_tls_identity_t *identity,
+                                 trp_tls_config_identity_t *ret_copy)
+{
+    const char *name = identity->server_name != NULL ? identity->server_name : "";
+    if (!config_text(ret_copy->server_name, sizeof(ret_copy->server_name), name)) {
+        return "tls.identities: a server_name is too long";
+    }
+    if (!config_text(ret_copy->certificate_file, sizeof(ret_copy->certificate_file),
+                     identity->certificate_file)) {
+        return "tls.identities: a certificate_file is missing, or its path too long";
+    }
+    if (!config_text(ret_copy->key_file, sizeof(ret_copy->key_file), identity->key_file)) {
+        return "tls.identities: a key_file is missing, or its path too long";
+    }
+    return NULL;
+}
+
+static const char *config_copy_identities(const troupe_tls_options_t *options,
+                                          trp_tls_config_t *config)
+{
+    if (options->identities == NULL || options->identities_len == 0) {
+        return "tls.identities: a certificate and its key are needed";
+    }
+    if (options->identities_len > TROUPE_TLS_IDENTITIES_MAX) {
+        return "tls.identities are too many";
+    }
+    for (size_t i = 0; i < options->identities_len; i++) {
+        const char *text = identity_copy(&options->identities[i], &config->identities[i]);
+        if (text != NULL) {
+            return text;
+        }
+    }
+    config->identities_len = (uint32_t)options->identities_len;
+    return NULL;
+}
+
+/* ---- protocols ------------------------------------------------------------------------------- */
+
+/* "a,bc" to 1 a 2 b c. */
+const char *trp_tls_config_protocols(const char *list,
+                                     uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
+                                     uint32_t *ret_size)
+{
+    while (list != NULL && *list != '\0') {
+        size_t size = strcspn(list, ",");
+        if (size == 0 || size > UINT8_MAX || *ret_size + size + 1 > TROUPE_TLS_PROTOCOLS_SIZE) {
+            return "tls.protocols: one is empty, or they are too long";
+        }
+        ret_protocols[*ret_size] = (uint8_t)size;
+        memcpy(ret_protocols + *ret_size + 1, list, size);
+        *ret_size += (uint32_t)size + 1;
+        list += size;
+        if (*list == ',' && *++list == '\0') {
+            return "tls.protocols: one is empty, or they are too long";
+        }
+    }
+    return NULL;
+}
+
+/* ---- beyond the authorities ------------------------------------------------------------------ */
+
+const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
+                                 bool is_verifying, trp_tls_judge_t *ret_judge)
+{
+    if (!is_verifying && (crl_file != NULL || fn != NULL)) {
+        return "tls.crl_file and tls.verify_fn are for certificates that are verified";
+    }
+    if (crl_file != NULL &&
+        !config_text(ret_judge->crl_file, sizeof(ret_judge->crl_file), crl_file)) {
+        return "tls.crl_file is too long";
+    }
+    ret_judge->fn = fn;
+    ret_judge->context = context;
+    return NULL;
+}
+
+/* ---- all ------------------------------------------------------------------------------------- */
+
+static const char *config_copy_verify(const troupe_tls_options_t *options, trp_tls_config_t *config)
+{
+    const char *ca_file = options->ca_file != NULL ? options->ca_file : "";
+    if ((unsigned)options->verify > TROUPE_TLS_VERIFY_REQUIRED) {
+        return "tls.verify is none of its values";
+    }
+    if ((options->verify == TROUPE_TLS_VERIFY_NONE) != (ca_file[0] == '\0')) {
+        return "tls.ca_file and tls.verify belong together";
+    }
+    if (!config_text(config->ca_file, sizeof(config->ca_file), ca_file)) {
+        return "tls.ca_file is too long";
+    }
+    config->verify = options->verify;
+    return trp_tls_config_judge(options->crl_file, options->verify_fn, options->verify_context,
+                                config->verify != TROUPE_TLS_VERIFY_NONE, &config->judge);
+}
+
+static const char *config_copy(const troupe_tls_options_t *options, trp_tls_config_t *config)
+{
+    if (options->size != sizeof(*options)) {
+        return "tls.size is not that of the options";
+    }
+    if ((unsigned)options->version_min > TROUPE_TLS_1_3) {
+        return "tls.version_min is none of its values";
+    }
+    config->version_min = options->version_min;
+    const char *text = config_copy_identities(options, config);
+    if (text == NULL) {
+        text = config_copy_verify(options, config);
+    }
+    return text != NULL ? text
+                        : trp_tls_config_protocols(options->protocols, config->protocols,
+                                                   &config->protocols_size);
+}
+
+troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_config_t *ret_config,
+                                 const char **ret_text)
+{
+    memset(ret_config, 0, sizeof(*ret_config));
+    *ret_text = config_copy(options, ret_config);
+    return *ret_text == NULL ? TROUPE_OK : TROUPE_EINVAL;
+}

@@ -1,0 +1,54 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The options of TLS, checked and copied. Pure. */
+
+#ifndef TROUPE_GATEWAY_TLS_TLS_CONFIG_H
+#define TROUPE_GATEWAY_TLS_TLS_CONFIG_H
+
+#include <stdint.h>
+
+#include <troupe/tls.h>
+
+typedef struct trp_tls_config_identity {
+    char server_name[TROUPE_TLS_NAME_SIZE]; /* In lower case; "": all others. */
+    char certificate_file[TROUPE_TLS_PATH_SIZE];
+    char key_file[TROUPE_TLS_PATH_SIZE];
+} trp_tls_config_identity_t;
+
+/* Whom else a certificate has to please that an authority knows. */
+typedef struct trp_tls_judge {
+    char crl_file[TROUPE_TLS_PATH_SIZE]; /* "": there is no list. */
+    troupe_tls_verify_fn fn;             /* NULL: none. */
+    void *context;
+} trp_tls_judge_t;
+
+typedef struct trp_tls_config {
+    trp_tls_config_identity_t identities[TROUPE_TLS_IDENTITIES_MAX];
+    uint32_t identities_len;
+    char ca_file[TROUPE_TLS_PATH_SIZE];
+    troupe_tls_verify_t verify;
+    troupe_tls_version_t version_min;
+    uint32_t protocols_size; /* As ALPN has it on the wire: each behind its length. */
+    uint8_t protocols[TROUPE_TLS_PROTOCOLS_SIZE];
+    trp_tls_judge_t judge; /* Of clients. */
+} trp_tls_config_t;
+
+/* EINVAL: `ret_text` says what is wrong. */
+troupe_err_t trp_tls_config_init(const troupe_tls_options_t *options, trp_tls_config_t *ret_config,
+                                 const char **ret_text);
+
+/* "a,bc" as ALPN has it on the wire, 1 a 2 b c, behind what is there. NULL, or what is wrong. */
+const char *trp_tls_config_protocols(const char *list,
+                                     uint8_t ret_protocols[TROUPE_TLS_PROTOCOLS_SIZE],
+                                     uint32_t *ret_size);
+
+/* Takes over these options, the first of which may be NULL. Where no certificate is verified there is nothing to
+ * judge. NULL, or what is wrong. */
+const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, void *context,
+                                 bool is_verifying, trp_tls_judge_t *ret_judge);
+
+/* Whether the identity's name is, or covers, that of a client's wish. */
+bool trp_tls_name_matches(const char *pattern, const char *name);
+
+#endif

@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/tls/tls_reload.h"
+
+#include "actor/threads/offload.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/tls/tls_verify.h"
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+typedef struct reload_job {
+    trp_tls_watch_t *watch;           /* There as long as the actor is. */
+    trp_gateway_listener_t *listener; /* Reference, */
+    trp_tls_context_t *before;        /* and this. */
+} reload_job_t;
+
+static void job_free(reload_job_t *job)
+{
+    trp_tls_context_unref(&job->before);
+    trp_gateway_listener_unref(&job->listener);
+    trp_free(job);
+}
+
+static troupe_err_t job_work(void *context)
+{
+    reload_job_t *job = context;
+    return trp_gateway_listener_reload_tls(job->listener, job->before);
+}
+
+static troupe_err_t job_done(troupe_actor_t *self, void *state, troupe_err_t result, void *context)
+{
+    (void)state;
+    reload_job_t *job = context;
+    if (self != NULL) {
+        job->watch->is_reading = false;
+    }
+    if (result == TROUPE_OK) {
+        TRP_LOG(job->listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
+                "tls.renewed", "listener=%s", job->listener->source.address);
+    }
+    job_free(job);
+    return TROUPE_OK;
+}
+
+/* Without memory, or room in the pool's queue, the next look tries again. */
+static void reload_read(trp_tls_watch_t *watch, trp_tls_context_t *before)
+{
+    reload_job_t *job = trp_alloc(sizeof(*job));
+    if (job == NULL) {
+        return;
+    }
+    *job = (reload_job_t){watch, trp_gateway_listener_ref(watch->listener),
+                          trp_tls_context_ref(before)};
+    if (trp_offload(watch->self, job_work, job_done, job) != TROUPE_OK) {
+        job_free(job);
+        return;
+    }
+    watch->is_reading = true;
+    watch->tried = watch->seen;
+    watch->tried_ns = trp_dispatcher_now(watch->self->dispatcher);
+}
+
+/* The files are not those of the context. */
+static bool reload_may_try(const trp_tls_watch_t *watch)
+{
+    return !watch->is_reading && (watch->seen != watch->tried ||
+                                  trp_dispatcher_now(watch->self->dispatcher) - watch->tried_ns >=
+                                      trp_clock_from_ms(TRP_GATEWAY_FILES_AGAIN_MS));
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+static void reload_judge(trp_tls_watch_t *watch, const trp_tls_context_t *context)
+{
+    char text[TRP_TLS_TEXT_SIZE] = "all lists of revoked certificates are valid again";
+    const bool is_stale =
+        trp_tls_peer_check_lists(&context->config.judge, context->identities[0], text) != TROUPE_OK;
+    if (is_stale != watch->is_stale) {
+        watch->is_stale = is_stale;
+        TRP_LOG(watch->listener->config.runtime->log, TROUPE_LOG_GATEWAY,
+                is_stale ? TROUPE_LOG_WARN : TROUPE_LOG_INFO, "tls.lists",
+                "listener=%s clients=%s text=%s", watch->listener->source.address,
+                is_stale ? "refused" : "welcome", text);
+    }
+}
+
+static void reload_look(trp_tls_watch_t *watch)
+{
+    trp_tls_context_t *context = trp_gateway_listener_tls(watch->listener);
+    const uint64_t stamp = trp_tls_context_stamp(&context->config);
+    const bool is_settled = stamp == watch->seen;
+    watch->seen = stamp;
+    if (is_settled && stamp != context->stamp && reload_may_try(watch)) {
+        reload_read(watch, context);
+    }
+    reload_judge(watch, context);
+    trp_tls_context_unref(&context);
+}
+
+static void reload_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    reload_look(TRP_CONTAINER_OF(alarm, trp_tls_watch_t, alarm));
+    trp_alarm_set(d, alarm, trp_dispatcher_now(d) + trp_clock_from_ms(TRP_GATEWAY_FILES_MS));
+}
+
+void trp_tls_watch_begin(trp_tls_watch_t *watch, troupe_actor_t *self,
+                         trp_gateway_listener_t *listener)
+{
+    watch->self = self;
+    watch->listener = listener;
+    watch->alarm.fn = reload_on_alarm;
+    reload_on_alarm(self->dispatcher, &watch->alarm);
+}

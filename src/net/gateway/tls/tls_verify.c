@@ -1,0 +1,225 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/tls/tls_verify.h"
+
+#include <arpa/inet.h>
+#include <string.h>
+
+#include <openssl/err.h>
+#include <openssl/pem.h>
+#include <openssl/x509v3.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+
+#define PEER_TEXTS_SIZE 16384u
+
+/* ---- what it says ---------------------------------------------------------------------------- */
+
+void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE])
+{
+    int got = 0;
+    BIO *text = BIO_new(BIO_s_mem());
+    if (text != NULL && X509_NAME_print_ex(text, name, 0, XN_FLAG_RFC2253) >= 0) {
+        got = BIO_read(text, ret_text, TROUPE_TLS_SUBJECT_SIZE - 1);
+    }
+    ret_text[got > 0 ? got : 0] = '\0';
+    BIO_free(text);
+}
+
+void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_FINGERPRINT_SIZE])
+{
+    unsigned char hash[EVP_MAX_MD_SIZE];
+    unsigned int size = 0;
+    ret_text[0] = '\0';
+    if (X509_digest(certificate, EVP_sha256(), hash, &size) == 1) {
+        for (unsigned int i = 0; i < size; i++) {
+            (void)trp_text_format(ret_text + (size_t)2 * i, 3, "%02x", hash[i]);
+        }
+    }
+}
+
+/* All that a program is told. */
+typedef struct peer_facts {
+    troupe_tls_peer_t peer;
+    char subject[TROUPE_TLS_SUBJECT_SIZE];
+    char fingerprint[TROUPE_TLS_FINGERPRINT_SIZE];
+    const char *names[TROUPE_TLS_NAMES_MAX];
+    size_t texts_size;
+    char texts[PEER_TEXTS_SIZE]; /* Of the names, one behind the other. */
+} peer_facts_t;
+
+/* A name with a zero in it would pass for another one. */
+static bool name_is_text(const unsigned char *name, size_t size)
+{
+    for (size_t i = 0; i < size; i++) {
+        if (name[i] <= ' ' || name[i] > '~') {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void facts_add(peer_facts_t *facts, const char *kind, const unsigned char *name, size_t size)
+{
+    size_t left = sizeof(facts->texts) - facts->texts_size;
+    char *text = facts->texts + facts->texts_size;
+    if (!name_is_text(name, size) || facts->peer.names_len == TROUPE_TLS_NAMES_MAX ||
+        strlen(kind) + size >= left) {
+        return;
+    }
+    size_t used = trp_text_format(text, left, "%s%.*s", kind, (int)size, (const char *)name);
+    facts->texts_size += used + 1;
+    facts->names[facts->peer.names_len++] = text;
+}
+
+static void facts_add_address(peer_facts_t *facts, const unsigned char *address, size_t size)
+{
+    char text[INET6_ADDRSTRLEN];
+    if ((size == 4 || size == 16) &&
+        inet_ntop(size == 4 ? AF_INET : AF_INET6, address, text, sizeof(text)) != NULL) {
+        facts_add(facts, "IP:", (const unsigned char *)text, strlen(text));
+    }
+}
+
+static void facts_add_name(peer_facts_t *facts, const GENERAL_NAME *name)
+{
+    int kind = 0;
+    const ASN1_STRING *value = GENERAL_NAME_get0_value(name, &kind);
+    const char *prefix = kind == GEN_DNS     ? "DNS:"
+                         : kind == GEN_EMAIL ? "email:"
+                         : kind == GEN_URI   ? "URI:"
+                                             : NULL;
+    if (prefix != NULL) {
+        facts_add(facts, prefix, ASN1_STRING_get0_data(value), (size_t)ASN1_STRING_length(value));
+    } else if (kind == GEN_IPADD) {
+        facts_add_address(facts, ASN1_STRING_get0_data(value), (size_t)ASN1_STRING_length(value));
+    }
+}
+
+static void facts_read(peer_facts_t *facts, const X509 *certificate)
+{
+    GENERAL_NAMES *names = X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL);
+    facts->peer = (troupe_tls_peer_t){
+        .subject = facts->subject, .fingerprint = facts->fingerprint, .names = facts->names};
+    trp_tls_peer_name(X509_get_subject_name(certificate), facts->subject);
+    trp_tls_peer_fingerprint(certificate, facts->fingerprint);
+    for (int i = 0; i < sk_GENERAL_NAME_num(names); i++) {
+        facts_add_name(facts, sk_GENERAL_NAME_value(names, i));
+    }
+    GENERAL_NAMES_free(names);
+}
+
+/* ---- the program's word ---------------------------------------------------------------------- */
+
+static bool judge_ask(const trp_tls_judge_t *judge, const X509 *certificate)
+{
+    peer_facts_t *facts = trp_calloc(1, sizeof(*facts));
+    if (facts == NULL) {
+        return false;
+    }
+    facts_read(facts, certificate);
+    bool is_welcome = judge->fn(&facts->peer, judge->context);
+    trp_free(facts);
+    return is_welcome;
+}
+
+/* In place of OpenSSL's own verifying, which comes first. Its hook for each certificate of a chain would come before
+ * the constraints of names are looked at. */
+static int judge_on_verify(X509_STORE_CTX *store, void *argument)
+{
+    int result = X509_verify_cert(store);
+    if (result == 1 && !judge_ask(argument, X509_STORE_CTX_get0_cert(store))) {
+        X509_STORE_CTX_set_error(store, X509_V_ERR_APPLICATION_VERIFICATION);
+        return 0;
+    }
+    return result;
+}
+
+/* ---- revoked certificates -------------------------------------------------------------------- */
+
+static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char *ret_text)
+{
+    const ASN1_TIME *next = X509_CRL_get0_nextUpdate(list);
+    bool has_expired = next != NULL && X509_cmp_current_time(next) < 0;
+    if (!has_expired && X509_cmp_current_time(X509_CRL_get0_lastUpdate(list)) < 0) {
+        return TROUPE_OK;
+    }
+    char issuer[TROUPE_TLS_SUBJECT_SIZE];
+    trp_tls_peer_name(X509_CRL_get_issuer(list), issuer);
+    (void)trp_text_format(ret_text, TRP_TLS_TEXT_SIZE, "%s: the list of \"%s\" %s", path, issuer,
+                          has_expired ? "has expired" : "is not valid yet");
+    return TROUPE_EINVAL;
+}
+
+troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+                                      char ret_text[TRP_TLS_TEXT_SIZE])
+{
+    X509_STORE *store = SSL_CTX_get_cert_store(ssl);
+    troupe_err_t err = TROUPE_OK;
+    if (judge->crl_file[0] == '\0') {
+        return TROUPE_OK;
+    }
+    (void)X509_STORE_lock(store); /* Handshakes look for lists, which may sort them first. */
+    const STACK_OF(X509_OBJECT) *objects = X509_STORE_get0_objects(store);
+    for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
+        const X509_CRL *list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, i));
+        err = list != NULL ? list_check_time(list, judge->crl_file, ret_text) : TROUPE_OK;
+    }
+    (void)X509_STORE_unlock(store);
+    return err;
+}
+
+static troupe_err_t lists_read(BIO *file, const char *path, X509_STORE *store, char *ret_text)
+{
+    troupe_err_t err = TROUPE_OK;
+    bool has_some = false;
+    X509_CRL *list = NULL;
+    while (err == TROUPE_OK && (list = PEM_read_bio_X509_CRL(file, NULL, NULL, NULL)) != NULL) {
+        if (X509_STORE_add_crl(store, list) != 1) {
+            err = trp_tls_complain(ret_text, "a list can't be used", path);
+        }
+        X509_CRL_free(list);
+        has_some = true;
+    }
+    /* This is how OpenSSL says that the file is over. */
+    bool is_whole = ERR_GET_REASON(ERR_peek_last_error()) == PEM_R_NO_START_LINE;
+    if (err == TROUPE_OK && !(has_some && is_whole)) {
+        err = trp_tls_complain(ret_text, "no list of revoked certificates can be read", path);
+    }
+    ERR_clear_error();
+    return err;
+}
+
+static troupe_err_t judge_load(const char *path, SSL_CTX *ssl, char *ret_text)
+{
+    troupe_err_t err = trp_tls_check_file(ret_text, path);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    BIO *file = BIO_new_file(path, "r");
+    if (file == NULL) {
+        return trp_tls_complain(ret_text, "it can't be opened", path);
+    }
+    err = lists_read(file, path, SSL_CTX_get_cert_store(ssl), ret_text);
+    BIO_free(file);
+    (void)X509_VERIFY_PARAM_set_flags(SSL_CTX_get0_param(ssl),
+                                      X509_V_FLAG_CRL_CHECK | X509_V_FLAG_CRL_CHECK_ALL);
+    return err;
+}
+
+/* ---- both ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+                                 char ret_text[TRP_TLS_TEXT_SIZE])
+{
+    if (judge->fn != NULL) {
+        SSL_CTX_set_cert_verify_callback(ssl, judge_on_verify, (void *)(uintptr_t)judge);
+        /* Who shows a ticket is not verified again. */
+        (void)SSL_CTX_set_options(ssl, SSL_OP_NO_TICKET);
+        (void)SSL_CTX_set_num_tickets(ssl, 0);
+        (void)SSL_CTX_set_session_cache_mode(ssl, SSL_SESS_CACHE_OFF);
+    }
+    return judge->crl_file[0] != '\0' ? judge_load(judge->crl_file, ssl, ret_text) : TROUPE_OK;
+}

@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The other side's certificate: what it says, and whether it is welcome once an authority is found to know it.
+ * Thread rule: any. */
+
+#ifndef TROUPE_GATEWAY_TLS_TLS_VERIFY_H
+#define TROUPE_GATEWAY_TLS_TLS_VERIFY_H
+
+#include <openssl/ssl.h>
+
+#include "net/gateway/tls/tls_files.h"
+
+/* Makes connections of `ssl`, which has its authorities, look at the judge's list and ask its function. The judge
+ * lives as long as they do. Errors and text as of tls_files.h. */
+troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+                                 char ret_text[TRP_TLS_TEXT_SIZE]);
+/* EINVAL: one of the lists that it has is not valid now: OpenSSL refuses everybody whom it would have to look for in
+ * it. Any thread. */
+troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
+                                      char ret_text[TRP_TLS_TEXT_SIZE]);
+
+/* Either is "" when there is no memory. */
+void trp_tls_peer_name(const X509_NAME *name, char ret_text[TROUPE_TLS_SUBJECT_SIZE]);
+void trp_tls_peer_fingerprint(const X509 *certificate, char ret_text[TROUPE_TLS_FINGERPRINT_SIZE]);
+
+#endif

@@ -1,0 +1,124 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/udp/client.h"
+
+#include <errno.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/lifecycle/spawn.h"
+#include "net/gateway/udp/socket_open.h"
+#include "net/gateway/udp/udp.h"
+
+typedef struct client_args {
+    trp_connector_t *connector; /* Its parent's, who outlives it. */
+    trp_sockaddr_t place;
+} client_args_t;
+
+/* The session can't be broken off as a stream: what it has sent is in the socket's queue, and goes its way. */
+static void client_on_refused(trp_datagram_socket_t *udp_socket)
+{
+    trp_dispatcher_t *d = udp_socket->shard->d;
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
+        trp_gateway_session_t *session = TRP_CONTAINER_OF(at, trp_gateway_session_t, link);
+        trp_connector_note_failure(trp_connector_of(udp_socket->plan.source), TRP_CONNECT_REFUSED,
+                                   "nobody is at that port");
+        trp_datagram_peer_close(trp_datagram_peer_of(session));
+        session->end = TROUPE_SESSION_LOST;
+        session->is_ended = true;
+        trp_system_send(d, trp_dispatcher_ref(d, session->cell->id), TRP_SYSTEM_POISON, 0, NULL, 0);
+    }
+}
+
+/* The address as the kernel writes it, which is how datagrams come with it. */
+static troupe_err_t client_open_session(trp_datagram_socket_t *udp_socket,
+                                        trp_session_origin_t *source)
+{
+    trp_gateway_address_t address;
+    socklen_t size = sizeof(address);
+    if (getpeername(udp_socket->poll.fd, &address.any, &size) != 0) {
+        return TROUPE_ESYSTEM;
+    }
+    trp_datagram_peer_t *peer = trp_datagram_peer_open(udp_socket, &address, size);
+    if (peer == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    source->ops->opened(source, &peer->session);
+    return TROUPE_OK;
+}
+
+static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_datagram_socket_t *udp_socket = state;
+    const client_args_t *wish = args;
+    trp_connector_t *connector = wish->connector;
+    const trp_datagram_plan_t plan = {
+        .fd = trp_datagram_socket_connect(&wish->place, connector->config.rules.socket_buffer_size),
+        .source = &connector->source,
+        .accepted = &connector->accepted,
+        .errors = &connector->errors,
+        .drops = &connector->drops,
+        .refused = client_on_refused};
+    if (plan.fd < 0) {
+        connector->line_error = errno;
+        return TROUPE_ESYSTEM;
+    }
+    troupe_err_t err = trp_datagram_socket_create(udp_socket, self, &plan);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = client_open_session(udp_socket, &connector->source);
+    if (err != TROUPE_OK) {
+        trp_datagram_socket_shut(udp_socket);
+    }
+    return err;
+}
+
+static troupe_err_t client_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static troupe_err_t client_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    (void)state;
+    if (signal->kind == TROUPE_SIGNAL_CHILD_ENDED) {
+        troupe_stop(self);
+    }
+    return TROUPE_OK;
+}
+
+static void client_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    trp_datagram_socket_shut(state);
+}
+
+static const troupe_behavior_t client_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "line",
+    .state_size = sizeof(trp_datagram_socket_t),
+    .init = client_init,
+    .receive = client_receive,
+    .signal = client_signal,
+    .stop = client_stop,
+};
+
+troupe_err_t trp_datagram_line_begin(trp_connector_t *connector, troupe_actor_t *parent,
+                                     const trp_sockaddr_t *place)
+{
+    const client_args_t args = {connector, *place};
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    troupe_ref_t line;
+    options.place = TROUPE_PLACE_SAME;
+    options.args = &args;
+    options.args_size = sizeof(args);
+    options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
+    connector->line_error = 0;
+    return trp_spawn(parent, &client_behavior, &options, NULL, &line);
+}

@@ -1,0 +1,163 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The sockets of listeners: their actors, and who may come in. */
+
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/listener/acceptor.h"
+#include "net/gateway/udp/udp.h"
+
+/* The actor's state. */
+typedef struct reception {
+    trp_datagram_socket_t udp_socket;
+    uint32_t unconfirmed_max; /* The socket's part; 0: no bound. */
+} udp_listener_t;
+
+static trp_gateway_listener_t *listener_of(const trp_datagram_socket_t *udp_socket)
+{
+    return TRP_CONTAINER_OF(udp_socket->plan.source, trp_gateway_listener_t, source);
+}
+
+/* ---- who comes in ---------------------------------------------------------------------------- */
+
+/* Its part of what all sockets together may have, one at least; 0: there is no bound. */
+static uint32_t udp_socket_share(uint32_t max, uint32_t doors)
+{
+    return max == 0 || doors == 0 ? max : max / doors > 0 ? max / doors : 1;
+}
+
+static void peer_replace(trp_datagram_peer_t *peer)
+{
+    trp_datagram_peer_close(peer);
+    trp_gateway_session_end(&peer->session, TROUPE_SESSION_REPLACED);
+}
+
+/* A flood of forged addresses replaces itself. */
+static void udp_socket_bound_unconfirmed(trp_datagram_socket_t *udp_socket)
+{
+    const udp_listener_t *own = TRP_CONTAINER_OF(udp_socket, udp_listener_t, udp_socket);
+    if (own->unconfirmed_max != 0 && udp_socket->unconfirmed_len >= own->unconfirmed_max) {
+        peer_replace(TRP_CONTAINER_OF(trp_list_first(&udp_socket->unconfirmed), trp_datagram_peer_t,
+                                      session.peer.unconfirmed_link));
+    }
+}
+
+/* Who has been silent for longest gives its place to another one. Its actor may need some time to end, so there
+ * are a few more for a while, but never many. */
+static bool udp_socket_replace(trp_datagram_socket_t *udp_socket, uint32_t connections_max)
+{
+    const uint32_t more = connections_max / 8 + TRP_DATAGRAM_IN_LEN;
+    const uint32_t most = connections_max < UINT32_MAX - more ? connections_max + more : UINT32_MAX;
+    trp_node_link_t *silent = trp_list_first(&udp_socket->open);
+    if (silent == NULL || !trp_session_origin_has_room(udp_socket->plan.source, most, false)) {
+        return false;
+    }
+    peer_replace(TRP_CONTAINER_OF(silent, trp_datagram_peer_t, session.link));
+    return true;
+}
+
+static bool udp_socket_has_room(trp_datagram_socket_t *udp_socket)
+{
+    const trp_gateway_listener_config_t *config = &listener_of(udp_socket)->config;
+    bool has_room =
+        trp_session_origin_has_room(udp_socket->plan.source, config->connections_max, false) ||
+        (config->replaces_silent && udp_socket_replace(udp_socket, config->connections_max));
+    udp_socket->tally.refused_full += has_room ? 0 : 1;
+    return has_room;
+}
+
+static bool udp_socket_has_token(trp_datagram_socket_t *udp_socket)
+{
+    bool has_token =
+        trp_shared_rate_take(&listener_of(udp_socket)->accepts, udp_socket->shard->d->now);
+    udp_socket->tally.refused_rate += has_token ? 0 : 1;
+    return has_token;
+}
+
+static void udp_socket_dismiss(trp_datagram_socket_t *udp_socket, const struct sockaddr *address)
+{
+    trp_address_limit_leave(&listener_of(udp_socket)->crowd, address);
+}
+
+static bool udp_socket_admits(trp_datagram_socket_t *udp_socket, const struct sockaddr *address,
+                              socklen_t size)
+{
+    trp_gateway_listener_t *listener = listener_of(udp_socket);
+    const trp_gateway_listener_config_t *config = &listener->config;
+    if (udp_socket->closing_ns != 0 ||
+        (config->usher != NULL &&
+         config->usher(address, size, config->usher_context) == TROUPE_PLACE_NOWHERE)) {
+        return false;
+    }
+    if (!trp_address_limit_enter(&listener->crowd, address)) {
+        udp_socket->tally.refused_address++;
+        return false;
+    }
+    if (!udp_socket_has_token(udp_socket) || !udp_socket_has_room(udp_socket)) {
+        udp_socket_dismiss(udp_socket, address);
+        return false;
+    }
+    udp_socket_bound_unconfirmed(udp_socket);
+    return true;
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static troupe_err_t udp_socket_init(troupe_actor_t *self, void *state, const void *args)
+{
+    udp_listener_t *own = state;
+    const trp_acceptor_args_t *wish = args;
+    trp_gateway_listener_t *listener = trp_gateway_find(wish->gateway, wish->listener);
+    if (listener == NULL) {
+        return TROUPE_ESTOPPED;
+    }
+    int fd = trp_gateway_listener_take_socket(listener, wish->index);
+    const trp_datagram_plan_t plan = {.fd = fd,
+                                      .source = &listener->source,
+                                      .admits = udp_socket_admits,
+                                      .dismiss = udp_socket_dismiss,
+                                      .amplification_max = listener->config.amplification_max,
+                                      .is_exact = listener->config.replaces_silent,
+                                      .accepted = &listener->accepted,
+                                      .refused_address = &listener->refused_address,
+                                      .refused_rate = &listener->refused_rate,
+                                      .errors = &listener->errors,
+                                      .drops = &listener->drops};
+    own->unconfirmed_max =
+        udp_socket_share(listener->config.unconfirmed_max, listener->sockets_len);
+    troupe_err_t err =
+        fd < 0 ? TROUPE_ESTOPPED : trp_datagram_socket_create(&own->udp_socket, self, &plan);
+    if (err == TROUPE_OK) {
+        trp_acceptor_announce(listener, wish->index, troupe_self(self).id,
+                              &own->udp_socket.entrance);
+    }
+    trp_gateway_listener_unref(&listener); /* An open socket has its own. */
+    return err;
+}
+
+static troupe_err_t udp_socket_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+/* When the dispatcher ends without asking anybody, not even the listener need be there any more, so the socket has
+ * a reference to it, and its own socket. */
+static void udp_socket_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    trp_datagram_socket_shut(&((udp_listener_t *)state)->udp_socket);
+}
+
+const troupe_behavior_t trp_datagram_socket_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "door",
+    .state_size = sizeof(udp_listener_t),
+    .init = udp_socket_init,
+    .receive = udp_socket_receive,
+    .stop = udp_socket_stop,
+};

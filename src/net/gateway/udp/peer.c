@@ -1,0 +1,244 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Peers: from their first datagram to their last. */
+
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "net/gateway/udp/amplification.h"
+#include "net/gateway/udp/write.h"
+
+#define PEER_CLASS 3u /* Of the pool: 512 bytes. */
+
+_Static_assert(sizeof(trp_datagram_peer_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + PEER_CLASS),
+               "a peer fits its block");
+
+typedef struct peer_key {
+    const trp_gateway_address_t *address;
+    socklen_t size;
+} peer_key_t;
+
+/* ---- finding --------------------------------------------------------------------------------- */
+
+static bool peer_is(const void *peer, const void *key)
+{
+    const trp_datagram_peer_t *own = peer;
+    const peer_key_t *wanted = key;
+    return own->session.client_size == wanted->size &&
+           memcmp(&own->session.client, wanted->address, wanted->size) == 0;
+}
+
+/* ---- forged addresses ------------------------------------------------------------------------ */
+
+/* Before its actor is there, which may have something to say at once. */
+static void peer_begin_credit(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer)
+{
+    const trp_datagram_plan_t *plan = &udp_socket->plan;
+    if (plan->admits == NULL) { /* A connector's: it was not asked to send to that address. */
+        peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
+        return;
+    }
+    trp_list_push_back(&udp_socket->unconfirmed, &peer->session.peer.unconfirmed_link);
+    udp_socket->unconfirmed_len++;
+    peer->session.peer.credit =
+        plan->amplification_max == TROUPE_AMPLIFICATION_ANY ? TRP_AMPLIFICATION_ANY : 0;
+    trp_amplification_earn(peer, udp_socket->credit);
+}
+
+static void peer_forget_doubt(trp_datagram_peer_t *peer)
+{
+    if (trp_list_is_linked(&peer->session.peer.unconfirmed_link)) {
+        trp_list_remove(&peer->session.peer.unconfirmed_link);
+        peer->udp_socket->unconfirmed_len--;
+    }
+}
+
+void trp_datagram_peer_confirm(trp_datagram_peer_t *peer)
+{
+    peer_forget_doubt(peer);
+    peer->session.peer.credit = TRP_AMPLIFICATION_ANY;
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const peer_key_t *key)
+{
+    trp_gateway_shard_t *shard = udp_socket->shard;
+    trp_datagram_peer_t *peer = trp_pool_take(&shard->d->channel_set.pool, PEER_CLASS, false);
+    if (peer == NULL) {
+        return NULL;
+    }
+    memset(peer, 0, sizeof(*peer));
+    peer->udp_socket = udp_socket;
+    peer->cut_max = TRP_DATAGRAM_SIZE_MAX;
+    peer->session.poll.fd = -1;
+    peer->session.transport = &trp_transport_datagram;
+    peer->session.shard = shard;
+    peer->session.since_ns = shard->d->now;
+    peer->session.source = trp_session_origin_ref(udp_socket->plan.source);
+    memcpy(&peer->session.client, key->address, key->size);
+    peer->session.client_size = key->size;
+    trp_list_push_back(&udp_socket->leaving, &peer->session.link);
+    trp_session_origin_enter(udp_socket->plan.source);
+    peer_begin_credit(udp_socket, peer);
+    return peer;
+}
+
+/* From here on it is found. There is room in the table. */
+static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer, uint64_t hash)
+{
+    peer->is_open = true;
+    peer->session.peer.hash = hash;
+    peer->session.peer.seen = udp_socket->shard->d->now;
+    trp_peer_table_add(&udp_socket->peers, hash, peer);
+    trp_list_remove(&peer->session.link);
+    trp_list_push_back(&udp_socket->open, &peer->session.link);
+    trp_datagram_socket_arm(udp_socket);
+    trp_datagram_peer_beat(peer);
+    atomic_fetch_add_explicit(udp_socket->plan.accepted, 1, memory_order_relaxed);
+}
+
+static trp_datagram_peer_t *peer_open(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
+                                      uint64_t hash)
+{
+    troupe_actor_t *cell = trp_cell_find(udp_socket->shard->d, udp_socket->id);
+    if (cell == NULL || udp_socket->closing_ns != 0 ||
+        trp_peer_table_reserve(&udp_socket->peers) != TROUPE_OK) {
+        return NULL;
+    }
+    trp_datagram_peer_t *peer = peer_new(udp_socket, key);
+    if (peer == NULL) {
+        return NULL;
+    }
+    if (trp_gateway_session_spawn(&peer->session, cell, NULL) != TROUPE_OK) {
+        peer_forget_doubt(peer);
+        trp_datagram_peer_release(peer);
+        return NULL;
+    }
+    peer_enter(udp_socket, peer, hash);
+    return peer;
+}
+
+static trp_datagram_peer_t *peer_let_in(trp_datagram_socket_t *udp_socket, const peer_key_t *key,
+                                        uint64_t hash)
+{
+    const trp_datagram_plan_t *plan = &udp_socket->plan;
+    const struct sockaddr *address = &key->address->any;
+    if (plan->admits == NULL || !plan->admits(udp_socket, address, key->size)) {
+        return NULL;
+    }
+    trp_datagram_peer_t *peer = peer_open(udp_socket, key, hash);
+    if (peer == NULL) {
+        plan->dismiss(udp_socket, address);
+    } else {
+        peer->session.is_counted = true;
+    }
+    return peer;
+}
+
+trp_datagram_peer_t *trp_datagram_peer_open(trp_datagram_socket_t *udp_socket,
+                                            const trp_gateway_address_t *address, socklen_t size)
+{
+    const peer_key_t key = {address, size};
+    return peer_open(udp_socket, &key, trp_hash_bytes(address, size, udp_socket->seed));
+}
+
+trp_datagram_peer_t *trp_datagram_peer_at(trp_datagram_socket_t *udp_socket,
+                                          const trp_gateway_address_t *address, socklen_t size)
+{
+    const peer_key_t key = {address, size};
+    uint64_t hash = 0;
+    trp_datagram_peer_t *peer = udp_socket->last;
+    if (peer == NULL || !peer_is(peer, &key)) {
+        hash = trp_hash_bytes(address, size, udp_socket->seed);
+        peer = trp_peer_table_find(&udp_socket->peers, hash, peer_is, &key);
+    }
+    if (peer != NULL) {
+        trp_amplification_earn(peer, udp_socket->credit);
+    } else {
+        peer = peer_let_in(udp_socket, &key, hash);
+    }
+    udp_socket->last = peer != NULL ? peer : udp_socket->last;
+    return peer;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+void trp_datagram_peer_close(trp_datagram_peer_t *peer)
+{
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    if (!peer->is_open) {
+        return;
+    }
+    peer->is_open = false;
+    peer_forget_doubt(peer);
+    trp_alarm_cancel(udp_socket->shard->d, &peer->session.deadline);
+    if (peer->session.is_counted) {
+        peer->session.is_counted = false;
+        udp_socket->plan.dismiss(udp_socket, &peer->session.client.any);
+    }
+    if (udp_socket->last == peer) {
+        udp_socket->last = NULL;
+    }
+    trp_peer_table_remove(&udp_socket->peers, peer->session.peer.hash, peer);
+    trp_list_remove(&peer->session.link);
+    trp_list_push_back(&udp_socket->leaving, &peer->session.link);
+}
+
+static void peer_free(trp_datagram_peer_t *peer)
+{
+    TRP_ASSERT(!peer->is_open && peer->runs_len == 0);
+    if (trp_list_is_linked(&peer->session.link)) {
+        trp_list_remove(&peer->session.link);
+    }
+    trp_dispatcher_t *d = peer->session.shard->d;
+    trp_session_origin_t *source = peer->session.source;
+    const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
+    trp_session_origin_remember(source, &traffic, peer->session.end);
+    trp_pool_put(&d->channel_set.pool, PEER_CLASS, peer);
+    trp_session_origin_leave(source);
+    trp_session_origin_unref(source);
+}
+
+void trp_datagram_peer_release(trp_datagram_peer_t *peer)
+{
+    bool is_current = peer->udp_socket != NULL && peer->udp_socket->current == peer;
+    if (peer->session.cell == NULL && peer->runs_len == 0 && !is_current) {
+        peer_free(peer);
+    }
+}
+
+void trp_datagram_peer_leave(trp_datagram_peer_t *peer)
+{
+    trp_datagram_peer_close(peer);
+    trp_datagram_forget(peer);
+    trp_list_remove(&peer->session.link);
+    peer->udp_socket = NULL;
+    peer->session.is_broken = true;
+    trp_datagram_peer_release(peer);
+}
+
+static void peer_ended(trp_gateway_session_t *session)
+{
+    trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
+    if (trp_datagram_join(peer, SIZE_MAX) != TROUPE_OK) {
+        trp_datagram_forget(peer);
+    }
+    session->cell = NULL;
+    if (session->end == TROUPE_SESSION_OPEN) {
+        session->end = TROUPE_SESSION_BY_ACTOR;
+    }
+    trp_datagram_peer_close(peer);
+    trp_datagram_peer_release(peer);
+}
+
+const trp_transport_t trp_transport_datagram = {
+    .put = trp_datagram_put,
+    .put_latest = trp_datagram_put_latest,
+    .put_round = trp_datagram_put_round,
+    .frames = trp_datagram_frames,
+    .ended = peer_ended,
+};

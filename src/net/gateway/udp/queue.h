@@ -1,0 +1,80 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the sessions of a datagram socket have sent and the kernel has not: runs, in the order of sending.
+ *
+ *     run_first -> [peer a: 64 datagrams of 32 B] <-> [peer b: 1] <-> [peer a: 3] <- run_last
+ *                        |                                              ^
+ *                        +------------------ own_next ------------------+
+ *
+ * A run is one entry of sendmmsg(2), which the kernel cuts into datagrams where it can. Its bytes are a part of
+ * the queue's piece, to which sessions copy what they send, or of a shared body. As each peer knows its own
+ * runs, its oldest datagrams can be dropped without a look at those of the others.
+ *
+ * Thread rule: the socket's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_UDP_QUEUE_H
+#define TROUPE_GATEWAY_UDP_QUEUE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "actor/memory/body.h"
+
+#define TRP_DATAGRAM_SIZE_MAX 65507u /* Bytes that an IPv4 datagram of UDP carries. */
+#define TRP_DATAGRAM_RUN_LEN 64u     /* Datagrams that the kernel cuts out of one piece at most. */
+
+typedef struct trp_datagram_socket trp_datagram_socket_t;
+typedef struct trp_datagram_peer trp_datagram_peer_t;
+
+/* A block of the pool; it goes with the last of its runs. */
+typedef struct trp_datagram_piece {
+    uint32_t end;
+    uint32_t runs_len;
+    uint8_t data[];
+} trp_datagram_piece_t;
+
+/* Datagrams of one size, but for a shorter last one, that lie in a row: the kernel cuts at equal
+ * distances. */
+typedef struct trp_datagram_run {
+    struct trp_datagram_run *next;
+    struct trp_datagram_run *before;
+    struct trp_datagram_run *own_next; /* The same peer's. */
+    trp_datagram_peer_t *peer;
+    union {
+        trp_datagram_piece_t *piece;
+        trp_body_t *body; /* Reference: `is_shared`. */
+    };
+    const uint8_t *data;
+    uint32_t size;
+    uint32_t cut; /* Bytes of a datagram. */
+    uint16_t len;
+    uint16_t room; /* Further datagrams of `cut` bytes that it takes; a shorter one is the last. */
+    bool is_shared;
+} trp_datagram_run_t;
+
+typedef struct trp_datagram_queue {
+    trp_datagram_run_t *run_first;
+    trp_datagram_run_t *run_last;
+    uint32_t runs_len;
+    size_t size;                 /* Bytes of all runs. */
+    trp_datagram_piece_t *piece; /* Sessions copy to its end. NULL: to a new one. */
+} trp_datagram_queue_t;
+
+/* ---- runs (segments.c) -------------------------------------------------------------------- */
+
+/* A run of the peer at the end of the queue, with room for a datagram of that size behind what it has; in its
+ * piece there is, too. NULL: no memory, or too much waits for all clients. */
+trp_datagram_run_t *trp_datagram_run_for(trp_datagram_peer_t *peer, size_t size);
+/* A run of `len` datagrams of `cut` bytes each that lie at `data` in the body. False: as above. */
+bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
+                            size_t cut, uint32_t len);
+
+/* The queue's first `len` datagrams of its first run have left, or are lost. The peer may be gone then. */
+void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent);
+/* Drops the oldest datagram that waits for the peer, which may be gone then if its actor is: newer ones take its
+ * room. */
+void trp_datagram_overtake(trp_datagram_peer_t *peer);
+
+#endif

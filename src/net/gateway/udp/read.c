@@ -1,0 +1,352 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Receiving: from the socket by the batch to the actors of the peers. */
+
+#include <errno.h>
+#include <netinet/udp.h>
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/activation.h"
+#include "base/assert.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/udp/amplification.h"
+
+/* One entry of a batch: datagrams of one peer, which the kernel may have put together (UDP_GRO). */
+typedef struct entry {
+    const uint8_t *data;
+    size_t size;
+    size_t cut;        /* Bytes of each datagram but the last. */
+    uint32_t left;     /* Datagrams that were not looked at. */
+    trp_view_t frames; /* What is left of the one that is being cut into frames. */
+    const trp_gateway_address_t *address;
+    socklen_t address_size;
+    uint16_t local_size;
+    trp_datagram_local_t local;
+} entry_t;
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+static inline trp_view_t entry_next_datagram(entry_t *entry)
+{
+    size_t size = entry->cut < entry->size ? entry->cut : entry->size;
+    trp_view_t datagram = trp_view_make(entry->data, size);
+    entry->data += size;
+    entry->size -= size;
+    entry->left--;
+    return datagram;
+}
+
+static void peer_count_bad(trp_datagram_peer_t *peer)
+{
+    peer->session.peer.bad++;
+    peer->udp_socket->tally.drops.bad++;
+}
+
+/* The next frame of a framed datagram. What does not end with its datagram is no frame: the rest will
+ * never come, and what comes next begins anew. */
+static TRP_NOINLINE bool peer_next_framed(trp_datagram_peer_t *peer, entry_t *entry,
+                                          trp_view_t *ret_body)
+{
+    const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
+    while (entry->frames.size > 0 || entry->left > 0) {
+        trp_framer_state_t state = {0, 0};
+        trp_framed_t frame;
+        if (entry->frames.size == 0) {
+            entry->frames = entry_next_datagram(entry);
+            peer->session.bytes_in += entry->frames.size;
+        }
+        if (entry->frames.size > 0 &&
+            trp_framer_next(framer, &state, entry->frames, &frame) == TRP_FRAMER_FRAME) {
+            entry->frames.data += frame.consumed;
+            entry->frames.size -= frame.consumed;
+            *ret_body = frame.body;
+            return true;
+        }
+        entry->frames.size = 0;
+        peer_count_bad(peer);
+    }
+    return false;
+}
+
+static inline bool peer_next(trp_datagram_peer_t *peer, entry_t *entry, trp_view_t *ret_body)
+{
+    const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
+    if (framer->kind != TROUPE_FRAMING_NONE) {
+        return peer_next_framed(peer, entry, ret_body);
+    }
+    while (entry->left > 0) {
+        *ret_body = entry_next_datagram(entry);
+        peer->session.bytes_in += ret_body->size;
+        if (TRP_LIKELY(ret_body->size <= framer->frame_size_max)) {
+            return true;
+        }
+        peer_count_bad(peer);
+    }
+    return false;
+}
+
+/* ---- to the actor ---------------------------------------------------------------------------- */
+
+/* Those that are all of one size and a frame each, which leaves little to be done between them. False: the actor is
+ * not free any more. */
+static inline bool peer_hand_over_even(trp_datagram_peer_t *peer, entry_t *entry, trp_spot_t *spot)
+{
+    trp_dispatcher_t *d = peer->session.shard->d;
+    troupe_actor_t *cell = peer->session.cell;
+    const trp_framer_t *framer = &peer->udp_socket->plan.source->framer;
+    if (entry->left < 2 || framer->kind != TROUPE_FRAMING_NONE ||
+        entry->cut > framer->frame_size_max) {
+        return true;
+    }
+    const uint8_t *last = entry->data + entry->cut * (entry->left - 1); /* May be shorter. */
+    trp_view_t body = trp_view_make(entry->data, entry->cut);
+    bool is_free = true;
+    for (; is_free && body.data < last; body.data += body.size) {
+        peer->session.bytes_in += body.size;
+        peer->session.frames_in++;
+        is_free = trp_spot_take(d, cell, spot, body);
+    }
+    const uint32_t taken_size = (uint32_t)(body.data - entry->data);
+    entry->data = body.data;
+    entry->size -= taken_size;
+    entry->left -= taken_size / (uint32_t)body.size;
+    return is_free;
+}
+
+/* As long as the actor is free it takes them out of the buffer. False: there are no more. */
+static TRP_NOINLINE bool peer_hand_over(trp_datagram_peer_t *peer, entry_t *entry)
+{
+    trp_dispatcher_t *d = peer->session.shard->d;
+    troupe_actor_t *cell = peer->session.cell;
+    trp_view_t body;
+    trp_spot_t spot;
+    trp_spot_begin(d, cell, &spot);
+    bool is_free = peer_hand_over_even(peer, entry, &spot);
+    while (is_free && peer_next(peer, entry, &body)) {
+        peer->session.frames_in++;
+        is_free = trp_spot_take(d, cell, &spot, body);
+    }
+    trp_spot_end(d, cell);
+    return entry->left > 0 || entry->frames.size > 0;
+}
+
+/* The actor is busy: they wait in its mailbox up to a mark. Beyond it they are dropped, as nothing can
+ * tell the client to wait. */
+static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
+{
+    trp_dispatcher_t *d = peer->session.shard->d;
+    const troupe_actor_t *cell = peer->session.cell;
+    trp_view_t body;
+    while (peer_next(peer, entry, &body)) {
+        if (!trp_mail_mark_has_room(&peer->session.source->rules.mail, cell)) {
+            peer->session.peer.busy++;
+            peer->udp_socket->tally.drops.busy++;
+            continue;
+        }
+        trp_incoming_t in = {.target = cell->id,
+                             .data = body.data,
+                             .size = body.size,
+                             .type = TROUPE_TYPE_BYTES.id,
+                             .is_frame = true,
+                             .origin = TRP_ORIGIN_RECEIVED};
+        peer->session.frames_in++;
+        trp_deliver_user(d, &in);
+    }
+}
+
+/* Others that wait for the dispatcher have their turn first: the rest is in the mailbox then. */
+static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
+{
+    const trp_dispatcher_t *d = peer->session.shard->d;
+    bool has_more = true;
+    bool may_take = true;
+    while (has_more && may_take && peer->session.cell != NULL &&
+           trp_spot_is_free(peer->session.cell)) {
+        has_more = peer_hand_over(peer, entry);
+        may_take = d->run_first == NULL;
+    }
+    if (has_more && peer->session.cell != NULL) {
+        peer_queue(peer, entry);
+    }
+}
+
+/* The list is in order but for the slack: a busy peer moves in it once in a while only. */
+static void peer_touch(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *peer)
+{
+    uint64_t now = udp_socket->shard->d->now;
+    if (now - peer->session.peer.seen >= udp_socket->slack_ns) {
+        peer->session.peer.seen = now;
+        trp_list_remove(&peer->session.link);
+        trp_list_push_back(&udp_socket->open, &peer->session.link);
+    }
+}
+
+/* What a client sends beyond its rate is dropped before anybody looks at it. */
+static TRP_NOINLINE void peer_frame_rate(trp_datagram_peer_t *peer, entry_t *entry)
+{
+    const trp_token_bucket_t *rate = &peer->session.source->rules.frames;
+    const uint64_t now = peer->session.shard->d->now;
+    const uint64_t level =
+        trp_token_bucket_level(rate, &peer->session.frame_rate, now) / TRP_NS_PER_S;
+    const uint32_t taken = level < entry->left ? (uint32_t)level : entry->left;
+    (void)trp_token_bucket_take(rate, &peer->session.frame_rate, taken, now);
+    if (taken == entry->left) {
+        return;
+    }
+    peer->session.peer.hasty += entry->left - taken;
+    peer->udp_socket->tally.drops.hasty += entry->left - taken;
+    entry->left = taken;
+    entry->size = entry->cut * taken; /* Only the last of them can be shorter, and is not taken. */
+}
+
+/* When the actor ends in between, what is left is for the next session of that address, and so is the credit that the
+ * first one has not used. */
+static void udp_socket_handle(trp_datagram_socket_t *udp_socket, entry_t *entry)
+{
+    udp_socket->credit = udp_socket->plan.amplification_max *
+                         trp_amplification_cost(entry->address, entry->size, entry->left);
+    while (entry->left > 0 || entry->frames.size > 0) {
+        trp_datagram_peer_t *peer =
+            trp_datagram_peer_at(udp_socket, entry->address, entry->address_size);
+        if (peer == NULL) {
+            udp_socket->tally.refused += entry->left + (entry->frames.size > 0 ? 1 : 0);
+            return;
+        }
+        peer_touch(udp_socket, peer);
+        peer->local = entry->local;
+        peer->local_size = entry->local_size;
+        if (TRP_UNLIKELY(peer->session.source->rules.frames.per_s != 0)) {
+            peer_frame_rate(peer, entry);
+        }
+        udp_socket->current = peer;
+        peer_handle(peer, entry);
+        udp_socket->current = NULL;
+        if (udp_socket->credit > peer->session.peer.credit) {
+            udp_socket->credit = peer->session.peer.credit;
+        }
+        trp_datagram_peer_release(peer);
+    }
+}
+
+/* ---- batches --------------------------------------------------------------------------------- */
+
+/* The socket's own count of what found its buffer full. */
+static void udp_socket_count_overrun(trp_datagram_socket_t *udp_socket, uint32_t total)
+{
+    udp_socket->tally.drops.overrun += (uint32_t)(total - udp_socket->overrun);
+    udp_socket->overrun = total;
+}
+
+/* Answers come from the address that the client talks to, unless it talks to many at once. */
+static void entry_set_local(entry_t *entry, int level, const void *data)
+{
+    if (level == IPPROTO_IP) {
+        memcpy(&entry->local.in, data, sizeof(entry->local.in));
+        entry->local.in.ipi_ifindex = 0;
+        entry->local_size = sizeof(entry->local.in);
+        return;
+    }
+    memcpy(&entry->local.in6, data, sizeof(entry->local.in6));
+    const struct in6_addr *address = &entry->local.in6.ipi6_addr;
+    if (!IN6_IS_ADDR_LINKLOCAL(address)) {
+        entry->local.in6.ipi6_ifindex = 0;
+    }
+    entry->local_size = IN6_IS_ADDR_MULTICAST(address) ? 0 : sizeof(entry->local.in6);
+}
+
+static void entry_read_control(trp_datagram_socket_t *udp_socket, struct msghdr *header,
+                               entry_t *entry)
+{
+    for (struct cmsghdr *at = CMSG_FIRSTHDR(header); at != NULL; at = CMSG_NXTHDR(header, at)) {
+        if (at->cmsg_level == SOL_UDP && at->cmsg_type == UDP_GRO) {
+            int cut = 0;
+            memcpy(&cut, CMSG_DATA(at), sizeof(cut));
+            entry->cut = cut > 0 ? (size_t)cut : entry->cut;
+        } else if (at->cmsg_level == SOL_SOCKET && at->cmsg_type == SO_RXQ_OVFL) {
+            uint32_t total = 0;
+            memcpy(&total, CMSG_DATA(at), sizeof(total));
+            udp_socket_count_overrun(udp_socket, total);
+        } else if ((at->cmsg_level == IPPROTO_IP && at->cmsg_type == IP_PKTINFO) ||
+                   (at->cmsg_level == IPPROTO_IPV6 && at->cmsg_type == IPV6_PKTINFO)) {
+            entry_set_local(entry, at->cmsg_level, CMSG_DATA(at));
+        }
+    }
+}
+
+/* Returns how many datagrams it was. */
+static uint32_t udp_socket_take(trp_datagram_socket_t *udp_socket, struct mmsghdr *message)
+{
+    struct msghdr *header = &message->msg_hdr;
+    entry_t entry = {.data = header->msg_iov->iov_base,
+                     .size = message->msg_len,
+                     .cut = message->msg_len,
+                     .left = 1,
+                     .address = header->msg_name,
+                     .address_size = header->msg_namelen};
+    if (header->msg_controllen > 0) {
+        entry_read_control(udp_socket, header, &entry);
+    }
+    if (entry.size > entry.cut) {
+        entry.left = (uint32_t)((entry.size + entry.cut - 1) / entry.cut);
+    }
+    if (TRP_UNLIKELY((header->msg_flags & MSG_TRUNC) != 0)) {
+        udp_socket->tally.drops.truncated += entry.left;
+        return entry.left;
+    }
+    uint32_t len = entry.left;
+    udp_socket_handle(udp_socket, &entry);
+    return len;
+}
+
+/* What was counted and sent so far leaves: who gets an answer finds what came before counted. */
+static void udp_socket_answer(trp_datagram_socket_t *udp_socket)
+{
+    trp_datagram_socket_report(udp_socket);
+    trp_datagram_flush(udp_socket);
+}
+
+/* Errors of a socket that is connected to nobody belong to some datagram that was sent before. */
+static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket,
+                                     trp_datagram_buffers_t *buffers)
+{
+    int len = recvmmsg(udp_socket->poll.fd, buffers->in, TRP_DATAGRAM_IN_LEN, MSG_DONTWAIT, NULL);
+    if (len < 0) {
+        bool is_error = errno != EAGAIN && errno != EINTR;
+        if (is_error) {
+            trp_datagram_socket_note(udp_socket, errno);
+        }
+        return is_error;
+    }
+    uint32_t taken = 0;
+    for (int i = 0; i < len; i++) {
+        taken += udp_socket_take(udp_socket, &buffers->in[i]);
+        if (taken >= TRP_GATEWAY_ANSWER_LEN) {
+            udp_socket_answer(udp_socket);
+            taken = 0;
+        }
+    }
+    trp_datagram_buffers_reset(buffers, (uint32_t)len);
+    return len == TRP_DATAGRAM_IN_LEN;
+}
+
+/* A socket that has more to give is told of again. While actors wait for their turn, datagrams wait in
+ * the kernel's buffer rather than in mailboxes that may be full soon. */
+void trp_datagram_read(trp_datagram_socket_t *udp_socket)
+{
+    trp_datagram_buffers_t *buffers = trp_gateway_shard_kit(udp_socket->shard);
+    if (buffers == NULL) {
+        trp_datagram_socket_rest(udp_socket);
+        return;
+    }
+    bool may_have_more = true;
+    for (uint32_t i = 0; i < TRP_GATEWAY_READS_MAX && may_have_more; i++) {
+        udp_socket->is_reading = true;
+        may_have_more = udp_socket_receive_batch(udp_socket, buffers);
+        udp_socket->is_reading = false;
+        udp_socket_answer(udp_socket);
+        may_have_more = may_have_more && udp_socket->shard->d->run_first == NULL;
+    }
+}

@@ -1,0 +1,277 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A datagram socket: its descriptor, its counters, and the time that silent sessions have. */
+
+#include <errno.h>
+#include <poll.h>
+#include <sys/epoll.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/random.h"
+#include "net/gateway/drain.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/udp/socket_open.h"
+#include "net/gateway/udp/write.h"
+
+/* ---- what is waited for ---------------------------------------------------------------------- */
+
+static uint32_t udp_socket_wants(const trp_datagram_socket_t *udp_socket)
+{
+    if (udp_socket->is_resting) {
+        return 0;
+    }
+    return (uint32_t)EPOLLIN | (udp_socket->is_full ? (uint32_t)EPOLLOUT : 0);
+}
+
+void trp_datagram_socket_watch(trp_datagram_socket_t *udp_socket)
+{
+    trp_dispatcher_t *d = udp_socket->shard->d;
+    uint32_t wants = udp_socket_wants(udp_socket);
+    if (wants == udp_socket->events) {
+        return;
+    }
+    troupe_err_t err = TROUPE_OK;
+    if (udp_socket->events == 0) {
+        err = trp_dispatcher_poll_add(d, &udp_socket->poll, wants);
+    } else if (wants == 0) {
+        trp_dispatcher_poll_remove(d, &udp_socket->poll);
+    } else {
+        err = trp_dispatcher_poll_set(d, &udp_socket->poll, wants);
+    }
+    if (err == TROUPE_OK) {
+        udp_socket->events = wants;
+    } else if (!udp_socket->is_resting) { /* The kernel has no memory for it. */
+        trp_datagram_socket_rest(udp_socket);
+    }
+}
+
+void trp_datagram_socket_rest(trp_datagram_socket_t *udp_socket)
+{
+    trp_dispatcher_t *d = udp_socket->shard->d;
+    udp_socket->is_resting = true;
+    trp_alarm_set(d, &udp_socket->rest, d->now + trp_clock_from_ms(TRP_GATEWAY_RETRY_MS));
+    trp_datagram_socket_watch(udp_socket);
+}
+
+static void udp_socket_on_rest(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, rest);
+    udp_socket->is_resting = false;
+    udp_socket->is_full = false;
+    trp_datagram_socket_watch(udp_socket);
+    trp_datagram_flush(udp_socket);
+    trp_datagram_socket_report(udp_socket);
+}
+
+static void udp_socket_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)d;
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(poll, trp_datagram_socket_t, poll);
+    if ((events & EPOLLOUT) != 0) {
+        udp_socket->is_full = false;
+        trp_datagram_flush(udp_socket);
+    }
+    if ((events & ~(uint32_t)EPOLLOUT) != 0 && !udp_socket->is_resting) {
+        trp_datagram_read(udp_socket);
+    }
+    trp_datagram_socket_watch(udp_socket);
+    trp_datagram_socket_report(udp_socket);
+}
+
+/* ---- counters -------------------------------------------------------------------------------- */
+
+static void udp_socket_add(_Atomic uint64_t *counter, uint64_t count)
+{
+    if (count > 0) {
+        atomic_fetch_add_explicit(counter, count, memory_order_relaxed);
+    }
+}
+
+void trp_datagram_socket_report(trp_datagram_socket_t *udp_socket)
+{
+    const trp_datagram_plan_t *plan = &udp_socket->plan;
+    const trp_datagram_tally_t *tally = &udp_socket->tally;
+    udp_socket_add(&plan->source->refused, tally->refused);
+    udp_socket_add(&plan->source->refused_full, tally->refused_full);
+    udp_socket_add(plan->refused_address, tally->refused_address);
+    udp_socket_add(plan->refused_rate, tally->refused_rate);
+    udp_socket_add(plan->errors, tally->errors);
+    udp_socket_add(&plan->drops->busy, tally->drops.busy);
+    udp_socket_add(&plan->drops->bad, tally->drops.bad);
+    udp_socket_add(&plan->drops->truncated, tally->drops.truncated);
+    udp_socket_add(&plan->drops->overrun, tally->drops.overrun);
+    udp_socket_add(&plan->drops->hasty, tally->drops.hasty);
+    udp_socket_add(&plan->drops->unsent, tally->drops.unsent);
+    udp_socket_add(&plan->drops->unconfirmed, tally->drops.unconfirmed);
+    udp_socket->tally = (trp_datagram_tally_t){.refused = 0};
+}
+
+void trp_datagram_socket_note(trp_datagram_socket_t *udp_socket, int error)
+{
+    udp_socket->tally.errors++;
+    if (error == ECONNREFUSED && udp_socket->plan.refused != NULL) {
+        udp_socket->plan.refused(udp_socket);
+    }
+}
+
+/* ---- silence --------------------------------------------------------------------------------- */
+
+/* When the peer's silence has lasted too long, if it is the oldest; TRP_CLOCK_NEVER. */
+static uint64_t udp_socket_idle_due(const trp_datagram_socket_t *udp_socket,
+                                    const trp_datagram_peer_t *peer)
+{
+    return trp_clock_add(trp_clock_add(peer->session.peer.seen, udp_socket->slack_ns),
+                         udp_socket->idle_ns);
+}
+
+void trp_datagram_socket_arm(trp_datagram_socket_t *udp_socket)
+{
+    trp_node_link_t *oldest = trp_list_first(&udp_socket->open);
+    if (oldest != NULL && udp_socket->idle_ns != TRP_CLOCK_NEVER &&
+        !trp_wheel_is_armed(&udp_socket->idle.timer)) {
+        trp_alarm_set(udp_socket->shard->d, &udp_socket->idle,
+                      udp_socket_idle_due(
+                          udp_socket, TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link)));
+    }
+}
+
+/* The oldest ones, some at a time: a flood of addresses must not hold the others up when it ends. */
+static void udp_socket_on_idle(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, idle);
+    for (uint32_t i = 0; i < TRP_GATEWAY_IDLE_LEN; i++) {
+        trp_node_link_t *oldest = trp_list_first(&udp_socket->open);
+        if (oldest == NULL) {
+            return;
+        }
+        trp_datagram_peer_t *peer = TRP_CONTAINER_OF(oldest, trp_datagram_peer_t, session.link);
+        if (udp_socket_idle_due(udp_socket, peer) > d->now) {
+            break;
+        }
+        trp_datagram_peer_close(peer);
+        trp_gateway_session_end(&peer->session, TROUPE_SESSION_IDLE);
+    }
+    trp_datagram_socket_arm(udp_socket);
+}
+
+/* ---- draining -------------------------------------------------------------------------------- */
+
+static bool udp_socket_has_unread(const trp_datagram_socket_t *udp_socket)
+{
+    struct pollfd poll_fd = {udp_socket->poll.fd, POLLIN, 0};
+    return poll(&poll_fd, 1, 0) > 0;
+}
+
+/* What had come is handled, unless it never ends; then the sessions leave. What comes from now on is of
+ * nobody. */
+static void udp_socket_on_closing(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(alarm, trp_datagram_socket_t, idle);
+    if (d->now < udp_socket->closing_ns && udp_socket_has_unread(udp_socket)) {
+        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+        return;
+    }
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
+        trp_datagram_peer_close(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+    }
+    bool must_look = false;
+    TRP_LIST_FOREACH (at, &udp_socket->leaving) {
+        must_look |= trp_drain_look(TRP_CONTAINER_OF(at, trp_gateway_session_t, link));
+    }
+    if (must_look) {
+        trp_alarm_set(d, &udp_socket->idle, d->now + trp_clock_from_ms(TRP_GATEWAY_LOOK_MS));
+    }
+}
+
+static void udp_socket_close_entrance(trp_entrance_t *entrance)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(entrance, trp_datagram_socket_t, entrance);
+    trp_dispatcher_t *d = udp_socket->shard->d;
+    if (udp_socket->closing_ns == 0) {
+        udp_socket->closing_ns = d->now + trp_clock_from_ms(TRP_GATEWAY_CLOSING_MS);
+        udp_socket->idle.fn = udp_socket_on_closing;
+        trp_alarm_set(d, &udp_socket->idle, d->now);
+    }
+}
+
+static void udp_socket_visit(trp_entrance_t *entrance, trp_session_fn fn, void *context)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(entrance, trp_datagram_socket_t, entrance);
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
+        fn(TRP_CONTAINER_OF(at, trp_gateway_session_t, link), context);
+    }
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->leaving) {
+        fn(TRP_CONTAINER_OF(at, trp_gateway_session_t, link), context);
+    }
+}
+
+/* ---- life -------------------------------------------------------------------------------------- */
+
+static void udp_socket_prepare(trp_datagram_socket_t *udp_socket, troupe_actor_t *self,
+                               const trp_datagram_plan_t *plan)
+{
+    udp_socket->poll = (trp_poll_t){udp_socket_on_event, plan->fd};
+    udp_socket->id = troupe_self(self).id;
+    udp_socket->shard = trp_gateway_shard_of(self->dispatcher);
+    udp_socket->plan = *plan;
+    udp_socket->can_cut = trp_datagram_socket_can_cut(plan->fd);
+    udp_socket->outbox.send = trp_datagram_flush_late;
+    udp_socket->rest.fn = udp_socket_on_rest;
+    udp_socket->idle.fn = udp_socket_on_idle;
+    udp_socket->idle_ns = plan->source->rules.patience.idle_ns;
+    udp_socket->slack_ns = plan->is_exact ? 0 : udp_socket->idle_ns / TRP_GATEWAY_IDLE_SLACK;
+    trp_list_init(&udp_socket->open);
+    trp_list_init(&udp_socket->leaving);
+    trp_list_init(&udp_socket->aside);
+    trp_list_init(&udp_socket->unconfirmed);
+}
+
+troupe_err_t trp_datagram_socket_create(trp_datagram_socket_t *udp_socket, troupe_actor_t *self,
+                                        const trp_datagram_plan_t *plan)
+{
+    troupe_err_t err = trp_random_system(&udp_socket->seed, sizeof(udp_socket->seed));
+    if (err != TROUPE_OK) {
+        (void)close(plan->fd);
+        return err;
+    }
+    udp_socket_prepare(udp_socket, self, plan);
+    (void)trp_session_origin_ref(plan->source);
+    udp_socket->entrance = (trp_entrance_t){
+        .source = plan->source, .close = udp_socket_close_entrance, .visit = udp_socket_visit};
+    trp_list_push_back(&udp_socket->shard->entrances, &udp_socket->entrance.link);
+    trp_datagram_socket_watch(udp_socket);
+    return TROUPE_OK;
+}
+
+void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
+{
+    trp_dispatcher_t *d = udp_socket->shard->d;
+    trp_datagram_flush(udp_socket);
+    while (udp_socket->queue.run_first != NULL) {
+        trp_datagram_consume(udp_socket, udp_socket->queue.run_first->len, false);
+    }
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->open) {
+        trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+    }
+    TRP_LIST_FOREACH_SAFE (at, &udp_socket->leaving) {
+        trp_datagram_peer_leave(TRP_CONTAINER_OF(at, trp_datagram_peer_t, session.link));
+    }
+    udp_socket->is_full = false;
+    trp_datagram_lag(udp_socket); /* It has nothing, and goes. */
+    trp_datagram_socket_report(udp_socket);
+    trp_peer_table_fini(&udp_socket->peers);
+    trp_list_remove(&udp_socket->entrance.link);
+    if (udp_socket->events != 0) {
+        trp_dispatcher_poll_remove(d, &udp_socket->poll);
+    }
+    if (trp_list_is_linked(&udp_socket->outbox.link)) {
+        trp_list_remove(&udp_socket->outbox.link);
+    }
+    trp_alarm_cancel(d, &udp_socket->rest);
+    trp_alarm_cancel(d, &udp_socket->idle);
+    (void)close(udp_socket->poll.fd);
+    trp_session_origin_unref(udp_socket->plan.source);
+}

@@ -1,0 +1,38 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* permessage-deflate (RFC 7692) without context takeover. Each message stands alone, so one pair of
+ * zlib's streams serves all connections of a dispatcher.
+ *
+ * Thread rule: its owner's. */
+
+#ifndef TROUPE_GATEWAY_WEBSOCKET_DEFLATE_H
+#define TROUPE_GATEWAY_WEBSOCKET_DEFLATE_H
+
+#include "base/buf.h"
+#include "net/gateway/session/input.h"
+
+#define TRP_DEFLATE_RATIO_MAX 200u /* Unless the options have another. */
+
+/* Zeroed memory is one that has not been used. */
+typedef struct trp_deflate {
+    struct z_stream_s *packer;
+    struct z_stream_s *unpacker;
+} trp_deflate_t;
+
+void trp_deflate_fini(trp_deflate_t *streams);
+
+/* What so many bytes may inflate to; more is a bomb. */
+uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max);
+
+/* Puts the compressed message in the place of what `out` holds. False: it would be no shorter, a
+ * peer with the usual ratio would take it for a bomb, or there is no memory. */
+bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out);
+
+/* Puts the message in the place of its compressed form. ETOOBIG: it has more than `size_max` bytes,
+ * which is found before many more are made; EBODY; EOVERLOAD. After an error `message` is good only
+ * to be cleared. */
+troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
+                                size_t size_max);
+
+#endif

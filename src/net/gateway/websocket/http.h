@@ -1,0 +1,75 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The head of a request or a response of HTTP/1.1, as llhttp reads it, and the lists that its
+ * fields hold.
+ *
+ * Thread rule: pure. */
+
+#ifndef TROUPE_GATEWAY_WEBSOCKET_HTTP_H
+#define TROUPE_GATEWAY_WEBSOCKET_HTTP_H
+
+#include <troupe/websocket.h>
+
+typedef struct trp_http_field {
+    troupe_text_t name;
+    troupe_text_t value;
+} trp_http_field_t;
+
+typedef struct trp_http_fields {
+    uint32_t len;
+    trp_http_field_t items[TROUPE_HTTP_HEADERS_MAX];
+} trp_http_fields_t;
+
+typedef enum trp_http_method { TRP_HTTP_OTHER, TRP_HTTP_GET, TRP_HTTP_HEAD } trp_http_method_t;
+
+/* All texts lie in the bytes that were parsed. */
+struct troupe_http_request {
+    trp_http_method_t method;
+    uint32_t status; /* Of a response. */
+    bool is_current; /* HTTP/1.1, and no other. */
+    bool has_body;
+    troupe_text_t path;
+    trp_http_fields_t headers;
+    trp_http_fields_t parameters;
+};
+
+typedef struct troupe_http_request trp_http_head_t;
+
+/* `text` is a head up to and with its empty line; its query is decoded in place. EPROTOCOL;
+ * ETOOBIG: too many fields. */
+troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_head_t *ret_head);
+
+/* As troupe_http_query. */
+troupe_text_t trp_http_parameter(const trp_http_head_t *head, troupe_text_t name);
+
+/* Takes what stands before the next `separator` off the list, without white space around it. */
+troupe_text_t trp_http_take(troupe_text_t *list, char separator);
+
+/* Whether the two are the same but for the case of ASCII letters. */
+bool trp_http_same(troupe_text_t one, troupe_text_t other);
+
+static inline bool trp_http_is(troupe_text_t text, const char *word)
+{
+    return trp_http_same(text, troupe_text_from(word));
+}
+
+/* A walk over the items of all headers of one name; it begins with the first three members set. */
+typedef struct trp_http_items {
+    const trp_http_head_t *head;
+    const char *name;
+    char separator;
+    uint32_t next;
+    troupe_text_t rest;
+} trp_http_items_t;
+
+/* False: there are no more. */
+bool trp_http_next(trp_http_items_t *items, troupe_text_t *ret_item);
+
+/* Whether a header of that name lists the word. */
+bool trp_http_lists(const trp_http_head_t *head, const char *name, const char *word);
+
+/* How many headers have that name. */
+uint32_t trp_http_count(const trp_http_head_t *head, const char *name);
+
+#endif

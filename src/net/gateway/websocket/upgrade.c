@@ -1,0 +1,306 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/websocket/upgrade.h"
+
+#include <errno.h>
+
+#include "base/memory.h"
+#include "net/gateway/limits.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/websocket/websocket_read.h"
+#include "net/gateway/websocket/websocket_write.h"
+
+#define WEBSOCKET_CLASS 2u /* Of the pool: 256 bytes. */
+#define HEAD_END "\r\n\r\n"
+#define HEAD_END_SIZE (sizeof(HEAD_END) - 1)
+
+_Static_assert(sizeof(trp_websocket_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + WEBSOCKET_CLASS),
+               "it fits its block");
+_Static_assert(offsetof(trp_websocket_t, transport) == 0, "it is found by its transport");
+
+static trp_upgrade_step_t failure(const char *text)
+{
+    return (trp_upgrade_step_t){.result = TRP_UPGRADE_FAILED, .text = text};
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void upgrade_end(trp_gateway_session_t *session, trp_ws_state_t state)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    if (ws->upgrade != NULL) {
+        trp_alarm_cancel(session->shard->d, &ws->upgrade->deadline);
+        trp_free(ws->upgrade);
+        ws->upgrade = NULL;
+    }
+    ws->state = (uint8_t)state;
+    ws->is_behind = state == TRP_WS_OPEN && ws->rest.size > 0;
+}
+
+static void websocket_release(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    upgrade_end(session, TRP_WS_REFUSED);
+    trp_input_clear(&ws->decoder.message, pool);
+    trp_input_clear(&ws->rest, pool);
+    trp_input_clear(&ws->ready, pool);
+    trp_free(ws->parting);
+    session->transport = ws->below;
+    trp_pool_put(pool, WEBSOCKET_CLASS, ws);
+    if (session->transport->release != NULL) {
+        session->transport->release(session);
+    }
+}
+
+troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws =
+        trp_pool_take(&session->shard->d->channel_set.pool, WEBSOCKET_CLASS, false);
+    if (ws == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    *ws = (trp_websocket_t){.below = session->transport};
+    ws->transport = (trp_transport_t){
+        .read = trp_ws_read,
+        .is_pending = trp_ws_is_pending,
+        .is_amid = trp_ws_is_amid,
+        .wrap = trp_ws_wrap,
+        .write = ws->below->write,
+        .shut = trp_ws_shut,
+        .release = websocket_release,
+    };
+    session->transport = &ws->transport;
+    session->wants_out = session->source->host != NULL; /* A client speaks first. */
+    return TROUPE_OK;
+}
+
+/* ---- heads ----------------------------------------------------------------------------------- */
+
+/* Bytes that are no frame. */
+static bool upgrade_say(trp_gateway_session_t *session, trp_view_t head, trp_view_t body)
+{
+    const trp_parts_t parts = {.head = head, .body = body};
+    return trp_output_append(&session->output, &session->shard->memory, &parts);
+}
+
+/* One read into `rest`. EAGAIN; ETOOBIG; ESTOPPED: the peer has gone; EOVERLOAD. */
+static troupe_err_t upgrade_read(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    uint8_t buffer[TROUPE_HTTP_HEAD_SIZE_MAX];
+    if (ws->rest.size == sizeof(buffer)) {
+        return TROUPE_ETOOBIG;
+    }
+    const ssize_t got = ws->below->read(session, buffer, sizeof(buffer) - ws->rest.size);
+    if (got <= 0) {
+        return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
+    }
+    session->bytes_in += (uint64_t)got;
+    ws->fetched = (uint32_t)got;
+    return trp_input_append(&ws->rest, &session->shard->d->channel_set.pool,
+                            trp_view_make(buffer, (size_t)got), false)
+               ? TROUPE_OK
+               : TROUPE_EOVERLOAD;
+}
+
+/* Reads until `rest` begins with a whole head. As above, and EPROTOCOL: that can't be HTTP, and may
+ * be TLS. */
+static troupe_err_t upgrade_read_head(trp_gateway_session_t *session, size_t *ret_size)
+{
+    const trp_input_t *rest = &trp_websocket_of(session)->rest;
+    const uint8_t *end = NULL;
+    while (end == NULL) {
+        const size_t searched = rest->size > HEAD_END_SIZE ? rest->size - HEAD_END_SIZE : 0;
+        troupe_err_t err = upgrade_read(session);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        if (rest->data[0] < 'A' || rest->data[0] > 'Z') {
+            return TROUPE_EPROTOCOL;
+        }
+        end = memmem(rest->data + searched, rest->size - searched, HEAD_END, HEAD_END_SIZE);
+    }
+    *ret_size = (size_t)(end - rest->data) + HEAD_END_SIZE;
+    return TROUPE_OK;
+}
+
+/* ---- servers --------------------------------------------------------------------------------- */
+
+static void server_respond(trp_gateway_session_t *session, uint32_t status,
+                           const troupe_http_file_t *body)
+{
+    const trp_ws_upgrade_t *upgrade = trp_websocket_of(session)->upgrade;
+    const bool wants_body = upgrade == NULL || upgrade->head.method != TRP_HTTP_HEAD;
+    char head[TRP_WS_ANSWER_SIZE];
+    const size_t size = trp_ws_write_response(status, body, head);
+    if (!upgrade_say(session, trp_view_make(head, size),
+                     trp_view_make(body->data, wants_body ? body->size : 0))) {
+        trp_session_origin_note_refusal(session->source, TROUPE_EOVERLOAD);
+    }
+    upgrade_end(session, TRP_WS_REFUSED);
+}
+
+void trp_upgrade_refuse(trp_gateway_session_t *session, uint32_t status, const char *text)
+{
+    const troupe_http_file_t body = {NULL, "text/plain", text, strlen(text)};
+    server_respond(session, status, &body);
+}
+
+troupe_err_t trp_upgrade_accept(trp_gateway_session_t *session)
+{
+    const trp_websocket_t *ws = trp_websocket_of(session);
+    char head[TRP_WS_ANSWER_SIZE];
+    const size_t size = trp_ws_write_welcome(&ws->upgrade->head, &ws->terms, head);
+    if (size == 0 || !upgrade_say(session, trp_view_make(head, size), trp_view_make(NULL, 0))) {
+        return TROUPE_EOVERLOAD;
+    }
+    upgrade_end(session, TRP_WS_OPEN);
+    return TROUPE_OK;
+}
+
+static trp_upgrade_step_t server_refuse(trp_gateway_session_t *session, uint32_t status,
+                                        const char *text)
+{
+    trp_upgrade_refuse(session, status, text);
+    return failure(text);
+}
+
+static void guard_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_ws_upgrade_t, deadline)->session;
+    if (session->cell != NULL) {
+        trp_gateway_session_end(session, TROUPE_SESSION_UNANSWERED);
+        trp_gateway_session_shut(session);
+        trp_gateway_session_watch(session);
+    }
+}
+
+static void guard_begin(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    ws->state = TRP_WS_GUARDED;
+    ws->upgrade->session = session;
+    ws->upgrade->deadline.fn = guard_on_deadline;
+    trp_alarm_set(session->shard->d, &ws->upgrade->deadline,
+                  session->since_ns + trp_clock_from_ms(session->source->rules.handshake_ms));
+}
+
+static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    const trp_ws_verdict_t verdict =
+        trp_ws_judge_request(&session->source->rules.websocket, &ws->upgrade->head);
+    if (verdict.file != NULL) {
+        server_respond(session, verdict.status, verdict.file);
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
+    }
+    if (verdict.route == NULL) {
+        return server_refuse(session, verdict.status, verdict.text);
+    }
+    ws->terms = verdict.terms;
+    if (verdict.route->is_guarded) {
+        guard_begin(session);
+    } else if (trp_upgrade_accept(session) != TROUPE_OK) {
+        return failure("there is no memory");
+    }
+    return (trp_upgrade_step_t){.result = TRP_UPGRADE_DONE, .behavior = verdict.route->behavior};
+}
+
+static troupe_err_t server_parse(trp_gateway_session_t *session, size_t size)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    ws->upgrade = trp_calloc(1, sizeof(*ws->upgrade) + size);
+    if (ws->upgrade == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    memcpy(ws->upgrade->text, ws->rest.data, size);
+    trp_input_consume(&ws->rest, &session->shard->d->channel_set.pool, size);
+    return trp_http_parse(ws->upgrade->text, size, false, &ws->upgrade->head);
+}
+
+static trp_upgrade_step_t server_run(trp_gateway_session_t *session)
+{
+    size_t size = 0;
+    troupe_err_t err = upgrade_read_head(session, &size);
+    switch (err == TROUPE_OK ? server_parse(session, size) : err) {
+    case TROUPE_OK:
+        return server_decide(session);
+    case TROUPE_EAGAIN:
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_WAIT};
+    case TROUPE_ESTOPPED: /* Browsers connect in advance, and balancers to see who lives. */
+        if (session->bytes_in > 0) {
+            return failure("the client has gone");
+        }
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
+    case TROUPE_ETOOBIG:
+        return server_refuse(session, 431,
+                             "the request has more than 16 KiB, or 64 headers or parameters");
+    case TROUPE_EPROTOCOL:
+        return server_refuse(session, 400, "the request is malformed");
+    default:
+        return server_refuse(session, 503, "there is no memory");
+    }
+}
+
+/* ---- clients --------------------------------------------------------------------------------- */
+
+static bool client_ask(trp_gateway_session_t *session)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    const trp_session_origin_t *source = session->source;
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t request;
+    trp_buf_init(&request, TROUPE_HTTP_HEAD_SIZE_MAX);
+    ws->upgrade = trp_calloc(1, sizeof(*ws->upgrade));
+    return ws->upgrade != NULL &&
+           trp_random_system(ws->upgrade->nonce, TRP_WS_NONCE_SIZE) == TROUPE_OK &&
+           trp_ws_write_request(&source->rules.websocket, source->host, ws->upgrade->nonce,
+                                &request) == TROUPE_OK &&
+           upgrade_say(session, trp_buf_view(&request), trp_view_make(NULL, 0));
+}
+
+static trp_upgrade_step_t client_judge(trp_gateway_session_t *session, size_t size)
+{
+    trp_websocket_t *ws = trp_websocket_of(session);
+    const troupe_websocket_options_t *options = &session->source->rules.websocket;
+    const trp_http_head_t *response = &ws->upgrade->head;
+    if (response->status != TRP_HTTP_SWITCHING && options->on_refusal != NULL) {
+        options->on_refusal(options->context, response->status);
+    }
+    const char *text = trp_ws_judge_response(options, ws->upgrade->nonce, response, &ws->terms);
+    if (text != NULL) {
+        return failure(text);
+    }
+    trp_input_consume(&ws->rest, &session->shard->d->channel_set.pool, size);
+    upgrade_end(session, TRP_WS_OPEN);
+    return (trp_upgrade_step_t){.result = TRP_UPGRADE_DONE};
+}
+
+static trp_upgrade_step_t client_run(trp_gateway_session_t *session)
+{
+    const trp_websocket_t *ws = trp_websocket_of(session);
+    if (ws->upgrade == NULL && !client_ask(session)) {
+        return failure("the request has more than 16 KiB, or there is no memory");
+    }
+    trp_writer_push(session);
+    size_t size = 0;
+    troupe_err_t err = session->is_broken ? TROUPE_ESTOPPED : upgrade_read_head(session, &size);
+    switch (err == TROUPE_OK ? trp_http_parse((char *)ws->rest.data, size, true, &ws->upgrade->head)
+                             : err) {
+    case TROUPE_OK:
+        return client_judge(session, size);
+    case TROUPE_EAGAIN:
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_WAIT};
+    case TROUPE_ESTOPPED:
+        return failure("the server has gone before it answered the upgrade");
+    default:
+        return failure("the server's answer is no HTTP, or too large");
+    }
+}
+
+trp_upgrade_step_t trp_upgrade_run(trp_gateway_session_t *session)
+{
+    return session->source->host != NULL ? client_run(session) : server_run(session);
+}

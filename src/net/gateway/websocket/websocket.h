@@ -1,0 +1,71 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A WebSocket is a transport on top of another one, TCP or TLS.
+ *
+ *     socket -> [TLS] -> frames -> websocket_read.c -> [size, kind][message]... -> session/reader.c
+ *
+ * The reader gets whole messages behind a plain head, which it can cut, put back and frame rate limiter as any
+ * others: masks, fragments, control frames and compression end here. What is sent is wrapped before
+ * it enters the output, and passes unchanged.
+ *
+ * Thread rule: the session's dispatcher. */
+
+#ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_H
+#define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_H
+
+#include "net/gateway/session/session.h"
+#include "net/gateway/websocket/websocket_decoder.h"
+#include "net/gateway/websocket/websocket_handshake.h"
+
+typedef enum trp_ws_state {
+    TRP_WS_UPGRADING, /* There is no actor. */
+    TRP_WS_GUARDED,   /* The actor has to accept or refuse. */
+    TRP_WS_REFUSED,
+    TRP_WS_OPEN,
+} trp_ws_state_t;
+
+/* What is needed until the upgrade is answered. */
+typedef struct trp_ws_upgrade {
+    trp_gateway_session_t *session;
+    trp_alarm_t deadline;             /* Of a guard. */
+    uint8_t nonce[TRP_WS_NONCE_SIZE]; /* Of a client. */
+    trp_http_head_t head;
+    char text[]; /* A server's: that of the head. */
+} trp_ws_upgrade_t;
+
+/* What is needed from the first close frame on. */
+typedef struct trp_ws_parting {
+    uint16_t heard_code; /* 0: the peer has sent none. */
+    uint8_t heard_size;
+    char heard_reason[TROUPE_CLOSE_REASON_SIZE_MAX];
+    uint8_t size; /* Of the last words; 0: they are not chosen. */
+    uint8_t sent;
+    uint8_t words[TRP_WS_CONTROL_SIZE_MAX];
+} trp_ws_parting_t;
+
+typedef struct trp_websocket {
+    trp_transport_t transport; /* The session points here, which spares it a member. */
+    const trp_transport_t *below;
+    trp_ws_decoder_t decoder;
+    trp_input_t rest;  /* Read, and not decoded. */
+    trp_input_t ready; /* Of a message that the reader had no room for, */
+    uint32_t given;    /* and how much of that it has by now. */
+    uint32_t fetched;  /* By the last read. Messages that ended before it are with the actor. */
+    uint8_t state;     /* trp_ws_state_t */
+    uint8_t end;       /* A troupe_session_end_t that comes behind what is ready. */
+    bool is_behind;    /* There may be messages in `rest`. */
+    bool may_read;     /* The last read was full. */
+    trp_ws_terms_t terms;
+    trp_ws_upgrade_t *upgrade;
+    trp_ws_parting_t *parting;
+} trp_websocket_t;
+
+/* NULL: the session is none. */
+static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *session)
+{
+    return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport
+                                            : NULL;
+}
+
+#endif

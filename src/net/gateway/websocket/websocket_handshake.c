@@ -1,0 +1,380 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/gateway/websocket/websocket_handshake.h"
+
+#include <openssl/evp.h>
+#include <openssl/sha.h>
+
+#include "base/text.h"
+
+#define KEY_SIZE 24u   /* The nonce in base64. */
+#define PROOF_SIZE 28u /* A digest in base64. */
+#define KEY_SUFFIX "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
+#define WINDOW_BITS_MIN 8u
+#define WINDOW_BITS_MAX 15u
+
+#define UPGRADE_LINES "Upgrade: websocket\r\nConnection: Upgrade\r\n"
+#define DEFLATE_LINE                                                                               \
+    "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; "                   \
+    "client_no_context_takeover"
+
+/* ---- both sides ------------------------------------------------------------------------------ */
+
+static bool key_prove(const char *key, char ret_proof[PROOF_SIZE + 1])
+{
+    uint8_t text[KEY_SIZE + sizeof(KEY_SUFFIX)];
+    uint8_t digest[SHA_DIGEST_LENGTH];
+    memcpy(text, key, KEY_SIZE);
+    memcpy(text + KEY_SIZE, KEY_SUFFIX, sizeof(KEY_SUFFIX));
+    return SHA1(text, sizeof(text) - 1, digest) != NULL &&
+           EVP_EncodeBlock((uint8_t *)ret_proof, digest, sizeof(digest)) > 0;
+}
+
+static bool head_upgrades(const trp_http_head_t *head)
+{
+    return head->is_current && trp_http_lists(head, "Upgrade", "websocket") &&
+           trp_http_lists(head, "Connection", "upgrade");
+}
+
+/* The item of a list of the options that is the same; empty: none is. */
+static troupe_text_t list_find(const char *list, troupe_text_t wanted,
+                               bool (*is_same)(troupe_text_t one, troupe_text_t other))
+{
+    for (troupe_text_t rest = troupe_text_from(list); rest.size > 0;) {
+        const troupe_text_t item = trp_http_take(&rest, ',');
+        if (is_same(item, wanted)) {
+            return item;
+        }
+    }
+    return troupe_text_from(NULL);
+}
+
+/* The parameters of permessage-deflate (RFC 7692, 7.1); 0: one is not there. */
+typedef struct offer {
+    uint8_t server_forgets;
+    uint8_t client_forgets;
+    uint8_t server_bits;
+    uint8_t client_bits;
+} offer_t;
+
+/* 0: it is no size of a window. */
+static uint8_t offer_bits(troupe_text_t value)
+{
+    static const char *const names[] = {"8", "9", "10", "11", "12", "13", "14", "15"};
+    if (value.size >= 2 && value.data[0] == '"' && value.data[value.size - 1] == '"') {
+        value = (troupe_text_t){value.data + 1, value.size - 2};
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(names); i++) {
+        if (trp_http_is(value, names[i])) {
+            return (uint8_t)(WINDOW_BITS_MIN + i);
+        }
+    }
+    return 0;
+}
+
+static bool offer_set(uint8_t *parameter, unsigned value)
+{
+    const bool is_first = *parameter == 0;
+    *parameter = (uint8_t)value;
+    return is_first && value != 0;
+}
+
+static bool offer_take(offer_t *offer, troupe_text_t parameter)
+{
+    const troupe_text_t name = trp_http_take(&parameter, '=');
+    const troupe_text_t value = trp_http_take(&parameter, ';');
+    if (trp_http_is(name, "server_no_context_takeover")) {
+        return offer_set(&offer->server_forgets, value.size == 0);
+    }
+    if (trp_http_is(name, "client_no_context_takeover")) {
+        return offer_set(&offer->client_forgets, value.size == 0);
+    }
+    if (trp_http_is(name, "server_max_window_bits")) {
+        return offer_set(&offer->server_bits, offer_bits(value));
+    }
+    return trp_http_is(name, "client_max_window_bits") &&
+           offer_set(&offer->client_bits, value.size == 0 ? WINDOW_BITS_MAX : offer_bits(value));
+}
+
+/* False: it is another extension, or has a parameter that is unknown, wrong or there twice. */
+static bool offer_parse(troupe_text_t text, offer_t *ret_offer)
+{
+    *ret_offer = (offer_t){0, 0, 0, 0};
+    bool is_good = trp_http_is(trp_http_take(&text, ';'), "permessage-deflate");
+    while (is_good && text.size > 0) {
+        is_good = offer_take(ret_offer, trp_http_take(&text, ';'));
+    }
+    return is_good;
+}
+
+/* ---- servers --------------------------------------------------------------------------------- */
+
+static trp_ws_verdict_t refusal(uint32_t status, const char *text)
+{
+    return (trp_ws_verdict_t){.status = status, .text = text};
+}
+
+static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options,
+                                           troupe_text_t path)
+{
+    static const troupe_http_file_t health = {NULL, "text/plain", "ok\n", 3};
+    for (size_t i = 0; i < options->file_len; i++) {
+        if (troupe_text_equal(path, troupe_text_from(options->files[i].path))) {
+            return &options->files[i];
+        }
+    }
+    return troupe_text_equal(path, troupe_text_from(options->health_path)) ? &health : NULL;
+}
+
+static bool path_matches(troupe_text_t path, troupe_text_t pattern)
+{
+    if (pattern.size > 0 && pattern.data[pattern.size - 1] == '*') {
+        pattern.size--;
+        path.size = path.size < pattern.size ? path.size : pattern.size;
+    }
+    return pattern.data == NULL || troupe_text_equal(path, pattern);
+}
+
+static bool query_matches(const trp_http_head_t *request, troupe_text_t wish)
+{
+    if (wish.size == 0) {
+        return true;
+    }
+    const troupe_text_t value = trp_http_parameter(request, trp_http_take(&wish, '='));
+    return value.data != NULL && (wish.size == 0 || troupe_text_equal(value, wish));
+}
+
+static const troupe_websocket_route_t *route_find(const troupe_websocket_options_t *options,
+                                                  const trp_http_head_t *request)
+{
+    for (size_t i = 0; i < options->route_len; i++) {
+        const troupe_websocket_route_t *route = &options->routes[i];
+        if (path_matches(request->path, troupe_text_from(route->path)) &&
+            query_matches(request, troupe_text_from(route->query))) {
+            return route;
+        }
+    }
+    return NULL;
+}
+
+static bool request_has_key(const trp_http_head_t *request)
+{
+    const troupe_text_t key = troupe_http_header(request, "Sec-WebSocket-Key");
+    uint8_t nonce[KEY_SIZE];
+    return trp_http_count(request, "Sec-WebSocket-Key") == 1 && key.size == KEY_SIZE &&
+           memchr(key.data, '=', KEY_SIZE) == key.data + KEY_SIZE - 2 &&
+           key.data[KEY_SIZE - 1] == '=' &&
+           EVP_DecodeBlock(nonce, (const uint8_t *)key.data, KEY_SIZE) > 0;
+}
+
+static bool origin_is_allowed(const char *origins, const trp_http_head_t *request)
+{
+    troupe_text_t origin = troupe_http_header(request, "Origin");
+    if (origin.data == NULL) {
+        return true;
+    }
+    if (origins != NULL) {
+        return strcmp(origins, "*") == 0 || list_find(origins, origin, trp_http_same).size > 0;
+    }
+    (void)trp_http_take(&origin, '/'); /* "https://" */
+    (void)trp_http_take(&origin, '/');
+    return origin.size > 0 && trp_http_same(origin, troupe_http_header(request, "Host"));
+}
+
+static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
+                                   const trp_http_head_t *request)
+{
+    trp_http_items_t subprotocols = {
+        .head = request, .name = "Sec-WebSocket-Protocol", .separator = ','};
+    trp_http_items_t offers = {
+        .head = request, .name = "Sec-WebSocket-Extensions", .separator = ','};
+    trp_ws_terms_t terms = {.inflates = false};
+    troupe_text_t item;
+    while (terms.subprotocol.size == 0 && trp_http_next(&subprotocols, &item)) {
+        terms.subprotocol = list_find(options->subprotocols, item, troupe_text_equal);
+    }
+    while (options->deflate.is_on && !terms.inflates && trp_http_next(&offers, &item)) {
+        offer_t offer;
+        if (offer_parse(item, &offer)) {
+            terms.inflates = true;
+            terms.deflates = offer.server_bits == 0 || offer.server_bits == WINDOW_BITS_MAX;
+            terms.window_bits = offer.server_bits;
+        }
+    }
+    return terms;
+}
+
+static trp_ws_verdict_t judge_upgrade(const troupe_websocket_options_t *options,
+                                      const trp_http_head_t *request)
+{
+    const troupe_websocket_route_t *route = route_find(options, request);
+    if (route == NULL) {
+        return refusal(404, "there is nothing at this path");
+    }
+    if (request->method != TRP_HTTP_GET || !head_upgrades(request)) {
+        return refusal(400, "this path takes upgrades of HTTP/1.1 to WebSocket");
+    }
+    if (trp_http_count(request, "Host") != 1 || trp_http_count(request, "Origin") > 1 ||
+        !request_has_key(request)) {
+        return refusal(400,
+                       "Host, Origin or Sec-WebSocket-Key is missing, malformed, or there twice");
+    }
+    if (!trp_http_is(troupe_http_header(request, "Sec-WebSocket-Version"), "13")) {
+        return refusal(426, "Sec-WebSocket-Version is not 13");
+    }
+    if (!origin_is_allowed(options->origins, request)) {
+        return refusal(403, "the page's origin is not among those that are allowed");
+    }
+    return (trp_ws_verdict_t){
+        .status = TRP_HTTP_SWITCHING, .route = route, .terms = terms_choose(options, request)};
+}
+
+trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
+                                      const trp_http_head_t *request)
+{
+    if (request->method == TRP_HTTP_OTHER) {
+        return refusal(405, "the method is neither GET nor HEAD");
+    }
+    if (request->has_body) {
+        return refusal(400, "the request has a body");
+    }
+    const troupe_http_file_t *file =
+        trp_http_lists(request, "Upgrade", "websocket") ? NULL : file_find(options, request->path);
+    return file != NULL ? (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = file}
+                        : judge_upgrade(options, request);
+}
+
+size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t *terms,
+                            char out[TRP_WS_ANSWER_SIZE])
+{
+    const size_t room = TRP_WS_ANSWER_SIZE;
+    char proof[PROOF_SIZE + 1];
+    if (!key_prove(troupe_http_header(request, "Sec-WebSocket-Key").data, proof)) {
+        return 0;
+    }
+    size_t size = trp_text_format(
+        out, room, "HTTP/1.1 101 Switching Protocols\r\n" UPGRADE_LINES "Sec-WebSocket-Accept: %s",
+        proof);
+    if (terms->subprotocol.size > 0) {
+        size += trp_text_format(out + size, room - size, "\r\nSec-WebSocket-Protocol: %.*s",
+                                (int)terms->subprotocol.size, terms->subprotocol.data);
+    }
+    if (terms->inflates) {
+        size += trp_text_copy(out + size, room - size, "\r\n" DEFLATE_LINE);
+    }
+    if (terms->window_bits != 0) {
+        size += trp_text_format(out + size, room - size, "; server_max_window_bits=%u",
+                                terms->window_bits);
+    }
+    return size + trp_text_copy(out + size, room - size, "\r\n\r\n");
+}
+
+/* Its name, and the headers that must go with it. */
+static const char *status_words(uint32_t status)
+{
+    static const struct {
+        uint32_t status;
+        const char *words;
+    } known[] = {
+        {200, "OK"},
+        {400, "Bad Request"},
+        {401, "Unauthorized\r\nWWW-Authenticate: Bearer"},
+        {403, "Forbidden"},
+        {404, "Not Found"},
+        {405, "Method Not Allowed\r\nAllow: GET, HEAD"},
+        {426, "Upgrade Required\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13"},
+        {431, "Request Header Fields Too Large"},
+    };
+    for (size_t i = 0; i < TRP_ARRAY_LEN(known); i++) {
+        if (known[i].status == status) {
+            return known[i].words;
+        }
+    }
+    return "Refused";
+}
+
+size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
+                             char out[TRP_WS_ANSWER_SIZE])
+{
+    return trp_text_format(out, TRP_WS_ANSWER_SIZE,
+                           "HTTP/1.1 %u %s\r\nContent-Type: %s\r\nContent-Length: %zu\r\n"
+                           "Cache-Control: no-cache\r\nX-Content-Type-Options: nosniff\r\n"
+                           "Connection: close\r\n\r\n",
+                           status, status_words(status), body->type, body->size);
+}
+
+/* ---- clients --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, const char *host,
+                                  const uint8_t nonce[TRP_WS_NONCE_SIZE], trp_buf_t *out)
+{
+    char key[KEY_SIZE + 1];
+    (void)EVP_EncodeBlock((uint8_t *)key, nonce, TRP_WS_NONCE_SIZE);
+    troupe_err_t err = trp_buf_append_format(
+        out,
+        "GET %s HTTP/1.1\r\nHost: %s\r\n" UPGRADE_LINES
+        "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: %s\r\n%s%s",
+        options->target, host, key, options->deflate.is_on ? DEFLATE_LINE "\r\n" : "",
+        options->headers != NULL ? options->headers : "");
+    if (err == TROUPE_OK && options->subprotocols != NULL) {
+        err = trp_buf_append_format(out, "Sec-WebSocket-Protocol: %s\r\n", options->subprotocols);
+    }
+    return err == TROUPE_OK ? trp_buf_append_string(out, "\r\n") : err;
+}
+
+static bool response_proves(const trp_http_head_t *response, const uint8_t nonce[TRP_WS_NONCE_SIZE])
+{
+    char key[KEY_SIZE + 1];
+    char proof[PROOF_SIZE + 1];
+    (void)EVP_EncodeBlock((uint8_t *)key, nonce, TRP_WS_NONCE_SIZE);
+    return key_prove(key, proof) &&
+           troupe_text_equal(troupe_http_header(response, "Sec-WebSocket-Accept"),
+                             troupe_text_from(proof));
+}
+
+static const char *terms_accept(const troupe_websocket_options_t *options,
+                                const trp_http_head_t *response, trp_ws_terms_t *ret_terms)
+{
+    const troupe_text_t chosen = troupe_http_header(response, "Sec-WebSocket-Protocol");
+    trp_http_items_t offers = {
+        .head = response, .name = "Sec-WebSocket-Extensions", .separator = ','};
+    trp_ws_terms_t terms = {.subprotocol =
+                                list_find(options->subprotocols, chosen, troupe_text_equal)};
+    if (terms.subprotocol.size != chosen.size) {
+        return "the server has chosen a subprotocol that was not offered";
+    }
+    for (troupe_text_t item; trp_http_next(&offers, &item);) {
+        offer_t offer;
+        if (!options->deflate.is_on || terms.inflates || !offer_parse(item, &offer) ||
+            offer.server_forgets == 0 || offer.client_bits != 0) {
+            return "the server has chosen an extension that was not offered so";
+        }
+        terms.inflates = true;
+        terms.deflates = true;
+    }
+    *ret_terms = terms;
+    return NULL;
+}
+
+const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
+                                  const uint8_t nonce[TRP_WS_NONCE_SIZE],
+                                  const trp_http_head_t *response, trp_ws_terms_t *ret_terms)
+{
+    switch (response->status) {
+    case TRP_HTTP_SWITCHING:
+        break;
+    case 401:
+        return "the server has refused the upgrade: 401 Unauthorized";
+    case 403:
+        return "the server has refused the upgrade: 403 Forbidden";
+    case 404:
+        return "the server has refused the upgrade: 404 Not Found";
+    default:
+        return "the server has refused the upgrade";
+    }
+    if (!head_upgrades(response) || !response_proves(response, nonce)) {
+        return "the server's Upgrade, Connection or Sec-WebSocket-Accept is wrong";
+    }
+    return terms_accept(options, response, ret_terms);
+}

@@ -1,0 +1,58 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree
+ * on. Options are complete: websocket_options.h.
+ *
+ * Thread rule: pure. */
+
+#ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
+#define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
+
+#include "base/buf.h"
+#include "net/gateway/websocket/http.h"
+
+#define TRP_WS_NONCE_SIZE 16u
+#define TRP_WS_ANSWER_SIZE 768u /* Room for the head of any response. */
+#define TRP_HTTP_SWITCHING 101u
+#define TRP_HTTP_OK 200u
+
+typedef struct trp_ws_terms {
+    troupe_text_t subprotocol; /* Lies in the options. */
+    bool inflates;             /* The peer may compress. */
+    bool deflates;             /* So may this side, as the peer bears a window of any size. */
+    uint8_t window_bits;       /* That a client has asked the server to keep to; 0: none. */
+} trp_ws_terms_t;
+
+/* What a request gets. */
+typedef struct trp_ws_verdict {
+    uint32_t status;
+    const char *text;                      /* Of a refusal: why. Static. */
+    const troupe_http_file_t *file;        /* Of 200. */
+    const troupe_websocket_route_t *route; /* Of 101, as the terms. */
+    trp_ws_terms_t terms;
+} trp_ws_verdict_t;
+
+/* ---- servers --------------------------------------------------------------------------------- */
+
+trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
+                                      const trp_http_head_t *request);
+
+/* Both write the head of a response, and return its size; 0: there is no memory. */
+size_t trp_ws_write_welcome(const trp_http_head_t *request, const trp_ws_terms_t *terms,
+                            char out[TRP_WS_ANSWER_SIZE]);
+size_t trp_ws_write_response(uint32_t status, const troupe_http_file_t *body,
+                             char out[TRP_WS_ANSWER_SIZE]);
+
+/* ---- clients --------------------------------------------------------------------------------- */
+
+/* ETOOBIG, ENOMEM. */
+troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, const char *host,
+                                  const uint8_t nonce[TRP_WS_NONCE_SIZE], trp_buf_t *out);
+
+/* Why it is no welcome, static; NULL: it is one. */
+const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
+                                  const uint8_t nonce[TRP_WS_NONCE_SIZE],
+                                  const trp_http_head_t *response, trp_ws_terms_t *ret_terms);
+
+#endif
