@@ -19,7 +19,7 @@
 #include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
 #include "base/table.h"
-#include "net/link/door.h"
+#include "net/link/send/external_outbox.h"
 #include "rpc/client.h"
 #include "rpc/desk.h"
 #include "rpc/frame.h"
@@ -90,8 +90,8 @@ struct trp_rpc {
     const trp_client_t *clients; /* These three as in trp_rpc_options_t. */
     size_t client_len;
     uint32_t dispatch_timeout_ms;
-    _Atomic bool is_closed; /* No call of another node is begun any more. */
-    trp_doors_t *doors;     /* The way there for plain threads; NULL as `link`. */
+    _Atomic bool is_closed;         /* No call of another node is begun any more. */
+    trp_external_outboxes_t *doors; /* The way there for plain threads; NULL as `link`. */
     trp_desk_t *desk;
     troupe_type_t request_type;
     troupe_type_t answer_type;
@@ -184,7 +184,7 @@ void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns);
 
 /* Sends a request from a plain thread; `id` waits for the answer, 0: nobody does. Waits for room until the deadline (0:
  * not at all). EFULL, EUNREACHABLE, ENODE, ESTOPPED, EOVERLOAD.
- * `is_last`: as of trp_doors_send. */
+ * `is_last`: as of trp_external_outboxes_send. */
 troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
                           uint64_t room_deadline_ns, bool is_last);
 

@@ -122,7 +122,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
             .size = frame.size,
             .type = rpc->request_type.id, /* Objects stay here. */
         };
-        return trp_doors_send(rpc->doors, &message, room_deadline_ns, is_last);
+        return trp_external_outboxes_send(rpc->doors, &message, room_deadline_ns, is_last);
     }
     const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
                                           frame.data, frame.size, room_deadline_ns};
@@ -200,9 +200,10 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
         err = trp_link_listen(rpc->link, system, trp_tell_on_event, rpc);
     }
     if (err == TROUPE_OK) {
-        err = trp_doors_create(rpc->link, &rpc->doors);
+        err = trp_external_outboxes_create(rpc->link, &rpc->doors);
     }
-    const trp_timed_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel, rpc};
+    const trp_deadline_hook_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel,
+                                       rpc};
     trp_link_set_timed(rpc->link, &timed);
     return err;
 }
@@ -212,7 +213,7 @@ static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 {
     const trp_rpc_t *rpc = context;
     if (rpc->doors != NULL) {
-        trp_doors_flush(rpc->doors);
+        trp_external_outboxes_flush(rpc->doors);
     }
     (void)trp_latch_wait(latch, deadline_ns);
 }
@@ -295,7 +296,7 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
         trp_free(served->args);
         trp_free(served);
     }
-    trp_doors_destroy(&rpc->doors);
+    trp_external_outboxes_destroy(&rpc->doors);
     trp_desk_destroy(&rpc->desk);
     trp_known_fini(&rpc->known);
     trp_withdrawn_fini(&rpc->withdrawn);

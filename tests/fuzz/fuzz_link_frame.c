@@ -8,9 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "net/link/numbers.h"
-#include "net/link/walk.h"
-#include "net/link/wire.h"
+#include "net/link/receive/frame_scan.h"
+#include "net/link/wire/ids_in.h"
+#include "net/link/wire/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -50,7 +50,7 @@ static bool fuzz_deliver(void *context, trp_dispatcher_t *d, const trp_link_topi
 }
 
 /* After a walk every envelope can be read, and goes to dispatchers that are in the mask. */
-static void fuzz_read(const trp_walk_t *walk, trp_view_t envelopes)
+static void fuzz_read(const trp_frame_scan_t *walk, trp_view_t envelopes)
 {
     uint32_t numbered = 0;
     while (envelopes.size > 0) {
@@ -64,11 +64,12 @@ static void fuzz_read(const trp_walk_t *walk, trp_view_t envelopes)
         numbered += !is_definition;
         /* The link thread takes answers for callers: no dispatcher sees them. */
         if (is_definition || envelope.kind == TRP_ENVELOPE_VOID ||
-            trp_walk_is_answer(envelope.kind, envelope.flags, envelope.type, envelope.target)) {
+            trp_frame_scan_is_answer(envelope.kind, envelope.flags, envelope.type,
+                                     envelope.target)) {
             continue;
         }
         uint64_t mask[TRP_LINK_MASK_WORDS];
-        trp_walk_mask(walk, &envelope, mask);
+        trp_frame_scan_mask(walk, &envelope, mask);
         if ((mask[0] & ~walk->mask[0]) != 0 || mask[0] == 0) {
             abort();
         }
@@ -98,13 +99,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
                                           .undefine = fuzz_undefine,
                                           .mask = fuzz_mask,
                                           .deliver = fuzz_deliver};
-    trp_numbers_t numbers;
-    trp_numbers_init(&numbers, 1, NULL, &hooks);
-    trp_walk_t walk = {.numbers = &numbers, .dispatchers = 4};
-    if (trp_walk_frame(&walk, copy, rest) == TROUPE_OK) {
+    trp_ids_in_t numbers;
+    trp_ids_in_init(&numbers, 1, NULL, &hooks);
+    trp_frame_scan_t walk = {.numbers = &numbers, .dispatchers = 4};
+    if (trp_frame_scan_frame(&walk, copy, rest) == TROUPE_OK) {
         fuzz_read(&walk, trp_view_make(copy, rest));
     }
-    trp_numbers_fini(&numbers);
+    trp_ids_in_fini(&numbers);
     free(copy);
     return 0;
 }

@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "net/link/hello.h"
+#include "net/link/wire/hello.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -18,13 +18,13 @@
 #include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "net/link/bulk_lane.h"
-#include "net/link/conn.h"
-#include "net/link/ins.h"
 #include "net/link/loop.h"
-#include "net/link/pump.h"
-#include "net/link/receive.h"
-#include "net/link/session.h"
+#include "net/link/peer/session.h"
+#include "net/link/receive/receive.h"
+#include "net/link/send/bulk_lane.h"
+#include "net/link/send/transmit.h"
+#include "net/link/socket/inbound.h"
+#include "net/link/socket/outbound.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -134,7 +134,7 @@ static void fuzz_open(void)
     must(trp_runtime_start(runtime) == TROUPE_OK);
     must(trp_channel_set_open(&fuzzed->endpoint, runtime) == TROUPE_OK);
     fuzzed->has_endpoint = true;
-    fuzzed->handover.waker = &fuzzed->endpoint.waker;
+    fuzzed->work_queue.waker = &fuzzed->endpoint.waker;
     fuzz_open_router();
     troupe_ref_t actor;
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
@@ -157,9 +157,9 @@ static void *fuzz_socket(void)
 }
 
 /* Our connections to it: what is published to nobody is sent, and gone. */
-static trp_conn_t *fuzz_connect(void)
+static trp_outbound_t *fuzz_connect(void)
 {
-    trp_conn_t *conn = trp_calloc(1, sizeof(*conn));
+    trp_outbound_t *conn = trp_calloc(1, sizeof(*conn));
     must(conn != NULL);
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         conn->lanes[lane].dealer = fuzz_socket();
@@ -183,12 +183,12 @@ static uint64_t fuzz_byte(trp_view_t bytes, size_t at)
 
 static void fuzz_begin_session(trp_view_t said)
 {
-    trp_conn_t *conn = fuzz_connect();
+    trp_outbound_t *conn = fuzz_connect();
     trp_in_t *ins[TRP_LANE_LEN];
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         const uint64_t id = last_nonce << 8 | lane;
         const trp_sender_t sender = {trp_view_make(&id, sizeof(id)), NULL, -1};
-        must(trp_in_add(fuzzed, &sender, lane, peer, conn->partner, &ins[lane]) == TROUPE_OK);
+        must(trp_inbound_add(fuzzed, &sender, lane, peer, conn->partner, &ins[lane]) == TROUPE_OK);
         ins[lane]->session = conn->nonce ^ conn->partner;
     }
     const trp_hello_pair_t theirs = {.nonce = conn->partner,
@@ -247,7 +247,7 @@ static void fuzz_send(size_t size, uint8_t lane)
     frame->epoch = atomic_load(&peer->epoch);
     frame->peer = trp_peer_ref(peer);
     atomic_fetch_add(&peer->outstanding, frame->size);
-    trp_pump_frame(fuzzed, frame);
+    trp_transmit_frame(fuzzed, frame);
 }
 
 static void fuzz_send_bulk(size_t size)
@@ -256,7 +256,7 @@ static void fuzz_send_bulk(size_t size)
     trp_body_t *body = trp_body_new(&runtime->depot, size + 1, false);
     must(out != NULL && body != NULL);
     uint64_t id = atomic_fetch_add(&peer->bulk_next, 1);
-    *out = (trp_bulk_out_t){{NULL, TRP_ITEM_BULK}, NULL, trp_peer_ref(peer), body, id, 0};
+    *out = (trp_bulk_out_t){{NULL, TRP_WORK_ITEM_BULK}, NULL, trp_peer_ref(peer), body, id, 0};
     atomic_fetch_add(&peer->bulk_outstanding, body->size);
     trp_bulk_lane_push(fuzzed, out);
 }
@@ -269,12 +269,12 @@ static void fuzz_round(void)
     fuzzed->now = trp_clock_now();
     (void)trp_loop_take(fuzzed);
     (void)trp_receive_run(fuzzed, SIZE_MAX);
-    (void)trp_pump_run(fuzzed);
-    (void)trp_owed_run(&fuzzed->owed);
-    trp_turn_end(&fuzzed->turn);
+    (void)trp_transmit_run(fuzzed);
+    (void)trp_task_retry_run(&fuzzed->owed);
+    trp_thread_lock_end(&fuzzed->turn);
     (void)trp_channel_set_flush(&fuzzed->endpoint);
-    trp_turn_begin(&fuzzed->turn);
-    trp_conn_bury(fuzzed);
+    trp_thread_lock_begin(&fuzzed->turn);
+    trp_outbound_bury(fuzzed);
     uint8_t refusal[TRP_LINK_HELLO_SIZE_MAX];
     while (zmq_recv(feed, refusal, sizeof(refusal), ZMQ_DONTWAIT) >= 0) {
     }
@@ -316,8 +316,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (fuzzed == NULL) {
         fuzz_open();
     }
-    trp_turn_begin(&fuzzed->turn);
-    must(trp_peers_want(&fuzzed->registry, fuzzed, ++last_uid, &peer) == TROUPE_OK);
+    trp_thread_lock_begin(&fuzzed->turn);
+    must(trp_link_peer_table_want(&fuzzed->registry, fuzzed, ++last_uid, &peer) == TROUPE_OK);
     trp_session_prepare(fuzzed, peer);
     fuzz_begin_session(trp_view_make(NULL, 0));
     while (size >= 3) {
@@ -328,6 +328,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         size -= 3 + len;
     }
     fuzz_end();
-    trp_turn_end(&fuzzed->turn);
+    trp_thread_lock_end(&fuzzed->turn);
     return 0;
 }

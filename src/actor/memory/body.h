@@ -36,7 +36,7 @@ struct troupe_body {
         size_t weight; /* Of an object: its own bytes, charged besides. */
     };
     /* An object's encoding, or the object that bytes stand for, once it was needed: a reference. Whoever makes
-     * them sees to the locking (net/link/object.h). */
+     * them sees to the locking (net/link/wire/object_codec.h). */
     trp_body_t *twin;
     const uint8_t *external; /* Bytes that lie elsewhere (a link's frame); NULL: in `data`. */
     uint8_t data[];

@@ -11,9 +11,9 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/link/credit.h"
 #include "net/link/loop.h"
-#include "net/link/router.h"
+#include "net/link/peer/credit.h"
+#include "net/link/socket/router_socket.h"
 #include "net/link/state.h"
 
 /* ---- commands -------------------------------------------------------------------------------- */
@@ -25,11 +25,11 @@ static troupe_err_t api_command(trp_link_t *link, trp_command_kind_t kind, const
     if (command == NULL) {
         return TROUPE_ENOMEM;
     }
-    command->item = (trp_item_t){NULL, TRP_ITEM_COMMAND};
+    command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
     command->kind = kind;
     command->uid = uid;
     (void)trp_text_copy(command->address, sizeof(command->address), address);
-    trp_handover_push(&link->handover, &command->item);
+    trp_work_queue_push(&link->work_queue, &command->item);
     return TROUPE_OK;
 }
 
@@ -41,7 +41,7 @@ troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid)
     if (uid != 0) {
         /* Known from now on, so that the caller may send at once. */
         trp_peer_t *peer = NULL;
-        troupe_err_t err = trp_peers_want(&link->registry, link, uid, &peer);
+        troupe_err_t err = trp_link_peer_table_want(&link->registry, link, uid, &peer);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -62,13 +62,13 @@ void trp_link_redial(trp_link_t *link, const char *address)
 
 void trp_link_forget(trp_link_t *link, uint64_t uid)
 {
-    trp_peer_t *peer = trp_peers_find_or_ban(&link->registry, uid);
+    trp_peer_t *peer = trp_link_peer_table_find_or_ban(&link->registry, uid);
     if (peer == NULL || atomic_exchange(&peer->is_forgotten, true)) {
         trp_peer_unref(&peer);
         return;
     }
-    peer->forget = (trp_item_t){NULL, TRP_ITEM_FORGET};
-    trp_handover_push(&link->handover, &peer->forget);
+    peer->forget = (trp_work_item_t){NULL, TRP_WORK_ITEM_FORGET};
+    trp_work_queue_push(&link->work_queue, &peer->forget);
 }
 
 /* ---- in flight ------------------------------------------------------------------------------- */
@@ -81,9 +81,9 @@ static troupe_err_t api_count(trp_link_t *link, uint64_t deadline_ns, uint64_t *
     if (command == NULL) {
         return TROUPE_ENOMEM;
     }
-    command->item = (trp_item_t){NULL, TRP_ITEM_COMMAND};
+    command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
     command->kind = TRP_COMMAND_COUNT;
-    trp_handover_push(&link->handover, &command->item);
+    trp_work_queue_push(&link->work_queue, &command->item);
     struct timespec end = {(time_t)(deadline_ns / TRP_NS_PER_S),
                            (long)(deadline_ns % TRP_NS_PER_S)};
     (void)pthread_mutex_lock(&link->wait_mutex);
@@ -110,18 +110,18 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
     if (atomic_load(&link->is_running)) {
         return api_count(link, deadline_ns, ret_user, ret_system);
     }
-    trp_turn_begin(&link->turn); /* Dispatchers may look for theirs. */
+    trp_thread_lock_begin(&link->turn); /* Dispatchers may look for theirs. */
     (void)trp_loop_take(link);
-    trp_count_in_flight(link, ret_user, ret_system);
-    trp_turn_end(&link->turn);
+    trp_in_flight_in_flight(link, ret_user, ret_system);
+    trp_thread_lock_end(&link->turn);
     return TROUPE_OK;
 }
 
 void trp_link_count(trp_link_t *link, troupe_flow_t *user, troupe_flow_t *system)
 {
     troupe_flow_t *flows[2] = {user, system};
-    if (link->doors.doors != NULL) {
-        user->made += link->doors.count_made(link->doors.doors);
+    if (link->externals.externals != NULL) {
+        user->made += link->externals.count_made(link->externals.externals);
     }
     for (uint32_t kind = 0; kind < 2; kind++) {
         flows[kind]->handed_over +=
@@ -189,7 +189,7 @@ static void api_add(trp_peer_t *peer, void *context)
 size_t trp_link_peers(trp_link_t *link, trp_link_peer_info_t *ret_infos, size_t capacity)
 {
     api_list_t list = {ret_infos, capacity, 0, 0};
-    trp_peers_visit(&link->registry, api_add, &list);
+    trp_link_peer_table_visit(&link->registry, api_add, &list);
     return list.len;
 }
 
@@ -197,7 +197,7 @@ troupe_err_t trp_link_peer(trp_link_t *link, uint64_t uid, trp_link_peer_info_t 
 {
     api_list_t list = {ret_info, 1, 0, uid};
     if (uid != 0) {
-        trp_peers_visit(&link->registry, api_add, &list);
+        trp_link_peer_table_visit(&link->registry, api_add, &list);
     }
     return list.len == 1 ? TROUPE_OK : TROUPE_ENODE;
 }

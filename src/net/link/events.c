@@ -93,7 +93,7 @@ static bool event_post(trp_link_t *link, const trp_listener_t *listener,
     uint64_t mask[TRP_LINK_MASK_WORDS] = {0};
     mask[listener->dispatcher_index / 64u] = UINT64_C(1) << (listener->dispatcher_index % 64u);
     const trp_task_t what = {event_run, event_abandon, &task, sizeof(task)};
-    if (trp_owed_post(&link->owed, mask, &what) != TROUPE_OK) {
+    if (trp_task_retry_post(&link->owed, mask, &what) != TROUPE_OK) {
         event_free(task);
         return false;
     }
@@ -131,7 +131,7 @@ static void event_emit(trp_link_t *link, const trp_link_event_t *event)
     }
 }
 
-/* Strangers may knock as often as they like; so many a second are told of. */
+/* Unverified peers may knock as often as they like; so many a second are told of. */
 static bool event_is_flood(trp_link_t *link)
 {
     if (link->now - link->refusals_since_ns >= TRP_NS_PER_S) {
@@ -141,7 +141,7 @@ static bool event_is_flood(trp_link_t *link)
     return link->refusals++ >= EVENT_REFUSALS_A_SECOND;
 }
 
-/* A stranger was refused. */
+/* An unverified peer was refused. */
 static void event_emit_refused(trp_link_t *link, const trp_link_event_t *event)
 {
     if (!event_is_flood(link)) {

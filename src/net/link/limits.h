@@ -47,8 +47,8 @@
 #define TRP_LINK_SERVICES_MAX 64u
 
 /* Outboxes that plain threads share: as many as may write at once on a small machine. */
-#define TRP_LINK_DOORS 4u
-/* A door is flooded that has so many messages at once, or some again within this time; it is then visited once in
+#define TRP_LINK_EXTERNALS 4u
+/* An external outbox is flooded that has so many messages at once, or some again within this time; it is then visited once in
  * that time, to which the kernel's timer slack adds as much again. */
 #define TRP_LINK_FLOOD_LEN 8u
 #define TRP_LINK_FLOOD_NS 50000u
@@ -64,8 +64,8 @@
 #define TRP_LINK_PEERS_MAX 4096u
 /* Nodes that have said HELLO and proved nothing yet. They have room of their own, which the oldest leaves when
  * another comes; fewer where descriptors are few, as each is dialled back. */
-#define TRP_LINK_STRANGERS_MAX 1024u
-#define TRP_LINK_STRANGERS_MIN 16u
+#define TRP_LINK_UNVERIFIED_MAX 1024u
+#define TRP_LINK_UNVERIFIED_MIN 16u
 #define TRP_LINK_DIALS_MAX 4096u
 #define TRP_LINK_DEAD_MAX 1024u     /* Uids remembered as gone for good. */
 #define TRP_LINK_INBOUND_MAX 16384u /* Connections of peers that are told apart. */
@@ -118,7 +118,7 @@
 #define TRP_LINK_STALL_MS 2000u
 #define TRP_LINK_HANDSHAKE_MS 3000u
 /* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */
-#define TRP_LINK_STRANGER_MS (4u * TRP_LINK_HANDSHAKE_MS)
+#define TRP_LINK_UNVERIFIED_PEER_MS (4u * TRP_LINK_HANDSHAKE_MS)
 #define TRP_LINK_PING_MS 1000u
 /* Nothing from a peer for so long, or nothing taken of what was sent on a lane, ends the session. */
 #define TRP_LINK_SILENT_MS 20000u

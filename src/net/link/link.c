@@ -14,14 +14,14 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/link/conn.h"
-#include "net/link/deliver.h"
-#include "net/link/ins.h"
 #include "net/link/loop.h"
-#include "net/link/outbox.h"
-#include "net/link/router.h"
-#include "net/link/socket.h"
-#include "net/link/strangers.h"
+#include "net/link/peer/unverified.h"
+#include "net/link/receive/deliver.h"
+#include "net/link/send/outbox.h"
+#include "net/link/socket/inbound.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/router_socket.h"
+#include "net/link/socket/socket.h"
 
 /* Of the window: outstanding bytes at which senders are parked, and at which they go on. Twice the
  * window keeps one on its way while the next is filled. */
@@ -94,8 +94,9 @@ static void link_copy_options(trp_link_t *link, const trp_link_options_t *option
     link->stall_ns = trp_clock_from_ms(stall_ms);
     link->silent_ns =
         trp_clock_from_ms(options->silent_ms != 0 ? options->silent_ms : TRP_LINK_SILENT_MS);
-    link->stranger_ns =
-        trp_clock_from_ms(options->stranger_ms != 0 ? options->stranger_ms : TRP_LINK_STRANGER_MS);
+    link->unverified_peer_ns =
+        trp_clock_from_ms(options->unverified_peer_ms != 0 ? options->unverified_peer_ms
+                                                           : TRP_LINK_UNVERIFIED_PEER_MS);
 }
 
 /* What bodies may take that are put together here. */
@@ -125,14 +126,14 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_list_init(&link->graveyard);
     trp_list_init(&link->dials);
     trp_list_init(&link->ins_order);
-    trp_list_init(&link->pump);
+    trp_list_init(&link->transmit);
     trp_table_init(&link->ins, seed ^ 1u, TRP_LINK_INBOUND_MAX);
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
-    trp_handover_init(&link->handover, &link->own_waker);
+    trp_work_queue_init(&link->work_queue, &link->own_waker);
     trp_listener_init(&link->listener_fd);
-    trp_owed_init(&link->owed, &link->endpoint);
+    trp_task_retry_init(&link->owed, &link->endpoint);
     trp_router_init(link);
-    trp_strangers_init(link);
+    trp_unverified_init(link);
     link->epoll_fd = -1;
     link->own_waker.fd = -1;
     trp_memory_keep(link->window);
@@ -146,13 +147,13 @@ static troupe_err_t link_init_state(trp_link_t *link)
         trp_space_wait_fini(&link->room);
         return err;
     }
-    err = trp_peers_init(&link->registry, seed ^ 2u);
+    err = trp_link_peer_table_init(&link->registry, seed ^ 2u);
     if (err != TROUPE_OK) {
         trp_frame_pool_fini(&link->frames);
         trp_space_wait_fini(&link->room);
         return err;
     }
-    trp_turn_init(&link->turn);
+    trp_thread_lock_init(&link->turn);
     trp_objects_init(&link->objects, link->runtime != NULL ? &link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);
     pthread_condattr_t monotonic;
@@ -165,11 +166,11 @@ static troupe_err_t link_init_state(trp_link_t *link)
 
 static void link_free(trp_link_t *link)
 {
-    trp_peers_fini(&link->registry);
+    trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
     trp_buf_fini(&link->scratch);
-    trp_turn_fini(&link->turn);
+    trp_thread_lock_fini(&link->turn);
     trp_objects_fini(&link->objects);
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
@@ -249,13 +250,13 @@ static troupe_err_t link_open_waker(trp_link_t *link)
 {
     if (link->runtime == NULL) {
         troupe_err_t err = trp_waker_init(&link->own_waker);
-        link->handover.waker = &link->own_waker;
+        link->work_queue.waker = &link->own_waker;
         return err;
     }
     troupe_err_t err = trp_channel_set_open(&link->endpoint, link->runtime);
     link->has_endpoint = err == TROUPE_OK;
     if (err == TROUPE_OK) {
-        link->handover.waker = &link->endpoint.waker;
+        link->work_queue.waker = &link->endpoint.waker;
     }
     return err;
 }
@@ -271,7 +272,7 @@ static troupe_err_t link_open(trp_link_t *link)
         return err;
     }
     link->waker_watch = (trp_watch_t){TRP_WATCH_WAKER, NULL};
-    err = trp_watch_add_fd(link, link->handover.waker->fd, &link->waker_watch);
+    err = trp_watch_add_fd(link, link->work_queue.waker->fd, &link->waker_watch);
     if (err == TROUPE_OK) {
         err = trp_router_open(link);
     }
@@ -283,9 +284,9 @@ static troupe_err_t link_open(trp_link_t *link)
 
 static void link_close(trp_link_t *link)
 {
-    trp_in_drop_peer(link, NULL);
+    trp_inbound_drop_peer(link, NULL);
     trp_router_close(link);
-    trp_seats_fini(&link->seats);
+    trp_connection_slots_fini(&link->connection_slots);
     trp_listener_close(&link->listener_fd);
     if (link->epoll_fd >= 0) {
         (void)close(link->epoll_fd);
@@ -326,7 +327,7 @@ void trp_link_stop(trp_link_t *link)
         return;
     }
     atomic_store(&link->must_stop, true);
-    trp_waker_wake(link->handover.waker);
+    trp_waker_wake(link->work_queue.waker);
     (void)pthread_join(link->thread, NULL);
     atomic_store(&link->is_running, false);
     link->has_thread = false;

@@ -30,8 +30,8 @@
 #include "base/log.h"
 #include "base/view.h"
 #include "net/link/event.h"
-#include "net/link/key.h"
-#include "net/link/topic.h"
+#include "net/link/socket/key.h"
+#include "net/link/topic_hooks.h"
 
 typedef struct trp_link trp_link_t;
 typedef struct trp_runtime trp_runtime_t;
@@ -58,16 +58,16 @@ typedef struct trp_link_options {
     const trp_link_key_t *secret_key;
     const trp_link_allow_t *allow; /* Whose keys are let in. */
     size_t allow_len;
-    bool insecure_ok;         /* Listens beyond loopback without CURVE. */
-    uint32_t window;          /* Bytes; 0: TRP_LINK_WINDOW. */
-    uint32_t queue_size_max;  /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
-    uint32_t stall_ms;        /* 0: TRP_LINK_STALL_MS. */
-    uint32_t connections_max; /* Inbound; 0: by the descriptor limit. */
-    uint32_t version;         /* Protocol version to claim; 0: ours. For tests. */
-    uint32_t version_min;     /* Oldest to accept; 0: ours. For tests. */
-    uint32_t silent_ms;       /* 0: TRP_LINK_SILENT_MS. For tests. */
-    uint32_t stranger_ms;     /* 0: TRP_LINK_STRANGER_MS. For tests. */
-    uint32_t tries_max;       /* 0: TRP_LINK_TRIES_MAX. For tests. */
+    bool insecure_ok;            /* Listens beyond loopback without CURVE. */
+    uint32_t window;             /* Bytes; 0: TRP_LINK_WINDOW. */
+    uint32_t queue_size_max;     /* Bytes; 0: TRP_LINK_QUEUE_SIZE_MAX. */
+    uint32_t stall_ms;           /* 0: TRP_LINK_STALL_MS. */
+    uint32_t connections_max;    /* Inbound; 0: by the descriptor limit. */
+    uint32_t version;            /* Protocol version to claim; 0: ours. For tests. */
+    uint32_t version_min;        /* Oldest to accept; 0: ours. For tests. */
+    uint32_t silent_ms;          /* 0: TRP_LINK_SILENT_MS. For tests. */
+    uint32_t unverified_peer_ms; /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
+    uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
 } trp_link_options_t;
 
 #define TRP_LINK_OPTIONS_INIT                                                                      \

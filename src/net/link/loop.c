@@ -14,16 +14,16 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "net/link/bulk_lane.h"
-#include "net/link/conn.h"
-#include "net/link/credit.h"
-#include "net/link/curve.h"
-#include "net/link/deliver.h"
-#include "net/link/pump.h"
-#include "net/link/receive.h"
-#include "net/link/router.h"
-#include "net/link/session.h"
-#include "net/link/socket.h"
+#include "net/link/peer/credit.h"
+#include "net/link/peer/session.h"
+#include "net/link/receive/deliver.h"
+#include "net/link/receive/receive.h"
+#include "net/link/send/bulk_lane.h"
+#include "net/link/send/transmit.h"
+#include "net/link/socket/curve.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/router_socket.h"
+#include "net/link/socket/socket.h"
 
 /* Bytes received a round: what they bring is given to dispatchers at its end, so a round must be short
  * also when large bodies are copied. */
@@ -65,7 +65,7 @@ static void loop_answer(trp_link_t *link, trp_command_t *command)
 {
     uint64_t user = 0;
     uint64_t system = 0;
-    trp_count_in_flight(link, &user, &system);
+    trp_in_flight_in_flight(link, &user, &system);
     (void)pthread_mutex_lock(&link->wait_mutex);
     command->user = user;
     command->system = system;
@@ -114,49 +114,49 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
     trp_free(command);
 }
 
-static void loop_item(trp_link_t *link, trp_item_t *item)
+static void loop_item(trp_link_t *link, trp_work_item_t *item)
 {
     switch (item->kind) {
-    case TRP_ITEM_FRAME:
-        trp_pump_frame(link, TRP_CONTAINER_OF(item, trp_frame_t, item));
+    case TRP_WORK_ITEM_FRAME:
+        trp_transmit_frame(link, TRP_CONTAINER_OF(item, trp_frame_t, item));
         break;
-    case TRP_ITEM_BULK:
+    case TRP_WORK_ITEM_BULK:
         trp_bulk_lane_push(link, TRP_CONTAINER_OF(item, trp_bulk_out_t, item));
         break;
-    case TRP_ITEM_SERVICE:
-        trp_service_send(link, TRP_CONTAINER_OF(item, trp_service_out_t, item));
+    case TRP_WORK_ITEM_SERVICE:
+        trp_control_send(link, TRP_CONTAINER_OF(item, trp_service_out_t, item));
         break;
-    case TRP_ITEM_RECEIVED:
+    case TRP_WORK_ITEM_RECEIVED:
         trp_deliver_returned(link, TRP_CONTAINER_OF(item, trp_received_t, item));
         break;
-    case TRP_ITEM_COMMAND:
+    case TRP_WORK_ITEM_COMMAND:
         loop_command(link, TRP_CONTAINER_OF(item, trp_command_t, item));
         break;
-    case TRP_ITEM_DOOR:
-        link->doors.take(link->doors.doors, item);
+    case TRP_WORK_ITEM_DOOR:
+        link->externals.take(link->externals.externals, item);
         break;
-    case TRP_ITEM_ROOM:
+    case TRP_WORK_ITEM_ROOM:
         loop_room(link, TRP_CONTAINER_OF(item, trp_peer_t, late.room));
         break;
-    case TRP_ITEM_FORGET:
+    case TRP_WORK_ITEM_FORGET:
         loop_forget(link, TRP_CONTAINER_OF(item, trp_peer_t, forget));
         break;
     }
 }
 
-/* Returns whether doors have handed over frames, which are to be taken, too. */
+/* Returns whether external outboxes have handed over frames, which are to be taken, too. */
 static bool loop_take_once(trp_link_t *link, bool *has_done)
 {
-    trp_item_t *item = trp_handover_take(&link->handover);
-    bool has_door = false;
+    trp_work_item_t *item = trp_work_queue_take(&link->work_queue);
+    bool has_external = false;
     *has_done = *has_done || item != NULL;
     while (item != NULL) {
-        trp_item_t *next = item->next;
-        has_door = has_door || item->kind == TRP_ITEM_DOOR;
+        trp_work_item_t *next = item->next;
+        has_external = has_external || item->kind == TRP_WORK_ITEM_DOOR;
         loop_item(link, item);
         item = next;
     }
-    return has_door;
+    return has_external;
 }
 
 bool trp_loop_take(trp_link_t *link)
@@ -166,7 +166,7 @@ bool trp_loop_take(trp_link_t *link)
         (void)loop_take_once(link, &has_done);
     }
     while (link->counts != NULL) {
-        trp_item_t *item = link->counts;
+        trp_work_item_t *item = link->counts;
         link->counts = item->next;
         loop_answer(link, TRP_CONTAINER_OF(item, trp_command_t, item));
     }
@@ -178,7 +178,7 @@ bool trp_loop_take(trp_link_t *link)
 static void loop_drain_waker(trp_link_t *link)
 {
     uint64_t count = 0;
-    ssize_t size = read(link->handover.waker->fd, &count, sizeof(count));
+    ssize_t size = read(link->work_queue.waker->fd, &count, sizeof(count));
     (void)size; /* Nothing to read is as good. */
 }
 
@@ -197,10 +197,10 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         trp_curve_answer_zap(link);
         break;
     case TRP_WATCH_MONITOR:
-        trp_conn_on_monitor(link, watch->socket);
+        trp_outbound_on_monitor(link, watch->socket);
         break;
     case TRP_WATCH_REPLY:
-        trp_conn_on_reply(link, watch->socket);
+        trp_outbound_on_reply(link, watch->socket);
         break;
     }
 }
@@ -211,9 +211,9 @@ static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_m
     if (timeout_ms == 0) {
         return epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, 0);
     }
-    trp_turn_end(&link->turn);
+    trp_thread_lock_end(&link->turn);
     int len = epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, timeout_ms);
-    trp_turn_begin(&link->turn);
+    trp_thread_lock_begin(&link->turn);
     return len;
 }
 
@@ -222,7 +222,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 {
     struct epoll_event events[TRP_LINK_POLL_MAX];
     int len = loop_wait(link, events, timeout_ms);
-    atomic_store_explicit(&link->handover.waker->is_sleeping, false, memory_order_relaxed);
+    atomic_store_explicit(&link->work_queue.waker->is_sleeping, false, memory_order_relaxed);
     link->now = trp_clock_now();
     for (int i = 0; i < len; i++) {
         loop_watch(link, events[i].data.ptr);
@@ -233,7 +233,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 
 static int loop_timeout_ms(trp_link_t *link)
 {
-    int max_ms = link->owed.len > 0 ? TRP_OWED_RETRY_MS : LOOP_SLEEP_MS_MAX;
+    int max_ms = link->owed.len > 0 ? TRP_TASK_RETRY_RETRY_MS : LOOP_SLEEP_MS_MAX;
     uint64_t next = trp_wheel_next(&link->wheel);
     uint64_t now = trp_clock_now();
     if (next == TRP_CLOCK_NEVER) {
@@ -246,25 +246,26 @@ static int loop_timeout_ms(trp_link_t *link)
     return wait_ms > (uint64_t)max_ms ? max_ms : (int)wait_ms;
 }
 
-/* Until flooded doors are due, or something happens. epoll_wait counts in milliseconds. */
+/* Until flooded external outboxes are due, or something happens. epoll_wait counts in milliseconds. */
 static void loop_nap(trp_link_t *link)
 {
     const struct timespec nap = {0, TRP_LINK_FLOOD_NS};
     struct pollfd any = {.fd = link->epoll_fd, .events = POLLIN};
-    trp_turn_end(&link->turn);
+    trp_thread_lock_end(&link->turn);
     (void)ppoll(&any, 1, &nap, NULL);
-    trp_turn_begin(&link->turn);
+    trp_thread_lock_begin(&link->turn);
 }
 
 static void loop_sleep(trp_link_t *link)
 {
-    atomic_store_explicit(&link->handover.waker->is_sleeping, true, memory_order_relaxed);
+    atomic_store_explicit(&link->work_queue.waker->is_sleeping, true, memory_order_relaxed);
     /* Pairs with the fence in trp_waker_wake: either the giver sees the flag, or we see what it gave. */
     atomic_thread_fence(memory_order_seq_cst);
-    bool has_work = !trp_handover_is_empty(&link->handover) || !trp_list_is_empty(&link->pump) ||
+    bool has_work = !trp_work_queue_is_empty(&link->work_queue) ||
+                    !trp_list_is_empty(&link->transmit) ||
                     atomic_load_explicit(&link->must_stop, memory_order_relaxed) ||
                     (link->has_endpoint && trp_channel_set_wants_room(&link->endpoint));
-    const bool naps = !has_work && link->doors.flooded_len > 0;
+    const bool naps = !has_work && link->externals.flooded_len > 0;
     if (naps) {
         loop_nap(link);
     }
@@ -277,28 +278,28 @@ static void loop_sleep(trp_link_t *link)
  * so it finds the turn free. */
 static void loop_tell(trp_link_t *link)
 {
-    (void)trp_owed_run(&link->owed);
+    (void)trp_task_retry_run(&link->owed);
     if (link->endpoint.dirty_len > 0) {
-        trp_turn_end(&link->turn);
+        trp_thread_lock_end(&link->turn);
         (void)trp_channel_set_flush(&link->endpoint);
-        trp_turn_begin(&link->turn);
+        trp_thread_lock_begin(&link->turn);
     }
 }
 
 static bool loop_round(trp_link_t *link)
 {
     link->now = trp_clock_now();
-    if (link->doors.flooded_len > 0) {
-        link->doors.visit(link->doors.doors);
+    if (link->externals.flooded_len > 0) {
+        link->externals.visit(link->externals.externals);
     }
     bool has_done = trp_loop_take(link);
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) || has_done;
-    has_done = trp_pump_run(link) || has_done; /* After receiving: an ack lets go on at once. */
+    has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
     if (link->has_endpoint) {
         loop_tell(link);
     }
-    trp_conn_bury(link);
+    trp_outbound_bury(link);
     return has_done;
 }
 
@@ -322,9 +323,9 @@ static void loop_count_waiting(trp_peer_t *peer, void *context)
 static bool loop_has_waiting(trp_link_t *link)
 {
     loop_waiting_t waiting = {0};
-    trp_peers_visit(&link->registry, loop_count_waiting, &waiting);
-    return waiting.frames > 0 || link->doors.flooded_len > 0 ||
-           !trp_handover_is_empty(&link->handover);
+    trp_link_peer_table_visit(&link->registry, loop_count_waiting, &waiting);
+    return waiting.frames > 0 || link->externals.flooded_len > 0 ||
+           !trp_work_queue_is_empty(&link->work_queue);
 }
 
 static void loop_bye(trp_peer_t *peer, void *context)
@@ -358,7 +359,7 @@ static void loop_bury_peers(trp_link_t *link)
 {
     for (;;) {
         loop_first_t first = {NULL};
-        trp_peers_visit(&link->registry, loop_take_first, &first);
+        trp_link_peer_table_visit(&link->registry, loop_take_first, &first);
         if (first.peer == NULL) {
             return;
         }
@@ -380,11 +381,11 @@ static void loop_say_bye(trp_link_t *link)
 {
     link->is_ending = true;
     trp_dials_close(link);
-    trp_peers_visit(&link->registry, loop_bye, NULL);
+    trp_link_peer_table_visit(&link->registry, loop_bye, NULL);
     uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(LOOP_BYE_MS));
     for (;;) {
         loop_waiting_t waiting = {0};
-        trp_peers_visit(&link->registry, loop_count_up, &waiting);
+        trp_link_peer_table_visit(&link->registry, loop_count_up, &waiting);
         if (waiting.frames == 0 || trp_clock_now() >= end) {
             return;
         }
@@ -396,7 +397,7 @@ static void loop_say_bye(trp_link_t *link)
 /* Whether dispatchers still have to get something, once there is room and memory. */
 static bool loop_owes(trp_link_t *link)
 {
-    bool has_given = trp_owed_run(&link->owed);
+    bool has_given = trp_task_retry_run(&link->owed);
     return trp_channel_set_flush(&link->endpoint) || !has_given;
 }
 
@@ -410,8 +411,8 @@ static void loop_finish(trp_link_t *link)
     }
     loop_say_bye(link);
     loop_bury_peers(link);
-    trp_conn_close_peer(link, NULL);
-    trp_conn_bury(link);
+    trp_outbound_close_peer(link, NULL);
+    trp_outbound_bury(link);
     while (link->has_endpoint && loop_owes(link) && trp_clock_now() < end) {
         loop_poll(link, 1);
     }
@@ -421,8 +422,8 @@ void trp_link_end(trp_link_t *link)
 {
     (void)trp_loop_take(link);
     loop_bury_peers(link);
-    trp_conn_bury(link);
-    trp_owed_fini(&link->owed);
+    trp_outbound_bury(link);
+    trp_task_retry_fini(&link->owed);
     if (link->has_endpoint) {
         trp_channel_set_abandon(&link->endpoint);
         (void)trp_loop_take(link); /* Frames that dispatchers had not come to. */
@@ -435,7 +436,7 @@ void *trp_loop_main(void *argument)
     trp_link_t *link = argument;
     (void)pthread_setname_np(pthread_self(), "troupe-link");
     uint32_t busy = 0;
-    trp_turn_begin(&link->turn);
+    trp_thread_lock_begin(&link->turn);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {
         if (!loop_round(link)) {
             loop_sleep(link);
@@ -446,6 +447,6 @@ void *trp_loop_main(void *argument)
         }
     }
     loop_finish(link);
-    trp_turn_end(&link->turn);
+    trp_thread_lock_end(&link->turn);
     return NULL;
 }

@@ -4,7 +4,7 @@
 /* The inside of a link: what the files of this room share. Private to the room.
  *
  * Thread rule: the link thread, unless a field or function says otherwise; while it waits, who has its
- * turn (turn.h). */
+ * turn (thread_lock.h). */
 
 #ifndef TROUPE_LINK_STATE_H
 #define TROUPE_LINK_STATE_H
@@ -19,17 +19,17 @@
 #include "base/random.h"
 #include "base/space_wait.h"
 #include "base/wheel.h"
-#include "net/link/frame.h"
-#include "net/link/handover.h"
-#include "net/link/hello.h"
+#include "net/link/deadline_hook.h"
+#include "net/link/internal_types.h"
 #include "net/link/link.h"
-#include "net/link/listener.h"
-#include "net/link/owed.h"
-#include "net/link/parts.h"
-#include "net/link/peers.h"
-#include "net/link/seats.h"
-#include "net/link/timed.h"
-#include "net/link/turn.h"
+#include "net/link/peer/peer_table.h"
+#include "net/link/send/frame.h"
+#include "net/link/socket/connection_slots.h"
+#include "net/link/socket/listener.h"
+#include "net/link/task_retry.h"
+#include "net/link/thread_lock.h"
+#include "net/link/wire/hello.h"
+#include "net/link/work_queue.h"
 
 #define TRP_LINK_LISTENERS_MAX 8u
 #define TRP_LINK_SPARE_EVENTS 32u /* Kept for when there is no memory. */
@@ -37,16 +37,17 @@
 
 /* ---- the link -------------------------------------------------------------------------------- */
 
-/* Outboxes that plain threads share (door.h), when some room has opened them. */
-typedef struct trp_door_port {
-    struct trp_doors *doors; /* NULL: there are none. */
+/* Outboxes that plain threads share (send/external_outbox.h), when some room has opened them. */
+typedef struct trp_external_outbox_port {
+    struct trp_external_outboxes *externals; /* NULL: there are none. */
     /* An item of theirs has come. The link thread. */
-    void (*take)(struct trp_doors *doors, trp_item_t *item);
+    void (*take)(struct trp_external_outboxes *externals, trp_work_item_t *item);
     /* Takes from those that are flooded, if it is time. The link thread. */
-    void (*visit)(struct trp_doors *doors);
-    uint64_t (*count_made)(const struct trp_doors *doors); /* Any thread. */
-    uint32_t flooded_len; /* Doors that give no item, and are to be visited. The link thread. */
-} trp_door_port_t;
+    void (*visit)(struct trp_external_outboxes *externals);
+    uint64_t (*count_made)(const struct trp_external_outboxes *externals); /* Any thread. */
+    uint32_t
+        flooded_len; /* External outboxes that give no item, and are to be visited. The link thread. */
+} trp_external_outbox_port_t;
 
 typedef struct trp_service {
     trp_link_service_fn fn;
@@ -87,21 +88,21 @@ struct trp_link {
     uint64_t park_low;
     uint64_t stall_ns;
     uint64_t silent_ns;
-    uint64_t stranger_ns;
+    uint64_t unverified_peer_ns;
     trp_service_t services[TRP_LINK_SERVICES_MAX];
     trp_listener_t listeners[TRP_LINK_LISTENERS_MAX];
     uint32_t listeners_len;
     trp_link_section_t sections[TRP_LINK_SECTIONS_MAX];
     uint32_t sections_len;
     trp_link_topic_hooks_t topics;
-    trp_timed_t timed;
+    trp_deadline_hook_t timed;
     /* ---- any thread ---- */
-    trp_handover_t handover;
+    trp_work_queue_t work_queue;
     trp_frame_pool_t frames;
-    trp_peers_t registry;
-    trp_door_port_t doors;
-    trp_item_t *counts;    /* Commands to count, which wait for the end of a take. */
-    trp_space_wait_t room; /* Plain threads that wait for some peer. */
+    trp_link_peer_table_t registry;
+    trp_external_outbox_port_t externals;
+    trp_work_item_t *counts; /* Commands to count, which wait for the end of a take. */
+    trp_space_wait_t room;   /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
     _Atomic uint64_t held_size;      /* Mail held back behind bulk bodies, all dispatchers. */
@@ -114,7 +115,7 @@ struct trp_link {
     pthread_cond_t wait_cond;
     pthread_t thread;
     bool has_thread;
-    trp_turn_t turn; /* Who has it may touch what follows (turn.h). */
+    trp_thread_lock_t turn; /* Who has it may touch what follows (thread_lock.h). */
     /* ---- the link thread's own ---- */
     trp_waker_t own_waker; /* Without a runtime. */
     trp_channel_set_t endpoint;
@@ -130,7 +131,7 @@ struct trp_link {
     uint64_t monitor_next; /* For monitors' names. */
     uint64_t now;
     trp_wheel_t wheel;
-    trp_owed_t owed; /* To dispatchers. */
+    trp_task_retry_t owed; /* To dispatchers. */
     trp_event_task_t spare_events[TRP_LINK_SPARE_EVENTS];
     trp_random_t random;
     trp_list_t conns;
@@ -139,17 +140,17 @@ struct trp_link {
     uint32_t dials_len;
     trp_table_t ins;
     trp_list_t ins_order;
-    trp_list_t pump; /* Peers with something to send. */
+    trp_list_t transmit; /* Peers with something to send. */
     trp_received_t *received_free;
     uint32_t received_out; /* With dispatchers. */
     trp_bulk_budget_t budget;
-    trp_seats_t seats; /* Inbound TCP connections. */
-    trp_timer_t seats_timer, reserve_timer;
+    trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
+    trp_timer_t connection_slots_timer, reserve_timer;
     trp_log_limit_t log_limit;
-    uint64_t refusals_since_ns; /* Of strangers, in the present second. */
+    uint64_t refusals_since_ns; /* Of unverified peers, in the present second. */
     uint32_t refusals;
-    uint32_t strangers_max;
-    trp_timer_t strangers_timer;
+    uint32_t unverified_max;
+    trp_timer_t unverified_timer;
     trp_buf_t scratch; /* For handshakes. */
 };
 

@@ -8,8 +8,8 @@
 
 #include <zmq.h>
 
-#include "net/link/hello.h"
-#include "net/link/wire.h"
+#include "net/link/wire/hello.h"
+#include "net/link/wire/wire.h"
 #include "pair.h"
 
 #define PUPPET_CONNS_MAX 4u

@@ -3,8 +3,8 @@
 
 /* Links under faults: broken and held connections, peers that vanish, floods, large bodies. */
 
-#include "net/link/credit.h"
 #include "net/link/limits.h"
+#include "net/link/peer/credit.h"
 #include "net/link/state.h"
 #include "proxy.h"
 #include "rally.h"
@@ -453,9 +453,9 @@ static void plain_open(plain_t *plain, plain_way_t way, size_t size, uint32_t st
 static bool plain_is_full(plain_t *plain)
 {
     trp_link_t *link = plain->faults.a.end.link;
-    trp_peer_t *peer = trp_peers_find(&link->registry, UID_B);
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, UID_B);
     REQUIRE(peer != NULL);
-    trp_wait_t wait = plain->size > TRP_LINK_ORDINARY_SIZE_MAX ? TRP_WAIT_BULK : TRP_WAIT_FRAMES;
+    trp_park_t wait = plain->size > TRP_LINK_ORDINARY_SIZE_MAX ? TRP_PARK_BULK : TRP_PARK_FRAMES;
     bool is_full = trp_credit_is_short(link, peer, wait);
     trp_peer_unref(&peer);
     return is_full;

@@ -124,7 +124,7 @@ static void what_a_late_peer_waits_for_is_told_though_its_queue_is_full(void)
 /* Bytes that have been given to the first node's link and not been released. */
 static uint64_t outstanding(void)
 {
-    trp_peer_t *peer = trp_peers_find(&a.end.link->registry, UID_B);
+    trp_peer_t *peer = trp_link_peer_table_find(&a.end.link->registry, UID_B);
     REQUIRE_NOT_NULL(peer);
     uint64_t size = atomic_load(&peer->outstanding);
     trp_peer_unref(&peer);

@@ -58,7 +58,7 @@ static void post_dry(pair_end_t *end)
     uint64_t number = 0;
     for (; end->link->owed.len < OWED; number++) {
         const trp_task_t task = {task_run, task_abandon, &number, sizeof(number)};
-        CHECK_OK(trp_owed_post(&end->link->owed, mask, &task));
+        CHECK_OK(trp_task_retry_post(&end->link->owed, mask, &task));
     }
     atomic_store(&posted, number);
 }

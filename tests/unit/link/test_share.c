@@ -5,7 +5,7 @@
  * each gets a part. */
 
 #include "base/fair_share.h"
-#include "net/link/hold.h"
+#include "net/link/receive/reorder.h"
 #include "net/link/state.h"
 #include "puppeteer.h"
 #include "scene.h"
@@ -240,24 +240,24 @@ static void bodies_that_come_before_their_turn_count_as_held_back(void)
     const trp_envelope_t envelope = {
         .kind = TRP_ENVELOPE_USER, .flags = TRP_ENVELOPE_STANDIN, .target = 1, .sender = 1};
     static trp_body_t body = {.refs = 1, .size = MIB / 2};
-    trp_holds_t holds;
+    trp_reorder_t holds;
     bench_begin();
-    trp_holds_init(&holds);
-    CHECK_OK(trp_holds_begin(&holds, PEER, &envelope, 1, false));
-    trp_hold_t *hold = trp_holds_match(&holds, PEER, &envelope);
+    trp_reorder_init(&holds);
+    CHECK_OK(trp_reorder_begin(&holds, PEER, &envelope, 1, false));
+    trp_reorder_entry_t *hold = trp_reorder_match(&holds, PEER, &envelope);
     REQUIRE_NOT_NULL(hold);
     for (uint64_t id = 2; id <= 3; id++) {
         const trp_standin_t standin = {id, body.size};
         CHECK_OK(bench_hold(0, &envelope, TRP_WIRE_STANDIN_SIZE));
         trp_wire_put_standin(bench.held[id - 2]->body, &standin);
-        trp_holds_add(&holds, hold, bench.held[id - 2]);
-        trp_holds_arrive(&holds, PEER, id, &body);
+        trp_reorder_add(&holds, hold, bench.held[id - 2]);
+        trp_reorder_arrive(&holds, PEER, id, &body);
         CHECK_TRUE(bench.held[id - 2]->has_arrived);
     }
     CHECK_TRUE(bench.held[0]->bulk == &body);
     CHECK_NULL(bench.held[1]->bulk);
-    CHECK_TRUE(trp_holds_end(&holds, PEER, 1) == hold);
-    for (trp_held_t *held = NULL; (held = trp_hold_next(hold)) != NULL;) {
+    CHECK_TRUE(trp_reorder_end(&holds, PEER, 1) == hold);
+    for (trp_held_t *held = NULL; (held = trp_reorder_entry_next(hold)) != NULL;) {
         trp_held_free(held);
     }
     trp_free(hold);

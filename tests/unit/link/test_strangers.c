@@ -23,7 +23,7 @@ static void begin(uint32_t connections_max, uint32_t stranger_ms)
     puppet_open(&puppet, 1);
     pair_prepare(&node, UID_A);
     node.options.connections_max = connections_max;
-    node.options.stranger_ms = stranger_ms;
+    node.options.unverified_peer_ms = stranger_ms;
     REQUIRE_OK(pair_start(&node));
 }
 
@@ -112,12 +112,12 @@ static void who_proves_nothing_is_sent_away_and_forgotten(void)
 /* They can be dialled, and never answer: each attempt goes on until its end. */
 static void a_crowd_of_nodes_keeps_none_out(void)
 {
-    begin(4 * TRP_LINK_STRANGERS_MIN, 0);
+    begin(4 * TRP_LINK_UNVERIFIED_MIN, 0);
     for (uint32_t i = 0; i < CROWD; i++) {
         come_as_node(true);
     }
     a_node_comes_up();
-    CHECK_LE_U64(known(), TRP_LINK_STRANGERS_MIN + 1);
+    CHECK_LE_U64(known(), TRP_LINK_UNVERIFIED_MIN + 1);
     finish();
 }
 

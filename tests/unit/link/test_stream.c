@@ -7,13 +7,13 @@
 
 #include "actor/memory/pool.h"
 #include "base/memory.h"
-#include "net/link/bulk.h"
-#include "net/link/frame.h"
-#include "net/link/numbers.h"
-#include "net/link/peer.h"
-#include "net/link/session.h"
-#include "net/link/stream.h"
-#include "net/link/walk.h"
+#include "net/link/peer/peer.h"
+#include "net/link/peer/retransmit_queue.h"
+#include "net/link/peer/session.h"
+#include "net/link/receive/frame_scan.h"
+#include "net/link/send/bulk.h"
+#include "net/link/send/frame.h"
+#include "net/link/wire/ids_in.h"
 #include "support/check.h"
 
 /* ---- streams --------------------------------------------------------------------------------- */
@@ -33,24 +33,24 @@ static trp_frame_t *frame_of(uint32_t user, uint32_t system)
 static void a_stream_numbers_keeps_and_lets_go(void)
 {
     REQUIRE_OK(trp_frame_pool_init(&pool));
-    trp_stream_t stream;
-    trp_stream_init(&stream);
-    trp_stream_push(&stream, frame_of(3, 0));
-    trp_stream_push(&stream, frame_of(2, 1));
-    trp_frame_t *first = trp_stream_next(&stream);
+    trp_retransmit_t stream;
+    trp_retransmit_init(&stream);
+    trp_retransmit_push(&stream, frame_of(3, 0));
+    trp_retransmit_push(&stream, frame_of(2, 1));
+    trp_frame_t *first = trp_retransmit_next(&stream);
     CHECK_EQ_U64(first->sequence, 0);
-    trp_frame_t *second = trp_stream_next(&stream);
+    trp_frame_t *second = trp_retransmit_next(&stream);
     CHECK_EQ_U64(second->sequence, 3);
-    CHECK_NULL(trp_stream_next(&stream));
-    trp_stream_tally_t tally = {0, 0, 0};
-    CHECK_ERR(trp_stream_ack(&stream, 7, &tally), TROUPE_EPROTOCOL);
-    CHECK_ERR(trp_stream_ack(&stream, 2, &tally), TROUPE_EPROTOCOL);
+    CHECK_NULL(trp_retransmit_next(&stream));
+    trp_retransmit_tally_t tally = {0, 0, 0};
+    CHECK_ERR(trp_retransmit_ack(&stream, 7, &tally), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_retransmit_ack(&stream, 2, &tally), TROUPE_EPROTOCOL);
     CHECK_EQ_U64(tally.user, 0);
-    CHECK_OK(trp_stream_ack(&stream, 3, &tally));
+    CHECK_OK(trp_retransmit_ack(&stream, 3, &tally));
     CHECK_EQ_U64(tally.user, 3);
-    CHECK_OK(trp_stream_ack(&stream, 3, &tally));
-    CHECK_OK(trp_stream_ack(&stream, 0, &tally)); /* An older one. */
-    CHECK_OK(trp_stream_ack(&stream, 6, &tally));
+    CHECK_OK(trp_retransmit_ack(&stream, 3, &tally));
+    CHECK_OK(trp_retransmit_ack(&stream, 0, &tally)); /* An older one. */
+    CHECK_OK(trp_retransmit_ack(&stream, 6, &tally));
     CHECK_EQ_U64(tally.user, 5);
     CHECK_EQ_U64(tally.system, 1);
     CHECK_NULL(stream.first);
@@ -61,22 +61,22 @@ static void a_stream_numbers_keeps_and_lets_go(void)
 static void a_rewound_stream_sends_the_same_numbers_again(void)
 {
     REQUIRE_OK(trp_frame_pool_init(&pool));
-    trp_stream_t stream;
-    trp_stream_init(&stream);
+    trp_retransmit_t stream;
+    trp_retransmit_init(&stream);
     for (uint32_t i = 0; i < 3; i++) {
-        trp_stream_push(&stream, frame_of(2, 0));
+        trp_retransmit_push(&stream, frame_of(2, 0));
     }
-    (void)trp_stream_next(&stream);
-    (void)trp_stream_next(&stream);
-    CHECK_EQ_U64(trp_stream_rewind(&stream), 2 * (TRP_WIRE_FRAME_SIZE + 20));
-    trp_stream_tally_t tally = {0, 0, 0};
-    CHECK_OK(trp_stream_ack(&stream, 2, &tally)); /* The peer had taken the first. */
-    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 2);
-    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 4);
-    trp_stream_tally_t sent = {0, 0, 0};
-    trp_stream_tally_t unsent = {0, 0, 0};
-    trp_stream_push(&stream, frame_of(1, 0));
-    trp_stream_clear(&stream, &sent, &unsent);
+    (void)trp_retransmit_next(&stream);
+    (void)trp_retransmit_next(&stream);
+    CHECK_EQ_U64(trp_retransmit_rewind(&stream), 2 * (TRP_WIRE_FRAME_SIZE + 20));
+    trp_retransmit_tally_t tally = {0, 0, 0};
+    CHECK_OK(trp_retransmit_ack(&stream, 2, &tally)); /* The peer had taken the first. */
+    CHECK_EQ_U64(trp_retransmit_next(&stream)->sequence, 2);
+    CHECK_EQ_U64(trp_retransmit_next(&stream)->sequence, 4);
+    trp_retransmit_tally_t sent = {0, 0, 0};
+    trp_retransmit_tally_t unsent = {0, 0, 0};
+    trp_retransmit_push(&stream, frame_of(1, 0));
+    trp_retransmit_clear(&stream, &sent, &unsent);
     CHECK_EQ_U64(sent.user, 4);
     CHECK_EQ_U64(unsent.user, 1);
     trp_frame_pool_fini(&pool);
@@ -85,34 +85,34 @@ static void a_rewound_stream_sends_the_same_numbers_again(void)
 static void small_frames_become_one_until_it_was_sent(void)
 {
     REQUIRE_OK(trp_frame_pool_init(&pool));
-    trp_stream_t stream;
-    trp_stream_init(&stream);
+    trp_retransmit_t stream;
+    trp_retransmit_init(&stream);
     trp_frame_t *frame = frame_of(2, 0);
-    CHECK_FALSE(trp_stream_join(&stream, frame)); /* There is none yet. */
-    trp_stream_push(&stream, frame);
+    CHECK_FALSE(trp_retransmit_join(&stream, frame)); /* There is none yet. */
+    trp_retransmit_push(&stream, frame);
     frame = frame_of(1, 1);
     memset(frame->data + TRP_WIRE_FRAME_SIZE, 7, 20);
-    CHECK_TRUE(trp_stream_join(&stream, frame));
+    CHECK_TRUE(trp_retransmit_join(&stream, frame));
     CHECK_EQ_U64(pool.out_len, 1);
     CHECK_EQ_U64(stream.waiting_size, TRP_WIRE_FRAME_SIZE + 40);
     frame = frame_of(1, 0);
     frame->epoch = 1;
-    CHECK_FALSE(trp_stream_join(&stream, frame)); /* It builds on other definitions. */
+    CHECK_FALSE(trp_retransmit_join(&stream, frame)); /* It builds on other definitions. */
     frame->epoch = 0;
     frame->size = TRP_LINK_BATCH_SIZE;
-    CHECK_FALSE(trp_stream_join(&stream, frame)); /* It is large. */
+    CHECK_FALSE(trp_retransmit_join(&stream, frame)); /* It is large. */
     frame->size = TRP_WIRE_FRAME_SIZE + 10;
-    const trp_frame_t *sent = trp_stream_next(&stream);
+    const trp_frame_t *sent = trp_retransmit_next(&stream);
     CHECK_EQ_U64(trp_frame_len(sent), 4);
     CHECK_EQ_U64(sent->data[TRP_WIRE_FRAME_SIZE + 20], 7);
-    CHECK_FALSE(trp_stream_join(&stream, frame));
-    (void)trp_stream_rewind(&stream);
-    CHECK_FALSE(trp_stream_join(&stream, frame)); /* The peer may have it as it was. */
-    trp_stream_push(&stream, frame);
-    trp_stream_tally_t tally = {0, 0, 0};
-    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 0);
-    CHECK_EQ_U64(trp_stream_next(&stream)->sequence, 4);
-    CHECK_OK(trp_stream_ack(&stream, 5, &tally));
+    CHECK_FALSE(trp_retransmit_join(&stream, frame));
+    (void)trp_retransmit_rewind(&stream);
+    CHECK_FALSE(trp_retransmit_join(&stream, frame)); /* The peer may have it as it was. */
+    trp_retransmit_push(&stream, frame);
+    trp_retransmit_tally_t tally = {0, 0, 0};
+    CHECK_EQ_U64(trp_retransmit_next(&stream)->sequence, 0);
+    CHECK_EQ_U64(trp_retransmit_next(&stream)->sequence, 4);
+    CHECK_OK(trp_retransmit_ack(&stream, 5, &tally));
     CHECK_EQ_U64(tally.user, 4);
     CHECK_EQ_U64(tally.system, 1);
     CHECK_EQ_U64(pool.out_len, 0);
@@ -121,12 +121,12 @@ static void small_frames_become_one_until_it_was_sent(void)
 
 static void frames_are_judged_by_their_numbers(void)
 {
-    CHECK_EQ_U64(trp_stream_judge(10, 10, 5), TRP_TAKE_NEW);
-    CHECK_EQ_U64(trp_stream_judge(10, 5, 5), TRP_TAKE_DUPLICATE);
-    CHECK_EQ_U64(trp_stream_judge(10, 0, 3), TRP_TAKE_DUPLICATE);
-    CHECK_EQ_U64(trp_stream_judge(10, 5, 6), TRP_TAKE_GAP);
-    CHECK_EQ_U64(trp_stream_judge(10, 11, 1), TRP_TAKE_GAP);
-    CHECK_EQ_U64(trp_stream_judge(UINT64_MAX, UINT64_MAX - 1, UINT32_MAX), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_judge(10, 10, 5), TRP_TAKE_NEW);
+    CHECK_EQ_U64(trp_retransmit_judge(10, 5, 5), TRP_TAKE_DUPLICATE);
+    CHECK_EQ_U64(trp_retransmit_judge(10, 0, 3), TRP_TAKE_DUPLICATE);
+    CHECK_EQ_U64(trp_retransmit_judge(10, 5, 6), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_judge(10, 11, 1), TRP_TAKE_GAP);
+    CHECK_EQ_U64(trp_retransmit_judge(UINT64_MAX, UINT64_MAX - 1, UINT32_MAX), TRP_TAKE_GAP);
 }
 
 static void both_sides_choose_the_same_of_two_sessions(void)
@@ -311,7 +311,7 @@ static bool walk_deliver(void *context, trp_dispatcher_t *d, const trp_link_topi
 }
 
 typedef struct walk_bench {
-    trp_numbers_t numbers;
+    trp_ids_in_t numbers;
     trp_link_topic_hooks_t hooks;
     uint8_t bytes[1024];
     size_t size;
@@ -322,7 +322,7 @@ static void walk_open(walk_bench_t *bench)
     memset(bench, 0, sizeof(*bench));
     bench->hooks =
         (trp_link_topic_hooks_t){.define = walk_define, .mask = walk_mask, .deliver = walk_deliver};
-    trp_numbers_init(&bench->numbers, 9, NULL, &bench->hooks);
+    trp_ids_in_init(&bench->numbers, 9, NULL, &bench->hooks);
 }
 
 static uint8_t *walk_put(walk_bench_t *bench, trp_envelope_t envelope, const char *body,
@@ -339,7 +339,7 @@ static void a_walk_notes_who_must_see_the_frame(void)
 {
     walk_bench_t bench;
     walk_open(&bench);
-    trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+    trp_frame_scan_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
     const trp_envelope_t user = {
         .kind = TRP_ENVELOPE_USER, .type = 1, .target = trp_id_make(1, 5, 5)};
     const trp_envelope_t far = {
@@ -352,21 +352,21 @@ static void a_walk_notes_who_must_see_the_frame(void)
     uint8_t *at_far = walk_put(&bench, far, "", 0);
     uint8_t *at_slot = walk_put(&bench, slot, "", 0);
     uint8_t *at_unknown = walk_put(&bench, unknown, "", 0);
-    CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+    CHECK_OK(trp_frame_scan_frame(&walk, bench.bytes, bench.size));
     CHECK_EQ_U64(walk.numbered, 4);
     CHECK_EQ_U64(walk.unknown_types, 1);
     CHECK_EQ_U64(walk.mask[0], 3); /* Dispatcher 1, and 0 for what can't be delivered. */
     CHECK_EQ_U64(at_far[4], TRP_ENVELOPE_VOID);
     CHECK_EQ_U64(at_slot[4], TRP_ENVELOPE_VOID);
     CHECK_EQ_U64(trp_load_le16(at_unknown + 6), 0);
-    trp_numbers_fini(&bench.numbers);
+    trp_ids_in_fini(&bench.numbers);
 }
 
 static void a_walk_writes_our_numbers_over_the_peers(void)
 {
     walk_bench_t bench;
     walk_open(&bench);
-    trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+    trp_frame_scan_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
     const trp_envelope_t name = {.kind = TRP_ENVELOPE_NAME, .target = 7};
     const trp_envelope_t topic = {
         .kind = TRP_ENVELOPE_TOPIC, .type = TROUPE_TYPE_TEXT.id, .target = 7};
@@ -374,19 +374,19 @@ static void a_walk_writes_our_numbers_over_the_peers(void)
     (void)walk_put(&bench, name, "\1\0\0\0\0abc", 8);
     uint8_t *at_topic = walk_put(&bench, topic, "x", 1);
     uint8_t *at_other = walk_put(&bench, other, "x", 1);
-    CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+    CHECK_OK(trp_frame_scan_frame(&walk, bench.bytes, bench.size));
     CHECK_EQ_U64(walk.numbered, 2);
     CHECK_EQ_U64(trp_load_le64(at_topic + 8), 103);
     CHECK_EQ_U64(at_other[4], TRP_ENVELOPE_VOID);
     CHECK_EQ_U64(walk.mask[0], 7);
-    trp_numbers_fini(&bench.numbers);
+    trp_ids_in_fini(&bench.numbers);
 }
 
 static void a_plain_publish_for_one_dispatcher_is_placed_there(void)
 {
     walk_bench_t bench;
     walk_open(&bench);
-    trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+    trp_frame_scan_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
     const trp_envelope_t name = {.kind = TRP_ENVELOPE_NAME, .target = 7};
     const trp_envelope_t plain = {.kind = TRP_ENVELOPE_TOPIC, .type = 1, .target = 7};
     const trp_envelope_t routed = {
@@ -399,36 +399,36 @@ static void a_plain_publish_for_one_dispatcher_is_placed_there(void)
     uint8_t *at_routed = walk_put(&bench, routed, "x", 1);
     (void)walk_put(&bench, name, "\2\0\0\0\0abc", 8);
     uint8_t *at_renamed = walk_put(&bench, plain, "x", 1);
-    CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+    CHECK_OK(trp_frame_scan_frame(&walk, bench.bytes, bench.size));
     CHECK_EQ_U64(at_nameless[4], TRP_ENVELOPE_VOID);
     CHECK_EQ_U64(at_first[4], TRP_ENVELOPE_PLACED);
     CHECK_EQ_U64(at_second[4], TRP_ENVELOPE_PLACED);
-    CHECK_EQ_U64(trp_load_le64(at_first + 8), trp_walk_place(104, 2));
-    CHECK_EQ_U64(trp_load_le64(at_second + 8), trp_walk_place(104, 2));
+    CHECK_EQ_U64(trp_load_le64(at_first + 8), trp_frame_scan_place(104, 2));
+    CHECK_EQ_U64(trp_load_le64(at_second + 8), trp_frame_scan_place(104, 2));
     CHECK_EQ_U64(at_routed[4], TRP_ENVELOPE_TOPIC);
     CHECK_EQ_U64(at_renamed[4], TRP_ENVELOPE_TOPIC);
     CHECK_EQ_U64(trp_load_le64(at_renamed + 8), 103);
     CHECK_EQ_U64(walk.numbered, 5);
     CHECK_EQ_U64(walk.topics, 2);
-    trp_numbers_fini(&bench.numbers);
+    trp_ids_in_fini(&bench.numbers);
 }
 
 static void a_malformed_frame_is_refused_by_the_walk(void)
 {
     walk_bench_t bench;
     walk_open(&bench);
-    trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+    trp_frame_scan_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
     const trp_envelope_t user = {.kind = TRP_ENVELOPE_USER, .type = 1, .target = 5};
     (void)walk_put(&bench, user, "hello", 5);
     for (size_t cut = 1; cut < bench.size; cut++) {
-        CHECK_ERR(trp_walk_frame(&walk, bench.bytes, cut), TROUPE_EPROTOCOL);
+        CHECK_ERR(trp_frame_scan_frame(&walk, bench.bytes, cut), TROUPE_EPROTOCOL);
     }
     bench.bytes[4] = 0;
-    CHECK_ERR(trp_walk_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_frame_scan_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
     bench.bytes[4] = TRP_ENVELOPE_USER;
     bench.bytes[5] = TRP_ENVELOPE_STANDIN;
-    CHECK_ERR(trp_walk_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
-    trp_numbers_fini(&bench.numbers);
+    CHECK_ERR(trp_frame_scan_frame(&walk, bench.bytes, bench.size), TROUPE_EPROTOCOL);
+    trp_ids_in_fini(&bench.numbers);
 }
 
 /* Also of kinds that only this node writes. */
@@ -438,17 +438,17 @@ static void envelopes_of_unknown_kinds_become_void(void)
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(kinds); i++) {
         walk_bench_t bench;
         walk_open(&bench);
-        trp_walk_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
+        trp_frame_scan_t walk = {.numbers = &bench.numbers, .dispatchers = 3};
         const trp_envelope_t user = {.kind = TRP_ENVELOPE_USER, .type = 1, .target = 5};
         uint8_t *at = walk_put(&bench, user, "hello", 5);
         at[4] = kinds[i];
-        CHECK_OK(trp_walk_frame(&walk, bench.bytes, bench.size));
+        CHECK_OK(trp_frame_scan_frame(&walk, bench.bytes, bench.size));
         CHECK_EQ_U64(at[4], TRP_ENVELOPE_VOID);
         CHECK_EQ_U64(trp_load_le16(at + 6), TROUPE_DROP_UNKNOWN_TYPE);
         CHECK_EQ_U64(walk.numbered, 1);
         CHECK_EQ_U64(walk.unknown_types, 1);
         CHECK_EQ_U64(walk.mask[0], 1);
-        trp_numbers_fini(&bench.numbers);
+        trp_ids_in_fini(&bench.numbers);
     }
 }
 
@@ -456,21 +456,21 @@ static void definitions_out_of_bounds_are_refused(void)
 {
     walk_bench_t bench;
     walk_open(&bench);
-    trp_numbers_t *numbers = &bench.numbers;
+    trp_ids_in_t *numbers = &bench.numbers;
     const trp_view_t type = trp_view_make("\0\0\0\0\0\0\0\0name", 12);
     const trp_view_t name = trp_view_make("\1\0\0\0\0name", 9);
-    CHECK_OK(trp_numbers_define_type(numbers, 5, type));
-    CHECK_OK(trp_numbers_define_type(numbers, 5, type));
-    CHECK_ERR(trp_numbers_define_type(numbers, 0, type), TROUPE_EPROTOCOL);
-    CHECK_ERR(trp_numbers_define_type(numbers, TRP_LINK_TYPES_MAX, type), TROUPE_EPROTOCOL);
-    CHECK_ERR(trp_numbers_define_type(numbers, 6, trp_view_make(type.data, 8)), TROUPE_EPROTOCOL);
-    CHECK_OK(trp_numbers_define_name(numbers, 5, name));
-    CHECK_ERR(trp_numbers_define_name(numbers, 0, name), TROUPE_EPROTOCOL);
-    CHECK_ERR(trp_numbers_define_name(numbers, TRP_LINK_NAMES_MAX, name), TROUPE_EPROTOCOL);
-    CHECK_ERR(trp_numbers_define_name(numbers, 6, trp_view_make(name.data, 4)), TROUPE_EPROTOCOL);
-    CHECK_EQ_U64(trp_numbers_name(numbers, 5), 104);
-    CHECK_EQ_U64(trp_numbers_name(numbers, UINT32_MAX), 0);
-    trp_numbers_fini(numbers);
+    CHECK_OK(trp_ids_in_define_type(numbers, 5, type));
+    CHECK_OK(trp_ids_in_define_type(numbers, 5, type));
+    CHECK_ERR(trp_ids_in_define_type(numbers, 0, type), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_ids_in_define_type(numbers, TRP_LINK_TYPES_MAX, type), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_ids_in_define_type(numbers, 6, trp_view_make(type.data, 8)), TROUPE_EPROTOCOL);
+    CHECK_OK(trp_ids_in_define_name(numbers, 5, name));
+    CHECK_ERR(trp_ids_in_define_name(numbers, 0, name), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_ids_in_define_name(numbers, TRP_LINK_NAMES_MAX, name), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_ids_in_define_name(numbers, 6, trp_view_make(name.data, 4)), TROUPE_EPROTOCOL);
+    CHECK_EQ_U64(trp_ids_in_name(numbers, 5), 104);
+    CHECK_EQ_U64(trp_ids_in_name(numbers, UINT32_MAX), 0);
+    trp_ids_in_fini(numbers);
 }
 
 /* Descriptions of types that the program has not registered yet: what a peer may have us keep is bounded. */
@@ -479,18 +479,18 @@ static void descriptions_are_kept_up_to_a_bound(void)
     static uint8_t definition[8 + 5 + TRP_LINK_DESCRIPTION_SIZE_MAX] = "12345678name";
     walk_bench_t bench;
     walk_open(&bench);
-    trp_numbers_t *numbers = &bench.numbers;
+    trp_ids_in_t *numbers = &bench.numbers;
     const trp_view_t nameless = trp_view_make("12345678\0name", 13);
-    CHECK_ERR(trp_numbers_define_type(numbers, 1, nameless), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_ids_in_define_type(numbers, 1, nameless), TROUPE_EPROTOCOL);
     uint32_t fitting = TRP_LINK_DESCRIPTIONS_MAX / TRP_LINK_DESCRIPTION_SIZE_MAX;
     for (uint16_t i = 1; i <= 2 * fitting; i++) {
-        CHECK_OK(trp_numbers_define_type(numbers, (uint16_t)(i + 10),
-                                         trp_view_make(definition, sizeof(definition))));
+        CHECK_OK(trp_ids_in_define_type(numbers, (uint16_t)(i + 10),
+                                        trp_view_make(definition, sizeof(definition))));
         CHECK_EQ_U64(numbers->described_size,
                      (i < fitting ? i : fitting) * (uint64_t)TRP_LINK_DESCRIPTION_SIZE_MAX);
-        CHECK_EQ_U64(trp_numbers_type(numbers, (uint16_t)(i + 10)), 0);
+        CHECK_EQ_U64(trp_ids_in_type(numbers, (uint16_t)(i + 10)), 0);
     }
-    trp_numbers_fini(numbers);
+    trp_ids_in_fini(numbers);
 }
 
 static troupe_err_t define_step(void *user)
@@ -499,11 +499,11 @@ static troupe_err_t define_step(void *user)
     walk_bench_t bench;
     walk_open(&bench);
     troupe_err_t err =
-        trp_numbers_define_type(&bench.numbers, 5, trp_view_make("\0\0\0\0\0\0\0\0name", 12));
+        trp_ids_in_define_type(&bench.numbers, 5, trp_view_make("\0\0\0\0\0\0\0\0name", 12));
     if (err == TROUPE_OK) {
-        err = trp_numbers_define_name(&bench.numbers, 5, trp_view_make("\1\0\0\0\0name", 9));
+        err = trp_ids_in_define_name(&bench.numbers, 5, trp_view_make("\1\0\0\0\0name", 9));
     }
-    trp_numbers_fini(&bench.numbers);
+    trp_ids_in_fini(&bench.numbers);
     return err;
 }
 

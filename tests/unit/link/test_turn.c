@@ -46,7 +46,7 @@ static void a_link_that_sleeps_is_not_woken_for_a_small_message(void)
     rally_t *rally = &court.rallies[0];
     rally_begin(rally, &court.a, &court.b, 0, 2); /* Opens the lane, and ends at the server. */
     CHECK_EVENTUALLY(rally_is_over(rally), PAIR_WAIT_MS);
-    trp_waker_t *waker = court.a.end.link->handover.waker;
+    trp_waker_t *waker = court.a.end.link->work_queue.waker;
     uint64_t before = atomic_load(&waker->wakeups);
     const uint64_t len = 100;
     for (uint64_t i = 0; i < len; i++) {
@@ -108,12 +108,12 @@ static void a_peer_that_is_behind_gets_everything_in_few_frames(void)
     const uint64_t len = 2000;
     court_open(&court);
     troupe_ref_t from = stage_puppet_at(&court.a.stage, &sender, 0);
-    trp_peer_t *peer = trp_peers_find(&court.a.end.link->registry, UID_B);
+    trp_peer_t *peer = trp_link_peer_table_find(&court.a.end.link->registry, UID_B);
     REQUIRE_NOT_NULL(peer);
     plan = scene_plan((troupe_ref_t){UID_B, trp_id_make(0, TRP_SLOT_DISPATCHER, 1)}, 0, 1, 32);
     CHECK_OK(stage_do(&court.a.stage, from, scene_send_burst, &plan)); /* Opens the lane. */
     CHECK_EVENTUALLY(stage_stats(&court.b.stage).user.received == 1, PAIR_WAIT_MS);
-    trp_turn_begin(&court.b.end.link->turn);
+    trp_thread_lock_begin(&court.b.end.link->turn);
     const uint64_t began_ms = check_now_ms();
     while (++plan.len <= len) {
         CHECK_OK(stage_do(&court.a.stage, from, scene_send_burst, &plan));
@@ -121,7 +121,7 @@ static void a_peer_that_is_behind_gets_everything_in_few_frames(void)
     CHECK_EVENTUALLY(atomic_load(&peer->messages_out) >= len, PAIR_WAIT_MS);
     const uint64_t periods = (check_now_ms() - began_ms) / TRP_LINK_GATHER_MS + 1;
     CHECK_LE_U64(atomic_load(&peer->frames_out), 2 * TRP_LINK_GATHER_FRAMES + periods);
-    trp_turn_end(&court.b.end.link->turn);
+    trp_thread_lock_end(&court.b.end.link->turn);
     trp_peer_unref(&peer);
     CHECK_EVENTUALLY(stage_stats(&court.b.stage).user.received == len, PAIR_WAIT_MS);
     court_close(&court);

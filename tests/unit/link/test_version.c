@@ -11,9 +11,9 @@
 #include "actor/memory/types.h"
 #include "base/memory.h"
 #include "contract/description.h"
-#include "net/link/define.h"
-#include "net/link/numbers.h"
-#include "net/link/version.h"
+#include "net/link/wire/ids_in.h"
+#include "net/link/wire/ids_out.h"
+#include "net/link/wire/type_version.h"
 #include "support/check.h"
 
 #define HEAD_SIZE (TRP_WIRE_TYPE_DEFINITION_SIZE + sizeof("shop.order"))
@@ -81,19 +81,19 @@ static void define_order(const troupe_layout_t *layout, definition_t *ret_defini
 typedef struct bench {
     trp_types_t types;
     trp_link_topic_hooks_t hooks;
-    trp_numbers_t numbers;
+    trp_ids_in_t numbers;
 } bench_t;
 
 static void bench_open(bench_t *bench)
 {
     memset(bench, 0, sizeof(*bench));
     REQUIRE_OK(trp_types_init(&bench->types, 1));
-    trp_numbers_init(&bench->numbers, 9, &bench->types, &bench->hooks);
+    trp_ids_in_init(&bench->numbers, 9, &bench->types, &bench->hooks);
 }
 
 static void bench_close(bench_t *bench)
 {
-    trp_numbers_fini(&bench->numbers);
+    trp_ids_in_fini(&bench->numbers);
     trp_types_fini(&bench->types);
 }
 
@@ -117,12 +117,12 @@ static void a_second_number_of_a_type_is_refused(void)
     bench_open(&bench);
     define_order(&order_new, &definition);
     troupe_type_t type = bench_register(&bench);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
-    CHECK_ERR(trp_numbers_define_type(&bench.numbers, 6, definition_view(&definition)),
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_ERR(trp_ids_in_define_type(&bench.numbers, 6, definition_view(&definition)),
               TROUPE_EPROTOCOL);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 5), type.id);
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 6), 0);
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 5), type.id);
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 6), 0);
     bench_close(&bench);
 }
 
@@ -132,12 +132,12 @@ static void of_two_numbers_one_is_the_type_that_is_registered_late(void)
     static definition_t definition;
     bench_open(&bench);
     define_order(&order_new, &definition);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 6, definition_view(&definition)));
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 6), 0);
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 6, definition_view(&definition)));
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 6), 0);
     troupe_type_t type = bench_register(&bench);
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 6), type.id);
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 5), 0);
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 6), type.id);
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 5), 0);
     CHECK_EQ_U64(bench.numbers.compared_size, definition.size - HEAD_SIZE);
     bench_close(&bench);
 }
@@ -148,10 +148,10 @@ static void a_description_over_its_limit_is_refused(void)
     static definition_t definition;
     bench_open(&bench);
     definition_end(&definition, TRP_LINK_DESCRIPTION_SIZE_MAX + 1);
-    CHECK_ERR(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)),
+    CHECK_ERR(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)),
               TROUPE_EPROTOCOL);
     definition_end(&definition, TRP_LINK_DESCRIPTION_SIZE_MAX);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
     bench_close(&bench);
 }
 
@@ -219,8 +219,8 @@ static void a_description_that_grows_in_memory_is_not_compared(void)
     bench_open(&bench);
     define_crowd(&definition);
     (void)bench_register(&bench);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 5), 0);
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 5), 0);
     bench_close(&bench);
 }
 
@@ -232,8 +232,8 @@ static void a_peer_has_no_more_compared_than_a_bound(void)
     define_order(&order_new, &definition);
     (void)bench_register(&bench);
     bench.numbers.compared_size = TRP_LINK_COMPARED_MAX - (definition.size - HEAD_SIZE) + 1;
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
-    CHECK_EQ_U64(trp_numbers_type(&bench.numbers, 5), 0);
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_EQ_U64(trp_ids_in_type(&bench.numbers, 5), 0);
     bench_close(&bench);
 }
 
@@ -248,13 +248,13 @@ typedef struct lack {
 static troupe_err_t lack_define(void *user)
 {
     lack_t *lack = user;
-    trp_numbers_t *numbers = &lack->bench.numbers;
-    troupe_err_t err = trp_numbers_define_type(numbers, 5, definition_view(&lack->definition));
+    trp_ids_in_t *numbers = &lack->bench.numbers;
+    troupe_err_t err = trp_ids_in_define_type(numbers, 5, definition_view(&lack->definition));
     if (err == TROUPE_OK) {
-        CHECK_EQ_U64(trp_numbers_type(numbers, 5), lack->type.id);
+        CHECK_EQ_U64(trp_ids_in_type(numbers, 5), lack->type.id);
     }
-    trp_numbers_fini(numbers);
-    trp_numbers_init(numbers, 9, &lack->bench.types, &lack->bench.hooks);
+    trp_ids_in_fini(numbers);
+    trp_ids_in_init(numbers, 9, &lack->bench.types, &lack->bench.hooks);
     return err;
 }
 
@@ -274,13 +274,13 @@ static void a_late_type_is_compared_again_when_there_is_memory(void)
     static definition_t definition;
     bench_open(&bench);
     define_order(&order_new, &definition);
-    CHECK_OK(trp_numbers_define_type(&bench.numbers, 5, definition_view(&definition)));
+    CHECK_OK(trp_ids_in_define_type(&bench.numbers, 5, definition_view(&definition)));
     troupe_type_t type = bench_register(&bench);
     uint32_t failures = 0;
     uint16_t found = 0;
     for (; found == 0 && failures < 1000; failures++) {
         trp_memory_fail_once(failures);
-        found = trp_numbers_type(&bench.numbers, 5);
+        found = trp_ids_in_type(&bench.numbers, 5);
         (void)trp_memory_fail_off();
     }
     CHECK_EQ_U64(found, type.id);
@@ -306,14 +306,14 @@ static void a_type_is_defined_once_it_can_be_described(void)
     uint32_t failures = 0;
     size_t size = 0;
     for (; size == 0 && failures < 1000; failures++) {
-        CHECK_FALSE(trp_define_knows_type(&out, type.id));
+        CHECK_FALSE(trp_ids_out_knows_type(&out, type.id));
         trp_memory_fail_once(failures);
-        size = trp_define_type(&outbox, &out, frame, type.id);
+        size = trp_ids_out_type(&outbox, &out, frame, type.id);
         (void)trp_memory_fail_off();
     }
     CHECK(failures > 1);
     CHECK_EQ_U64(size, trp_wire_envelope_size(0, definition.size));
-    CHECK_EQ_U64(trp_define_type(&outbox, &out, frame, type.id), 0);
+    CHECK_EQ_U64(trp_ids_out_type(&outbox, &out, frame, type.id), 0);
     bench_close(&bench);
 }
 

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "net/link/hello.h"
 #include "net/link/unpack.h"
-#include "net/link/wire.h"
+#include "net/link/wire/hello.h"
+#include "net/link/wire/wire.h"
 #include "support/check.h"
 #include "support/document.h"
 

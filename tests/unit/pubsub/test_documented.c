@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "actor/memory/message.h"
-#include "net/link/walk.h"
+#include "net/link/receive/frame_scan.h"
 #include "pubsub/codec.h"
 #include "pubsub/outgoing.h"
 #include "pubsub/registry.h"
@@ -147,16 +147,16 @@ static void a_link_understands_the_documented_publish(void)
     _Alignas(8) uint8_t frame[EXAMPLE_SIZE_MAX];
     size_t size = document_example(DOCUMENT, "publish", frame, sizeof(frame));
     const trp_link_topic_hooks_t hooks = {.define = on_define, .deliver = on_deliver};
-    static trp_numbers_t numbers;
-    trp_numbers_init(&numbers, PEER, NULL, &hooks);
+    static trp_ids_in_t numbers;
+    trp_ids_in_init(&numbers, PEER, NULL, &hooks);
     trp_frame_header_t header;
     REQUIRE_OK(trp_wire_get_frame(trp_view_make(frame, size), &header));
     CHECK_EQ_U64(header.kind, TRP_FRAME_DATA);
     CHECK_EQ_U64(header.lane, TRP_LANE_ORDINARY);
     CHECK_EQ_U64(header.sequence, 41);
-    trp_walk_t walk = {.numbers = &numbers, .dispatchers = 4};
+    trp_frame_scan_t walk = {.numbers = &numbers, .dispatchers = 4};
     trp_view_t rest = trp_view_make(frame + TRP_WIRE_FRAME_SIZE, size - TRP_WIRE_FRAME_SIZE);
-    REQUIRE_OK(trp_walk_frame(&walk, frame + TRP_WIRE_FRAME_SIZE, rest.size));
+    REQUIRE_OK(trp_frame_scan_frame(&walk, frame + TRP_WIRE_FRAME_SIZE, rest.size));
     CHECK_EQ_U64(walk.numbered, header.count);
     CHECK_EQ_U64(walk.topics, 1);
     trp_envelope_t envelope;
@@ -166,7 +166,7 @@ static void a_link_understands_the_documented_publish(void)
     }
     check_publish(&envelope, body);
     CHECK_EQ_U64(rest.size, 0);
-    trp_numbers_fini(&numbers);
+    trp_ids_in_fini(&numbers);
 }
 
 static const check_case_t cases[] = {

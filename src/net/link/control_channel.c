@@ -1,0 +1,173 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Control services: small messages between the upper rooms of two nodes, on the control lane. */
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+#include "net/link/peer/credit.h"
+#include "net/link/receive/receive.h"
+#include "net/link/socket/socket.h"
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static troupe_err_t control_admit(trp_peer_t *peer, size_t size)
+{
+    if (trp_peer_state(peer) != TRP_LINK_UP) {
+        return TROUPE_EUNREACHABLE;
+    }
+    /* In this order, or more might be seen than was sent. Acquire: pairs with the releases in peer/credit.c. */
+    uint64_t seen = atomic_load_explicit(&peer->service_seen, memory_order_acquire);
+    uint64_t sent = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
+    return sent - seen + size <= TRP_LINK_CONTROL_QUEUE_MAX ? TROUPE_OK : TROUPE_EFULL;
+}
+
+static troupe_err_t control_give(trp_link_t *link, trp_peer_t *peer, uint32_t service,
+                                 trp_view_t data)
+{
+    trp_service_out_t *out = trp_alloc(sizeof(*out) + TRP_WIRE_FRAME_SIZE + data.size);
+    if (out == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    out->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_SERVICE};
+    out->peer = trp_peer_ref(peer);
+    out->size = (uint32_t)(TRP_WIRE_FRAME_SIZE + data.size);
+    trp_frame_header_t header = {
+        .kind = TRP_FRAME_SERVICE, .lane = TRP_LANE_CONTROL, .sequence = service};
+    trp_wire_put_frame(out->data, &header);
+    if (data.size > 0) {
+        memcpy(out->data + TRP_WIRE_FRAME_SIZE, data.data, data.size);
+    }
+    atomic_fetch_add_explicit(&peer->service_sent, data.size, memory_order_relaxed);
+    trp_work_queue_push(&link->work_queue, &out->item);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_link_control_send(trp_link_t *link, uint64_t uid, uint32_t service,
+                                   const void *data, size_t size)
+{
+    TRP_ASSERT(service < TRP_LINK_SERVICES_MAX);
+    if (size > TRP_LINK_SERVICE_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
+    }
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
+    if (peer == NULL) {
+        return TROUPE_ENODE;
+    }
+    troupe_err_t err = control_admit(peer, size);
+    if (err == TROUPE_OK) {
+        err = control_give(link, peer, service, trp_view_make(data, size));
+    }
+    trp_peer_unref(&peer);
+    return err;
+}
+
+void trp_control_send(trp_link_t *link, trp_service_out_t *out)
+{
+    (void)link;
+    const trp_session_t *session = &out->peer->session;
+    if (session->is_up) {
+        (void)trp_socket_send(&session->conn->lanes[TRP_LANE_CONTROL], out->data, out->size);
+    }
+    trp_peer_unref(&out->peer);
+    trp_free(out);
+}
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+typedef struct control_task {
+    trp_link_service_fn fn;
+    void *context;
+    trp_peer_t *peer; /* Reference. */
+    size_t size;
+    uint8_t data[];
+} control_task_t;
+
+/* What a message counts for while it waits: with the cell that brings it to the dispatcher. */
+static size_t control_cost(const control_task_t *task)
+{
+    return sizeof(*task) + TRP_CACHE_LINE + task->size;
+}
+
+static void control_free(control_task_t *task)
+{
+    trp_credit_let_go(task->peer, control_cost(task));
+    trp_peer_unref(&task->peer);
+    trp_free(task);
+}
+
+static void control_run(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)size;
+    control_task_t *task = NULL;
+    memcpy(&task, payload, sizeof(task));
+    task->fn(task->context, d, task->peer->uid, trp_view_make(task->data, task->size));
+    control_free(task);
+}
+
+static void control_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)d;
+    (void)size;
+    control_task_t *task = NULL;
+    memcpy(&task, payload, sizeof(task));
+    control_free(task);
+}
+
+/* A copy for the service's dispatcher; NULL without memory. */
+static control_task_t *control_copy(const trp_service_t *service, trp_peer_t *peer, trp_view_t data)
+{
+    control_task_t *task = trp_alloc(sizeof(*task) + data.size);
+    if (task == NULL) {
+        return NULL;
+    }
+    task->fn = service->fn;
+    task->context = service->context;
+    task->peer = trp_peer_ref(peer);
+    task->size = data.size;
+    if (data.size > 0) {
+        memcpy(task->data, data.data, data.size);
+    }
+    trp_credit_hold(peer, control_cost(task));
+    return task;
+}
+
+static troupe_err_t control_post(trp_link_t *link, const trp_service_t *service, trp_peer_t *peer,
+                                 trp_view_t data)
+{
+    if (!trp_credit_may_hold(peer)) {
+        return TROUPE_EFULL;
+    }
+    control_task_t *copy = control_copy(service, peer, data);
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const trp_task_t task = {control_run, control_abandon, &copy, sizeof(copy)};
+    trp_message_t *message = trp_task_make(&link->endpoint.pool, &task);
+    if (message == NULL) {
+        control_free(copy);
+        return TROUPE_ENOMEM;
+    }
+    message->target = trp_id_make(service->dispatcher_index, TRP_SLOT_DISPATCHER, 0);
+    (void)trp_channel_set_put(&link->endpoint, service->dispatcher_index, message);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t service,
+                                  trp_view_t data)
+{
+    if (service >= TRP_LINK_SERVICES_MAX || link->services[service].fn == NULL) {
+        trp_counter_add(&peer->unknown_frames, 1);
+        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG,
+                        "link.service.unknown", "service=%llu", (unsigned long long)service);
+        return TROUPE_OK;
+    }
+    const trp_service_t *handler = &link->services[service];
+    if (handler->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_endpoint) {
+        handler->fn(handler->context, NULL, peer->uid, data);
+        return TROUPE_OK;
+    }
+    return control_post(link, handler, peer, data);
+}

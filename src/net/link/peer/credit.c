@@ -1,0 +1,440 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Acks, credit, pings and stalls. */
+
+#include "net/link/peer/credit.h"
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "net/link/events.h"
+#include "net/link/peer/session.h"
+#include "net/link/send/outbox.h"
+#include "net/link/send/transmit.h"
+#include "net/link/socket/socket.h"
+
+/* Of the window: when so much was released, the peer is told at once. */
+#define CREDIT_SHARE 4u
+/* Of the stall time: how often a peer without credit is looked at. */
+#define CREDIT_LOOKS 4u
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static void credit_send(trp_peer_t *peer, const void *data, size_t size)
+{
+    if (peer->session.is_up) {
+        (void)trp_socket_send(&peer->session.conn->lanes[TRP_LANE_CONTROL], data, size);
+    }
+}
+
+static void credit_ack(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    trp_timer_cancel(link, &peer->ack_timer);
+    trp_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
+                     session->chunk_bytes, peer->late.kept > 0};
+    uint8_t frame[TRP_WIRE_ACK_SIZE];
+    trp_wire_put_ack(frame, &ack);
+    session->frame_bytes_told = session->frame_bytes;
+    session->chunk_bytes_told = session->chunk_bytes;
+    session->frames_owed = 0;
+    credit_send(peer, frame, sizeof(frame));
+}
+
+static void credit_on_gather_timer(trp_link_t *link, void *owner)
+{
+    trp_transmit_add(link, owner);
+}
+
+static void credit_on_ack_timer(trp_link_t *link, void *owner)
+{
+    credit_ack(link, owner);
+}
+
+/* Something was taken or released: says so within TRP_LINK_ACK_MS. */
+static void credit_owe(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up && !trp_timer_is_set(&peer->ack_timer)) {
+        trp_timer_set(link, &peer->ack_timer, trp_clock_from_ms(TRP_LINK_ACK_MS));
+    }
+}
+
+void trp_credit_took(trp_link_t *link, trp_peer_t *peer)
+{
+    if (++peer->session.frames_owed >= TRP_LINK_ACK_FRAMES) {
+        credit_ack(link, peer);
+    } else {
+        credit_owe(link, peer);
+    }
+}
+
+void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size)
+{
+    trp_session_t *session = &peer->session;
+    if (!session->is_up || session->id != session_id) {
+        return;
+    }
+    session->frame_bytes += size;
+    if (session->frame_bytes - session->frame_bytes_told >= link->window / CREDIT_SHARE) {
+        credit_ack(link, peer);
+    } else {
+        credit_owe(link, peer);
+    }
+}
+
+/* ---- large bodies that wait for dispatchers -------------------------------------------------- */
+
+/* Whether few enough whole bodies of the peer wait for their stand-ins and for dispatchers. */
+static bool credit_has_room(const trp_link_t *link, trp_peer_t *peer)
+{
+    uint64_t max = TRP_LINK_BULK_WAIT_MAX(link->budget.size_max);
+    return peer->bulk_in.whole + atomic_load(&peer->late.size) <= max;
+}
+
+static void credit_ask_for_room(trp_peer_t *peer)
+{
+    if (!peer->late.is_asked) {
+        peer->late.is_asked = true;
+        /* Sequentially consistent, as are the changes of what waits: either we see what a dispatcher has just
+         * taken, or it sees the wish. */
+        atomic_store(&peer->late.wants_room, true);
+    }
+}
+
+static void credit_release_chunks(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    if (!credit_has_room(link, peer)) {
+        credit_ask_for_room(peer);
+    }
+    if (credit_has_room(link, peer)) {
+        session->chunk_bytes += peer->late.kept;
+        peer->late.kept = 0;
+    }
+    if (session->chunk_bytes - session->chunk_bytes_told >= TRP_LINK_BULK_WINDOW / CREDIT_SHARE) {
+        credit_ack(link, peer);
+    } else {
+        credit_owe(link, peer);
+    }
+}
+
+troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size)
+{
+    peer->late.kept += size;
+    credit_release_chunks(link, peer);
+    /* The last chunk may go beyond the window. */
+    return peer->late.kept <= TRP_LINK_BULK_WINDOW + TRP_LINK_CHUNK_SIZE ? TROUPE_OK
+                                                                         : TROUPE_EPROTOCOL;
+}
+
+void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
+{
+    atomic_fetch_sub(&peer->late.size, size);
+    if (atomic_load(&peer->late.wants_room) && atomic_exchange(&peer->late.wants_room, false)) {
+        (void)trp_peer_ref(peer);
+        peer->late.room = (trp_work_item_t){NULL, TRP_WORK_ITEM_ROOM};
+        trp_work_queue_push(&peer->link->work_queue, &peer->late.room);
+    }
+}
+
+void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer)
+{
+    peer->late.is_asked = false;
+    trp_credit_look_for_room(link, peer);
+}
+
+void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up && peer->late.kept > 0) {
+        credit_release_chunks(link, peer);
+    }
+}
+
+/* ---- pings ----------------------------------------------------------------------------------- */
+
+static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t mark)
+{
+    uint8_t frame[TRP_WIRE_FRAME_SIZE];
+    trp_frame_header_t header = {.kind = (uint8_t)kind, .lane = TRP_LANE_CONTROL, .sequence = mark};
+    trp_wire_put_frame(frame, &header);
+    credit_send(peer, frame, sizeof(frame));
+}
+
+/* Whether the peer takes nothing of a lane though it answers. A link thread takes what comes whatever its
+ * dispatchers do, or says that it keeps the credit for chunks: so that lane's connection leads nowhere, and
+ * only another session helps. */
+static bool credit_is_deaf(const trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    const bool owes[TRP_PARK_LEN] = {peer->ordinary.first != peer->ordinary.unsent,
+                                     session->bulk_sent > session->bulk_released &&
+                                         !session->keeps_bulk};
+    const uint64_t taken[TRP_PARK_LEN] = {peer->ordinary.acked, session->bulk_released};
+    bool is_deaf = false;
+    for (uint32_t lane = 0; lane < TRP_PARK_LEN; lane++) {
+        if (!owes[lane] || taken[lane] != session->taken[lane]) {
+            session->taken[lane] = taken[lane];
+            session->taken_ns[lane] = link->now;
+        }
+        is_deaf = is_deaf || link->now - session->taken_ns[lane] > link->silent_ns;
+    }
+    return is_deaf;
+}
+
+static void credit_on_ping_timer(trp_link_t *link, void *owner)
+{
+    trp_peer_t *peer = owner;
+    if (link->now - peer->session.heard_ns > link->silent_ns) {
+        trp_session_end(link, peer, TROUPE_ETIMEOUT, "nothing was heard of the peer");
+        return;
+    }
+    if (credit_is_deaf(link, peer)) {
+        trp_session_end(link, peer, TROUPE_ETIMEOUT, "the peer takes nothing of a lane");
+        return;
+    }
+    peer->ping_ns = link->now;
+    peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
+    credit_send_mark(peer, TRP_FRAME_PING, link->now);
+    trp_timer_set(link, &peer->ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
+}
+
+troupe_err_t trp_credit_answered(trp_peer_t *peer)
+{
+    return ++peer->session.answered <= TRP_LINK_ANSWERED_MAX ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
+{
+    (void)link;
+    credit_send_mark(peer, TRP_FRAME_PONG, mark);
+    return trp_credit_answered(peer);
+}
+
+void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
+{
+    if (mark != peer->ping_ns || mark == 0) {
+        return;
+    }
+    peer->session.answered = 0;
+    atomic_store_explicit(&peer->rtt_ns, trp_clock_now() - mark, memory_order_relaxed);
+    /* Release: pairs with the acquire in service_admit. */
+    atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);
+    (void)link;
+}
+
+/* ---- stalls ---------------------------------------------------------------------------------- */
+
+static void credit_set_stalled(trp_peer_t *peer, bool is_stalled)
+{
+    for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
+        atomic_store(&peer->is_stalled[wait], is_stalled);
+    }
+}
+
+/* Whether the peer has something of ours that who is parked, or will be soon, waits for. */
+static bool credit_owes(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    const trp_session_t *session = &peer->session;
+    if (wait == TRP_PARK_BULK) {
+        return session->bulk_sent > session->bulk_released &&
+               trp_credit_is_short(link, peer, TRP_PARK_BULK);
+    }
+    bool is_waited_for = atomic_load(&peer->outstanding) > link->park_low ||
+                         (peer->ordinary.waiting_size > 0 && !trp_credit_has(session));
+    return session->sent > session->released && is_waited_for;
+}
+
+static void credit_stall(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    bool is_first = !trp_credit_is_stalled(peer);
+    atomic_store(&peer->is_stalled[wait], true);
+    if (is_first) {
+        trp_events_peer(link, TRP_LINK_EVENT_STALLED, peer, TROUPE_EFULL,
+                        "it has taken nothing for a while");
+    }
+    trp_credit_unpark(link, peer);
+}
+
+/* Returns whether to look again. */
+static bool credit_look(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    if (atomic_load(&peer->is_stalled[wait]) || !credit_owes(link, peer, wait)) {
+        return false;
+    }
+    if (link->now - peer->session.credit_ns[wait] >= link->stall_ns) {
+        credit_stall(link, peer, wait);
+        return false;
+    }
+    return true;
+}
+
+static void credit_on_stall_timer(trp_link_t *link, void *owner)
+{
+    trp_peer_t *peer = owner;
+    if (!peer->session.is_up) {
+        /* Nobody waits longer for a session than for credit. */
+        credit_set_stalled(peer, true);
+        trp_credit_unpark(link, peer);
+        return;
+    }
+    bool frames = credit_look(link, peer, TRP_PARK_FRAMES);
+    bool bulk = credit_look(link, peer, TRP_PARK_BULK);
+    if (frames || bulk) {
+        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_LOOKS);
+    }
+}
+
+void trp_credit_wait(trp_link_t *link, trp_peer_t *peer)
+{
+    if (!trp_timer_is_set(&peer->stall_timer)) {
+        trp_timer_set(link, &peer->stall_timer, link->stall_ns / CREDIT_LOOKS);
+    }
+}
+
+/* ---- acks ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
+                             uint64_t control)
+{
+    uint64_t waiting = peer->ordinary.waiting_size;
+    trp_retransmit_tally_t tally = {0, 0, 0};
+    troupe_err_t err = trp_retransmit_ack(&peer->ordinary, ordinary, &tally);
+    trp_retransmit_tally_t urgent = {0, 0, 0};
+    troupe_err_t urgent_err = trp_retransmit_ack(&peer->control, control, &urgent);
+    trp_counter_add(&link->handed_over[false], tally.user + urgent.user);
+    trp_counter_add(&link->handed_over[true], tally.system + urgent.system);
+    /* Nobody gives credit for what has overtaken, nor for what an older session had brought over. */
+    atomic_fetch_sub(&peer->outstanding, urgent.size + (waiting - peer->ordinary.waiting_size));
+    return err != TROUPE_OK ? err : urgent_err;
+}
+
+/* The peer has released something. */
+static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    peer->session.credit_ns[wait] = link->now;
+    if (!atomic_load_explicit(&peer->is_stalled[wait], memory_order_relaxed)) {
+        return;
+    }
+    atomic_store(&peer->is_stalled[wait], false);
+    if (!trp_credit_is_stalled(peer)) {
+        trp_events_peer(link, TRP_LINK_EVENT_RESUMED, peer, TROUPE_OK, NULL);
+    }
+}
+
+static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
+{
+    trp_session_t *session = &peer->session;
+    uint64_t size = released - session->released;
+    session->released = released;
+    atomic_fetch_sub(&peer->outstanding, size);
+    uint64_t used = session->sent - released; /* The last frame may go beyond the window. */
+    atomic_store_explicit(&peer->credit, used < session->window ? session->window - used : 0,
+                          memory_order_relaxed);
+    credit_moves(link, peer, TRP_PARK_FRAMES);
+}
+
+troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack_t *ack)
+{
+    trp_session_t *session = &peer->session;
+    if (ack->released > session->sent || ack->released < session->released ||
+        ack->bulk_released > session->bulk_sent || ack->bulk_released < session->bulk_released) {
+        return TROUPE_EPROTOCOL;
+    }
+    troupe_err_t err = trp_credit_take(link, peer, ack->taken_ordinary, ack->taken_control);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (session->sent - ack->released < peer->ordinary.sent_size) {
+        return TROUPE_EPROTOCOL; /* It has let go what it has not taken. */
+    }
+    session->keeps_bulk = ack->keeps_bulk;
+    if (ack->bulk_released > session->bulk_released) {
+        session->bulk_released = ack->bulk_released;
+        credit_moves(link, peer, TRP_PARK_BULK);
+    }
+    if (ack->released > session->released) {
+        credit_grant(link, peer, ack->released);
+    }
+    trp_credit_unpark(link, peer);
+    trp_transmit_add(link, peer);
+    return TROUPE_OK;
+}
+
+/* ---- parked senders -------------------------------------------------------------------------- */
+
+static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    uint64_t mask[TRP_LINK_MASK_WORDS] = {0};
+    uint64_t any = 0;
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        if (atomic_load(&peer->parked[wait][word]) != 0) {
+            mask[word] = atomic_exchange(&peer->parked[wait][word], 0);
+            any |= mask[word];
+        }
+    }
+    if (any == 0 || trp_outbox_post_release(link, peer, wait, mask) == TROUPE_OK) {
+        return;
+    }
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        atomic_fetch_or(&peer->parked[wait][word], mask[word]); /* The next ack tries again. */
+    }
+}
+
+void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
+{
+    if (!link->has_endpoint) {
+        return;
+    }
+    /* Sequentially consistent, as are the changes of what is looked at: either the dispatcher that has
+     * just set its bit sees the room, or we see the bit (see send_park). */
+    if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
+        atomic_load(&peer->outstanding) <= link->park_low) {
+        trp_space_wait_tell(&link->room);
+        credit_release(link, peer, TRP_PARK_FRAMES);
+    }
+    if (atomic_load(&peer->is_stalled[TRP_PARK_BULK]) ||
+        !trp_credit_is_short(link, peer, TRP_PARK_BULK)) {
+        trp_space_wait_tell(&link->room);
+        credit_release(link, peer, TRP_PARK_BULK);
+    }
+}
+
+void trp_credit_bury(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_timer_cancel(link, &peer->stall_timer);
+    credit_set_stalled(peer, true);
+    trp_credit_unpark(link, peer);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_credit_prepare(trp_peer_t *peer)
+{
+    trp_timer_init(&peer->ack_timer, credit_on_ack_timer, peer);
+    trp_timer_init(&peer->gather_timer, credit_on_gather_timer, peer);
+    trp_timer_init(&peer->ping_timer, credit_on_ping_timer, peer);
+    trp_timer_init(&peer->stall_timer, credit_on_stall_timer, peer);
+}
+
+void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
+{
+    TRP_ASSERT(peer->session.is_up);
+    trp_timer_cancel(link, &peer->stall_timer);
+    credit_set_stalled(peer, false);
+    atomic_store_explicit(&peer->credit, peer->session.window, memory_order_relaxed);
+    /* What was under way on the session before is gone. */
+    atomic_store_explicit(&peer->service_seen,
+                          atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
+                          memory_order_release);
+    credit_on_ping_timer(link, peer);
+}
+
+void trp_credit_end(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_timer_cancel(link, &peer->ack_timer);
+    trp_timer_cancel(link, &peer->gather_timer);
+    trp_timer_cancel(link, &peer->ping_timer);
+    trp_timer_set(link, &peer->stall_timer, link->stall_ns);
+    peer->late.kept = 0; /* On the next session the peer may send a whole window again. */
+    atomic_store_explicit(&peer->credit, 0, memory_order_relaxed);
+}

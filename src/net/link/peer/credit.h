@@ -1,0 +1,115 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Credit and acknowledgements of a session: what the peer has taken and released, what we have, who is
+ * parked meanwhile, and whether the peer is still there.
+ *
+ * Thread rule: the link thread, unless a function says otherwise. */
+
+#ifndef TROUPE_LINK_PEER_CREDIT_H
+#define TROUPE_LINK_PEER_CREDIT_H
+
+#include "net/link/state.h"
+
+void trp_credit_prepare(trp_peer_t *peer);
+void trp_credit_begin(trp_link_t *link, trp_peer_t *peer);
+/* Parked senders wait for another session, as long as they would for credit. */
+void trp_credit_end(trp_link_t *link, trp_peer_t *peer);
+/* The peer is gone for good: nobody waits. */
+void trp_credit_bury(trp_link_t *link, trp_peer_t *peer);
+
+/* ---- what the peer says ---------------------------------------------------------------------- */
+
+/* The peer has taken all below these sequences: hands over what they cover. EPROTOCOL when it can't be. */
+troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
+                             uint64_t control);
+troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack_t *ack);
+/* EPROTOCOL: see trp_credit_answered. */
+troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark);
+void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark);
+
+/* Bytes of frames that may still be sent. */
+static inline bool trp_credit_has(const trp_session_t *session)
+{
+    return session->sent - session->released < session->window;
+}
+
+/* The peer owes us something: looks after a while whether it has stalled. */
+void trp_credit_wait(trp_link_t *link, trp_peer_t *peer);
+
+/* Takes a frame off what the peer may have under way; false: that was more than it was granted. */
+static inline bool trp_credit_admit(const trp_link_t *link, trp_session_t *session, uint32_t size)
+{
+    session->frame_came += size;
+    return session->frame_came - session->frame_bytes <= link->window + TRP_LINK_MESSAGE_SIZE_MAX;
+}
+
+/* ---- what waits for dispatchers without credit ----------------------------------------------- */
+
+/* Whether something more of the control lane may wait. */
+static inline bool trp_credit_may_hold(trp_peer_t *peer)
+{
+    return atomic_load_explicit(&peer->control_held, memory_order_relaxed) <
+           TRP_LINK_CONTROL_HELD_MAX;
+}
+
+/* It waits, and takes `size` bytes of memory until it is let go. */
+static inline void trp_credit_hold(trp_peer_t *peer, size_t size)
+{
+    atomic_fetch_add_explicit(&peer->control_held, size, memory_order_relaxed);
+}
+
+/* Any thread. */
+static inline void trp_credit_let_go(trp_peer_t *peer, size_t size)
+{
+    atomic_fetch_sub_explicit(&peer->control_held, size, memory_order_relaxed);
+}
+
+/* ---- what we say ----------------------------------------------------------------------------- */
+
+/* The peer was given an answer. EPROTOCOL: it has had too many and does not listen to them. */
+troupe_err_t trp_credit_answered(trp_peer_t *peer);
+
+/* Frames have been let go; `size` bytes of them. */
+void trp_credit_released(trp_link_t *link, trp_peer_t *peer, uint64_t session_id, uint32_t size);
+/* A frame was taken: acknowledges it within TRP_LINK_ACK_MS, or TRP_LINK_ACK_FRAMES frames. */
+void trp_credit_took(trp_link_t *link, trp_peer_t *peer);
+
+/* ---- large bodies that wait for dispatchers -------------------------------------------------- */
+
+/* Bytes of a chunk were taken in: they are released at once, or when dispatchers have taken what waits for
+ * them, so that a peer which sends faster than these take is slowed down. EPROTOCOL: it doesn't listen. */
+troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t size);
+/* A whole body goes to its dispatchers; `size` bytes wait. */
+static inline void trp_credit_bulk_waits(trp_peer_t *peer, uint64_t size)
+{
+    atomic_fetch_add(&peer->late.size, size);
+}
+/* They have been taken. Any thread. */
+void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size);
+/* The same, told to the link thread when it waits for room. */
+void trp_credit_on_room(trp_link_t *link, trp_peer_t *peer);
+/* Fewer whole bodies may wait now. */
+void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
+
+/* ---- parked senders -------------------------------------------------------------------------- */
+
+/* Whether a dispatcher must park who sends what takes such room. Any thread. */
+static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
+{
+    return wait == TRP_PARK_FRAMES
+               ? atomic_load(&peer->outstanding) >= link->park_mark
+               : atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MARK;
+}
+
+/* Whether it has taken nothing for a while of what some are parked for. Any thread. */
+static inline bool trp_credit_is_stalled(trp_peer_t *peer)
+{
+    return atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
+           atomic_load(&peer->is_stalled[TRP_PARK_BULK]);
+}
+
+/* Lets the parked go on when there is room again, or nothing to wait for. */
+void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer);
+
+#endif

@@ -1,0 +1,58 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The handshake. Each side sends on connections of its own and receives on the other's:
+ *
+ *     A: conn --HELLO(nonce a)------------------> in :B
+ *     A: in   <-HELLO(nonce b, echo a)----------- conn :B     A has proof: b answers for a
+ *     A: conn --WELCOME(echo b)-----------------> in :B       B has proof: a answers for b
+ *
+ * When both dial at once, there may be several connections each way. Which of them are a pair is said by
+ * one node, the leader, with the lower uid; a connection is never in two pairs. On a HELLO that answers
+ * nothing the leader says WELCOME on a connection it has made already and that is free, or makes one. Who
+ * follows only keeps such a connection in mind, as the leader has its HELLO, and says WELCOME when the
+ * leader has chosen; one whose mate was chosen for another gets a new one.
+ *
+ * A proved pair of connections is a session, named by both nonces; of two pairs with one peer the one
+ * with the higher generation stands, then the one with the higher id, on both sides the same. Should they
+ * disagree all the same, pings tell: one on a connection without a session is answered with a refusal.
+ *
+ * Thread rule: the link thread. */
+
+#ifndef TROUPE_LINK_PEER_HANDSHAKE_H
+#define TROUPE_LINK_PEER_HANDSHAKE_H
+
+#include "net/link/state.h"
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* Says HELLO on a connection. */
+troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn);
+/* Echoes the peer's nonce on a lane of a connection. */
+troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket,
+                                   uint64_t echo);
+/* Tells the peer that it can't be dialled back on `conn`. */
+void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn);
+
+/* Tells a peer, on its own connection, that its session doesn't stand here any more, or (EFULL) that its
+ * handshake is given up. */
+void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t reason);
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+/* Who sent a frame, as far as ZeroMQ knows. */
+typedef struct trp_sender {
+    trp_view_t routing_id;
+    const char *user_id; /* NULL: none. */
+    int fd;              /* The connection's descriptor. */
+} trp_sender_t;
+
+void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_view_t body);
+void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
+                              trp_view_t body);
+/* A frame of another layout has come: only a REFUSE is sure to be read. */
+void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender);
+/* A refusal has come on a connection of ours. */
+void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t frame);
+
+#endif

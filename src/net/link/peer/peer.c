@@ -1,0 +1,49 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Making and freeing peers. */
+
+#include "net/link/peer/peer.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+
+trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
+{
+    trp_peer_t *peer = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*peer));
+    if (peer == NULL) {
+        return NULL;
+    }
+    memset(peer, 0, sizeof(*peer));
+    peer->uid = uid;
+    peer->link = link;
+    atomic_init(&peer->refs, 1);
+    atomic_init(&peer->state, (uint32_t)TRP_LINK_CONNECTING);
+    for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
+        atomic_init(&peer->is_stalled[wait], true);
+    }
+    atomic_init(&peer->epoch, 1);
+    /* Later than all ids before: one that was let go and comes again may remember those. */
+    atomic_init(&peer->bulk_next, trp_clock_now());
+    trp_list_link_init(&peer->unverified_peer);
+    trp_retransmit_init(&peer->ordinary);
+    trp_retransmit_init(&peer->control);
+    trp_bulk_queue_init(&peer->bulk_out);
+    trp_bulk_set_init(&peer->bulk_in, seed ^ uid);
+    return peer;
+}
+
+TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
+{
+    trp_peer_t *peer = *peer_p;
+    *peer_p = NULL;
+    /* Acquire and release: whoever is last sees what all others did with it. */
+    if (peer != NULL && atomic_fetch_sub_explicit(&peer->refs, 1, memory_order_acq_rel) == 1) {
+        TRP_ASSERT(peer->ordinary.first == NULL && peer->control.first == NULL);
+        TRP_ASSERT(peer->bulk_out.first == NULL && trp_table_len(&peer->bulk_in.table) == 0);
+        trp_free(peer);
+    }
+}

@@ -1,0 +1,182 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A peer: one incarnation of another node. Above what senders share, below the link thread's own.
+ *
+ *     dispatcher's out --reference--> peer <--reference-- registry (while it may still be alive)
+ *                                      ^-----reference--- frames, received frames, connections
+ *
+ * Thread rule: fields say so; functions may be called on any thread unless they say otherwise. */
+
+#ifndef TROUPE_LINK_PEER_PEER_H
+#define TROUPE_LINK_PEER_PEER_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "actor/delivery/channel_set.h"
+#include "base/backoff.h"
+#include "base/list.h"
+#include "base/table.h"
+#include "base/wheel.h"
+#include "net/link/event.h"
+#include "net/link/peer/park_reason.h"
+#include "net/link/peer/retransmit_queue.h"
+#include "net/link/send/bulk.h"
+#include "net/link/socket/key.h"
+#include "net/link/wire/hello.h"
+#include "net/link/wire/ids_in.h"
+
+typedef struct trp_link trp_link_t;
+typedef struct trp_outbound trp_outbound_t;
+typedef struct trp_out trp_out_t;
+
+/* A timer of the link thread. */
+typedef struct trp_timer {
+    trp_wheel_timer_t timer;
+    void (*fire)(trp_link_t *link, void *owner);
+    void *owner;
+} trp_timer_t;
+
+/* The wish for a session with an address. */
+typedef struct trp_dial {
+    trp_node_link_t link; /* In the link's list; not when it is a peer's own. */
+    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    uint64_t expect;      /* The incarnation looked for; 0: any. */
+    trp_peer_t *peer;     /* Whom it led to; the peer dials for itself then. Reference. */
+    trp_outbound_t *conn; /* The attempt that is on. */
+    trp_backoff_t backoff;
+    trp_timer_t retry;
+    uint32_t key_turn;    /* Which key of the allow-list to try next. */
+    uint32_t keys_failed; /* One after the other. */
+    bool is_wanted;
+    bool is_hung_up;   /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
+    troupe_err_t told; /* Why attempts fail, once an episode; TROUPE_OK: nothing yet. */
+} trp_dial_t;
+
+/* The session that stands. */
+typedef struct trp_session {
+    bool is_up, is_broken; /* Broken: a dispatcher could not send on it. */
+    bool is_closing;       /* The peer said good-bye. */
+    uint64_t id;
+    uint64_t generation;
+    uint64_t peer_nonce;
+    trp_outbound_t *conn;
+    uint64_t window;         /* What the peer grants. */
+    uint64_t sent, released; /* Bytes of frames sent on it, and of these released by the peer. */
+    uint64_t bulk_sent, bulk_released;
+    bool keeps_bulk; /* The peer gives no credit for chunks: its dispatchers are late. */
+    uint64_t heard_ns;
+    uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
+    uint64_t taken[TRP_PARK_LEN], taken_ns[TRP_PARK_LEN]; /* At the last ping; since when. */
+    /* What we owe the peer. */
+    uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
+    uint64_t frame_bytes_told, chunk_bytes_told; /* Of these, what the last ack said. */
+    uint64_t frame_came;                         /* Bytes of frames with credit that came on it. */
+    uint32_t frames_owed;                        /* Taken since the last ack. */
+    uint32_t answered; /* Frames answered since the peer last answered a ping. */
+} trp_session_t;
+
+struct trp_peer {
+    /* ---- shared ---- */
+    uint64_t uid;
+    trp_link_t *link;
+    _Atomic uint32_t refs;
+    _Atomic uint32_t state;               /* trp_link_state_t; the link thread writes. */
+    _Atomic uint32_t drop_reason;         /* troupe_drop_t of what is sent to the dead. */
+    _Atomic uint32_t epoch;               /* Definitions made under another one are void. */
+    _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
+    _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
+    _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
+    _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
+    trp_work_item_t forget;               /* With a reference. */
+    trp_bulk_late_t late;                 /* Its large bodies that wait for dispatchers here. */
+    _Atomic(trp_out_t *) outs[TRP_DISPATCHERS_MAX + TRP_LINK_EXTERNALS]; /* For counting only. */
+    /* Bytes accepted from dispatchers and not yet released by the peer or dropped. */
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t outstanding;
+    _Atomic uint64_t bulk_outstanding;
+    _Atomic bool is_stalled[TRP_PARK_LEN]; /* Nobody is parked for it any more. */
+    /* Dispatchers with actors that are parked on it, by what they wait for. */
+    _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
+    /* Frames that dispatchers have let go since the last ack, in bytes. */
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t due;
+    /* ---- for showing; the link thread writes, relaxed ---- */
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t bytes_out;
+    _Atomic uint64_t frames_out, messages_out;
+    _Atomic uint64_t bytes_in, frames_in, messages_in;
+    _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
+    _Atomic uint64_t credit;
+    _Atomic uint64_t queue_full; /* Dispatchers write too. */
+    /* Bytes of services, sent and come there; its memory here, without credit and behind bodies. */
+    _Atomic uint64_t service_sent, service_seen, control_held, held_size;
+    _Atomic uint64_t reserved[TRP_PARK_LEN]; /* Bytes from plain threads to dispatchers. */
+    /* ---- under the registry's mutex ---- */
+    trp_table_entry_t entry;
+    char name[TRP_LINK_NAME_SIZE_MAX + 1];
+    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    trp_node_link_t unverified_peer; /* In the registry's list, while it has proved nothing. */
+    uint64_t greeted_ns;             /* When it last said HELLO as an unverified peer. */
+    bool is_wanted;                  /* A room above has asked for it by its uid. */
+    /* ---- the link thread's own ---- */
+    trp_dial_t dial;
+    trp_session_t session;
+    char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its first session, and of all. */
+    uint64_t generation;                 /* For the next session. */
+    uint64_t tables;                     /* Names our `numbers`, for the peer to know them again. */
+    uint64_t tables_theirs;              /* The same of the peer's; 0: not yet known. */
+    trp_retransmit_t ordinary;
+    trp_retransmit_t control;
+    uint64_t next_ordinary, next_control; /* First sequences not taken yet. */
+    trp_ids_in_t numbers;                 /* What the peer's type and topic numbers mean here. */
+    trp_bulk_queue_t bulk_out;
+    trp_bulk_set_t bulk_in;
+    uint64_t ping_ns;         /* When the last ping left, which is its mark. */
+    uint64_t ping_service;    /* service_sent at that time. */
+    trp_node_link_t transmit; /* In the link's list of peers with something to send. */
+    trp_timer_t ack_timer, ping_timer, stall_timer, gather_timer;
+};
+
+/* ---- references ------------------------------------------------------------------------------ */
+
+static inline trp_peer_t *trp_peer_ref(trp_peer_t *peer)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    atomic_fetch_add_explicit(&peer->refs, 1, memory_order_relaxed);
+    return peer;
+}
+
+/* Drops one and nulls the pointer. NULL is allowed. */
+void trp_peer_unref(trp_peer_t **peer_p);
+
+/* A peer that was never up, with one reference; NULL without memory. */
+trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed);
+
+static inline trp_link_state_t trp_peer_state(trp_peer_t *peer)
+{
+    /* Acquire: pairs with the release in trp_peer_set_state; who sees DEAD sees the reason. */
+    return (trp_link_state_t)atomic_load_explicit(&peer->state, memory_order_acquire);
+}
+
+static inline void trp_peer_set_state(trp_peer_t *peer, trp_link_state_t state)
+{
+    atomic_store_explicit(&peer->state, (uint32_t)state, memory_order_release);
+}
+
+/* What it said in its HELLO; see wire/hello.h. */
+static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabilities)
+{
+    atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
+    atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
+}
+
+static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)
+{
+    /* One writer: no need for an atomic addition. */
+    atomic_store_explicit(counter, atomic_load_explicit(counter, memory_order_relaxed) + n,
+                          memory_order_relaxed);
+}
+
+#endif

@@ -1,0 +1,232 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The registry of peers. */
+
+#include "net/link/peer/peer_table.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/text.h"
+
+/* ---- the registry ---------------------------------------------------------------------------- */
+
+troupe_err_t trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed)
+{
+    /* One more: an unverified peer comes before the oldest goes. */
+    trp_table_init(&registry->peers, seed, TRP_LINK_PEERS_MAX + TRP_LINK_UNVERIFIED_MAX + 1);
+    trp_list_init(&registry->unverified);
+    registry->unverified_len = 0;
+    registry->dead_len = 0;
+    registry->dead_at = 0;
+    return pthread_mutex_init(&registry->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+}
+
+void trp_link_peer_table_fini(trp_link_peer_table_t *registry)
+{
+    TRP_ASSERT(trp_table_len(&registry->peers) == 0);
+    trp_table_fini(&registry->peers);
+    (void)pthread_mutex_destroy(&registry->mutex);
+}
+
+static trp_peer_t *registry_find(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    trp_table_entry_t *entry = trp_table_find(&registry->peers, &uid, sizeof(uid));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_peer_t, entry) : NULL;
+}
+
+trp_peer_t *trp_link_peer_table_find(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_peer_t *peer = registry_find(registry, uid);
+    peer = peer != NULL && !trp_list_is_linked(&peer->unverified_peer) ? trp_peer_ref(peer) : NULL;
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return peer;
+}
+
+static bool registry_is_dead(const trp_link_peer_table_t *registry, uint64_t uid)
+{
+    for (uint32_t i = 0; i < registry->dead_len; i++) {
+        if (registry->dead[i] == uid) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trp_link_peer_table_is_dead(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    bool is_dead = registry_is_dead(registry, uid);
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return is_dead;
+}
+
+/* Unverified peers take no room of others, nor do others take theirs. */
+static troupe_err_t registry_add(trp_link_peer_table_t *registry, trp_link_t *link, uint64_t uid,
+                                 trp_peer_t **ret_peer)
+{
+    if (registry_is_dead(registry, uid)) {
+        return TROUPE_ESTOPPED;
+    }
+    if (trp_table_len(&registry->peers) - registry->unverified_len >= TRP_LINK_PEERS_MAX) {
+        return TROUPE_EFULL;
+    }
+    trp_peer_t *peer = trp_peer_new(link, uid, registry->peers.seed);
+    if (peer == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = trp_table_add(&registry->peers, &peer->entry, &peer->uid, sizeof(peer->uid));
+    if (err != TROUPE_OK) {
+        trp_peer_unref(&peer);
+        return err;
+    }
+    *ret_peer = peer;
+    return TROUPE_OK;
+}
+
+static void registry_unlink_unverified_peer(trp_link_peer_table_t *registry, trp_peer_t *peer)
+{
+    if (trp_list_is_linked(&peer->unverified_peer)) {
+        trp_list_remove(&peer->unverified_peer);
+        registry->unverified_len--;
+    }
+}
+
+static void registry_link_unverified_peer(trp_link_peer_table_t *registry, trp_peer_t *peer,
+                                          uint64_t now)
+{
+    peer->greeted_ns = now;
+    trp_list_push_back(&registry->unverified, &peer->unverified_peer);
+    registry->unverified_len++;
+}
+
+troupe_err_t trp_link_peer_table_want(trp_link_peer_table_t *registry, trp_link_t *link,
+                                      uint64_t uid, trp_peer_t **ret_peer)
+{
+    TRP_ASSERT(uid != 0);
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_peer_t *peer = registry_find(registry, uid);
+    troupe_err_t err = peer == NULL ? registry_add(registry, link, uid, &peer) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        peer->is_wanted = true;
+        registry_unlink_unverified_peer(registry, peer);
+        *ret_peer = trp_peer_ref(peer);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return err;
+}
+
+/* ---- unverified peers ------------------------------------------------------------------------------- */
+
+troupe_err_t trp_link_peer_table_greet(trp_link_peer_table_t *registry, trp_link_t *link,
+                                       uint64_t uid, uint64_t now, trp_peer_t **ret_peer)
+{
+    TRP_ASSERT(uid != 0);
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_peer_t *peer = registry_find(registry, uid);
+    bool is_unverified_peer = peer == NULL || trp_list_is_linked(&peer->unverified_peer);
+    troupe_err_t err = peer == NULL ? registry_add(registry, link, uid, &peer) : TROUPE_OK;
+    if (err == TROUPE_OK && is_unverified_peer) {
+        registry_unlink_unverified_peer(registry, peer);
+        registry_link_unverified_peer(registry, peer, now);
+    }
+    if (err == TROUPE_OK) {
+        *ret_peer = trp_peer_ref(peer);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return err;
+}
+
+void trp_link_peer_table_admit(trp_link_peer_table_t *registry, trp_peer_t *peer)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    registry_unlink_unverified_peer(registry, peer);
+    (void)pthread_mutex_unlock(&registry->mutex);
+}
+
+trp_peer_t *trp_link_peer_table_stranger(trp_link_peer_table_t *registry, uint64_t until_ns,
+                                         uint32_t len_max)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_node_link_t *first = trp_list_first(&registry->unverified);
+    trp_peer_t *peer = first != NULL ? TRP_CONTAINER_OF(first, trp_peer_t, unverified_peer) : NULL;
+    bool must_go =
+        peer != NULL && (peer->greeted_ns <= until_ns || registry->unverified_len > len_max);
+    peer = must_go ? trp_peer_ref(peer) : NULL;
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return peer;
+}
+
+bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    bool is_dropped = !peer->is_wanted && registry_find(registry, peer->uid) == peer;
+    if (is_dropped) {
+        registry_unlink_unverified_peer(registry, peer);
+        trp_table_remove(&registry->peers, &peer->entry);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+    if (is_dropped) {
+        trp_peer_unref(&peer);
+    }
+    return is_dropped;
+}
+
+/* ---- the dead -------------------------------------------------------------------------------- */
+
+static void registry_ban(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    if (registry_is_dead(registry, uid)) {
+        return;
+    }
+    registry->dead[registry->dead_at] = uid;
+    registry->dead_at = (registry->dead_at + 1) % TRP_LINK_DEAD_MAX;
+    if (registry->dead_len < TRP_LINK_DEAD_MAX) {
+        registry->dead_len++;
+    }
+}
+
+trp_peer_t *trp_link_peer_table_find_or_ban(trp_link_peer_table_t *registry, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    trp_peer_t *peer = registry_find(registry, uid);
+    if (peer != NULL) {
+        (void)trp_peer_ref(peer);
+    } else {
+        registry_ban(registry, uid);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+    return peer;
+}
+
+void trp_link_peer_table_bury(trp_link_peer_table_t *registry, trp_peer_t *peer)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    TRP_ASSERT(registry_find(registry, peer->uid) == peer);
+    registry_unlink_unverified_peer(registry, peer);
+    trp_table_remove(&registry->peers, &peer->entry);
+    registry_ban(registry, peer->uid);
+    (void)pthread_mutex_unlock(&registry->mutex);
+    trp_peer_unref(&peer);
+}
+
+void trp_link_peer_table_visit(trp_link_peer_table_t *registry,
+                               void (*fn)(trp_peer_t *peer, void *context), void *context)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    TRP_TABLE_FOREACH (entry, &registry->peers) {
+        fn(TRP_CONTAINER_OF(entry, trp_peer_t, entry), context);
+    }
+    (void)pthread_mutex_unlock(&registry->mutex);
+}
+
+void trp_link_peer_table_describe(trp_link_peer_table_t *registry, trp_peer_t *peer,
+                                  trp_view_t name, trp_view_t address)
+{
+    (void)pthread_mutex_lock(&registry->mutex);
+    (void)trp_text_escape(peer->name, sizeof(peer->name), name.data, name.size);
+    (void)trp_text_escape(peer->address, sizeof(peer->address), address.data, address.size);
+    (void)pthread_mutex_unlock(&registry->mutex);
+}

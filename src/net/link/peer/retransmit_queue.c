@@ -1,0 +1,157 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Numbering, keeping and letting go of a lane's frames. */
+
+#include "net/link/peer/retransmit_queue.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+
+/* The largest frame that is copied behind another one: larger ones are worth their pages. */
+#define RETRANSMIT_JOIN_SIZE_MAX 4096u
+
+void trp_retransmit_init(trp_retransmit_t *stream)
+{
+    *stream = (trp_retransmit_t){0};
+}
+
+void trp_retransmit_push(trp_retransmit_t *stream, trp_frame_t *frame)
+{
+    TRP_ASSERT(trp_frame_len(frame) > 0);
+    frame->next = NULL;
+    if (stream->last != NULL) {
+        stream->last->next = frame;
+    } else {
+        stream->first = frame;
+    }
+    stream->last = frame;
+    if (stream->unsent == NULL) {
+        stream->unsent = frame;
+    }
+    stream->waiting_size += frame->size;
+    stream->user_len += frame->user_len;
+    stream->system_len += frame->system_len;
+}
+
+bool trp_retransmit_join(trp_retransmit_t *stream, trp_frame_t *frame)
+{
+    trp_frame_t *last = stream->last;
+    const uint32_t size = frame->size - TRP_WIRE_FRAME_SIZE;
+    if (stream->unsent == NULL || last->has_sequence || last->epoch != frame->epoch ||
+        size > RETRANSMIT_JOIN_SIZE_MAX || last->size + size > TRP_LINK_BATCH_SIZE) {
+        return false;
+    }
+    memcpy(last->data + last->size, frame->data + TRP_WIRE_FRAME_SIZE, size);
+    last->size += size;
+    last->user_len += frame->user_len;
+    last->system_len += frame->system_len;
+    stream->waiting_size += size;
+    stream->user_len += frame->user_len;
+    stream->system_len += frame->system_len;
+    trp_frame_unref(frame);
+    return true;
+}
+
+trp_frame_t *trp_retransmit_next(trp_retransmit_t *stream)
+{
+    trp_frame_t *frame = stream->unsent;
+    if (frame == NULL) {
+        return NULL;
+    }
+    if (!frame->has_sequence) {
+        frame->has_sequence = true;
+        frame->sequence = stream->next_sequence;
+        stream->next_sequence += trp_frame_len(frame);
+        trp_frame_header_t header = {
+            .kind = TRP_FRAME_DATA,
+            .lane = frame->lane,
+            .count = trp_frame_len(frame),
+            .sequence = frame->sequence,
+        };
+        trp_wire_put_frame(frame->data, &header);
+    }
+    stream->unsent = frame->next;
+    TRP_ASSERT(stream->waiting_size >= frame->size);
+    stream->waiting_size -= frame->size;
+    stream->sent_size += frame->size;
+    stream->sent_len++;
+    return frame;
+}
+
+/* Takes the first frame out, adds it to the tally and lets it go. */
+static void retransmit_drop_first(trp_retransmit_t *stream, trp_retransmit_tally_t *tally)
+{
+    trp_frame_t *frame = stream->first;
+    if (stream->unsent == frame) {
+        stream->unsent = frame->next;
+        stream->waiting_size -= frame->size;
+    } else {
+        stream->sent_size -= frame->size;
+        stream->sent_len--;
+    }
+    stream->first = frame->next;
+    if (stream->first == NULL) {
+        stream->last = NULL;
+    }
+    stream->user_len -= frame->user_len;
+    stream->system_len -= frame->system_len;
+    tally->user += frame->user_len;
+    tally->system += frame->system_len;
+    tally->size += frame->size;
+    trp_frame_unref(frame);
+}
+
+troupe_err_t trp_retransmit_ack(trp_retransmit_t *stream, uint64_t taken,
+                                trp_retransmit_tally_t *tally)
+{
+    if (taken < stream->acked) {
+        return TROUPE_OK; /* An older one that was overtaken. */
+    }
+    if (taken > stream->next_sequence) {
+        return TROUPE_EPROTOCOL;
+    }
+    trp_frame_t *frame = stream->first;
+    while (frame != NULL && frame->has_sequence &&
+           frame->sequence + trp_frame_len(frame) <= taken) {
+        stream->acked = frame->sequence + trp_frame_len(frame);
+        retransmit_drop_first(stream, tally);
+        frame = stream->first;
+    }
+    return stream->acked == taken ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+uint64_t trp_retransmit_rewind(trp_retransmit_t *stream)
+{
+    uint64_t size = stream->sent_size;
+    stream->unsent = stream->first;
+    stream->sent_size = 0;
+    stream->sent_len = 0;
+    stream->waiting_size += size;
+    return size;
+}
+
+void trp_retransmit_clear(trp_retransmit_t *stream, trp_retransmit_tally_t *sent,
+                          trp_retransmit_tally_t *unsent)
+{
+    while (stream->first != NULL) {
+        /* A number means that the frame was sent once, on this session or another. */
+        retransmit_drop_first(stream, stream->first->has_sequence ? sent : unsent);
+    }
+    TRP_ASSERT(stream->waiting_size == 0 && stream->sent_size == 0);
+    TRP_ASSERT(stream->user_len == 0 && stream->system_len == 0);
+    stream->acked = stream->next_sequence;
+}
+
+trp_take_t trp_retransmit_judge(uint64_t next, uint64_t sequence, uint32_t count)
+{
+    if (sequence == next) {
+        return TRP_TAKE_NEW;
+    }
+    /* Frames are taken whole, so one that begins earlier must also end there. */
+    if (sequence < next && count <= next - sequence) {
+        return TRP_TAKE_DUPLICATE;
+    }
+    return TRP_TAKE_GAP;
+}

@@ -1,0 +1,340 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Beginning and ending sessions. */
+
+#include "net/link/peer/session.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "net/link/events.h"
+#include "net/link/peer/credit.h"
+#include "net/link/peer/handshake.h"
+#include "net/link/send/bulk_lane.h"
+#include "net/link/send/outbox.h"
+#include "net/link/send/transmit.h"
+#include "net/link/socket/inbound.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/socket.h"
+
+#define SESSION_WINDOW_MIN                                                                         \
+    (64u * 1024u) /* A peer that grants less is served as if it granted this. */
+
+/* ---- preparing ------------------------------------------------------------------------------- */
+
+void trp_session_prepare(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->tables != 0) {
+        return;
+    }
+    do {
+        peer->tables = trp_random_next(&link->random);
+    } while (peer->tables == 0);
+    trp_types_t *types = link->runtime != NULL ? &link->runtime->types : NULL;
+    trp_ids_in_init(&peer->numbers, peer->uid, types, &link->topics);
+    peer->numbers.log = link->log;
+    trp_dial_init(link, &peer->dial, "", peer->uid);
+    trp_credit_prepare(peer);
+    trp_list_link_init(&peer->transmit);
+}
+
+void trp_session_set_address(trp_link_t *link, trp_peer_t *peer, trp_view_t address)
+{
+    (void)link;
+    if (peer->session.is_up || address.size > TRP_LINK_ADDRESS_SIZE_MAX) {
+        return;
+    }
+    memcpy(peer->dial.address, address.data, address.size);
+    peer->dial.address[address.size] = '\0';
+}
+
+/* ---- beginning ------------------------------------------------------------------------------- */
+
+bool trp_session_is_better(uint64_t generation, uint64_t id, uint64_t other_generation,
+                           uint64_t other_id)
+{
+    return generation != other_generation ? generation > other_generation : id > other_id;
+}
+
+static void session_count(trp_link_t *link, const trp_retransmit_tally_t *tally,
+                          troupe_drop_t reason)
+{
+    trp_link_count_drop(link, false, reason, tally->user);
+    trp_link_count_drop(link, true, reason, tally->system);
+}
+
+/* Lets everything go that waits for the peer. */
+static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+{
+    trp_retransmit_tally_t sent = {0, 0, 0};
+    trp_retransmit_tally_t unsent = {0, 0, 0};
+    trp_retransmit_clear(&peer->ordinary, &sent, &unsent);
+    trp_retransmit_clear(&peer->control, &sent, &unsent);
+    session_count(link, &sent, TROUPE_DROP_LINK_LOST);
+    session_count(link, &unsent, reason);
+    atomic_fetch_sub(&peer->outstanding, sent.size + unsent.size);
+    trp_bulk_lane_clear(link, peer);
+}
+
+/* Gives all dispatchers a task about the peer: it comes to them after all that they gave to the link before.
+ * False: there are none, or they end. */
+static bool session_post(trp_link_t *link, const trp_peer_t *peer, const trp_task_t *task)
+{
+    if (!link->has_endpoint || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
+        return false;
+    }
+    uint64_t all[TRP_LINK_MASK_WORDS] = {0};
+    for (uint32_t i = 0; i < link->runtime->len; i++) {
+        all[i / 64u] |= UINT64_C(1) << (i % 64u);
+    }
+    if (trp_task_retry_post(&link->owed, all, task) != TROUPE_OK) {
+        TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_ERROR, "link.watchers.lost", "uid=%016llx",
+                (unsigned long long)peer->uid);
+    }
+    return true;
+}
+
+/* The peer does not know what was defined for it, or can't: all that was encoded so far can't be read. */
+static void session_reset(trp_link_t *link, trp_peer_t *peer, const trp_hello_pair_t *theirs)
+{
+    session_clear(link, peer, TROUPE_DROP_LINK_LOST);
+    peer->ordinary.next_sequence = theirs->next_ordinary;
+    peer->ordinary.acked = theirs->next_ordinary;
+    peer->control.next_sequence = theirs->next_control;
+    peer->control.acked = theirs->next_control;
+    atomic_fetch_add(&peer->epoch, 1);
+    const trp_task_t task = {trp_outbox_on_reset, NULL, &peer->uid, sizeof(peer->uid)};
+    (void)session_post(link, peer, &task);
+}
+
+/* Goes on where the peer says it is. */
+static void session_resume(trp_link_t *link, trp_peer_t *peer, const trp_hello_pair_t *theirs)
+{
+    bool is_known = peer->tables_theirs == 0 || peer->tables_theirs == theirs->tables;
+    peer->tables_theirs = theirs->tables;
+    if (!is_known) {
+        trp_bulk_lane_renew(link, peer); /* With this node it forgot what it was sending. */
+    }
+    /* An older node ends the session at a definition that was written before its HELLO came. */
+    bool is_readable =
+        !atomic_load(&peer->is_terse) || !atomic_exchange(&peer->was_described, false);
+    if (!is_known || !is_readable ||
+        trp_credit_take(link, peer, theirs->next_ordinary, theirs->next_control) != TROUPE_OK) {
+        session_reset(link, peer, theirs);
+    }
+}
+
+static void session_stand(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session)
+{
+    peer->session = *session;
+    peer->generation = session->generation;
+    trp_outbound_t *conn = session->conn;
+    conn->is_session = true;
+    trp_timer_cancel(link, &conn->deadline);
+    if (conn->dial != NULL) {
+        trp_dial_settle(link, conn->dial, peer);
+        conn->dial->conn = NULL;
+        conn->dial = NULL;
+    }
+    trp_dial_settle(link, &peer->dial, peer);
+    trp_counter_add(&peer->sessions, 1);
+}
+
+static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session,
+                          const trp_hello_pair_t *theirs)
+{
+    bool was_up = trp_peer_state(peer) == TRP_LINK_UP;
+    session_stand(link, peer, session);
+    session_resume(link, peer, theirs);
+    trp_peer_set_state(peer, TRP_LINK_UP);
+    trp_credit_begin(link, peer);
+    if (!was_up) {
+        trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
+    }
+    trp_credit_unpark(link, peer);
+    trp_transmit_add(link, peer);
+}
+
+/* ---- another incarnation --------------------------------------------------------------------- */
+
+typedef struct session_rivals {
+    const trp_peer_t *peer;
+    trp_peer_t *rival; /* Reference. */
+} session_rivals_t;
+
+static void session_is_rival(trp_peer_t *peer, void *context)
+{
+    session_rivals_t *rivals = context;
+    /* An unverified peer may name any address. */
+    if (peer != rivals->peer && rivals->rival == NULL && peer->tables != 0 &&
+        !trp_list_is_linked(&peer->unverified_peer) &&
+        strcmp(rivals->peer->dial.address, peer->dial.address) == 0) {
+        rivals->rival = trp_peer_ref(peer);
+    }
+}
+
+/* Whoever was reached at the address before is gone: it was proved that another runs there now. */
+static void session_replace(trp_link_t *link, const trp_peer_t *peer)
+{
+    session_rivals_t rivals = {peer, NULL};
+    trp_link_peer_table_visit(&link->registry, session_is_rival, &rivals);
+    if (rivals.rival != NULL) {
+        trp_events_peer(link, TRP_LINK_EVENT_REPLACED, rivals.rival, TROUPE_ESTOPPED,
+                        "another incarnation runs at its address");
+        trp_session_bury(link, rivals.rival, TROUPE_DROP_STALE);
+        trp_peer_unref(&rivals.rival);
+    }
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+/* Tells the peer, who may not have noticed anything. */
+static void session_dismiss(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason)
+{
+    const trp_in_t *in = trp_inbound_find_nonce(link, peer->session.peer_nonce);
+    if (in != NULL) {
+        trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size), reason);
+    }
+}
+
+/* Takes the session down and makes all that was not acknowledged wait again. */
+static void session_close(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    trp_outbound_t *conn = session->conn;
+    uint64_t unreleased = session->sent - session->released;
+    uint64_t again = trp_retransmit_rewind(&peer->ordinary);
+    (void)trp_retransmit_rewind(&peer->control);
+    TRP_ASSERT(unreleased >= again);
+    atomic_fetch_sub(&peer->outstanding, unreleased - again);
+    trp_bulk_queue_rewind(&peer->bulk_out);
+    peer->generation = session->generation + 1;
+    trp_inbound_drop_session(link, session->id);
+    session->is_up = false;
+    session->conn = NULL;
+    conn->is_session = false;
+    trp_outbound_close(link, conn);
+    trp_credit_end(link, peer);
+}
+
+void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, const char *text)
+{
+    if (!peer->session.is_up) {
+        return;
+    }
+    bool has_said_bye = peer->session.is_closing;
+    session_dismiss(link, peer, TROUPE_EUNREACHABLE);
+    session_close(link, peer);
+    trp_peer_set_state(peer, TRP_LINK_LOST);
+    trp_credit_unpark(link, peer);
+    trp_events_peer(link, has_said_bye ? TRP_LINK_EVENT_BYE : TRP_LINK_EVENT_LOST, peer, reason,
+                    text);
+    trp_dial_later(link, &peer->dial);
+}
+
+/* What was accepted for the peer may have been the watch of one of its actors, or an ask. */
+static void session_tell_watchers(trp_link_t *link, const trp_peer_t *peer)
+{
+    const trp_node_down_t down = {peer->uid, TROUPE_EUNREACHABLE};
+    const trp_task_t task = {trp_node_down_task, NULL, &down, sizeof(down)};
+    if (session_post(link, peer, &task)) {
+        trp_runtime_tell_callers(link->runtime, peer->uid, TROUPE_EUNREACHABLE);
+    }
+}
+
+/* Ends all that there is between the peer and this node. */
+static void session_part(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+{
+    trp_session_prepare(link, peer);
+    if (peer->session.is_up) {
+        /* The end of this node says nothing about the peer. */
+        session_dismiss(link, peer, link->is_ending ? TROUPE_EUNREACHABLE : TROUPE_ESTOPPED);
+        session_close(link, peer);
+    }
+    atomic_store(&peer->drop_reason, (uint32_t)reason);
+    trp_peer_set_state(peer, TRP_LINK_DEAD);
+    session_clear(link, peer, reason);
+    trp_bulk_lane_abandon(link, peer);
+    trp_ids_in_fini(&peer->numbers);
+    trp_transmit_remove(peer);
+    trp_dial_stop(link, &peer->dial);
+    trp_inbound_drop_peer(link, peer);
+    trp_outbound_close_peer(link, peer);
+    trp_credit_bury(link, peer);
+}
+
+void trp_session_bury(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reason)
+{
+    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
+        return;
+    }
+    session_part(link, peer, reason);
+    (void)trp_peer_ref(peer); /* The caller's pointer stays good until the end of this. */
+    trp_link_peer_table_bury(&link->registry, peer);
+    trp_dials_release(link, peer);
+    session_tell_watchers(link, peer);
+    trp_peer_unref(&peer);
+}
+
+bool trp_session_let_go(trp_link_t *link, trp_peer_t *peer)
+{
+    (void)trp_peer_ref(peer);
+    bool is_dropped = trp_link_peer_table_drop(&link->registry, peer);
+    if (is_dropped) {
+        session_part(link, peer, TROUPE_DROP_UNKNOWN_NODE);
+        trp_dials_release(link, peer);
+    }
+    /* Nobody knows an unverified peer. */
+    if (is_dropped && atomic_load_explicit(&peer->sessions, memory_order_relaxed) > 0) {
+        trp_events_peer(link, TRP_LINK_EVENT_GONE, peer, TROUPE_EUNREACHABLE,
+                        "it can't be reached, and is no member");
+        session_tell_watchers(link, peer);
+    }
+    trp_peer_unref(&peer);
+    return is_dropped;
+}
+
+/* ---- a pair is proved ------------------------------------------------------------------------ */
+
+void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
+                       const trp_hello_pair_t *theirs)
+{
+    trp_peer_t *peer = conn->peer;
+    TRP_ASSERT(peer != NULL && peer == in->peer);
+    TRP_ASSERT(!conn->is_session && conn->partner == in->nonce);
+    trp_session_t session = {
+        .is_up = true,
+        .id = conn->nonce ^ in->nonce,
+        .generation = conn->generation > theirs->generation ? conn->generation : theirs->generation,
+        .peer_nonce = in->nonce,
+        .conn = conn,
+        .window = theirs->window > SESSION_WINDOW_MIN ? theirs->window : SESSION_WINDOW_MIN,
+        .heard_ns = link->now,
+        .credit_ns = {link->now, link->now},
+    };
+    trp_inbound_join(link, in, session.id);
+    in->is_proved = true;
+    const trp_session_t *present = &peer->session;
+    if (present->is_up &&
+        !trp_session_is_better(session.generation, session.id, present->generation, present->id)) {
+        if (conn->dial != NULL) {
+            trp_dial_settle(link, conn->dial, peer);
+        }
+        trp_outbound_close(link, conn);
+        trp_inbound_retire_session(link, session.id);
+        return;
+    }
+    (void)trp_peer_ref(peer);
+    if (present->is_up) {
+        trp_inbound_retire_session(link, present->id); /* The peer may not know yet. */
+        session_close(link, peer);
+    }
+    (void)trp_text_copy(peer->user_id, sizeof(peer->user_id), in->user_id);
+    trp_link_peer_table_admit(&link->registry, peer);
+    session_replace(link, peer);
+    session_begin(link, peer, &session, theirs);
+    trp_peer_unref(&peer);
+}

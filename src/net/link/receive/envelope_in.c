@@ -1,0 +1,290 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Delivering and holding back of single envelopes. */
+
+#include "net/link/receive/envelope_in.h"
+
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/delivery/early_mail.h"
+#include "base/memory.h"
+#include "net/link/wire/system_code.h"
+
+/* ---- one envelope ---------------------------------------------------------------------------- */
+
+troupe_ref_t trp_envelope_in_sender(const trp_envelope_in_t *incoming)
+{
+    const trp_envelope_t *envelope = incoming->envelope;
+    if (envelope->sender == 0) {
+        return troupe_ref_none();
+    }
+    bool is_foreign = (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0;
+    return (troupe_ref_t){is_foreign ? envelope->sender_node : incoming->uid, envelope->sender};
+}
+
+static void incoming_drop_user(trp_dispatcher_t *d, const trp_envelope_in_t *incoming,
+                               troupe_drop_t reason)
+{
+    d->user.received++;
+    trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, incoming->envelope->target),
+                        trp_envelope_in_sender(incoming), incoming->envelope->type, NULL);
+}
+
+static troupe_drop_t incoming_object(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
+                                     const trp_type_t *type, trp_body_t **ret_body)
+{
+    trp_objects_t *objects = &outbox->link->objects;
+    if (incoming->shared != NULL) {
+        return trp_object_of_body(objects, type, incoming->shared, ret_body);
+    }
+    if (incoming->frame != NULL) {
+        return trp_object_of_row(objects, type, &incoming->frame->objects, incoming->number,
+                                 incoming->body, ret_body);
+    }
+    return trp_object_decode(objects, type, incoming->body, ret_body);
+}
+
+static troupe_drop_t incoming_copy(trp_dispatcher_t *d, uint16_t type, trp_view_t bytes,
+                                   trp_body_t **ret_body)
+{
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, bytes.size, false);
+    if (body == NULL) {
+        return TROUPE_DROP_OVERLOAD;
+    }
+    memcpy(body->data, bytes.data, bytes.size);
+    body->type = type;
+    *ret_body = body;
+    return TROUPE_DROP_LEN;
+}
+
+/* Checks the body against its type, and makes the shared body that is needed, if any: ret_body gets a
+ * reference, or NULL when the bytes go as they are. */
+static troupe_drop_t incoming_body(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
+                                   trp_body_t **ret_body)
+{
+    trp_dispatcher_t *d = outbox->d;
+    *ret_body = NULL;
+    uint16_t id = incoming->envelope->type;
+    const trp_type_t *type = id != 0 ? trp_types_at(d->types, id) : NULL;
+    if (type == NULL) {
+        return TROUPE_DROP_UNKNOWN_TYPE;
+    }
+    if (incoming->is_lost) {
+        return TROUPE_DROP_LINK_LOST;
+    }
+    if (type->decode != NULL) {
+        return incoming_object(outbox, incoming, type, ret_body);
+    }
+    if (!trp_types_fits(d->types, (troupe_type_t){id}, incoming->body.size)) {
+        return incoming->body.size > type->size_max ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_BAD_BODY;
+    }
+    if (incoming->shared != NULL) {
+        *ret_body = trp_body_ref(incoming->shared);
+        return TROUPE_DROP_LEN;
+    }
+    return incoming->body.size > TRP_ENVELOPE_IN_INLINE_MAX
+               ? incoming_copy(d, id, incoming->body, ret_body)
+               : TROUPE_DROP_LEN;
+}
+
+static void incoming_user(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+{
+    trp_dispatcher_t *d = outbox->d;
+    trp_body_t *body = NULL;
+    troupe_drop_t reason = incoming_body(outbox, incoming, &body);
+    if (reason != TROUPE_DROP_LEN) {
+        incoming_drop_user(d, incoming, reason);
+        return;
+    }
+    trp_incoming_t in = {
+        .target = incoming->envelope->target,
+        .sender = trp_envelope_in_sender(incoming),
+        .data = incoming->body.data,
+        .size = incoming->body.size,
+        .shared = body,
+        .type = incoming->envelope->type,
+        .origin = TRP_ORIGIN_RECEIVED,
+    };
+    trp_deliver_user(d, &in);
+    if (body != NULL) {
+        trp_body_unref(body);
+    }
+}
+
+trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming)
+{
+    const trp_envelope_t *envelope = incoming->envelope;
+    return (trp_link_topic_in_t){
+        .uid = incoming->uid,
+        .topic = (uint32_t)envelope->target,
+        .group = (uint32_t)(envelope->target >> 32),
+        .route = (uint8_t)(envelope->flags >> TRP_ENVELOPE_ROUTE_SHIFT),
+        .is_first = incoming->is_first,
+        .is_alone = incoming->is_alone,
+        .has_token = (envelope->flags & TRP_ENVELOPE_TOKEN) != 0,
+        .token = envelope->token,
+        .sender = trp_envelope_in_sender(incoming),
+        .type = envelope->type,
+        .body = incoming->body,
+    };
+}
+
+/* True: somebody here has taken it, or it is accounted for otherwise. */
+static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+{
+    trp_body_t *body = NULL;
+    troupe_drop_t reason = incoming_body(outbox, incoming, &body);
+    trp_link_topic_in_t in = trp_envelope_in_topic(incoming);
+    in.is_dropped = reason != TROUPE_DROP_LEN;
+    in.reason = reason;
+    in.shared = body;
+    const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
+    bool is_seen = hooks->deliver(hooks->context, outbox->d, &in);
+    if (body != NULL) {
+        trp_body_unref(body);
+    }
+    return is_seen;
+}
+
+static void incoming_system(trp_dispatcher_t *d, const trp_envelope_in_t *incoming)
+{
+    bool is_foreign = (incoming->envelope->flags & TRP_ENVELOPE_FOREIGN) != 0; /* None may be. */
+    trp_incoming_t in = {
+        .target = incoming->envelope->target,
+        .sender = trp_envelope_in_sender(incoming),
+        .data = incoming->body.data,
+        .size = incoming->body.size,
+        .type = incoming->envelope->type,
+        .origin = TRP_ORIGIN_RECEIVED,
+    };
+    trp_deliver_system(d, &in, trp_system_kind_of(is_foreign ? 0 : incoming->envelope->type));
+}
+
+/* False: a publish that nobody here has taken. */
+static bool incoming_take(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+{
+    trp_dispatcher_t *d = outbox->d;
+    bool is_taken = true;
+    d->early_mail->link = incoming->uid; /* Whatever node the envelope names as its sender's. */
+    switch (incoming->envelope->kind) {
+    case TRP_ENVELOPE_USER:
+        incoming_user(outbox, incoming);
+        break;
+    case TRP_ENVELOPE_SYSTEM:
+        incoming_system(d, incoming);
+        break;
+    case TRP_ENVELOPE_TOPIC:
+        is_taken = incoming_topic(outbox, incoming);
+        break;
+    default:
+        break;
+    }
+    d->early_mail->link = 0;
+    return is_taken;
+}
+
+/* ---- holding back ---------------------------------------------------------------------------- */
+
+/* Counts a message that could not be put aside. */
+static void incoming_drop(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
+                          troupe_drop_t reason)
+{
+    if (incoming->envelope->kind == TRP_ENVELOPE_SYSTEM) {
+        outbox->d->system.received++;
+        trp_dispatcher_drop_system(outbox->d, reason);
+    } else if (incoming->envelope->kind == TRP_ENVELOPE_USER || incoming->is_first) {
+        incoming_drop_user(outbox->d, incoming, reason);
+    }
+}
+
+/* A stand-in: a hold begins, which ends when the body is here. */
+static void incoming_standin(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+{
+    trp_standin_t standin = trp_wire_get_standin(incoming->body.data);
+    if (trp_reorder_begin(&outbox->holds, incoming->uid, incoming->envelope, standin.bulk_id,
+                          incoming->is_first) != TROUPE_OK) {
+        incoming_drop(outbox, incoming, TROUPE_DROP_NO_MEMORY);
+    }
+}
+
+/* Delivers what a stand-in stands for; without a body it is lost. */
+static void incoming_whole(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
+                           trp_body_t *body)
+{
+    trp_envelope_in_t whole = *incoming;
+    whole.shared = body;
+    whole.is_lost = body == NULL;
+    whole.body =
+        body != NULL ? trp_view_make(trp_body_bytes(body), body->size) : trp_view_make(NULL, 0);
+    (void)incoming_take(outbox, &whole);
+}
+
+static void incoming_hold(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
+                          trp_reorder_entry_t *hold)
+{
+    trp_held_t *held = NULL;
+    if (trp_held_new(incoming->peer, incoming->envelope, incoming->body, &held) != TROUPE_OK) {
+        incoming_drop(outbox, incoming, TROUPE_DROP_OVERLOAD);
+        return;
+    }
+    held->is_first = incoming->is_first;
+    trp_reorder_add(&outbox->holds, hold, held);
+}
+
+bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+{
+    trp_reorder_entry_t *hold =
+        TRP_UNLIKELY(outbox->holds.len > 0)
+            ? trp_reorder_match(&outbox->holds, incoming->uid, incoming->envelope)
+            : NULL;
+    if (TRP_UNLIKELY(hold != NULL)) {
+        incoming_hold(outbox, incoming, hold);
+        return true;
+    }
+    if (TRP_UNLIKELY((incoming->envelope->flags & TRP_ENVELOPE_STANDIN) != 0)) {
+        incoming_standin(outbox, incoming);
+        return true;
+    }
+    return incoming_take(outbox, incoming);
+}
+
+/* What was held goes on, or waits behind another hold of its pair: as it is, so that it needs no memory. */
+static void incoming_held(trp_outbox_t *outbox, trp_held_t *held)
+{
+    trp_reorder_entry_t *hold = trp_reorder_match(&outbox->holds, held->uid, &held->envelope);
+    if (hold != NULL) {
+        trp_reorder_add(&outbox->holds, hold, held);
+        return;
+    }
+    const trp_envelope_in_t incoming = {
+        .uid = held->uid,
+        .envelope = &held->envelope,
+        .body = trp_view_make(held->body, held->size),
+        .is_first = held->is_first,
+        .is_alone = true,
+    };
+    if (held->has_arrived) {
+        incoming_whole(outbox, &incoming, held->bulk);
+    } else {
+        (void)trp_envelope_in_deliver(outbox, &incoming);
+    }
+    trp_held_free(held);
+}
+
+void trp_envelope_in_end_hold(trp_outbox_t *outbox, trp_reorder_entry_t *hold, trp_body_t *body)
+{
+    const trp_envelope_in_t incoming = {
+        .uid = hold->uid,
+        .envelope = &hold->envelope,
+        .is_first = hold->is_first,
+        .is_alone = true,
+    };
+    incoming_whole(outbox, &incoming, body);
+    trp_held_t *held = NULL;
+    while ((held = trp_reorder_entry_next(hold)) != NULL) {
+        incoming_held(outbox, held);
+    }
+    trp_free(hold);
+}

@@ -1,0 +1,97 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The walk over a received frame: checks every envelope's bounds and kind, takes in definitions, writes
+ * this node's numbers over the peer's, and finds which dispatchers must see the frame. After it the
+ * dispatchers may trust the frame's structure.
+ *
+ * Thread rule: the link thread (in tests, any one). */
+
+#ifndef TROUPE_LINK_RECEIVE_FRAME_SCAN_H
+#define TROUPE_LINK_RECEIVE_FRAME_SCAN_H
+
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "actor/threads/blocking_caller.h"
+#include "net/link/deadline_hook.h"
+#include "net/link/topic_hooks.h"
+#include "net/link/wire/ids_in.h"
+#include "net/link/wire/system_code.h"
+#include "net/link/wire/wire.h"
+
+typedef struct trp_frame_scan {
+    trp_ids_in_t *numbers;
+    uint32_t dispatchers; /* Of this node. */
+    uint16_t timed_type;  /* That of `timed`; 0: there is none. */
+    const trp_deadline_hook_t *timed;
+    uint64_t peer; /* Its uid. */
+    uint64_t now_ns;
+    /* Results. */
+    uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that must see the frame. */
+    uint32_t numbered;                  /* Envelopes that have a number. */
+    uint32_t unknown_types;
+    uint32_t topics;  /* Publishes for dispatchers. */
+    uint32_t callers; /* Answers for callers, who have none. */
+    bool has_standins;
+    /* The last publish that was placed, for the next of its topic: its target as the peer has it and as it
+     * is here (0: there was none). */
+    uint64_t placed_from;
+    uint64_t placed_to;
+} trp_frame_scan_t;
+
+/* Who takes a message for that target: its dispatcher, or the first when it is nobody's. */
+static inline uint32_t trp_frame_scan_index(uint64_t target, uint32_t dispatchers)
+{
+    uint32_t index = trp_id_dispatcher(target);
+    return index < dispatchers && trp_id_slot(target) != TRP_SLOT_DISPATCHER ? index : 0;
+}
+
+/* A publish to plain subscribers of one dispatcher only is *placed* there: that stands in the highest byte
+ * of its target, as in an actor's id, so that the other dispatchers pass over both alike. */
+static inline uint64_t trp_frame_scan_place(uint32_t topic, uint32_t dispatcher)
+{
+    return topic | (uint64_t)dispatcher << 56;
+}
+
+static inline uint32_t trp_frame_scan_placed_topic(uint64_t target)
+{
+    return (uint32_t)target;
+}
+
+/* Whether a message is an answer for a caller (actor/threads/blocking_caller.h): a reply, or the news that there is none. The link thread
+ * gives it to who waits, and no dispatcher takes it. */
+static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
+                                            uint64_t target)
+{
+    if (!trp_id_is_caller(target) || (trp_id_slot(target) & TRP_SLOT_ASK) == 0) {
+        return false;
+    }
+    return kind == TRP_ENVELOPE_USER ? (flags & TRP_ENVELOPE_STANDIN) == 0
+                                     : kind == TRP_ENVELOPE_SYSTEM && flags == 0 &&
+                                           trp_system_kind_of(type) == TRP_SYSTEM_ASK_FAILED;
+}
+
+/* Walks over the envelopes in `data`, which is the frame after its header, and patches them. One of a kind that
+ * isn't known is dropped alone. EPROTOCOL when they are malformed: then nothing of the frame may be used. ENOMEM
+ * for definitions. */
+troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *walk, uint8_t *data, size_t size);
+
+/* The dispatchers that wait for the body of a stand-in: its target's. A publish is looked at by all that
+ * see the frame, whoever has subscribers, and each of them holds its sender's mail back. */
+void trp_frame_scan_mask(const trp_frame_scan_t *walk, const trp_envelope_t *envelope,
+                         uint64_t ret_mask[TRP_LINK_MASK_WORDS]);
+
+/* The first dispatcher of a mask: it counts what belongs to no one else. */
+static inline uint32_t trp_frame_scan_first(const uint64_t mask[TRP_LINK_MASK_WORDS])
+{
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        if (mask[word] != 0) {
+            return word * 64u + (uint32_t)__builtin_ctzll(mask[word]);
+        }
+    }
+    return 0;
+}
+
+#endif

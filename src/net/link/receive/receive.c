@@ -1,0 +1,417 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Receiving. */
+
+#include "net/link/receive/receive.h"
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "net/link/peer/credit.h"
+#include "net/link/peer/handshake.h"
+#include "net/link/peer/retransmit_queue.h"
+#include "net/link/peer/session.h"
+#include "net/link/receive/deliver.h"
+#include "net/link/receive/frame_scan.h"
+#include "net/link/send/bulk_lane.h"
+#include "net/link/socket/inbound.h"
+
+#define RECEIVE_COST_MIN 4096u
+
+/* A whole ZeroMQ message: routing id, frame and, of a chunk, its bytes. */
+typedef struct receive_parts {
+    zmq_msg_t routing_id;
+    zmq_msg_t frame;
+    zmq_msg_t bytes;
+    bool has_bytes;
+} receive_parts_t;
+
+static trp_view_t receive_view(zmq_msg_t *part)
+{
+    return trp_view_make(zmq_msg_data(part), zmq_msg_size(part));
+}
+
+/* ---- answers for callers: without a dispatcher between ---------------------------------------- */
+
+/* An ask that has failed there: its message is the error's number. */
+static troupe_err_t callers_failure(trp_view_t body)
+{
+    uint64_t error = TROUPE_OK;
+    bool is_error = trp_view_take_u64(&body, &error) == TROUPE_OK && error != TROUPE_OK &&
+                    error <= TROUPE_EINTERNAL;
+    return is_error ? (troupe_err_t)error : TROUPE_EFAILED;
+}
+
+static void callers_give(trp_link_t *link, const trp_peer_t *peer, const trp_envelope_t *envelope,
+                         trp_view_t body)
+{
+    const trp_caller_port_t *port = &link->runtime->callers;
+    bool is_system = envelope->kind == TRP_ENVELOPE_SYSTEM;
+    trp_caller_answer_t answer = {.id = envelope->target};
+    if (is_system) {
+        answer.error = callers_failure(body);
+    } else {
+        bool is_foreign = (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0;
+        answer.sender =
+            (troupe_ref_t){is_foreign ? envelope->sender_node : peer->uid, envelope->sender};
+        answer.data = body.data;
+        answer.size = body.size;
+        answer.type = envelope->type;
+    }
+    bool is_taken = port->context != NULL && port->answer(port->context, &answer);
+    trp_counter_add(&link->received[is_system], 1);
+    if (is_taken) {
+        trp_counter_add(&link->taken[is_system], 1);
+    } else {
+        trp_link_count_drop(link, is_system, TROUPE_DROP_LATE_REPLY, 1);
+    }
+}
+
+/* Gives all that the frame has; `envelopes` is what comes after its header. */
+static void callers_take(trp_link_t *link, const trp_peer_t *peer, trp_view_t envelopes)
+{
+    trp_envelope_t envelope;
+    trp_view_t body;
+    while (trp_wire_take_envelope(&envelopes, &envelope, &body) == TROUPE_OK) {
+        if (trp_frame_scan_is_answer(envelope.kind, envelope.flags, envelope.type,
+                                     envelope.target)) {
+            callers_give(link, peer, &envelope, body);
+        }
+    }
+}
+
+/* ---- data ------------------------------------------------------------------------------------ */
+
+/* Tells the bulk lane of a stand-in in a frame that was given to the dispatchers. */
+static troupe_err_t receive_standin(trp_link_t *link, trp_peer_t *peer,
+                                    const trp_frame_scan_t *walk, const trp_envelope_t *envelope,
+                                    const trp_standin_t *standin)
+{
+    uint64_t mask[TRP_LINK_MASK_WORDS] = {0}; /* Nobody waits for what is void. */
+    if (envelope->kind != TRP_ENVELOPE_VOID) {
+        trp_frame_scan_mask(walk, envelope, mask);
+    }
+    return trp_bulk_lane_on_standin(link, peer, standin, envelope->type, mask);
+}
+
+/* Goes over the stand-ins of a frame: before it is taken, when that may still fail, and after it. */
+static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
+                                     const trp_frame_scan_t *walk, trp_view_t frame, bool is_taken)
+{
+    if (!walk->has_standins) {
+        return TROUPE_OK;
+    }
+    trp_bulk_set_look(&peer->bulk_in);
+    trp_view_t envelopes =
+        trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE);
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && envelopes.size > 0) {
+        trp_envelope_t envelope;
+        trp_view_t body;
+        err = trp_wire_take_envelope(&envelopes, &envelope, &body);
+        if (err == TROUPE_OK && (envelope.flags & TRP_ENVELOPE_STANDIN) != 0) {
+            trp_standin_t standin = trp_wire_get_standin(body.data);
+            err = is_taken ? receive_standin(link, peer, walk, &envelope, &standin)
+                           : trp_bulk_set_expect(&peer->bulk_in, &standin);
+        }
+    }
+    return err;
+}
+
+/* A frame that has only answers for callers is for none. */
+static bool receive_is_for_dispatchers(const trp_frame_scan_t *walk)
+{
+    uint64_t any = 0;
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        any |= walk->mask[word];
+    }
+    return any != 0;
+}
+
+/* What the link thread itself takes out of a frame that was given. */
+static troupe_err_t receive_own(trp_link_t *link, trp_peer_t *peer, const trp_frame_scan_t *walk,
+                                trp_view_t frame)
+{
+    if (walk->callers > 0) {
+        callers_take(
+            link, peer,
+            trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE));
+    }
+    return receive_standins(link, peer, walk, frame, true);
+}
+
+/* A frame that is next in its lane. */
+static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *message,
+                                const trp_frame_header_t *header, uint64_t *next)
+{
+    if (!link->has_endpoint) {
+        return TROUPE_EPROTOCOL; /* There are no actors here. */
+    }
+    uint8_t *data = (uint8_t *)zmq_msg_data(message) + TRP_WIRE_FRAME_SIZE;
+    size_t size = zmq_msg_size(message) - TRP_WIRE_FRAME_SIZE;
+    trp_frame_scan_t walk = {.numbers = &peer->numbers,
+                             .dispatchers = link->runtime->len,
+                             .timed_type = link->timed.type,
+                             .timed = &link->timed,
+                             .peer = peer->uid,
+                             .now_ns = link->now};
+    troupe_err_t err = trp_frame_scan_frame(&walk, data, size);
+    if (err != TROUPE_OK || walk.numbered != header->count || walk.numbered == 0) {
+        return err != TROUPE_OK ? err : TROUPE_EPROTOCOL;
+    }
+    /* Once it is given away a dispatcher may be done with the frame at any time: this thread keeps a share in its bytes
+     * for what is its own. */
+    zmq_msg_t kept;
+    (void)zmq_msg_init(&kept);
+    if (walk.has_standins || walk.callers > 0) {
+        (void)zmq_msg_copy(&kept, message);
+    }
+    err = receive_standins(link, peer, &walk, receive_view(message), false);
+    const bool is_posted = receive_is_for_dispatchers(&walk);
+    if (err == TROUPE_OK && is_posted) {
+        err = trp_deliver_post_frame(link, peer, (trp_lane_t)header->lane, message, &walk);
+    }
+    if (err == TROUPE_OK) {
+        *next += header->count;
+        trp_counter_add(&peer->messages_in, header->count);
+        trp_counter_add(&peer->unknown_types, walk.unknown_types);
+        /* Only now that it counts as taken: an ack may go at once, and one that releases more breaks the protocol. */
+        if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
+            trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
+        }
+        trp_credit_took(link, peer);
+        err = receive_own(link, peer, &walk, receive_view(&kept));
+    }
+    (void)zmq_msg_close(&kept);
+    return err;
+}
+
+/* Whether the peer may have so much more at this node's dispatchers. */
+static troupe_err_t receive_admit(trp_link_t *link, const trp_in_t *in, uint32_t size)
+{
+    if (in->lane == TRP_LANE_ORDINARY) {
+        return trp_credit_admit(link, &in->peer->session, size) ? TROUPE_OK : TROUPE_EPROTOCOL;
+    }
+    return trp_credit_may_hold(in->peer) ? TROUPE_OK : TROUPE_EFULL;
+}
+
+static troupe_err_t receive_data(trp_link_t *link, trp_in_t *in, zmq_msg_t *message,
+                                 const trp_frame_header_t *header)
+{
+    trp_peer_t *peer = in->peer;
+    if (header->lane != in->lane || in->lane == TRP_LANE_BULK) {
+        return TROUPE_EPROTOCOL;
+    }
+    uint64_t *next = in->lane == TRP_LANE_CONTROL ? &peer->next_control : &peer->next_ordinary;
+    uint32_t size = (uint32_t)zmq_msg_size(message);
+    trp_counter_add(&peer->frames_in, 1);
+    trp_counter_add(&peer->bytes_in, size);
+    troupe_err_t err = receive_admit(link, in, size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    switch (trp_retransmit_judge(*next, header->sequence, header->count)) {
+    case TRP_TAKE_NEW:
+        return receive_new(link, peer, message, header, next);
+    case TRP_TAKE_DUPLICATE:
+        if (in->lane == TRP_LANE_ORDINARY) {
+            trp_credit_released(link, peer, in->session, size);
+        }
+        return TROUPE_OK;
+    default:
+        return TROUPE_EPROTOCOL;
+    }
+}
+
+/* ---- the other kinds ------------------------------------------------------------------------- */
+
+static troupe_err_t receive_ack(trp_link_t *link, trp_peer_t *peer, trp_view_t frame)
+{
+    trp_ack_t ack;
+    troupe_err_t err = trp_wire_get_ack(frame, &ack);
+    return err == TROUPE_OK ? trp_credit_on_ack(link, peer, &ack) : err;
+}
+
+static void receive_bye(trp_link_t *link, trp_peer_t *peer)
+{
+    peer->session.is_closing = true;
+    trp_session_end(link, peer, TROUPE_ESTOPPED, "the peer stops");
+}
+
+static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view_t frame,
+                                    const trp_frame_header_t *header)
+{
+    switch ((trp_frame_kind_t)header->kind) {
+    case TRP_FRAME_ACK:
+        return receive_ack(link, peer, frame);
+    case TRP_FRAME_PING:
+        return trp_credit_on_ping(link, peer, header->sequence);
+    case TRP_FRAME_PONG:
+        trp_credit_on_pong(link, peer, header->sequence);
+        return TROUPE_OK;
+    case TRP_FRAME_BULK_END:
+        trp_bulk_lane_on_end(link, peer, header->sequence);
+        return TROUPE_OK;
+    case TRP_FRAME_SERVICE:
+        return trp_control_dispatch(
+            link, peer, header->sequence,
+            trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE));
+    case TRP_FRAME_BYE:
+        receive_bye(link, peer);
+        return TROUPE_OK;
+    default:
+        return TROUPE_EPROTOCOL;
+    }
+}
+
+/* A frame of a session that stands. */
+static troupe_err_t receive_frame(trp_link_t *link, trp_in_t *in, receive_parts_t *parts,
+                                  const trp_frame_header_t *header)
+{
+    in->peer->session.heard_ns = link->now;
+    if (header->kind == TRP_FRAME_DATA) {
+        return receive_data(link, in, &parts->frame, header);
+    }
+    if (header->kind == TRP_FRAME_CHUNK && in->lane == TRP_LANE_BULK && parts->has_bytes) {
+        return trp_bulk_lane_on_chunk(link, in->peer, receive_view(&parts->frame),
+                                      receive_view(&parts->bytes));
+    }
+    if (in->lane != TRP_LANE_CONTROL) {
+        return TROUPE_EPROTOCOL;
+    }
+    return receive_control(link, in->peer, receive_view(&parts->frame), header);
+}
+
+/* A frame on a connection that is not the session's. It may have crossed the beginning of a better one; or somebody
+ * speaks for the peer who has not proved to be it. */
+static void receive_stray(trp_link_t *link, trp_in_t *in, const trp_frame_header_t *header)
+{
+    trp_counter_add(&in->peer->strays, 1);
+    if (header->kind == TRP_FRAME_BYE && in->is_proved && in->peer->session.is_up) {
+        receive_bye(link, in->peer); /* It stops, whichever session it takes for the present one. */
+        return;
+    }
+    if (header->kind != TRP_FRAME_PING) {
+        return;
+    }
+    if (in->has_strayed) { /* The first ping may only have crossed. */
+        trp_handshake_dismiss(link, trp_view_make(in->routing_id, in->routing_id_size),
+                              TROUPE_EUNREACHABLE);
+    }
+    in->has_strayed = true;
+}
+
+static void receive_bound(trp_link_t *link, trp_in_t *in, receive_parts_t *parts,
+                          const trp_frame_header_t *header)
+{
+    trp_peer_t *peer = trp_peer_ref(in->peer);
+    if (peer->session.is_up && in->session == peer->session.id) {
+        troupe_err_t err = receive_frame(link, in, parts, header);
+        if (err != TROUPE_OK) {
+            trp_counter_add(&peer->protocol_errors, 1);
+            trp_session_end(link, peer, err,
+                            err == TROUPE_EFULL ? "too much of the peer waits here"
+                                                : "what the peer sent can't be taken");
+        }
+    } else {
+        receive_stray(link, in, header);
+    }
+    trp_peer_unref(&peer);
+}
+
+/* A frame of a kind that isn't known here, or no frame at all. */
+static void receive_skip(trp_link_t *link, trp_view_t routing_id)
+{
+    const trp_in_t *in = trp_inbound_find(link, routing_id);
+    if (in != NULL) {
+        trp_counter_add(&in->peer->unknown_frames, 1);
+    }
+}
+
+static void receive_message(trp_link_t *link, receive_parts_t *parts)
+{
+    trp_frame_header_t header;
+    trp_view_t frame = receive_view(&parts->frame);
+    trp_sender_t sender = {receive_view(&parts->routing_id), NULL, -1};
+    troupe_err_t err = trp_wire_get_frame(frame, &header);
+    if (err == TROUPE_EVERSION) {
+        trp_handshake_on_version(link, &sender);
+    }
+    if (err != TROUPE_OK) {
+        receive_skip(link, sender.routing_id);
+        return;
+    }
+    if (header.kind == TRP_FRAME_HELLO || header.kind == TRP_FRAME_WELCOME) {
+        trp_view_t body =
+            trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE);
+        sender.user_id = link->has_curve ? zmq_msg_gets(&parts->frame, "User-Id") : NULL;
+        sender.fd = zmq_msg_get(&parts->frame, ZMQ_SRCFD);
+        if (header.kind == TRP_FRAME_HELLO) {
+            trp_handshake_on_hello(link, &sender, body);
+        } else {
+            trp_handshake_on_welcome(link, &sender, header.lane, body);
+        }
+        return;
+    }
+    trp_in_t *in = trp_inbound_find(link, sender.routing_id);
+    if (in != NULL) {
+        receive_bound(link, in, parts, &header);
+    } else if (header.kind == TRP_FRAME_PING) {
+        /* Somebody believes in a session that isn't. */
+        trp_handshake_dismiss(link, sender.routing_id, TROUPE_EUNREACHABLE);
+    }
+}
+
+/* ---- the loop -------------------------------------------------------------------------------- */
+
+/* Takes the parts of one message; those beyond what we know are dropped. */
+static bool receive_parts(trp_link_t *link, receive_parts_t *parts)
+{
+    if (zmq_msg_recv(&parts->routing_id, link->router, ZMQ_DONTWAIT) < 0) {
+        return false;
+    }
+    /* The parts of a message are there all at once. */
+    bool has_more = zmq_msg_more(&parts->routing_id) != 0 &&
+                    zmq_msg_recv(&parts->frame, link->router, ZMQ_DONTWAIT) >= 0 &&
+                    zmq_msg_more(&parts->frame) != 0;
+    parts->has_bytes = has_more && zmq_msg_recv(&parts->bytes, link->router, ZMQ_DONTWAIT) >= 0;
+    has_more = parts->has_bytes && zmq_msg_more(&parts->bytes) != 0;
+    while (has_more) {
+        zmq_msg_t extra;
+        (void)zmq_msg_init(&extra);
+        has_more =
+            zmq_msg_recv(&extra, link->router, ZMQ_DONTWAIT) >= 0 && zmq_msg_more(&extra) != 0;
+        (void)zmq_msg_close(&extra);
+    }
+    return true;
+}
+
+/* Bytes that a message is in a round's budget: a small one costs its share of the handling. */
+static size_t receive_cost(receive_parts_t *parts)
+{
+    return RECEIVE_COST_MIN + zmq_msg_size(&parts->frame) + zmq_msg_size(&parts->bytes);
+}
+
+bool trp_receive_run(trp_link_t *link, size_t budget)
+{
+    size_t taken = 0;
+    while (taken < budget) {
+        receive_parts_t parts;
+        parts.has_bytes = false;
+        (void)zmq_msg_init(&parts.routing_id);
+        (void)zmq_msg_init(&parts.frame);
+        (void)zmq_msg_init(&parts.bytes);
+        bool is_there = receive_parts(link, &parts);
+        if (is_there) {
+            taken += receive_cost(&parts);
+            receive_message(link, &parts);
+        }
+        (void)zmq_msg_close(&parts.routing_id);
+        (void)zmq_msg_close(&parts.frame);
+        (void)zmq_msg_close(&parts.bytes);
+        if (!is_there) {
+            return taken > 0;
+        }
+    }
+    return true;
+}

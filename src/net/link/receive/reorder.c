@@ -1,0 +1,199 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Mail held back behind bulk bodies. */
+
+#include "net/link/receive/reorder.h"
+
+#include <string.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "base/assert.h"
+#include "base/fair_share.h"
+#include "base/memory.h"
+#include "net/link/state.h"
+
+void trp_reorder_init(trp_reorder_t *holds)
+{
+    trp_list_init(&holds->list);
+    trp_list_init(&holds->standins);
+    holds->len = 0;
+}
+
+/* Counts one message that was never delivered. */
+static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *envelope,
+                                     bool is_first)
+{
+    if (envelope->kind == TRP_ENVELOPE_TOPIC && !is_first) {
+        return; /* Another dispatcher counts it. */
+    }
+    trp_flow_t *flow = trp_dispatcher_flow(d, envelope->kind == TRP_ENVELOPE_SYSTEM);
+    flow->received++;
+    flow->dropped[TROUPE_DROP_STOPPED]++;
+}
+
+void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)
+{
+    trp_node_link_t *at = NULL;
+    while ((at = trp_list_pop_front(&holds->list)) != NULL) {
+        trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
+        reorder_entry_count_lost(d, &hold->envelope, hold->is_first);
+        trp_held_t *held = NULL;
+        while ((held = trp_reorder_entry_next(hold)) != NULL) {
+            reorder_entry_count_lost(d, &held->envelope, held->is_first);
+            trp_held_free(held);
+        }
+        trp_free(hold);
+    }
+    holds->len = 0;
+}
+
+static uint64_t reorder_entry_sender_node(uint64_t uid, const trp_envelope_t *envelope)
+{
+    return (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0 ? envelope->sender_node : uid;
+}
+
+/* Whether two envelopes may be between the same two actors: a publish may be for any receiver. */
+static bool reorder_entry_is_same_pair(const trp_reorder_entry_t *hold, uint64_t uid,
+                                       const trp_envelope_t *envelope)
+{
+    bool is_same_sender = hold->envelope.sender == envelope->sender &&
+                          reorder_entry_sender_node(hold->uid, &hold->envelope) ==
+                              reorder_entry_sender_node(uid, envelope);
+    return is_same_sender && (hold->is_wide || hold->envelope.target == envelope->target ||
+                              envelope->kind == TRP_ENVELOPE_TOPIC);
+}
+
+trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
+                                       const trp_envelope_t *envelope)
+{
+    /* The last one: what it waits behind is before it. */
+    for (trp_node_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
+        trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
+        if (hold->uid == uid && reorder_entry_is_same_pair(hold, uid, envelope)) {
+            return hold;
+        }
+    }
+    return NULL;
+}
+
+troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_envelope_t *envelope,
+                               uint64_t bulk_id, bool is_first)
+{
+    trp_reorder_entry_t *hold = trp_calloc(1, sizeof(*hold));
+    if (hold == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    hold->uid = uid;
+    hold->bulk_id = bulk_id;
+    hold->envelope = *envelope;
+    hold->is_first = is_first;
+    hold->is_wide = envelope->kind == TRP_ENVELOPE_TOPIC;
+    trp_list_init(&hold->held);
+    trp_list_push_back(&holds->list, &hold->link);
+    holds->len++;
+    return TROUPE_OK;
+}
+
+static void held_discharge(trp_peer_t *peer, uint64_t size)
+{
+    atomic_fetch_sub_explicit(&peer->held_size, size, memory_order_relaxed);
+    atomic_fetch_sub_explicit(&peer->link->held_size, size, memory_order_relaxed);
+}
+
+/* Counts what is to be held back; false: the peer may not have so much more. Several dispatchers that come
+ * to the bound at once may all be refused. */
+static bool held_charge(trp_peer_t *peer, uint64_t size)
+{
+    trp_link_t *link = peer->link;
+    uint64_t own = atomic_fetch_add_explicit(&peer->held_size, size, memory_order_relaxed);
+    uint64_t used = atomic_fetch_add_explicit(&link->held_size, size, memory_order_relaxed);
+    if (trp_fair_share_allows(own, used, link->budget.size_max, size)) {
+        return true;
+    }
+    held_discharge(peer, size);
+    return false;
+}
+
+troupe_err_t trp_held_new(trp_peer_t *peer, const trp_envelope_t *envelope, trp_view_t body,
+                          trp_held_t **ret_held)
+{
+    size_t size = sizeof(trp_held_t) + body.size;
+    if (!held_charge(peer, size)) {
+        return TROUPE_EFULL;
+    }
+    trp_held_t *held = trp_alloc(size);
+    if (held == NULL) {
+        held_discharge(peer, size);
+        return TROUPE_ENOMEM;
+    }
+    memset(held, 0, sizeof(*held));
+    held->peer = trp_peer_ref(peer);
+    held->envelope = *envelope;
+    held->size = (uint32_t)body.size;
+    if (body.size > 0) {
+        memcpy(held->body, body.data, body.size);
+    }
+    *ret_held = held;
+    return TROUPE_OK;
+}
+
+void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t *held)
+{
+    bool is_standin = (held->envelope.flags & TRP_ENVELOPE_STANDIN) != 0;
+    held->uid = hold->uid;
+    trp_list_push_back(&hold->held, &held->link);
+    if (is_standin && !trp_list_is_linked(&held->standin)) {
+        trp_list_push_back(&holds->standins, &held->standin);
+    }
+    hold->is_wide = hold->is_wide || held->envelope.kind == TRP_ENVELOPE_TOPIC;
+}
+
+trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id)
+{
+    TRP_LIST_FOREACH (at, &holds->list) {
+        trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
+        if (hold->uid == uid && hold->bulk_id == bulk_id) {
+            trp_list_remove(&hold->link);
+            TRP_ASSERT(holds->len > 0);
+            holds->len--;
+            return hold;
+        }
+    }
+    return NULL;
+}
+
+trp_held_t *trp_reorder_entry_next(trp_reorder_entry_t *hold)
+{
+    trp_node_link_t *at = trp_list_pop_front(&hold->held);
+    return at != NULL ? TRP_CONTAINER_OF(at, trp_held_t, link) : NULL;
+}
+
+void trp_held_free(trp_held_t *held)
+{
+    held_discharge(held->peer, sizeof(*held) + held->size);
+    if (trp_list_is_linked(&held->standin)) {
+        trp_list_remove(&held->standin);
+    }
+    if (held->bulk != NULL) {
+        held_discharge(held->peer, held->bulk->size);
+        trp_body_unref(held->bulk);
+    }
+    trp_peer_unref(&held->peer);
+    trp_free(held);
+}
+
+void trp_reorder_arrive(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id, trp_body_t *body)
+{
+    TRP_LIST_FOREACH (at, &holds->standins) {
+        trp_held_t *held = TRP_CONTAINER_OF(at, trp_held_t, standin);
+        if (held->uid == uid && !held->has_arrived &&
+            trp_wire_get_standin(held->body).bulk_id == bulk_id) {
+            held->has_arrived = true;
+            if (body != NULL && held_charge(held->peer, body->size)) {
+                held->bulk = trp_body_ref(body);
+            }
+            return;
+        }
+    }
+}

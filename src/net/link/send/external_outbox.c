@@ -1,0 +1,212 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/link/send/external_outbox.h"
+
+#include <pthread.h>
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "base/spin_lock.h"
+#include "net/link/loop.h"
+#include "net/link/peer/credit.h"
+#include "net/link/send/outbox.h"
+
+typedef enum external_state {
+    EXTERNAL_CALM,    /* The link thread knows of nothing in it. */
+    EXTERNAL_GIVEN,   /* The item is on its way to the link thread. */
+    EXTERNAL_FLOODED, /* The link thread comes by itself. It alone sets and ends this. */
+} external_state_t;
+
+typedef struct trp_external_outbox {
+    TRP_ALIGNED(TRP_CACHE_LINE) pthread_mutex_t mutex;
+    trp_work_item_t item;
+    external_state_t state;
+    uint64_t given; /* Messages that their threads have left to the link thread. */
+    trp_outbox_t outbox;
+    _Atomic uint64_t made; /* Messages; written under the mutex. */
+} trp_external_outbox_t;
+
+/* What the link thread knows of an external outbox without its lock. */
+typedef struct external_visit {
+    uint64_t at_ns; /* Of the last one, */
+    uint64_t given; /* and the external outbox's count then. */
+    bool is_flooded;
+} external_visit_t;
+
+struct trp_external_outboxes {
+    trp_external_outbox_t externals[TRP_LINK_EXTERNALS];
+    external_visit_t visits[TRP_LINK_EXTERNALS];
+    TRP_ALIGNED(TRP_CACHE_LINE)
+    trp_link_t *link;
+};
+
+/* ---- sending: any thread --------------------------------------------------------------------- */
+
+static trp_external_outbox_t *external_own(trp_external_outboxes_t *externals)
+{
+    return &externals->externals[trp_hash_u64((uint64_t)pthread_self()) % TRP_LINK_EXTERNALS];
+}
+
+/* Locked. A reference to the peer if its senders have to wait; NULL: it takes more, or nothing any more. */
+static trp_peer_t *external_short(const trp_link_t *link, trp_external_outbox_t *external,
+                                  uint64_t uid)
+{
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = trp_outbox_find(&external->outbox, uid, &reason);
+    bool must_wait = out != NULL && trp_credit_is_short(link, out->peer, TRP_PARK_FRAMES) &&
+                     !trp_credit_is_stalled(out->peer);
+    return must_wait ? trp_peer_ref(out->peer) : NULL;
+}
+
+troupe_err_t trp_external_outboxes_send(trp_external_outboxes_t *externals,
+                                        const trp_outgoing_t *what, uint64_t deadline_ns,
+                                        bool is_last)
+{
+    trp_link_t *link = externals->link;
+    trp_external_outbox_t *external = external_own(externals);
+    (void)pthread_mutex_lock(&external->mutex);
+    trp_peer_t *peer = external_short(link, external, what->to.node);
+    while (TRP_UNLIKELY(peer != NULL)) {
+        (void)pthread_mutex_unlock(&external->mutex);
+        troupe_err_t err = trp_outbox_wait(link, peer, deadline_ns);
+        trp_peer_unref(&peer);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        (void)pthread_mutex_lock(&external->mutex);
+        peer = external_short(link, external, what->to.node);
+    }
+    trp_remote_verdict_t verdict = trp_outbox_put(&external->outbox, what);
+    const bool must_give = verdict.is_sent && !is_last && external->state == EXTERNAL_CALM;
+    if (verdict.is_sent) {
+        trp_counter_add(&external->made, 1);
+        external->given += is_last ? 0 : 1;
+    }
+    if (must_give) {
+        external->state = EXTERNAL_GIVEN;
+    } else if (is_last && external->state != EXTERNAL_GIVEN) {
+        trp_outbox_seal_all(&external->outbox, 1);
+    }
+    (void)pthread_mutex_unlock(&external->mutex);
+    if (must_give) {
+        trp_work_queue_push(&link->work_queue, &external->item);
+    }
+    return verdict.is_sent ? TROUPE_OK : trp_drop_error(verdict.reason);
+}
+
+void trp_external_outboxes_flush(trp_external_outboxes_t *externals)
+{
+    trp_external_outbox_t *external = external_own(externals);
+    (void)pthread_mutex_lock(&external->mutex);
+    if (external->state == EXTERNAL_FLOODED) {
+        trp_outbox_seal_all(&external->outbox, 1);
+    }
+    (void)pthread_mutex_unlock(&external->mutex);
+}
+
+/* ---- the link's port ------------------------------------------------------------------------- */
+
+/* Whether more is likely to come at once, after `len` messages since the last visit. */
+static bool external_is_flooded(const trp_link_t *link, const external_visit_t *last, uint64_t len)
+{
+    if (len == 0 || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
+        return false;
+    }
+    return len >= TRP_LINK_FLOOD_LEN || link->now - last->at_ns < TRP_LINK_FLOOD_NS;
+}
+
+/* Hands all open frames over: the link thread takes them next. */
+static void external_visit(trp_external_outboxes_t *externals, size_t index)
+{
+    trp_link_t *link = externals->link;
+    trp_external_outbox_t *external = &externals->externals[index];
+    external_visit_t *last = &externals->visits[index];
+    (void)pthread_mutex_lock(&external->mutex);
+    const uint64_t given = external->given;
+    const bool is_flooded = external_is_flooded(link, last, given - last->given);
+    external->state = is_flooded ? EXTERNAL_FLOODED : EXTERNAL_CALM;
+    trp_outbox_seal_all(&external->outbox, 0);
+    (void)pthread_mutex_unlock(&external->mutex);
+    link->externals.flooded_len += (uint32_t)is_flooded - (uint32_t)last->is_flooded;
+    *last = (external_visit_t){link->now, given, is_flooded};
+}
+
+static void externals_take(trp_external_outboxes_t *externals, trp_work_item_t *item)
+{
+    external_visit(externals, (size_t)(TRP_CONTAINER_OF(item, trp_external_outbox_t, item) -
+                                       externals->externals));
+}
+
+static void externals_visit(trp_external_outboxes_t *externals)
+{
+    const trp_link_t *link = externals->link;
+    const bool must_stop = atomic_load_explicit(&link->must_stop, memory_order_relaxed);
+    for (size_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
+        const external_visit_t *last = &externals->visits[i];
+        if (last->is_flooded && (must_stop || link->now - last->at_ns >= TRP_LINK_FLOOD_NS)) {
+            external_visit(externals, i);
+        }
+    }
+}
+
+static uint64_t externals_count_made(const trp_external_outboxes_t *externals)
+{
+    uint64_t made = 0;
+    for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
+        made += atomic_load_explicit(&externals->externals[i].made, memory_order_relaxed);
+    }
+    return made;
+}
+
+void trp_link_set_timed(trp_link_t *link, const trp_deadline_hook_t *timed)
+{
+    link->timed = *timed;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void externals_init(trp_external_outboxes_t *externals, trp_link_t *link)
+{
+    memset(externals, 0, sizeof(*externals));
+    externals->link = link;
+    for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
+        trp_external_outbox_t *external = &externals->externals[i];
+        trp_mutex_init_brief(&external->mutex);
+        external->item.kind = TRP_WORK_ITEM_DOOR;
+        trp_outbox_init(&external->outbox, link, TRP_DISPATCHERS_MAX + i);
+    }
+}
+
+troupe_err_t trp_external_outboxes_create(trp_link_t *link, trp_external_outboxes_t **ret_externals)
+{
+    trp_external_outboxes_t *externals = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*externals));
+    if (externals == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    TRP_ASSERT(link->runtime != NULL && link->externals.externals == NULL);
+    externals_init(externals, link);
+    link->externals = (trp_external_outbox_port_t){externals, externals_take, externals_visit,
+                                                   externals_count_made, 0};
+    *ret_externals = externals;
+    return TROUPE_OK;
+}
+
+void trp_external_outboxes_destroy(trp_external_outboxes_t **externals_p)
+{
+    trp_external_outboxes_t *externals = *externals_p;
+    *externals_p = NULL;
+    if (externals == NULL) {
+        return;
+    }
+    (void)trp_loop_take(externals->link); /* An item of an external outbox may still lie there. */
+    for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
+        trp_outbox_fini(&externals->externals[i].outbox);
+        (void)pthread_mutex_destroy(&externals->externals[i].mutex);
+    }
+    externals->link->externals = (trp_external_outbox_port_t){.externals = NULL};
+    trp_free(externals);
+}

@@ -1,0 +1,454 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Life of outboxes, and the way of frames from them to the link thread. */
+
+#include "net/link/send/outbox.h"
+
+#include <string.h>
+
+#include "actor/lifecycle/watch.h"
+#include "actor/threads/external_send.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "net/link/peer/credit.h"
+#include "net/link/send/transmit.h"
+
+#define OUTBOX_CAPACITY_MIN 16u
+
+_Static_assert(TRP_WIRE_FRAME_SIZE + TRP_LINK_BATCH_SIZE + TRP_LINK_ORDINARY_SIZE_MAX +
+                       TRP_WIRE_ENVELOPE_EXTRA_MAX + 2u * (TRP_LINK_TOPIC_NAME_SIZE_MAX + 40u) +
+                       TROUPE_TYPE_NAME_SIZE_MAX + TRP_LINK_DESCRIPTION_SIZE_MAX + 64u <=
+                   TRP_LINK_FRAME_SIZE_MAX,
+               "an open frame always has room for the largest envelope and its definitions");
+_Static_assert(TRP_DISPATCHERS_MAX <= 64u * TRP_LINK_MASK_WORDS, "a bit for each dispatcher");
+
+/* ---- finding --------------------------------------------------------------------------------- */
+
+static trp_outbox_slot_t *outbox_slot(const trp_outbox_t *outbox, uint64_t uid)
+{
+    uint32_t at = (uint32_t)trp_hash_u64(uid) & (outbox->capacity - 1);
+    while (outbox->slots[at].uid != 0 && outbox->slots[at].uid != uid) {
+        at = (at + 1) & (outbox->capacity - 1);
+    }
+    return &outbox->slots[at];
+}
+
+static troupe_err_t outbox_grow(trp_outbox_t *outbox)
+{
+    uint32_t capacity = outbox->capacity == 0 ? OUTBOX_CAPACITY_MIN : outbox->capacity * 2;
+    trp_outbox_slot_t *slots = trp_calloc(capacity, sizeof(*slots));
+    if (slots == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_outbox_slot_t *old = outbox->slots;
+    uint32_t old_capacity = outbox->capacity;
+    outbox->slots = slots;
+    outbox->capacity = capacity;
+    for (uint32_t i = 0; i < old_capacity; i++) {
+        if (old[i].uid != 0) {
+            *outbox_slot(outbox, old[i].uid) = old[i];
+        }
+    }
+    trp_free(old);
+    return TROUPE_OK;
+}
+
+static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
+{
+    if (outbox->len * 2 >= outbox->capacity && outbox_grow(outbox) != TROUPE_OK) {
+        return NULL;
+    }
+    trp_out_t *out = trp_calloc(1, sizeof(*out));
+    if (out == NULL) {
+        return NULL;
+    }
+    out->uid = peer->uid;
+    out->peer = trp_peer_ref(peer);
+    out->epoch = atomic_load(&peer->epoch);
+    for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
+        trp_parking_init(&out->parking[wait]);
+    }
+    *outbox_slot(outbox, out->uid) = (trp_outbox_slot_t){out->uid, out};
+    outbox->len++;
+    /* Release: pairs with the acquire in in_flight.c. */
+    atomic_store_explicit(&peer->outs[outbox->index], out, memory_order_release);
+    return out;
+}
+
+trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_t *ret_reason)
+{
+    trp_out_t *out = outbox->capacity > 0 ? outbox_slot(outbox, uid)->out : NULL;
+    if (out == NULL) {
+        trp_link_peer_table_t *registry = &outbox->link->registry;
+        trp_peer_t *peer = uid != 0 ? trp_link_peer_table_find(registry, uid) : NULL;
+        if (peer == NULL) {
+            *ret_reason = trp_link_peer_table_is_dead(registry, uid) ? TROUPE_DROP_NODE_UNREACHABLE
+                                                                     : TROUPE_DROP_UNKNOWN_NODE;
+            return NULL;
+        }
+        out = outbox_add(outbox, peer);
+        trp_peer_unref(&peer);
+        if (out == NULL) {
+            *ret_reason = TROUPE_DROP_NO_MEMORY;
+            return NULL;
+        }
+    }
+    outbox->last = out;
+    return out;
+}
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+/* Another epoch: the peer doesn't know what was defined for it any more. */
+static void outbox_renew(trp_out_t *out, uint32_t epoch)
+{
+    out->epoch = epoch;
+    memset(out->types, 0, sizeof(out->types));
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(out->names); i++) {
+        trp_free(out->names[i]);
+        out->names[i] = NULL;
+    }
+}
+
+trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out)
+{
+    if (TRP_LIKELY(out->frame != NULL)) {
+        return out->frame;
+    }
+    trp_frame_t *frame = trp_frame_take(&outbox->link->frames);
+    if (frame == NULL) {
+        return NULL;
+    }
+    uint32_t epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
+    if (TRP_UNLIKELY(epoch != out->epoch)) {
+        outbox_renew(out, epoch);
+    }
+    frame->epoch = epoch;
+    out->frame = frame;
+    out->size_flushed = 0;
+    return frame;
+}
+
+TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame)
+{
+    frame->peer = trp_peer_ref(out->peer);
+    atomic_fetch_add_explicit(&out->peer->outstanding, frame->size, memory_order_relaxed);
+    trp_work_queue_push(&outbox->link->work_queue, &frame->item);
+}
+
+/* Takes the open frame, which is complete. */
+static trp_frame_t *outbox_seal(trp_out_t *out)
+{
+    trp_frame_t *frame = out->frame;
+    out->frame = NULL;
+    TRP_ASSERT(trp_frame_len(frame) > 0);
+    atomic_store_explicit(&out->open_user, 0, memory_order_relaxed);
+    atomic_store_explicit(&out->open_system, 0, memory_order_relaxed);
+    return frame;
+}
+
+void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is_system)
+{
+    trp_frame_t *frame = out->frame;
+    frame->size += (uint32_t)size;
+    if (TRP_UNLIKELY(!out->is_dirty)) {
+        out->is_dirty = true;
+        out->next_dirty = outbox->dirty;
+        outbox->dirty = out;
+    }
+    TRP_ASSERT_DEBUG(frame->size <= TRP_LINK_FRAME_SIZE_MAX);
+    if (TRP_UNLIKELY(is_system)) {
+        frame->system_len++;
+        atomic_store_explicit(&out->open_system, frame->system_len, memory_order_relaxed);
+    } else {
+        frame->user_len++;
+        atomic_store_explicit(&out->open_user, frame->user_len, memory_order_relaxed);
+    }
+    if (frame->size >= TRP_LINK_BATCH_SIZE) {
+        trp_outbox_hand_over(outbox, out, outbox_seal(out));
+    }
+}
+
+/* Whether the open frame may wait for another round, which the flush asks for: a peer that has much to
+ * take already would not come to it sooner. */
+static bool outbox_may_wait(trp_out_t *out)
+{
+    uint32_t size = out->frame->size;
+    bool may_wait =
+        size != out->size_flushed &&
+        atomic_load_explicit(&out->peer->outstanding, memory_order_relaxed) >= TRP_LINK_BUSY_SIZE;
+    out->size_flushed = size;
+    return may_wait;
+}
+
+/* Sends the open frame: at once if that is quickest, which it may be some times a round. */
+static void outbox_send(trp_outbox_t *outbox, trp_out_t *out, uint32_t *turns)
+{
+    trp_frame_t *frame = outbox_seal(out);
+    if (*turns > 0 && trp_transmit_at_once(outbox->link, out->peer, frame)) {
+        (*turns)--;
+        return;
+    }
+    trp_outbox_hand_over(outbox, out, frame);
+}
+
+bool trp_outbox_flush(void *context, trp_dispatcher_t *d)
+{
+    (void)context;
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    if (TRP_LIKELY(outbox == NULL || outbox->dirty == NULL)) {
+        return false;
+    }
+    trp_out_t *out = outbox->dirty;
+    uint32_t turns = TRP_LINK_TURN_FRAMES_MAX;
+    outbox->dirty = NULL;
+    while (out != NULL) {
+        trp_out_t *next = out->next_dirty;
+        out->is_dirty = false;
+        if (out->frame != NULL && outbox_may_wait(out)) {
+            out->is_dirty = true;
+            out->next_dirty = outbox->dirty;
+            outbox->dirty = out;
+        } else if (out->frame != NULL) {
+            outbox_send(outbox, out, &turns);
+        }
+        out = next;
+    }
+    return outbox->dirty != NULL;
+}
+
+TRP_NOINLINE void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns)
+{
+    trp_out_t *out = outbox->dirty;
+    outbox->dirty = NULL;
+    for (; out != NULL; out = out->next_dirty) {
+        out->is_dirty = false;
+        if (out->frame != NULL && trp_frame_len(out->frame) > 0) {
+            outbox_send(outbox, out, &turns);
+        }
+    }
+}
+
+/* ---- parked senders -------------------------------------------------------------------------- */
+
+typedef struct outbox_release {
+    uint64_t uid;
+    trp_park_t wait;
+} outbox_release_t;
+
+static void outbox_on_release(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)size;
+    outbox_release_t release;
+    memcpy(&release, payload, sizeof(release));
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    if (outbox != NULL && outbox->capacity > 0) {
+        trp_out_t *out = outbox_slot(outbox, release.uid)->out;
+        if (out != NULL) {
+            trp_parking_release(d, &out->parking[release.wait]);
+        }
+    }
+}
+
+troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
+                                     const uint64_t mask[TRP_LINK_MASK_WORDS])
+{
+    const outbox_release_t release = {peer->uid, wait};
+    const trp_task_t task = {outbox_on_release, NULL, &release, sizeof(release)};
+    return trp_task_retry_post(&link->owed, mask, &task);
+}
+
+/* ---- the peer has missed something ----------------------------------------------------------- */
+
+/* Gives away the open frame: when it was begun for an epoch that is over, it will be dropped. */
+static void outbox_end_frame(trp_outbox_t *outbox, trp_out_t *out)
+{
+    if (out->frame != NULL && trp_frame_len(out->frame) > 0) {
+        trp_outbox_hand_over(outbox, out, outbox_seal(out));
+    } else if (out->frame != NULL) {
+        trp_frame_unref(out->frame);
+        out->frame = NULL;
+    }
+}
+
+void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint64_t uid = 0;
+    TRP_ASSERT(size == sizeof(uid));
+    memcpy(&uid, payload, sizeof(uid));
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    trp_out_t *out = outbox != NULL && outbox->capacity > 0 ? outbox_slot(outbox, uid)->out : NULL;
+    if (out != NULL) { /* Else nothing was sent from here. */
+        outbox_end_frame(outbox, out);
+        trp_watch_again(d, uid);
+    }
+}
+
+/* ---- plain threads --------------------------------------------------------------------------- */
+
+/* What a plain thread wants to send: by a dispatcher or at an external outbox. What goes by a dispatcher is on its way there for a
+ * while and no byte of `outstanding` yet; so a place is kept for it until it is. */
+typedef struct outbox_wish {
+    const trp_link_t *link;
+    trp_peer_t *peer;
+    trp_park_t wait;
+} outbox_wish_t;
+
+static outbox_wish_t outbox_wish(trp_peer_t *peer, size_t size)
+{
+    trp_park_t wait = size > TRP_LINK_ORDINARY_SIZE_MAX ? TRP_PARK_BULK : TRP_PARK_FRAMES;
+    return (outbox_wish_t){peer->link, peer, wait};
+}
+
+/* Bytes that a body takes of what is there. */
+static uint64_t outbox_cost(const outbox_wish_t *wish, size_t size)
+{
+    return wish->wait == TRP_PARK_BULK ? size : trp_wire_envelope_size(0, size);
+}
+
+/* Whether as much is taken as makes actors wait, or that share of it. */
+static bool outbox_has_taken(const outbox_wish_t *wish, uint64_t share)
+{
+    trp_peer_t *peer = wish->peer;
+    bool is_bulk = wish->wait == TRP_PARK_BULK;
+    uint64_t mark = is_bulk ? TRP_LINK_BULK_QUEUE_MARK : wish->link->park_mark;
+    uint64_t taken =
+        is_bulk ? atomic_load(&peer->bulk_outstanding) : atomic_load(&peer->outstanding);
+    return taken + atomic_load(&peer->reserved[wish->wait]) >= mark / share;
+}
+
+static bool outbox_is_full(const outbox_wish_t *wish)
+{
+    return outbox_has_taken(wish, 1) && trp_peer_state(wish->peer) != TRP_LINK_DEAD;
+}
+
+static bool outbox_must_wait(void *context)
+{
+    const outbox_wish_t *wish = context;
+    return outbox_is_full(wish) && !trp_credit_is_stalled(wish->peer);
+}
+
+TRP_NOINLINE troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
+{
+    outbox_wish_t wish = outbox_wish(peer, 0);
+    troupe_err_t err = trp_space_wait_wait(&link->room, outbox_must_wait, &wish, deadline_ns);
+    return err == TROUPE_OK ? TROUPE_OK : TROUPE_EFULL;
+}
+
+troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,
+                                void **ret_place)
+{
+    trp_link_t *link = context;
+    trp_peer_t *peer = trp_link_peer_table_find(&link->registry, uid);
+    if (peer == NULL) {
+        *ret_place = NULL;
+        return TROUPE_OK;
+    }
+    outbox_wish_t wish = outbox_wish(peer, size);
+    if (TRP_UNLIKELY(outbox_is_full(&wish))) {
+        if (!trp_external_is_inside(link->runtime)) {
+            (void)trp_space_wait_wait(&link->room, outbox_must_wait, &wish, deadline_ns);
+        }
+        if (outbox_is_full(&wish)) { /* Of a stalled peer at once. */
+            trp_peer_unref(&peer);
+            return TROUPE_EFULL;
+        }
+    }
+    atomic_fetch_add(&peer->reserved[wish.wait], outbox_cost(&wish, size));
+    *ret_place = peer;
+    return TROUPE_OK;
+}
+
+/* Tells who waits only once half is free, as the link thread does, and not after each message. What has gone on to the
+ * peer is told of by its acks. */
+void trp_outbox_vacate(void *place, size_t size)
+{
+    trp_peer_t *peer = place;
+    outbox_wish_t wish = outbox_wish(peer, size);
+    atomic_fetch_sub(&peer->reserved[wish.wait], outbox_cost(&wish, size));
+    if (!outbox_has_taken(&wish, 2)) {
+        trp_space_wait_tell(&peer->link->room);
+    }
+    trp_peer_unref(&peer);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index)
+{
+    memset(outbox, 0, sizeof(*outbox));
+    outbox->link = link;
+    outbox->uid = link->options.uid;
+    outbox->types = &link->runtime->types;
+    outbox->index = index;
+    trp_reorder_init(&outbox->holds);
+}
+
+troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d)
+{
+    trp_outbox_t *outbox = trp_alloc(sizeof(*outbox));
+    if (outbox == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_outbox_init(outbox, context, d->index);
+    outbox->d = d;
+    d->ext[TRP_EXT_LINK] = outbox;
+    return TROUPE_OK;
+}
+
+static void outbox_part(trp_outbox_t *outbox, trp_out_t *out)
+{
+    trp_link_peer_table_t *registry = &outbox->link->registry;
+    outbox_renew(out, 0);
+    outbox_end_frame(outbox, out);
+    /* Under the mutex, as somebody may be counting. */
+    (void)pthread_mutex_lock(&registry->mutex);
+    atomic_store(&out->peer->outs[outbox->index], NULL);
+    (void)pthread_mutex_unlock(&registry->mutex);
+    trp_peer_unref(&out->peer);
+}
+
+static void outbox_drop_out(trp_outbox_t *outbox, trp_out_t *out)
+{
+    for (uint32_t wait = 0; wait < TRP_PARK_LEN && outbox->d != NULL; wait++) {
+        trp_parking_release(outbox->d, &out->parking[wait]);
+    }
+    outbox_part(outbox, out);
+    trp_free(out);
+}
+
+bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out)
+{
+    trp_peer_t *peer = trp_link_peer_table_find(&outbox->link->registry, out->uid);
+    if (peer == NULL || peer == out->peer) {
+        trp_peer_unref(&peer);
+        return false;
+    }
+    outbox_part(outbox, out);
+    out->peer = peer;
+    out->epoch = atomic_load(&peer->epoch);
+    atomic_store_explicit(&peer->outs[outbox->index], out, memory_order_release);
+    return true;
+}
+
+void trp_outbox_fini(trp_outbox_t *outbox)
+{
+    for (uint32_t i = 0; i < outbox->capacity; i++) {
+        if (outbox->slots[i].uid != 0) {
+            outbox_drop_out(outbox, outbox->slots[i].out);
+        }
+    }
+    trp_free(outbox->slots);
+}
+
+void trp_outbox_detach(void *context, trp_dispatcher_t *d)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    (void)context;
+    trp_reorder_fini(&outbox->holds, d);
+    d->ext[TRP_EXT_LINK] = NULL;
+    trp_outbox_fini(outbox);
+    trp_free(outbox);
+}

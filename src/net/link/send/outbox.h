@@ -1,0 +1,117 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A dispatcher's outbox: what it keeps for each node that it sends to. Envelopes are written straight
+ * into an open frame, which goes to the link thread when it is full and at the end of a round.
+ *
+ *     dispatcher -> outbox -> out (one a peer): open frame, what is defined, who is parked
+ *
+ * All envelopes of one dispatcher to one peer are in one stream, so what one actor sends to another
+ * stays in order whatever it is: a tell, a publish, the news of its end.
+ *
+ * Thread rule: the owner dispatcher, unless a function says otherwise. */
+
+#ifndef TROUPE_LINK_SEND_OUTBOX_H
+#define TROUPE_LINK_SEND_OUTBOX_H
+
+#include "actor/scheduler/dispatcher.h"
+#include "net/link/receive/reorder.h"
+#include "net/link/state.h"
+
+#define TRP_OUTBOX_NAME_PAGE 4096u
+
+struct trp_out {
+    uint64_t uid;
+    trp_peer_t *peer;      /* Reference. */
+    trp_frame_t *frame;    /* Open; NULL: none. */
+    trp_out_t *next_dirty; /* In the list of those with an open frame. */
+    bool is_dirty;
+    uint32_t size_flushed; /* Size of the open frame when a flush left it open. */
+    uint32_t epoch;        /* Of the peer, as of the last look; what was defined before is void. */
+    trp_parking_t parking[TRP_PARK_LEN];
+    _Atomic uint32_t open_user; /* Envelopes in the open frame; the link thread reads. */
+    _Atomic uint32_t open_system;
+    uint64_t types[TRP_LINK_TYPES_MAX / 64]; /* Defined for the peer, a bit each. */
+    uint32_t *names[TRP_LINK_NAMES_MAX / TRP_OUTBOX_NAME_PAGE]; /* Generations defined, by id. */
+};
+
+typedef struct trp_outbox_slot {
+    uint64_t uid; /* 0: free. */
+    trp_out_t *out;
+} trp_outbox_slot_t;
+
+typedef struct trp_outbox {
+    trp_link_t *link;
+    trp_dispatcher_t *d; /* NULL: it is an external outbox's. */
+    uint64_t uid;        /* The node's. */
+    trp_types_t *types;
+    uint32_t index;  /* The dispatcher's, or one behind these. */
+    trp_out_t *last; /* The one used last. */
+    trp_out_t *dirty;
+    trp_outbox_slot_t *slots; /* Open addressing, a power of two, at most half full. */
+    uint32_t capacity;
+    uint32_t len;
+    trp_reorder_t holds; /* Mail that waits behind bulk bodies. */
+} trp_outbox_t;
+
+/* Hooks and port of the runtime. */
+troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d);
+void trp_outbox_detach(void *context, trp_dispatcher_t *d);
+/* An outbox of the node that the link is of, and its end. */
+void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index);
+void trp_outbox_fini(trp_outbox_t *outbox);
+/* Takes a message, as the runtime's port does. */
+trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what);
+/* Hands all open frames over.
+ * Up to `turns` of them are sent at once instead, if that can be (thread_lock.h). */
+void trp_outbox_seal_all(trp_outbox_t *outbox, uint32_t turns);
+trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out);
+bool trp_outbox_flush(void *context, trp_dispatcher_t *d);
+bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid);
+bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid);
+
+static inline trp_outbox_t *trp_outbox_of(trp_dispatcher_t *d)
+{
+    return d->ext[TRP_EXT_LINK];
+}
+
+/* The out to that node. NULL: see ret_reason. */
+trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_t *ret_reason);
+
+static inline trp_out_t *trp_outbox_find(trp_outbox_t *outbox, uint64_t uid,
+                                         troupe_drop_t *ret_reason)
+{
+    trp_out_t *out = outbox->last;
+    return TRP_LIKELY(out != NULL && out->uid == uid)
+               ? out
+               : trp_outbox_find_slow(outbox, uid, ret_reason);
+}
+
+/* The peer was let go. True: it has come again, and `out` leads to it now. */
+bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out);
+
+/* An open frame with room for the largest envelope and its definitions; NULL without memory. */
+trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out);
+/* Counts an envelope that was written into the open frame, and hands the frame over when it is full. */
+void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is_system);
+/* Gives a frame to the link thread. */
+void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame);
+
+/* A dispatcher's task: what was sent last to the node of that uid is lost, though it lives. */
+void trp_outbox_on_reset(trp_dispatcher_t *d, void *uid, size_t size);
+
+/* Tells dispatchers to let go their senders that are parked for want of that room. EFULL. The link
+ * thread. */
+troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, trp_park_t wait,
+                                     const uint64_t mask[TRP_LINK_MASK_WORDS]);
+
+/* ---- plain threads: any thread ------------------------------------------------------------------ */
+
+/* Waits until the peer takes more frames, or is stalled, so that waiting is no use. EFULL: neither until then. */
+troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns);
+/* The runtime's remote port: see there. A stalled peer that has no room is full at once. */
+troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,
+                                void **ret_place);
+void trp_outbox_vacate(void *place, size_t size);
+
+#endif

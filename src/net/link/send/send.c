@@ -1,0 +1,466 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Writing envelopes: messages, system messages and publishes, with the definitions they need. */
+
+#include <string.h>
+
+#include "actor/memory/body.h"
+#include "base/assert.h"
+#include "base/copy.h"
+#include "base/memory.h"
+#include "net/link/peer/credit.h"
+#include "net/link/send/outbox.h"
+#include "net/link/wire/ids_out.h"
+#include "net/link/wire/system_code.h"
+
+/* System messages may go this many times further than users' before they are dropped too; news further still. */
+#define SEND_SYSTEM_SHARE 4u
+
+static const trp_remote_verdict_t send_taken = {true, TROUPE_DROP_NO_ACTOR, NULL};
+
+static trp_remote_verdict_t send_refused(troupe_drop_t reason)
+{
+    return (trp_remote_verdict_t){false, reason, NULL};
+}
+
+/* ---- admission ------------------------------------------------------------------------------- */
+
+static troupe_drop_t send_encode(trp_outbox_t *outbox, trp_body_t *object, trp_body_t **ret_bytes)
+{
+    const trp_type_t *type = trp_types_at(outbox->types, object->type);
+    return type != NULL && type->encode != NULL
+               ? trp_object_encode(&outbox->link->objects, type, object, ret_bytes)
+               : TROUPE_DROP_UNKNOWN_TYPE;
+}
+
+/* Whether a body may go through the bulk lane: an object's size shows when it is encoded. */
+static inline bool send_may_be_bulk(const trp_outgoing_t *what)
+{
+    return what->size > TRP_LINK_ORDINARY_SIZE_MAX ||
+           (what->shared != NULL && what->shared->is_object);
+}
+
+/* Whether it does. Asked only when that lane is short, for an object is encoded for it. */
+static TRP_NOINLINE bool send_is_bulk(trp_outbox_t *outbox, const trp_outgoing_t *what)
+{
+    if (what->shared == NULL || !what->shared->is_object) {
+        return what->size > TRP_LINK_ORDINARY_SIZE_MAX;
+    }
+    const trp_type_t *type = trp_types_at(outbox->types, what->shared->type);
+    trp_body_t *bytes = NULL;
+    if (type == NULL || type->size_max <= TRP_LINK_ORDINARY_SIZE_MAX ||
+        send_encode(outbox, what->shared, &bytes) != TROUPE_DROP_LEN) {
+        return false;
+    }
+    bool is_bulk = bytes->size > TRP_LINK_ORDINARY_SIZE_MAX;
+    trp_body_unref(bytes);
+    return is_bulk;
+}
+
+/* Whether the peer is short of what the message takes; ret_wait gets which. Large bodies that wait slow
+ * only those who send more of them. */
+static inline bool send_is_short(trp_outbox_t *outbox, trp_peer_t *peer, const trp_outgoing_t *what,
+                                 trp_park_t *ret_wait)
+{
+    if (TRP_UNLIKELY(send_may_be_bulk(what)) &&
+        trp_credit_is_short(outbox->link, peer, TRP_PARK_BULK) && send_is_bulk(outbox, what)) {
+        *ret_wait = TRP_PARK_BULK;
+        return true;
+    }
+    *ret_wait = TRP_PARK_FRAMES;
+    return trp_credit_is_short(outbox->link, peer, TRP_PARK_FRAMES);
+}
+
+/* Parks the sender, unless there is room by the time that the link thread can see that somebody is. */
+static trp_parking_t *send_park(trp_outbox_t *outbox, trp_out_t *out, trp_park_t wait)
+{
+    trp_peer_t *peer = out->peer;
+    uint32_t index = outbox->index;
+    atomic_fetch_or(&peer->parked[wait][index / 64u], UINT64_C(1) << (index % 64u));
+    /* Sequentially consistent: pairs with trp_credit_unpark. */
+    bool has_room =
+        atomic_load(&peer->is_stalled[wait]) || !trp_credit_is_short(outbox->link, peer, wait);
+    return has_room ? NULL : &out->parking[wait];
+}
+
+/* Whether somebody there waits for it and nobody says it again: that an actor has ended, or that an ask has
+ * failed. */
+static bool send_is_news(const trp_outgoing_t *what)
+{
+    return what->is_system &&
+           (what->type == TRP_SYSTEM_TERMINATED || what->type == TRP_SYSTEM_ASK_FAILED);
+}
+
+/* Bytes that may wait for the peer before such a message is dropped. There is one piece of news for each watch
+ * and each ask that the peer has open, so what it waits for bounds them, and it would need ten million to miss
+ * one. The bound is for a peer that asks on and on and never takes the answers. */
+static uint64_t send_queue_max(const trp_link_t *link, const trp_outgoing_t *what)
+{
+    uint64_t max = what->is_system ? SEND_SYSTEM_SHARE * link->queue_max : link->queue_max;
+    return send_is_news(what) ? max + TRP_LINK_NEWS_QUEUE_MAX : max;
+}
+
+/* What to do with a message to a peer that is not simply up with room: false drops it. */
+static TRP_NOINLINE bool send_admit_slow(trp_outbox_t *outbox, trp_out_t *out,
+                                         const trp_outgoing_t *what, trp_remote_verdict_t *verdict)
+{
+    if (trp_peer_state(out->peer) == TRP_LINK_DEAD) {
+        troupe_drop_t reason = (troupe_drop_t)atomic_load(&out->peer->drop_reason);
+        if (reason != TROUPE_DROP_UNKNOWN_NODE || !trp_outbox_meet_again(outbox, out)) {
+            *verdict = send_refused(reason);
+            return false;
+        }
+    }
+    trp_peer_t *peer = out->peer;
+    bool is_bulk_full = atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MAX &&
+                        send_is_bulk(outbox, what);
+    if (is_bulk_full || atomic_load(&peer->outstanding) >= send_queue_max(outbox->link, what)) {
+        atomic_fetch_add_explicit(&peer->queue_full, 1, memory_order_relaxed);
+        *verdict = send_refused(TROUPE_DROP_LINK_QUEUE_FULL);
+        return false;
+    }
+    *verdict = send_taken;
+    trp_park_t wait;
+    bool may_park =
+        !what->is_system && outbox->d != NULL; /* Who sends at an external outbox has waited. */
+    if (may_park && send_is_short(outbox, peer, what, &wait)) {
+        verdict->parking = send_park(outbox, out, wait);
+    }
+    return true;
+}
+
+static inline bool send_admit(trp_outbox_t *outbox, trp_out_t *out, const trp_outgoing_t *what,
+                              trp_remote_verdict_t *verdict)
+{
+    *verdict = send_taken;
+    trp_park_t wait;
+    if (TRP_LIKELY(trp_peer_state(out->peer) == TRP_LINK_UP &&
+                   !send_is_short(outbox, out->peer, what, &wait))) {
+        return true;
+    }
+    return send_admit_slow(outbox, out, what, verdict);
+}
+
+/* ---- bodies ---------------------------------------------------------------------------------- */
+
+/* The bytes to send: the caller's, a shared body's, or an object's encoding. */
+typedef struct send_bytes {
+    trp_view_t view;
+    trp_body_t *body; /* Reference to what holds them; NULL: the caller does. */
+} send_bytes_t;
+
+static troupe_drop_t send_gather(trp_outbox_t *outbox, const trp_outgoing_t *what,
+                                 send_bytes_t *bytes)
+{
+    *bytes = (send_bytes_t){trp_view_make(what->data, what->size), NULL};
+    if (what->shared != NULL) {
+        if (what->shared->is_object) {
+            troupe_drop_t reason = send_encode(outbox, what->shared, &bytes->body);
+            if (reason != TROUPE_DROP_LEN) {
+                return reason;
+            }
+        } else {
+            bytes->body = trp_body_ref(what->shared);
+        }
+        bytes->view = trp_view_make(trp_body_bytes(bytes->body), bytes->body->size);
+    }
+    return bytes->view.size > TROUPE_BULK_SIZE_MAX ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_LEN;
+}
+
+/* ---- bulk ------------------------------------------------------------------------------------ */
+
+static trp_body_t *send_bulk_body(trp_outbox_t *outbox, const send_bytes_t *bytes)
+{
+    if (bytes->body != NULL) {
+        return trp_body_ref(bytes->body);
+    }
+    trp_body_t *body = trp_body_new(&outbox->link->runtime->depot, bytes->view.size, false);
+    if (body != NULL) {
+        memcpy(body->data, bytes->view.data, bytes->view.size);
+    }
+    return body;
+}
+
+/* Gives a large body to the link thread and writes its stand-in's body. */
+static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_bytes_t *bytes,
+                               uint8_t standin[TRP_WIRE_STANDIN_SIZE])
+{
+    trp_body_t *body = send_bulk_body(outbox, bytes);
+    trp_bulk_out_t *bulk = trp_alloc(sizeof(*bulk));
+    if (bulk == NULL || body == NULL) {
+        if (body != NULL) {
+            trp_body_unref(body);
+        }
+        trp_free(bulk);
+        return TROUPE_DROP_OVERLOAD;
+    }
+    uint64_t id = atomic_fetch_add_explicit(&out->peer->bulk_next, 1, memory_order_relaxed);
+    *bulk =
+        (trp_bulk_out_t){{NULL, TRP_WORK_ITEM_BULK}, NULL, trp_peer_ref(out->peer), body, id, 0};
+    trp_standin_t what = {id, body->size};
+    trp_wire_put_standin(standin, &what);
+    atomic_fetch_add_explicit(&out->peer->bulk_outstanding, body->size, memory_order_relaxed);
+    trp_work_queue_push(&outbox->link->work_queue, &bulk->item);
+    return TROUPE_DROP_LEN;
+}
+
+/* ---- envelopes ------------------------------------------------------------------------------- */
+
+/* Copies a body and zeroes its padding: what was in the frame before is nobody's business. */
+static inline void send_copy(uint8_t *to, trp_view_t from)
+{
+    if (from.size > 0) {
+        trp_store_le64(to + (trp_wire_pad(from.size) - TRP_WIRE_ALIGN), 0);
+        trp_copy(to, from.data, from.size);
+    }
+}
+
+/* Writes the envelope behind `at`, which is in the open frame, and counts it. */
+static void send_finish(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, trp_envelope_t *envelope,
+                        trp_view_t body)
+{
+    envelope->size = (uint32_t)body.size;
+    uint8_t *to = trp_wire_put_envelope(at, envelope);
+    send_copy(to, body);
+    uint8_t *end = at + trp_wire_envelope_size(envelope->flags, body.size);
+    trp_outbox_wrote(outbox, out, (size_t)(end - (out->frame->data + out->frame->size)),
+                     envelope->kind == TRP_ENVELOPE_SYSTEM);
+}
+
+static void send_set_sender(const trp_outbox_t *outbox, trp_envelope_t *envelope,
+                            troupe_ref_t sender)
+{
+    envelope->sender = sender.id;
+    if (sender.node != outbox->uid && sender.node != 0) {
+        envelope->flags |= TRP_ENVELOPE_FOREIGN;
+        envelope->sender_node = sender.node;
+    }
+}
+
+/* Writes definitions and the envelope into the open frame. Nothing can fail any more. */
+static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publish_t *publish,
+                       trp_envelope_t *envelope, trp_view_t body)
+{
+    uint8_t *at = out->frame->data + out->frame->size;
+    if (publish != NULL) {
+        at += trp_ids_out_name(out, at, &publish->topic);
+        at += trp_ids_out_name(out, at, &publish->group);
+    }
+    if (envelope->kind != TRP_ENVELOPE_SYSTEM) {
+        at += trp_ids_out_type(outbox, out, at, envelope->type);
+    }
+    send_finish(outbox, out, at, envelope, body);
+}
+
+/* The long way of an envelope: any body, any sender, a publish's names. */
+static TRP_NOINLINE troupe_drop_t send_any(trp_outbox_t *outbox, trp_out_t *out,
+                                           const trp_outgoing_t *what,
+                                           const trp_link_publish_t *publish,
+                                           trp_envelope_t *envelope)
+{
+    if (trp_outbox_open(outbox, out) == NULL) {
+        return TROUPE_DROP_NO_MEMORY;
+    }
+    if (publish != NULL && (!trp_ids_out_can_name(out, &publish->topic) ||
+                            !trp_ids_out_can_name(out, &publish->group))) {
+        return TROUPE_DROP_OVERSIZE;
+    }
+    send_bytes_t bytes;
+    troupe_drop_t err = send_gather(outbox, what, &bytes);
+    if (err != TROUPE_DROP_LEN) {
+        return err;
+    }
+    uint8_t standin[TRP_WIRE_STANDIN_SIZE];
+    trp_view_t body = bytes.view;
+    if (bytes.view.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+        envelope->flags |= TRP_ENVELOPE_STANDIN;
+        body = trp_view_make(standin, sizeof(standin));
+        err = send_bulk(outbox, out, &bytes, standin);
+    }
+    if (err == TROUPE_DROP_LEN) {
+        send_write(outbox, out, publish, envelope, body);
+    }
+    if (bytes.body != NULL) {
+        trp_body_unref(bytes.body);
+    }
+    return err;
+}
+
+/* ---- the port -------------------------------------------------------------------------------- */
+
+/* A system message that overtakes: in a frame of its own for the control lane. */
+static TRP_NOINLINE troupe_drop_t send_urgent(trp_outbox_t *outbox, trp_out_t *out,
+                                              const trp_envelope_t *envelope, trp_view_t body)
+{
+    trp_frame_t *frame = trp_frame_take(&outbox->link->frames);
+    if (frame == NULL) {
+        return TROUPE_DROP_NO_MEMORY;
+    }
+    frame->lane = TRP_LANE_CONTROL;
+    frame->epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
+    send_copy(trp_wire_put_envelope(frame->data + frame->size, envelope), body);
+    frame->size += (uint32_t)trp_wire_envelope_size(envelope->flags, body.size);
+    frame->system_len = 1;
+    trp_outbox_hand_over(outbox, out, frame);
+    return TROUPE_DROP_LEN;
+}
+
+static TRP_NOINLINE troupe_drop_t send_slow(trp_outbox_t *outbox, trp_out_t *out,
+                                            const trp_outgoing_t *what)
+{
+    trp_envelope_t envelope = {
+        .kind = what->is_system ? TRP_ENVELOPE_SYSTEM : TRP_ENVELOPE_USER,
+        .type = what->is_system ? trp_system_code_of(what->type) : what->type,
+        .target = what->to.id,
+    };
+    send_set_sender(outbox, &envelope, what->sender);
+    if (what->is_urgent && what->shared == NULL) {
+        envelope.size = (uint32_t)what->size;
+        return send_urgent(outbox, out, &envelope, trp_view_make(what->data, what->size));
+    }
+    return send_any(outbox, out, what, NULL, &envelope);
+}
+
+/* A small message of bytes, of a type that the peer knows, from an actor of this node. */
+static inline bool send_is_plain(const trp_outbox_t *outbox, const trp_out_t *out,
+                                 const trp_outgoing_t *what)
+{
+    return what->shared == NULL && !what->is_system && what->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
+           out->frame != NULL && what->sender.node == outbox->uid &&
+           trp_ids_out_knows_type(out, what->type);
+}
+
+trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *what)
+{
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = trp_outbox_find(outbox, what->to.node, &reason);
+    if (TRP_UNLIKELY(out == NULL)) {
+        return send_refused(reason);
+    }
+    trp_remote_verdict_t verdict;
+    if (!send_admit(outbox, out, what, &verdict)) {
+        return verdict;
+    }
+    if (TRP_LIKELY(send_is_plain(outbox, out, what))) {
+        uint8_t *at = out->frame->data + out->frame->size;
+        trp_wire_put_fixed(at, (uint32_t)what->size,
+                           trp_wire_kind_word(TRP_ENVELOPE_USER, 0, what->type), what->to.id,
+                           what->sender.id);
+        send_copy(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(what->data, what->size));
+        trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, what->size), false);
+        return verdict;
+    }
+    reason = send_slow(outbox, out, what);
+    return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+trp_remote_verdict_t trp_outbox_send(void *context, trp_dispatcher_t *d, const trp_outgoing_t *what)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    (void)context;
+    return TRP_LIKELY(outbox != NULL) ? trp_outbox_put(outbox, what)
+                                      : send_refused(TROUPE_DROP_NODE_UNREACHABLE);
+}
+
+bool trp_outbox_is_waiting(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    if (out == NULL || trp_peer_state(out->peer) == TRP_LINK_DEAD) {
+        return false; /* It is refused. */
+    }
+    return trp_peer_state(out->peer) != TRP_LINK_UP ||
+           trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES);
+}
+
+bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    return out != NULL && atomic_load(&out->peer->counts_copies);
+}
+
+/* ---- publishes ------------------------------------------------------------------------------- */
+
+/* Whether the peer knows a name already. */
+static inline bool send_knows_name(const trp_out_t *out, const trp_link_name_t *name)
+{
+    return name->id == 0 || trp_ids_out_knows_name(out, name->id, name->generation);
+}
+
+/* A publish of few bytes of which nothing has to be defined. */
+static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_publish_t *publish,
+                                         trp_view_t *ret_bytes)
+{
+    const trp_outgoing_t *body = &publish->body;
+    *ret_bytes = trp_view_make(body->data, body->size);
+    if (body->shared != NULL) {
+        *ret_bytes = trp_view_make(trp_body_bytes(body->shared), body->shared->size);
+    }
+    return out->frame != NULL && ret_bytes->size <= TRP_LINK_ORDINARY_SIZE_MAX &&
+           (body->shared == NULL || !body->shared->is_object) &&
+           send_knows_name(out, &publish->topic) && send_knows_name(out, &publish->group) &&
+           trp_ids_out_knows_type(out, body->type);
+}
+
+trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uint64_t uid,
+                                      const trp_link_publish_t *publish)
+{
+    TRP_ASSERT(publish->route < TRP_LINK_ROUTES);
+    (void)link;
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    if (outbox == NULL) {
+        return send_refused(TROUPE_DROP_NODE_UNREACHABLE);
+    }
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = trp_outbox_find(outbox, uid, &reason);
+    if (out == NULL) {
+        return send_refused(reason);
+    }
+    trp_remote_verdict_t verdict;
+    if (!send_admit(outbox, out, &publish->body, &verdict)) {
+        return verdict;
+    }
+    trp_envelope_t envelope = {
+        .kind = TRP_ENVELOPE_TOPIC,
+        .flags = (uint8_t)(publish->route << TRP_ENVELOPE_ROUTE_SHIFT |
+                           (publish->has_token ? TRP_ENVELOPE_TOKEN : 0)),
+        .type = publish->body.type,
+        .target = publish->topic.id | (uint64_t)publish->group.id << 32,
+        .token = publish->token,
+    };
+    send_set_sender(outbox, &envelope, publish->body.sender);
+    trp_view_t bytes;
+    if (TRP_LIKELY(send_is_plain_publish(out, publish, &bytes))) {
+        send_finish(outbox, out, out->frame->data + out->frame->size, &envelope, bytes);
+        return verdict;
+    }
+    reason = send_any(outbox, out, &publish->body, publish, &envelope);
+    return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_brief_t *brief)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    if (TRP_UNLIKELY(out == NULL || out->frame == NULL ||
+                     !trp_ids_out_knows_name(out, brief->topic, brief->generation) ||
+                     !trp_ids_out_knows_type(out, brief->type) ||
+                     brief->size > TRP_LINK_ORDINARY_SIZE_MAX ||
+                     trp_peer_state(out->peer) != TRP_LINK_UP ||
+                     trp_credit_is_short(outbox->link, out->peer, TRP_PARK_FRAMES))) {
+        return false;
+    }
+    uint8_t *at = out->frame->data + out->frame->size;
+    trp_wire_put_fixed(at, brief->size, trp_wire_kind_word(TRP_ENVELOPE_TOPIC, 0, brief->type),
+                       brief->topic, brief->sender);
+    send_copy(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(brief->data, brief->size));
+    trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, brief->size), false);
+    return true;
+}

@@ -1,0 +1,255 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Sending frames. */
+
+#include "net/link/send/transmit.h"
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "net/link/peer/credit.h"
+#include "net/link/peer/handshake.h"
+#include "net/link/peer/session.h"
+#include "net/link/send/bulk_lane.h"
+#include "net/link/socket/socket.h"
+
+/* Items looked at in the hand-over: when more wait, the link thread may as well come. */
+#define TRANSMIT_ITEMS_MAX 8u
+
+void trp_transmit_add(trp_link_t *link, trp_peer_t *peer)
+{
+    if (!trp_list_is_linked(&peer->transmit)) {
+        trp_list_push_back(&link->transmit, &peer->transmit);
+    }
+}
+
+void trp_transmit_remove(trp_peer_t *peer)
+{
+    if (trp_list_is_linked(&peer->transmit)) {
+        trp_list_remove(&peer->transmit);
+    }
+}
+
+trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane)
+{
+    trp_outbound_t *conn = peer->session.conn;
+    trp_socket_t *socket = &conn->lanes[lane];
+    if (TRP_LIKELY(socket->dealer != NULL)) {
+        return socket;
+    }
+    troupe_err_t err = trp_socket_open(link, socket, conn->address);
+    if (err == TROUPE_OK) {
+        err = trp_handshake_welcome(link, conn, socket, peer->session.peer_nonce);
+    }
+    if (err != TROUPE_OK) {
+        trp_session_end(link, peer, err, "a lane can't be opened");
+        return NULL;
+    }
+    return socket;
+}
+
+/* Gives a frame to its socket. False: that has lost its connection. */
+static bool transmit_put(trp_peer_t *peer, trp_socket_t *socket, trp_frame_t *frame)
+{
+    if (!trp_socket_send_frame(socket, frame)) {
+        return false;
+    }
+    trp_counter_add(&peer->bytes_out, frame->size);
+    trp_counter_add(&peer->frames_out, 1);
+    trp_counter_add(&peer->messages_out, trp_frame_len(frame));
+    return true;
+}
+
+/* Sends one frame of a stream. False: the session has ended. */
+static bool transmit_send(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane, trp_frame_t *frame)
+{
+    trp_socket_t *socket = trp_transmit_lane(link, peer, lane);
+    if (socket == NULL) {
+        return false;
+    }
+    if (!transmit_put(peer, socket, frame)) {
+        trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
+        return false;
+    }
+    return true;
+}
+
+/* What overtakes has a lane without credit: it is rare, small and counted. */
+static bool transmit_control(trp_link_t *link, trp_peer_t *peer)
+{
+    trp_frame_t *frame = NULL;
+    while ((frame = trp_retransmit_next(&peer->control)) != NULL) {
+        if (!transmit_send(link, peer, TRP_LANE_CONTROL, frame)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* The next frame of the ordinary lane, taken off the credit. */
+static trp_frame_t *transmit_next(const trp_link_t *link, trp_peer_t *peer)
+{
+    trp_session_t *session = &peer->session;
+    trp_frame_t *frame = trp_retransmit_next(&peer->ordinary);
+    if (session->sent == session->released) {
+        session->credit_ns[TRP_PARK_FRAMES] =
+            link->now; /* From here on the peer owes us something. */
+    }
+    session->sent += frame->size;
+    return frame;
+}
+
+static bool transmit_is_behind(const trp_peer_t *peer)
+{
+    return peer->ordinary.sent_len >= TRP_LINK_GATHER_FRAMES;
+}
+
+/* Whether the last frame waits for more. However little is in it, it costs both nodes system calls and this
+ * one a frame's memory, so a peer that is behind gets few. Not until its next acknowledgement: it may only be
+ * far away. */
+static bool transmit_gathers(const trp_peer_t *peer)
+{
+    const trp_retransmit_t *stream = &peer->ordinary;
+    return transmit_is_behind(peer) && trp_timer_is_set(&peer->gather_timer) &&
+           stream->unsent == stream->last && stream->last->size < TRP_LINK_BATCH_SIZE;
+}
+
+static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
+{
+    while (peer->ordinary.unsent != NULL) {
+        if (!trp_credit_has(&peer->session)) {
+            trp_credit_wait(link, peer);
+            return true;
+        }
+        if (transmit_gathers(peer)) {
+            return true;
+        }
+        if (transmit_is_behind(peer)) {
+            trp_timer_set(link, &peer->gather_timer, trp_clock_from_ms(TRP_LINK_GATHER_MS));
+        }
+        if (!transmit_send(link, peer, TRP_LANE_ORDINARY, transmit_next(link, peer))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* ---- in the link thread's place -------------------------------------------------------------- */
+
+/* Whether nothing was handed over before that has to be done first: frames that came back can wait. Only
+ * who has the turn takes items, so they stay while they are looked at. */
+static bool transmit_is_next(trp_link_t *link)
+{
+    uint32_t len = 0;
+    for (const trp_work_item_t *item = trp_work_queue_peek(&link->work_queue); item != NULL;
+         item = item->next) {
+        if (item->kind != TRP_WORK_ITEM_RECEIVED || ++len > TRANSMIT_ITEMS_MAX) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether sending the frame at once does all that a run of the transmitter would do for its peer: nothing is
+ * before it, and nothing has to be opened, waited for or told. */
+static bool transmit_is_clear(const trp_peer_t *peer, const trp_frame_t *frame)
+{
+    const trp_session_t *session = &peer->session;
+    return session->is_up && !session->is_broken &&
+           session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL &&
+           peer->ordinary.unsent == NULL && !transmit_is_behind(peer) && trp_credit_has(session) &&
+           peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
+           frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed);
+}
+
+static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
+{
+    trp_session_t *session = &peer->session;
+    atomic_fetch_add_explicit(&peer->outstanding, frame->size, memory_order_relaxed);
+    trp_retransmit_push(&peer->ordinary, frame);
+    if (!transmit_put(peer, &session->conn->lanes[TRP_LANE_ORDINARY], transmit_next(link, peer))) {
+        session->is_broken = true; /* The link thread ends it; then the frame waits again. */
+        trp_transmit_add(link, peer);
+        trp_waker_wake(link->work_queue.waker);
+    }
+}
+
+bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
+{
+    if (frame->size > TRP_LINK_TURN_SIZE_MAX || !trp_thread_lock_try(&link->turn)) {
+        return false;
+    }
+    bool is_sent = transmit_is_next(link) && transmit_is_clear(peer, frame);
+    if (is_sent) {
+        link->now = trp_clock_now(); /* It was set when the link thread began to wait. */
+        transmit_at_once(link, peer, frame);
+    }
+    trp_thread_lock_end(&link->turn);
+    return is_sent;
+}
+
+/* ---- the link thread ------------------------------------------------------------------------- */
+
+/* Whether the peer has a session, after one that a dispatcher has found broken is ended. */
+static bool transmit_has_session(trp_link_t *link, trp_peer_t *peer)
+{
+    if (peer->session.is_up && peer->session.is_broken) {
+        trp_session_end(link, peer, TROUPE_EUNREACHABLE, "the connection was lost");
+    }
+    return peer->session.is_up;
+}
+
+bool trp_transmit_run(trp_link_t *link)
+{
+    trp_node_link_t *at = trp_list_pop_front(&link->transmit);
+    bool has_done = at != NULL;
+    for (; at != NULL; at = trp_list_pop_front(&link->transmit)) {
+        trp_peer_t *peer = TRP_CONTAINER_OF(at, trp_peer_t, transmit);
+        if (transmit_has_session(link, peer) && transmit_control(link, peer) &&
+            transmit_ordinary(link, peer)) {
+            trp_bulk_lane_transmit(link, peer);
+        }
+    }
+    return has_done;
+}
+
+/* Counts a frame that will not be sent. */
+static void transmit_drop(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame,
+                          troupe_drop_t reason)
+{
+    trp_link_count_drop(link, false, reason, frame->user_len);
+    trp_link_count_drop(link, true, reason, frame->system_len);
+    atomic_fetch_sub(&peer->outstanding, frame->size);
+    trp_frame_unref(frame);
+}
+
+/* Queues a frame. While the peer takes nothing, or is behind, small ones become one; else they are on their way at once. */
+static void transmit_queue(trp_peer_t *peer, trp_frame_t *frame)
+{
+    trp_retransmit_t *stream = frame->lane == TRP_LANE_CONTROL ? &peer->control : &peer->ordinary;
+    bool must_wait =
+        !peer->session.is_up || !trp_credit_has(&peer->session) || transmit_is_behind(peer);
+    if (must_wait && trp_retransmit_join(stream, frame)) {
+        atomic_fetch_sub(&peer->outstanding, TRP_WIRE_FRAME_SIZE); /* One header less. */
+    } else {
+        trp_retransmit_push(stream, frame);
+    }
+}
+
+void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame)
+{
+    trp_peer_t *peer = frame->peer; /* The frame's reference is now ours. */
+    frame->peer = NULL;
+    TRP_ASSERT(peer != NULL);
+    trp_session_prepare(link, peer);
+    if (trp_peer_state(peer) == TRP_LINK_DEAD) {
+        transmit_drop(link, peer, frame, (troupe_drop_t)atomic_load(&peer->drop_reason));
+    } else if (frame->epoch != atomic_load_explicit(&peer->epoch, memory_order_relaxed)) {
+        transmit_drop(link, peer, frame, TROUPE_DROP_LINK_LOST);
+        trp_credit_unpark(link, peer); /* No ack will come for it. */
+    } else {
+        transmit_queue(peer, frame);
+        trp_transmit_add(link, peer);
+    }
+    trp_peer_unref(&peer);
+}

@@ -1,0 +1,130 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Giving and taking connection slots. */
+
+#include "net/link/socket/connection_slots.h"
+
+#include "base/clock.h"
+#include "base/memory.h"
+
+typedef struct trp_connection_slot {
+    trp_table_entry_t entry; /* By descriptor. */
+    trp_node_link_t link;    /* In the list of those that wait. */
+    int fd;
+    bool is_ending;    /* It was told to leave. */
+    uint64_t since_ns; /* When it began to wait. */
+    const void *owner; /* Who has a session with it; NULL: nobody. */
+} trp_connection_slot_t;
+
+static trp_connection_slot_t *connection_slots_find(const trp_connection_slots_t *connection_slots,
+                                                    int fd)
+{
+    trp_table_entry_t *entry = trp_table_find(&connection_slots->table, &fd, sizeof(fd));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_connection_slot_t, entry) : NULL;
+}
+
+static void connection_slots_wait(trp_connection_slots_t *connection_slots,
+                                  trp_connection_slot_t *connection_slot, uint64_t now)
+{
+    connection_slot->owner = NULL;
+    connection_slot->since_ns = now;
+    trp_list_push_back(&connection_slots->waiting, &connection_slot->link);
+}
+
+static void connection_slots_free(trp_connection_slots_t *connection_slots,
+                                  trp_connection_slot_t *connection_slot)
+{
+    connection_slots->len -= connection_slot->is_ending ? 0 : 1;
+    if (trp_list_is_linked(&connection_slot->link)) {
+        trp_list_remove(&connection_slot->link);
+    }
+    trp_table_remove(&connection_slots->table, &connection_slot->entry);
+    trp_free(connection_slot);
+}
+
+void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_t len_max)
+{
+    /* Who was told to leave may take a while. Nobody chooses his descriptor: no seed is needed. */
+    trp_table_init(&connection_slots->table, 0, 2 * (size_t)len_max + 1);
+    trp_list_init(&connection_slots->waiting);
+    connection_slots->len = 0;
+    connection_slots->len_max = len_max;
+}
+
+void trp_connection_slots_fini(trp_connection_slots_t *connection_slots)
+{
+    TRP_TABLE_FOREACH (entry, &connection_slots->table) {
+        connection_slots_free(connection_slots,
+                              TRP_CONTAINER_OF(entry, trp_connection_slot_t, entry));
+    }
+    trp_table_fini(&connection_slots->table);
+}
+
+troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
+                                       uint64_t now)
+{
+    trp_connection_slots_leave(connection_slots,
+                               fd); /* Should the end of its last owner not have been told. */
+    trp_connection_slot_t *connection_slot = trp_calloc(1, sizeof(*connection_slot));
+    if (connection_slot == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    connection_slot->fd = fd;
+    troupe_err_t err = trp_table_add(&connection_slots->table, &connection_slot->entry,
+                                     &connection_slot->fd, sizeof(connection_slot->fd));
+    if (err != TROUPE_OK) {
+        trp_free(connection_slot);
+        return err;
+    }
+    connection_slots->len++;
+    connection_slots_wait(connection_slots, connection_slot, now);
+    return TROUPE_OK;
+}
+
+void trp_connection_slots_leave(trp_connection_slots_t *connection_slots, int fd)
+{
+    trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
+    if (connection_slot != NULL) {
+        connection_slots_free(connection_slots, connection_slot);
+    }
+}
+
+uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots)
+{
+    trp_node_link_t *first = trp_list_first(&connection_slots->waiting);
+    return first != NULL ? TRP_CONTAINER_OF(first, trp_connection_slot_t, link)->since_ns
+                         : TRP_CLOCK_NEVER;
+}
+
+int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots)
+{
+    trp_node_link_t *first = trp_list_pop_front(&connection_slots->waiting);
+    if (first == NULL) {
+        return -1;
+    }
+    trp_connection_slot_t *connection_slot = TRP_CONTAINER_OF(first, trp_connection_slot_t, link);
+    connection_slot->is_ending = true;
+    connection_slots->len--;
+    return connection_slot->fd;
+}
+
+void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner)
+{
+    trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
+    if (connection_slot != NULL && !connection_slot->is_ending) {
+        connection_slot->owner = owner;
+        if (trp_list_is_linked(&connection_slot->link)) {
+            trp_list_remove(&connection_slot->link);
+        }
+    }
+}
+
+void trp_connection_slots_release(trp_connection_slots_t *connection_slots, int fd,
+                                  const void *owner, uint64_t now)
+{
+    trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
+    if (connection_slot != NULL && connection_slot->owner == owner) {
+        connection_slots_wait(connection_slots, connection_slot, now);
+    }
+}

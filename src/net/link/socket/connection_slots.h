@@ -1,0 +1,50 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The connection slots for connections of others, by their descriptors: who has one, and who has to leave. A connection
+ * keeps its connection slot while it belongs to a session. Without one it may sit for a short time, and only as long as no
+ * newcomer needs the connection slot.
+ *
+ * Thread rule: connection slots belong to their thread. */
+
+#ifndef TROUPE_LINK_SOCKET_CONNECTION_SLOTS_H
+#define TROUPE_LINK_SOCKET_CONNECTION_SLOTS_H
+
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "base/list.h"
+#include "base/table.h"
+
+typedef struct trp_connection_slots {
+    trp_table_t table;  /* By descriptor. */
+    trp_list_t waiting; /* Of these, those without a session; who waits for longest is first. */
+    uint32_t len;       /* Without those that were told to leave, and are still there. */
+    uint32_t len_max;
+} trp_connection_slots_t;
+
+void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_t len_max);
+void trp_connection_slots_fini(trp_connection_slots_t *connection_slots);
+
+/* A connection has come, or has gone. EFULL; ENOMEM: there is no connection slot for it. */
+troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots, int fd,
+                                       uint64_t now);
+void trp_connection_slots_leave(trp_connection_slots_t *connection_slots, int fd);
+
+static inline bool trp_connection_slots_is_full(const trp_connection_slots_t *connection_slots)
+{
+    return connection_slots->len > connection_slots->len_max;
+}
+
+/* Since when the first has been waiting for a session; TRP_CLOCK_NEVER: nobody waits. */
+uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots);
+/* Tells the first to leave; returns its descriptor, to be shut down. -1: nobody waits. */
+int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
+
+/* The connection belongs to the session of `owner` from now on, or to that no more. */
+void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner);
+void trp_connection_slots_release(trp_connection_slots_t *connection_slots, int fd,
+                                  const void *owner, uint64_t now);
+
+#endif

@@ -1,0 +1,148 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of peers' connections. */
+
+#include "net/link/socket/inbound.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/socket/router_socket.h"
+
+trp_in_t *trp_inbound_find(trp_link_t *link, trp_view_t routing_id)
+{
+    trp_table_entry_t *entry = trp_table_find(&link->ins, routing_id.data, routing_id.size);
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_in_t, entry) : NULL;
+}
+
+trp_in_t *trp_inbound_find_lane(trp_link_t *link, uint64_t nonce, uint8_t lane)
+{
+    TRP_LIST_FOREACH (at, &link->ins_order) {
+        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->nonce == nonce && in->lane == lane) {
+            return in;
+        }
+    }
+    return NULL;
+}
+
+trp_in_t *trp_inbound_find_nonce(trp_link_t *link, uint64_t nonce)
+{
+    return trp_inbound_find_lane(link, nonce, TRP_LANE_CONTROL);
+}
+
+bool trp_inbound_is_taken(trp_link_t *link, uint64_t session_id, uint64_t nonce)
+{
+    TRP_LIST_FOREACH (at, &link->ins_order) {
+        const trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->session == session_id && in->nonce != nonce) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trp_inbound_is_same_user(const trp_in_t *in, const trp_sender_t *sender)
+{
+    return strcmp(in->user_id, sender->user_id != NULL ? sender->user_id : "") == 0;
+}
+
+void trp_inbound_join(trp_link_t *link, trp_in_t *in, uint64_t session_id)
+{
+    in->session = session_id;
+    trp_router_hold(link, in);
+}
+
+void trp_inbound_drop(trp_link_t *link, trp_in_t *in)
+{
+    trp_router_release(link, in);
+    trp_table_remove(&link->ins, &in->entry);
+    trp_list_remove(&in->link);
+    trp_peer_unref(&in->peer);
+    trp_free(in);
+}
+
+/* Makes room by dropping connections whose handshake went nowhere: oldest first, and only such as have
+ * had the time for it. */
+static void inbounds_sweep(trp_link_t *link)
+{
+    uint64_t old = trp_clock_from_ms(2 * (uint64_t)TRP_LINK_HANDSHAKE_MS);
+    TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
+        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (link->now - in->since_ns < old) {
+            return;
+        }
+        if (in->session == 0) {
+            trp_inbound_drop(link, in);
+        }
+    }
+}
+
+troupe_err_t trp_inbound_add(trp_link_t *link, const trp_sender_t *sender, uint8_t lane,
+                             trp_peer_t *peer, uint64_t nonce, trp_in_t **ret_in)
+{
+    if (sender->routing_id.size > TRP_ROUTING_ID_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (lane == TRP_LANE_CONTROL) {
+        inbounds_sweep(
+            link); /* For another lane the caller holds the control connection's entry. */
+    }
+    trp_in_t *in = trp_calloc(1, sizeof(*in));
+    if (in == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    in->routing_id_size = (uint8_t)sender->routing_id.size;
+    memcpy(in->routing_id, sender->routing_id.data, sender->routing_id.size);
+    (void)trp_text_copy(in->user_id, sizeof(in->user_id),
+                        sender->user_id != NULL ? sender->user_id : "");
+    in->lane = lane;
+    in->fd = sender->fd;
+    in->nonce = nonce;
+    in->since_ns = link->now;
+    troupe_err_t err = trp_table_add(&link->ins, &in->entry, in->routing_id, in->routing_id_size);
+    if (err != TROUPE_OK) {
+        trp_free(in);
+        return err;
+    }
+    in->peer = trp_peer_ref(peer);
+    trp_list_push_back(&link->ins_order, &in->link);
+    *ret_in = in;
+    return TROUPE_OK;
+}
+
+void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)
+{
+    TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
+        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (peer == NULL || in->peer == peer) {
+            trp_inbound_drop(link, in);
+        }
+    }
+}
+
+void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
+{
+    TRP_ASSERT(session_id != 0);
+    TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
+        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->session == session_id) {
+            trp_inbound_drop(link, in);
+        }
+    }
+}
+
+void trp_inbound_retire_session(trp_link_t *link, uint64_t session_id)
+{
+    TRP_LIST_FOREACH (at, &link->ins_order) {
+        trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->session == session_id) {
+            in->session = 0;
+            trp_router_release(link, in);
+        }
+    }
+}

@@ -1,0 +1,216 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The listening socket: where it listens, and for how many. ZeroMQ accepts whatever comes, and tries
+ * again and again when descriptors run out; so the link gives out the places for connections (connection_slots.h),
+ * and turns newcomers away itself when there are no descriptors. */
+
+#include "net/link/socket/router_socket.h"
+
+#include <string.h>
+#include <sys/resource.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "net/link/socket/socket.h"
+
+#define ROUTER_RESTOCK_MS 20u /* Between attempts to have a descriptor in reserve again. */
+
+/* ---- addresses ------------------------------------------------------------------------------- */
+
+bool trp_router_is_loopback(const char *address)
+{
+    return strncmp(address, "127.", 4) == 0 || strncmp(address, "localhost:", 10) == 0 ||
+           strncmp(address, "[::1]:", 6) == 0;
+}
+
+/* The colon before the port; NULL when there is none. */
+static const char *address_colon(const char *address)
+{
+    const char *colon = strrchr(address, ':');
+    return colon != NULL && colon != address && colon[1] != '\0' ? colon : NULL;
+}
+
+bool trp_address_is_valid(const char *address)
+{
+    uint64_t port = 0;
+    const char *colon = address_colon(address);
+    return colon != NULL && strlen(address) <= TRP_LINK_ADDRESS_SIZE_MAX &&
+           trp_text_parse_u64(colon + 1, UINT16_MAX, &port) == TROUPE_OK;
+}
+
+/* Puts the port that was bound in the place of port 0. */
+static void address_set_port(char *address, size_t size, const char *port)
+{
+    char *colon = strrchr(address, ':');
+    TRP_ASSERT(colon != NULL);
+    if (strcmp(colon, ":0") == 0) {
+        size_t used = (size_t)(colon + 1 - address);
+        (void)trp_text_copy(colon + 1, size - used, port);
+    }
+}
+
+/* ---- binding --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_router_bind(trp_link_t *link)
+{
+    int fd = -1;
+    uint16_t port = 0;
+    troupe_err_t err = trp_listener_open(&link->listener_fd, link->listen, &fd, &port);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    char endpoint[TRP_LINK_ADDRESS_SIZE_MAX + 16];
+    (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", link->listen);
+    if (zmq_setsockopt(link->router, ZMQ_USE_FD, &fd, sizeof(fd)) != 0 ||
+        zmq_bind(link->router, endpoint) != 0) {
+        (void)close(fd);
+        trp_listener_close(&link->listener_fd);
+        return TROUPE_EINVAL;
+    }
+    char text[8];
+    (void)trp_text_format(text, sizeof(text), "%u", (unsigned)port);
+    address_set_port(link->listen, sizeof(link->listen), text);
+    address_set_port(link->advertise, sizeof(link->advertise), text);
+    return TROUPE_OK;
+}
+
+/* ---- how many -------------------------------------------------------------------------------- */
+
+/* Inbound connections to take: as wanted, and never more than descriptors allow. */
+static uint32_t router_connections_max(uint32_t wanted)
+{
+    struct rlimit limit = {0, 0};
+    uint64_t files = 1024;
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY) {
+        files = limit.rlim_cur;
+    }
+    /* Half is for others: our own connections, files, clients. */
+    uint64_t max = files / 2 > TRP_LINK_INBOUND_MAX ? TRP_LINK_INBOUND_MAX : files / 2;
+    return wanted != 0 && wanted < max ? wanted : (uint32_t)max;
+}
+
+/* Sends who has been waiting for a session for longest away. ZeroMQ has no call for that; it notices when the
+ * connection is shut down, and closes it. */
+static void router_end_first(trp_link_t *link)
+{
+    int fd = trp_connection_slots_end_first(&link->connection_slots);
+    if (fd >= 0) {
+        trp_listener_refuse(&link->listener_fd, fd);
+    }
+}
+
+static void router_on_timer(trp_link_t *link, void *owner)
+{
+    const uint64_t patience = link->unverified_peer_ns;
+    (void)owner;
+    trp_router_take_events(link); /* A descriptor may be another's by now. */
+    uint64_t end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), patience);
+    while (end <= link->now) {
+        router_end_first(link);
+        end = trp_clock_add(trp_connection_slots_first(&link->connection_slots), patience);
+    }
+    if (end != TRP_CLOCK_NEVER) {
+        trp_timer_set(link, &link->connection_slots_timer, end - link->now);
+    }
+}
+
+static void router_watch_connection_slots(trp_link_t *link)
+{
+    if (!trp_timer_is_set(&link->connection_slots_timer)) {
+        trp_timer_set(link, &link->connection_slots_timer, link->unverified_peer_ns);
+    }
+}
+
+/* Others may be faster than we are when a descriptor is free: tries until there is one in reserve again, as
+ * without it nobody can be turned away. */
+static bool router_restock(trp_link_t *link)
+{
+    bool is_stocked = trp_listener_restock(&link->listener_fd);
+    if (!is_stocked && !trp_timer_is_set(&link->reserve_timer)) {
+        trp_timer_set(link, &link->reserve_timer, trp_clock_from_ms(ROUTER_RESTOCK_MS));
+    }
+    return is_stocked;
+}
+
+static void router_on_reserve_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    (void)router_restock(link);
+}
+
+static void router_accepted(trp_link_t *link, int fd)
+{
+    if (trp_connection_slots_come(&link->connection_slots, fd, link->now) != TROUPE_OK) {
+        trp_listener_refuse(&link->listener_fd, fd);
+        return;
+    }
+    router_watch_connection_slots(link);
+    if (trp_connection_slots_is_full(&link->connection_slots)) {
+        router_end_first(link); /* It may be the newcomer, when all others have sessions. */
+        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
+                        "link.full", "connections=%u max=%u", link->connection_slots.len,
+                        link->connection_slots.len_max);
+    }
+    if (!router_restock(link)) {
+        router_end_first(link); /* ZeroMQ has let somebody in with the reserve. */
+    }
+}
+
+static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
+{
+    switch (event->event) {
+    case ZMQ_EVENT_ACCEPTED:
+        router_accepted(link, (int)event->value);
+        break;
+    case ZMQ_EVENT_ACCEPT_FAILED:
+        /* Who is without a session makes room for the next, and so on until nobody waits. */
+        if (!trp_listener_turn_away(&link->listener_fd)) {
+            router_end_first(link);
+        }
+        (void)router_restock(link);
+        break;
+    case ZMQ_EVENT_DISCONNECTED:
+        trp_connection_slots_leave(&link->connection_slots, (int)event->value);
+        break;
+    case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
+    case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
+    case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
+        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
+                        "link.handshake.failed", "event=%u code=%u", (unsigned)event->event,
+                        (unsigned)event->value);
+        break;
+    default:
+        break;
+    }
+}
+
+void trp_router_take_events(trp_link_t *link)
+{
+    trp_monitor_event_t event;
+    while (trp_monitor_next(link->listener, &event)) {
+        router_on_event(link, &event);
+    }
+}
+
+void trp_router_hold(trp_link_t *link, const trp_in_t *in)
+{
+    trp_router_take_events(link); /* That it was accepted may still have to be told. */
+    trp_connection_slots_hold(&link->connection_slots, in->fd, in);
+}
+
+void trp_router_release(trp_link_t *link, const trp_in_t *in)
+{
+    trp_connection_slots_release(&link->connection_slots, in->fd, in, link->now);
+    router_watch_connection_slots(link);
+}
+
+void trp_router_init(trp_link_t *link)
+{
+    trp_connection_slots_init(&link->connection_slots,
+                              router_connections_max(link->options.connections_max));
+    trp_timer_init(&link->connection_slots_timer, router_on_timer, NULL);
+    trp_timer_init(&link->reserve_timer, router_on_reserve_timer, NULL);
+}

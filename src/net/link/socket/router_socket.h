@@ -1,0 +1,32 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The listening socket: addresses, and how many connections it takes.
+ *
+ * Thread rule: the link thread; what takes no link may be called on any. */
+
+#ifndef TROUPE_LINK_SOCKET_ROUTER_SOCKET_H
+#define TROUPE_LINK_SOCKET_ROUTER_SOCKET_H
+
+#include "net/link/socket/socket.h"
+
+/* "host:port", with brackets around an IPv6 host. */
+bool trp_address_is_valid(const char *address);
+bool trp_router_is_loopback(const char *address);
+
+/* Listens at the address in `listen`; sets the ports there and in `advertise` that were 0. Errors of
+ * trp_listener_open. */
+troupe_err_t trp_router_bind(trp_link_t *link);
+
+/* Before all else. */
+void trp_router_init(trp_link_t *link);
+
+/* Takes what the ROUTER's monitor has told. */
+void trp_router_take_events(trp_link_t *link);
+
+/* A connection of a peer belongs to a session from now on, or to that no more: who belongs to none for long is
+ * sent away. */
+void trp_router_hold(trp_link_t *link, const trp_in_t *in);
+void trp_router_release(trp_link_t *link, const trp_in_t *in);
+
+#endif

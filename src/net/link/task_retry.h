@@ -1,0 +1,54 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Tasks that the link thread owes to dispatchers: events, large bodies, the end of waiting. Somebody waits
+ * for each of them, so none may be lost because there is no memory for its cell just now: it is kept
+ * here, in order, and given later.
+ *
+ *     link thread --task--> dispatchers
+ *               \--no memory--> [task][task][task] --every 10 ms--> dispatchers
+ *
+ * Thread rule: the thread of the endpoint, which is the link's. */
+
+#ifndef TROUPE_LINK_TASK_RETRY_H
+#define TROUPE_LINK_TASK_RETRY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "actor/delivery/channel_set.h"
+#include "net/link/topic_hooks.h"
+
+#define TRP_TASK_RETRY_LEN_MAX 256u
+#define TRP_TASK_RETRY_RETRY_MS 10
+#define TRP_TASK_RETRY_SIZE_MAX 32u /* Of a payload. */
+
+typedef struct trp_task_retry_task {
+    trp_task_t task;                    /* Its payload is the one below. */
+    uint64_t mask[TRP_LINK_MASK_WORDS]; /* Dispatchers that have not got it yet. */
+    uint64_t payload[TRP_TASK_RETRY_SIZE_MAX / sizeof(uint64_t)];
+} trp_task_retry_task_t;
+
+typedef struct trp_task_retry {
+    trp_channel_set_t *endpoint; /* Borrowed. */
+    trp_task_retry_task_t ring[TRP_TASK_RETRY_LEN_MAX];
+    uint32_t first;
+    uint32_t len;
+} trp_task_retry_t;
+
+void trp_task_retry_init(trp_task_retry_t *owed, trp_channel_set_t *endpoint);
+
+/* Gives the task to each dispatcher in the mask, now or later, behind those that are owed already. EFULL:
+ * to none; too many are owed. */
+troupe_err_t trp_task_retry_post(trp_task_retry_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                                 const trp_task_t *task);
+
+/* Gives what there is memory for by now; true when all is given. To be called every TRP_TASK_RETRY_RETRY_MS. */
+bool trp_task_retry_run(trp_task_retry_t *owed);
+
+/* The dispatchers have ended: abandons what they have not got. */
+void trp_task_retry_fini(trp_task_retry_t *owed);
+
+#endif

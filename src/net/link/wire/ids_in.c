@@ -1,0 +1,223 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The tables of a peer's numbers. */
+
+#include "net/link/wire/ids_in.h"
+
+#include <string.h>
+
+#include "actor/memory/types.h"
+#include "base/assert.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/wire/type_version.h"
+#include "net/link/wire/wire.h"
+
+void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
+                     const trp_link_topic_hooks_t *hooks)
+{
+    TRP_ASSERT(hooks != NULL);
+    memset(numbers, 0, sizeof(*numbers));
+    numbers->uid = uid;
+    numbers->types = types;
+    numbers->hooks = hooks;
+}
+
+static void ids_in_forget_page(trp_ids_in_t *numbers, uint32_t *page)
+{
+    for (uint32_t i = 0; i < TRP_IDS_IN_PAGE; i++) {
+        if (page[i] != 0 && numbers->hooks->undefine != NULL) {
+            numbers->hooks->undefine(numbers->hooks->context, numbers->uid, page[i]);
+        }
+    }
+    trp_free(page);
+}
+
+void trp_ids_in_fini(trp_ids_in_t *numbers)
+{
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(numbers->pages); i++) {
+        if (numbers->pages[i] != NULL) {
+            ids_in_forget_page(numbers, numbers->pages[i]);
+            numbers->pages[i] = NULL;
+        }
+    }
+    for (uint32_t i = 0; numbers->type_unknown != NULL && i < TRP_LINK_TYPES_MAX; i++) {
+        trp_free(numbers->type_unknown[i]);
+    }
+    trp_free(numbers->type_unknown);
+    trp_free(numbers->type_ids);
+    trp_free(numbers->type_named);
+    numbers->type_unknown = NULL;
+    numbers->type_ids = NULL;
+    numbers->type_named = NULL;
+}
+
+/* ---- types ----------------------------------------------------------------------------------- */
+
+static void ids_in_tell(const trp_ids_in_t *numbers, const trp_type_t *own, uint64_t version,
+                        const char *reason)
+{
+    char text[TROUPE_TYPE_NAME_SIZE_MAX + TRP_VERSION_REASON_SIZE + 64];
+    (void)trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
+                          own->name, (unsigned long long)own->version, (unsigned long long)version,
+                          reason);
+    TRP_LOG(numbers->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, "type.refused", "peer=%016llx text=%s",
+            (unsigned long long)numbers->uid, text);
+}
+
+/* Compares two versions, for a peer no more than it may cost. */
+static troupe_err_t ids_in_compare(trp_ids_in_t *numbers, const trp_type_t *own,
+                                   const trp_definition_t *definition)
+{
+    char reason[TRP_VERSION_REASON_SIZE];
+    size_t size = own->version != definition->version ? definition->description.size : 0;
+    if (size > TRP_LINK_COMPARED_MAX - numbers->compared_size) {
+        ids_in_tell(numbers, own, definition->version, "the peer has too much to compare");
+        return TROUPE_EVERSION;
+    }
+    troupe_err_t err = trp_version_check(own, definition, reason);
+    numbers->compared_size += err != TROUPE_ENOMEM ? size : 0;
+    if (err == TROUPE_EVERSION) {
+        ids_in_tell(numbers, own, definition->version, reason);
+    }
+    return err;
+}
+
+/* The node's own type that a definition names, as far as bodies of the one are understood as the other. ENOENT: there is
+ * none so far; EVERSION: it is not the same; EPROTOCOL: the name has another number, so that each is compared once;
+ * ENOMEM: nobody can tell now. */
+static troupe_err_t ids_in_find_type(trp_ids_in_t *numbers, uint16_t number,
+                                     const trp_definition_t *definition)
+{
+    troupe_type_t type = {0};
+    const char *name = (const char *)definition->name.data;
+    if (numbers->types == NULL ||
+        trp_types_find(numbers->types, name, definition->name.size, &type) != TROUPE_OK) {
+        return TROUPE_ENOENT;
+    }
+    uint16_t *named = &numbers->type_named[type.id];
+    if (*named != 0 && *named != number) {
+        return TROUPE_EPROTOCOL;
+    }
+    *named = number;
+    troupe_err_t err = ids_in_compare(numbers, trp_types_at(numbers->types, type.id), definition);
+    if (err == TROUPE_OK) {
+        numbers->type_ids[number] = type.id;
+    }
+    return err;
+}
+
+static troupe_err_t ids_in_make_types(trp_ids_in_t *numbers)
+{
+    if (numbers->type_ids == NULL) {
+        numbers->type_ids = trp_calloc(TRP_LINK_TYPES_MAX, sizeof(*numbers->type_ids));
+    }
+    if (numbers->type_unknown == NULL) {
+        numbers->type_unknown = trp_calloc(TRP_LINK_TYPES_MAX, sizeof(*numbers->type_unknown));
+    }
+    if (numbers->type_named == NULL) {
+        numbers->type_named = trp_calloc(TROUPE_TYPES_MAX, sizeof(*numbers->type_named));
+    }
+    bool are_there = numbers->type_ids != NULL && numbers->type_unknown != NULL;
+    return are_there && numbers->type_named != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+/* Keeps what can't be found. Without room for its description only the same version will do. */
+static troupe_err_t ids_in_keep_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body,
+                                     const trp_definition_t *definition, bool is_refused)
+{
+    size_t described = definition->description.size;
+    if (is_refused || described > TRP_LINK_DESCRIPTIONS_MAX - numbers->described_size) {
+        body.size -= described;
+        described = 0;
+    }
+    trp_unknown_type_t *unknown = trp_alloc(sizeof(*unknown) + body.size);
+    if (unknown == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    unknown->is_refused = is_refused;
+    unknown->size = (uint32_t)body.size;
+    memcpy(unknown->definition, body.data, body.size);
+    numbers->described_size += described;
+    numbers->type_unknown[number] = unknown;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body)
+{
+    trp_definition_t definition;
+    troupe_err_t err = trp_definition_get(body, &definition);
+    if (err != TROUPE_OK || number == 0 || number >= TRP_LINK_TYPES_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    err = ids_in_make_types(numbers);
+    if (err != TROUPE_OK || numbers->type_ids[number] != 0 ||
+        numbers->type_unknown[number] != NULL) {
+        return err; /* A repeated definition: types never change their number. */
+    }
+    err = ids_in_find_type(numbers, number, &definition);
+    return err == TROUPE_ENOENT || err == TROUPE_EVERSION
+               ? ids_in_keep_type(numbers, number, body, &definition, err == TROUPE_EVERSION)
+               : err;
+}
+
+uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number)
+{
+    trp_definition_t definition;
+    if (number == TROUPE_TYPE_BYTES.id || number == TROUPE_TYPE_TEXT.id) {
+        return number;
+    }
+    if (number >= TRP_LINK_TYPES_MAX || numbers->type_unknown == NULL ||
+        numbers->type_unknown[number] == NULL || numbers->type_unknown[number]->is_refused) {
+        return 0;
+    }
+    trp_unknown_type_t *unknown = numbers->type_unknown[number];
+    troupe_err_t err =
+        trp_definition_get(trp_view_make(unknown->definition, unknown->size), &definition);
+    TRP_ASSERT(err == TROUPE_OK); /* It was read before. */
+    err = ids_in_find_type(numbers, number, &definition);
+    unknown->is_refused = err == TROUPE_EVERSION || err == TROUPE_EPROTOCOL;
+    if (err == TROUPE_OK) {
+        numbers->type_unknown[number] = NULL;
+        numbers->described_size -= definition.description.size;
+        trp_free(unknown);
+    }
+    return numbers->type_ids[number];
+}
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
+{
+    uint32_t **page = &numbers->pages[number / TRP_IDS_IN_PAGE];
+    if (*page == NULL) {
+        *page = trp_calloc(TRP_IDS_IN_PAGE, sizeof(**page));
+    }
+    return *page != NULL ? &(*page)[number % TRP_IDS_IN_PAGE] : NULL;
+}
+
+troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_view_t body)
+{
+    uint32_t generation = 0;
+    uint8_t space = 0;
+    if (trp_view_take_u32(&body, &generation) != TROUPE_OK ||
+        trp_view_take_u8(&body, &space) != TROUPE_OK || number == 0 ||
+        number >= TRP_LINK_NAMES_MAX || body.size > TRP_LINK_TOPIC_NAME_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (numbers->hooks->define == NULL) {
+        return TROUPE_OK;
+    }
+    uint32_t *slot = ids_in_slot(numbers, (uint32_t)number);
+    if (slot == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    /* Define first: when it is the same name again, its count never falls to nothing. */
+    uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
+    if (*slot != 0 && numbers->hooks->undefine != NULL) {
+        numbers->hooks->undefine(numbers->hooks->context, numbers->uid, *slot);
+    }
+    *slot = id;
+    return TROUPE_OK;
+}

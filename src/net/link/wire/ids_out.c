@@ -1,0 +1,96 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Definitions of types and names. */
+
+#include "net/link/wire/ids_out.h"
+
+#include <string.h>
+
+#include "actor/memory/types.h"
+#include "base/memory.h"
+#include "net/link/wire/type_version.h"
+
+/* Writes a definition envelope and returns its size. `head_size` bytes of head, then the name. */
+static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const uint8_t *head,
+                            size_t head_size, trp_view_t name)
+{
+    uint8_t *body = trp_wire_put_envelope(at, envelope);
+    memcpy(body, head, head_size);
+    memcpy(body + head_size, name.data, name.size);
+    return trp_wire_envelope_size(0, head_size + name.size);
+}
+
+/* Behind the name, for a peer that takes it. Until its HELLO has come that is taken for granted (see session_resume). */
+static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uint8_t *at,
+                                     size_t *ret_size)
+{
+    if (type->layout == NULL || atomic_load(&out->peer->is_terse)) {
+        return TROUPE_OK;
+    }
+    atomic_store(&out->peer->was_described, true);
+    return trp_version_describe(type->layout, at, ret_size);
+}
+
+size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, uint16_t id)
+{
+    if (TRP_LIKELY(trp_ids_out_knows_type(out, id))) {
+        return 0;
+    }
+    const trp_type_t *type = trp_types_at(outbox->types, id);
+    if (type == NULL || id >= TRP_LINK_TYPES_MAX) {
+        return 0; /* The peer will not know it: counted there. */
+    }
+    trp_view_t name = trp_view_from_string(type->name);
+    uint8_t head[TRP_WIRE_TYPE_DEFINITION_SIZE];
+    trp_store_le64(head, type->version);
+    uint8_t *end = at + TRP_WIRE_ENVELOPE_SIZE + sizeof(head) + name.size;
+    size_t more = 0;
+    if (ids_out_describe(out, type, end + 1, &more) == TROUPE_ENOMEM) {
+        return 0; /* Defined with the next one: the peer would stay with what it is told now. */
+    }
+    out->types[id / 64u] |= UINT64_C(1) << (id % 64u);
+    more += more > 0 ? 1 : 0;
+    trp_envelope_t envelope = {
+        .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size + more)};
+    (void)ids_out_write(at, &envelope, head, sizeof(head), name);
+    if (more > 0) {
+        *end = 0; /* Names have none. */
+    }
+    return trp_wire_envelope_size(0, envelope.size);
+}
+
+/* The generation that the peer knows under the id; NULL without memory or out of bounds. */
+static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
+{
+    if (id >= TRP_LINK_NAMES_MAX) {
+        return NULL;
+    }
+    uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
+    if (TRP_UNLIKELY(*page == NULL)) {
+        *page = trp_calloc(TRP_OUTBOX_NAME_PAGE, sizeof(**page));
+    }
+    return *page != NULL ? &(*page)[id % TRP_OUTBOX_NAME_PAGE] : NULL;
+}
+
+bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name)
+{
+    return name->id == 0 || (ids_out_known_name(out, name->id) != NULL &&
+                             name->bytes.size <= TRP_LINK_TOPIC_NAME_SIZE_MAX);
+}
+
+size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name)
+{
+    uint32_t *known = name->id != 0 ? ids_out_known_name(out, name->id) : NULL;
+    if (TRP_LIKELY(known == NULL || *known == name->generation)) {
+        return 0;
+    }
+    *known = name->generation;
+    uint8_t head[TRP_WIRE_NAME_DEFINITION_SIZE];
+    trp_store_le32(head, name->generation);
+    head[4] = name->space;
+    trp_envelope_t envelope = {.kind = TRP_ENVELOPE_NAME,
+                               .target = name->id,
+                               .size = (uint32_t)(sizeof(head) + name->bytes.size)};
+    return ids_out_write(at, &envelope, head, sizeof(head), name->bytes);
+}

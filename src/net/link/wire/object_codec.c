@@ -1,0 +1,180 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/link/wire/object_codec.h"
+
+#include <string.h>
+
+#include "actor/memory/body.h"
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/memory.h"
+
+/* ---- locks ----------------------------------------------------------------------------------- */
+
+void trp_objects_init(trp_objects_t *objects, trp_depot_t *depot)
+{
+    objects->depot = depot;
+    for (uint32_t i = 0; i < TRP_OBJECT_LOCKS; i++) {
+        (void)pthread_mutex_init(&objects->locks[i], NULL);
+    }
+}
+
+void trp_objects_fini(trp_objects_t *objects)
+{
+    for (uint32_t i = 0; i < TRP_OBJECT_LOCKS; i++) {
+        (void)pthread_mutex_destroy(&objects->locks[i]);
+    }
+}
+
+static pthread_mutex_t *object_lock(trp_objects_t *objects, const void *source)
+{
+    uint64_t hash = trp_hash_u64((uint64_t)(uintptr_t)source);
+    pthread_mutex_t *lock = &objects->locks[hash % TRP_OBJECT_LOCKS];
+    (void)pthread_mutex_lock(lock);
+    return lock;
+}
+
+/* ---- encoding -------------------------------------------------------------------------------- */
+
+#define ENCODE_PROBE_SIZE 512u /* Up to this size one pass will do. */
+
+static troupe_drop_t encode_whole(trp_objects_t *objects, const trp_type_t *type,
+                                  const trp_body_t *object, trp_body_t **ret_bytes)
+{
+    uint8_t probe[ENCODE_PROBE_SIZE];
+    size_t size = 0;
+    if (type->encode(object->object, probe, sizeof(probe), &size) != TROUPE_OK) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    if (size > type->size_max || size > TROUPE_BULK_SIZE_MAX) {
+        return TROUPE_DROP_OVERSIZE;
+    }
+    trp_body_t *bytes = trp_body_new(objects->depot, size, false);
+    if (bytes == NULL) {
+        return TROUPE_DROP_OVERLOAD;
+    }
+    size_t written = size;
+    if (size <= sizeof(probe)) {
+        memcpy(bytes->data, probe, size);
+    } else if (type->encode(object->object, bytes->data, size, &written) != TROUPE_OK ||
+               written > size) {
+        trp_body_unref(bytes);
+        return TROUPE_DROP_BAD_BODY;
+    }
+    bytes->type = type->id;
+    bytes->size = written;
+    *ret_bytes = bytes;
+    return TROUPE_DROP_LEN;
+}
+
+troupe_drop_t trp_object_encode(trp_objects_t *objects, const trp_type_t *type, trp_body_t *object,
+                                trp_body_t **ret_bytes)
+{
+    troupe_drop_t reason = TROUPE_DROP_LEN;
+    pthread_mutex_t *lock = object_lock(objects, object);
+    if (object->twin == NULL) {
+        reason = encode_whole(objects, type, object, &object->twin);
+    }
+    if (reason == TROUPE_DROP_LEN) {
+        *ret_bytes = trp_body_ref(object->twin);
+    }
+    (void)pthread_mutex_unlock(lock);
+    return reason;
+}
+
+/* ---- decoding -------------------------------------------------------------------------------- */
+
+/* Gives the object that the bytes stand for to the body, and counts it: as what its type says, for few bytes
+ * may become a large object. */
+static troupe_drop_t decode_to(const trp_type_t *type, trp_view_t bytes, trp_body_t *body)
+{
+    void *object = NULL;
+    if (type->decode(bytes.data, bytes.size, &object) != TROUPE_OK) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    if (!trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
+        type->free_object(object);
+        return TROUPE_DROP_OVERLOAD;
+    }
+    body->free_object = type->free_object;
+    body->type = type->id;
+    return TROUPE_DROP_LEN;
+}
+
+troupe_drop_t trp_object_decode(trp_objects_t *objects, const trp_type_t *type, trp_view_t bytes,
+                                trp_body_t **ret_object)
+{
+    if (bytes.size > type->size_max) {
+        return TROUPE_DROP_OVERSIZE;
+    }
+    trp_body_t *body = trp_body_new(objects->depot, 0, false);
+    if (body == NULL) {
+        return TROUPE_DROP_OVERLOAD;
+    }
+    troupe_drop_t reason = decode_to(type, bytes, body);
+    if (reason != TROUPE_DROP_LEN) {
+        trp_body_unref(body);
+        return reason;
+    }
+    *ret_object = body;
+    return TROUPE_DROP_LEN;
+}
+
+troupe_drop_t trp_object_of_body(trp_objects_t *objects, const trp_type_t *type, trp_body_t *bytes,
+                                 trp_body_t **ret_object)
+{
+    troupe_drop_t reason = TROUPE_DROP_LEN;
+    pthread_mutex_t *lock = object_lock(objects, bytes);
+    if (bytes->twin == NULL) {
+        trp_view_t view = trp_view_make(trp_body_bytes(bytes), bytes->size);
+        reason = trp_object_decode(objects, type, view, &bytes->twin);
+    }
+    if (reason == TROUPE_DROP_LEN) {
+        *ret_object = trp_body_ref(bytes->twin);
+    }
+    (void)pthread_mutex_unlock(lock);
+    return reason;
+}
+
+/* ---- rows ------------------------------------------------------------------------------------ */
+
+/* Where the object is kept; NULL without memory, and then each dispatcher decodes its own. */
+static trp_body_t **row_place(trp_object_row_t *row, uint32_t number)
+{
+    if (row->items == NULL) {
+        row->items = trp_calloc(row->len, sizeof(trp_body_t *));
+    }
+    return row->items != NULL ? &row->items[number] : NULL;
+}
+
+troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
+                                trp_object_row_t *row, uint32_t number, trp_view_t bytes,
+                                trp_body_t **ret_object)
+{
+    TRP_ASSERT(number < row->len);
+    troupe_drop_t reason = TROUPE_DROP_LEN;
+    pthread_mutex_t *lock = object_lock(objects, row);
+    trp_body_t **place = row_place(row, number);
+    if (place != NULL && *place != NULL) {
+        *ret_object = trp_body_ref(*place);
+    } else {
+        reason = trp_object_decode(objects, type, bytes, ret_object);
+        if (reason == TROUPE_DROP_LEN && place != NULL) {
+            *place = trp_body_ref(*ret_object);
+        }
+    }
+    (void)pthread_mutex_unlock(lock);
+    return reason;
+}
+
+void trp_object_row_fini(trp_object_row_t *row)
+{
+    for (uint32_t i = 0; i < row->len; i++) {
+        if (row->items[i] != NULL) {
+            trp_body_unref(row->items[i]);
+        }
+    }
+    trp_free(row->items);
+    *row = (trp_object_row_t){NULL, 0};
+}

@@ -1,0 +1,59 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Objects, and the bytes that stand for them between nodes. Each form is made once, by whoever needs it first,
+ * and lives as long as the other: an object that goes to five nodes is encoded once, and one that comes for all
+ * dispatchers of a node is decoded once.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_LINK_WIRE_OBJECT_CODEC_H
+#define TROUPE_LINK_WIRE_OBJECT_CODEC_H
+
+#include <pthread.h>
+#include <stdint.h>
+
+#include <troupe/events.h>
+
+#include "actor/memory/body.h"
+#include "actor/memory/types.h"
+#include "base/view.h"
+
+#define TRP_OBJECT_LOCKS 16u
+
+/* Whoever makes a form has the lock that its source falls on; others who need it wait, as they would have had to
+ * make it themselves. */
+typedef struct trp_objects {
+    trp_depot_t *depot; /* Whose memory they take; NULL: there are none. */
+    pthread_mutex_t locks[TRP_OBJECT_LOCKS];
+} trp_objects_t;
+
+/* The objects of bytes that lie together, and that several dispatchers go through. */
+typedef struct trp_object_row {
+    trp_body_t **items; /* References; NULL: none was needed yet. */
+    uint32_t len;
+} trp_object_row_t;
+
+void trp_objects_init(trp_objects_t *objects, trp_depot_t *depot);
+void trp_objects_fini(trp_objects_t *objects);
+
+/* All return TROUPE_DROP_LEN when it went well, and then give a reference out. */
+
+troupe_drop_t trp_object_encode(trp_objects_t *objects, const trp_type_t *type, trp_body_t *object,
+                                trp_body_t **ret_bytes);
+
+/* Of bytes that nobody else decodes. */
+troupe_drop_t trp_object_decode(trp_objects_t *objects, const trp_type_t *type, trp_view_t bytes,
+                                trp_body_t **ret_object);
+/* Of bytes in a shared body. */
+troupe_drop_t trp_object_of_body(trp_objects_t *objects, const trp_type_t *type, trp_body_t *bytes,
+                                 trp_body_t **ret_object);
+/* Of bytes with that number in a row, which is below its length. */
+troupe_drop_t trp_object_of_row(trp_objects_t *objects, const trp_type_t *type,
+                                trp_object_row_t *row, uint32_t number, trp_view_t bytes,
+                                trp_body_t **ret_object);
+
+/* Nobody goes through the row any more. */
+void trp_object_row_fini(trp_object_row_t *row);
+
+#endif

@@ -1,0 +1,100 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The hand-over: how other threads give work to the link thread.
+ *
+ *     producers --push (one compare-and-swap)--> [c] -> [b] -> [a]    newest first
+ *     link thread --take (one exchange)--------> a, b, c              turned round
+ *
+ * Items are embedded in what they carry, so nothing is allocated. What one producer pushes is taken in
+ * its order. A batch is 32 KiB, so producers meet here about once in 20 us.
+ *
+ * Thread rule: push on any thread; take and peek on the link thread, or with its turn (thread_lock.h). */
+
+#ifndef TROUPE_LINK_WORK_QUEUE_H
+#define TROUPE_LINK_WORK_QUEUE_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "actor/delivery/channel_set.h"
+#include "base/attr.h"
+
+typedef enum trp_work_item_kind {
+    TRP_WORK_ITEM_FRAME = 1, /* trp_frame_t: a batch of a dispatcher. */
+    TRP_WORK_ITEM_BULK,      /* trp_bulk_out_t: a bulk body. */
+    TRP_WORK_ITEM_SERVICE,   /* trp_service_out_t: a message of a control service. */
+    TRP_WORK_ITEM_RECEIVED,  /* trp_received_t: a frame that all dispatchers have dropped. */
+    TRP_WORK_ITEM_COMMAND,   /* trp_command_t: a call of another thread. */
+    TRP_WORK_ITEM_FORGET,    /* trp_peer_t: it is gone for good. */
+    TRP_WORK_ITEM_DOOR,      /* trp_external_outbox_t: plain threads have written something. */
+    TRP_WORK_ITEM_ROOM,      /* trp_peer_t: dispatchers have taken large bodies of it. */
+} trp_work_item_kind_t;
+
+typedef struct trp_work_item {
+    struct trp_work_item *next;
+    trp_work_item_kind_t kind;
+} trp_work_item_t;
+
+typedef struct trp_work_queue {
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic(trp_work_item_t *) head;
+    TRP_ALIGNED(TRP_CACHE_LINE) trp_waker_t *waker; /* The link thread's; borrowed. */
+} trp_work_queue_t;
+
+static inline void trp_work_queue_init(trp_work_queue_t *work_queue, trp_waker_t *waker)
+{
+    atomic_store_explicit(&work_queue->head, NULL, memory_order_relaxed);
+    work_queue->waker = waker;
+}
+
+/* Gives an item without waking: for what can wait until the link thread has something to do. */
+static inline void trp_work_queue_put(trp_work_queue_t *work_queue, trp_work_item_t *item)
+{
+    trp_work_item_t *head = atomic_load_explicit(&work_queue->head, memory_order_relaxed);
+    do {
+        item->next = head;
+        /* Release: pairs with the acquire in trp_work_queue_take; the item's contents come before. */
+    } while (!atomic_compare_exchange_weak_explicit(&work_queue->head, &head, item,
+                                                    memory_order_release, memory_order_relaxed));
+}
+
+/* Gives an item and wakes the link thread when it sleeps. */
+static inline void trp_work_queue_push(trp_work_queue_t *work_queue, trp_work_item_t *item)
+{
+    trp_work_queue_put(work_queue, item);
+    trp_waker_wake(work_queue->waker);
+}
+
+static inline bool trp_work_queue_is_empty(trp_work_queue_t *work_queue)
+{
+    return atomic_load_explicit(&work_queue->head, memory_order_relaxed) == NULL;
+}
+
+/* The newest item, with the others behind it, to be looked at; NULL when there are none. */
+static inline const trp_work_item_t *trp_work_queue_peek(trp_work_queue_t *work_queue)
+{
+    /* Acquire: pairs with the release in trp_work_queue_put. */
+    return atomic_load_explicit(&work_queue->head, memory_order_acquire);
+}
+
+/* Takes all items, oldest first, linked by `next`; NULL when there are none. */
+static inline trp_work_item_t *trp_work_queue_take(trp_work_queue_t *work_queue)
+{
+    if (trp_work_queue_is_empty(work_queue)) {
+        return NULL;
+    }
+    /* Acquire: pairs with the release in trp_work_queue_put. */
+    trp_work_item_t *item = atomic_exchange_explicit(&work_queue->head, NULL, memory_order_acquire);
+    trp_work_item_t *oldest = NULL;
+    while (item != NULL) {
+        trp_work_item_t *next = item->next;
+        item->next = oldest;
+        oldest = item;
+        item = next;
+    }
+    return oldest;
+}
+
+#endif
