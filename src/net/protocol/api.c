@@ -24,7 +24,8 @@ const char *troupe_outcome_name(troupe_outcome_t outcome)
 static TRP_NOINLINE troupe_err_t dispatch_not_frame(const troupe_protocol_t *protocol,
                                                     uint32_t dispatcher)
 {
-    trp_counts_row_t *nobody = trp_counts_at(&protocol->counts, dispatcher, protocol->len);
+    trp_protocol_stats_row_t *nobody =
+        trp_protocol_stats_at(&protocol->counts, dispatcher, protocol->len);
     atomic_fetch_add_explicit(&nobody->not_frames, 1, memory_order_relaxed);
     return TROUPE_OK;
 }
@@ -61,13 +62,13 @@ troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
     for (uint32_t row = 0; row <= protocol->len; row++) {
         troupe_handler_info_t info;
         uint64_t lost = 0;
-        trp_counts_sum(&protocol->counts, row, &info, &lost);
+        trp_protocol_stats_sum(&protocol->counts, row, &info, &lost);
         for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
             ret_info->counts[i] += info.counts[i];
         }
         ret_info->answers_lost += lost;
     }
-    ret_info->not_frames = trp_counts_not_frames(&protocol->counts);
+    ret_info->not_frames = trp_protocol_stats_not_frames(&protocol->counts);
     return TROUPE_OK;
 }
 
@@ -86,7 +87,7 @@ troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t 
     if (row == TRP_ROW_NONE) {
         return TROUPE_ENOENT;
     }
-    trp_counts_sum(&protocol->counts, row, ret_info, &lost);
+    trp_protocol_stats_sum(&protocol->counts, row, ret_info, &lost);
     ret_info->size = sizeof(*ret_info);
     return TROUPE_OK;
 }

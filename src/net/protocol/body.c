@@ -9,7 +9,7 @@
 #include "net/protocol/message_body.h"
 #include "net/protocol/msgpack_body.h"
 #include "net/protocol/msgpack_scan.h"
-#include "net/protocol/zone.h"
+#include "net/protocol/msgpack_zone.h"
 
 /* If the key is a member the tree is there already. */
 static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)

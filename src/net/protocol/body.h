@@ -7,7 +7,7 @@
 #ifndef TROUPE_PROTOCOL_BODY_H
 #define TROUPE_PROTOCOL_BODY_H
 
-#include "net/protocol/run.h"
+#include "net/protocol/context.h"
 
 /* EPROTOCOL: the run's trouble says what is wrong; ENOMEM. */
 troupe_err_t trp_body_decode(trp_run_t *run);

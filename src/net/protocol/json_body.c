@@ -63,7 +63,7 @@ static trp_shaped_t json_shaped(const cJSON *json)
 bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *json,
                           trp_trouble_t *ret_trouble)
 {
-    bool is_good = trp_shape_check_body(handler, json_shaped(json), ret_trouble);
+    bool is_good = trp_schema_check_body(handler, json_shaped(json), ret_trouble);
     for (size_t i = 0; i < handler->field_len && is_good; i++) {
         const troupe_field_t *field = &handler->fields[i];
         const cJSON *item = cJSON_GetObjectItemCaseSensitive(json, field->name);
@@ -71,7 +71,7 @@ bool trp_json_check_shape(const troupe_handler_t *handler, const struct cJSON *j
         if (item != NULL) {
             value = json_shaped(item);
         }
-        is_good = trp_shape_check_field(field, item != NULL ? &value : NULL, ret_trouble);
+        is_good = trp_schema_check_field(field, item != NULL ? &value : NULL, ret_trouble);
     }
     return is_good;
 }

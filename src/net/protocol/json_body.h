@@ -9,7 +9,7 @@
 #include <troupe/error.h>
 
 #include "base/view.h"
-#include "net/protocol/shape.h"
+#include "net/protocol/schema.h"
 
 struct cJSON;
 

@@ -12,7 +12,7 @@
 #define TROUPE_PROTOCOL_JSON_SCAN_H
 
 #include "base/view.h"
-#include "net/protocol/shape.h"
+#include "net/protocol/schema.h"
 
 /* False: `ret_trouble` says why it isn't. */
 bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble);

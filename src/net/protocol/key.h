@@ -6,7 +6,7 @@
 #ifndef TROUPE_PROTOCOL_KEY_H
 #define TROUPE_PROTOCOL_KEY_H
 
-#include "net/protocol/run.h"
+#include "net/protocol/context.h"
 
 #define TRP_KEY_SIZE_MAX (1u + TROUPE_KEY_NAME_SIZE_MAX)
 

@@ -10,8 +10,8 @@
 #include <troupe/error.h>
 
 #include "base/view.h"
+#include "net/protocol/schema.h"
 #include "net/protocol/scratch.h"
-#include "net/protocol/shape.h"
 
 /* Reads the handler's message. The room is made if there is none; what is read lies in it and in the
  * body until trp_message_forget, and so does the trouble's text. EPROTOCOL: the trouble says why;

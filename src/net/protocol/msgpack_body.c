@@ -53,7 +53,7 @@ static const msgpack_object *msgpack_find(const msgpack_object *map, const char 
 bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpack_object *object,
                              trp_trouble_t *ret_trouble)
 {
-    bool is_good = trp_shape_check_body(handler, msgpack_shaped(object), ret_trouble);
+    bool is_good = trp_schema_check_body(handler, msgpack_shaped(object), ret_trouble);
     for (size_t i = 0; i < handler->field_len && is_good; i++) {
         const troupe_field_t *field = &handler->fields[i];
         const msgpack_object *item = msgpack_find(object, field->name);
@@ -61,7 +61,7 @@ bool trp_msgpack_check_shape(const troupe_handler_t *handler, const struct msgpa
         if (item != NULL) {
             value = msgpack_shaped(item);
         }
-        is_good = trp_shape_check_field(field, item != NULL ? &value : NULL, ret_trouble);
+        is_good = trp_schema_check_field(field, item != NULL ? &value : NULL, ret_trouble);
     }
     return is_good;
 }

@@ -6,7 +6,7 @@
 #ifndef TROUPE_PROTOCOL_MSGPACK_BODY_H
 #define TROUPE_PROTOCOL_MSGPACK_BODY_H
 
-#include "net/protocol/shape.h"
+#include "net/protocol/schema.h"
 
 struct msgpack_object;
 

@@ -9,7 +9,7 @@
 #define TROUPE_PROTOCOL_MSGPACK_SCAN_H
 
 #include "base/view.h"
-#include "net/protocol/shape.h"
+#include "net/protocol/schema.h"
 
 /* False: `ret_trouble` says why it isn't. */
 bool trp_msgpack_scan(trp_view_t body, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble);

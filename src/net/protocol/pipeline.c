@@ -7,8 +7,8 @@
 
 #include <string.h>
 
-#include "net/protocol/answer.h"
 #include "net/protocol/body.h"
+#include "net/protocol/error_reply.h"
 #include "net/protocol/key.h"
 
 /* The middleware that let a frame pass, so that their ends are called. */
@@ -126,8 +126,8 @@ troupe_err_t trp_pipeline_run(const troupe_protocol_t *protocol, const trp_run_s
     run.in.handler = &run.row->handler;
     troupe_outcome_t outcome = pipeline_walk(&run, found);
     session->counts[outcome] += 1;
-    trp_counts_add(trp_run_counts(&run), outcome);
-    troupe_err_t err = trp_answer_outcome(&run, outcome);
+    trp_protocol_stats_add(trp_run_counts(&run), outcome);
+    troupe_err_t err = trp_error_reply_outcome(&run, outcome);
     trp_body_release(&run);
     return err;
 }

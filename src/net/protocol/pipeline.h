@@ -6,7 +6,7 @@
 #ifndef TROUPE_PROTOCOL_PIPELINE_H
 #define TROUPE_PROTOCOL_PIPELINE_H
 
-#include "net/protocol/run.h"
+#include "net/protocol/context.h"
 
 /* As troupe_protocol_dispatch, for a protocol that was built. */
 troupe_err_t trp_pipeline_run(const troupe_protocol_t *protocol, const trp_run_site_t *site,

@@ -16,12 +16,12 @@
 #include <troupe/protocol.h>
 
 #include "base/log.h"
-#include "net/protocol/counts.h"
 #include "net/protocol/key_names.h"
 #include "net/protocol/key_numbers.h"
 #include "net/protocol/rate.h"
+#include "net/protocol/schema.h"
 #include "net/protocol/scratch.h"
-#include "net/protocol/shape.h"
+#include "net/protocol/stats.h"
 
 typedef struct trp_step {
     troupe_begin_fn begin;
@@ -55,7 +55,7 @@ struct troupe_protocol {
     trp_token_bucket_t rate; /* 0 a second: there is none. */
     trp_log_t log;           /* Sink NULL: none. */
     trp_log_limit_t log_limit;
-    trp_counts_t counts;
+    trp_protocol_stats_t counts;
     trp_scratch_pool_t scratches;
     troupe_err_t error; /* The first. */
     char problem[TRP_PROTOCOL_PROBLEM_SIZE];

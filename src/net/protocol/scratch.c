@@ -9,7 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
-#include "net/protocol/zone.h"
+#include "net/protocol/msgpack_zone.h"
 
 static void scratch_destroy(trp_scratch_t *scratch)
 {

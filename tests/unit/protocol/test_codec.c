@@ -16,7 +16,7 @@
 #include "net/protocol/json_scan.h"
 #include "net/protocol/msgpack_body.h"
 #include "net/protocol/msgpack_scan.h"
-#include "net/protocol/zone.h"
+#include "net/protocol/msgpack_zone.h"
 #include "support/check.h"
 
 static const trp_scan_limits_t wide = {TROUPE_BODY_DEPTH_MAX, TROUPE_BODY_VALUES_MAX};

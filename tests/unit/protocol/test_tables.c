@@ -8,11 +8,11 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "net/protocol/counts.h"
 #include "net/protocol/key_names.h"
 #include "net/protocol/key_numbers.h"
 #include "net/protocol/rate.h"
 #include "net/protocol/scratch.h"
+#include "net/protocol/stats.h"
 #include "support/check.h"
 
 #define NUMBERS_LEN 3000u
@@ -191,22 +191,23 @@ static void a_scratch_keeps_no_large_buffer(void)
 
 static void counters_of_all_shards_are_added(void)
 {
-    trp_counts_t counts;
+    trp_protocol_stats_t counts;
     troupe_handler_info_t info = {.size = sizeof(info)};
     uint64_t lost = 1;
-    REQUIRE_OK(trp_counts_init(&counts, 3));
+    REQUIRE_OK(trp_protocol_stats_init(&counts, 3));
     for (uint32_t i = 0; i < 3 * TRP_PROTOCOL_SHARDS; i++) {
-        trp_counts_add(trp_counts_at(&counts, i, 1), TROUPE_OUTCOME_FAILED);
-        trp_counts_time(trp_counts_at(&counts, i, 1), 100 + i % TRP_PROTOCOL_SHARDS);
+        trp_protocol_stats_add(trp_protocol_stats_at(&counts, i, 1), TROUPE_OUTCOME_FAILED);
+        trp_protocol_stats_time(trp_protocol_stats_at(&counts, i, 1),
+                                100 + i % TRP_PROTOCOL_SHARDS);
     }
-    trp_counts_sum(&counts, 1, &info, &lost);
+    trp_protocol_stats_sum(&counts, 1, &info, &lost);
     CHECK_EQ_U64(info.counts[TROUPE_OUTCOME_FAILED], 3 * TRP_PROTOCOL_SHARDS);
     CHECK_EQ_U64(info.timed, 3 * TRP_PROTOCOL_SHARDS);
     CHECK_EQ_U64(info.ns_max, 100 + TRP_PROTOCOL_SHARDS - 1);
     CHECK_EQ_U64(lost, 0);
-    trp_counts_sum(&counts, 2, &info, &lost);
+    trp_protocol_stats_sum(&counts, 2, &info, &lost);
     CHECK_EQ_U64(info.counts[TROUPE_OUTCOME_FAILED], 0);
-    trp_counts_fini(&counts);
+    trp_protocol_stats_fini(&counts);
 }
 
 static const check_case_t cases[] = {

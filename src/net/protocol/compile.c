@@ -15,7 +15,7 @@ static const troupe_handler_t nobody = {.size = sizeof(troupe_handler_t), .name 
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static troupe_err_t build_numbers(troupe_protocol_t *protocol)
+static troupe_err_t compile_numbers(troupe_protocol_t *protocol)
 {
     uint32_t max = 0;
     for (uint32_t i = 0; i < protocol->len; i++) {
@@ -35,7 +35,7 @@ static troupe_err_t build_numbers(troupe_protocol_t *protocol)
 }
 
 /* Names are unique also where they are for logs only. */
-static troupe_err_t build_names(troupe_protocol_t *protocol)
+static troupe_err_t compile_names(troupe_protocol_t *protocol)
 {
     troupe_err_t err = trp_key_names_init(&protocol->names, protocol->len);
     for (uint32_t i = 0; i < protocol->len && err == TROUPE_OK; i++) {
@@ -54,8 +54,8 @@ static troupe_err_t build_names(troupe_protocol_t *protocol)
 
 /* ---- chains ---------------------------------------------------------------------------------- */
 
-static trp_step_t *build_chain_part(const troupe_protocol_t *protocol,
-                                    const trp_protocol_row_t *row, bool is_early, trp_step_t *out)
+static trp_step_t *compile_chain_part(const troupe_protocol_t *protocol,
+                                      const trp_protocol_row_t *row, bool is_early, trp_step_t *out)
 {
     for (uint32_t i = 0; i < protocol->use_len; i++) {
         if (protocol->uses[i].is_early == is_early) {
@@ -72,13 +72,13 @@ static trp_step_t *build_chain_part(const troupe_protocol_t *protocol,
 }
 
 /* Returns where the next chain begins. */
-static trp_step_t *build_chain(const troupe_protocol_t *protocol, trp_protocol_row_t *row,
-                               trp_step_t *out)
+static trp_step_t *compile_chain(const troupe_protocol_t *protocol, trp_protocol_row_t *row,
+                                 trp_step_t *out)
 {
-    trp_step_t *middle = build_chain_part(protocol, row, true, out);
+    trp_step_t *middle = compile_chain_part(protocol, row, true, out);
     trp_step_t *end = middle;
     if (row->handler.handle != NULL) {
-        end = build_chain_part(protocol, row, false, middle);
+        end = compile_chain_part(protocol, row, false, middle);
     }
     row->steps = out;
     row->early_len = (uint32_t)(middle - out);
@@ -86,7 +86,7 @@ static trp_step_t *build_chain(const troupe_protocol_t *protocol, trp_protocol_r
     return end;
 }
 
-static troupe_err_t build_check_row(troupe_protocol_t *protocol, const trp_protocol_row_t *row)
+static troupe_err_t compile_check_row(troupe_protocol_t *protocol, const trp_protocol_row_t *row)
 {
     if (protocol->use_len + row->handler.middleware_len > TROUPE_MIDDLEWARE_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL,
@@ -101,13 +101,13 @@ static troupe_err_t build_check_row(troupe_protocol_t *protocol, const trp_proto
     return TROUPE_OK;
 }
 
-static troupe_err_t build_chains(troupe_protocol_t *protocol)
+static troupe_err_t compile_chains(troupe_protocol_t *protocol)
 {
     size_t step_len = 0;
     protocol->rows[protocol->len] =
         (trp_protocol_row_t){nobody, trp_view_from_string(""), NULL, 0, 0};
     for (uint32_t i = 0; i <= protocol->len; i++) {
-        troupe_err_t err = build_check_row(protocol, &protocol->rows[i]);
+        troupe_err_t err = compile_check_row(protocol, &protocol->rows[i]);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -119,7 +119,7 @@ static troupe_err_t build_chains(troupe_protocol_t *protocol)
     }
     trp_step_t *out = protocol->steps;
     for (uint32_t i = 0; i <= protocol->len; i++) {
-        out = build_chain(protocol, &protocol->rows[i], out);
+        out = compile_chain(protocol, &protocol->rows[i], out);
     }
     TRP_ASSERT(out <= protocol->steps + step_len);
     return TROUPE_OK;
@@ -127,15 +127,15 @@ static troupe_err_t build_chains(troupe_protocol_t *protocol)
 
 /* ---- all ------------------------------------------------------------------------------------- */
 
-static troupe_err_t build_all(troupe_protocol_t *protocol)
+static troupe_err_t compile_all(troupe_protocol_t *protocol)
 {
     troupe_err_t err = TROUPE_OK;
     if (trp_protocol_is_numbered(protocol)) {
-        err = build_numbers(protocol);
+        err = compile_numbers(protocol);
     }
-    err = err == TROUPE_OK ? build_names(protocol) : err;
-    err = err == TROUPE_OK ? build_chains(protocol) : err;
-    err = err == TROUPE_OK ? trp_counts_init(&protocol->counts, protocol->len + 1) : err;
+    err = err == TROUPE_OK ? compile_names(protocol) : err;
+    err = err == TROUPE_OK ? compile_chains(protocol) : err;
+    err = err == TROUPE_OK ? trp_protocol_stats_init(&protocol->counts, protocol->len + 1) : err;
     return err == TROUPE_OK ? trp_scratch_pool_init(&protocol->scratches) : err;
 }
 
@@ -150,7 +150,7 @@ troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol)
     if (protocol->len == 0) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "there are no handlers");
     }
-    troupe_err_t err = build_all(protocol);
+    troupe_err_t err = compile_all(protocol);
     if (err != TROUPE_OK) {
         return trp_protocol_fail(protocol, err, "out of memory");
     }

@@ -7,12 +7,12 @@
  *
  * Thread rule: the run's. */
 
-#ifndef TROUPE_PROTOCOL_ANSWER_H
-#define TROUPE_PROTOCOL_ANSWER_H
+#ifndef TROUPE_PROTOCOL_ERROR_REPLY_H
+#define TROUPE_PROTOCOL_ERROR_REPLY_H
 
-#include "net/protocol/run.h"
+#include "net/protocol/context.h"
 
 /* Does what the policy says; returns what the dispatch is to return. */
-troupe_err_t trp_answer_outcome(trp_run_t *run, troupe_outcome_t outcome);
+troupe_err_t trp_error_reply_outcome(trp_run_t *run, troupe_outcome_t outcome);
 
 #endif

@@ -4,8 +4,8 @@
 /* What is asked of bodies, whatever their codec: bounds before they are decoded, kinds and sizes
  * after. Pure. Thread rule: any. */
 
-#ifndef TROUPE_PROTOCOL_SHAPE_H
-#define TROUPE_PROTOCOL_SHAPE_H
+#ifndef TROUPE_PROTOCOL_SCHEMA_H
+#define TROUPE_PROTOCOL_SCHEMA_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -37,16 +37,16 @@ static inline bool trp_trouble_set(trp_trouble_t *trouble, const char *text, con
     return false;
 }
 
-static inline bool trp_shape_is_kind(uint32_t kinds, trp_shaped_t value)
+static inline bool trp_schema_is_kind(uint32_t kinds, trp_shaped_t value)
 {
     return kinds == 0 || (kinds & value.kind) != 0;
 }
 
 /* A body itself: its kind. */
-static inline bool trp_shape_check_body(const troupe_handler_t *handler, trp_shaped_t body,
-                                        trp_trouble_t *trouble)
+static inline bool trp_schema_check_body(const troupe_handler_t *handler, trp_shaped_t body,
+                                         trp_trouble_t *trouble)
 {
-    if (!trp_shape_is_kind(handler->kinds, body) ||
+    if (!trp_schema_is_kind(handler->kinds, body) ||
         (handler->field_len > 0 && body.kind != TROUPE_KIND_MAP)) {
         return trp_trouble_set(trouble, "the body is of another kind", NULL);
     }
@@ -54,13 +54,13 @@ static inline bool trp_shape_check_body(const troupe_handler_t *handler, trp_sha
 }
 
 /* A member; `value` is NULL when it is missing. */
-static inline bool trp_shape_check_field(const troupe_field_t *field, const trp_shaped_t *value,
-                                         trp_trouble_t *trouble)
+static inline bool trp_schema_check_field(const troupe_field_t *field, const trp_shaped_t *value,
+                                          trp_trouble_t *trouble)
 {
     if (value == NULL || (value->kind == TROUPE_KIND_NIL && field->is_optional)) {
         return field->is_optional || trp_trouble_set(trouble, "is missing", field->name);
     }
-    if (!trp_shape_is_kind(field->kinds, *value)) {
+    if (!trp_schema_is_kind(field->kinds, *value)) {
         return trp_trouble_set(trouble, "is of another kind", field->name);
     }
     if (field->size_max != 0 && value->size > field->size_max) {

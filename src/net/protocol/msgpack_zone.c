@@ -3,7 +3,7 @@
 
 /* Bodies by msgpack-c. */
 
-#include "net/protocol/zone.h"
+#include "net/protocol/msgpack_zone.h"
 
 #include <msgpack.h>
 

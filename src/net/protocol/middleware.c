@@ -5,12 +5,12 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "net/protocol/run.h"
+#include "net/protocol/context.h"
 
 /* Names in records, with escapes. */
-#define BUILTIN_NAME_SIZE 80u
+#define MIDDLEWARE_NAME_SIZE 80u
 
-static bool builtin_may_add(const troupe_protocol_t *protocol)
+static bool middleware_may_add(const troupe_protocol_t *protocol)
 {
     return !protocol->is_built && protocol->error == TROUPE_OK;
 }
@@ -60,7 +60,7 @@ troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, uint32_t rate
     if (protocol == NULL) {
         return TROUPE_EINVAL;
     }
-    if (builtin_may_add(protocol) &&
+    if (middleware_may_add(protocol) &&
         (!rate_is_valid(rate) || !rate_is_valid(burst) || protocol->rate.per_s != 0)) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL,
                                  "the rate is out of bounds, or there is one already");
@@ -92,7 +92,7 @@ static void log_end(troupe_incoming_t *in, void *context, uint64_t memo, troupe_
 {
     troupe_protocol_t *protocol = context;
     trp_view_t own = trp_run_of(in)->row->name;
-    char name[BUILTIN_NAME_SIZE];
+    char name[MIDDLEWARE_NAME_SIZE];
     bool is_refused = outcome >= TROUPE_OUTCOME_UNKNOWN;
     (void)memo;
     if (!trp_log_is_on(&protocol->log, TROUPE_LOG_GATEWAY,
@@ -115,7 +115,7 @@ troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn 
     if (protocol == NULL) {
         return TROUPE_EINVAL;
     }
-    if (builtin_may_add(protocol) && (sink == NULL || protocol->log.sink != NULL)) {
+    if (middleware_may_add(protocol) && (sink == NULL || protocol->log.sink != NULL)) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL,
                                  "the log has no sink, or there is one already");
     }
@@ -142,7 +142,7 @@ static void metrics_end(troupe_incoming_t *in, void *context, uint64_t memo,
 {
     (void)context;
     (void)outcome;
-    trp_counts_time(trp_run_counts(trp_run_of(in)), trp_clock_now() - memo);
+    trp_protocol_stats_time(trp_run_counts(trp_run_of(in)), trp_clock_now() - memo);
 }
 
 troupe_err_t troupe_protocol_use_metrics(troupe_protocol_t *protocol)
@@ -150,7 +150,7 @@ troupe_err_t troupe_protocol_use_metrics(troupe_protocol_t *protocol)
     if (protocol == NULL) {
         return TROUPE_EINVAL;
     }
-    if (builtin_may_add(protocol) && protocol->has_metrics) {
+    if (middleware_may_add(protocol) && protocol->has_metrics) {
         return trp_protocol_fail(protocol, TROUPE_EINVAL, "there are metrics already");
     }
     trp_step_t step = {metrics_begin, metrics_end, protocol, true};

@@ -3,8 +3,8 @@
 
 /* A frame on its way through a protocol. Thread rule: the stack of one dispatch. */
 
-#ifndef TROUPE_PROTOCOL_RUN_H
-#define TROUPE_PROTOCOL_RUN_H
+#ifndef TROUPE_PROTOCOL_CONTEXT_H
+#define TROUPE_PROTOCOL_CONTEXT_H
 
 #include "base/attr.h"
 #include "net/protocol/protocol.h"
@@ -32,11 +32,11 @@ static inline trp_run_t *trp_run_of(troupe_incoming_t *in)
     return TRP_CONTAINER_OF(in, trp_run_t, in);
 }
 
-static inline trp_counts_row_t *trp_run_counts(const trp_run_t *run)
+static inline trp_protocol_stats_row_t *trp_run_counts(const trp_run_t *run)
 {
     const troupe_protocol_t *protocol = run->in.protocol;
-    return trp_counts_at(&protocol->counts, run->site.dispatcher,
-                         (uint32_t)(run->row - protocol->rows));
+    return trp_protocol_stats_at(&protocol->counts, run->site.dispatcher,
+                                 (uint32_t)(run->row - protocol->rows));
 }
 
 #endif

@@ -3,8 +3,8 @@
 
 /* The memory in which msgpack-c builds a body: one block that is kept. Thread rule: its owner's. */
 
-#ifndef TROUPE_PROTOCOL_ZONE_H
-#define TROUPE_PROTOCOL_ZONE_H
+#ifndef TROUPE_PROTOCOL_MSGPACK_ZONE_H
+#define TROUPE_PROTOCOL_MSGPACK_ZONE_H
 
 #include <stdint.h>
 
