@@ -21,7 +21,7 @@
 #include <troupe/error.h>
 
 #include "base/log.h"
-#include "cluster/core.h"
+#include "cluster/core/core.h"
 
 typedef struct trp_cluster trp_cluster_t;
 typedef struct trp_dispatcher trp_dispatcher_t;

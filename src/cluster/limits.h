@@ -14,12 +14,12 @@
 #define TRP_ROLE_SIZE_MAX (TROUPE_MEMBER_ROLE_SIZE - 1)
 #define TRP_ROLES_MAX TROUPE_MEMBER_ROLES_MAX
 
-#define TRP_MEMBERS_MAX 4096  /* Default bound of the member table. */
-#define TRP_TOMBS_MAX 4096    /* Removed uids that are remembered. */
-#define TRP_RUMORS_MAX 8192   /* Pieces of news waiting to be passed on. */
-#define TRP_CONTACTS_MAX 64   /* Seeds and known peers that a seeker dials. */
-#define TRP_OUTPUTS_MAX 65536 /* Undrained outputs; sends are dropped at half of it. */
-#define TRP_RELAYS_MAX 128    /* Indirect probes done for others at one time. */
+#define TRP_MEMBERS_MAX 4096    /* Default bound of the member table. */
+#define TRP_TOMBSTONES_MAX 4096 /* Removed uids that are remembered. */
+#define TRP_RUMORS_MAX 8192     /* Pieces of news waiting to be passed on. */
+#define TRP_CONTACTS_MAX 64     /* Seeds and known peers that a seeker dials. */
+#define TRP_OUTPUTS_MAX 65536   /* Undrained outputs; sends are dropped at half of it. */
+#define TRP_RELAYS_MAX 128      /* Indirect probes done for others at one time. */
 
 #define TRP_MESSAGE_SIZE_MAX 4096 /* One encoded message. */
 #define TRP_ITEMS_SIZE_MAX 3968   /* Its items; the rest is the head. */

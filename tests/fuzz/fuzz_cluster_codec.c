@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "cluster/core.h"
-#include "cluster/wire.h"
+#include "cluster/core/core.h"
+#include "cluster/wire/wire.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

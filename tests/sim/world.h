@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "base/clock.h"
-#include "cluster/core.h"
+#include "cluster/core/core.h"
 #include "sim/sim.h"
 
 #define WORLD_MS TRP_NS_PER_MS

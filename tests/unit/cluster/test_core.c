@@ -9,11 +9,11 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
-#include "cluster/core.h"
+#include "cluster/core/core.h"
+#include "cluster/core/uids.h"
+#include "cluster/gossip/suspicion.h"
 #include "cluster/limits.h"
-#include "cluster/suspicion.h"
-#include "cluster/uids.h"
-#include "cluster/wire.h"
+#include "cluster/wire/wire.h"
 #include "support/check.h"
 
 #define SELF 100

@@ -6,9 +6,9 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "cluster/core.h"
-#include "cluster/view.h"
-#include "cluster/wire.h"
+#include "cluster/core/core.h"
+#include "cluster/core/view.h"
+#include "cluster/wire/wire.h"
 #include "support/check.h"
 #include "support/document.h"
 

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "cluster/quorum.h"
+#include "cluster/membership/quorum.h"
 #include "support/check.h"
 
 #define VOTERS_MAX 6

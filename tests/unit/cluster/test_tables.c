@@ -7,11 +7,11 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "cluster/members.h"
-#include "cluster/output.h"
-#include "cluster/rumors.h"
-#include "cluster/tombs.h"
-#include "cluster/uids.h"
+#include "cluster/core/members.h"
+#include "cluster/core/output.h"
+#include "cluster/core/uids.h"
+#include "cluster/gossip/rumors.h"
+#include "cluster/gossip/tombstones.h"
 #include "support/check.h"
 
 static trp_identity_view_t view_of(uint64_t uid, const char *address)
@@ -160,21 +160,21 @@ static void the_table_has_a_bound(void)
 
 static void tombstones_expire_and_are_bounded(void)
 {
-    trp_tombs_t tombs = {0};
+    trp_tombstones_t tombs = {0};
     trp_identity_t *identity = identity_of(1, "a:1");
-    CHECK_OK(trp_tombs_add(&tombs, 1, identity, 100));
-    CHECK_OK(trp_tombs_add(&tombs, 1, NULL, 900));
+    CHECK_OK(trp_tombstones_add(&tombs, 1, identity, 100));
+    CHECK_OK(trp_tombstones_add(&tombs, 1, NULL, 900));
     CHECK_EQ_U64(tombs.len, 1);
-    CHECK_OK(trp_tombs_add(&tombs, 2, NULL, 200));
-    trp_tombs_expire(&tombs, 100);
-    CHECK_NULL(trp_tombs_find(&tombs, 1));
-    CHECK_NOT_NULL(trp_tombs_find(&tombs, 2));
-    for (uint64_t i = 0; i < TRP_TOMBS_MAX; i++) {
-        CHECK_OK(trp_tombs_add(&tombs, 1000 + i, identity, 1000 + i));
+    CHECK_OK(trp_tombstones_add(&tombs, 2, NULL, 200));
+    trp_tombstones_expire(&tombs, 100);
+    CHECK_NULL(trp_tombstones_find(&tombs, 1));
+    CHECK_NOT_NULL(trp_tombstones_find(&tombs, 2));
+    for (uint64_t i = 0; i < TRP_TOMBSTONES_MAX; i++) {
+        CHECK_OK(trp_tombstones_add(&tombs, 1000 + i, identity, 1000 + i));
     }
-    CHECK_EQ_U64(tombs.len, TRP_TOMBS_MAX);
-    CHECK_NULL(trp_tombs_find(&tombs, 2));
-    trp_tombs_fini(&tombs);
+    CHECK_EQ_U64(tombs.len, TRP_TOMBSTONES_MAX);
+    CHECK_NULL(trp_tombstones_find(&tombs, 2));
+    trp_tombstones_fini(&tombs);
     trp_identity_unref(&identity);
 }
 
@@ -293,7 +293,7 @@ static troupe_err_t fill_tables(void *user)
 {
     trp_members_t members;
     trp_uids_t uids = {0};
-    trp_tombs_t tombs = {0};
+    trp_tombstones_t tombs = {0};
     trp_member_t *member = NULL;
     (void)user;
     trp_members_init(&members, 100);
@@ -304,12 +304,12 @@ static troupe_err_t fill_tables(void *user)
             err = trp_uids_add(&uids, i);
         }
         if (err == TROUPE_OK) {
-            err = trp_tombs_add(&tombs, i, member->identity, i);
+            err = trp_tombstones_add(&tombs, i, member->identity, i);
         }
     }
     trp_members_fini(&members);
     trp_uids_fini(&uids);
-    trp_tombs_fini(&tombs);
+    trp_tombstones_fini(&tombs);
     return err;
 }
 

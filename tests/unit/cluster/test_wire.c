@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "cluster/wire.h"
+#include "cluster/wire/wire.h"
 #include "support/check.h"
 
 static trp_item_t member_item(void)

@@ -6,8 +6,8 @@
 
 #include <troupe/troupe.h>
 
+#include "cluster/core/state.h"
 #include "cluster/driver_state.h"
-#include "cluster/state.h"
 #include "node/node_private.h"
 /* The cluster's messages and the link's frames have a version each, by the same name; neither is used here. */
 #undef TRP_WIRE_VERSION

@@ -1,0 +1,35 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Failure detection: one member is probed at a time, in random order, each once a round. Who doesn't
+ * answer a ping is probed through some others before it is suspected. A local health score stretches
+ * all times while this node has reason to mistrust itself.
+ *
+ * Thread rule: the core's thread. */
+
+#ifndef TROUPE_CLUSTER_GOSSIP_DETECTOR_H
+#define TROUPE_CLUSTER_GOSSIP_DETECTOR_H
+
+#include "cluster/core/state.h"
+
+void trp_detector_init(trp_cluster_core_t *core);
+void trp_detector_fini(trp_cluster_core_t *core);
+
+void trp_detector_tick(trp_cluster_core_t *core);
+uint64_t trp_detector_wakeup(const trp_cluster_core_t *core);
+
+void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
+void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
+void trp_detector_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire);
+void trp_detector_on_nack(trp_cluster_core_t *core, const trp_wire_t *wire);
+
+/* The connection to a member stands: a ping that couldn't go out goes now. */
+void trp_detector_on_connected(trp_cluster_core_t *core, uint64_t uid);
+
+/* The connection to a member broke, which is no proof of anything: it is probed next. */
+void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid);
+
+/* This process didn't run for `gap` nanoseconds until `now`: its local health worsens, a point a second. */
+void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t gap);
+
+#endif

@@ -1,0 +1,176 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of contacts. It is short, so it is searched from its beginning. */
+
+#include "cluster/membership/contacts.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+#include "cluster/core/members.h"
+#include "cluster/core/output.h"
+
+/* ---- questions -------------------------------------------------------------------------------- */
+
+trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        if (strcmp(core->join.contacts[i].address, address) == 0) {
+            return &core->join.contacts[i];
+        }
+    }
+    return NULL;
+}
+
+trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        if (core->join.contacts[i].uid == uid) {
+            return &core->join.contacts[i];
+        }
+    }
+    return NULL;
+}
+
+bool trp_contacts_is_candidate(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        if (core->join.contacts[i].is_first) {
+            return core->join.contacts[i].is_self;
+        }
+    }
+    return false;
+}
+
+bool trp_contact_is_seed(const trp_contact_t *contact)
+{
+    return contact->origin == TRP_CONTACT_TOLD || contact->origin == TRP_CONTACT_LISTED;
+}
+
+bool trp_contact_is_silent(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    uint64_t heard_at =
+        contact->since > contact->answered_at ? contact->since : contact->answered_at;
+    return core->time.now - heard_at >= core->timings.seed_timeout;
+}
+
+/* ---- forgetting ------------------------------------------------------------------------------- */
+
+/* Whoever is connected, or is a member that may only be out of reach, is kept. */
+static bool contact_is_gone(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    return !trp_contact_is_seed(contact) && !contact->is_self && contact->uid == 0 &&
+           trp_contact_is_silent(core, contact) &&
+           trp_members_find_address(&core->members, contact->address, 0) == NULL;
+}
+
+/* The address goes to the driver, which stops dialling it. */
+static void contact_forget(trp_cluster_core_t *core, trp_contact_t *contact)
+{
+    trp_join_t *join = &core->join;
+    trp_output_t output = {.kind = TRP_OUTPUT_HANGUP, .address = contact->address};
+    TRP_ASSERT(!contact->is_first);
+    join->contacts_len--;
+    *contact = join->contacts[join->contacts_len];
+    trp_outputs_push(&core->outputs, &output);
+}
+
+static void contacts_forget_struck(trp_cluster_core_t *core)
+{
+    size_t i = 0;
+    while (i < core->join.contacts_len) {
+        trp_contact_t *contact = &core->join.contacts[i];
+        if (contact->origin == TRP_CONTACT_STRUCK && contact_is_gone(core, contact)) {
+            contact_forget(core, contact);
+        } else {
+            i++;
+        }
+    }
+}
+
+/* Of those that were only met, the silent ones go when there is no room: with addresses that are new at
+ * each start they would keep the present seeds out for ever. */
+static bool contacts_make_room(trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        if (contact_is_gone(core, &core->join.contacts[i])) {
+            contact_forget(core, &core->join.contacts[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+void trp_contacts_fini(trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        trp_free(core->join.contacts[i].address);
+    }
+    core->join.contacts_len = 0;
+}
+
+/* ---- adding ----------------------------------------------------------------------------------- */
+
+static troupe_err_t contacts_append(trp_cluster_core_t *core, const char *address,
+                                    trp_contact_origin_t origin)
+{
+    trp_join_t *join = &core->join;
+    char *copy = trp_strdup(address);
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_contact_t *contact = &join->contacts[join->contacts_len];
+    memset(contact, 0, sizeof(*contact));
+    contact->address = copy;
+    contact->origin = origin;
+    contact->since = core->time.now;
+    contact->is_first = join->contacts_len == 0 && origin == TRP_CONTACT_TOLD;
+    contact->is_self = strcmp(address, core->self->identity->address) == 0;
+    join->contacts_len++;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_contacts_add(trp_cluster_core_t *core, const char *address,
+                              trp_contact_origin_t origin)
+{
+    trp_contact_t *contact = trp_contacts_find(core, address);
+    if (contact != NULL) {
+        contact->origin = origin == TRP_CONTACT_MET ? contact->origin : origin;
+        return TROUPE_OK;
+    }
+    if (address[0] == '\0' ||
+        (core->join.contacts_len == TRP_CONTACTS_MAX && !contacts_make_room(core))) {
+        return TROUPE_OK;
+    }
+    return contacts_append(core, address, origin);
+}
+
+troupe_err_t trp_contacts_list(trp_cluster_core_t *core, const char *const *addresses, size_t len)
+{
+    trp_join_t *join = &core->join;
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < join->contacts_len; i++) {
+        trp_contact_t *contact = &join->contacts[i];
+        contact->is_first = false;
+        contact->origin =
+            contact->origin == TRP_CONTACT_LISTED ? TRP_CONTACT_STRUCK : contact->origin;
+    }
+    /* Those that stay come first: room for others mustn't be made at their cost. */
+    for (size_t i = 0; i < len; i++) {
+        trp_contact_t *contact = trp_contacts_find(core, addresses[i]);
+        if (contact != NULL) {
+            contact->origin = TRP_CONTACT_LISTED;
+        }
+    }
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        err = trp_contacts_add(core, addresses[i], TRP_CONTACT_LISTED);
+    }
+    trp_contact_t *first = len > 0 ? trp_contacts_find(core, addresses[0]) : NULL;
+    if (first != NULL) {
+        first->is_first = true;
+    }
+    contacts_forget_struck(core);
+    return err;
+}
