@@ -11,7 +11,7 @@
 #include "hub/receipt.h"
 #include "hub/replays.h"
 #include "net/gateway/websocket/websocket_write.h"
-#include "pubsub/history.h"
+#include "pubsub/history/history.h"
 
 typedef struct courier {
     troupe_hub_t *hub;

@@ -10,7 +10,7 @@
 #include "hub/fanout.h"
 #include "hub/membership.h"
 #include "hub/options.h"
-#include "pubsub/history_cursor.h"
+#include "pubsub/history/history_cursor.h"
 
 /* Of a group's history: so little that a socket's output takes all of it, in any form. */
 #define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)

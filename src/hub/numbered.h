@@ -14,7 +14,7 @@
 
 #include "hub/cast.h"
 #include "hub/connection.h"
-#include "pubsub/history_wire.h"
+#include "pubsub/history/history_wire.h"
 
 #define TRP_HUB_GROUP_TOPIC_SIZE (TRP_HUB_TOPIC_SIZE + 3u * TROUPE_HUB_NAME_SIZE_MAX + 1u)
 

@@ -13,7 +13,7 @@
 #include "hub/membership.h"
 #include "hub/numbered.h"
 #include "hub/outlet.h"
-#include "pubsub/history.h"
+#include "pubsub/history/history.h"
 
 #define REPLAYS_ASKED_MAX 8u
 #define REPLAYS_TIMER_KEY 1u

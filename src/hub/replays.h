@@ -18,7 +18,7 @@
 #define TROUPE_HUB_REPLAYS_H
 
 #include "hub/resume.h"
-#include "pubsub/history_wire.h"
+#include "pubsub/history/history_wire.h"
 
 typedef struct trp_hub_replays {
     troupe_actor_t *self;

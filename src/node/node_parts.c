@@ -180,6 +180,6 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node)
     if (err != TROUPE_OK) {
         return err;
     }
-    return trp_keeper_create(node->pubsub, own->pubsub_history_size_max, own->pubsub_histories_max,
-                             &node->keeper);
+    return trp_history_owner_create(node->pubsub, own->pubsub_history_size_max,
+                                    own->pubsub_histories_max, &node->keeper);
 }

@@ -25,7 +25,7 @@
 #include "net/link/link.h"
 #include "node/refusals.h"
 #include "node/settings.h"
-#include "pubsub/keeper.h"
+#include "pubsub/history/owner.h"
 #include "pubsub/pubsub.h"
 #include "rpc/rpc.h"
 
@@ -41,8 +41,8 @@ typedef struct trp_node {
     trp_link_t *link;    /* NULL: no links. */
     trp_refusals_t refusals;
     trp_gateway_t *gateway;
-    trp_pubsub_t *pubsub; /* NULL: this node takes no part in topics. */
-    trp_keeper_t *keeper; /* Of their histories; NULL likewise. */
+    trp_pubsub_t *pubsub;        /* NULL: this node takes no part in topics. */
+    trp_history_owner_t *keeper; /* Of their histories; NULL likewise. */
     trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */

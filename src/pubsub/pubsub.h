@@ -3,7 +3,7 @@
 
 /* The room's face to the composition root: one per node.
  *
- *     dispatchers: site = replica + subscriptions      (publish: straight to the subscribers' sites)
+ *     dispatchers: shard = route cache + subscriptions      (publish: straight to the subscribers' shards)
  *     system dispatcher: mediator = directory + registry + acknowledgements
  *     link thread: masks
  *

@@ -3,31 +3,31 @@
 
 /* What the room's parts post to each other's dispatchers, and the tasks that take it.
  *
- *     site --place--> mediator --changed--> sites that use the topic --applied--> mediator
- *     site <--acked-- mediator            site --answered--> site of the publisher
+ *     shard --place--> mediator --changed--> shards that use the topic --applied--> mediator
+ *     shard <--acked-- mediator            shard --answered--> shard of the publisher
  *
  * Thread rule: a task runs on the dispatcher that it is posted to; the mediator's on the system's. */
 
 #ifndef TROUPE_PUBSUB_TASKS_H
 #define TROUPE_PUBSUB_TASKS_H
 
-#include "pubsub/site.h"
+#include "pubsub/shard.h"
 
-/* ---- to the mediator (mediator.c) ------------------------------------------------------------- */
+/* ---- to the mediator (subscribe/mediator.c) ------------------------------------------------------------- */
 
-/* A site's subscribers of one name and group have become `weight`. Name and group are references that
+/* A shard's subscribers of one name and group have become `weight`. Name and group are references that
  * the mediator takes over. */
 typedef struct trp_place_message {
     const trp_atom_t *name;
     const trp_atom_t *group;
-    uint64_t token; /* Not 0: to be acknowledged to the site. */
+    uint64_t token; /* Not 0: to be acknowledged to the shard. */
     uint32_t weight;
     uint32_t timeout_ms; /* Of a cluster-wide acknowledgement. */
-    uint32_t replica;
+    uint32_t cache;
     bool is_cluster;
 } trp_place_message_t;
 
-/* A topic that the site uses has changed; it looks the change up in the directory. */
+/* A topic that the shard uses has changed; it looks the change up in the directory. */
 typedef struct trp_changed_message {
     uint64_t sequence;
     uint32_t id;
@@ -37,10 +37,10 @@ typedef struct trp_changed_message {
 
 typedef struct trp_applied_message {
     uint64_t sequence;
-    uint32_t replica;
+    uint32_t cache;
 } trp_applied_message_t;
 
-/* An acknowledgement for the site's op. */
+/* An acknowledgement for the shard's op. */
 typedef struct trp_acked_message {
     uint64_t token;
     uint32_t error;
@@ -67,7 +67,7 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_mediator_applied(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size);
 
-/* ---- to sites (subscribe.c, confirm.c) --------------------------------------------------------- */
+/* ---- to shards (subscribe/subscribe.c, confirm/confirm.c) --------------------------------------------------------- */
 
 /* The answer to a part of a confirmed publish. */
 typedef struct trp_confirm_answer {
@@ -79,8 +79,8 @@ typedef struct trp_confirm_answer {
     uint32_t parts;  /* Answers that this node gives in all. */
 } trp_confirm_answer_t;
 
-void trp_site_changed(trp_dispatcher_t *d, void *payload, size_t size);
-void trp_site_acked(trp_dispatcher_t *d, void *payload, size_t size);
+void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size);
+void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_confirm_answered(trp_dispatcher_t *d, void *payload, size_t size);
 
 #endif

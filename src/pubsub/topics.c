@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "pubsub/arrive.h"
+#include "pubsub/publish/incoming.h"
 
 troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t name_size,
                                const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
@@ -42,7 +42,7 @@ troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *
         return TROUPE_ENOTREADY;
     }
     if (topic.generation == 0 ||
-        trp_atoms_get(&pubsub->names, topic.id, topic.generation, &name) != TROUPE_OK) {
+        trp_intern_get(&pubsub->names, topic.id, topic.generation, &name) != TROUPE_OK) {
         return TROUPE_ENOENT;
     }
     troupe_err_t err = name->size <= capacity ? TROUPE_OK : TROUPE_ETOOBIG;
@@ -50,7 +50,7 @@ troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *
     if (err == TROUPE_OK) {
         memcpy(ret_name, name->bytes, name->size);
     }
-    trp_atoms_unref(&pubsub->names, &name);
+    trp_intern_unref(&pubsub->names, &name);
     return err;
 }
 
@@ -93,21 +93,21 @@ troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret
 
 troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topic)
 {
-    trp_site_t *site = NULL;
+    trp_pubsub_shard_t *shard = NULL;
     const trp_atom_t *name = NULL;
-    troupe_err_t err = trp_site_get(self, &site);
+    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_message_t *message = site->d->message;
+    trp_message_t *message = shard->d->message;
     if (message == NULL || (message->flags & TRP_MESSAGE_PUBLISHED) == 0) {
         return TROUPE_ENOENT;
     }
     uint64_t word = trp_message_extension(message)[trp_message_words(message) - 1];
-    err = trp_atoms_get(&site->pubsub->names, (uint32_t)word, (uint32_t)(word >> 32), &name);
+    err = trp_intern_get(&shard->pubsub->names, (uint32_t)word, (uint32_t)(word >> 32), &name);
     if (err == TROUPE_OK) {
-        *ret_topic = trp_replica_handle(name);
-        trp_atoms_unref(&site->pubsub->names, &name);
+        *ret_topic = trp_route_cache_handle(name);
+        trp_intern_unref(&shard->pubsub->names, &name);
     }
     return err;
 }

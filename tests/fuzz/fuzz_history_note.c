@@ -5,7 +5,7 @@
 
 #include <stdlib.h>
 
-#include "pubsub/archive.h"
+#include "pubsub/history/store.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
@@ -32,8 +32,8 @@ static void replay(const trp_history_t *history, const trp_excerpt_t *excerpt)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    const trp_archive_options_t options = {.size_max = 1024, .histories_max = 1};
-    trp_archive_t archive;
+    const trp_history_store_options_t options = {.size_max = 1024, .histories_max = 1};
+    trp_history_store_t archive;
     trp_history_t *history = NULL;
     trp_note_t note;
     if (trp_note_read(trp_view_make(data, size), &note) != TROUPE_OK) {
@@ -42,12 +42,13 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (trp_note_size(&note) != size) {
         abort();
     }
-    trp_archive_init(&archive, &options);
-    if (note.topic.size > 0 && trp_archive_add(&archive, note.topic, &history) == TROUPE_OK) {
-        trp_archive_append(&archive, history, &note, 0);
-        trp_excerpt_t all = trp_archive_excerpt(&archive, history, note.position, note.count, 0);
+    trp_history_store_init(&archive, &options);
+    if (note.topic.size > 0 && trp_history_store_add(&archive, note.topic, &history) == TROUPE_OK) {
+        trp_history_store_append(&archive, history, &note, 0);
+        trp_excerpt_t all =
+            trp_history_store_excerpt(&archive, history, note.position, note.count, 0);
         replay(history, &all);
     }
-    trp_archive_fini(&archive);
+    trp_history_store_fini(&archive);
     return 0;
 }

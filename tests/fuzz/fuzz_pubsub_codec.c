@@ -8,8 +8,8 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
-#include "pubsub/codec.h"
-#include "pubsub/registry.h"
+#include "pubsub/registry/codec.h"
+#include "pubsub/registry/registry.h"
 
 #define PEER UINT64_C(0x706565720000)
 #define OTHER UINT64_C(0x6f746865)
@@ -70,14 +70,14 @@ static void feed(trp_view_t input)
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    trp_atoms_t names;
+    trp_intern_t names;
     trp_gossip_t gossip;
     trp_registry_options_t options = {.self = 1, .seed = 1, .entries_max = 100};
     trp_registry_sink_t sink = {NULL, on_send, on_entry, on_received, on_acked};
     if (trp_gossip_decode(trp_view_make(data, size), &gossip) == TROUPE_OK) {
         trp_gossip_fini(&gossip);
     }
-    if (trp_atoms_init(&names, 1000, 1) != TROUPE_OK) {
+    if (trp_intern_init(&names, 1000, 1) != TROUPE_OK) {
         return 0;
     }
     if (trp_registry_init(&registry, &options, &sink, &names, 1) == TROUPE_OK &&
@@ -88,7 +88,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         TRP_ASSERT(registry.entry_len == 0);
     }
     trp_registry_fini(&registry);
-    TRP_ASSERT(trp_atoms_len(&names) == 0);
-    trp_atoms_fini(&names);
+    TRP_ASSERT(trp_intern_len(&names) == 0);
+    trp_intern_fini(&names);
     return 0;
 }

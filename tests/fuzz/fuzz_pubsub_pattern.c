@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "base/assert.h"
-#include "pubsub/pattern.h"
+#include "pubsub/subscribe/pattern.h"
 
 #define PATTERNS_MAX 16u
 

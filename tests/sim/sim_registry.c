@@ -12,8 +12,8 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/random.h"
-#include "pubsub/codec.h"
-#include "pubsub/registry.h"
+#include "pubsub/registry/codec.h"
+#include "pubsub/registry/registry.h"
 #include "support/check.h"
 
 #define NODES_MAX 64
@@ -37,7 +37,7 @@ typedef struct node {
     uint32_t index;
     uint64_t uid;
     bool is_up;
-    trp_atoms_t names;
+    trp_intern_t names;
     trp_registry_t registry;
     trp_map_t truth; /* Key number -> weight of its own entries. */
     trp_map_t heard; /* hash(owner uid, name, group) -> weight, as the sink was told. */
@@ -150,7 +150,7 @@ static void node_start(world_t *world, uint32_t index)
     node->is_up = true;
     trp_map_init(&node->truth);
     trp_map_init(&node->heard);
-    REQUIRE_OK(trp_atoms_init(&node->names, 0, node->uid));
+    REQUIRE_OK(trp_intern_init(&node->names, 0, node->uid));
     trp_registry_options_t options = {.self = node->uid,
                                       .seed = trp_random_next(&world->random),
                                       .delta_len_max = 37,
@@ -173,8 +173,8 @@ static void node_start(world_t *world, uint32_t index)
 static void node_free(node_t *node)
 {
     trp_registry_fini(&node->registry);
-    CHECK_EQ_U64(trp_atoms_len(&node->names), 0);
-    trp_atoms_fini(&node->names);
+    CHECK_EQ_U64(trp_intern_len(&node->names), 0);
+    trp_intern_fini(&node->names);
     trp_map_fini(&node->truth);
     trp_map_fini(&node->heard);
     node->is_up = false;
@@ -215,13 +215,13 @@ static void node_set(node_t *node, uint32_t key, uint32_t weight)
     const trp_atom_t *name_atom = NULL;
     const trp_atom_t *group_atom = NULL;
     key_name(node->world, key, bytes, sizeof(bytes), &name, &group);
-    REQUIRE_OK(trp_atoms_intern(&node->names, TRP_SPACE_TOPIC, name, &name_atom));
+    REQUIRE_OK(trp_intern_intern(&node->names, TRP_SPACE_TOPIC, name, &name_atom));
     if (group.size > 0) {
-        REQUIRE_OK(trp_atoms_intern(&node->names, TRP_SPACE_GROUP, group, &group_atom));
+        REQUIRE_OK(trp_intern_intern(&node->names, TRP_SPACE_GROUP, group, &group_atom));
     }
     CHECK_OK(trp_registry_set(&node->registry, name_atom, group_atom, weight, node->world->now));
-    trp_atoms_unref(&node->names, &name_atom);
-    trp_atoms_unref(&node->names, &group_atom);
+    trp_intern_unref(&node->names, &name_atom);
+    trp_intern_unref(&node->names, &group_atom);
     if (weight == 0) {
         (void)trp_map_remove(&node->truth, key + 1, NULL);
     } else {
@@ -490,7 +490,7 @@ static void a_hundred_restarts_leave_nothing_behind(void)
     }
     world_run(&world, 5 * TRP_NS_PER_S);
     CHECK(world_is_true(&world));
-    CHECK_EQ_U64(trp_atoms_len(&world.nodes[0].names), 0);
+    CHECK_EQ_U64(trp_intern_len(&world.nodes[0].names), 0);
     world_fini(&world);
 }
 

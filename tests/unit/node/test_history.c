@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "node/node_private.h"
-#include "pubsub/history.h"
-#include "pubsub/keeper.h"
-#include "pubsub/keeper_state.h"
+#include "pubsub/history/history.h"
+#include "pubsub/history/owner.h"
+#include "pubsub/history/owner_state.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 30000u
@@ -182,7 +182,7 @@ static troupe_err_t act_match(troupe_actor_t *self, player_t *player)
 
 static troupe_err_t act_forge(troupe_actor_t *self, player_t *player)
 {
-    const trp_keeper_t *keeper = trp_node_of(troupe_actor_node(self))->keeper;
+    const trp_history_owner_t *keeper = trp_node_of(troupe_actor_node(self))->keeper;
     return trp_history_tell(self, keeper->ref, &player->note, NULL);
 }
 
@@ -265,13 +265,13 @@ static void keep_unpublished(trp_dispatcher_t *d, void *payload, size_t size)
 {
     uint8_t packed[64];
     const trp_type_t *type = trp_types_at(d->types, TROUPE_TYPE_BYTES.id);
-    trp_archive_t *archive = &trp_site_of(d)->pubsub->keeper->archive;
+    trp_history_store_t *archive = &trp_pubsub_shard_of(d)->pubsub->history_owner->store;
     trp_history_entry_t entry = {
         0, type->version, trp_view_from_string(type->name), {payload, size}};
     trp_note_t note = {.retention.len_max = 5, .entries = {packed, trp_history_entry_size(&entry)}};
     (void)trp_history_entry_write(&entry, packed);
-    trp_archive_append(archive, trp_archive_any(archive), &note, d->now);
-    trp_keeper_count(&trp_site_of(d)->pubsub->keeper->counts.appended);
+    trp_history_store_append(archive, trp_history_store_any(archive), &note, d->now);
+    trp_history_owner_count(&trp_pubsub_shard_of(d)->pubsub->history_owner->counts.appended);
 }
 
 static void an_entry_that_was_lost_on_its_way_is_fetched(void)
@@ -387,7 +387,7 @@ static void begin_to_leave(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)payload;
     (void)size;
-    trp_keeper_leave(trp_site_of(d)->pubsub->keeper);
+    trp_history_owner_leave(trp_pubsub_shard_of(d)->pubsub->history_owner);
 }
 
 static void a_keeper_that_withdraws_inherits_nothing(void)

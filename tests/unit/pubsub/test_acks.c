@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "pubsub/acks.h"
+#include "pubsub/subscribe/acks.h"
 #include "support/check.h"
 
 static trp_ack_t done[16];

@@ -3,14 +3,14 @@
 
 /* The pure part of histories: the archive, cursors, and the bytes of notes. */
 
-#include "pubsub/archive.h"
+#include "pubsub/history/store.h"
 
 #include "base/clock.h"
-#include "pubsub/history_cursor.h"
+#include "pubsub/history/history_cursor.h"
 #include "support/check.h"
 #include "support/document.h"
 
-static trp_archive_t archive;
+static trp_history_store_t archive;
 static uint64_t removals;
 static uint64_t now;
 static const troupe_history_position_t none;
@@ -24,17 +24,18 @@ static void on_removed(void *context, trp_view_t topic)
 
 static void begin(uint64_t size_max, uint32_t histories_max)
 {
-    const trp_archive_options_t options = {check_seed(), size_max, histories_max, on_removed, NULL};
-    trp_archive_init(&archive, &options);
+    const trp_history_store_options_t options = {check_seed(), size_max, histories_max, on_removed,
+                                                 NULL};
+    trp_history_store_init(&archive, &options);
     removals = 0;
     now = 0;
 }
 
 static trp_history_t *history_of(uint8_t topic)
 {
-    trp_history_t *history = trp_archive_find(&archive, trp_view_make(&topic, 1));
+    trp_history_t *history = trp_history_store_find(&archive, trp_view_make(&topic, 1));
     if (history == NULL) {
-        REQUIRE_OK(trp_archive_add(&archive, trp_view_make(&topic, 1), &history));
+        REQUIRE_OK(trp_history_store_add(&archive, trp_view_make(&topic, 1), &history));
     }
     return history;
 }
@@ -49,7 +50,7 @@ static void append(uint8_t topic, troupe_history_retention_t retention, uint32_t
                                        .body = trp_view_make(&next, sizeof(next))};
     size_t size = (size_t)(trp_history_entry_write(&entry, packed) - packed);
     const trp_note_t note = {.retention = retention, .entries = {packed, size}};
-    trp_archive_append(&archive, history, &note, now);
+    trp_history_store_append(&archive, history, &note, now);
 }
 
 /* Reads up to the head. Returns how many entries were missed. */
@@ -57,7 +58,7 @@ static uint64_t catch_up(uint8_t topic, troupe_history_position_t *cursor)
 {
     uint8_t packed[4096];
     trp_history_entry_t entry;
-    trp_excerpt_t excerpt = trp_archive_excerpt(&archive, history_of(topic), *cursor, 0, now);
+    trp_excerpt_t excerpt = trp_history_store_excerpt(&archive, history_of(topic), *cursor, 0, now);
     uint64_t missed = trp_cursor_missed(*cursor, excerpt.start);
     trp_view_t entries = trp_view_make(packed, excerpt.size);
     REQUIRE(excerpt.size <= sizeof(packed));
@@ -98,7 +99,7 @@ static void a_reader_gets_all_that_is_kept_and_is_told_of_the_rest(void)
         }
     }
     CHECK(archive.evicted > 0 && removals > 0);
-    trp_archive_fini(&archive);
+    trp_history_store_fini(&archive);
 }
 
 static void entries_expire_by_the_age_that_they_came_with(void)
@@ -110,11 +111,11 @@ static void entries_expire_by_the_age_that_they_came_with(void)
     const uint64_t starts[][2] = {{399, 0}, {400, 1}, {999, 1}, {1000, 2}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(starts); i++) {
         now = starts[i][0] * TRP_NS_PER_MS;
-        CHECK_EQ_U64(trp_archive_excerpt(&archive, history_of(0), none, 9, now).start.seq,
+        CHECK_EQ_U64(trp_history_store_excerpt(&archive, history_of(0), none, 9, now).start.seq,
                      starts[i][1]);
     }
     CHECK_EQ_U64(archive.size + archive.evicted, 0);
-    trp_archive_fini(&archive);
+    trp_history_store_fini(&archive);
 }
 
 static void asking_for_many_names_evicts_nothing_that_was_appended(void)
@@ -126,7 +127,7 @@ static void asking_for_many_names_evicts_nothing_that_was_appended(void)
     }
     CHECK_EQ_U64(removals, 48);
     CHECK_EQ_U64(history_of(0)->len, 1);
-    trp_archive_fini(&archive);
+    trp_history_store_fini(&archive);
 }
 
 static void an_entry_without_memory_and_a_position_of_the_future_are_gaps(void)
@@ -143,7 +144,7 @@ static void an_entry_without_memory_and_a_position_of_the_future_are_gaps(void)
     CHECK_EQ_U64(archive.evicted, 2);
     cursor.seq++;
     CHECK_EQ_U64(catch_up(0, &cursor), TROUPE_HISTORY_MISSED_UNKNOWN);
-    trp_archive_fini(&archive);
+    trp_history_store_fini(&archive);
 }
 
 static troupe_err_t add_one(void *user)
@@ -151,8 +152,8 @@ static troupe_err_t add_one(void *user)
     trp_history_t *history = NULL;
     (void)user;
     begin(10000, 1);
-    troupe_err_t err = trp_archive_add(&archive, trp_view_from_string("news"), &history);
-    trp_archive_fini(&archive);
+    troupe_err_t err = trp_history_store_add(&archive, trp_view_from_string("news"), &history);
+    trp_history_store_fini(&archive);
     return err;
 }
 

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "pubsub/codec.h"
 #include "pubsub/codec_scan.h"
+#include "pubsub/registry/codec.h"
 #include "support/check.h"
 
 static trp_buf_t buf;

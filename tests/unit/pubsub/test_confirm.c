@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "pubsub/answer.h"
-#include "pubsub/site.h"
+#include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/shard.h"
 #include "town.h"
 
 static town_t town;
@@ -22,17 +22,17 @@ static troupe_err_t act_look(troupe_actor_t *self, citizen_t *citizen, void *arg
 {
     look_t *look = argument;
     troupe_topic_t handle;
-    trp_replica_topic_t *topic = NULL;
+    trp_route_cache_topic_t *topic = NULL;
     (void)citizen;
     troupe_err_t err =
         troupe_topic_open(troupe_actor_node(self), look->name, strlen(look->name), NULL, &handle);
     if (err == TROUPE_OK) {
-        err = trp_replica_resolve_id(&trp_site_of(self->dispatcher)->replica, handle.id,
-                                     handle.generation, &topic);
+        err = trp_route_cache_resolve_id(&trp_pubsub_shard_of(self->dispatcher)->cache, handle.id,
+                                         handle.generation, &topic);
     }
     if (err == TROUPE_OK) {
         const trp_waiting_t *waiting = topic->waiting;
-        look->replica = topic->targets->replica_len == 1 ? topic->targets->replicas[0] : -1;
+        look->replica = topic->targets->cache_len == 1 ? topic->targets->caches[0] : -1;
         look->waiting = waiting != NULL ? waiting->len : 0;
     }
     troupe_topic_close(troupe_actor_node(self), &handle);

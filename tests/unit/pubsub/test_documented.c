@@ -7,10 +7,10 @@
 
 #include "actor/memory/message.h"
 #include "net/link/receive/frame_scan.h"
-#include "pubsub/codec.h"
-#include "pubsub/outgoing.h"
-#include "pubsub/registry.h"
-#include "pubsub/registry_vector.h"
+#include "pubsub/publish/outgoing.h"
+#include "pubsub/registry/codec.h"
+#include "pubsub/registry/registry.h"
+#include "pubsub/registry/registry_vector.h"
 #include "support/check.h"
 #include "support/document.h"
 
@@ -65,28 +65,28 @@ static void check_said(const char *mark)
     CHECK_EQ_BYTES(said, said_size, example, size);
 }
 
-static void subscribe(trp_registry_t *registry, trp_atoms_t *names, trp_space_t space,
+static void subscribe(trp_registry_t *registry, trp_intern_t *names, trp_space_t space,
                       const char *name, const char *group, uint32_t weight)
 {
     const trp_atom_t *atom = NULL;
     const trp_atom_t *group_atom = NULL;
-    REQUIRE_OK(trp_atoms_intern(names, space, trp_view_from_string(name), &atom));
+    REQUIRE_OK(trp_intern_intern(names, space, trp_view_from_string(name), &atom));
     if (group != NULL) {
         trp_view_t bytes = trp_view_from_string(group);
-        REQUIRE_OK(trp_atoms_intern(names, TRP_SPACE_GROUP, bytes, &group_atom));
+        REQUIRE_OK(trp_intern_intern(names, TRP_SPACE_GROUP, bytes, &group_atom));
     }
     REQUIRE_OK(trp_registry_set(registry, atom, group_atom, weight, 1));
-    trp_atoms_unref(names, &atom);
-    trp_atoms_unref(names, &group_atom);
+    trp_intern_unref(names, &atom);
+    trp_intern_unref(names, &group_atom);
 }
 
 static void a_registry_says_what_is_documented(void)
 {
-    trp_atoms_t names;
+    trp_intern_t names;
     static trp_registry_t registry;
     trp_registry_options_t options = {.self = SELF, .seed = 1};
     trp_registry_sink_t sink = {NULL, on_send, on_entry, on_received, on_acked};
-    REQUIRE_OK(trp_atoms_init(&names, 0, 1));
+    REQUIRE_OK(trp_intern_init(&names, 0, 1));
     REQUIRE_OK(trp_registry_init(&registry, &options, &sink, &names, 1));
     REQUIRE_OK(trp_registry_add_node(&registry, PEER, 1));
     subscribe(&registry, &names, TRP_SPACE_TOPIC, "news", NULL, 2);
@@ -99,7 +99,7 @@ static void a_registry_says_what_is_documented(void)
     trp_registry_ack(&registry, PEER, 300);
     check_said("ack");
     trp_registry_fini(&registry);
-    trp_atoms_fini(&names);
+    trp_intern_fini(&names);
 }
 
 /* ---- what a link understands ------------------------------------------------------------------- */

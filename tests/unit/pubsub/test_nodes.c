@@ -6,7 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "pubsub/codec.h"
+#include "pubsub/registry/codec.h"
 #include "town.h"
 
 static town_t town;

@@ -7,7 +7,7 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "pubsub/pattern.h"
+#include "pubsub/subscribe/pattern.h"
 #include "support/check.h"
 
 static trp_view_t text(const char *bytes)

@@ -5,7 +5,7 @@
 
 #include "base/memory.h"
 #include "net/link/state.h"
-#include "pubsub/outgoing.h"
+#include "pubsub/publish/outgoing.h"
 #include "town.h"
 
 static town_t town;

@@ -7,8 +7,8 @@
 #include <string.h>
 
 #include "base/clock.h"
-#include "pubsub/codec.h"
-#include "pubsub/registry.h"
+#include "pubsub/registry/codec.h"
+#include "pubsub/registry/registry.h"
 #include "support/check.h"
 
 #define SELF UINT64_C(1)
@@ -16,7 +16,7 @@
 #define OTHER UINT64_C(3)
 #define STRANGER UINT64_C(9)
 
-static trp_atoms_t names;
+static trp_intern_t names;
 static trp_registry_t registry;
 static trp_buf_t buf;
 static uint32_t sent;
@@ -70,7 +70,7 @@ static troupe_err_t start_with(uint32_t entries_max)
     entries = 0;
     received = 0;
     now_ns = 2;
-    troupe_err_t err = trp_atoms_init(&names, 0, 1);
+    troupe_err_t err = trp_intern_init(&names, 0, 1);
     if (err == TROUPE_OK) {
         err = trp_registry_init(&registry, &options, &sink, &names, 1);
     }
@@ -86,7 +86,7 @@ static void start(void)
 static void finish(void)
 {
     trp_registry_fini(&registry);
-    trp_atoms_fini(&names);
+    trp_intern_fini(&names);
     trp_buf_fini(&buf);
 }
 
@@ -263,22 +263,22 @@ static void tombstones_go_once_every_member_has_them(void)
 {
     const trp_atom_t *name = NULL;
     start();
-    REQUIRE_OK(trp_atoms_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
+    REQUIRE_OK(trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1)); /* No change, no version. */
     CHECK_EQ_U64(trp_registry_version(&registry), 1);
     CHECK_OK(trp_registry_set(&registry, name, NULL, 0, 1));
-    trp_atoms_unref(&names, &name);
+    trp_intern_unref(&names, &name);
     (void)trp_registry_tick(&registry, 2);
     CHECK_EQ_U64(registry.own.tomb_len, 1);
-    CHECK_EQ_U64(trp_atoms_len(&names), 1);
+    CHECK_EQ_U64(trp_intern_len(&names), 1);
     trp_registry_flush(&registry, 2);
     trp_buf_clear(&buf);
     REQUIRE_OK(trp_gossip_put_ack(&buf, 2));
     CHECK_OK(receive(PEER));
     (void)trp_registry_tick(&registry, 3);
     CHECK_EQ_U64(registry.own.tomb_len, 0);
-    CHECK_EQ_U64(trp_atoms_len(&names), 0);
+    CHECK_EQ_U64(trp_intern_len(&names), 0);
     /* One who begins below them is told everything. */
     trp_buf_clear(&buf);
     REQUIRE_OK(trp_gossip_put_want(&buf, 1, 0, 5));
@@ -293,10 +293,10 @@ static void tombstones_go_after_their_time_too(void)
 {
     const trp_atom_t *name = NULL;
     start();
-    REQUIRE_OK(trp_atoms_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
+    REQUIRE_OK(trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 0, 1));
-    trp_atoms_unref(&names, &name);
+    trp_intern_unref(&names, &name);
     (void)trp_registry_tick(&registry, 119 * TRP_NS_PER_S);
     CHECK_EQ_U64(registry.own.tomb_len, 1);
     (void)trp_registry_tick(&registry, 121 * TRP_NS_PER_S);
@@ -313,11 +313,11 @@ static troupe_err_t step_registry(void *user)
         err = trp_registry_add_node(&registry, PEER, 1);
     }
     if (err == TROUPE_OK) {
-        err = trp_atoms_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name);
+        err = trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name);
     }
     if (err == TROUPE_OK) {
         err = trp_registry_set(&registry, name, NULL, 1, 1);
-        trp_atoms_unref(&names, &name);
+        trp_intern_unref(&names, &name);
     }
     finish();
     return err;

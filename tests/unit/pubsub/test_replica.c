@@ -7,17 +7,17 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "pubsub/directory.h"
-#include "pubsub/subscription.h"
+#include "pubsub/directory/directory.h"
+#include "pubsub/subscribe/subscription.h"
 #include "support/check.h"
 
 #define NODE_B UINT64_C(0xb0b)
 #define NODE_C UINT64_C(0xcafe)
 
 typedef struct world {
-    trp_atoms_t names;
+    trp_intern_t names;
     trp_directory_t directory;
-    trp_replica_t replicas[2];
+    trp_route_cache_t replicas[2];
     uint32_t changes; /* Told to somebody. */
     uint32_t forgets;
 } world_t;
@@ -27,12 +27,12 @@ static world_t world;
 static troupe_err_t world_init(void)
 {
     memset(&world, 0, sizeof(world));
-    troupe_err_t err = trp_atoms_init(&world.names, 1000, 1);
+    troupe_err_t err = trp_intern_init(&world.names, 1000, 1);
     if (err == TROUPE_OK) {
         err = trp_directory_init(&world.directory, &world.names, 1);
     }
     for (uint8_t i = 0; i < 2 && err == TROUPE_OK; i++) {
-        err = trp_replica_init(&world.replicas[i], &world.directory, i);
+        err = trp_route_cache_init(&world.replicas[i], &world.directory, i);
     }
     return err;
 }
@@ -42,20 +42,20 @@ static void world_fini(void)
     for (uint32_t i = 0; i < 2; i++) {
         if (world.replicas[i].index != NULL) {
             trp_subscriptions_fini(&world.replicas[i]);
-            trp_replica_fini(&world.replicas[i]);
+            trp_route_cache_fini(&world.replicas[i]);
         }
     }
     trp_directory_fini(&world.directory);
     if (world.names.entries != NULL) {
-        CHECK_EQ_U64(trp_atoms_len(&world.names), 0);
+        CHECK_EQ_U64(trp_intern_len(&world.names), 0);
     }
-    trp_atoms_fini(&world.names);
+    trp_intern_fini(&world.names);
 }
 
 /* What the mediator and the sites do with a change. */
 static void on_change(void *context, const trp_change_t *change)
 {
-    trp_targets_t *targets = change->targets;
+    trp_snapshot_t *targets = change->targets;
     (void)context;
     for (uint32_t i = 0; i < 2; i++) {
         if ((change->interest[0] >> i & 1) == 0) {
@@ -64,13 +64,13 @@ static void on_change(void *context, const trp_change_t *change)
         world.changes++;
         if (targets == NULL) {
             world.forgets +=
-                trp_replica_forget(&world.replicas[i], change->id, change->generation) ? 1 : 0;
+                trp_route_cache_forget(&world.replicas[i], change->id, change->generation) ? 1 : 0;
         } else {
-            (void)trp_replica_apply(&world.replicas[i], change->id, change->generation,
-                                    trp_targets_ref(targets));
+            (void)trp_route_cache_apply(&world.replicas[i], change->id, change->generation,
+                                        trp_snapshot_ref(targets));
         }
     }
-    trp_targets_unref(&targets);
+    trp_snapshot_unref(&targets);
 }
 
 static troupe_err_t place(trp_space_t space, const char *name, const char *group, uint64_t node,
@@ -79,16 +79,16 @@ static troupe_err_t place(trp_space_t space, const char *name, const char *group
     const trp_atom_t *atom = NULL;
     const trp_atom_t *group_atom = NULL;
     trp_change_t change = {.targets = NULL};
-    troupe_err_t err = trp_atoms_intern(&world.names, space, trp_view_from_string(name), &atom);
+    troupe_err_t err = trp_intern_intern(&world.names, space, trp_view_from_string(name), &atom);
     if (err == TROUPE_OK && group != NULL) {
-        err = trp_atoms_intern(&world.names, TRP_SPACE_GROUP, trp_view_from_string(group),
-                               &group_atom);
+        err = trp_intern_intern(&world.names, TRP_SPACE_GROUP, trp_view_from_string(group),
+                                &group_atom);
     }
     if (err == TROUPE_OK) {
         /* Nodes below 2 are dispatchers of this one. */
         trp_placing_t placing = {.name = atom, .group = group_atom, .weight = weight};
         placing.node = node < 2 ? 0 : node;
-        placing.replica = node < 2 ? (uint8_t)node : 0;
+        placing.cache = node < 2 ? (uint8_t)node : 0;
         if (space == TRP_SPACE_PATTERN) {
             err = trp_directory_place_pattern(&world.directory, &placing, on_change, NULL);
         } else {
@@ -98,31 +98,31 @@ static troupe_err_t place(trp_space_t space, const char *name, const char *group
     if (change.targets != NULL) {
         on_change(NULL, &change);
     }
-    trp_atoms_unref(&world.names, &atom);
-    trp_atoms_unref(&world.names, &group_atom);
+    trp_intern_unref(&world.names, &atom);
+    trp_intern_unref(&world.names, &group_atom);
     return err;
 }
 
-static trp_replica_topic_t *resolve(uint32_t replica, const char *name)
+static trp_route_cache_topic_t *resolve(uint32_t replica, const char *name)
 {
-    trp_replica_topic_t *topic = NULL;
-    REQUIRE_OK(trp_replica_resolve(&world.replicas[replica], TRP_SPACE_TOPIC,
-                                   trp_view_from_string(name), &topic));
+    trp_route_cache_topic_t *topic = NULL;
+    REQUIRE_OK(trp_route_cache_resolve(&world.replicas[replica], TRP_SPACE_TOPIC,
+                                       trp_view_from_string(name), &topic));
     return topic;
 }
 
 static void a_replica_hears_of_the_topics_it_uses_and_of_no_others(void)
 {
     REQUIRE_OK(world_init());
-    trp_replica_topic_t *used = resolve(0, "used");
+    trp_route_cache_topic_t *used = resolve(0, "used");
     CHECK_EQ_U64(used->flags, 0);
     CHECK_OK(place(TRP_SPACE_TOPIC, "used", NULL, 0, 1));
-    CHECK_EQ_U64(used->flags, TRP_REPLICA_HERE);
+    CHECK_EQ_U64(used->flags, TRP_ROUTE_CACHE_HERE);
     CHECK_OK(place(TRP_SPACE_TOPIC, "used", NULL, 1, 1));
     CHECK_EQ_U64(used->near_len, 1);
     CHECK_EQ_U64(used->near[0], 1);
     CHECK_OK(place(TRP_SPACE_TOPIC, "used", NULL, NODE_B, 5));
-    CHECK_EQ_U64(used->flags, TRP_REPLICA_HERE | TRP_REPLICA_NODES);
+    CHECK_EQ_U64(used->flags, TRP_ROUTE_CACHE_HERE | TRP_ROUTE_CACHE_NODES);
     CHECK_EQ_U64(used->targets->nodes[0], NODE_B);
     CHECK_EQ_U64(world.changes, 3);
     CHECK_OK(place(TRP_SPACE_TOPIC, "used", NULL, NODE_B, 6)); /* More of the same. */
@@ -133,7 +133,7 @@ static void a_replica_hears_of_the_topics_it_uses_and_of_no_others(void)
     CHECK_OK(place(TRP_SPACE_TOPIC, "used", NULL, 0, 0));
     CHECK_EQ_U64(used->flags, 0);
     CHECK_EQ_U64(used->near_len, 0);
-    CHECK_EQ_U64(resolve(1, "other")->flags, TRP_REPLICA_HERE);
+    CHECK_EQ_U64(resolve(1, "other")->flags, TRP_ROUTE_CACHE_HERE);
     CHECK_OK(place(TRP_SPACE_TOPIC, "other", NULL, 1, 0));
     world_fini();
 }
@@ -143,8 +143,8 @@ static void masks_show_the_dispatchers_with_plain_subscribers(void)
     REQUIRE_OK(world_init());
     CHECK_OK(place(TRP_SPACE_TOPIC, "a.b", NULL, 1, 1));
     CHECK_OK(place(TRP_SPACE_TOPIC, "a.b", "g", 0, 1));
-    trp_replica_topic_t *topic = resolve(0, "a.b");
-    trp_mask_t *mask = trp_masks_at(&world.directory.masks, topic->name->id);
+    trp_route_cache_topic_t *topic = resolve(0, "a.b");
+    trp_mask_t *mask = trp_dispatcher_masks_at(&world.directory.masks, topic->name->id);
     REQUIRE_NOT_NULL(mask);
     CHECK_EQ_U64(atomic_load(&mask->words[0]), 2);
     CHECK_OK(place(TRP_SPACE_PATTERN, "a.*", NULL, 0, 1));
@@ -159,10 +159,10 @@ static void masks_show_the_dispatchers_with_plain_subscribers(void)
 static void patterns_reach_topics_that_come_before_and_after(void)
 {
     REQUIRE_OK(world_init());
-    trp_replica_topic_t *before = resolve(0, "orders.1");
+    trp_route_cache_topic_t *before = resolve(0, "orders.1");
     CHECK_OK(place(TRP_SPACE_PATTERN, "orders.*", NULL, 1, 1));
-    trp_replica_topic_t *after = resolve(0, "orders.2");
-    trp_replica_topic_t *other = resolve(0, "orders.2.x");
+    trp_route_cache_topic_t *after = resolve(0, "orders.2");
+    trp_route_cache_topic_t *other = resolve(0, "orders.2.x");
     CHECK_EQ_U64(before->near_len, 1);
     CHECK_EQ_U64(after->near_len, 1);
     CHECK_EQ_U64(other->near_len, 0);
@@ -181,7 +181,7 @@ static void patterns_reach_topics_that_come_before_and_after(void)
 static void groups_leave_out_members_that_cannot_be_reached(void)
 {
     REQUIRE_OK(world_init());
-    trp_replica_topic_t *topic = resolve(0, "work");
+    trp_route_cache_topic_t *topic = resolve(0, "work");
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", 1, 2));
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", NODE_B, 3));
     CHECK_OK(place(TRP_SPACE_TOPIC, "work", "g", NODE_C, 5));
@@ -192,7 +192,7 @@ static void groups_leave_out_members_that_cannot_be_reached(void)
     CHECK_EQ_U64(topic->flags, 0); /* A plain publish goes nowhere. */
     uint32_t hits[3] = {0, 0, 0};
     for (uint32_t at = 0; at < group->weight; at++) {
-        const trp_target_member_t *member = trp_targets_member(topic->targets, group, at);
+        const trp_target_member_t *member = trp_snapshot_member(topic->targets, group, at);
         hits[member->node == 0 ? 0 : member->node == NODE_B ? 1 : 2]++;
     }
     CHECK_EQ_U64(hits[0], 2);
@@ -216,17 +216,17 @@ static void who_opens_a_topic_last_decides_about_slow_nodes(void)
     troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
     troupe_topic_t handles[3];
     REQUIRE_OK(world_init());
-    const trp_replica_topic_t *used = resolve(0, "news");
+    const trp_route_cache_topic_t *used = resolve(0, "news");
     CHECK_OK(place(TRP_SPACE_TOPIC, "news", NULL, NODE_B, 1));
     options.slow_node = TROUPE_SLOW_NODE_DROP;
     CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, &options, &handles[0]));
-    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
+    CHECK_EQ_U64(trp_snapshot_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
     CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, NULL, &handles[1]));
     CHECK_OK(place(TRP_SPACE_TOPIC, "news", NULL, NODE_C, 1));
-    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
+    CHECK_EQ_U64(trp_snapshot_slow_node(used->targets), TROUPE_SLOW_NODE_DROP);
     options.slow_node = TROUPE_SLOW_NODE_PARK;
     CHECK_OK(trp_directory_open(&world.directory, TRP_SPACE_TOPIC, name, &options, &handles[2]));
-    CHECK_EQ_U64(trp_targets_slow_node(used->targets), TROUPE_SLOW_NODE_PARK);
+    CHECK_EQ_U64(trp_snapshot_slow_node(used->targets), TROUPE_SLOW_NODE_PARK);
     for (size_t i = 0; i < TRP_ARRAY_LEN(handles); i++) {
         CHECK_OK(trp_directory_close(&world.directory, handles[i]));
     }
@@ -251,27 +251,27 @@ static void unused_topics_are_forgotten_in_two_steps(void)
     CHECK_EQ_U64(trp_directory_len(&world.directory), 2);
     trp_directory_sweep(&world.directory, 1101, 100, 1000, on_change, NULL);
     CHECK_EQ_U64(trp_directory_len(&world.directory), 1);
-    CHECK_EQ_U64(trp_atoms_len(&world.names), 1);
+    CHECK_EQ_U64(trp_intern_len(&world.names), 1);
     CHECK_OK(trp_directory_close(&world.directory, handle));
     CHECK_ERR(trp_directory_close(&world.directory, handle), TROUPE_ENOENT);
     for (uint64_t now = 2000; now < 2400; now += 100) {
         trp_directory_sweep(&world.directory, now, 100, 1000, on_change, NULL);
     }
     CHECK_EQ_U64(trp_directory_len(&world.directory), 0);
-    CHECK_EQ_U64(trp_atoms_len(&world.names), 0);
-    CHECK_NULL(trp_replica_at(&world.replicas[0], handle.id, handle.generation));
+    CHECK_EQ_U64(trp_intern_len(&world.names), 0);
+    CHECK_NULL(trp_route_cache_at(&world.replicas[0], handle.id, handle.generation));
     world_fini();
 }
 
 static void an_older_snapshot_never_replaces_a_newer_one(void)
 {
     REQUIRE_OK(world_init());
-    trp_replica_topic_t *topic = resolve(0, "t");
+    trp_route_cache_topic_t *topic = resolve(0, "t");
     CHECK_OK(place(TRP_SPACE_TOPIC, "t", NULL, 0, 1));
-    trp_targets_t *old = trp_targets_ref(topic->targets);
+    trp_snapshot_t *old = trp_snapshot_ref(topic->targets);
     CHECK_OK(place(TRP_SPACE_TOPIC, "t", NULL, 1, 1));
     CHECK_EQ_U64(topic->near_len, 1);
-    (void)trp_replica_apply(&world.replicas[0], topic->name->id, topic->generation, old);
+    (void)trp_route_cache_apply(&world.replicas[0], topic->name->id, topic->generation, old);
     CHECK_EQ_U64(topic->near_len, 1);
     CHECK_OK(place(TRP_SPACE_TOPIC, "t", NULL, 0, 0));
     CHECK_OK(place(TRP_SPACE_TOPIC, "t", NULL, 1, 0));
@@ -283,7 +283,7 @@ static void an_older_snapshot_never_replaces_a_newer_one(void)
 static void subscriptions_are_found_and_end_with_their_actor(void)
 {
     REQUIRE_OK(world_init());
-    trp_replica_t *replica = &world.replicas[0];
+    trp_route_cache_t *replica = &world.replicas[0];
     trp_random_t random;
     char name[32];
     static bool truth[50][20];
@@ -293,7 +293,7 @@ static void subscriptions_are_found_and_end_with_their_actor(void)
         uint32_t actor = (uint32_t)trp_random_below(&random, 50);
         uint32_t which = (uint32_t)trp_random_below(&random, 20);
         (void)snprintf(name, sizeof(name), "t%u", (unsigned)which);
-        trp_replica_topic_t *topic = resolve(0, name);
+        trp_route_cache_topic_t *topic = resolve(0, name);
         trp_subscription_t *found = trp_subscription_find(replica, actor + 1, topic->name, NULL);
         REQUIRE((found != NULL) == truth[actor][which]);
         if (found == NULL) {
@@ -328,13 +328,13 @@ static void subscriptions_are_found_and_end_with_their_actor(void)
 
 static troupe_err_t step_use(void *user)
 {
-    trp_replica_topic_t *topic = NULL;
+    trp_route_cache_topic_t *topic = NULL;
     trp_subscription_t *subscription = NULL;
     (void)user;
     troupe_err_t err = world_init();
     if (err == TROUPE_OK) {
-        err = trp_replica_resolve(&world.replicas[0], TRP_SPACE_TOPIC, trp_view_from_string("t.1"),
-                                  &topic);
+        err = trp_route_cache_resolve(&world.replicas[0], TRP_SPACE_TOPIC,
+                                      trp_view_from_string("t.1"), &topic);
     }
     if (err == TROUPE_OK) {
         trp_subscribing_t in = {.actor = 7, .name = topic->name};

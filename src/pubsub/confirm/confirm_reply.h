@@ -1,0 +1,49 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Answers to confirmed publishes, and what waits at a topic for its subscribers.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+#ifndef TROUPE_PUBSUB_CONFIRM_CONFIRM_REPLY_H
+#define TROUPE_PUBSUB_CONFIRM_CONFIRM_REPLY_H
+
+#include "base/list.h"
+#include "pubsub/publish/outgoing.h"
+
+/* An answer starts with a byte that no msgpack value starts with:
+ *     0      1          5        9        13       17
+ *     | 0xc1 | key u32  | taken  | missed | parts  |            little-endian */
+#define TRP_CONFIRM_REPLY_MARK 0xc1u
+#define TRP_CONFIRM_REPLY_SIZE 17u
+
+#define TRP_WAITING_MAX 1000u /* Confirmed publishes that wait, or are held, at one topic here. */
+
+/* Tells who published whom it has reached here. */
+void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
+                       trp_reach_t reach);
+/* Tells who published, on this node, that another node answers instead. */
+void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
+                          uint64_t node);
+
+/* What waits at a topic; made on first use, freed when nothing does. */
+typedef struct trp_waiting {
+    trp_list_t confirms; /* See confirm_state.h. */
+    uint32_t len;
+    trp_list_t sent; /* Under way, and may come back to wait. */
+    trp_message_t *held_first;
+    trp_message_t *held_last;
+    uint32_t held_len;
+} trp_waiting_t;
+
+trp_waiting_t *trp_waiting_get(trp_route_cache_topic_t *topic);
+/* Frees it when nothing waits any more. */
+void trp_waiting_put(trp_route_cache_topic_t *topic);
+
+/* Keeps a publication that found pending subscriptions only until one of them turns active. */
+void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                            const trp_publication_t *what, const trp_routing_words_t *words);
+/* Drops what a topic holds, as its dispatcher ends. */
+void trp_confirm_reply_drop_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
+
+#endif

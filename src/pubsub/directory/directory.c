@@ -1,0 +1,458 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The directory's records, handles, resolving, sweeping and questions. */
+
+#include "pubsub/directory/directory.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+#include "pubsub/directory/topic.h"
+
+#define DIRECTORY_CAPACITY_MIN 64u
+
+troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names, uint64_t seed)
+{
+    memset(directory, 0, sizeof(*directory));
+    troupe_err_t err = trp_snapshot_builder_create(&directory->builder);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_trie_init(&directory->trie, seed);
+    if (err != TROUPE_OK) {
+        trp_snapshot_builder_destroy(&directory->builder);
+        return err;
+    }
+    if (pthread_mutex_init(&directory->lock, NULL) != 0) {
+        trp_trie_fini(&directory->trie);
+        trp_snapshot_builder_destroy(&directory->builder);
+        return TROUPE_ENOMEM;
+    }
+    directory->names = names;
+    trp_map_init(&directory->unreachable);
+    return TROUPE_OK;
+}
+
+static void directory_free_pattern(void *context, void *value)
+{
+    trp_directory_t *directory = context;
+    trp_pattern_t *pattern = value;
+    trp_destinations_fini(&pattern->places, directory->names);
+    trp_intern_unref(directory->names, &pattern->name);
+    trp_free(pattern);
+}
+
+void trp_directory_fini(trp_directory_t *directory)
+{
+    if (directory->builder == NULL) {
+        return;
+    }
+    for (uint32_t id = 0; id < directory->topic_capacity; id++) {
+        if (directory->topics[id] != NULL) {
+            trp_directory_drop_topic(directory, directory->topics[id]);
+        }
+    }
+    trp_trie_visit(&directory->trie, directory_free_pattern, directory);
+    trp_trie_fini(&directory->trie);
+    trp_map_fini(&directory->unreachable);
+    trp_snapshot_builder_destroy(&directory->builder);
+    trp_free(directory->topics);
+    trp_dispatcher_masks_fini(&directory->masks);
+    (void)pthread_mutex_destroy(&directory->lock);
+    memset(directory, 0, sizeof(*directory));
+}
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+static troupe_err_t directory_reserve(trp_directory_t *directory, uint32_t id)
+{
+    if (id < directory->topic_capacity) {
+        return TROUPE_OK;
+    }
+    uint32_t capacity =
+        directory->topic_capacity == 0 ? DIRECTORY_CAPACITY_MIN : directory->topic_capacity;
+    while (capacity <= id) {
+        capacity *= 2;
+    }
+    trp_topic_t **topics = trp_realloc(directory->topics, capacity * sizeof(*topics));
+    if (topics == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memset(topics + directory->topic_capacity, 0,
+           (capacity - directory->topic_capacity) * sizeof(*topics));
+    directory->topics = topics;
+    directory->topic_capacity = capacity;
+    return TROUPE_OK;
+}
+
+typedef struct directory_match {
+    trp_topic_t *topic;
+    troupe_err_t err;
+} directory_match_t;
+
+static void directory_matched(void *context, void *value)
+{
+    directory_match_t *match = context;
+    if (match->err == TROUPE_OK) {
+        match->err = trp_topic_add_pattern(match->topic, value);
+    }
+}
+
+static void directory_free_topic(trp_directory_t *directory, trp_topic_t *topic)
+{
+    trp_destinations_fini(&topic->places, directory->names);
+    trp_snapshot_unref(&topic->targets);
+    trp_intern_unref(directory->names, &topic->name);
+    trp_free(topic->patterns);
+    trp_free(topic);
+}
+
+troupe_err_t trp_directory_topic(trp_directory_t *directory, const trp_atom_t *name,
+                                 trp_topic_t **ret_topic)
+{
+    *ret_topic = trp_directory_find_topic(directory, name->id, name->generation);
+    if (*ret_topic != NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = directory_reserve(directory, name->id);
+    if (err == TROUPE_OK) {
+        err = trp_dispatcher_masks_reserve(&directory->masks, name->id);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    TRP_ASSERT(directory->topics[name->id] == NULL);
+    trp_topic_t *topic = trp_calloc(1, sizeof(*topic));
+    if (topic == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    topic->name = trp_intern_ref(directory->names, name);
+    directory_match_t match = {topic, TROUPE_OK};
+    if (name->space == TRP_SPACE_TOPIC) {
+        trp_trie_match(&directory->trie, trp_atom_view(name), directory_matched, &match);
+    }
+    if (match.err != TROUPE_OK) {
+        directory_free_topic(directory, topic);
+        return match.err;
+    }
+    directory->topics[name->id] = topic;
+    directory->topic_len++;
+    trp_topic_mask(directory, topic);
+    *ret_topic = topic;
+    return TROUPE_OK;
+}
+
+trp_topic_t *trp_directory_find_topic(const trp_directory_t *directory, uint32_t id,
+                                      uint32_t generation)
+{
+    trp_topic_t *topic = id < directory->topic_capacity ? directory->topics[id] : NULL;
+    bool is_meant = topic != NULL && (generation == 0 || topic->name->generation == generation);
+    return is_meant ? topic : NULL;
+}
+
+void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
+{
+    TRP_ASSERT(directory->topics[topic->name->id] == topic);
+    directory->topics[topic->name->id] = NULL;
+    directory->topic_len--;
+    topic->pattern_len = 0;
+    trp_topic_mask(directory, topic);
+    directory_free_topic(directory, topic);
+}
+
+/* ---- handles --------------------------------------------------------------------------------- */
+
+/* In effect at once: the route caches share the snapshot, or will be sent it. */
+static void directory_set_slow_node(trp_topic_t *topic, troupe_slow_node_t slow_node)
+{
+    topic->slow_node = (uint8_t)slow_node;
+    if (topic->targets != NULL) {
+        atomic_store_explicit(&topic->targets->slow_node, topic->slow_node, memory_order_relaxed);
+    }
+}
+
+troupe_err_t trp_directory_open(trp_directory_t *directory, trp_space_t space, trp_view_t bytes,
+                                const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
+{
+    const trp_atom_t *name = NULL;
+    trp_topic_t *topic = NULL;
+    troupe_err_t err = trp_intern_intern(directory->names, space, bytes, &name);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    pthread_mutex_lock(&directory->lock);
+    err = trp_directory_topic(directory, name, &topic);
+    if (err == TROUPE_OK) {
+        topic->handles++;
+        topic->unused_since = 0;
+        if (options != NULL) {
+            directory_set_slow_node(topic, options->slow_node);
+        }
+        ret_topic->id = name->id;
+        ret_topic->generation = name->generation;
+        ret_topic->hash = name->hash;
+    }
+    pthread_mutex_unlock(&directory->lock);
+    trp_intern_unref(directory->names, &name);
+    return err;
+}
+
+troupe_err_t trp_directory_close(trp_directory_t *directory, troupe_topic_t handle)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_topic_t *topic = trp_directory_find_topic(directory, handle.id, handle.generation);
+    bool is_open = topic != NULL && topic->handles > 0;
+    if (is_open) {
+        topic->handles--;
+    }
+    pthread_mutex_unlock(&directory->lock);
+    return is_open ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+/* ---- resolving ------------------------------------------------------------------------------- */
+
+static troupe_err_t directory_locked_resolve(trp_directory_t *directory, uint8_t cache,
+                                             trp_topic_t *topic, trp_resolved_t *ret_resolved)
+{
+    if (topic->targets == NULL) {
+        troupe_err_t err = trp_snapshot_builder_build(directory, topic);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    topic->interest[cache / 64] |= UINT64_C(1) << (cache % 64);
+    topic->unused_since = 0;
+    ret_resolved->name = trp_intern_ref(directory->names, topic->name);
+    ret_resolved->targets = trp_snapshot_ref(topic->targets);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, trp_space_t space,
+                                   trp_view_t bytes, trp_resolved_t *ret_resolved)
+{
+    const trp_atom_t *name = NULL;
+    trp_topic_t *topic = NULL;
+    troupe_err_t err = trp_intern_intern(directory->names, space, bytes, &name);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    pthread_mutex_lock(&directory->lock);
+    err = trp_directory_topic(directory, name, &topic);
+    if (err == TROUPE_OK) {
+        err = directory_locked_resolve(directory, cache, topic, ret_resolved);
+    }
+    pthread_mutex_unlock(&directory->lock);
+    trp_intern_unref(directory->names, &name);
+    return err;
+}
+
+troupe_err_t trp_directory_resolve_id(trp_directory_t *directory, uint8_t cache, uint32_t id,
+                                      uint32_t generation, trp_resolved_t *ret_resolved)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_topic_t *topic = trp_directory_find_topic(directory, id, generation);
+    troupe_err_t err = topic == NULL
+                           ? TROUPE_ENOENT
+                           : directory_locked_resolve(directory, cache, topic, ret_resolved);
+    pthread_mutex_unlock(&directory->lock);
+    return err;
+}
+
+void trp_directory_forgotten(trp_directory_t *directory, uint8_t cache, uint32_t id,
+                             uint32_t generation)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_topic_t *topic = trp_directory_find_topic(directory, id, generation);
+    if (topic != NULL) {
+        topic->interest[cache / 64] &= ~(UINT64_C(1) << (cache % 64));
+    }
+    pthread_mutex_unlock(&directory->lock);
+}
+
+void trp_directory_retry(trp_directory_t *directory, uint32_t id, uint32_t generation)
+{
+    pthread_mutex_lock(&directory->lock);
+    trp_topic_t *topic = trp_directory_find_topic(directory, id, generation);
+    if (topic != NULL) {
+        topic->is_dirty = true;
+    }
+    pthread_mutex_unlock(&directory->lock);
+}
+
+/* ---- sweeping -------------------------------------------------------------------------------- */
+
+static void directory_change(const trp_topic_t *topic, trp_snapshot_t *targets,
+                             trp_change_t *ret_change)
+{
+    ret_change->id = topic->name->id;
+    ret_change->generation = topic->name->generation;
+    ret_change->targets = targets;
+    memcpy(ret_change->interest, topic->interest, sizeof(ret_change->interest));
+}
+
+/* Looks at one record; returns whether route caches must hear of it. */
+static bool directory_sweep_topic(trp_directory_t *directory, trp_topic_t *topic, uint64_t now,
+                                  uint64_t idle_ns, trp_change_t *ret_change)
+{
+    if (topic->is_dirty && trp_snapshot_builder_build(directory, topic) == TROUPE_OK) {
+        topic->is_dirty = false;
+        directory_change(topic, trp_snapshot_ref(topic->targets), ret_change);
+        return true;
+    }
+    if (topic->handles > 0 || topic->places.len > 0) {
+        topic->unused_since = 0;
+        return false;
+    }
+    if (topic->unused_since == 0) {
+        topic->unused_since = now;
+        return false;
+    }
+    if (now - topic->unused_since < idle_ns) {
+        return false;
+    }
+    if (!trp_topic_has_interest(topic)) {
+        trp_directory_drop_topic(directory, topic);
+        return false;
+    }
+    directory_change(topic, NULL, ret_change);
+    return true;
+}
+
+void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle_ns,
+                         uint32_t budget, trp_change_fn on_change, void *context)
+{
+    TRP_ASSERT(now > 0);
+    for (uint32_t i = 0; i < budget; i++) {
+        trp_change_t change;
+        bool is_news = false;
+        pthread_mutex_lock(&directory->lock);
+        uint32_t capacity = directory->topic_capacity;
+        directory->sweep_at = directory->sweep_at + 1 < capacity ? directory->sweep_at + 1 : 0;
+        trp_topic_t *topic = capacity > 0 ? directory->topics[directory->sweep_at] : NULL;
+        if (topic != NULL) {
+            is_news = directory_sweep_topic(directory, topic, now, idle_ns, &change);
+        }
+        pthread_mutex_unlock(&directory->lock);
+        if (is_news) {
+            on_change(context, &change);
+        }
+        if (i + 1 >= capacity) {
+            break;
+        }
+    }
+}
+
+/* ---- questions ------------------------------------------------------------------------------- */
+
+static bool directory_has_node(const trp_places_t *places, uint32_t len, uint64_t node)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        if (places->items[i].node == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool directory_has_group(const trp_places_t *places, uint32_t len, const trp_atom_t *group)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        if (places->items[i].group == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the node was counted already: for the topic's own places, or for one of its first `len` patterns. */
+static bool directory_is_counted(const trp_topic_t *topic, uint32_t len, uint64_t node)
+{
+    bool is_counted = directory_has_node(&topic->places, topic->places.len, node);
+    for (uint32_t i = 0; i < len && !is_counted; i++) {
+        const trp_places_t *places = &topic->patterns[i]->places;
+        is_counted = directory_has_node(places, places->len, node);
+    }
+    return is_counted;
+}
+
+static void directory_add_weights(const trp_places_t *places, troupe_topic_info_t *info)
+{
+    for (uint32_t i = 0; i < places->len; i++) {
+        const trp_place_t *place = &places->items[i];
+        if (place->node == 0) {
+            info->subscribers_here += place->weight;
+        } else {
+            info->subscribers_others += place->weight;
+        }
+    }
+}
+
+static void directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
+{
+    const trp_places_t *places = &topic->places;
+    memset(ret_info, 0, sizeof(*ret_info));
+    directory_add_weights(places, ret_info);
+    for (uint32_t i = 0; i < places->len; i++) {
+        const trp_place_t *place = &places->items[i];
+        ret_info->nodes += directory_has_node(places, i, place->node) ? 0 : 1;
+        bool is_new = place->group != NULL && !directory_has_group(places, i, place->group);
+        ret_info->groups += is_new ? 1 : 0;
+    }
+    for (uint32_t i = 0; i < topic->pattern_len; i++) {
+        places = &topic->patterns[i]->places;
+        directory_add_weights(places, ret_info);
+        for (uint32_t j = 0; j < places->len; j++) {
+            uint64_t node = places->items[j].node;
+            bool is_new =
+                !directory_has_node(places, j, node) && !directory_is_counted(topic, i, node);
+            ret_info->nodes += is_new ? 1 : 0;
+        }
+    }
+}
+
+troupe_err_t trp_directory_count(trp_directory_t *directory, troupe_topic_t handle,
+                                 troupe_topic_info_t *ret_info)
+{
+    pthread_mutex_lock(&directory->lock);
+    const trp_topic_t *topic = trp_directory_find_topic(directory, handle.id, handle.generation);
+    if (topic != NULL) {
+        directory_info(topic, ret_info);
+        ret_info->name_size = topic->name->size;
+    }
+    pthread_mutex_unlock(&directory->lock);
+    return topic != NULL ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit, void *context)
+{
+    bool is_more = true;
+    for (uint32_t id = 1; is_more; id++) {
+        troupe_topic_info_t info;
+        const trp_atom_t *name = NULL;
+        pthread_mutex_lock(&directory->lock);
+        is_more = id < directory->topic_capacity;
+        const trp_topic_t *topic = is_more ? directory->topics[id] : NULL;
+        if (topic != NULL && topic->name->space == TRP_SPACE_TOPIC &&
+            topic->places.len + topic->pattern_len > 0) {
+            directory_info(topic, &info);
+            name = trp_intern_ref(directory->names, topic->name);
+        }
+        pthread_mutex_unlock(&directory->lock);
+        if (name != NULL) {
+            info.name = name->bytes;
+            info.name_size = name->size;
+            is_more = visit(&info, context);
+            trp_intern_unref(directory->names, &name);
+        }
+    }
+}
+
+uint32_t trp_directory_len(trp_directory_t *directory)
+{
+    pthread_mutex_lock(&directory->lock);
+    uint32_t len = directory->topic_len;
+    pthread_mutex_unlock(&directory->lock);
+    return len;
+}

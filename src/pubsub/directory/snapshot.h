@@ -1,0 +1,102 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Where a topic's messages go: an immutable snapshot, shared by all dispatchers of a node.
+ *
+ *     +--------+---------+--------------------+------------------+----------------+-----------+
+ *     | header | nodes[] | members[]          | groups[]         | patterns[]     | places[]  |
+ *     +--------+---------+--------------------+------------------+----------------+-----------+
+ *
+ * The directory builds a new one when the topic changes and sends it to the dispatchers that use the
+ * topic; each holds a reference. Reference counts are touched at changes only, never by a publish.
+ *
+ * Thread rule: immutable after build, but for slow_node, which whoever opens the topic may change on any
+ * thread; references may be dropped on any thread. */
+
+#ifndef TROUPE_PUBSUB_DIRECTORY_SNAPSHOT_H
+#define TROUPE_PUBSUB_DIRECTORY_SNAPSHOT_H
+
+#include <stdatomic.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+#include <troupe/pubsub.h>
+
+#include "base/attr.h"
+
+/* A dispatcher (or another thread with a route cache) of this node, by number. */
+#define TRP_ROUTE_CACHES_MAX 128u
+#define TRP_ROUTE_CACHE_WORDS (TRP_ROUTE_CACHES_MAX / 64)
+
+/* One choice of a group: a dispatcher of this node, or another node. */
+typedef struct trp_target_member {
+    uint64_t node;    /* 0: this node. */
+    uint32_t through; /* Sum of the weights up to and with this one. */
+    uint8_t cache;    /* On this node. */
+} trp_target_member_t;
+
+typedef struct trp_target_group {
+    uint32_t id;           /* Of the group's name. */
+    uint32_t member_first; /* In members. */
+    uint32_t member_len;
+    uint32_t local_weight; /* Subscribers on this node; local members come first. */
+    uint32_t weight;       /* All. */
+} trp_target_group_t;
+
+typedef struct trp_snapshot {
+    _Atomic uint32_t refs;
+    uint32_t node_len;
+    uint64_t version; /* Grows with every change of the topic. */
+    const uint64_t *nodes;
+    const trp_target_member_t *members;
+    const trp_target_group_t *groups;
+    const uint32_t *patterns; /* Ids of the patterns that match and have subscribers here. */
+    const uint8_t *caches;    /* With plain or pattern subscribers. */
+    uint32_t member_len;
+    uint32_t group_len;
+    uint32_t pattern_len;
+    uint32_t cache_len;
+    uint32_t reachable_len;    /* The nodes that are reachable come first. */
+    _Atomic uint8_t slow_node; /* troupe_slow_node_t */
+} trp_snapshot_t;
+
+/* What a snapshot is built from; arrays are borrowed and copied. */
+typedef struct trp_snapshot_parts {
+    uint64_t version;
+    const uint64_t *nodes;
+    const trp_target_member_t *members;
+    const trp_target_group_t *groups;
+    const uint32_t *patterns;
+    const uint8_t *caches;
+    uint32_t node_len, member_len, group_len, pattern_len, cache_len, reachable_len;
+    uint8_t slow_node;
+} trp_snapshot_parts_t;
+
+/* A snapshot with one reference. TROUPE_ENOMEM. */
+troupe_err_t trp_snapshot_create(const trp_snapshot_parts_t *parts, trp_snapshot_t **ret_targets);
+
+static inline trp_snapshot_t *trp_snapshot_ref(trp_snapshot_t *targets)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    atomic_fetch_add_explicit(&targets->refs, 1, memory_order_relaxed);
+    return targets;
+}
+
+static inline troupe_slow_node_t trp_snapshot_slow_node(const trp_snapshot_t *targets)
+{
+    /* Relaxed: nothing else goes with it. */
+    return (troupe_slow_node_t)atomic_load_explicit(&targets->slow_node, memory_order_relaxed);
+}
+
+/* Drops one reference and nulls the pointer. NULL is allowed. */
+void trp_snapshot_unref(trp_snapshot_t **targets_p);
+
+/* The group of that name's id, or NULL. */
+const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint32_t group_id);
+
+/* The member of the group that the number `at`, below the group's weight, falls on. */
+const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
+                                               const trp_target_group_t *group, uint32_t at);
+
+#endif

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Both sides of a hand-over. */
+
+#include "pubsub/history/handoff.h"
+
+#include "base/clock.h"
+#include "pubsub/history/history.h"
+#include "pubsub/history/ownership.h"
+
+#define HANDOFF_ANSWER_NS (3 * TRP_NS_PER_S) /* For all PAUSED of a round. */
+#define HANDOFF_PAUSE_NS (10 * TRP_NS_PER_S) /* Renewed while the transfers last. */
+
+/* A node of the map that is not among the first `len` history owners; 0: there is none. */
+static uint64_t handoff_find_gone(const trp_map_t *nodes, const trp_snapshot_t *keepers,
+                                  uint32_t len)
+{
+    TRP_MAP_FOREACH(entry, nodes)
+    {
+        if (!trp_ownership_has_node(keepers, len, entry->key)) {
+            return entry->key;
+        }
+    }
+    return 0;
+}
+
+static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *keepers, uint32_t len)
+{
+    uint64_t gone = 0;
+    while ((gone = handoff_find_gone(nodes, keepers, len)) != 0) {
+        (void)trp_map_remove(nodes, gone, NULL);
+    }
+}
+
+/* ---- who leaves ------------------------------------------------------------------------------ */
+
+/* The phase is the tag, so that a late answer to the first round is none to the second. */
+static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers,
+                                trp_history_owner_phase_t phase)
+{
+    const trp_note_t pause = {.kind = TRP_NOTE_PAUSE, .tag = phase};
+    history_owner->phase = phase;
+    history_owner->awaited_until = troupe_now(history_owner->self) + HANDOFF_ANSWER_NS;
+    for (uint32_t i = 0; i < keepers->reachable_len; i++) {
+        troupe_err_t err = trp_ownership_send(history_owner, keepers->nodes[i], &pause, NULL);
+        if (err == TROUPE_OK) {
+            err = trp_map_put(&history_owner->awaited, keepers->nodes[i], 0);
+        }
+        trp_history_owner_report(history_owner, "pause", err);
+    }
+}
+
+static bool handoff_is_round_over(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+{
+    handoff_forget_gone(&history_owner->awaited, keepers, keepers->reachable_len);
+    return history_owner->awaited.len == 0 ||
+           troupe_now(history_owner->self) >= history_owner->awaited_until;
+}
+
+static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history_t *history,
+                                 uint64_t heir)
+{
+    const troupe_history_position_t none = {0, 0};
+    const trp_note_t transfer = {
+        .kind = TRP_NOTE_TRANSFER,
+        .retention = history->retention,
+        .topic = history->topic,
+    };
+    trp_excerpt_t all = trp_history_store_excerpt(&history_owner->store, history, none, UINT64_MAX,
+                                                  troupe_now(history_owner->self));
+    troupe_err_t err = trp_ownership_send(history_owner, heir, &transfer, &all);
+    if (err == TROUPE_OK) {
+        trp_history_owner_count(&history_owner->counts.handed_over);
+    }
+    return err;
+}
+
+/* One history a receive, so that a link that is full can park the history owner in between. */
+static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
+                                     const trp_snapshot_t *keepers)
+{
+    trp_history_t *history = trp_history_store_any(&history_owner->store);
+    trp_candidate_t heir = {0};
+    troupe_err_t err =
+        history != NULL ? trp_ownership_best(history_owner, history->topic, &heir) : TROUPE_OK;
+    if (heir.node == 0) {
+        handoff_begin_round(history_owner, keepers, TRP_HISTORY_OWNER_CONFIRMING);
+        return err;
+    }
+    if (troupe_now(history_owner->self) >= history_owner->awaited_until) {
+        handoff_begin_round(history_owner, keepers,
+                            TRP_HISTORY_OWNER_TRANSFERRING); /* Renews the pause. */
+    }
+    trp_history_owner_report(history_owner, "transfer",
+                             handoff_send(history_owner, history, heir.node));
+    trp_history_store_remove(&history_owner->store, history);
+    return troupe_tell(history_owner->self, troupe_self(history_owner->self), TROUPE_TYPE_BYTES,
+                       NULL, 0);
+}
+
+static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+{
+    const trp_note_t resume = {.kind = TRP_NOTE_RESUME};
+    for (uint32_t i = 0; i < keepers->reachable_len; i++) {
+        troupe_err_t err = trp_ownership_send(history_owner, keepers->nodes[i], &resume, NULL);
+        trp_history_owner_report(history_owner, "resume", err);
+    }
+}
+
+static void handoff_retire(trp_history_owner_t *history_owner)
+{
+    history_owner->phase = TRP_HISTORY_OWNER_RETIRED;
+    if (trp_latch_set(&history_owner->retired)) {
+        trp_latch_wake(&history_owner->retired);
+    }
+}
+
+/* A history owner that was never used makes nobody pause. */
+static troupe_err_t handoff_withdraw(trp_history_owner_t *history_owner)
+{
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.no_ack = true;
+    handoff_retire(history_owner);
+    return troupe_remove(history_owner->self, &options);
+}
+
+static bool handoff_is_leaving(trp_history_owner_t *history_owner)
+{
+    return history_owner->phase != TRP_HISTORY_OWNER_RETIRED &&
+           atomic_load_explicit(&history_owner->must_leave, memory_order_relaxed);
+}
+
+static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+{
+    troupe_err_t err = TROUPE_OK;
+    if (!atomic_load_explicit(&history_owner->is_used, memory_order_relaxed)) {
+        return handoff_withdraw(history_owner);
+    }
+    if (history_owner->phase < TRP_HISTORY_OWNER_PAUSING) {
+        handoff_begin_round(history_owner, keepers, TRP_HISTORY_OWNER_PAUSING);
+    }
+    if (history_owner->phase == TRP_HISTORY_OWNER_PAUSING &&
+        handoff_is_round_over(history_owner, keepers)) {
+        history_owner->phase = TRP_HISTORY_OWNER_TRANSFERRING;
+    }
+    if (history_owner->phase == TRP_HISTORY_OWNER_TRANSFERRING) {
+        err = handoff_transfer(history_owner, keepers);
+    }
+    if (history_owner->phase == TRP_HISTORY_OWNER_CONFIRMING &&
+        handoff_is_round_over(history_owner, keepers)) {
+        /* It stays in the registry until its node goes, and passes on what still comes. */
+        handoff_resume(history_owner, keepers);
+        handoff_retire(history_owner);
+    }
+    return err;
+}
+
+/* ---- who stays ------------------------------------------------------------------------------- */
+
+/* Who answers a PAUSE may inherit, and so can't just withdraw any more. If it is too late for that,
+ * a RESUME tells the leaver not to choose this one, as its own PAUSE does during a hand-over. */
+static troupe_err_t handoff_stand_as_heir(trp_history_owner_t *history_owner, troupe_ref_t leaver)
+{
+    const trp_note_t resume = {.kind = TRP_NOTE_RESUME};
+    bool is_handing_over = history_owner->phase >= TRP_HISTORY_OWNER_PAUSING &&
+                           history_owner->phase < TRP_HISTORY_OWNER_RETIRED;
+    atomic_store(&history_owner->is_used, true);
+    if (is_handing_over || !atomic_load(&history_owner->must_leave)) {
+        return TROUPE_OK;
+    }
+    return trp_history_tell(history_owner->self, leaver, &resume, NULL);
+}
+
+static troupe_err_t handoff_pause(trp_history_owner_t *history_owner, troupe_ref_t leaver,
+                                  uint64_t tag)
+{
+    const trp_note_t paused = {.kind = TRP_NOTE_PAUSED, .tag = tag};
+    uint64_t until = troupe_now(history_owner->self) + HANDOFF_PAUSE_NS;
+    troupe_err_t err = trp_map_put(&history_owner->leavers, leaver.node, until);
+    return err == TROUPE_OK ? trp_history_tell(history_owner->self, leaver, &paused, NULL) : err;
+}
+
+static void handoff_expire(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+{
+    handoff_forget_gone(&history_owner->leavers, keepers, keepers->node_len);
+    TRP_MAP_FOREACH(leaver, &history_owner->leavers)
+    {
+        if (leaver->value <= troupe_now(history_owner->self)) {
+            leaver->value = 0;
+        }
+    }
+}
+
+/* ---- both ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_t sender,
+                                 const trp_note_t *note)
+{
+    if (troupe_ref_is_none(sender)) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (note->kind == TRP_NOTE_PAUSE) {
+        trp_history_owner_report(history_owner, "decline",
+                                 handoff_stand_as_heir(history_owner, sender));
+        return handoff_pause(history_owner, sender, note->tag);
+    }
+    if (note->kind == TRP_NOTE_RESUME) {
+        return trp_map_put(&history_owner->leavers, sender.node, 0);
+    }
+    if (note->tag == history_owner->phase) {
+        (void)trp_map_remove(&history_owner->awaited, sender.node, NULL);
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_handoff_advance(trp_history_owner_t *history_owner)
+{
+    const trp_snapshot_t *keepers = NULL;
+    troupe_err_t err = trp_ownership_keepers(history_owner, &keepers);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    handoff_expire(history_owner, keepers);
+    return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, keepers) : TROUPE_OK;
+}
+
+bool trp_handoff_is_under_way(trp_history_owner_t *history_owner)
+{
+    return history_owner->leavers.len > 0 || handoff_is_leaving(history_owner);
+}
+
+bool trp_handoff_is_paused(const trp_history_owner_t *history_owner)
+{
+    TRP_MAP_FOREACH(leaver, &history_owner->leavers)
+    {
+        if (leaver->value != 0) {
+            return true;
+        }
+    }
+    return false;
+}

@@ -1,0 +1,208 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Appending, asking and reading. Requests go to the history owner of their own node, which routes them. */
+
+#include "pubsub/history/history.h"
+
+#include "actor/events.h"
+#include "pubsub/history/owner_state.h"
+#include "pubsub/publish/incoming.h"
+
+static const trp_history_owner_t *history_history_owner(const troupe_actor_t *self)
+{
+    return trp_pubsub_shard_of(self->dispatcher)->pubsub->history_owner;
+}
+
+/* Where the entries of a packed note lie. */
+static uint8_t *history_tail(troupe_body_t *body, size_t size)
+{
+    return body->data + body->size - size;
+}
+
+static troupe_text_t history_text(trp_view_t view)
+{
+    return (troupe_text_t){(const char *)view.data, view.size};
+}
+
+/* ---- notes ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic)
+{
+    trp_pubsub_shard_t *shard = NULL;
+    if (topic.data == NULL || topic.size == 0 || topic.size > TROUPE_HISTORY_NAME_SIZE_MAX) {
+        return TROUPE_EINVAL;
+    }
+    return trp_pubsub_shard_get(self, &shard);
+}
+
+troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note,
+                              const trp_excerpt_t *excerpt, troupe_body_t **ret_body)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_note_t whole = *note;
+    if (excerpt != NULL) {
+        whole.position = excerpt->start;
+        whole.entries = trp_view_make(NULL, excerpt->size);
+    }
+    troupe_body_t *body =
+        trp_body_new(&d->channel_set.runtime->depot, trp_note_size(&whole), false);
+    if (body == NULL) {
+        trp_events_overload(d);
+        return TROUPE_EOVERLOAD;
+    }
+    body->type = history_history_owner(self)->type.id;
+    trp_note_write(&whole, body->data);
+    if (excerpt != NULL) {
+        trp_excerpt_write(excerpt, troupe_now(self), history_tail(body, excerpt->size));
+    }
+    *ret_body = body;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
+                                trp_note_t *ret_note)
+{
+    if (message->type.id != history_history_owner(self)->type.id) {
+        return TROUPE_ETYPE;
+    }
+    return trp_note_read(trp_view_make(message->body, message->size), ret_note);
+}
+
+troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_note_t *note,
+                              const trp_excerpt_t *excerpt)
+{
+    TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
+    troupe_err_t err = trp_history_pack(self, note, excerpt, &body);
+    return err == TROUPE_OK ? troupe_tell_shared(self, to, body) : err;
+}
+
+troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
+                             const troupe_history_options_t *options)
+{
+    const trp_note_t ask = {
+        .kind = TRP_NOTE_ASK,
+        .position = options->after,
+        .tag = options->tag,
+        .count = options->last,
+        .origin = troupe_self(self),
+        .topic = topic,
+    };
+    return trp_history_tell(self, history_history_owner(self)->ref, &ask, NULL);
+}
+
+/* ---- appending ------------------------------------------------------------------------------- */
+
+static troupe_err_t history_make_entry(trp_types_t *types, troupe_type_t type, trp_view_t body,
+                                       trp_history_entry_t *ret_entry)
+{
+    troupe_err_t err = trp_types_check(types, type, body.size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (body.size > TROUPE_HISTORY_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
+    }
+    const trp_type_t *known = trp_types_at(types, type.id);
+    TRP_ASSERT(known != NULL);
+    *ret_entry = (trp_history_entry_t){0, known->version, trp_view_from_string(known->name), body};
+    return TROUPE_OK;
+}
+
+static troupe_err_t history_send_entry(troupe_actor_t *self, troupe_text_t topic,
+                                       const troupe_history_retention_t *retention,
+                                       const trp_history_entry_t *entry)
+{
+    TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
+    const trp_note_t append = {
+        .kind = TRP_NOTE_APPEND,
+        .retention = *retention,
+        .origin = troupe_self(self),
+        .topic = trp_view_make(topic.data, topic.size),
+        .entries = {NULL, trp_history_entry_size(entry)},
+    };
+    troupe_err_t err = trp_history_pack(self, &append, NULL, &body);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    (void)trp_history_entry_write(entry, history_tail(body, append.entries.size));
+    return troupe_tell_shared(self, history_history_owner(self)->ref, body);
+}
+
+troupe_err_t troupe_history_append(troupe_actor_t *self, troupe_text_t topic,
+                                   const troupe_history_retention_t *retention, troupe_type_t type,
+                                   const void *body, size_t size)
+{
+    trp_history_entry_t entry;
+    if (retention == NULL || retention->size_max > TROUPE_HISTORY_SIZE_MAX ||
+        (body == NULL && size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_history_check(self, topic);
+    if (err == TROUPE_OK) {
+        err = history_make_entry(self->dispatcher->types, type, trp_view_make(body, size), &entry);
+    }
+    return err == TROUPE_OK ? history_send_entry(self, topic, retention, &entry) : err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* A body that doesn't fit its type is given none, so that who sees the type can trust the size. */
+static troupe_type_t history_find_type(trp_types_t *types, const trp_history_entry_t *entry)
+{
+    troupe_text_t name = history_text(entry->type_name);
+    troupe_type_t type = {0};
+    bool is_found = trp_types_find(types, name.data, name.size, &type) == TROUPE_OK;
+    const trp_type_t *known = is_found ? trp_types_at(types, type.id) : NULL;
+    bool is_same = known != NULL && known->version == entry->type_version;
+    return is_same && trp_types_fits(types, type, entry->body.size) ? type : (troupe_type_t){0};
+}
+
+bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *message,
+                         troupe_history_event_t *ret_event)
+{
+    trp_pubsub_shard_t *shard = NULL;
+    trp_note_t note;
+    trp_history_entry_t entry;
+    if (message == NULL || ret_event == NULL || trp_pubsub_shard_get(self, &shard) != TROUPE_OK ||
+        trp_history_unpack(self, message, &note) != TROUPE_OK || note.kind > TRP_NOTE_CAUGHT_UP) {
+        return false;
+    }
+    *ret_event = (troupe_history_event_t){
+        .kind = (troupe_history_event_kind_t)note.kind,
+        .topic = history_text(note.topic),
+        .tag = note.tag,
+        .position = note.position,
+        .missed = note.count,
+    };
+    if (trp_history_entry_take(&note.entries, &entry)) {
+        ret_event->type_name = history_text(entry.type_name);
+        ret_event->type_version = entry.type_version;
+        ret_event->type = history_find_type(self->dispatcher->types, &entry);
+        ret_event->body = entry.body.data;
+        ret_event->size = entry.body.size;
+    }
+    return true;
+}
+
+troupe_err_t troupe_history_stats(troupe_node_t *node, troupe_history_stats_t *ret_stats)
+{
+    const trp_pubsub_t *pubsub = trp_pubsub_of(node);
+    if (ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
+        return TROUPE_EINVAL;
+    }
+    if (pubsub == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    trp_history_owner_counts_t *counts = &pubsub->history_owner->counts;
+    ret_stats->histories = atomic_load_explicit(&counts->histories, memory_order_relaxed);
+    ret_stats->entries = atomic_load_explicit(&counts->entries, memory_order_relaxed);
+    ret_stats->bytes = atomic_load_explicit(&counts->bytes, memory_order_relaxed);
+    ret_stats->appended = atomic_load_explicit(&counts->appended, memory_order_relaxed);
+    ret_stats->replays = atomic_load_explicit(&counts->replays, memory_order_relaxed);
+    ret_stats->evicted = atomic_load_explicit(&counts->evicted, memory_order_relaxed);
+    ret_stats->handed_over = atomic_load_explicit(&counts->handed_over, memory_order_relaxed);
+    ret_stats->conflicts = atomic_load_explicit(&counts->conflicts, memory_order_relaxed);
+    ret_stats->dropped = atomic_load_explicit(&counts->dropped, memory_order_relaxed);
+    return TROUPE_OK;
+}

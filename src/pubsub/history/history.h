@@ -1,0 +1,33 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Notes as messages of actors: what readers and history owners are made of, and rooms that follow
+ * histories for many readers at once.
+ *
+ * Thread rule: in a callback of `self`, on a node that runs pub/sub. */
+
+#ifndef TROUPE_PUBSUB_HISTORY_HISTORY_H
+#define TROUPE_PUBSUB_HISTORY_HISTORY_H
+
+#include "pubsub/history/store.h"
+
+/* What public functions begin with, on any thread. ETHREAD; ENOTREADY; EINVAL: it is no name. */
+troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic);
+
+/* The note as a body, with the excerpt's position and entries unless that is NULL. EOVERLOAD. */
+troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note,
+                              const trp_excerpt_t *excerpt, troupe_body_t **ret_body);
+/* ETYPE: it is another message; EPROTOCOL. */
+troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
+                                trp_note_t *ret_note);
+
+/* Packs and tells it. Errors as troupe_tell. */
+troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_note_t *note,
+                              const trp_excerpt_t *excerpt);
+
+/* Asks for a replay by `tag`, `after` and `last`. The answer is one REPLAY, in order with the
+ * entries that the history owner publishes. Either may be lost: ask again. Errors as troupe_tell. */
+troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
+                             const troupe_history_options_t *options);
+
+#endif

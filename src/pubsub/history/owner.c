@@ -1,0 +1,281 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The history owner's life, and its mailbox. A message that is no note only wakes it. */
+
+#include "pubsub/history/owner.h"
+
+#include <troupe/timer.h>
+
+#include "actor/delivery/send.h"
+#include "base/clock.h"
+#include "pubsub/history/handoff.h"
+#include "pubsub/history/history.h"
+#include "pubsub/history/owner_requests.h"
+#include "pubsub/history/ownership.h"
+
+#define HISTORY_OWNER_TIMER_KEY 1u
+#define HISTORY_OWNER_LOOK_MS 100u /* Between two looks at what it waits for. */
+/* The stash counts as mail, and must leave room for the notes that end the wait. */
+#define HISTORY_OWNER_STASH_SIZE_MAX (TRP_MAILBOX_SIZE_MAX / 2)
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static bool history_owner_is_holding(const trp_history_owner_t *history_owner)
+{
+    return history_owner->phase == TRP_HISTORY_OWNER_JOINING ||
+           trp_handoff_is_paused(history_owner);
+}
+
+static troupe_err_t history_owner_hold(trp_history_owner_t *history_owner,
+                                       const trp_note_t *request)
+{
+    if (history_owner->stash_size >= HISTORY_OWNER_STASH_SIZE_MAX) {
+        return TROUPE_EFULL;
+    }
+    history_owner->stash_size += trp_note_size(request);
+    return troupe_stash(history_owner->self);
+}
+
+static troupe_err_t history_owner_dispatch(trp_history_owner_t *history_owner, troupe_ref_t sender,
+                                           const trp_note_t *note)
+{
+    switch (note->kind) {
+    case TRP_NOTE_APPEND:
+    case TRP_NOTE_ASK:
+        if (note->hops == 0 && history_owner_is_holding(history_owner)) {
+            return history_owner_hold(history_owner, note);
+        }
+        return trp_history_owner_serve(history_owner, note);
+    case TRP_NOTE_TRANSFER:
+        return trp_history_owner_inherit(history_owner, note);
+    case TRP_NOTE_YIELD:
+        trp_history_owner_yield(history_owner, note->topic);
+        return TROUPE_OK;
+    case TRP_NOTE_PAUSE:
+    case TRP_NOTE_PAUSED:
+    case TRP_NOTE_RESUME:
+        return trp_handoff_receive(history_owner, sender, note);
+    case TRP_NOTE_ENTRY:
+    case TRP_NOTE_GAP:
+    case TRP_NOTE_CAUGHT_UP:
+    case TRP_NOTE_REPLAY:
+        break;
+    }
+    return TROUPE_EPROTOCOL;
+}
+
+/* From now on the other nodes may choose it. */
+static troupe_err_t history_owner_enlist(trp_history_owner_t *history_owner)
+{
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.no_ack = true;
+    troupe_err_t err = troupe_put(history_owner->self, &options);
+    if (err == TROUPE_OK) {
+        history_owner->phase = TRP_HISTORY_OWNER_SERVING;
+    }
+    return err;
+}
+
+static void history_owner_advance(trp_history_owner_t *history_owner)
+{
+    if (history_owner->phase == TRP_HISTORY_OWNER_JOINING &&
+        atomic_load_explicit(&history_owner->may_serve, memory_order_relaxed)) {
+        trp_history_owner_report(history_owner, "enlist", history_owner_enlist(history_owner));
+    }
+    if (trp_handoff_is_under_way(history_owner)) {
+        trp_history_owner_report(history_owner, "hand_over", trp_handoff_advance(history_owner));
+    }
+    if (history_owner->stash_size > 0 && !history_owner_is_holding(history_owner)) {
+        history_owner->stash_size = 0;
+        troupe_unstash_all(history_owner->self);
+    }
+}
+
+/* The timer runs only while something waits. */
+static troupe_err_t history_owner_set_timer(trp_history_owner_t *history_owner)
+{
+    if (history_owner->stash_size == 0 && !trp_handoff_is_under_way(history_owner)) {
+        return TROUPE_OK;
+    }
+    if (troupe_timer_is_active(history_owner->self, HISTORY_OWNER_TIMER_KEY)) {
+        return TROUPE_OK;
+    }
+    return troupe_timer_once(history_owner->self, HISTORY_OWNER_TIMER_KEY, HISTORY_OWNER_LOOK_MS,
+                             TROUPE_TYPE_BYTES, NULL, 0);
+}
+
+static void history_owner_show_store(trp_history_owner_t *history_owner)
+{
+    const trp_history_store_t *store = &history_owner->store;
+    trp_history_owner_counts_t *counts = &history_owner->counts;
+    atomic_store_explicit(&counts->histories, trp_table_len(&store->histories),
+                          memory_order_relaxed);
+    atomic_store_explicit(&counts->entries, store->len, memory_order_relaxed);
+    atomic_store_explicit(&counts->bytes, store->size, memory_order_relaxed);
+    atomic_store_explicit(&counts->evicted, store->evicted, memory_order_relaxed);
+}
+
+static troupe_err_t history_owner_receive(troupe_actor_t *self, void *state,
+                                          const troupe_message_t *message)
+{
+    trp_history_owner_t *history_owner = *(trp_history_owner_t **)state;
+    trp_note_t note = {0};
+    troupe_err_t err = trp_history_unpack(self, message, &note);
+    if (err == TROUPE_OK) {
+        trp_history_owner_report(history_owner, "serve",
+                                 history_owner_dispatch(history_owner, message->sender, &note));
+    } else if (err != TROUPE_ETYPE) {
+        trp_history_owner_report(history_owner, "read", err);
+    }
+    /* Never for a request: it may be on its way into the stash, and would stay behind there. */
+    if (note.topic.size == 0) {
+        history_owner_advance(history_owner);
+    } else {
+        atomic_store_explicit(&history_owner->is_used, true, memory_order_relaxed);
+    }
+    trp_history_owner_report(history_owner, "timer", history_owner_set_timer(history_owner));
+    history_owner_show_store(history_owner);
+    return TROUPE_OK;
+}
+
+static troupe_err_t history_owner_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_history_owner_t *history_owner = *(trp_history_owner_t *const *)args;
+    *(trp_history_owner_t **)state = history_owner;
+    history_owner->self = self;
+    return trp_pubsub_shard_get(self, &history_owner->shard);
+}
+
+static const troupe_behavior_t history_owner_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.keeper",
+    .state_size = sizeof(trp_history_owner_t *),
+    .init = history_owner_init,
+    .receive = history_owner_receive,
+};
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static void history_owner_on_removed(void *context, trp_view_t topic)
+{
+    trp_history_owner_report(context, "unclaim", trp_ownership_set(context, topic, false));
+}
+
+static troupe_err_t history_owner_register(trp_history_owner_t *history_owner)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = "troupe.history";
+    options.version = 1;
+    options.size_max = TRP_NOTE_SIZE_MAX;
+    return trp_types_register(&history_owner->pubsub->runtime->types, &options,
+                              &history_owner->type);
+}
+
+troupe_err_t trp_history_owner_create(trp_pubsub_t *pubsub, uint64_t size_max,
+                                      uint32_t histories_max,
+                                      trp_history_owner_t **ret_history_owner)
+{
+    trp_history_owner_t *history_owner = trp_calloc(1, sizeof(*history_owner));
+    if (history_owner == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_history_store_options_t store = {0, size_max, histories_max, history_owner_on_removed,
+                                         history_owner};
+    history_owner->pubsub = pubsub;
+    troupe_err_t err = trp_random_system(&store.seed, sizeof(store.seed));
+    if (err == TROUPE_OK) {
+        err = history_owner_register(history_owner);
+    }
+    if (err != TROUPE_OK) {
+        trp_free(history_owner);
+        return err;
+    }
+    history_owner->phase =
+        pubsub->link != NULL ? TRP_HISTORY_OWNER_JOINING : TRP_HISTORY_OWNER_SERVING;
+    trp_history_store_init(&history_owner->store, &store);
+    trp_map_init(&history_owner->leavers);
+    trp_map_init(&history_owner->awaited);
+    trp_latch_init(&history_owner->retired);
+    pubsub->history_owner = history_owner;
+    *ret_history_owner = history_owner;
+    return TROUPE_OK;
+}
+
+void trp_history_owner_destroy(trp_history_owner_t **history_owner_p)
+{
+    trp_history_owner_t *history_owner = *history_owner_p;
+    if (history_owner != NULL) {
+        trp_history_store_fini(&history_owner->store);
+        trp_map_fini(&history_owner->leavers);
+        trp_map_fini(&history_owner->awaited);
+        trp_free(history_owner);
+        *history_owner_p = NULL;
+    }
+}
+
+troupe_err_t trp_history_owner_start(trp_history_owner_t *history_owner)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    if (history_owner == NULL) {
+        return TROUPE_OK;
+    }
+    trp_runtime_t *runtime = history_owner->pubsub->runtime;
+    options.name = TRP_HISTORY_OWNER_NAME;
+    options.args = &history_owner;
+    options.args_size = sizeof(trp_history_owner_t *);
+    options.place = TROUPE_PLACE(0);
+    return trp_runtime_spawn(runtime, runtime->guardian_system, &history_owner_behavior, &options,
+                             &history_owner->ref);
+}
+
+/* ---- the node's wishes ----------------------------------------------------------------------- */
+
+static void history_owner_wake_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_letter_spec_t spec = {.type = TROUPE_TYPE_BYTES};
+    TRP_ASSERT(size == sizeof(spec.to));
+    memcpy(&spec.to, payload, size);
+    (void)!trp_send(d, &spec);
+}
+
+/* Should it not be woken, the next request sets its timer. */
+static void history_owner_wish(const trp_history_owner_t *history_owner, _Atomic bool *wish)
+{
+    if (!atomic_exchange(wish, true)) {
+        (void)!trp_runtime_post(history_owner->pubsub->runtime,
+                                trp_id_dispatcher(history_owner->ref.id), history_owner_wake_task,
+                                &history_owner->ref, sizeof(history_owner->ref));
+    }
+}
+
+void trp_history_owner_ready(trp_history_owner_t *history_owner)
+{
+    if (history_owner != NULL) {
+        history_owner_wish(history_owner, &history_owner->may_serve);
+    }
+}
+
+void trp_history_owner_leave(trp_history_owner_t *history_owner)
+{
+    if (history_owner != NULL) {
+        history_owner_wish(history_owner, &history_owner->must_leave);
+    }
+}
+
+bool trp_history_owner_may_go(trp_history_owner_t *history_owner)
+{
+    return history_owner == NULL || !atomic_load(&history_owner->is_used) ||
+           trp_latch_is_set(&history_owner->retired);
+}
+
+troupe_err_t trp_history_owner_leave_and_wait(trp_history_owner_t *history_owner,
+                                              uint64_t deadline_ns)
+{
+    if (deadline_ns > trp_clock_now()) { /* Else the others would pause for nothing. */
+        trp_history_owner_leave(history_owner);
+    }
+    bool is_over = trp_history_owner_may_go(history_owner) ||
+                   trp_latch_wait(&history_owner->retired, deadline_ns);
+    return is_over ? TROUPE_OK : TROUPE_ETIMEOUT;
+}

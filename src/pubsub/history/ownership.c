@@ -1,0 +1,165 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* History owners and their claims, as this dispatcher's route cache has them. */
+
+#include "pubsub/history/ownership.h"
+
+#include "base/hash.h"
+#include "pubsub/history/history.h"
+#include "pubsub/publish/choose.h"
+#include "pubsub/publish/outgoing.h"
+#include "pubsub/tasks.h"
+
+#define OWNERSHIP_KEEPERS "/system/" TRP_HISTORY_OWNER_NAME
+#define OWNERSHIP_PREFIX OWNERSHIP_KEEPERS "/"
+#define OWNERSHIP_PREFIX_SIZE (sizeof(OWNERSHIP_PREFIX) - 1)
+
+_Static_assert(OWNERSHIP_PREFIX_SIZE + TROUPE_HISTORY_NAME_SIZE_MAX <= TROUPE_TOPIC_SIZE_MAX,
+               "a claim is a name");
+
+static troupe_err_t ownership_resolve_keepers(trp_history_owner_t *history_owner,
+                                              trp_route_cache_topic_t **ret_path)
+{
+    return trp_route_cache_resolve(&history_owner->shard->cache, TRP_SPACE_PATH,
+                                   trp_view_from_string(OWNERSHIP_KEEPERS), ret_path);
+}
+
+static troupe_err_t ownership_resolve(trp_history_owner_t *history_owner, trp_view_t topic,
+                                      trp_route_cache_topic_t **ret_claim)
+{
+    uint8_t path[TROUPE_TOPIC_SIZE_MAX];
+    memcpy(path, OWNERSHIP_PREFIX, sizeof(OWNERSHIP_PREFIX));
+    memcpy(path + OWNERSHIP_PREFIX_SIZE, topic.data, topic.size);
+    return trp_route_cache_resolve(&history_owner->shard->cache, TRP_SPACE_PATH,
+                                   trp_view_make(path, OWNERSHIP_PREFIX_SIZE + topic.size),
+                                   ret_claim);
+}
+
+/* Not trp_hash_bytes: other implementations must come to the same, from a line of the docs. */
+static uint32_t ownership_hash(trp_view_t topic)
+{
+    uint64_t hash = topic.size;
+    for (size_t i = 0; i < topic.size; i++) {
+        hash = trp_hash_u64(hash ^ topic.data[i]);
+    }
+    return (uint32_t)hash;
+}
+
+/* A place without a subscription: nothing is sent to a claim. */
+troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t topic,
+                               bool is_claimed)
+{
+    trp_pubsub_t *pubsub = history_owner->pubsub;
+    trp_route_cache_topic_t *claim = NULL;
+    troupe_err_t err = ownership_resolve(history_owner, topic, &claim);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_place_message_t place = {
+        .name = trp_intern_ref(&pubsub->names, claim->name),
+        .weight = is_claimed ? 1 : 0,
+        .cache = history_owner->shard->d->index,
+    };
+    err = trp_dispatcher_post(history_owner->shard->d, trp_runtime_system_index(pubsub->runtime),
+                              trp_mediator_place, &place, sizeof(place));
+    if (err != TROUPE_OK) {
+        trp_intern_unref(&pubsub->names, &place.name);
+    }
+    return err;
+}
+
+troupe_err_t trp_ownership_keepers(trp_history_owner_t *history_owner,
+                                   const trp_snapshot_t **ret_keepers)
+{
+    trp_route_cache_topic_t *path = NULL;
+    troupe_err_t err = ownership_resolve_keepers(history_owner, &path);
+    if (err == TROUPE_OK) {
+        *ret_keepers = path->targets;
+    }
+    return err;
+}
+
+bool trp_ownership_has_node(const trp_snapshot_t *targets, uint32_t len, uint64_t node)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        if (targets->nodes[i] == node) {
+            return true;
+        }
+    }
+    return false;
+}
+
+trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_view_t topic,
+                                  bool has_claim)
+{
+    uint64_t node = history_owner->shard->d->uid;
+    return (trp_candidate_t){node, trp_choose_score(ownership_hash(topic), node, 1), has_claim,
+                             true};
+}
+
+static trp_candidate_t ownership_choose(const trp_history_owner_t *history_owner,
+                                        const trp_snapshot_t *keepers,
+                                        const trp_snapshot_t *claimants, uint32_t hash)
+{
+    trp_candidate_t best = {0};
+    for (uint32_t i = 0; i < keepers->node_len; i++) {
+        uint64_t node = keepers->nodes[i];
+        const trp_candidate_t next = {
+            .node = node,
+            .score = trp_choose_score(hash, node, 1),
+            .has_claim = trp_ownership_has_node(claimants, claimants->node_len, node),
+            .is_reachable = i < keepers->reachable_len,
+        };
+        if (trp_candidate_beats(&next, &best) &&
+            trp_map_find(&history_owner->leavers, node) == NULL) {
+            best = next;
+        }
+    }
+    return best;
+}
+
+troupe_err_t trp_ownership_best(trp_history_owner_t *history_owner, trp_view_t topic,
+                                trp_candidate_t *ret_best)
+{
+    const trp_snapshot_t *keepers = NULL;
+    trp_route_cache_topic_t *claim = NULL;
+    troupe_err_t err = trp_ownership_keepers(history_owner, &keepers);
+    if (err == TROUPE_OK) {
+        err = ownership_resolve(history_owner, topic, &claim);
+    }
+    if (err == TROUPE_OK) {
+        *ret_best = ownership_choose(history_owner, keepers, claim->targets, ownership_hash(topic));
+    }
+    return err;
+}
+
+/* A claim holds while its node is unreachable: it may come back, and has gone on numbering. */
+bool trp_candidate_beats(const trp_candidate_t *one, const trp_candidate_t *other)
+{
+    if (one->has_claim != other->has_claim) {
+        return one->has_claim;
+    }
+    if (!one->has_claim && one->is_reachable != other->is_reachable) {
+        return one->is_reachable;
+    }
+    return one->score > other->score;
+}
+
+troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t node,
+                                const trp_note_t *note, const trp_excerpt_t *excerpt)
+{
+    TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
+    trp_route_cache_topic_t *path = NULL;
+    troupe_err_t err = ownership_resolve_keepers(history_owner, &path);
+    if (err == TROUPE_OK) {
+        err = trp_history_pack(history_owner->self, note, excerpt, &body);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_publication_t what = {history_owner->self->id, 0,         NULL, body,
+                              (uint32_t)body->size,    body->type};
+    bool is_sent = trp_publish_remote(history_owner->shard, path, node, &what, NULL);
+    return is_sent ? TROUPE_OK : TROUPE_EUNREACHABLE;
+}

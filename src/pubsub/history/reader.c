@@ -1,0 +1,240 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A reader: the actor that gives its parent a history's entries once and in order.
+ *
+ *     subscribe --ack--> ask --replay--> pass on each entry that is the next
+ *                         ^--------------- one is not, or can't be passed on
+ *
+ * It holds no entries: the history owner has those that come while it asks. Its cursor moves only with
+ * what the parent was sent, so asking again is the cure for every error. */
+
+#include <troupe/pubsub.h>
+#include <troupe/timer.h>
+
+#include "pubsub/history/history.h"
+#include "pubsub/history/history_cursor.h"
+
+#define READER_TIMER_KEY 1u
+#define READER_RETRY_MS 1000u
+#define READER_RETRY_MS_MAX 8000u
+
+typedef struct reader_args {
+    troupe_history_options_t options;
+    size_t topic_size;
+    uint8_t topic[TROUPE_HISTORY_NAME_SIZE_MAX];
+} reader_args_t;
+
+typedef struct reader {
+    troupe_actor_t *self;
+    troupe_history_options_t options;
+    uint8_t *topic;
+    size_t topic_size;
+    troupe_history_position_t cursor;
+    troupe_history_position_t skipped; /* The last entry that came while it asked, or none. */
+    uint64_t round;                    /* Tags what it asks; the first answer ends a round. */
+    uint32_t retry_ms;                 /* Doubles: each question may cost a whole replay. */
+    bool is_asking;
+    bool is_caught_up;
+} reader_t;
+
+static trp_view_t reader_topic(const reader_t *reader)
+{
+    return trp_view_make(reader->topic, reader->topic_size);
+}
+
+/* ---- telling the parent ---------------------------------------------------------------------- */
+
+static bool reader_tell(reader_t *reader, trp_note_t *event)
+{
+    event->topic = reader_topic(reader);
+    event->tag = reader->options.tag;
+    if (trp_history_tell(reader->self, troupe_parent(reader->self), event, NULL) != TROUPE_OK) {
+        return false;
+    }
+    reader->cursor = event->position;
+    return true;
+}
+
+static bool reader_tell_gap(reader_t *reader, troupe_history_position_t start)
+{
+    trp_note_t gap = {.kind = TRP_NOTE_GAP, .position = start};
+    gap.count = trp_cursor_missed(reader->cursor, start);
+    if (gap.count > 0) {
+        return reader_tell(reader, &gap);
+    }
+    reader->cursor = start;
+    return true;
+}
+
+static bool reader_tell_entries(reader_t *reader, trp_view_t entries)
+{
+    trp_history_entry_t entry;
+    for (const uint8_t *at = entries.data; trp_history_entry_take(&entries, &entry);
+         at = entries.data) {
+        trp_note_t event = {
+            .kind = TRP_NOTE_ENTRY,
+            .position = {reader->cursor.epoch, reader->cursor.seq + 1},
+            .entries = {at, trp_history_entry_size(&entry)},
+        };
+        if (!reader_tell(reader, &event)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool reader_tell_caught_up(reader_t *reader)
+{
+    trp_note_t event = {.kind = TRP_NOTE_CAUGHT_UP, .position = reader->cursor};
+    reader->is_caught_up = reader->is_caught_up || reader_tell(reader, &event);
+    return reader->is_caught_up;
+}
+
+/* ---- following ------------------------------------------------------------------------------- */
+
+/* Without memory for the timer the next entry that comes does its work. */
+static void reader_ask(reader_t *reader)
+{
+    troupe_history_options_t wish = reader->options;
+    wish.tag = reader->round;
+    wish.after = reader->cursor;
+    reader->skipped.epoch = 0;
+    if (!reader->is_asking) {
+        reader->retry_ms = READER_RETRY_MS;
+    } else if (reader->retry_ms < READER_RETRY_MS_MAX) {
+        reader->retry_ms *= 2;
+    }
+    reader->is_asking = true;
+    (void)!troupe_timer_every(reader->self, READER_TIMER_KEY, reader->retry_ms, TROUPE_TYPE_BYTES,
+                              NULL, 0);
+    (void)!trp_history_ask(reader->self, reader_topic(reader), &wish);
+}
+
+static void reader_on_replay(reader_t *reader, const trp_note_t *replay)
+{
+    reader->round++;
+    if (!reader_tell_gap(reader, replay->position) ||
+        !reader_tell_entries(reader, replay->entries) || !reader_tell_caught_up(reader)) {
+        return;
+    }
+    reader->is_asking = false;
+    (void)troupe_timer_cancel(reader->self, READER_TIMER_KEY);
+    if (reader->options.is_replay_only) {
+        troupe_stop(reader->self);
+    } else if (reader->skipped.epoch != 0 &&
+               !trp_cursor_has_seen(reader->cursor, reader->skipped)) {
+        reader_ask(
+            reader); /* An entry of a new history owner has overtaken the old one's answer. */
+    }
+}
+
+static void reader_on_entry(reader_t *reader, const trp_note_t *entry)
+{
+    if (troupe_timer_is_active(reader->self, READER_TIMER_KEY)) {
+        reader->skipped = entry->position;
+        return;
+    }
+    if (trp_cursor_has_seen(reader->cursor, entry->position)) {
+        return;
+    }
+    if (reader->is_asking || !trp_cursor_is_next(reader->cursor, entry->position) ||
+        !reader_tell_entries(reader, entry->entries)) {
+        reader_ask(reader);
+    }
+}
+
+static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    reader_t *reader = state;
+    trp_note_t note;
+    troupe_topic_t topic;
+    if (trp_history_unpack(self, message, &note) != TROUPE_OK) {
+        /* What is no plain publish is the timer, or the subscription's acknowledgement. */
+        if (troupe_message_topic(self, &topic) != TROUPE_OK) {
+            reader_ask(reader);
+        }
+    } else if (note.kind == TRP_NOTE_ENTRY) {
+        reader_on_entry(reader, &note);
+    } else if (note.kind == TRP_NOTE_REPLAY && note.tag == reader->round) {
+        reader_on_replay(reader, &note);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t reader_subscribe(const reader_t *reader)
+{
+    troupe_node_t *node = troupe_actor_node(reader->self);
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    troupe_topic_t topic;
+    options.cluster = true;
+    options.with_topic = true;
+    troupe_err_t err = troupe_topic_open(node, reader->topic, reader->topic_size, NULL, &topic);
+    if (err == TROUPE_OK) {
+        err = troupe_subscribe(reader->self, topic, &options);
+        troupe_topic_close(node, &topic);
+    }
+    return err;
+}
+
+static void reader_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    reader_t *reader = state;
+    (void)self;
+    (void)reason;
+    trp_free_p(&reader->topic);
+}
+
+static troupe_err_t reader_init(troupe_actor_t *self, void *state, const void *args)
+{
+    reader_t *reader = state;
+    const reader_args_t *given = args;
+    reader->self = self;
+    reader->options = given->options;
+    reader->cursor = given->options.after;
+    reader->topic_size = given->topic_size;
+    reader->topic = trp_memdup(given->topic, given->topic_size);
+    if (reader->topic == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = reader->options.is_replay_only
+                           ? troupe_tell(self, troupe_self(self), TROUPE_TYPE_BYTES, NULL, 0)
+                           : reader_subscribe(reader);
+    if (err != TROUPE_OK) {
+        reader_stop(self, reader, err);
+    }
+    return err;
+}
+
+static const troupe_behavior_t reader_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.follower",
+    .state_size = sizeof(reader_t),
+    .init = reader_init,
+    .receive = reader_receive,
+    .stop = reader_stop,
+};
+
+troupe_err_t troupe_history_subscribe(troupe_actor_t *self, troupe_text_t topic,
+                                      const troupe_history_options_t *options,
+                                      troupe_ref_t *ret_follower)
+{
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    reader_args_t args = {.options = TROUPE_HISTORY_OPTIONS_INIT, .topic_size = topic.size};
+    bool is_valid = options == NULL || options->size == sizeof(*options);
+    troupe_err_t err = is_valid ? trp_history_check(self, topic) : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (options != NULL) {
+        args.options = *options;
+    }
+    memcpy(args.topic, topic.data, topic.size);
+    spawn.args = &args;
+    spawn.args_size = offsetof(reader_args_t, topic) + topic.size;
+    spawn.place = TROUPE_PLACE_SAME;
+    return troupe_spawn(self, &reader_behavior, &spawn, ret_follower);
+}

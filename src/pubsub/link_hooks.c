@@ -1,0 +1,324 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* From other nodes: publishes and control messages as the link hands them over. */
+
+#include "pubsub/link_hooks.h"
+
+#include <string.h>
+
+#include "base/bytes.h"
+#include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/publish/fanout.h"
+#include "pubsub/publish/group.h"
+#include "pubsub/publish/incoming.h"
+#include "pubsub/subscribe/mediator.h"
+#include "pubsub/tasks.h"
+
+/* ---- names of other nodes, on the link thread ------------------------------------------------ */
+
+/* A topic or path is held like an open handle, a group by its name alone. */
+static uint32_t pubsub_hooks_define(void *context, uint64_t uid, uint8_t space, trp_view_t name)
+{
+    trp_pubsub_t *pubsub = context;
+    (void)uid;
+    if (space == TRP_SPACE_GROUP) {
+        const trp_atom_t *atom = NULL;
+        troupe_err_t err = trp_intern_intern(&pubsub->names, TRP_SPACE_GROUP, name, &atom);
+        return err == TROUPE_OK ? atom->id : 0;
+    }
+    if (space != TRP_SPACE_TOPIC && space != TRP_SPACE_PATH) {
+        return 0;
+    }
+    troupe_topic_t handle;
+    troupe_err_t err =
+        trp_directory_open(&pubsub->directory, (trp_space_t)space, name, NULL, &handle);
+    return err == TROUPE_OK ? handle.id : 0;
+}
+
+static void pubsub_hooks_undefine(void *context, uint64_t uid, uint32_t id)
+{
+    trp_pubsub_t *pubsub = context;
+    const trp_atom_t *atom = NULL;
+    (void)uid;
+    if (trp_intern_get(&pubsub->names, id, 0, &atom) != TROUPE_OK) {
+        return;
+    }
+    if (atom->space == TRP_SPACE_GROUP) {
+        const trp_atom_t *defined = atom;
+        trp_intern_unref(&pubsub->names, &defined);
+    } else {
+        troupe_err_t err = trp_directory_close(&pubsub->directory, trp_route_cache_handle(atom));
+        (void)err;
+    }
+    trp_intern_unref(&pubsub->names, &atom);
+}
+
+/* The dispatcher that sees to a topic's groups: always the same, so that what comes through it keeps its
+ * order, and nobody else's, since all that get a frame look at all of it. Not the system's. */
+static uint32_t pubsub_hooks_group_index(const trp_pubsub_t *pubsub, uint32_t topic)
+{
+    uint32_t len = trp_runtime_system_index(pubsub->runtime);
+    return len > 0 ? topic % len : 0;
+}
+
+/* Every dispatcher answers a confirmed publish, so that its node's answers can be counted. */
+static void pubsub_hooks_mask(void *context, uint32_t topic, uint32_t group, uint8_t route,
+                              uint64_t ret_mask[TRP_LINK_MASK_WORDS])
+{
+    trp_pubsub_t *pubsub = context;
+    _Static_assert(TRP_LINK_MASK_WORDS == TRP_ROUTE_CACHE_WORDS, "a bit for each dispatcher");
+    (void)group;
+    memset(ret_mask, 0, TRP_LINK_MASK_WORDS * sizeof(*ret_mask));
+    if ((route & TRP_ROUTE_GROUP) != 0) {
+        uint32_t index = pubsub_hooks_group_index(pubsub, topic);
+        ret_mask[index / 64] = UINT64_C(1) << (index % 64);
+        return;
+    }
+    if ((route & TRP_ROUTE_CONFIRM) != 0) {
+        for (uint32_t i = 0; i < pubsub->runtime->len; i++) {
+            ret_mask[i / 64] |= UINT64_C(1) << (i % 64);
+        }
+        return;
+    }
+    trp_mask_t *mask = trp_dispatcher_masks_at(&pubsub->directory.masks, topic);
+    for (uint32_t i = 0; mask != NULL && i < TRP_ROUTE_CACHE_WORDS; i++) {
+        ret_mask[i] = atomic_load_explicit(&mask->words[i], memory_order_relaxed);
+    }
+}
+
+/* ---- in, on each dispatcher that must see it -------------------------------------------------- */
+
+/* Whether this node has nobody at all for a plain publish: only then is it dropped, once. */
+static bool pubsub_hooks_is_unwanted(trp_pubsub_t *pubsub, uint32_t topic)
+{
+    trp_mask_t *mask = trp_dispatcher_masks_at(&pubsub->directory.masks, topic);
+    uint64_t any = 0;
+    for (uint32_t i = 0; mask != NULL && i < TRP_ROUTE_CACHE_WORDS; i++) {
+        any |= atomic_load_explicit(&mask->words[i], memory_order_relaxed);
+    }
+    return any == 0;
+}
+
+/* Counts it as made here for nobody. */
+static void pubsub_hooks_drop(trp_dispatcher_t *d, const trp_link_topic_in_t *in,
+                              troupe_drop_t reason)
+{
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic = NULL;
+    trp_publication_t what = {.sender = in->sender.id, .type = in->type};
+    what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
+    if (shard != NULL &&
+        trp_route_cache_resolve_any(&shard->cache, in->topic, &topic) == TROUPE_OK) {
+        trp_publish_drop(shard, topic->name, &what, reason);
+    } else {
+        d->user.made++;
+        trp_dispatcher_drop(d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+    }
+}
+
+/* Whether this dispatcher has somebody for it, or chooses who gets it. */
+static bool pubsub_hooks_is_for(const trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in)
+{
+    uint32_t index = shard->d->index;
+    if ((in->route & TRP_ROUTE_GROUP) != 0) {
+        return index == pubsub_hooks_group_index(shard->pubsub, in->topic);
+    }
+    trp_mask_t *mask = trp_dispatcher_masks_at(&shard->pubsub->directory.masks, in->topic);
+    return mask != NULL &&
+           (atomic_load_explicit(&mask->words[index / 64], memory_order_relaxed) >> (index % 64) &
+            1) != 0;
+}
+
+/* What is wrong with the publish all dispatchers find, and the first counts it. Memory may be short on one alone. True: it is
+ * accounted for. */
+static bool pubsub_hooks_refuse(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
+                                troupe_drop_t reason)
+{
+    if (in->is_first) {
+        shard->d->user.received++;
+        trp_dispatcher_drop(shard->d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+        return true;
+    }
+    if (reason != TROUPE_DROP_OVERLOAD && reason != TROUPE_DROP_NO_MEMORY) {
+        return true;
+    }
+    bool is_for = pubsub_hooks_is_for(shard, in);
+    if (is_for) {
+        pubsub_hooks_drop(shard->d, in, reason);
+    }
+    return is_for;
+}
+
+/* The body as it came, or in a shared one when it is too large for cells; one reference then. */
+static troupe_err_t pubsub_hooks_body(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
+                                      trp_publication_t *ret_what)
+{
+    ret_what->data = in->body.data;
+    ret_what->shared = in->shared != NULL ? trp_body_ref(in->shared) : NULL;
+    ret_what->size = (uint32_t)(in->shared != NULL ? in->shared->size : in->body.size);
+    if (in->shared != NULL || in->body.size <= TRP_PUBLISH_INLINE_MAX) {
+        return TROUPE_OK;
+    }
+    trp_body_t *body = trp_body_new(&shard->d->channel_set.runtime->depot, in->body.size, false);
+    if (body == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    body->type = in->type;
+    memcpy(body->data, in->body.data, in->body.size);
+    ret_what->shared = body;
+    return TROUPE_OK;
+}
+
+static bool pubsub_hooks_expand_plain(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
+                                      trp_route_cache_topic_t *topic, const trp_publication_t *what)
+{
+    if (trp_fanout_plain(shard, topic, what).found > 0) {
+        return true;
+    }
+    if (in->is_alone && in->is_first && pubsub_hooks_is_unwanted(shard->pubsub, in->topic)) {
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+    return false;
+}
+
+/* The words of a publish that is more than plain. */
+static void pubsub_hooks_words(const trp_link_topic_in_t *in, trp_routing_words_t *ret_words)
+{
+    uint64_t token = in->has_token ? in->token : 0;
+    *ret_words = (trp_routing_words_t){.group = in->group, .route = in->route, .origin = in->uid};
+    ret_words->token = token;
+    if ((in->route & TRP_ROUTE_CONFIRM) == 0) {
+        uint32_t hops = (uint32_t)(token >> 32);
+        ret_words->hops = (uint8_t)(hops < TRP_ROUTE_HOPS_MAX ? hops : TRP_ROUTE_HOPS_MAX);
+        ret_words->token = (uint32_t)token;
+    }
+}
+
+/* True: taken, or accounted for otherwise. */
+static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
+                                const trp_publication_t *what)
+{
+    trp_route_cache_topic_t *topic = NULL;
+    trp_routing_words_t words;
+    bool is_group = (in->route & TRP_ROUTE_GROUP) != 0;
+    if (is_group && shard->d->index != pubsub_hooks_group_index(shard->pubsub, in->topic)) {
+        return false;
+    }
+    if (trp_route_cache_resolve_any(&shard->cache, in->topic, &topic) != TROUPE_OK) {
+        return false;
+    }
+    pubsub_hooks_words(in, &words);
+    if (is_group) {
+        trp_group_here(shard, topic, what, &words);
+    } else if (in->route == TRP_ROUTE_PLAIN) {
+        return pubsub_hooks_expand_plain(shard, in, topic, what);
+    } else {
+        trp_arrive(shard, topic, what, &words);
+    }
+    return true;
+}
+
+static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_publication_t what = {.sender = in->sender.id, .type = in->type};
+    if (shard == NULL) {
+        return false;
+    }
+    if (in->is_dropped || in->topic == 0) {
+        return pubsub_hooks_refuse(shard, in,
+                                   in->is_dropped ? in->reason : TROUPE_DROP_NO_SUBSCRIBER);
+    }
+    what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
+    if (pubsub_hooks_body(shard, in, &what) != TROUPE_OK) {
+        return pubsub_hooks_refuse(shard, in, TROUPE_DROP_OVERLOAD);
+    }
+    if (in->is_first) {
+        d->user.received++;
+        d->user.taken++;
+    }
+    bool is_seen = pubsub_hooks_expand(shard, in, &what);
+    if (what.shared != NULL) {
+        trp_body_unref(what.shared);
+    }
+    return is_seen;
+}
+
+/* It came to dispatchers whose subscribers had just left. */
+static void pubsub_hooks_unwanted(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
+{
+    (void)context;
+    pubsub_hooks_drop(d, in, TROUPE_DROP_NO_SUBSCRIBER);
+}
+
+static uint64_t pubsub_hooks_direct(void *context, trp_dispatcher_t *d, uint32_t id)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic = shard != NULL ? trp_route_cache_any(&shard->cache, id) : NULL;
+    return topic != NULL ? trp_route_cache_direct(topic) : 0;
+}
+
+/* ---- control --------------------------------------------------------------------------------- */
+
+static void pubsub_hooks_on_answer(trp_pubsub_t *pubsub, trp_dispatcher_t *d, uint64_t uid,
+                                   trp_view_t bytes)
+{
+    trp_confirm_answer_t answer = {.node = uid};
+    answer.key = trp_load_le32(bytes.data + 1);
+    answer.taken = trp_load_le32(bytes.data + 5);
+    answer.missed = trp_load_le32(bytes.data + 9);
+    answer.parts = trp_load_le32(bytes.data + 13);
+    uint32_t index = answer.key >> 24;
+    if (index >= pubsub->runtime->len || answer.parts == 0 || answer.parts > TRP_DISPATCHERS_MAX) {
+        return;
+    }
+    troupe_err_t err = trp_dispatcher_post(d, index, trp_confirm_answered, &answer, sizeof(answer));
+    (void)err;
+}
+
+static void pubsub_hooks_on_control(void *context, trp_dispatcher_t *d, uint64_t uid,
+                                    trp_view_t data)
+{
+    trp_pubsub_t *pubsub = context;
+    if (data.size > 0 && data.data[0] == TRP_CONFIRM_REPLY_MARK) {
+        if (data.size == TRP_CONFIRM_REPLY_SIZE) {
+            pubsub_hooks_on_answer(pubsub, d, uid, data);
+        }
+        return;
+    }
+    trp_mediator_receive(pubsub->mediator, uid, data);
+}
+
+static void pubsub_hooks_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
+{
+    trp_pubsub_t *pubsub = context;
+    (void)d;
+    if (event->kind == TRP_LINK_EVENT_UP) {
+        trp_mediator_on_session(pubsub->mediator, event->uid);
+    }
+}
+
+troupe_err_t trp_pubsub_hooks_register(trp_pubsub_t *pubsub)
+{
+    trp_link_topic_hooks_t hooks = {
+        .context = pubsub,
+        .define = pubsub_hooks_define,
+        .undefine = pubsub_hooks_undefine,
+        .mask = pubsub_hooks_mask,
+        .deliver = pubsub_hooks_deliver,
+        .unwanted = pubsub_hooks_unwanted,
+        .direct = pubsub_hooks_direct,
+    };
+    if (pubsub->link == NULL) {
+        return TROUPE_OK;
+    }
+    trp_link_set_topic_hooks(pubsub->link, &hooks);
+    const uint32_t system = trp_runtime_system_index(pubsub->runtime);
+    troupe_err_t err = trp_link_listen(pubsub->link, system, pubsub_hooks_on_event, pubsub);
+    return err == TROUPE_OK ? trp_link_service_register(pubsub->link, TRP_SERVICE_PUBSUB, system,
+                                                        pubsub_hooks_on_control, pubsub)
+                            : err;
+}

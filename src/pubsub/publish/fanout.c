@@ -1,0 +1,152 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Expanding: from one message for a dispatcher to its subscribers' mailboxes. */
+
+#include "pubsub/publish/fanout.h"
+
+#include "pubsub/publish/slow_subscriber.h"
+
+/* ---- one subscriber -------------------------------------------------------------------------- */
+
+typedef enum fanout_outcome {
+    FANOUT_TAKEN,
+    FANOUT_MISSED, /* It was there, and the message is counted as dropped. */
+    FANOUT_ABSENT, /* It is not there, or not yet, and nothing is counted. */
+} fanout_outcome_t;
+
+TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                   troupe_actor_t *cell, trp_message_t *message)
+{
+    char text[TROUPE_EVENT_TEXT_SIZE];
+    trp_dispatcher_t *d = shard->d;
+    troupe_drop_t reason = trp_mailbox_offer(d, cell, message);
+    if (reason == TROUPE_DROP_LEN) {
+        return true;
+    }
+    bool is_told = trp_dead_letters_are_told(d);
+    if (is_told) {
+        trp_publish_text(cell, topic->name, text);
+    }
+    trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, cell->id), trp_message_sender(d, message),
+                        message->type, is_told ? text : NULL);
+    trp_message_free(&d->channel_set.pool, message);
+    return false;
+}
+
+/* Pending, with a policy, or wanting to know the topic. */
+static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
+                                                    const trp_route_cache_topic_t *topic,
+                                                    const trp_subscriber_t *subscriber,
+                                                    const trp_publication_t *what)
+{
+    trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
+    trp_dispatcher_t *d = shard->d;
+    troupe_actor_t *cell = trp_cell_find(d, subscriber->actor);
+    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE || cell == NULL) {
+        return FANOUT_ABSENT;
+    }
+    if (subscription->slow != TROUPE_SLOW_MAILBOX &&
+        !trp_slow_subscriber_make_room(shard, topic, subscription, what)) {
+        return FANOUT_MISSED;
+    }
+    trp_message_t *message = trp_publish_cell(shard, what, trp_slow_subscriber_words(subscription));
+    if (message == NULL) {
+        return FANOUT_MISSED;
+    }
+    trp_slow_subscriber_mark(shard, topic, subscription, message);
+    return trp_fanout_put(shard, topic, cell, message) ? FANOUT_TAKEN : FANOUT_MISSED;
+}
+
+static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
+                                          const trp_route_cache_topic_t *topic,
+                                          const trp_subscriber_t *subscriber,
+                                          const trp_publication_t *what)
+{
+    if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
+        return fanout_special(shard, topic, subscriber, what);
+    }
+    trp_message_t *message = trp_publish_cell(shard, what, 0);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return FANOUT_MISSED;
+    }
+    troupe_actor_t *cell = trp_cell_find(shard->d, subscriber->actor);
+    if (TRP_UNLIKELY(cell == NULL)) {
+        trp_message_free(&shard->d->channel_set.pool, message);
+        return FANOUT_ABSENT;
+    }
+    return trp_fanout_put(shard, topic, cell, message) ? FANOUT_TAKEN : FANOUT_MISSED;
+}
+
+trp_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                           const trp_subscriber_t *subscriber, const trp_publication_t *what)
+{
+    fanout_outcome_t outcome = fanout_one(shard, topic, subscriber, what);
+    return (trp_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
+}
+
+/* ---- all of a dispatcher --------------------------------------------------------------------- */
+
+static trp_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                               trp_subscribers_t *list, const trp_publication_t *what)
+{
+    const trp_subscriber_t *items = trp_subscribers_items(list);
+    trp_reach_t reach = {list->len, list->len};
+    for (uint32_t i = 0; i < list->len; i++) {
+        fanout_outcome_t outcome = fanout_one(shard, topic, &items[i], what);
+        if (TRP_UNLIKELY(outcome != FANOUT_TAKEN)) {
+            reach.taken--;
+            reach.found -= outcome == FANOUT_ABSENT ? 1 : 0;
+        }
+    }
+    return reach;
+}
+
+static TRP_NOINLINE trp_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
+                                                const trp_route_cache_topic_t *topic,
+                                                const trp_publication_t *what, trp_reach_t reach)
+{
+    for (uint32_t i = 0; i < topic->targets->pattern_len; i++) {
+        const uint64_t *value = trp_map_find(&shard->cache.patterns, topic->targets->patterns[i]);
+        if (value != NULL) {
+            trp_reach_t more =
+                fanout_list(shard, topic, (trp_subscribers_t *)(uintptr_t)*value, what);
+            reach.found += more.found;
+            reach.taken += more.taken;
+        }
+    }
+    return reach;
+}
+
+trp_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                             const trp_publication_t *what)
+{
+    trp_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
+    if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
+        return fanout_patterns(shard, topic, what, reach);
+    }
+    return reach;
+}
+
+static bool fanout_list_is_pending(trp_subscribers_t *list)
+{
+    const trp_subscriber_t *items = trp_subscribers_items(list);
+    for (uint32_t i = 0; i < list->len; i++) {
+        if (trp_subscriber_subscription(&items[i])->state == TRP_SUBSCRIPTION_PENDING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                           uint32_t group)
+{
+    if (group == 0) {
+        return fanout_list_is_pending(&topic->subscribers);
+    }
+    const uint64_t *value =
+        trp_map_find(&shard->cache.groups, (uint64_t)topic->name->id << 32 | group);
+    return value != NULL &&
+           fanout_list_is_pending(&((trp_route_cache_group_t *)(uintptr_t)*value)->members);
+}

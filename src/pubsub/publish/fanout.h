@@ -1,0 +1,43 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Expanding: from one publication to the mailboxes of a dispatcher's subscribers.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+#ifndef TROUPE_PUBSUB_PUBLISH_FANOUT_H
+#define TROUPE_PUBSUB_PUBLISH_FANOUT_H
+
+#include "pubsub/publish/outgoing.h"
+
+/* To the plain and pattern subscribers of this dispatcher. */
+trp_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                             const trp_publication_t *what);
+/* Into a mailbox that isn't plain. False: it was dropped, with a dead letter that names the topic. */
+bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                      troupe_actor_t *cell, trp_message_t *message);
+
+/* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
+static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
+                                             const trp_route_cache_topic_t *topic,
+                                             troupe_actor_t *cell, trp_message_t *message)
+{
+    trp_dispatcher_t *d = shard->d;
+    d->user.made++;
+    message->target = cell->id;
+    if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
+        return trp_fanout_offer(shard, topic, cell, message);
+    }
+    trp_mailbox_push(d, cell, message);
+    trp_schedule(d, cell);
+    return true;
+}
+
+/* To one subscriber of a list, whatever its state. */
+trp_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                           const trp_subscriber_t *subscriber, const trp_publication_t *what);
+/* Whether a subscription of the topic (in the group, if one is given) is pending here. */
+bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                           uint32_t group);
+
+#endif

@@ -1,0 +1,114 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What reaches a dispatcher: plain, for a group, or to be confirmed. */
+
+#include "pubsub/publish/incoming.h"
+
+#include "base/assert.h"
+#include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/publish/fanout.h"
+#include "pubsub/publish/group.h"
+
+void trp_arrive(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                const trp_publication_t *what, const trp_routing_words_t *words)
+{
+    if ((words->route & TRP_ROUTE_GROUP) != 0) {
+        trp_group_take(shard, topic, what, words);
+        return;
+    }
+    trp_reach_t reach = trp_fanout_plain(shard, topic, what);
+    if (reach.found == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
+        trp_fanout_is_pending(shard, topic, 0)) {
+        trp_confirm_reply_hold(shard, topic, what, words);
+        return;
+    }
+    if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
+        trp_confirm_reply(shard, words, reach);
+    } else if (reach.found == 0) {
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic)
+{
+    trp_waiting_t *waiting = topic->waiting;
+    trp_message_t *message = waiting->held_first;
+    waiting->held_first = NULL;
+    waiting->held_last = NULL;
+    waiting->held_len = 0;
+    while (message != NULL) {
+        trp_message_t *next = message->next;
+        trp_publication_t what;
+        trp_routing_words_t words;
+        trp_publication_of(message, &what, &words);
+        trp_arrive(shard, topic, &what, &words);
+        trp_message_free(&shard->d->channel_set.pool, message);
+        message = next;
+    }
+}
+
+static uint32_t incoming_id(uint32_t word)
+{
+    return word & ((1u << TRP_TOPIC_ID_BITS) - 1);
+}
+
+/* The topic's line; a dispatcher that has only pattern subscribers may not have resolved it yet. */
+static trp_route_cache_topic_t *incoming_find(trp_pubsub_shard_t *shard, uint32_t word)
+{
+    uint32_t id = incoming_id(word);
+    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, id);
+    if (topic == NULL) {
+        troupe_err_t err = trp_route_cache_resolve_any(&shard->cache, id, &topic);
+        if (err != TROUPE_OK) {
+            return NULL;
+        }
+    }
+    return trp_topic_word(topic) == word ? topic : NULL;
+}
+
+/* The only subscriber takes the cell itself. */
+static TRP_ALWAYS_INLINE bool incoming_reuse(trp_pubsub_shard_t *shard,
+                                             trp_route_cache_topic_t *topic, trp_message_t *message)
+{
+    uint32_t words = (message->flags & TRP_MESSAGE_FOREIGN) != 0 ? 1 : 0;
+    uint64_t target = trp_route_cache_direct(topic);
+    troupe_actor_t *cell = target != 0 ? trp_cell_find(shard->d, target) : NULL;
+    if (cell == NULL || trp_message_words(message) != words) {
+        return false;
+    }
+    message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
+    (void)trp_fanout_put(shard, topic, cell, message);
+    return true;
+}
+
+static TRP_NOINLINE void incoming_any(trp_pubsub_shard_t *shard, trp_message_t *message)
+{
+    trp_dispatcher_t *d = shard->d;
+    trp_route_cache_topic_t *topic = incoming_find(shard, (uint32_t)message->target);
+    if (TRP_UNLIKELY(topic == NULL)) {
+        d->user.made++;
+        message->target = 0;
+        message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
+        trp_drop(d, message, TROUPE_DROP_NO_SUBSCRIBER);
+        return;
+    }
+    trp_publication_t what;
+    trp_routing_words_t words;
+    trp_publication_of(message, &what, &words);
+    trp_arrive(shard, topic, &what, &words);
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    TRP_ASSERT(shard != NULL);
+    uint32_t word = (uint32_t)message->target;
+    trp_route_cache_topic_t *topic = trp_route_cache_any(&shard->cache, incoming_id(word));
+    if (TRP_UNLIKELY(topic == NULL || trp_topic_word(topic) != word ||
+                     !incoming_reuse(shard, topic, message))) {
+        incoming_any(shard, message);
+    }
+}

@@ -1,0 +1,30 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Publications that have reached a dispatcher.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+#ifndef TROUPE_PUBSUB_PUBLISH_INCOMING_H
+#define TROUPE_PUBSUB_PUBLISH_INCOMING_H
+
+#include "pubsub/publish/outgoing.h"
+
+/* A plain or routed publication is for this dispatcher. */
+void trp_arrive(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                const trp_publication_t *what, const trp_routing_words_t *words);
+/* Expands what the topic holds once more; what still finds pending subscriptions only is held again. */
+void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
+
+/* The runtime's: a cell with TRP_MESSAGE_TOPIC. */
+void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);
+
+/* The node's pub/sub, known by that hook; NULL when it runs none. Any thread. */
+static inline trp_pubsub_t *trp_pubsub_of(const troupe_node_t *node)
+{
+    const trp_runtime_t *runtime = node != NULL ? trp_node_runtime(node) : NULL;
+    bool is_there = runtime != NULL && runtime->topic_fn == trp_incoming_topic_fn;
+    return is_there ? runtime->topic_context : NULL;
+}
+
+#endif

@@ -1,0 +1,199 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Cells and envelopes of publications, and what becomes of those that reach nobody. */
+
+#include "pubsub/publish/outgoing.h"
+
+#include <string.h>
+
+#include "actor/events.h"
+#include "base/assert.h"
+#include "base/text.h"
+
+/* ---- cells ----------------------------------------------------------------------------------- */
+
+void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what)
+{
+    d->user.made++;
+    trp_events_overload(d);
+    trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(), what->type,
+                        NULL);
+}
+
+void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
+                        trp_routing_words_t *ret_words)
+{
+    uint64_t *words = trp_message_extension(message);
+    bool is_foreign = (message->flags & TRP_MESSAGE_FOREIGN) != 0;
+    uint32_t first = is_foreign ? 1 : 0;
+    ret_what->sender = message->sender;
+    ret_what->sender_node = is_foreign ? words[0] : 0;
+    ret_what->data = trp_message_payload(message);
+    ret_what->shared = NULL;
+    ret_what->size = message->size;
+    ret_what->type = message->type;
+    if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
+        memcpy(&ret_what->shared, ret_what->data, sizeof(ret_what->shared));
+        ret_what->data = NULL;
+        ret_what->size = (uint32_t)ret_what->shared->size;
+    }
+    memset(ret_words, 0, sizeof(*ret_words));
+    if (trp_message_words(message) >= first + TRP_ROUTING_WORDS) {
+        memcpy(ret_words, words + first, sizeof(*ret_words));
+    }
+}
+
+void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic, uint8_t cache,
+                      const trp_publication_t *what)
+{
+    TRP_ASSERT_DEBUG(cache != shard->d->index);
+    trp_message_t *message = trp_publish_cell(shard, what, 0);
+    if (TRP_LIKELY(message != NULL)) {
+        trp_publish_put(shard, topic, cache, message);
+    }
+}
+
+bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                        uint8_t cache, const trp_publication_t *what,
+                        const trp_routing_words_t *words)
+{
+    TRP_ASSERT_DEBUG(cache != shard->d->index);
+    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS);
+    if (message == NULL) {
+        return false;
+    }
+    uint32_t first = what->sender_node != 0 ? 1 : 0;
+    memcpy(trp_message_extension(message) + first, words, sizeof(*words));
+    trp_publish_put(shard, topic, cache, message);
+    return true;
+}
+
+/* ---- dropping -------------------------------------------------------------------------------- */
+
+void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
+                      char ret_text[TROUPE_EVENT_TEXT_SIZE])
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    size_t used = 0;
+    if (cell != NULL && troupe_path(cell, path, sizeof(path)) == TROUPE_OK) {
+        (void)trp_text_escape(ret_text, TROUPE_EVENT_TEXT_SIZE / 2, path, strlen(path));
+        used = strlen(ret_text);
+        ret_text[used++] = ' ';
+    }
+    size_t room = TROUPE_EVENT_TEXT_SIZE - used;
+    size_t size = name->size < room - 1 ? name->size : room - 1;
+    /* The event escapes it; what has a zero inside is escaped before. */
+    if (memchr(name->bytes, 0, size) != NULL) {
+        (void)trp_text_escape(ret_text + used, room, name->bytes, name->size);
+    } else {
+        memcpy(ret_text + used, name->bytes, size);
+        ret_text[used + size] = '\0';
+    }
+}
+
+void trp_publish_drop(trp_pubsub_shard_t *shard, const trp_atom_t *name,
+                      const trp_publication_t *what, troupe_drop_t reason)
+{
+    char text[TROUPE_EVENT_TEXT_SIZE];
+    trp_dispatcher_t *d = shard->d;
+    d->user.made++;
+    bool is_wanted = trp_dead_letters_are_told(d) || trp_id_is_ask(what->sender);
+    if (!is_wanted ||
+        (reason == TROUPE_DROP_NO_SUBSCRIBER && shard->pubsub->options.no_dead_letters)) {
+        d->user.dropped[reason]++;
+        return;
+    }
+    trp_publish_text(NULL, name, text);
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_publication_sender(shard, what),
+                        what->type, text);
+}
+
+/* ---- to other nodes -------------------------------------------------------------------------- */
+
+static void outgoing_name(const trp_atom_t *name, trp_link_name_t *ret_name)
+{
+    ret_name->id = name->id;
+    ret_name->generation = name->generation;
+    ret_name->space = name->space;
+    ret_name->bytes = trp_atom_view(name);
+}
+
+/* The group's name, with one reference. False when it is gone. */
+static bool outgoing_group(trp_pubsub_shard_t *shard, uint32_t id, trp_link_name_t *ret_name,
+                           const trp_atom_t **ret_atom)
+{
+    if (trp_intern_get(&shard->pubsub->names, id, 0, ret_atom) != TROUPE_OK) {
+        return false;
+    }
+    outgoing_name(*ret_atom, ret_name);
+    return true;
+}
+
+static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                          const trp_publication_t *what, trp_remote_verdict_t verdict)
+{
+    trp_dispatcher_t *d = shard->d;
+    if (TRP_UNLIKELY(!verdict.is_sent)) {
+        trp_publish_drop(shard, topic->name, what, verdict.reason);
+        return false;
+    }
+    d->user.made++;
+    if (TRP_UNLIKELY(verdict.parking != NULL) && d->current != NULL &&
+        trp_snapshot_slow_node(topic->targets) == TROUPE_SLOW_NODE_PARK) {
+        d->park_on = verdict.parking;
+        d->attention = true;
+    }
+    return true;
+}
+
+/* The long way: any body, sender and route. */
+static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
+                                      const trp_route_cache_topic_t *topic, uint64_t node,
+                                      const trp_publication_t *what,
+                                      const trp_routing_words_t *words)
+{
+    trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
+    const trp_atom_t *group = NULL;
+    trp_link_publish_t publish = {.group = {0}};
+    trp_link_t *link = shard->pubsub->link;
+    outgoing_name(topic->name, &publish.topic);
+    if (words != NULL) {
+        publish.route = words->route;
+        publish.token = words->token;
+        if ((words->route & TRP_ROUTE_CONFIRM) == 0) {
+            publish.token |= (uint64_t)words->hops << 32;
+        }
+        publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
+        if ((words->route & TRP_ROUTE_GROUP) != 0 &&
+            !outgoing_group(shard, words->group, &publish.group, &group)) {
+            verdict.reason = TROUPE_DROP_NO_SUBSCRIBER;
+            link = NULL;
+        }
+    }
+    publish.body.sender = trp_publication_sender(shard, what);
+    publish.body.data = what->data;
+    publish.body.shared = what->shared;
+    publish.body.size = what->size;
+    publish.body.type = what->type;
+    if (TRP_LIKELY(link != NULL)) {
+        verdict = trp_link_publish(link, shard->d, node, &publish);
+    }
+    trp_intern_unref(&shard->pubsub->names, &group);
+    return outgoing_done(shard, topic, what, verdict);
+}
+
+bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                        uint64_t node, const trp_publication_t *what,
+                        const trp_routing_words_t *words)
+{
+    if (TRP_LIKELY(words == NULL && what->shared == NULL && what->sender_node == 0)) {
+        const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
+                                        what->data, what->size,        what->type};
+        if (TRP_LIKELY(trp_link_publish_brief(shard->d, node, &brief))) {
+            shard->d->user.made++;
+            return true;
+        }
+    }
+    return outgoing_any(shard, topic, node, what, words);
+}

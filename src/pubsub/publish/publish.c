@@ -1,0 +1,204 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Publishing: from the publisher's dispatcher straight to the subscribers' dispatchers and nodes. */
+
+#include "pubsub/publish/publish.h"
+
+#include <string.h>
+
+#include "actor/delivery/send.h"
+#include "actor/events.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "pubsub/publish/fanout.h"
+
+/* ---- to everybody ---------------------------------------------------------------------------- */
+
+static void publish_near_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                             const trp_publication_t *what)
+{
+    if (TRP_LIKELY((topic->flags & TRP_ROUTE_CACHE_MANY) == 0)) {
+        for (uint32_t i = 0; i < topic->near_len; i++) {
+            trp_publish_near(shard, topic, topic->near[i], what);
+        }
+        return;
+    }
+    const trp_snapshot_t *targets = topic->targets;
+    for (uint32_t i = 0; i < targets->cache_len; i++) {
+        if (targets->caches[i] != shard->d->index) {
+            trp_publish_near(shard, topic, targets->caches[i], what);
+        }
+    }
+}
+
+void trp_publish_all(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                     const trp_publication_t *what, trp_scope_t scope)
+{
+    bool is_reached = false;
+    if ((scope & TRP_SCOPE_OTHERS) != 0 && (topic->flags & TRP_ROUTE_CACHE_NODES) != 0) {
+        for (uint32_t i = 0; i < topic->targets->node_len; i++) {
+            (void)trp_publish_remote(shard, topic, topic->targets->nodes[i], what, NULL);
+        }
+        is_reached = true;
+    }
+    if ((scope & TRP_SCOPE_HERE) != 0 && topic->near_len > 0) {
+        publish_near_all(shard, topic, what);
+        is_reached = true;
+    }
+    if ((scope & TRP_SCOPE_HERE) != 0 && (topic->flags & TRP_ROUTE_CACHE_HERE) != 0) {
+        is_reached = trp_fanout_plain(shard, topic, what).found > 0 || is_reached;
+    }
+    if (!is_reached) {
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+/* ---- public ---------------------------------------------------------------------------------- */
+
+static inline void publish_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                              const trp_publication_t *what)
+{
+    if (TRP_LIKELY(topic->flags == TRP_ROUTE_CACHE_HERE && topic->near_len == 0)) {
+        if (TRP_UNLIKELY(trp_fanout_plain(shard, topic, what).found == 0)) {
+            trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+        }
+        return;
+    }
+    if (TRP_LIKELY(topic->flags == 0 && topic->near_len == 1)) {
+        trp_publish_near(shard, topic, topic->near[0], what);
+        return;
+    }
+    trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
+}
+
+static TRP_NOINLINE troupe_err_t publish_misfit(trp_pubsub_shard_t *shard,
+                                                const troupe_actor_t *self, troupe_type_t type,
+                                                size_t size)
+{
+    trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, NULL, size};
+    return trp_send_misfit(shard->d, &spec);
+}
+
+/* A body that is too large for a cell: written once, shared by all receivers. */
+static TRP_NOINLINE troupe_err_t publish_large(trp_pubsub_shard_t *shard,
+                                               trp_route_cache_topic_t *topic,
+                                               trp_publication_t *what)
+{
+    trp_body_t *body = trp_body_new(&shard->d->channel_set.runtime->depot, what->size, false);
+    if (body == NULL) {
+        trp_events_overload(shard->d);
+        return TROUPE_EOVERLOAD;
+    }
+    body->type = what->type;
+    memcpy(body->data, what->data, what->size);
+    what->data = NULL;
+    what->shared = body;
+    publish_go(shard, topic, what);
+    trp_body_unref(body);
+    return TROUPE_OK;
+}
+
+static TRP_NOINLINE troupe_err_t publish_bytes(trp_pubsub_shard_t *shard, troupe_actor_t *self,
+                                               trp_route_cache_topic_t *topic, troupe_type_t type,
+                                               trp_view_t body)
+{
+    if (TRP_UNLIKELY(!trp_types_fits(shard->d->types, type, body.size) ||
+                     (body.data == NULL && body.size > 0))) {
+        return publish_misfit(shard, self, type, body.size);
+    }
+    trp_publication_t what = {self->id, 0, body.data, NULL, (uint32_t)body.size, type.id};
+    if (TRP_UNLIKELY(body.size > TRP_PUBLISH_INLINE_MAX)) {
+        return publish_large(shard, topic, &what);
+    }
+    publish_go(shard, topic, &what);
+    return TROUPE_OK;
+}
+
+static TRP_NOINLINE troupe_err_t publish_any(troupe_actor_t *self, troupe_topic_t handle,
+                                             troupe_type_t type, const void *body, size_t size)
+{
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
+    if (TRP_UNLIKELY(shard == NULL)) {
+        return TROUPE_ENOTREADY;
+    }
+    trp_route_cache_topic_t *topic =
+        trp_route_cache_at(&shard->cache, handle.id, handle.generation);
+    if (TRP_UNLIKELY(topic == NULL)) {
+        troupe_err_t err =
+            trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
+}
+
+/* A short message for one other dispatcher, or one subscriber here, is hardly more than a tell. */
+troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_type_t type,
+                            const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    trp_route_cache_topic_t *topic =
+        TRP_LIKELY(shard != NULL) ? trp_route_cache_at(&shard->cache, handle.id, handle.generation)
+                                  : NULL;
+    if (TRP_UNLIKELY(topic == NULL)) {
+        return publish_any(self, handle, type, body, size);
+    }
+    if (topic->flags == 0 && topic->near_len == 1 && trp_short_fits(d, type, body, size)) {
+        trp_publish_put(shard, topic, topic->near[0],
+                        trp_short_make(d, 0, self->id, type, body, size));
+        return TROUPE_OK;
+    }
+    troupe_actor_t *cell = topic->flags == TRP_ROUTE_CACHE_HERE && topic->near_len == 0
+                               ? trp_cell_find(d, trp_route_cache_direct(topic))
+                               : NULL;
+    if (cell != NULL && trp_short_fits(d, type, body, size)) {
+        (void)trp_fanout_put(shard, topic, cell, trp_short_make(d, 0, self->id, type, body, size));
+        return TROUPE_OK;
+    }
+    return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
+}
+
+troupe_err_t troupe_publish_name(troupe_actor_t *self, const void *name, size_t name_size,
+                                 troupe_type_t type, const void *body, size_t size)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
+    if (TRP_UNLIKELY(shard == NULL)) {
+        return TROUPE_ENOTREADY;
+    }
+    if (TRP_UNLIKELY(name == NULL)) {
+        return TROUPE_EINVAL;
+    }
+    trp_view_t bytes = trp_view_make(name, name_size);
+    trp_route_cache_topic_t *topic = trp_route_cache_find(&shard->cache, TRP_SPACE_TOPIC, bytes);
+    if (TRP_UNLIKELY(topic == NULL)) {
+        troupe_err_t err = trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC, bytes, &topic);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    return publish_bytes(shard, self, topic, type, trp_view_make(body, size));
+}
+
+troupe_err_t troupe_publish_shared(troupe_actor_t *self, troupe_topic_t handle, troupe_body_t *body)
+{
+    trp_pubsub_shard_t *shard = NULL;
+    trp_route_cache_topic_t *topic = NULL;
+    troupe_err_t err = body != NULL ? trp_pubsub_shard_get(self, &shard) : TROUPE_EINVAL;
+    if (err == TROUPE_OK) {
+        err = trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
+    }
+    if (err == TROUPE_OK) {
+        trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type};
+        publish_go(shard, topic, &what);
+    }
+    return err;
+}

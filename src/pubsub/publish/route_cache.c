@@ -1,0 +1,303 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A dispatcher's topics: lines, the index by name, resolving and applying. */
+
+#include "pubsub/publish/route_cache.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+#define CACHE_INDEX_MIN 256u
+
+troupe_err_t trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory,
+                                  uint8_t number)
+{
+    memset(cache, 0, sizeof(*cache));
+    TRP_ASSERT(number < TRP_ROUTE_CACHES_MAX);
+    cache->index = trp_calloc(CACHE_INDEX_MIN, sizeof(*cache->index));
+    if (cache->index == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    cache->index_mask = CACHE_INDEX_MIN - 1;
+    cache->directory = directory;
+    cache->number = number;
+    trp_map_init(&cache->patterns);
+    trp_map_init(&cache->groups);
+    trp_map_init(&cache->actors);
+    return TROUPE_OK;
+}
+
+static void cache_drop(trp_route_cache_t *cache, trp_route_cache_topic_t *topic)
+{
+    uint32_t id = topic->name->id;
+    uint32_t generation = topic->generation;
+    trp_snapshot_unref(&topic->targets);
+    trp_directory_forgotten(cache->directory, cache->number, id, generation);
+    trp_intern_unref(cache->directory->names, &topic->name);
+    memset(topic, 0, sizeof(*topic));
+    cache->len--;
+}
+
+void trp_route_cache_fini(trp_route_cache_t *cache)
+{
+    if (cache->index == NULL) {
+        return;
+    }
+    TRP_ASSERT(cache->subscription_len == 0);
+    for (uint32_t i = 0; i < cache->chunk_len; i++) {
+        trp_route_cache_topic_t *chunk = cache->chunks[i];
+        for (uint32_t j = 0; chunk != NULL && j < TRP_ROUTE_CACHE_CHUNK_LEN; j++) {
+            if (chunk[j].name != NULL) {
+                cache_drop(cache, &chunk[j]);
+            }
+        }
+        trp_free(chunk);
+    }
+    trp_free(cache->chunks);
+    trp_free(cache->index);
+    trp_map_fini(&cache->patterns);
+    trp_map_fini(&cache->groups);
+    trp_map_fini(&cache->actors);
+    memset(cache, 0, sizeof(*cache));
+}
+
+/* ---- lines ----------------------------------------------------------------------------------- */
+
+trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uint32_t id)
+{
+    uint32_t chunk = id >> TRP_ROUTE_CACHE_CHUNK_BITS;
+    if (chunk >= cache->chunk_len || cache->chunks[chunk] == NULL) {
+        return NULL;
+    }
+    trp_route_cache_topic_t *topic = &cache->chunks[chunk][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
+    return topic->name != NULL ? topic : NULL;
+}
+
+static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
+{
+    uint32_t chunk = id >> TRP_ROUTE_CACHE_CHUNK_BITS;
+    if (chunk >= cache->chunk_len) {
+        uint32_t len = cache->chunk_len == 0 ? 16 : cache->chunk_len;
+        while (len <= chunk) {
+            len *= 2;
+        }
+        trp_route_cache_topic_t **chunks = trp_realloc(cache->chunks, len * sizeof(*chunks));
+        if (chunks == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        memset(chunks + cache->chunk_len, 0, (len - cache->chunk_len) * sizeof(*chunks));
+        cache->chunks = chunks;
+        cache->chunk_len = len;
+    }
+    if (cache->chunks[chunk] == NULL) {
+        size_t size = TRP_ROUTE_CACHE_CHUNK_LEN * sizeof(trp_route_cache_topic_t);
+        cache->chunks[chunk] = trp_alloc_aligned(TRP_CACHE_LINE, size);
+        if (cache->chunks[chunk] == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        memset(cache->chunks[chunk], 0, size);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- the index by name ----------------------------------------------------------------------- */
+
+static uint32_t cache_hash(uint64_t hash)
+{
+    return (uint32_t)(hash >> 32);
+}
+
+static const trp_route_cache_topic_t *cache_line(const trp_route_cache_t *cache, uint32_t id)
+{
+    return &cache->chunks[id >> TRP_ROUTE_CACHE_CHUNK_BITS][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
+}
+
+static bool cache_is(const trp_route_cache_t *cache, uint32_t id, trp_space_t space,
+                     trp_view_t bytes)
+{
+    const trp_atom_t *name = cache_line(cache, id)->name;
+    return name->space == (uint8_t)space && trp_view_equal(trp_atom_view(name), bytes);
+}
+
+trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, trp_space_t space,
+                                              trp_view_t bytes)
+{
+    if (TRP_UNLIKELY(bytes.size - 1 >= TRP_ATOM_SIZE_MAX)) {
+        return NULL;
+    }
+    uint64_t hash = trp_intern_hash(cache->directory->names, space, bytes);
+    uint32_t at = (uint32_t)hash & cache->index_mask;
+    while (cache->index[at].id != 0) {
+        const trp_route_cache_index_t *item = &cache->index[at];
+        if (item->hash == cache_hash(hash) && cache_is(cache, item->id, space, bytes)) {
+            return trp_route_cache_any(cache, item->id);
+        }
+        at = (at + 1) & cache->index_mask;
+    }
+    return NULL;
+}
+
+static void cache_index_put(trp_route_cache_index_t *index, uint32_t mask, const trp_atom_t *name)
+{
+    uint32_t at = (uint32_t)name->hash & mask;
+    while (index[at].id != 0) {
+        at = (at + 1) & mask;
+    }
+    index[at].hash = cache_hash(name->hash);
+    index[at].id = name->id;
+}
+
+static troupe_err_t cache_index_reserve(trp_route_cache_t *cache)
+{
+    if ((cache->len + 1) * 2 <= cache->index_mask + 1) {
+        return TROUPE_OK;
+    }
+    uint32_t mask = cache->index_mask * 2 + 1;
+    trp_route_cache_index_t *index = trp_calloc((size_t)mask + 1, sizeof(*index));
+    if (index == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (uint32_t i = 0; i <= cache->index_mask; i++) {
+        if (cache->index[i].id != 0) {
+            cache_index_put(index, mask, cache_line(cache, cache->index[i].id)->name);
+        }
+    }
+    trp_free(cache->index);
+    cache->index = index;
+    cache->index_mask = mask;
+    return TROUPE_OK;
+}
+
+static void cache_index_remove(trp_route_cache_t *cache, const trp_atom_t *name)
+{
+    uint32_t mask = cache->index_mask;
+    uint32_t hole = (uint32_t)name->hash & mask;
+    while (cache->index[hole].id != name->id) {
+        TRP_ASSERT(cache->index[hole].id != 0);
+        hole = (hole + 1) & mask;
+    }
+    for (uint32_t at = (hole + 1) & mask; cache->index[at].id != 0; at = (at + 1) & mask) {
+        uint32_t home = (uint32_t)cache_line(cache, cache->index[at].id)->name->hash & mask;
+        if (((at - home) & mask) >= ((at - hole) & mask)) {
+            cache->index[hole] = cache->index[at];
+            hole = at;
+        }
+    }
+    cache->index[hole].id = 0;
+}
+
+/* ---- snapshots ------------------------------------------------------------------------------- */
+
+/* Copies what a publish needs from the snapshot into the topic's line. */
+static void cache_set_targets(trp_route_cache_t *cache, trp_route_cache_topic_t *topic,
+                              trp_snapshot_t *targets)
+{
+    trp_snapshot_unref(&topic->targets);
+    topic->targets = targets;
+    topic->near_len = 0;
+    topic->flags = 0;
+    topic->flags |= targets->node_len > 0 ? TRP_ROUTE_CACHE_NODES : 0;
+    topic->flags |= targets->pattern_len > 0 ? TRP_ROUTE_CACHE_PATTERNS : 0;
+    for (uint32_t i = 0; i < targets->cache_len; i++) {
+        if (targets->caches[i] == cache->number) {
+            topic->flags |= TRP_ROUTE_CACHE_HERE;
+        } else if (topic->near_len < TRP_ROUTE_CACHE_NEAR_MAX) {
+            topic->near[topic->near_len++] = targets->caches[i];
+        } else {
+            topic->flags |= TRP_ROUTE_CACHE_MANY;
+        }
+    }
+}
+
+/* Enters what the directory has resolved; the references go to the topic or are dropped. */
+static troupe_err_t cache_enter(trp_route_cache_t *cache, trp_resolved_t *resolved,
+                                trp_route_cache_topic_t **ret_topic)
+{
+    const trp_atom_t *name = resolved->name;
+    troupe_err_t err = cache_reserve(cache, name->id);
+    if (err == TROUPE_OK) {
+        err = cache_index_reserve(cache);
+    }
+    if (err != TROUPE_OK) {
+        trp_directory_forgotten(cache->directory, cache->number, name->id, name->generation);
+        trp_snapshot_unref(&resolved->targets);
+        trp_intern_unref(cache->directory->names, &resolved->name);
+        return err;
+    }
+    uint32_t id = name->id;
+    trp_route_cache_topic_t *topic =
+        &cache->chunks[id >> TRP_ROUTE_CACHE_CHUNK_BITS][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
+    TRP_ASSERT(topic->name == NULL);
+    topic->name = name;
+    topic->id = id;
+    topic->generation = name->generation;
+    cache_set_targets(cache, topic, resolved->targets);
+    cache_index_put(cache->index, cache->index_mask, name);
+    cache->len++;
+    *ret_topic = topic;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_route_cache_resolve(trp_route_cache_t *cache, trp_space_t space, trp_view_t bytes,
+                                     trp_route_cache_topic_t **ret_topic)
+{
+    trp_resolved_t resolved;
+    *ret_topic = trp_route_cache_find(cache, space, bytes);
+    if (*ret_topic != NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err =
+        trp_directory_resolve(cache->directory, cache->number, space, bytes, &resolved);
+    return err == TROUPE_OK ? cache_enter(cache, &resolved, ret_topic) : err;
+}
+
+troupe_err_t trp_route_cache_resolve_id(trp_route_cache_t *cache, uint32_t id, uint32_t generation,
+                                        trp_route_cache_topic_t **ret_topic)
+{
+    trp_resolved_t resolved;
+    *ret_topic = trp_route_cache_at(cache, id, generation);
+    if (*ret_topic != NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err =
+        trp_directory_resolve_id(cache->directory, cache->number, id, generation, &resolved);
+    return err == TROUPE_OK ? cache_enter(cache, &resolved, ret_topic) : err;
+}
+
+troupe_err_t trp_route_cache_resolve_any(trp_route_cache_t *cache, uint32_t id,
+                                         trp_route_cache_topic_t **ret_topic)
+{
+    trp_resolved_t resolved;
+    *ret_topic = trp_route_cache_any(cache, id);
+    if (*ret_topic != NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_directory_resolve_id(cache->directory, cache->number, id, 0, &resolved);
+    return err == TROUPE_OK ? cache_enter(cache, &resolved, ret_topic) : err;
+}
+
+trp_route_cache_topic_t *trp_route_cache_apply(trp_route_cache_t *cache, uint32_t id,
+                                               uint32_t generation, trp_snapshot_t *targets)
+{
+    trp_route_cache_topic_t *topic = trp_route_cache_at(cache, id, generation);
+    if (topic == NULL || targets->version <= topic->targets->version) {
+        trp_snapshot_unref(&targets);
+        return topic;
+    }
+    cache_set_targets(cache, topic, targets);
+    return topic;
+}
+
+bool trp_route_cache_forget(trp_route_cache_t *cache, uint32_t id, uint32_t generation)
+{
+    trp_route_cache_topic_t *topic = trp_route_cache_at(cache, id, generation);
+    if (topic == NULL || topic->subscribers.len > 0 || topic->waiting != NULL) {
+        return false;
+    }
+    cache_index_remove(cache, topic->name);
+    cache_drop(cache, topic);
+    return true;
+}

@@ -1,0 +1,170 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A dispatcher's route cache: where each topic that it uses goes, and its own subscribers.
+ *
+ *     chunks[id / 1024][id % 1024] -> one cache line a topic:
+ *         name, snapshot | first subscriber or list | other dispatchers | flags
+ *
+ * A publish reads the topic's line, and then the line of each subscriber. Nothing here is shared with
+ * other threads but the immutable snapshots and names. A topic is *resolved* through the directory on
+ * its first use; from then on the mediator sends each change of it, until it is forgotten.
+ *
+ * Thread rule: the dispatcher's own. */
+
+#ifndef TROUPE_PUBSUB_PUBLISH_ROUTE_CACHE_H
+#define TROUPE_PUBSUB_PUBLISH_ROUTE_CACHE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+#include <troupe/pubsub.h>
+
+#include "base/attr.h"
+#include "base/view.h"
+#include "pubsub/directory/directory.h"
+#include "pubsub/directory/intern.h"
+#include "pubsub/directory/snapshot.h"
+#include "pubsub/map.h"
+
+typedef struct trp_subscription trp_subscription_t;
+
+/* One subscriber in a list. Bit 0 of `tagged` says that messages go straight into its mailbox; without
+ * it the subscription has to be looked at (pending, with a slow policy, wanting the topic). */
+typedef struct trp_subscriber {
+    uint64_t actor;
+    uintptr_t tagged;
+} trp_subscriber_t;
+
+#define TRP_SUBSCRIBER_DIRECT ((uintptr_t)1)
+
+static inline trp_subscription_t *trp_subscriber_subscription(const trp_subscriber_t *subscriber)
+{
+    return (trp_subscription_t *)(subscriber->tagged & ~TRP_SUBSCRIBER_DIRECT);
+}
+
+/* A list that holds its only element in place. */
+typedef struct trp_subscribers {
+    union {
+        trp_subscriber_t one; /* capacity 0 */
+        trp_subscriber_t *many;
+    } u;
+    uint32_t len;
+    uint32_t capacity;
+} trp_subscribers_t;
+
+static inline trp_subscriber_t *trp_subscribers_items(trp_subscribers_t *list)
+{
+    return list->capacity == 0 ? &list->u.one : list->u.many;
+}
+
+#define TRP_ROUTE_CACHE_NEAR_MAX 6u
+
+enum {
+    TRP_ROUTE_CACHE_HERE = 1 << 0,  /* The snapshot has this dispatcher among the plain targets. */
+    TRP_ROUTE_CACHE_NODES = 1 << 1, /* Other nodes. */
+    TRP_ROUTE_CACHE_PATTERNS = 1 << 2, /* Patterns with subscribers on this node. */
+    TRP_ROUTE_CACHE_MANY = 1 << 3,     /* More other dispatchers than fit into the line. */
+};
+
+/* One topic. The first line of a list of waiting confirmed publishes hangs on `waiting`. */
+typedef struct trp_route_cache_topic {
+    TRP_ALIGNED(TRP_CACHE_LINE) const trp_atom_t *name; /* Referenced; NULL: the place is free. */
+    trp_snapshot_t *targets;                            /* Referenced. */
+    trp_subscribers_t subscribers;                      /* Plain ones here, pending ones too. */
+    uint32_t id;
+    uint32_t generation;
+    uint8_t flags;
+    uint8_t near_len; /* Other dispatchers of this node with plain subscribers. */
+    uint8_t near[TRP_ROUTE_CACHE_NEAR_MAX];
+    void *waiting; /* For the room's driver. */
+} trp_route_cache_topic_t;
+
+_Static_assert(sizeof(trp_route_cache_topic_t) == TRP_CACHE_LINE, "a topic is one cache line");
+
+/* The topic's only subscriber here, if messages go straight into its mailbox; 0 otherwise. */
+static inline uint64_t trp_route_cache_direct(trp_route_cache_topic_t *topic)
+{
+    if (topic->subscribers.len != 1 || (topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0) {
+        return 0;
+    }
+    const trp_subscriber_t *subscriber = trp_subscribers_items(&topic->subscribers);
+    return (subscriber->tagged & TRP_SUBSCRIBER_DIRECT) != 0 ? subscriber->actor : 0;
+}
+
+#define TRP_ROUTE_CACHE_CHUNK_BITS 10u
+#define TRP_ROUTE_CACHE_CHUNK_LEN (1u << TRP_ROUTE_CACHE_CHUNK_BITS)
+
+typedef struct trp_route_cache_index {
+    uint32_t hash; /* High half of the name's. */
+    uint32_t id;   /* 0: empty. */
+} trp_route_cache_index_t;
+
+typedef struct trp_route_cache {
+    trp_directory_t *directory; /* Borrowed. */
+    trp_route_cache_topic_t **chunks;
+    uint32_t chunk_len;
+    uint32_t len;                   /* Topics resolved. */
+    trp_route_cache_index_t *index; /* By name; open addressing. */
+    uint32_t index_mask;
+    uint8_t number;
+    trp_map_t patterns; /* Pattern id -> trp_subscribers_t, its subscribers here. */
+    trp_map_t groups;   /* Topic id << 32 | group id -> trp_route_cache_group_t */
+    trp_map_t actors;   /* Actor id -> first trp_subscription_t of its chain. */
+    uint64_t subscription_len;
+    uint32_t next_subscription; /* Its number. */
+} trp_route_cache_t;
+
+troupe_err_t trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory,
+                                  uint8_t number);
+/* Drops all topics; there must be no subscription left. */
+void trp_route_cache_fini(trp_route_cache_t *cache);
+
+/* ---- topics ---------------------------------------------------------------------------------- */
+
+/* The topic's line; NULL when it was not resolved, or another generation is meant. */
+static inline trp_route_cache_topic_t *trp_route_cache_at(const trp_route_cache_t *cache,
+                                                          uint32_t id, uint32_t generation)
+{
+    uint32_t chunk = id >> TRP_ROUTE_CACHE_CHUNK_BITS;
+    if (TRP_UNLIKELY(chunk >= cache->chunk_len || cache->chunks[chunk] == NULL)) {
+        return NULL;
+    }
+    trp_route_cache_topic_t *topic = &cache->chunks[chunk][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
+    return TRP_LIKELY(topic->generation == generation && generation != 0) ? topic : NULL;
+}
+
+/* Whatever topic has that id now. */
+trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uint32_t id);
+
+/* The line of that name; NULL when it was not resolved. */
+trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, trp_space_t space,
+                                              trp_view_t bytes);
+
+/* Asks the directory. Takes its lock. Errors of trp_directory_resolve, and TROUPE_ENOMEM. */
+troupe_err_t trp_route_cache_resolve(trp_route_cache_t *cache, trp_space_t space, trp_view_t bytes,
+                                     trp_route_cache_topic_t **ret_topic);
+troupe_err_t trp_route_cache_resolve_id(trp_route_cache_t *cache, uint32_t id, uint32_t generation,
+                                        trp_route_cache_topic_t **ret_topic);
+
+/* The topic that has the id now, whatever its generation. */
+troupe_err_t trp_route_cache_resolve_any(trp_route_cache_t *cache, uint32_t id,
+                                         trp_route_cache_topic_t **ret_topic);
+
+/* Takes over a newer snapshot (one reference, dropped when it is not newer). Returns the topic, NULL
+ * when it is not known here. */
+trp_route_cache_topic_t *trp_route_cache_apply(trp_route_cache_t *cache, uint32_t id,
+                                               uint32_t generation, trp_snapshot_t *targets);
+
+/* Drops a topic that has no subscribers here and nothing waiting; returns whether it did. */
+bool trp_route_cache_forget(trp_route_cache_t *cache, uint32_t id, uint32_t generation);
+
+static inline troupe_topic_t trp_route_cache_handle(const trp_atom_t *name)
+{
+    troupe_topic_t handle = {name->id, name->generation, name->hash};
+    return handle;
+}
+
+#endif

@@ -1,0 +1,38 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Slow subscribers: which message is dropped for one that has too many waiting, and who is told.
+ *
+ * An actor may get the same publish by several subscriptions, each with a policy of its own. So a message
+ * says at its end which one it is for:
+ *
+ *     extension: | foreign sender, if it is one | subscription, if it has a policy | topic |
+ *
+ * Every drop is counted. Told are the first of an episode and, when it is over, how many the others were:
+ * the sum of what is told is what was dropped.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+#ifndef TROUPE_PUBSUB_PUBLISH_SLOW_SUBSCRIBER_H
+#define TROUPE_PUBSUB_PUBLISH_SLOW_SUBSCRIBER_H
+
+#include "pubsub/publish/outgoing.h"
+
+/* How many words a message for the subscription needs behind that of a foreign sender. */
+static inline uint32_t trp_slow_subscriber_words(const trp_subscription_t *subscription)
+{
+    return subscription->slow != TROUPE_SLOW_MAILBOX ? 2 : 1;
+}
+
+/* Writes them. */
+void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                              const trp_subscription_t *subscription, trp_message_t *message);
+
+/* Makes room for one more by the subscription's policy. Its actor lives. False: it is the newcomer that was
+ * dropped. */
+bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                   trp_subscription_t *subscription, const trp_publication_t *what);
+/* The subscriber has caught up, or leaves. */
+void trp_slow_subscriber_over(trp_pubsub_shard_t *shard, trp_subscription_t *subscription);
+
+#endif

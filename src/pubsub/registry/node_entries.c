@@ -1,0 +1,227 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Buckets of the registry. */
+
+#include "pubsub/registry/node_entries.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+#define NODE_ENTRIES_LOG_MIN 64u
+
+void trp_node_entries_init(trp_node_entries_t *bucket, trp_intern_t *names)
+{
+    memset(bucket, 0, sizeof(*bucket));
+    bucket->names = names;
+    trp_map_init(&bucket->map);
+    trp_list_init(&bucket->tombs);
+}
+
+static void node_entries_free_entry(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
+{
+    trp_intern_unref(bucket->names, &entry->name);
+    trp_intern_unref(bucket->names, &entry->group);
+    trp_free(entry);
+}
+
+void trp_node_entries_fini(trp_node_entries_t *bucket)
+{
+    TRP_MAP_FOREACH(item, &bucket->map)
+    {
+        node_entries_free_entry(bucket, trp_node_entries_entry(item));
+    }
+    trp_map_fini(&bucket->map);
+    trp_free(bucket->log);
+    trp_node_entries_init(bucket, bucket->names);
+}
+
+trp_registry_entry_t *trp_node_entries_find(const trp_node_entries_t *bucket,
+                                            const trp_atom_t *name, const trp_atom_t *group)
+{
+    const uint64_t *value = trp_map_find(&bucket->map, trp_node_entries_key(name, group));
+    return value != NULL ? (trp_registry_entry_t *)(uintptr_t)*value : NULL;
+}
+
+static troupe_err_t node_entries_make(trp_node_entries_t *bucket, const trp_atom_t *name,
+                                      const trp_atom_t *group, trp_registry_entry_t **ret_entry)
+{
+    trp_registry_entry_t *entry = trp_calloc(1, sizeof(*entry));
+    if (entry == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err =
+        trp_map_put(&bucket->map, trp_node_entries_key(name, group), (uint64_t)(uintptr_t)entry);
+    if (err != TROUPE_OK) {
+        trp_free(entry);
+        return err;
+    }
+    entry->name = trp_intern_ref(bucket->names, name);
+    entry->group = group != NULL ? trp_intern_ref(bucket->names, group) : NULL;
+    *ret_entry = entry;
+    return TROUPE_OK;
+}
+
+static void node_entries_forget(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
+{
+    bool was_there =
+        trp_map_remove(&bucket->map, trp_node_entries_key(entry->name, entry->group), NULL);
+    TRP_ASSERT(was_there);
+    node_entries_free_entry(bucket, entry);
+}
+
+/* ---- the log --------------------------------------------------------------------------------- */
+
+/* Closes up the holes once they are more than the entries. */
+static void node_entries_log_compact(trp_node_entries_t *bucket)
+{
+    if (bucket->log_holes * 2 <= bucket->log_len) {
+        return;
+    }
+    size_t len = 0;
+    for (size_t i = 0; i < bucket->log_len; i++) {
+        if (bucket->log[i].entry != NULL) {
+            bucket->log[i].entry->log_at = len;
+            bucket->log[len++] = bucket->log[i];
+        }
+    }
+    bucket->log_len = len;
+    bucket->log_holes = 0;
+}
+
+static troupe_err_t node_entries_log_reserve(trp_node_entries_t *bucket)
+{
+    node_entries_log_compact(bucket);
+    if (bucket->log_len < bucket->log_capacity) {
+        return TROUPE_OK;
+    }
+    size_t capacity = bucket->log_capacity == 0 ? NODE_ENTRIES_LOG_MIN : bucket->log_capacity * 2;
+    trp_log_item_t *log = trp_realloc(bucket->log, capacity * sizeof(*log));
+    if (log == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    bucket->log = log;
+    bucket->log_capacity = capacity;
+    return TROUPE_OK;
+}
+
+static void node_entries_log_clear(trp_node_entries_t *bucket, const trp_registry_entry_t *entry)
+{
+    if (entry->version != 0) {
+        TRP_ASSERT(bucket->log[entry->log_at].entry == entry);
+        bucket->log[entry->log_at].entry = NULL;
+        bucket->log_holes++;
+    }
+}
+
+static void node_entries_log_push(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
+{
+    node_entries_log_clear(bucket, entry);
+    bucket->version++;
+    entry->version = bucket->version;
+    entry->log_at = bucket->log_len;
+    bucket->log[bucket->log_len].version = entry->version;
+    bucket->log[bucket->log_len].entry = entry;
+    bucket->log_len++;
+}
+
+size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version)
+{
+    size_t low = 0;
+    size_t high = bucket->log_len;
+    while (low < high) {
+        size_t middle = low + (high - low) / 2;
+        if (bucket->log[middle].version > version) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return low;
+}
+
+/* ---- the owner ------------------------------------------------------------------------------- */
+
+troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t *name,
+                                    const trp_atom_t *group, uint32_t weight, uint64_t now)
+{
+    trp_registry_entry_t *entry = trp_node_entries_find(bucket, name, group);
+    if (entry == NULL ? weight == 0 : entry->weight == weight) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = node_entries_log_reserve(bucket);
+    if (err == TROUPE_OK && entry == NULL) {
+        err = node_entries_make(bucket, name, group, &entry);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (entry->weight == 0 && trp_list_is_linked(&entry->tomb)) {
+        trp_list_remove(&entry->tomb);
+        bucket->tomb_len--;
+    }
+    bucket->live_len += entry->weight == 0 ? 1 : 0;
+    entry->weight = weight;
+    node_entries_log_push(bucket, entry);
+    if (weight == 0) {
+        entry->removed_at = now;
+        trp_list_push_back(&bucket->tombs, &entry->tomb);
+        bucket->tomb_len++;
+        bucket->live_len--;
+    }
+    return TROUPE_OK;
+}
+
+void trp_node_entries_prune(trp_node_entries_t *bucket, uint64_t version, uint64_t now,
+                            uint64_t ttl_ns, size_t tomb_max)
+{
+    while (!trp_list_is_empty(&bucket->tombs)) {
+        trp_registry_entry_t *entry =
+            TRP_CONTAINER_OF(trp_list_first(&bucket->tombs), trp_registry_entry_t, tomb);
+        if (entry->version > version && now - entry->removed_at < ttl_ns &&
+            bucket->tomb_len <= tomb_max) {
+            break;
+        }
+        TRP_ASSERT(entry->weight == 0);
+        trp_list_remove(&entry->tomb);
+        bucket->tomb_len--;
+        bucket->floor = entry->version;
+        node_entries_log_clear(bucket, entry);
+        node_entries_forget(bucket, entry);
+    }
+}
+
+/* ---- copies ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_node_entries_copy(trp_node_entries_t *bucket, const trp_atom_t *name,
+                                   const trp_atom_t *group, uint32_t weight, uint64_t version)
+{
+    TRP_ASSERT(bucket->log == NULL);
+    trp_registry_entry_t *entry = trp_node_entries_find(bucket, name, group);
+    if (weight == 0) {
+        if (entry != NULL) {
+            trp_node_entries_drop(bucket, entry);
+        }
+        return TROUPE_OK;
+    }
+    if (entry == NULL) {
+        troupe_err_t err = node_entries_make(bucket, name, group, &entry);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        bucket->live_len++;
+    }
+    entry->weight = weight;
+    entry->version = version;
+    entry->is_stale = false;
+    return TROUPE_OK;
+}
+
+void trp_node_entries_drop(trp_node_entries_t *bucket, trp_registry_entry_t *entry)
+{
+    TRP_ASSERT(bucket->log == NULL);
+    bucket->live_len--;
+    node_entries_forget(bucket, entry);
+}

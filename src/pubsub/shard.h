@@ -1,0 +1,82 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A shard: what pub/sub keeps on one dispatcher; and what it keeps once a node.
+ *
+ * Thread rule: a shard belongs to its dispatcher; trp_pubsub_t's own fields are immutable after the
+ * start or say otherwise. */
+
+#ifndef TROUPE_PUBSUB_SHARD_H
+#define TROUPE_PUBSUB_SHARD_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
+#include "net/link/link.h"
+#include "pubsub/publish/route_cache.h"
+#include "pubsub/pubsub.h"
+#include "pubsub/subscribe/subscription.h"
+
+typedef struct trp_mediator trp_mediator_t;
+typedef struct trp_history_owner trp_history_owner_t;
+typedef struct trp_confirm trp_confirm_t;
+typedef struct trp_pubsub_shard trp_pubsub_shard_t;
+
+struct trp_pubsub {
+    trp_pubsub_options_t options;
+    trp_runtime_t *runtime;
+    trp_link_t *link;
+    trp_intern_t names;
+    trp_directory_t directory;
+    trp_mediator_t *mediator;           /* The system dispatcher's alone. */
+    trp_history_owner_t *history_owner; /* Borrowed; set before the start. */
+    _Atomic bool is_synced;
+    pthread_mutex_t stats_lock;
+    troupe_pubsub_stats_t stats; /* Under the lock; written once a second. */
+};
+
+/* An acknowledgement that is under way to an actor of this shard. */
+typedef struct trp_op {
+    uint64_t token;
+    uint64_t actor;
+    uint64_t tag;
+    troupe_topic_t topic;
+    trp_subscription_t *subscription; /* To turn active; NULL: none, or it is gone. */
+    uint32_t answer;                  /* troupe_pubsub_answer_t */
+    bool is_silent;                   /* The actor wants no message. */
+} trp_op_t;
+
+struct trp_pubsub_shard {
+    trp_pubsub_t *pubsub;
+    trp_dispatcher_t *d;
+    trp_route_cache_t cache;
+    trp_map_t ops;        /* Token -> trp_op_t */
+    trp_map_t confirms;   /* Token -> trp_confirm_t */
+    uint32_t confirm_len; /* Open, waiting ones too. */
+    uint64_t next_token;
+    uint64_t next_confirm;
+    trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */
+};
+
+/* The shard of a dispatcher; NULL when the node runs no pub/sub. */
+static inline trp_pubsub_shard_t *trp_pubsub_shard_of(const trp_dispatcher_t *d)
+{
+    return d->ext[TRP_EXT_PUBSUB];
+}
+
+/* Whether the calling actor may use pub/sub, and its shard. */
+static inline troupe_err_t trp_pubsub_shard_get(const troupe_actor_t *self,
+                                                trp_pubsub_shard_t **ret_shard)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    *ret_shard = trp_pubsub_shard_of(self->dispatcher);
+    return TRP_LIKELY(*ret_shard != NULL) ? TROUPE_OK : TROUPE_ENOTREADY;
+}
+
+#endif

@@ -1,0 +1,439 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Subscribing and unsubscribing on the subscriber's own dispatcher. */
+
+#include "pubsub/subscribe/subscribe.h"
+
+#include <string.h>
+
+#include "actor/delivery/send.h"
+#include "base/assert.h"
+#include "base/memory.h"
+#include "pubsub/confirm/confirm.h"
+#include "pubsub/publish/slow_subscriber.h"
+#include "pubsub/tasks.h"
+
+#define SUBSCRIBE_TIMEOUT_MS 5000u
+#define SUBSCRIBE_QUEUE_LEN 1024u
+
+/* ---- telling --------------------------------------------------------------------------------- */
+
+/* Tells the mediator how many subscribers there are here now. */
+static troupe_err_t subscribe_place(trp_pubsub_shard_t *shard, const trp_atom_t *name,
+                                    const trp_atom_t *group, const trp_place_message_t *wish)
+{
+    trp_place_message_t place = *wish;
+    trp_intern_t *names = &shard->pubsub->names;
+    place.name = trp_intern_ref(names, name);
+    place.group = group != NULL ? trp_intern_ref(names, group) : NULL;
+    place.weight = trp_subscription_count(&shard->cache, name, group);
+    place.cache = shard->d->index;
+    troupe_err_t err =
+        trp_dispatcher_post(shard->d, trp_runtime_system_index(shard->pubsub->runtime),
+                            trp_mediator_place, &place, sizeof(place));
+    if (err != TROUPE_OK) {
+        trp_intern_unref(names, &place.name);
+        trp_intern_unref(names, &place.group);
+    }
+    return err;
+}
+
+static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
+                           const trp_acked_message_t *acked)
+{
+    troupe_pubsub_ack_t ack = {.tag = op->tag, .topic = op->topic, .answer = op->answer};
+    if (op->is_silent || trp_cell_find(shard->d, op->actor) == NULL) {
+        return;
+    }
+    ack.error = acked->error;
+    ack.nodes = acked->nodes;
+    ack.missing_len = acked->missing_len;
+    memcpy(ack.missing, acked->missing, sizeof(ack.missing));
+    trp_letter_spec_t spec = {trp_dispatcher_ref(shard->d, op->actor), 0, TROUPE_TYPE_PUBSUB_ACK,
+                              &ack, sizeof(ack)};
+    troupe_err_t err = trp_send(shard->d, &spec);
+    (void)err; /* At the ceiling it is counted as shed. */
+}
+
+/* ---- ops ------------------------------------------------------------------------------------- */
+
+static trp_op_t *op_find(const trp_pubsub_shard_t *shard, uint64_t token)
+{
+    const uint64_t *value = trp_map_find(&shard->ops, token);
+    return value != NULL ? (trp_op_t *)(uintptr_t)*value : NULL;
+}
+
+static troupe_err_t op_create(trp_pubsub_shard_t *shard, const trp_op_t *wish, trp_op_t **ret_op)
+{
+    if (shard->ops.len >= TRP_PUBSUB_OPS_MAX) {
+        return TROUPE_EFULL;
+    }
+    trp_op_t *op = trp_alloc(sizeof(*op));
+    if (op == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *op = *wish;
+    op->token = ++shard->next_token;
+    troupe_err_t err = trp_map_put(&shard->ops, op->token, (uint64_t)(uintptr_t)op);
+    if (err != TROUPE_OK) {
+        trp_free(op);
+        return err;
+    }
+    if (op->subscription != NULL) {
+        op->subscription->op = op;
+    }
+    *ret_op = op;
+    return TROUPE_OK;
+}
+
+static void op_free(trp_pubsub_shard_t *shard, trp_op_t *op)
+{
+    if (op->subscription != NULL) {
+        op->subscription->op = NULL;
+    }
+    (void)trp_map_remove(&shard->ops, op->token, NULL);
+    trp_free(op);
+}
+
+void trp_pubsub_shard_free_ops(trp_pubsub_shard_t *shard)
+{
+    TRP_MAP_FOREACH(entry, &shard->ops)
+    {
+        trp_free((trp_op_t *)(uintptr_t)entry->value);
+    }
+    trp_map_fini(&shard->ops);
+}
+
+static void subscribe_wake(trp_pubsub_shard_t *shard, const trp_atom_t *name)
+{
+    trp_route_cache_topic_t *topic = trp_route_cache_at(&shard->cache, name->id, name->generation);
+    if (topic != NULL) {
+        trp_confirm_wake(shard, topic);
+    }
+}
+
+/* The subscription turns active in the moment in which its acknowledgement enters the mailbox. */
+void trp_pubsub_shard_acked(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_acked_message_t acked;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    TRP_ASSERT(size == sizeof(acked));
+    memcpy(&acked, payload, sizeof(acked));
+    trp_op_t *op = shard != NULL ? op_find(shard, acked.token) : NULL;
+    if (op == NULL) {
+        return;
+    }
+    trp_subscription_t *subscription = op->subscription;
+    subscribe_tell(shard, op, &acked);
+    if (subscription != NULL && subscription->state == TRP_SUBSCRIPTION_PENDING) {
+        trp_subscription_activate(&shard->cache, subscription);
+        const trp_atom_t *name = trp_intern_ref(&shard->pubsub->names, subscription->name);
+        op_free(shard, op);
+        subscribe_wake(shard, name);
+        trp_intern_unref(&shard->pubsub->names, &name);
+        return;
+    }
+    op_free(shard, op);
+}
+
+/* Fetches the newest snapshot of a topic that is used here, and says so. */
+void trp_pubsub_shard_changed(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_changed_message_t changed;
+    trp_resolved_t resolved;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    TRP_ASSERT(size == sizeof(changed));
+    memcpy(&changed, payload, sizeof(changed));
+    if (shard == NULL) {
+        return;
+    }
+    if (changed.must_forget) {
+        (void)trp_route_cache_forget(&shard->cache, changed.id, changed.generation);
+    } else if (trp_route_cache_at(&shard->cache, changed.id, changed.generation) != NULL &&
+               trp_directory_resolve_id(&shard->pubsub->directory, shard->cache.number, changed.id,
+                                        changed.generation, &resolved) == TROUPE_OK) {
+        trp_route_cache_topic_t *topic =
+            trp_route_cache_apply(&shard->cache, changed.id, changed.generation, resolved.targets);
+        trp_intern_unref(&shard->pubsub->names, &resolved.name);
+        trp_confirm_wake(shard, topic);
+    }
+    trp_applied_message_t applied = {changed.sequence, d->index};
+    troupe_err_t err = trp_dispatcher_post(d, trp_runtime_system_index(shard->pubsub->runtime),
+                                           trp_mediator_applied, &applied, sizeof(applied));
+    (void)err; /* The next one says as much. */
+}
+
+/* ---- removing -------------------------------------------------------------------------------- */
+
+static void subscribe_remove(trp_pubsub_shard_t *shard, trp_subscription_t *subscription)
+{
+    static const trp_place_message_t no_wish = {.token = 0};
+    static const trp_acked_message_t canceled = {.error = TROUPE_ECANCELED};
+    trp_op_t *op = subscription->op;
+    if (op != NULL) {
+        subscribe_tell(shard, op, &canceled);
+        op_free(shard, op);
+    }
+    trp_intern_t *names = &shard->pubsub->names;
+    const trp_atom_t *name = trp_intern_ref(names, subscription->name);
+    const trp_atom_t *group =
+        subscription->group != NULL ? trp_intern_ref(names, subscription->group) : NULL;
+    trp_slow_subscriber_over(shard, subscription);
+    trp_subscription_remove(&shard->cache, subscription);
+    troupe_err_t err = subscribe_place(shard, name, group, &no_wish);
+    (void)err; /* Publishes then still come here, and are counted as without a subscriber. */
+    subscribe_wake(shard, name);
+    trp_intern_unref(names, &name);
+    trp_intern_unref(names, &group);
+}
+
+void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id)
+{
+    (void)context;
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    if (shard == NULL || shard->cache.subscription_len == 0) {
+        return;
+    }
+    trp_subscription_t *subscription = trp_subscription_first(&shard->cache, id);
+    while (subscription != NULL) {
+        trp_subscription_t *next = subscription->actor_next;
+        trp_op_t *op = subscription->op;
+        if (op != NULL) {
+            op->is_silent = true; /* There is nobody left to be told. */
+        }
+        subscribe_remove(shard, subscription);
+        subscription = next;
+    }
+}
+
+/* ---- the two calls --------------------------------------------------------------------------- */
+
+/* What a call is about; the names are borrowed. */
+typedef struct subscribe_call {
+    trp_pubsub_shard_t *shard;
+    const troupe_actor_t *self;
+    const troupe_subscribe_options_t *options;
+    const trp_atom_t *name;
+    const trp_atom_t *group;
+    troupe_pubsub_answer_t answer;
+    bool with_topic;
+} subscribe_call_t;
+
+static void subscribe_make_op(const subscribe_call_t *call, trp_op_t *ret_op)
+{
+    memset(ret_op, 0, sizeof(*ret_op));
+    ret_op->actor = call->self->id;
+    ret_op->tag = call->options->tag;
+    ret_op->topic = trp_route_cache_handle(call->name);
+    ret_op->answer = (uint32_t)call->answer;
+    ret_op->is_silent = call->options->no_ack;
+}
+
+static troupe_err_t subscribe_add(const subscribe_call_t *call, trp_subscription_t **ret_found,
+                                  bool *ret_is_new)
+{
+    const troupe_subscribe_options_t *options = call->options;
+    trp_subscribing_t subscribing = {
+        .actor = call->self->id,
+        .name = call->name,
+        .group = call->group,
+        .slow = (uint8_t)options->slow,
+        .with_topic = call->with_topic,
+        .queue_len_max = options->queue_len_max != 0 ? options->queue_len_max : SUBSCRIBE_QUEUE_LEN,
+    };
+    troupe_err_t err = trp_subscription_add(&call->shard->cache, &subscribing, ret_found);
+    *ret_is_new = err == TROUPE_OK;
+    return err == TROUPE_EEXIST ? TROUPE_OK : err;
+}
+
+static troupe_err_t subscribe_enter(const subscribe_call_t *call)
+{
+    trp_pubsub_shard_t *shard = call->shard;
+    trp_subscription_t *subscription = NULL;
+    trp_op_t wish;
+    trp_op_t *op = NULL;
+    bool is_new = false;
+    troupe_err_t err = subscribe_add(call, &subscription, &is_new);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    subscribe_make_op(call, &wish);
+    wish.subscription = is_new ? subscription : NULL;
+    err = op_create(shard, &wish, &op);
+    if (err == TROUPE_OK) {
+        trp_place_message_t place = {.token = op->token, .is_cluster = call->options->cluster};
+        place.timeout_ms =
+            call->options->timeout_ms != 0 ? call->options->timeout_ms : SUBSCRIBE_TIMEOUT_MS;
+        err = subscribe_place(shard, call->name, call->group, &place);
+    }
+    if (err != TROUPE_OK) {
+        if (op != NULL) {
+            op_free(shard, op);
+        }
+        if (is_new) {
+            trp_subscription_remove(&shard->cache, subscription);
+        }
+    }
+    return err;
+}
+
+/* The acknowledgement goes behind what is queued already, and nothing comes after it. */
+static troupe_err_t subscribe_leave(const subscribe_call_t *call)
+{
+    trp_acked_message_t acked = {.error = TROUPE_OK, .nodes = 1};
+    trp_op_t op;
+    trp_subscription_t *subscription =
+        trp_subscription_find(&call->shard->cache, call->self->id, call->name, call->group);
+    if (subscription != NULL) {
+        subscribe_remove(call->shard, subscription);
+    } else {
+        acked.error = TROUPE_ENOENT;
+    }
+    subscribe_make_op(call, &op);
+    subscribe_tell(call->shard, &op, &acked);
+    return TROUPE_OK;
+}
+
+static troupe_err_t subscribe_run(subscribe_call_t *call)
+{
+    const troupe_subscribe_options_t *options = call->options;
+    trp_intern_t *names = &call->shard->pubsub->names;
+    if (options->group != NULL) {
+        troupe_err_t err =
+            trp_intern_intern(names, TRP_SPACE_GROUP,
+                              trp_view_make(options->group, options->group_size), &call->group);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    bool is_leaving =
+        call->answer == TROUPE_PUBSUB_UNSUBSCRIBED || call->answer == TROUPE_PUBSUB_REMOVED;
+    troupe_err_t err = is_leaving ? subscribe_leave(call) : subscribe_enter(call);
+    trp_intern_unref(names, &call->group);
+    return err;
+}
+
+/* ---- public ---------------------------------------------------------------------------------- */
+
+static const troupe_subscribe_options_t subscribe_defaults = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+
+static troupe_err_t subscribe_begin(const troupe_actor_t *self,
+                                    const troupe_subscribe_options_t *options,
+                                    troupe_pubsub_answer_t answer, subscribe_call_t *ret_call)
+{
+    memset(ret_call, 0, sizeof(*ret_call));
+    ret_call->self = self;
+    ret_call->options = options != NULL ? options : &subscribe_defaults;
+    ret_call->answer = answer;
+    ret_call->with_topic = ret_call->options->with_topic;
+    if (ret_call->options->size != sizeof(*options) ||
+        (unsigned)ret_call->options->slow > TROUPE_SLOW_KEEP_LATEST) {
+        return TROUPE_EINVAL;
+    }
+    return trp_pubsub_shard_get(self, &ret_call->shard);
+}
+
+static troupe_err_t subscribe_topic(const troupe_actor_t *self, troupe_topic_t handle,
+                                    const troupe_subscribe_options_t *options,
+                                    troupe_pubsub_answer_t answer)
+{
+    subscribe_call_t call;
+    trp_route_cache_topic_t *topic = NULL;
+    troupe_err_t err = subscribe_begin(self, options, answer, &call);
+    if (err == TROUPE_OK) {
+        err = handle.generation == 0 ? TROUPE_ENOENT
+                                     : trp_route_cache_resolve_id(&call.shard->cache, handle.id,
+                                                                  handle.generation, &topic);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    call.name = topic->name;
+    return subscribe_run(&call);
+}
+
+troupe_err_t troupe_subscribe(troupe_actor_t *self, troupe_topic_t topic,
+                              const troupe_subscribe_options_t *options)
+{
+    return subscribe_topic(self, topic, options, TROUPE_PUBSUB_SUBSCRIBED);
+}
+
+troupe_err_t troupe_unsubscribe(troupe_actor_t *self, troupe_topic_t topic,
+                                const troupe_subscribe_options_t *options)
+{
+    return subscribe_topic(self, topic, options, TROUPE_PUBSUB_UNSUBSCRIBED);
+}
+
+static troupe_err_t subscribe_pattern(const troupe_actor_t *self, trp_view_t pattern,
+                                      const troupe_subscribe_options_t *options,
+                                      troupe_pubsub_answer_t answer)
+{
+    subscribe_call_t call;
+    troupe_err_t err = subscribe_begin(self, options, answer, &call);
+    if (err == TROUPE_OK) {
+        err = call.options->group != NULL || pattern.data == NULL ? TROUPE_EINVAL
+                                                                  : trp_pattern_check(pattern);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_intern_intern(&call.shard->pubsub->names, TRP_SPACE_PATTERN, pattern, &call.name);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    call.with_topic = true;
+    err = subscribe_run(&call);
+    trp_intern_unref(&call.shard->pubsub->names, &call.name);
+    return err;
+}
+
+troupe_err_t troupe_subscribe_pattern(troupe_actor_t *self, const void *pattern,
+                                      size_t pattern_size,
+                                      const troupe_subscribe_options_t *options)
+{
+    return subscribe_pattern(self, trp_view_make(pattern, pattern_size), options,
+                             TROUPE_PUBSUB_SUBSCRIBED);
+}
+
+troupe_err_t troupe_unsubscribe_pattern(troupe_actor_t *self, const void *pattern,
+                                        size_t pattern_size,
+                                        const troupe_subscribe_options_t *options)
+{
+    return subscribe_pattern(self, trp_view_make(pattern, pattern_size), options,
+                             TROUPE_PUBSUB_UNSUBSCRIBED);
+}
+
+static troupe_err_t subscribe_path(const troupe_actor_t *self,
+                                   const troupe_subscribe_options_t *options,
+                                   troupe_pubsub_answer_t answer)
+{
+    char path[TROUPE_PATH_SIZE_MAX + 1];
+    subscribe_call_t call;
+    trp_route_cache_topic_t *topic = NULL;
+    troupe_err_t err = subscribe_begin(self, options, answer, &call);
+    if (err == TROUPE_OK && call.options->group != NULL) {
+        err = TROUPE_EINVAL;
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_path(self, path, sizeof(path));
+    }
+    if (err == TROUPE_OK) {
+        err = trp_route_cache_resolve(&call.shard->cache, TRP_SPACE_PATH,
+                                      trp_view_from_string(path), &topic);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    call.name = topic->name;
+    return subscribe_run(&call);
+}
+
+troupe_err_t troupe_put(troupe_actor_t *self, const troupe_subscribe_options_t *options)
+{
+    return subscribe_path(self, options, TROUPE_PUBSUB_PUT);
+}
+
+troupe_err_t troupe_remove(troupe_actor_t *self, const troupe_subscribe_options_t *options)
+{
+    return subscribe_path(self, options, TROUPE_PUBSUB_REMOVED);
+}
