@@ -12,7 +12,7 @@
 
 #include "node/option.h"
 #include "node/store.h"
-#include "rpc/client.h"
+#include "rpc/client/config.h"
 
 typedef struct trp_clients {
     trp_client_t *items; /* In the store; they point into the list, too. */

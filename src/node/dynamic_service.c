@@ -14,8 +14,8 @@
 #include "contract/description.h"
 #include "contract/print_idl.h"
 #include "node/dynamic.h"
-#include "rpc/carrier.h"
-#include "rpc/judge.h"
+#include "rpc/connection/connection.h"
+#include "rpc/discovery/version_check.h"
 
 #define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* Of a description as a tree. */
 
@@ -100,21 +100,22 @@ static troupe_err_t dynamic_ask(const troupe_proxy_options_t *where, const char 
                                 uint32_t timeout_ms, trp_buf_t *ret_answer,
                                 char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
-    _Static_assert(TRP_DYNAMIC_TEXT_SIZE >= TRP_CARRIER_TEXT_SIZE, "a carrier explains in it");
+    _Static_assert(TRP_DYNAMIC_TEXT_SIZE >= TRP_RPC_CONNECTION_TEXT_SIZE,
+                   "a carrier explains in it");
     const troupe_service_t wanted = {.name = name};
-    trp_carrier_t *carrier = NULL;
-    const trp_carrier_options_t options = {.address = where->address,
-                                           .service = &wanted,
-                                           .tls = where->tls,
-                                           .description = ret_answer};
+    trp_rpc_connection_t *carrier = NULL;
+    const trp_rpc_connection_options_t options = {.address = where->address,
+                                                  .service = &wanted,
+                                                  .tls = where->tls,
+                                                  .description = ret_answer};
     ret_text[0] = '\0';
-    troupe_err_t err = trp_carrier_open(&options, &carrier);
+    troupe_err_t err = trp_rpc_connection_open(&options, &carrier);
     if (err == TROUPE_OK) {
-        err = trp_carrier_reach(carrier, trp_clock_now() + trp_clock_from_ms(timeout_ms));
-        trp_carrier_explain(carrier, ret_text);
-        trp_carrier_close(carrier);
+        err = trp_rpc_connection_reach(carrier, trp_clock_now() + trp_clock_from_ms(timeout_ms));
+        trp_rpc_connection_explain(carrier, ret_text);
+        trp_rpc_connection_close(carrier);
     }
-    trp_carrier_destroy(&carrier);
+    trp_rpc_connection_destroy(&carrier);
     return err;
 }
 

@@ -214,7 +214,7 @@ static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_
     } else if (in->route == TRP_ROUTE_PLAIN) {
         return pubsub_hooks_expand_plain(shard, in, topic, what);
     } else {
-        trp_arrive(shard, topic, what, &words);
+        trp_incoming_publish(shard, topic, what, &words);
     }
     return true;
 }

@@ -12,7 +12,7 @@
 #include <stdint.h>
 
 #include "rpc/frame.h"
-#include "rpc/room.h"
+#include "rpc/internal.h"
 
 #define TRP_CANCEL_SIZE_MAX (TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX)
 
@@ -31,7 +31,7 @@ size_t trp_cancel_put(trp_rpc_t *rpc, const trp_cancel_t *cancel, uint8_t out[TR
 /* The headers of a request that is kept to be sent again; empty when none is. */
 static inline trp_view_t trp_attempt_headers(const trp_attempt_t *attempt)
 {
-    const trp_bytes_t *request = &attempt->request;
+    const trp_rpc_buffer_t *request = &attempt->request;
     return request->size > 0
                ? trp_view_make(request->data + TRP_REQUEST_SIZE,
                                trp_load_le32(request->data + TRP_REQUEST_HEADERS_OFFSET))

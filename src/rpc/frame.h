@@ -46,13 +46,13 @@
     10u /* Before the name, in the list of what is served: contract 8, instances 1, name size 1. */
 
 /* What nodes tell one another of their services begins with one of these. */
-#define TRP_TELL_SERVES 1u
-#define TRP_TELL_REFUSES 2u
-#define TRP_TELL_QUIET 3u
+#define TRP_ANNOUNCE_SERVES 1u
+#define TRP_ANNOUNCE_REFUSES 2u
+#define TRP_ANNOUNCE_QUIET 3u
 /* Flags of the first. */
-#define TRP_TELL_KNOWS_QUIET 1u   /* Who says it answers the next one. */
-#define TRP_TELL_STOPS 2u         /* It stops, and waits until it is told QUIET. */
-#define TRP_TELL_REFUSAL_SIZE 24u /* Before its text. */
+#define TRP_ANNOUNCE_KNOWS_QUIET 1u   /* Who says it answers the next one. */
+#define TRP_ANNOUNCE_STOPS 2u         /* It stops, and waits until it is told QUIET. */
+#define TRP_ANNOUNCE_REFUSAL_SIZE 24u /* Before its text. */
 
 typedef enum trp_request_kind {
     TRP_REQUEST_CALL = 1,

@@ -94,7 +94,7 @@ void *trp_object_open(const troupe_layout_t *layout, const void *object)
 }
 
 troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
-                              trp_bytes_t *ret_request)
+                              trp_rpc_buffer_t *ret_request)
 {
     size_t at = TRP_REQUEST_SIZE + trp_load_le32(request.data + TRP_REQUEST_HEADERS_OFFSET);
     trp_view_t object = trp_object_find(trp_view_make(request.data + at, request.size - at));
@@ -102,7 +102,7 @@ troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
     size_t size = 0;
     troupe_err_t err = troupe_layout_pack(layout, message, NULL, 0, &size, NULL);
     TRP_ASSERT(err == TROUPE_OK); /* It has been looked at. */
-    if (trp_bytes_reserve(ret_request, at + size) == NULL) {
+    if (trp_rpc_buffer_reserve(ret_request, at + size) == NULL) {
         return TROUPE_ENOMEM;
     }
     memcpy(ret_request->data, request.data, at);

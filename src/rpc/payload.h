@@ -9,7 +9,7 @@
  *
  * Either is bytes to whoever sends, queues, keeps or drops the frame. A copy of an object has pointers into the original, which
  * are put right by who reads it. So objects are read only from frames that no other node can have made: those of the room's
- * local types (room.h). Frames lie at addresses that 8 divides.
+ * local types (internal.h). Frames lie at addresses that 8 divides.
  *
  * Thread rule: pure, on the caller's memory. */
 
@@ -23,7 +23,7 @@
 #include <troupe/contract.h>
 
 #include "base/view.h"
-#include "rpc/bytes.h"
+#include "rpc/buffer.h"
 
 /* Larger ones are packed. A result has room for twice as much. */
 #define TRP_OBJECT_SIZE_MAX (8u * 1024u * 1024u)
@@ -54,6 +54,6 @@ void *trp_object_open(const troupe_layout_t *layout, const void *object);
 
 /* Writes a request that has an object anew, packed. ENOMEM. */
 troupe_err_t trp_request_pack(const troupe_layout_t *layout, trp_view_t request,
-                              trp_bytes_t *ret_request);
+                              trp_rpc_buffer_t *ret_request);
 
 #endif

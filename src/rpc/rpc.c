@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The room as a whole: its hooks in runtime and link, its sites, deadlines that nobody watches. */
+/* The room as a whole: its hooks in runtime and link, its shards, deadlines that nobody watches. */
 
 #include "rpc/rpc.h"
 
@@ -15,12 +15,12 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
-#include "rpc/ask.h"
+#include "rpc/client/actor_call.h"
+#include "rpc/discovery/announce.h"
+#include "rpc/discovery/drain_ack.h"
 #include "rpc/frame.h"
-#include "rpc/pieces.h"
-#include "rpc/quiet.h"
-#include "rpc/servant.h"
-#include "rpc/tell.h"
+#include "rpc/server/chunked_reply.h"
+#include "rpc/server/servant.h"
 
 #define REQUEST_TYPE "troupe.call"
 #define ANSWER_TYPE "troupe.answer"
@@ -28,41 +28,41 @@
 #define LOCAL_REQUEST_TYPE "troupe.call.local"
 #define LOCAL_ANSWER_TYPE "troupe.answer.local"
 
-/* ---- sites ----------------------------------------------------------------------------------- */
+/* ---- shards ----------------------------------------------------------------------------------- */
 
-static troupe_err_t site_attach(void *context, trp_dispatcher_t *d)
+static troupe_err_t shard_attach(void *context, trp_dispatcher_t *d)
 {
-    trp_rpc_site_t *site = trp_calloc(1, sizeof(*site));
-    if (site == NULL) {
+    trp_rpc_shard_t *shard = trp_calloc(1, sizeof(*shard));
+    if (shard == NULL) {
         return TROUPE_ENOMEM;
     }
-    site->rpc = context;
-    site->d = d;
+    shard->rpc = context;
+    shard->d = d;
     /* A client may still ask for a stream that another dispatcher, or the node before this one, has named. */
-    site->pass_number = trp_hash_u64(d->uid ^ d->index);
-    trp_dues_init(site);
-    trp_pieces_init(site);
-    d->ext[TRP_EXT_RPC] = site;
+    shard->pass_number = trp_hash_u64(d->uid ^ d->index);
+    trp_dues_init(shard);
+    trp_chunked_reply_init(shard);
+    d->ext[TRP_EXT_RPC] = shard;
     return TROUPE_OK;
 }
 
-static void site_detach(void *context, trp_dispatcher_t *d)
+static void shard_detach(void *context, trp_dispatcher_t *d)
 {
     trp_rpc_t *rpc = context;
-    trp_rpc_site_t *site = trp_rpc_site_of(d);
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
     if (d->index == trp_runtime_system_index(rpc->runtime)) {
         trp_alarm_cancel(d, &rpc->tell.again);
         trp_alarm_cancel(d, &rpc->quiet.look);
         trp_alarm_cancel(d, &rpc->sweep);
     }
     d->ext[TRP_EXT_RPC] = NULL;
-    trp_dues_fini(site);
-    trp_pieces_fini(site);
-    trp_asked_free_all(site);
-    trp_passes_fini(site);
-    trp_free(site->out.data);
-    trp_free(site->request);
-    trp_free(site);
+    trp_dues_fini(shard);
+    trp_chunked_reply_fini(shard);
+    trp_asked_free_all(shard);
+    trp_passes_fini(shard);
+    trp_free(shard->out.data);
+    trp_free(shard->request);
+    trp_free(shard);
 }
 
 /* ---- deadlines that nobody watches ----------------------------------------------------------- */
@@ -98,7 +98,7 @@ static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_rpc_t *rpc = TRP_CONTAINER_OF(alarm, trp_rpc_t, sweep);
     atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER);
-    uint64_t next = trp_desk_sweep(rpc->desk, trp_clock_now());
+    uint64_t next = trp_pending_table_sweep(rpc->pending, trp_clock_now());
     uint64_t at = TRP_CLOCK_NEVER;
     if (next != TRP_CLOCK_NEVER &&
         (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {
@@ -134,7 +134,7 @@ troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t i
 static bool rpc_answer(void *context, const trp_caller_answer_t *answer)
 {
     const trp_rpc_t *rpc = context;
-    return trp_desk_answer(rpc->desk, answer);
+    return trp_pending_table_answer(rpc->pending, answer);
 }
 
 static bool slot_is_at_node(const troupe_slot_t *slot, const void *context)
@@ -145,17 +145,17 @@ static bool slot_is_at_node(const troupe_slot_t *slot, const void *context)
 static void rpc_node_down(void *context, uint64_t uid, troupe_err_t reason)
 {
     trp_rpc_t *rpc = context;
-    trp_withdrawn_add_node(&rpc->withdrawn, uid);
+    trp_cancelled_add_node(&rpc->withdrawn, uid);
     trp_dues_node_down(rpc, uid);
-    trp_tell_node_down(rpc, uid); /* First: what is tried again goes elsewhere. */
-    trp_desk_end_all(rpc->desk, slot_is_at_node, &uid, reason);
+    trp_announce_node_down(rpc, uid); /* First: what is tried again goes elsewhere. */
+    trp_pending_table_end_all(rpc->pending, slot_is_at_node, &uid, reason);
 }
 
 /* A cancel comes in from another node. */
 static void rpc_on_cancel(void *context, troupe_ref_t caller, uint64_t end_ns)
 {
     trp_rpc_t *rpc = context;
-    trp_withdrawn_add(&rpc->withdrawn, caller, end_ns);
+    trp_cancelled_add(&rpc->withdrawn, caller, end_ns);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -195,9 +195,9 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
         return TROUPE_OK;
     }
     troupe_err_t err =
-        trp_link_service_register(rpc->link, TRP_SERVICE_RPC, system, trp_tell_on_service, rpc);
+        trp_link_service_register(rpc->link, TRP_SERVICE_RPC, system, trp_announce_on_service, rpc);
     if (err == TROUPE_OK) {
-        err = trp_link_listen(rpc->link, system, trp_tell_on_event, rpc);
+        err = trp_link_listen(rpc->link, system, trp_announce_on_event, rpc);
     }
     if (err == TROUPE_OK) {
         err = trp_external_outboxes_create(rpc->link, &rpc->doors);
@@ -220,9 +220,10 @@ static void rpc_wait(void *context, trp_latch_t *latch, uint64_t deadline_ns)
 
 static troupe_err_t rpc_hook(trp_rpc_t *rpc)
 {
-    const trp_runtime_hook_t hook = {rpc, site_attach, site_detach};
-    const trp_desk_hooks_t desk_hooks = {.context = rpc, .again = trp_slot_again, .wait = rpc_wait};
-    troupe_err_t err = trp_desk_create(&desk_hooks, &rpc->desk);
+    const trp_runtime_hook_t hook = {rpc, shard_attach, shard_detach};
+    const trp_pending_table_hooks_t pending_hooks = {
+        .context = rpc, .again = trp_slot_again, .wait = rpc_wait};
+    troupe_err_t err = trp_pending_table_create(&pending_hooks, &rpc->pending);
     if (err == TROUPE_OK) {
         err = rpc_register_types(rpc);
     }
@@ -251,12 +252,12 @@ troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rp
     rpc->client_len = options->client_len;
     rpc->dispatch_timeout_ms = options->dispatch_timeout_ms;
     rpc->sweep.fn = sweep_on_alarm;
-    trp_tell_init(&rpc->tell);
-    trp_quiet_init(&rpc->quiet);
+    trp_announce_init(&rpc->tell);
+    trp_drain_ack_init(&rpc->quiet);
     atomic_init(&rpc->sweep_ns, TRP_CLOCK_NEVER);
-    trp_known_init(&rpc->known);
-    trp_withdrawn_init(&rpc->withdrawn);
-    trp_usages_init(&rpc->usages);
+    trp_service_directory_init(&rpc->known);
+    trp_cancelled_init(&rpc->withdrawn);
+    trp_client_stats_table_init(&rpc->usages);
     (void)pthread_mutex_init(&rpc->mutex, NULL);
     troupe_err_t err = rpc_hook(rpc);
     if (err != TROUPE_OK) {
@@ -271,7 +272,7 @@ void trp_rpc_stop(trp_rpc_t *rpc)
 {
     if (rpc != NULL) {
         atomic_store(&rpc->is_stopped, true);
-        trp_desk_close(rpc->desk);
+        trp_pending_table_close(rpc->pending);
     }
 }
 
@@ -292,16 +293,16 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     while (rpc->served != NULL) {
         trp_served_t *served = rpc->served;
         rpc->served = served->next;
-        trp_figures_free(served->counts);
+        trp_server_stats_free(served->counts);
         trp_free(served->args);
         trp_free(served);
     }
     trp_external_outboxes_destroy(&rpc->doors);
-    trp_desk_destroy(&rpc->desk);
-    trp_known_fini(&rpc->known);
-    trp_withdrawn_fini(&rpc->withdrawn);
-    trp_usages_fini(&rpc->usages);
-    trp_tell_fini(&rpc->tell);
+    trp_pending_table_destroy(&rpc->pending);
+    trp_service_directory_fini(&rpc->known);
+    trp_cancelled_fini(&rpc->withdrawn);
+    trp_client_stats_table_fini(&rpc->usages);
+    trp_announce_fini(&rpc->tell);
     (void)pthread_mutex_destroy(&rpc->mutex);
     trp_free(rpc);
 }
@@ -312,7 +313,7 @@ void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
-        trp_known_visit(&rpc->known, fn, user);
+        trp_service_directory_visit(&rpc->known, fn, user);
     }
 }
 
@@ -320,6 +321,6 @@ void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn, void *use
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
-        trp_usages_visit(&rpc->usages, fn, user);
+        trp_client_stats_table_visit(&rpc->usages, fn, user);
     }
 }

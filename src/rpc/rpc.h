@@ -12,7 +12,7 @@
 #include <troupe/node.h>
 
 #include "base/log.h"
-#include "rpc/client.h"
+#include "rpc/client/config.h"
 
 typedef struct trp_rpc trp_rpc_t;
 typedef struct trp_runtime trp_runtime_t;

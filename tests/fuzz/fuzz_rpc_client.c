@@ -17,8 +17,8 @@
 
 #include "bank.troupe.h"
 #include "base/clock.h"
-#include "rpc/carrier_state.h"
-#include "rpc/proxy.h"
+#include "rpc/client/proxy.h"
+#include "rpc/connection/state.h"
 
 #define CALLS_MAX 8u
 #define WORD_SIZE 8u
@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef struct client {
     troupe_proxy_t proxy;
-    trp_carrier_t *carrier;
+    trp_rpc_connection_t *carrier;
     int endpoint_fd;
     trp_intake_t farewell; /* What is read after a good-bye. */
     troupe_slot_t *calls[CALLS_MAX];
@@ -54,24 +54,25 @@ static void client_call(client_t *client, const troupe_method_t *method)
                                    .request = {frame, sizeof(frame), 0}};
     trp_request_put(frame, &request);
     must(client->len < CALLS_MAX);
-    must(trp_desk_take(client->carrier->desk, &underway, &attempt, &client->calls[client->len++]) ==
-         TROUPE_OK);
+    must(trp_pending_table_take(client->carrier->desk, &underway, &attempt,
+                                &client->calls[client->len++]) == TROUPE_OK);
 }
 
 /* As it is once it has connected, and sent its calls. */
 static void client_open(client_t *client)
 {
     const troupe_service_t *service = &bank_teller_service;
-    const trp_carrier_options_t options = {.address = "troupe+tcp://127.0.0.1:1",
-                                           .service = service};
+    const trp_rpc_connection_options_t options = {.address = "troupe+tcp://127.0.0.1:1",
+                                                  .service = service};
     int fds[2];
     *client = (client_t){.proxy = {.service = service}};
-    must(trp_carrier_open(&options, &client->carrier) == TROUPE_OK);
+    must(trp_rpc_connection_open(&options, &client->carrier) == TROUPE_OK);
     must(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds) == 0);
-    trp_carrier_t *carrier = client->carrier;
+    trp_rpc_connection_t *carrier = client->carrier;
     carrier->wire.fd = fds[0];
     client->endpoint_fd = fds[1];
-    carrier->terms = (trp_carrier_terms_t){.contract = service->hash, .request_size = SIZE_MAX};
+    carrier->terms =
+        (trp_rpc_connection_terms_t){.contract = service->hash, .request_size = SIZE_MAX};
     carrier->lines = FIRST_LINE;
     atomic_store(&carrier->line, FIRST_LINE);
     trp_buf_init(&client->farewell.buf, carrier->in.buf.limit);
@@ -84,11 +85,11 @@ static void client_open(client_t *client)
 static bool client_hear(client_t *client, const uint8_t *data, size_t size)
 {
     uint8_t sent[4096];
-    trp_carrier_t *carrier = client->carrier;
+    trp_rpc_connection_t *carrier = client->carrier;
     bool was_parted = carrier->is_parted;
     trp_intake_t *in = was_parted ? &client->farewell : &carrier->in;
     must(trp_buf_append(&in->buf, data, size) == TROUPE_OK);
-    troupe_err_t err = trp_carrier_take(carrier, in);
+    troupe_err_t err = trp_rpc_connection_take(carrier, in);
     must(err == TROUPE_OK || err == TROUPE_EPROTOCOL);
     if (carrier->is_parted && !was_parted) {
         client->farewell = carrier->in;
@@ -107,20 +108,21 @@ static void call_end(troupe_slot_t *call, size_t heard_size)
     troupe_result_t result = TROUPE_RESULT_INIT;
     must(trp_slot_is_done(call));
     must(call->attempt.tries <= TRP_TRIES_MAX);
-    must(call->buffer.capacity <= 2 * (heard_size + TRP_ANSWER_SIZE + TRP_CARRIER_TEXT_SIZE));
+    must(call->buffer.capacity <=
+         2 * (heard_size + TRP_ANSWER_SIZE + TRP_RPC_CONNECTION_TEXT_SIZE));
     must(trp_result_read(&result, &call->underway, &outcome) == result.error);
     must(result.error == TROUPE_OK || result.text != NULL);
     troupe_result_free(&result);
-    trp_desk_put(call);
+    trp_pending_table_put(call);
 }
 
 static void client_close(client_t *client, size_t heard_size)
 {
-    trp_carrier_close(client->carrier);
+    trp_rpc_connection_close(client->carrier);
     for (uint32_t i = 0; i < client->len; i++) {
         call_end(client->calls[i], heard_size);
     }
-    trp_carrier_destroy(&client->carrier);
+    trp_rpc_connection_destroy(&client->carrier);
     trp_buf_fini(&client->farewell.buf);
     (void)close(client->endpoint_fd);
 }

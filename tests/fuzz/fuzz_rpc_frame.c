@@ -10,10 +10,10 @@
 
 #include "bank.troupe.h"
 #include "base/memory.h"
-#include "rpc/feed.h"
+#include "rpc/client/proxy.h"
+#include "rpc/client/stream.h"
+#include "rpc/discovery/announce_codec.h"
 #include "rpc/frame.h"
-#include "rpc/offer.h"
-#include "rpc/proxy.h"
 
 #define MEMORY_MAX (1024u * 1024u)
 
@@ -125,14 +125,14 @@ static void fuzz_answer(const trp_answer_t *answer, trp_view_t frame)
 /* Of an answer that is taken no byte is passed over. */
 static void fuzz_stream(trp_view_t frame, trp_view_t body)
 {
-    trp_feed_in_t stream = {.at = 0};
+    trp_reply_stream_in_t stream = {.at = 0};
     trp_outcome_t outcome = {.error = TROUPE_OK, .frame = frame};
     trp_answer_body_t item;
     size_t size = 0;
-    if (trp_feed_take(&stream, &outcome) == TROUPE_OK) {
-        while (trp_feed_next(&stream, &item)) {
+    if (trp_reply_stream_take(&stream, &outcome) == TROUPE_OK) {
+        while (trp_reply_stream_next(&stream, &item)) {
             must(!item.is_object);
-            size += TRP_FEED_ITEM_HEAD + item.bytes.size;
+            size += TRP_REPLY_STREAM_ITEM_HEAD + item.bytes.size;
         }
         must(size == body.size);
     }
@@ -141,15 +141,15 @@ static void fuzz_stream(trp_view_t frame, trp_view_t body)
 
 static void fuzz_offer(trp_view_t data)
 {
-    trp_offer_t offer;
-    trp_offer_t again;
+    trp_announcement_t offer;
+    trp_announcement_t again;
     size_t size = 0;
-    if (trp_offer_read(data, 1, &offer) != TROUPE_OK) {
+    if (trp_announcement_read(data, 1, &offer) != TROUPE_OK) {
         return;
     }
-    uint8_t *written = trp_offer_write(&offer, &size);
+    uint8_t *written = trp_announcement_write(&offer, &size);
     must(written != NULL && size <= data.size);
-    must(trp_offer_read(trp_view_make(written, size), 1, &again) == TROUPE_OK);
+    must(trp_announcement_read(trp_view_make(written, size), 1, &again) == TROUPE_OK);
     must(again.len == offer.len && again.flags == offer.flags);
     for (uint32_t i = 0; i < offer.len; i++) {
         const trp_servant_info_t *was = &offer.servants[i];

@@ -35,7 +35,7 @@ static void confirm_send_plain(trp_confirm_t *confirm, trp_route_cache_topic_t *
     }
     for (uint32_t i = 0; i < targets->cache_len; i++) {
         if (targets->caches[i] == shard->d->index) {
-            trp_arrive(shard, topic, what, words);
+            trp_incoming_publish(shard, topic, what, words);
         } else if (!trp_publish_routed(shard, topic, targets->caches[i], what, words)) {
             confirm->is_lost = true;
             continue;

@@ -10,8 +10,8 @@
 #include "pubsub/publish/fanout.h"
 #include "pubsub/publish/group.h"
 
-void trp_arrive(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                const trp_publication_t *what, const trp_routing_words_t *words)
+void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                          const trp_publication_t *what, const trp_routing_words_t *words)
 {
     if ((words->route & TRP_ROUTE_GROUP) != 0) {
         trp_group_take(shard, topic, what, words);
@@ -42,7 +42,7 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
         trp_publication_t what;
         trp_routing_words_t words;
         trp_publication_of(message, &what, &words);
-        trp_arrive(shard, topic, &what, &words);
+        trp_incoming_publish(shard, topic, &what, &words);
         trp_message_free(&shard->d->channel_set.pool, message);
         message = next;
     }
@@ -96,7 +96,7 @@ static TRP_NOINLINE void incoming_any(trp_pubsub_shard_t *shard, trp_message_t *
     trp_publication_t what;
     trp_routing_words_t words;
     trp_publication_of(message, &what, &words);
-    trp_arrive(shard, topic, &what, &words);
+    trp_incoming_publish(shard, topic, &what, &words);
     trp_message_free(&d->channel_set.pool, message);
 }
 

@@ -11,8 +11,8 @@
 #include "pubsub/publish/outgoing.h"
 
 /* A plain or routed publication is for this dispatcher. */
-void trp_arrive(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                const trp_publication_t *what, const trp_routing_words_t *words);
+void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                          const trp_publication_t *what, const trp_routing_words_t *words);
 /* Expands what the topic holds once more; what still finds pending subscriptions only is held again. */
 void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic);
 

@@ -8,7 +8,7 @@
 
 #include "actor/scheduler/dispatcher.h"
 #include "nodes.h"
-#include "rpc/servant.h"
+#include "rpc/server/servant.h"
 #include "support/check.h"
 
 #define PATIENCE_MS 20000u

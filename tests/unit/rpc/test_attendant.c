@@ -3,12 +3,12 @@
 
 /* Tests of attendants: what they are roused for is done, and they end when they are to. */
 
-#include "rpc/attendant.h"
+#include "rpc/connection/lazy_thread.h"
 
 #include "support/check.h"
 
 typedef struct helper {
-    trp_attendant_t attendant;
+    trp_lazy_thread_t attendant;
     _Atomic uint32_t wanted;
     _Atomic uint32_t done;
 } helper_t;
@@ -27,14 +27,14 @@ static bool helper_work(void *context)
 static void work_that_comes_while_it_looks_is_done(void)
 {
     helper_t helper = {.wanted = 0};
-    trp_attendant_init(&helper.attendant, helper_work, &helper);
+    trp_lazy_thread_init(&helper.attendant, helper_work, &helper);
     for (uint32_t i = 1; i <= 20000; i++) {
         atomic_store(&helper.wanted, i);
-        REQUIRE_OK(trp_attendant_rouse(&helper.attendant));
+        REQUIRE_OK(trp_lazy_thread_rouse(&helper.attendant));
     }
     CHECK_EVENTUALLY(atomic_load(&helper.done) == 20000, 20000);
-    trp_attendant_stop(&helper.attendant);
-    trp_attendant_fini(&helper.attendant);
+    trp_lazy_thread_stop(&helper.attendant);
+    trp_lazy_thread_fini(&helper.attendant);
 }
 
 /* Busy until it is to end: so it is told so at any point of its round. */
@@ -51,14 +51,14 @@ static void a_busy_one_ends_wherever_it_is(void)
     static helper_t helpers[HELPERS];
     for (uint32_t round = 0; round < ROUNDS; round++) {
         for (uint32_t i = 0; i < HELPERS; i++) {
-            trp_attendant_init(&helpers[i].attendant, helper_toil, &helpers[i]);
+            trp_lazy_thread_init(&helpers[i].attendant, helper_toil, &helpers[i]);
             atomic_store(&helpers[i].done, 0);
-            REQUIRE_OK(trp_attendant_rouse(&helpers[i].attendant));
+            REQUIRE_OK(trp_lazy_thread_rouse(&helpers[i].attendant));
         }
         for (uint32_t i = 0; i < HELPERS; i++) {
             CHECK_EVENTUALLY(atomic_load(&helpers[i].done) > 0, 20000);
-            trp_attendant_stop(&helpers[i].attendant);
-            trp_attendant_fini(&helpers[i].attendant);
+            trp_lazy_thread_stop(&helpers[i].attendant);
+            trp_lazy_thread_fini(&helpers[i].attendant);
         }
     }
 }

@@ -10,7 +10,7 @@
 
 #include "calc.h"
 #include "rpc/frame.h"
-#include "rpc/room.h"
+#include "rpc/internal.h"
 #include "support/check.h"
 
 static _Atomic int32_t teller_alive;

@@ -3,7 +3,7 @@
 
 /* Tests of what a node knows of others' services. */
 
-#include "rpc/known.h"
+#include "rpc/discovery/directory.h"
 
 #include <string.h>
 
@@ -15,17 +15,17 @@ static void versions_that_are_gone_are_forgotten(void)
 {
     enum { VERSIONS = 5000 };
     trp_servant_info_t info = {.servant = {7, 1}, .is_reachable = true, .name = "calc.desk"};
-    trp_known_t known;
+    trp_service_directory_t known;
     trp_entry_t *entry = NULL;
     trp_unjudged_t unjudged;
-    trp_known_init(&known);
-    REQUIRE_OK(trp_known_open(&known, &calc_desk_service, &entry));
+    trp_service_directory_init(&known);
+    REQUIRE_OK(trp_service_directory_open(&known, &calc_desk_service, &entry));
     for (uint32_t i = 1; i <= VERSIONS; i++) {
         info.contract = i;
-        REQUIRE_OK(trp_known_set_node(&known, 7, &info, 1));
-        REQUIRE(trp_known_take_unjudged(&known, &unjudged));
+        REQUIRE_OK(trp_service_directory_set_node(&known, 7, &info, 1));
+        REQUIRE(trp_service_directory_take_unjudged(&known, &unjudged));
         CHECK_EQ_U64(unjudged.contract, i);
-        trp_known_judge(&known, &unjudged, TRP_JUDGEMENT_GOOD, NULL);
+        trp_service_directory_judge(&known, &unjudged, TRP_JUDGEMENT_GOOD, NULL);
     }
     uint32_t kept = 0;
     bool is_last_kept = false;
@@ -36,7 +36,7 @@ static void versions_that_are_gone_are_forgotten(void)
     }
     CHECK_LE_U64(kept, 100);
     CHECK(is_last_kept);
-    trp_known_fini(&known);
+    trp_service_directory_fini(&known);
 }
 
 static const check_case_t cases[] = {

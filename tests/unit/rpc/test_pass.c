@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "calc.h"
-#include "rpc/pass.h"
+#include "rpc/endpoint/forward.h"
 #include "support/check.h"
 
 static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -127,7 +127,7 @@ static troupe_err_t session_receive(troupe_actor_t *self, void *state,
     memcpy(&session->wire, message->body, sizeof(session->wire));
     wire_t *wire = session->wire;
     session->guest.principal = troupe_text_from(wire->principal);
-    wire->err = trp_pass(self, state, &session->guest, trp_view_make(wire->frame, wire->size));
+    wire->err = trp_forward(self, state, &session->guest, trp_view_make(wire->frame, wire->size));
     atomic_fetch_add(&wire->taken, 1);
     return TROUPE_OK;
 }

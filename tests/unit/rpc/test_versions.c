@@ -11,7 +11,7 @@
 #include <string.h>
 
 #include "calc.h"
-#include "rpc/room.h"
+#include "rpc/internal.h"
 #include "support/check.h"
 
 #define UP_MS 20000u
@@ -183,15 +183,15 @@ static void who_could_not_be_judged_is_judged_later(void)
     trp_entry_t *entry = NULL;
     scene_begin(&scene, &version_two, &version_one);
     scene_check_add(&scene, &version_one);
-    trp_known_t *known = &trp_rpc_of(scene.client)->known;
-    REQUIRE_OK(trp_known_open(known, &version_one.service, &entry));
+    trp_service_directory_t *known = &trp_rpc_of(scene.client)->known;
+    REQUIRE_OK(trp_service_directory_open(known, &version_one.service, &entry));
     const trp_unjudged_t servant = {entry, scene.servant, version_two.service.hash, false};
-    trp_known_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
+    trp_service_directory_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
     const calc_pair_t pair = {40, 2};
     const troupe_request_t add = {scene.proxy, &version_one.methods[0], &pair, NULL};
     CHECK_ERR(troupe_proxy_call(&add, NULL), TROUPE_ENOTREADY);
     CHECK_EVENTUALLY(troupe_proxy_call(&add, NULL) == TROUPE_OK, 10000);
-    trp_known_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
+    trp_service_directory_judge(known, &servant, TRP_JUDGEMENT_OPEN, NULL);
     scene_check_add(&scene, &version_one);
     scene_end(&scene);
 }

@@ -1,0 +1,61 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/buffer.h"
+
+#include <string.h>
+
+#include "base/memory.h"
+
+uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
+{
+    if (size <= bytes->capacity && bytes->data != NULL) {
+        return bytes->data;
+    }
+    uint8_t *data = size <= UINT32_MAX ? trp_alloc(size) : NULL;
+    if (data != NULL) {
+        trp_free(bytes->data);
+        *bytes = (trp_rpc_buffer_t){data, 0, (uint32_t)size};
+    }
+    return data;
+}
+
+bool trp_rpc_buffer_set(trp_rpc_buffer_t *bytes, const void *data, size_t size)
+{
+    if (size > 0) {
+        if (trp_rpc_buffer_reserve(bytes, size) == NULL) {
+            return false;
+        }
+        memcpy(bytes->data, data, size);
+    }
+    bytes->size = (uint32_t)size;
+    return true;
+}
+
+bool trp_rpc_buffer_append(trp_rpc_buffer_t *bytes, const void *data, size_t size)
+{
+    size_t whole = bytes->size + size;
+    if (size == 0) {
+        return true;
+    }
+    if (whole > bytes->capacity) {
+        void *grown = whole <= UINT32_MAX / 2 ? trp_realloc(bytes->data, whole * 2) : NULL;
+        if (grown == NULL) {
+            return false;
+        }
+        bytes->data = grown;
+        bytes->capacity = (uint32_t)whole * 2;
+    }
+    memcpy(bytes->data + bytes->size, data, size);
+    bytes->size = (uint32_t)whole;
+    return true;
+}
+
+void trp_rpc_buffer_clear(trp_rpc_buffer_t *bytes, uint32_t keep_max)
+{
+    bytes->size = 0;
+    if (bytes->capacity > keep_max) {
+        trp_free(bytes->data);
+        *bytes = (trp_rpc_buffer_t){NULL, 0, 0};
+    }
+}

@@ -1,0 +1,337 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/client/actor_call.h"
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/send.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "rpc/cancel.h"
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+static trp_asked_t *asked_take(trp_rpc_shard_t *shard)
+{
+    trp_asked_t *asked = shard->asked_free;
+    if (asked != NULL) {
+        shard->asked_free = asked->next_free;
+        return asked;
+    }
+    asked = trp_calloc(1, sizeof(*asked));
+    if (asked != NULL) {
+        asked->shard = shard;
+    }
+    return asked;
+}
+
+static void asked_put(trp_asked_t *asked)
+{
+    asked->next_free = asked->shard->asked_free;
+    asked->shard->asked_free = asked;
+}
+
+void trp_asked_free_all(trp_rpc_shard_t *shard)
+{
+    while (shard->asked_free != NULL) {
+        trp_asked_t *asked = shard->asked_free;
+        shard->asked_free = asked->next_free;
+        trp_free(asked->attempt.request.data);
+        trp_free(asked->stream.items.data);
+        trp_free(asked->behalf.principal.data);
+        trp_free(asked);
+    }
+}
+
+/* ---- one-way --------------------------------------------------------------------------------- */
+
+bool trp_ask_is_actor(const troupe_proxy_t *proxy)
+{
+    const troupe_actor_t *self = *trp_here;
+    return self != NULL && proxy->rpc != NULL &&
+           self->dispatcher->channel_set.runtime == proxy->rpc->runtime;
+}
+
+TRP_NOINLINE troupe_err_t trp_ask_send(const trp_draft_t *draft)
+{
+    const troupe_actor_t *self = *trp_here;
+    const trp_letter_spec_t letter = {draft->choice.servant, self->id,
+                                      trp_rpc_type_of(draft->proxy->rpc, draft->data), draft->data,
+                                      draft->size};
+    return trp_send(self->dispatcher, &letter);
+}
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+static uint32_t asked_left_ms(trp_dispatcher_t *d, const trp_asked_t *asked)
+{
+    uint64_t now = trp_dispatcher_now(d);
+    uint64_t deadline = asked->attempt.deadline_ns;
+    uint64_t left = deadline > now ? (deadline - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS : 1;
+    return left < TROUPE_ASK_TIMEOUT_MAX_MS ? (uint32_t)left : TROUPE_ASK_TIMEOUT_MAX_MS;
+}
+
+static troupe_err_t asked_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                   void *context);
+
+/* Tells the servant; else its silence, or the end of the call's time, does. */
+static void asked_send_cancel(trp_dispatcher_t *d, const trp_asked_t *asked)
+{
+    uint8_t frame[TRP_CANCEL_SIZE_MAX];
+    trp_rpc_t *rpc = asked->shard->rpc;
+    const trp_cancel_t cancel = {
+        .servant = asked->attempt.servant,
+        .caller = asked->ask,
+        .stream = asked->stream.id,
+        .end_ns = asked->attempt.deadline_ns,
+        .headers = trp_attempt_headers(&asked->attempt),
+    };
+    size_t size = trp_cancel_put(rpc, &cancel, frame);
+    const trp_letter_spec_t letter = {cancel.servant, cancel.caller, rpc->request_type, frame,
+                                      size};
+    trp_rpc_connection_t *connection = asked->underway.proxy->connection;
+    (void)!(connection != NULL ? trp_rpc_connection_send(connection, trp_view_make(frame, size), 0)
+                               : trp_send(d, &letter));
+}
+
+/* The actor stops or restarts: nobody wants the result. */
+static void asked_abandon(trp_dispatcher_t *d, void *context)
+{
+    trp_asked_t *asked = context;
+    troupe_proxy_t *proxy = asked->underway.proxy;
+    if (asked->slot != NULL) {
+        trp_ask_forget(asked);
+    } else {
+        asked_send_cancel(d, asked);
+    }
+    trp_underway_end(&asked->underway, TROUPE_ECANCELED);
+    asked_put(asked);
+    trp_proxy_unref(proxy);
+}
+
+bool trp_asked_are_at(trp_dispatcher_t *d, uint64_t node)
+{
+    return trp_asks_wait_for(d, node, asked_abandon);
+}
+
+static troupe_err_t asked_send(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame)
+{
+    trp_letter_spec_t question = {asked->attempt.servant, 0,
+                                  trp_rpc_type_of(asked->shard->rpc, frame.data), frame.data,
+                                  frame.size};
+    uint32_t left_ms = asked_left_ms(self->dispatcher, asked);
+    troupe_err_t err = asked->underway.proxy->connection != NULL
+                           ? trp_ask_far(self, asked, frame, left_ms, asked_on_reply)
+                           : trp_ask(self, &question, left_ms, asked_on_reply, asked);
+    if (err == TROUPE_OK) {
+        asked->ask = trp_ask_on_abandon(self, asked_abandon);
+    }
+    return err;
+}
+
+/* Calls that the program makes meanwhile are for whom this one was made. */
+static troupe_err_t asked_tell(troupe_actor_t *self, void *state, const trp_asked_t *asked,
+                               const troupe_result_t *result)
+{
+    trp_rpc_shard_t *shard = asked->shard;
+    shard->behalf = asked->behalf.is_set ? &asked->behalf : NULL;
+    troupe_err_t err = asked->fn(self, state, result, asked->context);
+    shard->behalf = NULL;
+    return err;
+}
+
+/* The end, told to the actor. */
+static troupe_err_t asked_finish(troupe_actor_t *self, void *state, trp_asked_t *asked,
+                                 troupe_result_t *result)
+{
+    troupe_proxy_t *proxy = asked->underway.proxy;
+    trp_underway_end(&asked->underway, result->error);
+    trp_proxy_unref(proxy);
+    troupe_err_t err = asked_tell(self, state, asked, result);
+    asked_put(asked);
+    troupe_result_free(result);
+    return err;
+}
+
+/* ---- streams --------------------------------------------------------------------------------- */
+
+static troupe_err_t asked_pull(troupe_actor_t *self, trp_asked_t *asked, troupe_ref_t servant)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    const troupe_proxy_t *proxy = asked->underway.proxy;
+    uint32_t timeout_ms = proxy->timeout_ms != 0 ? proxy->timeout_ms : TROUPE_CALL_TIMEOUT_MS;
+    uint64_t life = trp_clock_from_ms(timeout_ms);
+    uint64_t now = trp_clock_now();
+    bool is_here = servant.node == self->dispatcher->uid;
+    asked->attempt.servant = servant;
+    asked->attempt.deadline_ns = now + life;
+    asked->attempt.request.size = 0; /* What has begun isn't sent again. */
+    trp_reply_stream_put_pull(frame, &asked->stream, 0, is_here ? now + life : life);
+    return asked_send(self, asked, trp_view_make(frame, sizeof(frame)));
+}
+
+/* Gives out what has come. An error of the program's ends the stream. */
+static troupe_err_t asked_give_items(troupe_actor_t *self, void *state, trp_asked_t *asked,
+                                     troupe_ref_t servant)
+{
+    trp_answer_body_t item;
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && trp_reply_stream_next(&asked->stream, &item)) {
+        troupe_result_t result = TROUPE_RESULT_INIT;
+        (void)!trp_result_read_item(&result, &asked->underway, servant, &item);
+        err = asked_tell(self, state, asked, &result);
+        troupe_result_free(&result);
+    }
+    return err;
+}
+
+static troupe_err_t asked_on_part(troupe_actor_t *self, void *state, trp_asked_t *asked,
+                                  trp_outcome_t *outcome)
+{
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    if (trp_reply_stream_take(&asked->stream, outcome) != TROUPE_OK) {
+        (void)!trp_result_read(&result, &asked->underway, outcome);
+        return asked_finish(self, state, asked, &result);
+    }
+    troupe_err_t err = asked_give_items(self, state, asked, outcome->servant);
+    if (err != TROUPE_OK) {
+        asked->attempt.servant = outcome->servant; /* An instance, not its host. */
+        asked_abandon(self->dispatcher, asked);
+        return err == TROUPE_ECANCELED ? TROUPE_OK : err;
+    }
+    if (!asked->stream.has_more) {
+        (void)!trp_result_read_end(&result, &asked->underway, outcome);
+        return asked_finish(self, state, asked, &result);
+    }
+    err = asked_pull(self, asked, outcome->servant);
+    if (err != TROUPE_OK) {
+        (void)!trp_result_fail(&result, NULL, err);
+        return asked_finish(self, state, asked, &result);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- replies --------------------------------------------------------------------------------- */
+
+/* Sends it to another servant. */
+static bool asked_again(troupe_actor_t *self, trp_asked_t *asked, troupe_err_t error)
+{
+    trp_balancer_choice_t choice;
+    const trp_rpc_buffer_t *request = &asked->attempt.request;
+    while (trp_attempt_again(&asked->attempt, &asked->underway, error, &choice)) {
+        trp_request_aim(asked->underway.proxy, request->data, &choice, 0,
+                        (trp_time_left_t){trp_clock_now(), asked->attempt.deadline_ns});
+        error = asked_send(self, asked, trp_view_make(request->data, request->size));
+        if (error == TROUPE_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What has ended a call without an answer; OK: it has one, or isn't made again. */
+static troupe_err_t asked_loss(const trp_asked_t *asked, const troupe_reply_t *reply)
+{
+    bool is_lost = reply->error == TROUPE_OK && asked->attempt.may_repeat &&
+                   trp_answer_is_lost(reply->message.body, reply->message.size);
+    return is_lost ? TROUPE_ESTOPPED : reply->error;
+}
+
+static troupe_err_t asked_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                   void *context)
+{
+    trp_asked_t *asked = context;
+    if (asked->slot != NULL) {
+        trp_ask_forget(asked);
+    }
+    troupe_err_t loss = asked_loss(asked, reply);
+    if (loss != TROUPE_OK && asked_again(self, asked, loss)) {
+        return TROUPE_OK;
+    }
+    const troupe_message_t *message = &reply->message;
+    trp_outcome_t outcome = {
+        .error = reply->error,
+        .servant = message->sender,
+        .frame = trp_view_make(message->body, message->size),
+        .is_local = message->type.id == asked->shard->rpc->local_answer_type.id,
+        .is_kept = true,
+    };
+    if ((asked->underway.method->flags & TROUPE_METHOD_STREAM) != 0) {
+        return asked_on_part(self, state, asked, &outcome);
+    }
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    (void)!trp_result_read(&result, &asked->underway, &outcome);
+    return asked_finish(self, state, asked, &result);
+}
+
+/* False without memory. */
+static bool asked_set_behalf(trp_asked_t *asked, const trp_draft_t *draft)
+{
+    asked->behalf.is_set = draft->is_within;
+    asked->behalf.deadline_ns = draft->within_ns;
+    asked->behalf.caller = draft->within;
+    return !draft->is_within || trp_rpc_buffer_set(&asked->behalf.principal, draft->principal.data,
+                                                   draft->principal.size);
+}
+
+/* A record for what is in the draft. */
+static troupe_err_t ask_begin(troupe_actor_t *self, const troupe_request_t *request,
+                              trp_asked_t *asked)
+{
+    trp_draft_t draft;
+    trp_underway_begin(&asked->underway, request);
+    asked->stream.id = 0;
+    troupe_err_t err = trp_rpc_request_write(&draft, request, &asked->underway);
+    if (err == TROUPE_OK) {
+        trp_request_aim(draft.proxy, draft.data, &draft.choice, 0,
+                        (trp_time_left_t){draft.now_ns, draft.deadline_ns});
+        trp_attempt_t attempt = trp_rpc_request_attempt(&draft);
+        if (draft.proxy->connection != NULL) {
+            attempt.request.size = 0; /* The slot keeps it. */
+        }
+        bool is_kept =
+            trp_attempt_set(&asked->attempt, &attempt) && asked_set_behalf(asked, &draft);
+        err = is_kept ? TROUPE_OK : TROUPE_ENOMEM;
+    }
+    if (err == TROUPE_OK) {
+        err = asked_send(self, asked, trp_view_make(draft.data, draft.size));
+        err = err == TROUPE_OK || asked_again(self, asked, err) ? TROUPE_OK : err;
+    }
+    trp_rpc_request_end(&draft);
+    return err;
+}
+
+troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request,
+                              troupe_result_fn on_result, void *context)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    if (request == NULL || request->proxy == NULL || request->method == NULL || on_result == NULL ||
+        (request->method->flags & TROUPE_METHOD_ONEWAY) != 0 ||
+        (request->proxy->connection == NULL && !trp_ask_is_actor(request->proxy)) ||
+        trp_rpc_shard_of(self->dispatcher) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_proxy_ref(request->proxy);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_asked_t *asked = asked_take(trp_rpc_shard_of(self->dispatcher));
+    if (asked == NULL) {
+        trp_proxy_unref(request->proxy);
+        return TROUPE_ENOMEM;
+    }
+    asked->slot = NULL;
+    asked->fn = on_result;
+    asked->context = context;
+    err = ask_begin(self, request, asked);
+    if (err != TROUPE_OK) {
+        trp_underway_end(&asked->underway, err);
+        asked_put(asked);
+        trp_proxy_unref(request->proxy);
+    }
+    return err;
+}

@@ -1,0 +1,40 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/client/config.h"
+
+#include <string.h>
+
+const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, const char *service)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (strcmp(clients[i].service, service) == 0) {
+            return &clients[i];
+        }
+    }
+    return NULL;
+}
+
+static void complete_number(uint32_t *number, uint32_t said)
+{
+    *number = *number != 0 ? *number : said;
+}
+
+troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
+                                           const troupe_proxy_options_t *options)
+{
+    troupe_proxy_options_t whole = *options;
+    whole.address = client->address;
+    if (whole.tls == NULL && client->tls.size != 0) {
+        whole.tls = &client->tls;
+    }
+    if (whole.principal == NULL) {
+        whole.principal = client->principal;
+    }
+    complete_number(&whole.timeout_ms, client->timeout_ms);
+    complete_number(&whole.dispatch_timeout_ms, client->dispatch_timeout_ms);
+    complete_number(&whole.connect_timeout_ms, client->connect_timeout_ms);
+    complete_number(&whole.idle_ms, client->idle_ms);
+    complete_number(&whole.calls_max, client->calls_max);
+    return whole;
+}

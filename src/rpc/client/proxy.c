@@ -1,0 +1,269 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The life of proxies. */
+
+#include "rpc/client/proxy.h"
+
+#include <string.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/random.h"
+#include "rpc/client/locate.h"
+#include "rpc/discovery/version_check.h"
+
+#define PROXY_CALLS_MAX 65536u
+#define PROXY_DISPATCH_MS 1000u
+
+/* ---- references ------------------------------------------------------------------------------ */
+
+troupe_err_t trp_proxy_ref(troupe_proxy_t *proxy)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    uint32_t before = atomic_fetch_add_explicit(&proxy->refs, 1, memory_order_relaxed);
+    if (TRP_LIKELY(before <= proxy->calls_max) ||
+        before - atomic_load_explicit(&proxy->held, memory_order_relaxed) <= proxy->calls_max) {
+        return TROUPE_OK;
+    }
+    trp_proxy_unref(proxy);
+    return TROUPE_EFULL;
+}
+
+void trp_proxy_unref(troupe_proxy_t *proxy)
+{
+    /* Acquire and release: whoever is last sees that all others are done with it. */
+    if (atomic_fetch_sub_explicit(&proxy->refs, 1, memory_order_acq_rel) == 1) {
+        trp_rpc_connection_destroy(&proxy->connection);
+        trp_free(proxy->principal);
+        trp_free(proxy->token);
+        trp_free(proxy);
+    }
+}
+
+/* In this order, so that there are never more held than there are. */
+void trp_proxy_hold(troupe_proxy_t *proxy)
+{
+    atomic_fetch_add(&proxy->refs, 1);
+    atomic_fetch_add(&proxy->held, 1);
+}
+
+void trp_proxy_release(troupe_proxy_t *proxy)
+{
+    atomic_fetch_sub(&proxy->held, 1);
+    trp_proxy_unref(proxy);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+static bool is_endpoint(const troupe_proxy_options_t *options)
+{
+    return options->address != NULL && strncmp(options->address, TRP_RPC_CONNECTION_SCHEME,
+                                               strlen(TRP_RPC_CONNECTION_SCHEME)) == 0;
+}
+
+static bool options_are_good(const troupe_node_t *node, const troupe_proxy_options_t *options)
+{
+    bool has_servant = !troupe_ref_is_none(options->servant);
+    return options->service != NULL && (node != NULL || is_endpoint(options)) &&
+           !(has_servant && options->address != NULL);
+}
+
+/* What the node's configuration says of it; NULL: nothing, or the program says where the service is. */
+static const trp_client_t *proxy_client(const troupe_node_t *node,
+                                        const troupe_proxy_options_t *options)
+{
+    const trp_rpc_t *rpc = trp_rpc_of(node);
+    bool is_open = options->address == NULL && troupe_ref_is_none(options->servant);
+    return rpc != NULL && is_open
+               ? trp_client_find(rpc->clients, rpc->client_len, options->service->name)
+               : NULL;
+}
+
+static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const char *token)
+{
+    troupe_proxy_t *proxy = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*proxy));
+    if (proxy == NULL) {
+        return NULL;
+    }
+    memset(proxy, 0, sizeof(*proxy));
+    atomic_init(&proxy->refs, 1);
+    proxy->service = options->service;
+    proxy->timeout_ms = options->timeout_ms;
+    proxy->dispatch_timeout_ms = options->dispatch_timeout_ms;
+    proxy->calls_max = options->calls_max != 0 ? options->calls_max : PROXY_CALLS_MAX;
+    proxy->reply_size_max = options->reply_size_max;
+    proxy->principal = options->principal != NULL ? trp_strdup(options->principal) : NULL;
+    proxy->token = token != NULL ? trp_strdup(token) : NULL;
+    if ((options->principal != NULL && proxy->principal == NULL) ||
+        (token != NULL && proxy->token == NULL)) {
+        trp_proxy_unref(proxy);
+        return NULL;
+    }
+    return proxy;
+}
+
+static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
+                                        const troupe_proxy_options_t *options)
+{
+    const trp_rpc_connection_options_t connection = {
+        .address = options->address,
+        .service = options->service,
+        .tls = options->tls,
+        .connect_timeout_ms = options->connect_timeout_ms,
+        .idle_ms = options->idle_ms,
+    };
+    troupe_err_t err = trp_rpc_connection_open(&connection, &proxy->connection);
+    if (err == TROUPE_OK) {
+        proxy->pending = trp_rpc_connection_desk(proxy->connection);
+    }
+    return err;
+}
+
+/* Where the calls go. */
+static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
+                               const troupe_proxy_options_t *options)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    proxy->usage = rpc != NULL ? trp_client_stats_open(&rpc->usages, options->service) : NULL;
+    proxy->log = rpc != NULL ? rpc->log : NULL;
+    if (proxy->dispatch_timeout_ms == 0) {
+        proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
+    }
+    if (is_endpoint(options)) {
+        return proxy_bind_endpoint(proxy, options);
+    }
+    if (rpc == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    proxy->rpc = rpc;
+    proxy->pending = proxy->rpc->pending;
+    proxy->fixed.servant = options->servant;
+    troupe_err_t err = TROUPE_OK;
+    if (options->address != NULL) {
+        err =
+            trp_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant);
+    } else if (troupe_ref_is_none(options->servant)) {
+        return trp_service_directory_open(&proxy->rpc->known, proxy->service, &proxy->entry);
+    }
+    if (err == TROUPE_OK) {
+        trp_rpc_look_at(proxy->rpc, proxy->service, &proxy->fixed);
+    }
+    if (err == TROUPE_OK && proxy->fixed.contract != proxy->service->hash) {
+        err = trp_service_directory_open(&proxy->rpc->known, proxy->service, &proxy->judge);
+    }
+    return err;
+}
+
+troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options,
+                               troupe_proxy_t **ret_proxy)
+{
+    if (options == NULL || ret_proxy == NULL || options->size != sizeof(*options) ||
+        !options_are_good(node, options)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_proxy_options_t whole = *options;
+    const trp_client_t *client = proxy_client(node, options);
+    if (client != NULL) {
+        whole = trp_client_complete(client, options);
+    }
+    troupe_proxy_t *proxy = proxy_new(&whole, client != NULL ? client->token : NULL);
+    if (proxy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err =
+        trp_interceptors_copy(options->interceptors, options->interceptor_len, proxy->interceptors);
+    proxy->interceptor_len = err == TROUPE_OK ? (uint32_t)options->interceptor_len : 0;
+    if (err == TROUPE_OK) {
+        err = trp_random_system(&proxy->number, sizeof(proxy->number));
+    }
+    if (err == TROUPE_OK) {
+        err = proxy_bind(proxy, node, &whole);
+    }
+    if (err != TROUPE_OK) {
+        trp_proxy_unref(proxy);
+        return err;
+    }
+    if (proxy->entry != NULL || proxy->judge != NULL) {
+        trp_rpc_judge(proxy->rpc);
+    }
+    *ret_proxy = proxy;
+    return TROUPE_OK;
+}
+
+/* ---- closing --------------------------------------------------------------------------------- */
+
+static bool slot_is_of(const troupe_slot_t *slot, const void *proxy)
+{
+    return slot->underway.proxy == proxy;
+}
+
+void troupe_proxy_close(troupe_proxy_t **proxy_p)
+{
+    troupe_proxy_t *proxy = proxy_p != NULL ? *proxy_p : NULL;
+    if (proxy == NULL) {
+        return;
+    }
+    *proxy_p = NULL;
+    atomic_store(&proxy->is_closed, true);
+    if (proxy->connection != NULL) {
+        trp_rpc_connection_close(proxy->connection);
+    } else {
+        trp_pending_table_end_all(proxy->pending, slot_is_of, proxy, TROUPE_ESTOPPED);
+    }
+    trp_proxy_unref(proxy);
+}
+
+troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
+{
+    if (proxy == NULL) {
+        return TROUPE_EINVAL;
+    }
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
+    if (*trp_here != NULL || trp_pending_table_telling > 0) {
+        return TROUPE_ETHREAD;
+    }
+    if (proxy->connection != NULL) {
+        return trp_rpc_connection_wait(proxy->connection, deadline);
+    }
+    if (proxy->entry == NULL && proxy->judge == NULL) {
+        return TROUPE_OK;
+    }
+    if (trp_external_is_inside(proxy->rpc->runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    trp_rpc_judge(proxy->rpc); /* What could not be found out before. */
+    if (proxy->entry != NULL) {
+        return trp_service_directory_wait(&proxy->rpc->known, proxy->entry, deadline);
+    }
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    troupe_err_t err = trp_service_directory_compare(&proxy->rpc->known, proxy->judge,
+                                                     proxy->fixed.contract, deadline, text);
+    return err == TROUPE_ENOTREADY ? TROUPE_ETIMEOUT : err;
+}
+
+TRP_NOINLINE troupe_err_t trp_proxy_explain(const troupe_proxy_t *proxy,
+                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
+{
+    trp_service_directory_t *known = &proxy->rpc->known;
+    if (proxy->entry != NULL) {
+        return trp_service_directory_explain(known, proxy->entry, ret_text);
+    }
+    return proxy->judge != NULL ? trp_service_directory_compare(known, proxy->judge,
+                                                                proxy->fixed.contract, 0, ret_text)
+                                : TROUPE_OK;
+}
+
+/* ---- posting --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_proxy_post(const troupe_proxy_t *proxy, troupe_ref_t servant, uint64_t id,
+                            trp_view_t frame, uint64_t room_deadline_ns)
+{
+    if (proxy->connection != NULL) {
+        return trp_rpc_connection_send(proxy->connection, frame, room_deadline_ns);
+    }
+    return trp_rpc_post(proxy->rpc, servant, id, frame, room_deadline_ns, false);
+}

@@ -1,0 +1,459 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Writing requests, and choosing who gets them. */
+
+#include <string.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "rpc/client/proxy.h"
+#include "rpc/discovery/version_check.h"
+#include "rpc/payload.h"
+#include "rpc/server/servant.h"
+
+_Static_assert(TRP_DRAFT_ROOM >= TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX,
+               "a draft always has room for its headers");
+
+/* ---- what was asked for ---------------------------------------------------------------------- */
+
+static troupe_err_t request_check(const troupe_request_t *request)
+{
+    const troupe_method_t *method = request->method;
+    const troupe_call_options_t *options = request->options;
+    if (!trp_proxy_has_method(request->proxy, method) ||
+        (method->request != NULL) != (request->message != NULL)) {
+        return TROUPE_EINVAL;
+    }
+    bool is_good = options == NULL ||
+                   (options->size == sizeof(*options) && options->key.size <= TRP_KEY_SIZE_MAX &&
+                    (options->headers != NULL || options->header_len == 0));
+    return is_good ? TROUPE_OK : TROUPE_EINVAL;
+}
+
+/* A call that was answered bounds nothing any more. Nor does a stream: each of its replies has a time of its own, and it may
+ * go on for ever. */
+static void rpc_request_set_within(trp_draft_t *draft, const troupe_call_t *call)
+{
+    bool is_stream = (call->method->flags & TROUPE_METHOD_STREAM) != 0;
+    draft->is_within = true;
+    draft->within_ns = !is_stream && trp_call_is_open(call) ? call->deadline_ns : 0;
+    draft->within = call->caller;
+    draft->principal = troupe_call_principal(call);
+}
+
+/* What follows from a result may go on when the call has ended for which it began. */
+static void rpc_request_set_behalf(trp_draft_t *draft, const trp_rpc_shard_t *shard)
+{
+    const trp_behalf_t *behalf = shard->behalf;
+    bool is_bound = behalf->deadline_ns != 0 && trp_due_is_awaited(shard, behalf->caller);
+    draft->is_within = true;
+    draft->within_ns = is_bound ? behalf->deadline_ns : 0;
+    draft->within = behalf->caller;
+    draft->principal =
+        (troupe_text_t){(const char *)behalf->principal.data, behalf->principal.size};
+}
+
+/* Finds out for which call this one is made: the one that the program names, in whose function this thread is, or that was
+ * served when the call was made whose result it has. */
+static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_request_t *request)
+{
+    const troupe_proxy_t *proxy = draft->proxy;
+    const troupe_actor_t *self = *trp_here;
+    const trp_rpc_shard_t *shard = self != NULL ? trp_rpc_shard_of(self->dispatcher) : NULL;
+    const troupe_call_t *named = request->options != NULL ? request->options->within : NULL;
+    bool is_near = shard != NULL && (proxy->connection != NULL || shard->rpc == proxy->rpc);
+    draft->is_within = false;
+    draft->within_ns = 0;
+    draft->within = troupe_ref_none();
+    draft->principal = troupe_text_from(proxy->principal);
+    if (named != NULL) {
+        if (!trp_is_here(named->self)) {
+            return TROUPE_ETHREAD;
+        }
+        rpc_request_set_within(draft, named);
+    } else if (is_near && shard->serving != NULL) {
+        rpc_request_set_within(draft, shard->serving);
+    } else if (is_near && shard->behalf != NULL) {
+        rpc_request_set_behalf(draft, shard);
+    }
+    return TROUPE_OK;
+}
+
+/* What is waited for at most, and not longer than for the call that this one is made for. */
+static uint64_t rpc_request_deadline(const trp_draft_t *draft, const troupe_request_t *request)
+{
+    uint32_t timeout_ms = request->options != NULL ? request->options->timeout_ms : 0;
+    if (timeout_ms == 0) {
+        timeout_ms = request->proxy->timeout_ms;
+    }
+    if (timeout_ms == 0) {
+        timeout_ms = request->method->deadline_ms;
+    }
+    if (timeout_ms == 0) {
+        timeout_ms = TROUPE_CALL_TIMEOUT_MS;
+    }
+    uint64_t deadline = draft->now_ns + timeout_ms * TRP_NS_PER_MS;
+    bool is_bound = draft->within_ns != 0 && draft->within_ns < deadline;
+    return is_bound ? draft->within_ns : deadline;
+}
+
+/* ---- choosing -------------------------------------------------------------------------------- */
+
+static uint64_t proxy_own_key(const troupe_proxy_t *proxy)
+{
+    return trp_key_hash(&proxy->number, sizeof(proxy->number));
+}
+
+/* The servant that has the caller's own instance: the same one as long as it is there, whoever comes or goes beside it. */
+static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wish,
+                                           trp_balancer_choice_t *ret_choice)
+{
+    wish->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
+    while (trp_balancer_take(&proxy->entry->choices, wish, ret_choice)) {
+        uint64_t found = trp_key_rank(ret_choice->servant, wish->key_hash);
+        /* Relaxed: nothing else is told by it. Who comes second goes where the first one went. */
+        if (found == wish->home ||
+            atomic_compare_exchange_strong_explicit(&proxy->home, &wish->home, found,
+                                                    memory_order_relaxed, memory_order_relaxed)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Another one than `failed`, if there is one. */
+static bool proxy_choose(troupe_proxy_t *proxy, uint64_t key_hash, troupe_ref_t failed,
+                         trp_balancer_choice_t *ret_choice)
+{
+    trp_wish_t wish = {.key_hash = key_hash, .failed = failed};
+    if (proxy->entry == NULL) {
+        char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+        *ret_choice = proxy->fixed;
+        return proxy->judge == NULL || trp_proxy_explain(proxy, text) == TROUPE_OK;
+    }
+    if (key_hash == 0) {
+        /* Not one atomic step: that two threads choose the same one now and then does no harm. */
+        wish.turn = atomic_load_explicit(&proxy->turn, memory_order_relaxed);
+        atomic_store_explicit(&proxy->turn, wish.turn + 1, memory_order_relaxed);
+    } else if (key_hash == proxy_own_key(proxy)) {
+        return proxy_choose_home(proxy, &wish, ret_choice);
+    }
+    return trp_balancer_take(&proxy->entry->choices, &wish, ret_choice);
+}
+
+/* The key of the instance that is meant; empty when the service has one for all. */
+static troupe_text_t rpc_request_key(const trp_draft_t *draft, const troupe_request_t *request)
+{
+    const troupe_text_t none = {"", 0};
+    const troupe_text_t caller = {(const char *)&draft->proxy->number, sizeof(uint64_t)};
+    bool is_callers = draft->choice.instances == TROUPE_INSTANCE_CALLER;
+    troupe_text_t key = request->options != NULL ? request->options->key : none;
+    return key.size == 0 && is_callers ? caller : key;
+}
+
+static troupe_err_t rpc_request_choose(trp_draft_t *draft, const troupe_request_t *request,
+                                       troupe_text_t *ret_key)
+{
+    troupe_proxy_t *proxy = draft->proxy;
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    draft->key_hash = 0;
+    draft->turn = proxy->entry != NULL ? trp_balancer_turn(&proxy->entry->choices) : 0;
+    if (!proxy_choose(proxy, 0, troupe_ref_none(), &draft->choice)) {
+        troupe_err_t err = trp_proxy_explain(proxy, text);
+        if (err == TROUPE_ENOTREADY) { /* Unless somebody has asked, and waits for the answer. */
+            trp_rpc_judge(proxy->rpc);
+        }
+        return err;
+    }
+    *ret_key = rpc_request_key(draft, request);
+    if (ret_key->size == 0) {
+        return draft->choice.instances == TROUPE_INSTANCE_KEY ? TROUPE_EINVAL : TROUPE_OK;
+    }
+    draft->key_hash = trp_key_hash(ret_key->data, ret_key->size);
+    return proxy_choose(proxy, draft->key_hash, troupe_ref_none(), &draft->choice) ? TROUPE_OK
+                                                                                   : TROUPE_ENOENT;
+}
+
+bool trp_rpc_request_is_late(const trp_draft_t *draft)
+{
+    const troupe_proxy_t *proxy = draft->proxy;
+    trp_balancer_choice_t choice = draft->choice;
+    return proxy->entry != NULL && draft->turn != trp_balancer_turn(&proxy->entry->choices) &&
+           !trp_service_directory_look_up(&proxy->rpc->known, proxy->entry->name, &choice);
+}
+
+/* An instance that has ended has its successor where it was, as long as its host is in the row: calls that went elsewhere would
+ * find another one there. */
+static bool attempt_stays(const trp_attempt_t *attempt, troupe_err_t error)
+{
+    return attempt->key_hash != 0 && trp_error_is_end(error) && attempt->repeats < TRP_REPEATS_MAX;
+}
+
+/* Which servant had better not get it again. An instance has its caller's state, so that a call goes elsewhere only with the
+ * whole servant gone; one of a key moves with the row of servants, and not before. */
+static troupe_ref_t attempt_avoids(const troupe_proxy_t *proxy, const trp_attempt_t *attempt,
+                                   troupe_err_t error)
+{
+    bool is_own = attempt->key_hash == proxy_own_key(proxy);
+    bool is_left = attempt->key_hash == 0 || (is_own && trp_error_is_loss(error));
+    return is_left ? attempt->servant : troupe_ref_none();
+}
+
+/* Whether a call may be made again that this servant may have begun: both versions must say so. */
+static bool choice_may_repeat(const trp_balancer_choice_t *choice, const troupe_method_t *method)
+{
+    return (method->flags & TROUPE_METHOD_IDEMPOTENT) != 0 && !choice->is_once;
+}
+
+/* Makes what is kept a request for that servant, who may not take objects. False without memory. */
+static bool attempt_suit(trp_attempt_t *attempt, const trp_underway_t *underway,
+                         const trp_balancer_choice_t *choice)
+{
+    trp_rpc_buffer_t packed = {NULL, 0, 0};
+    trp_rpc_buffer_t *request = &attempt->request;
+    bool is_object = (request->data[TRP_REQUEST_FLAGS_OFFSET] & TRP_REQUEST_OBJECT) != 0;
+    if (trp_proxy_is_local(underway->proxy, choice)) {
+        return true;
+    }
+    if (is_object) {
+        if (trp_request_pack(underway->method->request, trp_view_make(request->data, request->size),
+                             &packed) != TROUPE_OK) {
+            return false;
+        }
+        trp_free(request->data);
+        *request = packed;
+    }
+    request->data[TRP_REQUEST_FLAGS_OFFSET] &= (uint8_t)~TRP_REQUEST_LOCAL;
+    return true;
+}
+
+bool trp_attempt_again(trp_attempt_t *attempt, trp_underway_t *underway, troupe_err_t error,
+                       trp_balancer_choice_t *ret_choice)
+{
+    troupe_proxy_t *proxy = underway->proxy;
+    bool may_have_begun = error == TROUPE_EUNREACHABLE || error == TROUPE_ETIMEOUT;
+    if (proxy->entry == NULL || attempt->request.size == 0 || atomic_load(&proxy->is_closed) ||
+        error == TROUPE_ETIMEOUT || (may_have_begun && !attempt->may_repeat)) {
+        return false;
+    }
+    bool stays = attempt_stays(attempt, error);
+    attempt->repeats += stays;
+    attempt->tries += !stays;
+    if (!trp_request_has_attempts(trp_view_make(attempt->request.data, attempt->request.size),
+                                  attempt->tries, attempt->repeats)) {
+        return false;
+    }
+    troupe_ref_t failed = stays ? troupe_ref_none() : attempt_avoids(proxy, attempt, error);
+    if (!proxy_choose(proxy, attempt->key_hash, failed, ret_choice) ||
+        (!stays && troupe_ref_equal(ret_choice->servant, attempt->servant)) ||
+        !attempt_suit(attempt, underway, ret_choice)) {
+        return false;
+    }
+    attempt->servant = ret_choice->servant;
+    attempt->may_repeat = choice_may_repeat(ret_choice, underway->method);
+    underway->tally.retries++;
+    return true;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static troupe_err_t rpc_request_add_own(const trp_draft_t *draft, troupe_text_t key,
+                                        trp_headers_t *headers)
+{
+    troupe_err_t err = TROUPE_OK;
+    if (draft->principal.size > 0) {
+        err = trp_headers_add(headers, troupe_text_from(TROUPE_HEADER_PRINCIPAL), draft->principal);
+    }
+    if (err == TROUPE_OK && key.size > 0) {
+        err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_KEY), key);
+    }
+    if (err == TROUPE_OK && draft->proxy->token != NULL) {
+        err = trp_headers_add(headers, troupe_text_from(TRP_HEADER_TOKEN),
+                              troupe_text_from(draft->proxy->token));
+    }
+    return err;
+}
+
+static troupe_err_t rpc_request_add_options(const troupe_request_t *request, trp_headers_t *headers)
+{
+    const troupe_call_options_t *options = request->options;
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; options != NULL && i < options->header_len && err == TROUPE_OK; i++) {
+        err = trp_headers_add(headers, options->headers[i].name, options->headers[i].value);
+    }
+    return err;
+}
+
+static troupe_err_t rpc_request_add_given(const trp_draft_t *draft, const troupe_request_t *request,
+                                          troupe_text_t key, trp_headers_t *headers)
+{
+    troupe_err_t err = rpc_request_add_own(draft, key, headers);
+    return err == TROUPE_OK ? rpc_request_add_options(request, headers) : err;
+}
+
+/* Puts what was given behind what interceptors have added, and keeps all of it for their ends. */
+static troupe_err_t rpc_request_join_headers(const trp_headers_t *given, trp_headers_t *headers,
+                                             trp_memos_t *memos)
+{
+    if (given->size > headers->capacity - headers->size) {
+        return TROUPE_ETOOBIG;
+    }
+    memcpy(headers->data + headers->size, given->data, given->size);
+    headers->size += given->size;
+    if (headers->size == 0) {
+        return TROUPE_OK;
+    }
+    uint8_t *copy = trp_alloc(headers->size);
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memcpy(copy, headers->data, headers->size);
+    memos->headers = trp_view_make(copy, headers->size);
+    return TROUPE_OK;
+}
+
+/* Headers of interceptors come first, and so count first; but they see those that are given. */
+static TRP_NOINLINE troupe_err_t rpc_request_intercept(const trp_draft_t *draft,
+                                                       const troupe_request_t *request,
+                                                       const trp_headers_t *given,
+                                                       trp_headers_t *headers, trp_memos_t *memos)
+{
+    const troupe_proxy_t *proxy = draft->proxy;
+    trp_exchange_t exchange = {
+        .seen = {.service = proxy->service, .method = draft->method, .request = request->message},
+        .added = headers,
+        .headers = trp_view_make(given->data, given->size),
+    };
+    troupe_err_t err =
+        trp_interceptors_begin(proxy->interceptors, proxy->interceptor_len, &exchange, memos);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = rpc_request_join_headers(given, headers, memos);
+    if (err != TROUPE_OK) {
+        exchange.seen.error = err;
+        trp_interceptors_end(proxy->interceptors, memos, &exchange);
+    }
+    return err;
+}
+
+static troupe_err_t rpc_request_write_headers(const trp_draft_t *draft,
+                                              const troupe_request_t *request, troupe_text_t key,
+                                              trp_headers_t *headers, trp_memos_t *memos)
+{
+    uint8_t room[TROUPE_HEADERS_SIZE_MAX];
+    trp_headers_t given = {room, 0, sizeof(room)};
+    if (TRP_LIKELY(draft->proxy->interceptor_len == 0)) {
+        return rpc_request_add_given(draft, request, key, headers);
+    }
+    troupe_err_t err = rpc_request_add_given(draft, request, key, &given);
+    return err == TROUPE_OK ? rpc_request_intercept(draft, request, &given, headers, memos) : err;
+}
+
+/* Writes the message behind what is there; in a block, when the draft's own room is too small. */
+static troupe_err_t rpc_request_write_body(trp_draft_t *draft, const void *message)
+{
+    trp_payload_t payload = {draft->method->request, message, draft->is_local, NULL};
+    trp_payload_room_t room = {draft->data, draft->size, TRP_DRAFT_ROOM};
+    if (payload.layout == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_payload_write(&payload, &room);
+    if (err == TROUPE_OK && room.size > room.capacity) {
+        draft->block = trp_alloc(room.size);
+        if (draft->block == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        memcpy(draft->block, draft->data, draft->size);
+        draft->data = draft->block;
+        room = (trp_payload_room_t){draft->data, draft->size, room.size};
+        err = trp_payload_write(&payload, &room);
+    }
+    draft->data[TRP_REQUEST_FLAGS_OFFSET] |= payload.is_object ? TRP_REQUEST_OBJECT : 0;
+    draft->size = room.size;
+    return err;
+}
+
+troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *request,
+                                   trp_underway_t *underway)
+{
+    draft->proxy = request->proxy;
+    draft->method = request->method;
+    draft->block = NULL;
+    draft->data = draft->room;
+    draft->now_ns = 0;
+    troupe_err_t err = request_check(request);
+    if (err == TROUPE_OK) {
+        err = rpc_request_find_within(draft, request);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    bool is_oneway = (draft->method->flags & TROUPE_METHOD_ONEWAY) != 0;
+    bool is_idempotent = (draft->method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
+    draft->now_ns = is_oneway ? 0 : trp_clock_now();
+    /* Only interceptors want the time of a one-way call. */
+    underway->begun_ns =
+        is_oneway && draft->proxy->interceptor_len > 0 ? trp_clock_now() : draft->now_ns;
+    draft->deadline_ns = is_oneway ? 0 : rpc_request_deadline(draft, request);
+    troupe_text_t key = {"", 0};
+    err = rpc_request_choose(draft, request, &key);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    draft->is_local = trp_proxy_is_local(draft->proxy, &draft->choice);
+    trp_headers_t headers = {draft->data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
+    err = rpc_request_write_headers(draft, request, key, &headers, &underway->memos);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_request_t head = {
+        .kind = TRP_REQUEST_CALL,
+        .flags = (uint8_t)((is_oneway ? TRP_REQUEST_ONEWAY : 0) |
+                           (is_idempotent ? TRP_REQUEST_IDEMPOTENT : 0) |
+                           (draft->is_local ? TRP_REQUEST_LOCAL : 0)),
+        .method = draft->method->number,
+        .headers_size = (uint32_t)headers.size,
+    };
+    trp_request_put(draft->data, &head);
+    draft->size = TRP_REQUEST_SIZE + headers.size;
+    err = rpc_request_write_body(draft, request->message);
+    underway->tally.bytes_out = draft->size - TRP_REQUEST_SIZE - headers.size;
+    return err;
+}
+
+/* Only where there may be another servant, or another connection. */
+trp_attempt_t trp_rpc_request_attempt(const trp_draft_t *draft)
+{
+    const troupe_proxy_t *proxy = draft->proxy;
+    trp_attempt_t attempt = {.servant = draft->choice.servant,
+                             .key_hash = draft->key_hash,
+                             .deadline_ns = draft->deadline_ns,
+                             .may_repeat = choice_may_repeat(&draft->choice, draft->method)};
+    if (proxy->entry != NULL || proxy->connection != NULL) {
+        attempt.request = (trp_rpc_buffer_t){draft->data, (uint32_t)draft->size, 0};
+    }
+    return attempt;
+}
+
+void trp_rpc_request_end(trp_draft_t *draft)
+{
+    trp_free(draft->block);
+    draft->block = NULL;
+}
+
+void trp_request_aim(const troupe_proxy_t *proxy, uint8_t *frame,
+                     const trp_balancer_choice_t *choice, uint64_t id, trp_time_left_t time)
+{
+    bool is_here = proxy->rpc != NULL && choice->servant.node == proxy->rpc->runtime->uid;
+    uint64_t left = time.deadline_ns;
+    if (!is_here && left != 0) {
+        left = time.now_ns < time.deadline_ns ? time.deadline_ns - time.now_ns : 1;
+    }
+    trp_store_le64(frame + TRP_REQUEST_LEFT_OFFSET, left);
+    trp_store_le64(frame + TRP_REQUEST_CONTRACT_OFFSET, choice->contract);
+    trp_store_le64(frame + TRP_REQUEST_ID_OFFSET, id);
+}

@@ -1,0 +1,434 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What became of a call, as the program sees it. */
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/text.h"
+#include "rpc/client/error_text.h"
+#include "rpc/payload.h"
+
+#define RESULT_TEXT_SIZE_MAX 1024u /* Of a servant's words. */
+
+/* ---- memory ---------------------------------------------------------------------------------- */
+
+void troupe_result_free(troupe_result_t *result)
+{
+    if (result == NULL) {
+        return;
+    }
+    troupe_memory_free(&result->memory);
+    result->error = TROUPE_OK;
+    result->raised = 0;
+    result->reply = NULL;
+    result->text = "";
+    result->servant = troupe_ref_none();
+    result->headers = NULL;
+    result->headers_size = 0;
+}
+
+/* Ends what it held, and gives it its own room to begin with; beyond that what an answer of that size may take. */
+static void result_begin(troupe_result_t *result, size_t size)
+{
+    troupe_result_free(result);
+    result->memory = (troupe_memory_t)TROUPE_MEMORY_INIT(result->own.room, sizeof(result->own.room),
+                                                         trp_rpc_memory_max(size));
+}
+
+troupe_text_t troupe_result_header(const troupe_result_t *result, const char *name)
+{
+    const troupe_text_t none = {"", 0};
+    return result != NULL && name != NULL
+               ? trp_headers_find(trp_view_make(result->headers, result->headers_size), name)
+               : none;
+}
+
+static troupe_err_t result_keep(troupe_result_t *result, trp_view_t bytes, const void **ret_data)
+{
+    void *copy = NULL;
+    troupe_err_t err = troupe_memory_take(&result->memory, bytes.size + 1, &copy);
+    if (err == TROUPE_OK) {
+        if (bytes.size > 0) {
+            memcpy(copy, bytes.data, bytes.size);
+        }
+        ((char *)copy)[bytes.size] = '\0'; /* Texts are given out as strings. */
+        *ret_data = copy;
+    }
+    return err;
+}
+
+static troupe_err_t result_keep_headers(troupe_result_t *result, trp_view_t headers)
+{
+    troupe_err_t err = TROUPE_OK;
+    if (headers.size > 0) {
+        err = result_keep(result, headers, &result->headers);
+        result->headers_size = err == TROUPE_OK ? headers.size : 0;
+    }
+    return err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* The struct itself came: it needs no more than a place to stay. */
+static troupe_err_t result_take_object(troupe_result_t *result, const troupe_layout_t *layout,
+                                       const trp_answer_body_t *body)
+{
+    trp_view_t object = trp_object_find(body->bytes);
+    const void *place = object.data;
+    troupe_err_t err = body->is_kept ? TROUPE_OK : result_keep(result, object, &place);
+    if (err == TROUPE_OK) {
+        result->reply = trp_object_open(layout, place);
+    }
+    return err;
+}
+
+static troupe_err_t result_read_message(troupe_result_t *result, const troupe_layout_t *layout,
+                                        const trp_answer_body_t *body)
+{
+    const void *bytes = body->bytes.data;
+    void *message = NULL;
+    if (body->is_object) {
+        return result_take_object(result, layout, body);
+    }
+    troupe_err_t err = body->is_kept ? TROUPE_OK : result_keep(result, body->bytes, &bytes);
+    if (err == TROUPE_OK) {
+        err = troupe_memory_take(&result->memory, layout->size, &message);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack(layout, bytes, body->bytes.size, &result->memory, message, NULL);
+    }
+    if (err == TROUPE_OK) {
+        result->reply = message;
+    }
+    return err;
+}
+
+/* NULL: the method declares no error of that number. */
+static const troupe_layout_t *method_error(const troupe_method_t *method, uint64_t number)
+{
+    for (uint32_t i = 0; i < method->error_len; i++) {
+        if (method->errors[i]->error_number == number) {
+            return method->errors[i];
+        }
+    }
+    return NULL;
+}
+
+/* An error that the contract declares; one that ours doesn't know is there by its number only. */
+static troupe_err_t result_read_raised(troupe_result_t *result, const troupe_method_t *method,
+                                       uint64_t number, const trp_answer_body_t *body)
+{
+    const troupe_layout_t *error = method_error(method, number);
+    result->raised = (uint32_t)number;
+    return error != NULL ? result_read_message(result, error, body) : TROUPE_OK;
+}
+
+static troupe_err_t result_read_text(troupe_result_t *result, trp_view_t body)
+{
+    const void *text = NULL;
+    size_t size = body.size < RESULT_TEXT_SIZE_MAX ? body.size : RESULT_TEXT_SIZE_MAX;
+    troupe_err_t err = trp_text_is_utf8(body.data, size)
+                           ? result_keep(result, trp_view_make(body.data, size), &text)
+                           : TROUPE_OK;
+    if (err == TROUPE_OK && text != NULL) {
+        result->text = text;
+    }
+    return err;
+}
+
+/* An error as the program gets it. That a stream has ended well is said by no status: a servant that fails with EEND has
+ * failed. */
+static troupe_err_t status_error(uint16_t status)
+{
+    bool is_known = strcmp(troupe_err_name((troupe_err_t)status), "TROUPE_E?") != 0;
+    return is_known && status != TROUPE_EEND ? (troupe_err_t)status : TROUPE_EFAILED;
+}
+
+/* The proxy's limit is one of packed bytes, also where nothing was packed. */
+static troupe_err_t result_check_object(const troupe_result_t *result,
+                                        const troupe_layout_t *layout, size_t size_max)
+{
+    size_t size = 0;
+    troupe_err_t err =
+        size_max == 0 ? TROUPE_OK : troupe_layout_pack(layout, result->reply, NULL, 0, &size, NULL);
+    return err == TROUPE_OK && size > size_max ? TROUPE_ETOOBIG : err;
+}
+
+static troupe_err_t result_read_reply(troupe_result_t *result, const trp_underway_t *underway,
+                                      const trp_answer_body_t *body)
+{
+    const troupe_method_t *method = underway->method;
+    size_t size_max = underway->proxy->reply_size_max;
+    if (size_max != 0 && !body->is_object && body->bytes.size > size_max) {
+        return TROUPE_ETOOBIG;
+    }
+    if (method->reply == NULL || (method->flags & TROUPE_METHOD_ONEWAY) != 0) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = result_read_message(result, method->reply, body);
+    return err == TROUPE_OK && body->is_object
+               ? result_check_object(result, method->reply, size_max)
+               : err;
+}
+
+/* What the answer's body is depends on its status. */
+static troupe_err_t result_read_frame(troupe_result_t *result, const trp_underway_t *underway,
+                                      const trp_outcome_t *outcome)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_answer_body_t body = {
+        .is_object = outcome->is_local,
+        .is_kept = outcome->is_kept,
+    };
+    if (trp_answer_get(outcome->frame, &answer, &headers, &body.bytes) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    troupe_err_t err = result_keep_headers(result, headers);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (answer.status == TROUPE_OK) {
+        return result_read_reply(result, underway, &body);
+    }
+    result->error = status_error(answer.status);
+    return answer.status == TROUPE_ERAISED
+               ? result_read_raised(result, underway->method, answer.detail, &body)
+               : result_read_text(result, body.bytes);
+}
+
+/* What came can't be read: the program gets nothing of it but the reason. */
+static void result_refuse(troupe_result_t *result, troupe_err_t error, const char *problem)
+{
+    troupe_ref_t servant = result->servant;
+    result_begin(result, 0);
+    result->error = error;
+    result->servant = servant;
+    (void)!result_read_text(result, trp_view_from_string(problem));
+}
+
+/* Every failure says something, but for those whose data do: declared errors. */
+static void result_explain(troupe_result_t *result, const char *text)
+{
+    if (result->text[0] == '\0' && result->error != TROUPE_OK && result->error != TROUPE_EEND &&
+        result->error != TROUPE_ERAISED) {
+        result->text = text;
+    }
+}
+
+troupe_err_t trp_result_read_item(troupe_result_t *result, trp_underway_t *underway,
+                                  troupe_ref_t servant, const trp_answer_body_t *item)
+{
+    underway->tally.bytes_in += item->bytes.size;
+    result_begin(result, item->bytes.size);
+    result->servant = servant;
+    result->error = result_read_reply(result, underway, item);
+    if (result->error != TROUPE_OK) {
+        troupe_problem_t problem = {""};
+        if (!item->is_object) {
+            trp_error_text_unread(underway->proxy, underway->method->reply, item->bytes, &problem);
+        } else if (result->reply != NULL) {
+            trp_error_text_untaken(underway->proxy, underway->method->reply, result->reply,
+                                   &problem);
+        }
+        result_refuse(result, result->error, problem.text);
+        result_explain(result, troupe_err_text(result->error));
+    }
+    if (TRP_UNLIKELY(underway->tally.dump != 0)) {
+        trp_underway_show_result(underway, result->error, result);
+    }
+    return result->error;
+}
+
+/* The status alone, for who wants nothing else. */
+static troupe_err_t outcome_status(const trp_outcome_t *outcome)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body;
+    if (outcome->error != TROUPE_OK) {
+        return outcome->error;
+    }
+    if (trp_answer_get(outcome->frame, &answer, &headers, &body) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    return status_error(answer.status);
+}
+
+/* What isn't the service's isn't counted: a wrong argument. */
+static void underway_count(const trp_underway_t *underway, troupe_err_t error)
+{
+    const troupe_proxy_t *proxy = underway->proxy;
+    const troupe_service_t *service = proxy->service;
+    if (trp_proxy_has_method(proxy, underway->method)) {
+        bool is_oneway = (underway->method->flags & TROUPE_METHOD_ONEWAY) != 0;
+        trp_client_stats_count(proxy->usage, (uint32_t)(underway->method - service->methods),
+                               &underway->tally, is_oneway ? 0 : underway->begun_ns, error);
+    }
+}
+
+static TRP_NOINLINE void underway_end_interceptors(trp_underway_t *underway, troupe_err_t error,
+                                                   const troupe_result_t *result)
+{
+    const troupe_proxy_t *proxy = underway->proxy;
+    trp_memos_t *memos = &underway->memos;
+    void *headers = (void *)(uintptr_t)memos->headers.data;
+    const trp_exchange_t exchange = {
+        .seen = {.service = proxy->service,
+                 .method = underway->method,
+                 .error = error,
+                 .elapsed_ns = trp_clock_now() - underway->begun_ns,
+                 .reply = result != NULL ? result->reply : NULL,
+                 .raised = result != NULL ? result->raised : 0,
+                 .attempts = underway->tally.retries + 1},
+        .headers = memos->headers,
+        .answer = result != NULL ? trp_view_make(result->headers, result->headers_size)
+                                 : trp_view_make(NULL, 0),
+    };
+    trp_interceptors_end(proxy->interceptors, memos, &exchange);
+    memos->headers = trp_view_make(NULL, 0);
+    trp_free(headers);
+}
+
+/* `result` may be NULL. */
+static void underway_end(trp_underway_t *underway, troupe_err_t error,
+                         const troupe_result_t *result)
+{
+    if (underway->tally.is_open && underway->proxy->usage != NULL) {
+        underway_count(underway, error);
+    }
+    underway->tally.is_open = false;
+    if (TRP_UNLIKELY(underway->tally.dump != 0)) {
+        trp_underway_show_result(underway, error, result);
+        underway->tally.dump = 0;
+    }
+    if (underway->memos.len > 0) {
+        underway_end_interceptors(underway, error, result);
+    }
+}
+
+void trp_underway_end(trp_underway_t *underway, troupe_err_t error)
+{
+    underway_end(underway, error, NULL);
+}
+
+/* For a program that doesn't want to know more. */
+static troupe_err_t result_skip(trp_underway_t *underway, const trp_outcome_t *outcome)
+{
+    if (underway->memos.len > 0 || underway->tally.dump != 0) { /* But others do. */
+        troupe_result_t result = TROUPE_RESULT_INIT;
+        troupe_err_t err = trp_result_read(&result, underway, outcome);
+        troupe_result_free(&result);
+        return err;
+    }
+    if (outcome->frame.size > TRP_ANSWER_SIZE) {
+        underway->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
+    }
+    troupe_err_t err = outcome_status(outcome);
+    trp_underway_end(underway, err);
+    return err;
+}
+
+/* Reads an answer that could not be read once more, for what is wrong with it. */
+static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *underway,
+                                const trp_outcome_t *outcome, troupe_err_t error)
+{
+    troupe_problem_t problem = {""};
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body;
+    if (outcome->is_local) { /* An object: it is there, or there was no memory for it. */
+        if (result->reply != NULL) {
+            trp_error_text_untaken(underway->proxy, underway->method->reply, result->reply,
+                                   &problem);
+        }
+    } else if (trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
+        const troupe_layout_t *layout = answer.status == TROUPE_OK
+                                            ? underway->method->reply
+                                            : method_error(underway->method, answer.detail);
+        trp_error_text_unread(underway->proxy, layout, body, &problem);
+    }
+    result_refuse(result, error, problem.text);
+}
+
+troupe_err_t trp_result_read(troupe_result_t *result, trp_underway_t *underway,
+                             const trp_outcome_t *outcome)
+{
+    troupe_err_t err = TROUPE_OK;
+    if (result == NULL) {
+        return result_skip(underway, outcome);
+    }
+    if (outcome->frame.size > TRP_ANSWER_SIZE) {
+        underway->tally.bytes_in += outcome->frame.size - TRP_ANSWER_SIZE;
+    }
+    result_begin(result, outcome->frame.size);
+    result->servant = outcome->servant;
+    result->error = outcome->error;
+    if (outcome->error == TROUPE_OK) {
+        err = result_read_frame(result, underway, outcome);
+    }
+    if (err != TROUPE_OK) {
+        result_refuse_frame(result, underway, outcome, err);
+    }
+    result_explain(result, outcome->error != TROUPE_OK
+                               ? trp_error_text_text(underway->proxy, outcome->error)
+                               : troupe_err_text(result->error));
+    underway_end(underway, result->error, result);
+    return result->error;
+}
+
+troupe_err_t trp_result_read_end(troupe_result_t *result, trp_underway_t *underway,
+                                 const trp_outcome_t *outcome)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body;
+    result_begin(result, outcome->frame.size);
+    result->servant = outcome->servant;
+    if (outcome->error == TROUPE_OK &&
+        trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
+        (void)!result_keep_headers(result, headers); /* Without memory it has ended all the same. */
+    }
+    underway_end(underway, TROUPE_OK, result);
+    result->error = TROUPE_EEND;
+    return TROUPE_EEND;
+}
+
+/* Who serves it, or why nobody can be called, as the node or the connection knows it. */
+static void result_explain_proxy(troupe_result_t *result, const troupe_proxy_t *proxy)
+{
+    char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
+    _Static_assert(sizeof(text) >= TRP_SERVICE_DIRECTORY_TEXT_SIZE, "both explain in it");
+    troupe_err_t error = result->error;
+    bool is_unserved =
+        error == TROUPE_ENOENT || error == TROUPE_EVERSION || error == TROUPE_ENOTREADY;
+    if (proxy->connection != NULL) {
+        trp_rpc_connection_explain(proxy->connection, text);
+    } else if (!is_unserved || trp_proxy_explain(proxy, text) != error) {
+        return;
+    }
+    (void)!result_read_text(result, trp_view_from_string(text));
+}
+
+troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *request,
+                             troupe_err_t error)
+{
+    const troupe_proxy_t *proxy = request != NULL ? request->proxy : NULL;
+    if (result == NULL) {
+        return error;
+    }
+    result_begin(result, 0);
+    result->error = error;
+    if (proxy != NULL && (error == TROUPE_EBODY || error == TROUPE_ETOOBIG)) {
+        troupe_problem_t problem;
+        trp_error_text_unwritten(request, &problem);
+        (void)!result_read_text(result, trp_view_from_string(problem.text));
+    } else if (proxy != NULL) {
+        result_explain_proxy(result, proxy);
+    }
+    result_explain(result, trp_error_text_text(proxy, error));
+    return error;
+}

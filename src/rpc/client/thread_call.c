@@ -1,0 +1,379 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Calls of plain threads: blocking, one-way, and by slots. */
+
+#include <string.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "rpc/cancel.h"
+#include "rpc/client/actor_call.h"
+#include "rpc/client/stream.h"
+
+/* Dispatchers must not wait, nor who brings others their answers. */
+static bool thread_is_busy(void)
+{
+    return *trp_here != NULL || trp_pending_table_telling > 0;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* Until when a call may wait for room. Milliseconds do: the coarse clock is cheap. */
+static uint64_t draft_room_deadline(const trp_draft_t *draft)
+{
+    if (thread_is_busy()) {
+        return 0;
+    }
+    uint64_t end = trp_clock_coarse() + draft->proxy->dispatch_timeout_ms * TRP_NS_PER_MS;
+    return draft->deadline_ns == 0 || end < draft->deadline_ns ? end : draft->deadline_ns;
+}
+
+static troupe_err_t slot_send(troupe_slot_t *slot, trp_draft_t *draft, bool blocks)
+{
+    uint64_t id = slot->id; /* Nobody renews it before it was sent. */
+    trp_request_aim(draft->proxy, draft->data, &draft->choice, id,
+                    (trp_time_left_t){draft->now_ns, draft->deadline_ns});
+    const troupe_proxy_t *proxy = draft->proxy;
+    const trp_view_t frame = trp_view_make(draft->data, draft->size);
+    const uint64_t deadline = draft_room_deadline(draft);
+    return proxy->connection != NULL
+               ? trp_rpc_connection_send(proxy->connection, frame, deadline)
+               : trp_rpc_post(proxy->rpc, draft->choice.servant, id, frame, deadline, blocks);
+}
+
+/* What could not be sent to one servant may be to another: as if the first had refused it. Returns the error if not. */
+static troupe_err_t slot_resend(troupe_slot_t *slot, uint64_t id, troupe_err_t error)
+{
+    const trp_caller_answer_t failure = {.id = id, .error = error};
+    if (slot->underway.proxy->entry == NULL) {
+        return error;
+    }
+    (void)trp_pending_table_answer(slot->pending, &failure);
+    return trp_slot_is_done(slot) ? slot->error : TROUPE_OK;
+}
+
+/* A call that is under way, with its slot; or an error, and there is none. `blocks`: its caller waits for it next. */
+static troupe_err_t slot_begin(const troupe_request_t *request, bool blocks,
+                               troupe_slot_t **ret_slot)
+{
+    trp_draft_t draft;
+    trp_underway_t underway;
+    troupe_slot_t *slot = NULL;
+    trp_underway_begin(&underway, request);
+    troupe_err_t err = trp_proxy_ref(request->proxy);
+    if (err != TROUPE_OK) {
+        trp_underway_end(&underway, err);
+        return err;
+    }
+    err = trp_rpc_request_write(&draft, request, &underway);
+    if (err == TROUPE_OK) {
+        const trp_attempt_t attempt = trp_rpc_request_attempt(&draft);
+        err = trp_pending_table_take(request->proxy->pending, &underway, &attempt, &slot);
+    }
+    if (err == TROUPE_OK) {
+        uint64_t id = slot->id;
+        err = trp_rpc_request_is_late(&draft) ? TROUPE_ENOACTOR : slot_send(slot, &draft, blocks);
+        err = err == TROUPE_OK ? err : slot_resend(slot, id, err);
+    }
+    trp_rpc_request_end(&draft);
+    if (err == TROUPE_OK) {
+        *ret_slot = slot;
+        return TROUPE_OK;
+    }
+    if (slot != NULL) {
+        /* Else the slot may still wait, and be changed by another thread. */
+        if (request->proxy->entry != NULL) {
+            underway.tally = slot->underway.tally;
+        }
+        trp_pending_table_put(slot);
+    }
+    trp_underway_end(&underway, err);
+    trp_proxy_unref(request->proxy);
+    return err;
+}
+
+/* ---- sending again, and the end ----------------------------------------------------------- */
+
+bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
+{
+    troupe_proxy_t *proxy = slot->underway.proxy;
+    trp_balancer_choice_t choice;
+    (void)context;
+    const trp_rpc_buffer_t *request = &slot->attempt.request;
+    while (proxy != NULL && trp_attempt_again(&slot->attempt, &slot->underway, error, &choice)) {
+        trp_slot_renew_id(slot);
+        trp_request_aim(proxy, request->data, &choice, slot->id,
+                        (trp_time_left_t){trp_clock_now(), slot->attempt.deadline_ns});
+        error = trp_proxy_post(proxy, choice.servant, slot->id,
+                               trp_view_make(request->data, request->size), 0);
+        if (error == TROUPE_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot)
+{
+    const trp_rpc_t *rpc = slot->underway.proxy->rpc;
+    return (trp_outcome_t){
+        .error = slot->error,
+        .servant = slot->servant,
+        .frame = trp_view_make(trp_slot_data(slot), slot->size),
+        .is_local = rpc != NULL && slot->type == rpc->local_answer_type.id,
+    };
+}
+
+/* Gives out what a slot that is done holds, and ends it. */
+static troupe_err_t slot_finish(troupe_slot_t *slot, troupe_result_t *result)
+{
+    troupe_proxy_t *proxy = slot->underway.proxy;
+    const trp_outcome_t outcome = trp_slot_outcome(slot);
+    troupe_err_t err = trp_result_read(result, &slot->underway, &outcome);
+    trp_pending_table_put(slot);
+    trp_proxy_unref(proxy);
+    return err;
+}
+
+static void slot_tell(troupe_slot_t *slot)
+{
+    troupe_result_t result = TROUPE_RESULT_INIT;
+    troupe_slot_fn fn = slot->then;
+    void *user = slot->then_context;
+    (void)!slot_finish(slot, &result);
+    fn(user, &result);
+    troupe_result_free(&result);
+}
+
+/* ---- blocking -------------------------------------------------------------------------------- */
+
+/* Waits for a slot as long as its caller has said. */
+static void slot_await(troupe_slot_t *slot)
+{
+    uint64_t deadline = slot->attempt.deadline_ns; /* Set before it was sent. */
+    if (!trp_slots_await(&slot, 1, 1, deadline)) {
+        (void)trp_slot_end(slot, TROUPE_ETIMEOUT); /* If it has ended just now: all the better. */
+    }
+}
+
+static troupe_err_t request_check(const troupe_request_t *request, uint32_t flags_not)
+{
+    if (request == NULL || request->proxy == NULL || request->method == NULL ||
+        (request->method->flags & flags_not) != 0) {
+        return TROUPE_EINVAL;
+    }
+    return TROUPE_OK;
+}
+
+static bool proxy_is_inside(const troupe_proxy_t *proxy)
+{
+    return thread_is_busy() || (proxy->rpc != NULL && trp_external_is_inside(proxy->rpc->runtime));
+}
+
+troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t *result)
+{
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = request_check(request, TROUPE_METHOD_ONEWAY | TROUPE_METHOD_STREAM);
+    if (err == TROUPE_OK && proxy_is_inside(request->proxy)) {
+        err = TROUPE_ETHREAD;
+    }
+    if (err == TROUPE_OK) {
+        err = slot_begin(request, true, &slot);
+    }
+    if (err != TROUPE_OK) {
+        return trp_result_fail(result, request, err);
+    }
+    slot_await(slot);
+    return slot_finish(slot, result);
+}
+
+/* ---- one-way --------------------------------------------------------------------------------- */
+
+static void oneway_on_done(troupe_slot_t *slot)
+{
+    troupe_proxy_t *proxy = slot->underway.proxy;
+    trp_pending_table_put(slot);
+    trp_proxy_unref(proxy);
+}
+
+/* An actor must not wait for a connection to an endpoint: a slot does, as long as another caller would. */
+static TRP_NOINLINE troupe_err_t oneway_park(const trp_draft_t *draft)
+{
+    troupe_proxy_t *proxy = draft->proxy;
+    uint64_t now = trp_clock_now();
+    const trp_underway_t underway = {.proxy = proxy, .method = draft->method, .begun_ns = now};
+    const trp_attempt_t attempt = {
+        .deadline_ns = trp_clock_add(now, trp_clock_from_ms(proxy->dispatch_timeout_ms)),
+        .request = {draft->data, (uint32_t)draft->size, 0}};
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = trp_proxy_ref(proxy);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_pending_table_take(proxy->pending, &underway, &attempt, &slot);
+    if (err == TROUPE_OK) {
+        trp_store_le64(draft->data + TRP_REQUEST_ID_OFFSET, slot->id);
+        err =
+            trp_rpc_connection_send(proxy->connection, trp_view_make(draft->data, draft->size), 0);
+    }
+    if (err == TROUPE_OK) {
+        trp_slot_give(slot, oneway_on_done);
+        return TROUPE_OK;
+    }
+    if (slot != NULL) {
+        trp_pending_table_put(slot);
+    }
+    trp_proxy_unref(proxy);
+    return err;
+}
+
+TRP_FLATTEN troupe_err_t troupe_proxy_send(const troupe_request_t *request)
+{
+    trp_draft_t draft;
+    trp_underway_t underway;
+    troupe_err_t err = request_check(request, 0);
+    if (err != TROUPE_OK || (request->method->flags & TROUPE_METHOD_ONEWAY) == 0) {
+        return TROUPE_EINVAL;
+    }
+    trp_underway_begin(&underway, request);
+    err = trp_rpc_request_write(&draft, request, &underway);
+    if (err == TROUPE_OK) {
+        trp_request_aim(draft.proxy, draft.data, &draft.choice, 0, (trp_time_left_t){0, 0});
+        trp_view_t frame = trp_view_make(draft.data, draft.size);
+        err = trp_ask_is_actor(draft.proxy) ? trp_ask_send(&draft)
+                                            : trp_proxy_post(draft.proxy, draft.choice.servant, 0,
+                                                             frame, draft_room_deadline(&draft));
+        if (err == TROUPE_EUNREACHABLE && draft.proxy->connection != NULL && *trp_here != NULL) {
+            err = oneway_park(&draft);
+        }
+    }
+    trp_rpc_request_end(&draft);
+    trp_underway_end(&underway, err);
+    return err;
+}
+
+/* ---- slots ----------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t **ret_slot)
+{
+    troupe_err_t err = request_check(request, TROUPE_METHOD_ONEWAY);
+    if (err != TROUPE_OK || ret_slot == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_slot_t *slot = NULL;
+    err = slot_begin(request, false, &slot);
+    if (err == TROUPE_OK) {
+        if (request->proxy->rpc != NULL) {
+            trp_rpc_watch_deadline(request->proxy->rpc, slot->attempt.deadline_ns);
+        }
+        *ret_slot = slot;
+    }
+    return err;
+}
+
+/* Each notes its place, and so loses it to a second one. */
+static bool slots_are_distinct(troupe_slot_t *const *slots, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (slots[i] == NULL) {
+            return false;
+        }
+        slots[i]->place = i;
+    }
+    for (size_t i = 0; i < len; i++) {
+        if (slots[i]->place != i) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool slot_is_stream(const troupe_slot_t *slot)
+{
+    return (slot->underway.method->flags & TROUPE_METHOD_STREAM) != 0;
+}
+
+bool troupe_slot_is_done(troupe_slot_t *slot)
+{
+    return slot != NULL && trp_slot_is_done(slot);
+}
+
+troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t done_min,
+                               uint32_t timeout_ms)
+{
+    if (slots == NULL || len == 0 || len > INT32_MAX || done_min > len ||
+        !slots_are_distinct(slots, len)) {
+        return TROUPE_EINVAL;
+    }
+    if (thread_is_busy()) {
+        return TROUPE_ETHREAD;
+    }
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
+    return trp_slots_await(slots, len, done_min == 0 ? len : done_min, deadline) ? TROUPE_OK
+                                                                                 : TROUPE_ETIMEOUT;
+}
+
+troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
+{
+    troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
+    if (slot == NULL || slot_is_stream(slot)) {
+        return trp_result_fail(result, NULL, TROUPE_EINVAL);
+    }
+    if (thread_is_busy() && !trp_slot_is_done(slot)) {
+        return trp_result_fail(result, NULL, TROUPE_ETHREAD);
+    }
+    *slot_p = NULL;
+    slot_await(slot);
+    return slot_finish(slot, result);
+}
+
+/* Tells the servant, with the key by which a host finds who has the call. One that doesn't arrive is a call that its
+ * deadline ends. */
+static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, uint64_t id)
+{
+    uint8_t frame[TRP_CANCEL_SIZE_MAX];
+    const troupe_proxy_t *proxy = slot->underway.proxy;
+    const trp_cancel_t cancel = {
+        .servant = servant,
+        .caller = id,
+        .stream = slot->stream != NULL ? slot->stream->id : 0,
+        .end_ns = slot->attempt.deadline_ns,
+        .headers = trp_attempt_headers(&slot->attempt),
+    };
+    size_t size = trp_cancel_put(proxy->rpc, &cancel, frame);
+    (void)!trp_proxy_post(proxy, servant, id, trp_view_make(frame, size), 0);
+}
+
+void troupe_slot_cancel(troupe_slot_t **slot_p)
+{
+    troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
+    if (slot == NULL) {
+        return;
+    }
+    *slot_p = NULL;
+    troupe_proxy_t *proxy = slot->underway.proxy;
+    uint64_t id = 0;
+    troupe_ref_t servant = troupe_ref_none();
+    bool is_waiting = trp_slot_abandon(slot, &id, &servant);
+    if (is_waiting || (slot->stream != NULL && slot->stream->has_more)) {
+        slot_send_cancel(slot, servant, id);
+    }
+    trp_reply_stream_free(slot->stream);
+    trp_underway_end(&slot->underway, TROUPE_ECANCELED);
+    trp_pending_table_put(slot);
+    trp_proxy_unref(proxy);
+}
+
+void troupe_slot_then(troupe_slot_t **slot_p, troupe_slot_fn fn, void *context)
+{
+    troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
+    if (slot != NULL && fn != NULL && !slot_is_stream(slot)) {
+        *slot_p = NULL;
+        slot->then = fn;
+        slot->then_context = context;
+        trp_slot_give(slot, slot_tell);
+    }
+}

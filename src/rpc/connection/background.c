@@ -1,0 +1,130 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a connection's lazy thread does: sends what the kernel didn't take at once and one-way calls that come in floods, reads for
+ * calls that nobody waits for, and connects for those who must not wait. A program that only makes blocking calls has none. */
+
+#include <poll.h>
+
+#include "base/clock.h"
+#include "rpc/connection/state.h"
+#include "rpc/pending/by_connection.h"
+
+#define BACKGROUND_SLICE_NS (50 * TRP_NS_PER_MS)
+#define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* For what a flood adds meanwhile. */
+
+/* Sends what waits. False: nothing did. */
+static bool background_send(trp_rpc_connection_t *connection)
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    uint64_t line = atomic_load(&connection->line);
+    bool has_work = line != 0 && connection->out.size > 0;
+    troupe_err_t err = has_work ? trp_rpc_connection_flush(connection) : TROUPE_OK;
+    bool is_full = connection->out.size > 0;
+    int fd = has_work ? connection->wire.fd : -1; /* Else who connects may just open it. */
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (err != TROUPE_OK) {
+        trp_rpc_connection_lose(connection, line, err);
+    } else if (has_work && is_full) {
+        (void)trp_rpc_socket_poll(fd, POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
+    } else if (has_work) {
+        trp_latch_t pause;
+        trp_latch_init(&pause);
+        (void)trp_latch_wait(&pause, trp_clock_now() + BACKGROUND_GATHER_NS);
+    }
+    return has_work;
+}
+
+/* Whether it has to lead: calls were given away that wait still, or a connection is wanted. */
+static bool background_must_lead(trp_rpc_connection_t *connection)
+{
+    if (atomic_load(&connection->line) != 0) {
+        atomic_store(&connection->must_connect, false);
+    }
+    if (atomic_load(&connection->must_read) &&
+        trp_pending_table_waiting(connection->pending) == 0) {
+        atomic_store(&connection->must_read, false);
+        /* One that was given away since the look is seen now. */
+        atomic_store(&connection->must_read, trp_pending_table_waiting(connection->pending) > 0);
+    }
+    return atomic_load(&connection->must_read) || atomic_load(&connection->must_connect);
+}
+
+/* Whoever waits for an answer of his own comes first, and does the same. */
+static void background_lead(trp_rpc_connection_t *connection)
+{
+    trp_latch_t latch;
+    trp_latch_init(&latch);
+    uint64_t now = trp_clock_now();
+    if (now >=
+        connection->sweep_ns) { /* Nobody else sees the deadlines of calls that were given away. */
+        uint64_t next = trp_pending_table_sweep(connection->pending, now);
+        connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
+    }
+    if (trp_leader_await(&connection->lead, &latch, false, connection->sweep_ns)) {
+        bool is_connected = atomic_load(&connection->line) != 0;
+        trp_rpc_connection_step(connection, &latch,
+                                is_connected ? connection->sweep_ns : now + connection->connect_ns);
+        trp_leader_pass(&connection->lead);
+    }
+}
+
+/* Closes the connection unless somebody uses it. Who has a call has a slot; who sends one-way calls leaves a trace. */
+static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
+{
+    if (!trp_leader_try(&connection->lead)) {
+        return false;
+    }
+    bool is_unused = trp_pending_table_is_unused(connection->pending);
+    (void)pthread_mutex_lock(&connection->mutex);
+    is_unused = is_unused && connection->burst_ns <= used_ns && connection->out.size == 0;
+    if (is_unused) {
+        atomic_store(&connection->line, 0);
+    }
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (is_unused) {
+        trp_rpc_connection_hang_up(connection);
+    }
+    trp_leader_pass(&connection->lead);
+    return is_unused;
+}
+
+/* Waits until the connection has been unused for long enough. False: there is nothing to wait for. */
+static bool background_watch_idle(trp_rpc_connection_t *connection)
+{
+    bool is_there = atomic_load(&connection->line) != 0 || atomic_load(&connection->is_resting);
+    if (connection->idle_ns == 0 || !is_there) {
+        return false;
+    }
+    uint64_t now = trp_clock_now();
+    uint64_t heard = atomic_load_explicit(&connection->heard_ns, memory_order_relaxed);
+    (void)pthread_mutex_lock(&connection->mutex);
+    uint64_t used = connection->burst_ns > heard ? connection->burst_ns : heard;
+    (void)pthread_mutex_unlock(&connection->mutex);
+    uint64_t end = trp_clock_add(used, connection->idle_ns);
+    if (now < end || !background_close(connection, used)) {
+        (void)trp_latch_wait(&connection->lazy_thread.latch,
+                             now < end ? end : now + connection->idle_ns);
+    }
+    return true;
+}
+
+bool trp_rpc_connection_do_duty(void *context)
+{
+    trp_rpc_connection_t *connection = context;
+    if (background_send(connection)) {
+        return true;
+    }
+    bool must_lead = background_must_lead(connection);
+    if (must_lead) {
+        background_lead(connection);
+    }
+    return must_lead || background_watch_idle(connection);
+}
+
+troupe_err_t trp_rpc_connection_attend(void *context)
+{
+    trp_rpc_connection_t *connection = context;
+    atomic_store(&connection->must_read, true);
+    return trp_lazy_thread_rouse(&connection->lazy_thread);
+}

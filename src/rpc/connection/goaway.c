@@ -1,0 +1,157 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Endpoints that stop. Such a one says good-bye, with the ids of the calls that it has begun and will answer. All others
+ * that were sent by that connection it has never seen: they are made again by the next one, whichever methods they call.
+ *
+ *     line 7 --good-bye: a, b--> calls a, b: line 8, read by a farewell until they are answered
+ *                                all others: parked, until there is line 9 */
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "rpc/connection/state.h"
+#include "rpc/pending/by_connection.h"
+
+#define PART_SLICE_NS (50 * TRP_NS_PER_MS)
+
+/* ---- farewells ------------------------------------------------------------------------------- */
+
+static void farewell_end(trp_farewell_t *farewell, uint64_t line)
+{
+    trp_rpc_socket_close(&farewell->wire);
+    trp_buf_fini(&farewell->in.buf);
+    trp_pending_table_end_all(farewell->connection->pending, trp_slot_is_on_line, &line,
+                              TROUPE_EUNREACHABLE);
+    atomic_store(&farewell->line, 0);
+}
+
+/* Reads until nobody waits for anything any more. */
+static bool farewell_work(void *context)
+{
+    trp_farewell_t *farewell = context;
+    trp_rpc_connection_t *connection = farewell->connection;
+    uint64_t line = atomic_load(&farewell->line);
+    if (line == 0) {
+        return false;
+    }
+    troupe_err_t err = trp_rpc_connection_take(connection, &farewell->in);
+    if (err == TROUPE_OK &&
+        trp_pending_table_has(connection->pending, trp_slot_is_on_line, &line)) {
+        err = trp_intake_fill(&farewell->in, &farewell->wire, trp_clock_now() + PART_SLICE_NS);
+        if (err == TROUPE_OK || err == TROUPE_ETIMEOUT) {
+            return true;
+        }
+    }
+    farewell_end(farewell, line);
+    return true;
+}
+
+void trp_farewells_init(trp_rpc_connection_t *connection)
+{
+    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
+        trp_farewell_t *farewell = &connection->farewells[i];
+        farewell->connection = connection;
+        trp_lazy_thread_init(&farewell->lazy_thread, farewell_work, farewell);
+        trp_rpc_socket_init(&farewell->wire, &connection->is_closed);
+    }
+}
+
+void trp_farewells_stop(trp_rpc_connection_t *connection)
+{
+    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
+        trp_lazy_thread_stop(&connection->farewells[i].lazy_thread);
+    }
+}
+
+void trp_farewells_fini(trp_rpc_connection_t *connection)
+{
+    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
+        trp_farewell_t *farewell = &connection->farewells[i];
+        trp_lazy_thread_fini(&farewell->lazy_thread);
+        trp_rpc_socket_fini(&farewell->wire);
+        trp_buf_fini(&farewell->in.buf);
+    }
+}
+
+static bool slot_wants_line(const troupe_slot_t *slot, const void *context)
+{
+    (void)context;
+    return slot->attempt.servant.id == 0;
+}
+
+bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection)
+{
+    bool is_on = false;
+    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
+        is_on = is_on || atomic_load(&connection->farewells[i].line) != 0;
+    }
+    return is_on && !atomic_load(&connection->must_connect) &&
+           !trp_pending_table_has(connection->pending, slot_wants_line, NULL);
+}
+
+/* ---- parting --------------------------------------------------------------------------------- */
+
+void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t ids = {NULL, 0};
+    uint64_t id = 0;
+    uint64_t rest = ++connection->lines;
+    bool is_any = false;
+    (void)pthread_mutex_lock(&connection->mutex);
+    uint64_t line = atomic_load(&connection->line);
+    atomic_store(&connection->line, 0);
+    trp_buf_clear(&connection->out); /* Nobody would read it. */
+    trp_text_copy(connection->text, sizeof(connection->text), "the endpoint stops");
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (trp_answer_get(frame, &answer, &headers, &ids) != TROUPE_OK) {
+        ids.size = 0;
+    }
+    while (trp_view_take_u64(&ids, &id) == TROUPE_OK) {
+        is_any = trp_pending_table_mark(connection->pending, id, rest) || is_any;
+    }
+    connection->is_parted = true;
+    connection->parting = is_any ? rest : 0;
+    connection->place++; /* Others may be there for longer. */
+    if (line != 0) {
+        trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line, TROUPE_ESTOPPED);
+    }
+}
+
+static trp_farewell_t *connection_free_farewell(trp_rpc_connection_t *connection)
+{
+    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
+        if (atomic_load(&connection->farewells[i].line) == 0) {
+            return &connection->farewells[i];
+        }
+    }
+    return NULL;
+}
+
+void trp_rpc_connection_see_off(trp_rpc_connection_t *connection)
+{
+    uint64_t line = connection->parting;
+    trp_farewell_t *farewell = line != 0 ? connection_free_farewell(connection) : NULL;
+    connection->is_parted = false;
+    connection->parting = 0;
+    if (farewell != NULL) {
+        (void)pthread_mutex_lock(&connection->mutex);
+        trp_rpc_socket_move(&farewell->wire, &connection->wire);
+        (void)pthread_mutex_unlock(&connection->mutex);
+        farewell->in = connection->in;
+        trp_buf_init(&connection->in.buf, farewell->in.buf.limit);
+        atomic_store(&farewell->line, line);
+    }
+    trp_rpc_connection_hang_up(connection);
+    if (line != 0 &&
+        (farewell == NULL || trp_lazy_thread_rouse(&farewell->lazy_thread) != TROUPE_OK)) {
+        /* Too many endpoints stop at a time, or there is no thread: as if the connection had broken. */
+        if (farewell != NULL) {
+            farewell_end(farewell, line);
+        } else {
+            trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line,
+                                      TROUPE_EUNREACHABLE);
+        }
+    }
+}

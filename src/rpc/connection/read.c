@@ -1,0 +1,106 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reading by connections: from bytes to answers, and to those who wait for them. */
+
+#include "base/clock.h"
+#include "rpc/connection/state.h"
+
+#define READ_SIZE ((size_t)4 * 1024)             /* Room for this much at least, */
+#define READ_ROOM_SIZE ((size_t)64 * 1024)       /* or this much to begin with. */
+#define READ_ROOM_KEEP_MAX ((size_t)1024 * 1024) /* What a large answer needed isn't kept. */
+#define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024) /* No answer has more. */
+
+/* Behind what is there already: memory grows with what has come, not with what is announced. */
+troupe_err_t trp_intake_fill(trp_intake_t *in, trp_rpc_socket_t *wire, uint64_t deadline_ns)
+{
+    trp_buf_t *buf = &in->buf;
+    size_t got = 0;
+    troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_ROOM_SIZE : READ_SIZE);
+    if (err == TROUPE_OK) {
+        err = trp_rpc_socket_read(wire, buf->data + buf->size, buf->capacity - buf->size,
+                                  deadline_ns, &got);
+    }
+    buf->size += got;
+    return err;
+}
+
+troupe_err_t trp_intake_next(trp_intake_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame)
+{
+    size_t left = in->buf.size - *at;
+    size_t skipped = in->skip < left ? in->skip : left;
+    in->skip -= skipped;
+    left -= skipped;
+    *at += skipped;
+    if (left < TRP_FRAME_HEAD_SIZE) {
+        return TROUPE_EAGAIN;
+    }
+    size_t size = trp_load_le32(in->buf.data + *at);
+    if (size < TRP_ANSWER_SIZE || size > READ_FRAME_SIZE_MAX) {
+        return TROUPE_EPROTOCOL;
+    }
+    size_t wanted = size <= size_max ? size : TRP_ANSWER_SIZE;
+    if (wanted > left - TRP_FRAME_HEAD_SIZE) {
+        return TROUPE_EAGAIN;
+    }
+    *ret_frame = trp_view_make(in->buf.data + *at + TRP_FRAME_HEAD_SIZE, wanted);
+    *at += TRP_FRAME_HEAD_SIZE + wanted;
+    in->skip = size - wanted;
+    return size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+}
+
+void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t frame,
+                             troupe_err_t error)
+{
+    bool is_whole = error == TROUPE_OK;
+    const trp_caller_answer_t answer = {
+        .id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET),
+        .error = error,
+        .data = is_whole ? frame.data : NULL,
+        .size = is_whole ? frame.size : 0,
+    };
+    (void)trp_pending_table_answer(connection->pending, &answer); /* Else it is late. */
+}
+
+troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_intake_t *in)
+{
+    bool is_current = in == &connection->in;
+    trp_view_t frame;
+    size_t at = 0;
+    troupe_err_t err = TROUPE_OK;
+    while ((err = trp_intake_next(in, connection->answer_size_max, &at, &frame)) == TROUPE_OK ||
+           err == TROUPE_ETOOBIG) {
+        uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
+        uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
+        if (TRP_LIKELY(id > TRP_RPC_CONNECTION_ASK_ID && status != TROUPE_EVERSION)) {
+            trp_rpc_connection_give(connection, frame, err);
+        } else if (is_current) {
+            trp_rpc_connection_heed(connection, frame);
+        } else {
+            trp_rpc_connection_give(connection, frame, TROUPE_EVERSION);
+        }
+    }
+    trp_buf_consume(&in->buf, at);
+    if (in->buf.size == 0 && in->buf.capacity > READ_ROOM_KEEP_MAX) {
+        trp_buf_fini(&in->buf);
+    }
+    return err == TROUPE_EAGAIN ? TROUPE_OK : err;
+}
+
+void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns)
+{
+    troupe_err_t err = trp_intake_fill(&connection->in, &connection->wire, deadline_ns);
+    if (err == TROUPE_ETIMEOUT) {
+        return;
+    }
+    atomic_store_explicit(&connection->heard_ns, trp_clock_coarse(), memory_order_relaxed);
+    if (err == TROUPE_OK) {
+        err = trp_rpc_connection_take(connection, &connection->in);
+    }
+    if (TRP_UNLIKELY(connection->is_parted)) {
+        trp_rpc_connection_see_off(connection);
+    }
+    if (err != TROUPE_OK) {
+        trp_rpc_connection_lose(connection, line, err);
+    }
+}

@@ -1,0 +1,335 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Sending by connections. */
+
+#include <poll.h>
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "rpc/connection/state.h"
+#include "rpc/pending/by_connection.h"
+
+#define CONNECTION_QUIET_NS                                                                        \
+    (100 * TRP_NS_PER_MS)       /* Then it is asked whether the server is still there. */
+#define CONNECTION_BURST_LEN 8u /* Calls within a tick that are a flood, */
+#define CONNECTION_TICK_MAX_NS                                                                     \
+    (10 * TRP_NS_PER_MS) /* and ticks this far apart have nothing to do with each other. */
+#define CONNECTION_BATCH_SIZE ((size_t)32 * 1024) /* So much isn't left to the lazy thread. */
+#define CONNECTION_HEAR_MAX 100u /* Times that a connection is read that can't be written to, */
+#define CONNECTION_HEAR_NS (5 * TRP_NS_PER_MS) /* each for so long at most. */
+#define CONNECTION_ASK_NS                                                                          \
+    (50 * TRP_NS_PER_MS) /* So often it is asked whether somebody serves now. */
+
+/* ---- output: with the mutex held ------------------------------------------------------------- */
+
+troupe_err_t trp_rpc_connection_keep(trp_rpc_connection_t *connection, trp_view_t head,
+                                     trp_view_t rest, size_t sent)
+{
+    trp_buf_t *out = &connection->out;
+    size_t size = head.size + rest.size;
+    TRP_ASSERT(sent <= size);
+    troupe_err_t err = trp_buf_reserve(out, size - sent);
+    if (err != TROUPE_OK || sent == size) {
+        return err;
+    }
+    size_t head_sent = sent < head.size ? sent : head.size;
+    (void)!trp_buf_append(out, head.data + head_sent, head.size - head_sent);
+    if (rest.size > 0) {
+        size_t rest_sent = sent - head_sent;
+        (void)!trp_buf_append(out, rest.data + rest_sent, rest.size - rest_sent);
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection)
+{
+    trp_buf_t *out = &connection->out;
+    const trp_view_t none = {NULL, 0};
+    size_t sent = 1;
+    while (out->size > 0 && sent > 0) {
+        troupe_err_t err = trp_rpc_socket_write(&connection->wire, trp_buf_view(out), none, &sent);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        trp_buf_consume(out, sent);
+    }
+    if (out->size == 0 && out->capacity > 2 * TRP_RPC_CONNECTION_OUT_MAX) {
+        trp_buf_fini(out); /* Grown for a large frame. */
+    }
+    return TROUPE_OK;
+}
+
+/* Whether calls come so fast, with nobody waiting for an answer meanwhile, that a system call for each is a waste. */
+static bool connection_is_flooded(trp_rpc_connection_t *connection)
+{
+    uint64_t tick = trp_clock_coarse();
+    if (tick != connection->burst_ns) {
+        connection->is_flood = connection->burst > CONNECTION_BURST_LEN &&
+                               tick - connection->burst_ns < CONNECTION_TICK_MAX_NS;
+        connection->burst_ns = tick;
+        connection->burst = 0;
+    }
+    connection->burst++;
+    return (connection->is_flood || connection->burst > CONNECTION_BURST_LEN) &&
+           !atomic_load_explicit(&connection->must_read, memory_order_relaxed);
+}
+
+/* Waits until the rest of what was sent before has left far enough. EAGAIN: the connection has ended meanwhile. */
+static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint64_t line,
+                                         size_t size, uint64_t deadline_ns)
+{
+    const trp_buf_t *out = &connection->out;
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && out->size > 0 && out->size + size > TRP_RPC_CONNECTION_OUT_MAX) {
+        err = trp_rpc_connection_flush(connection);
+        if (err != TROUPE_OK || out->size == 0 || out->size + size <= TRP_RPC_CONNECTION_OUT_MAX) {
+            return err;
+        }
+        int fd = connection->wire.fd;
+        (void)pthread_mutex_unlock(&connection->mutex);
+        /* Should it be closed now, this waits for nothing or for somebody else's, and the look below finds out. */
+        bool has_room = trp_rpc_socket_poll(fd, POLLOUT, deadline_ns);
+        (void)pthread_mutex_lock(&connection->mutex);
+        err = atomic_load(&connection->line) != line ? TROUPE_EAGAIN
+              : has_room                             ? TROUPE_OK
+                                                     : TROUPE_EFULL;
+    }
+    return err;
+}
+
+/* A frame for the kernel at once, if nothing is before it. */
+static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_t head,
+                                     trp_view_t rest)
+{
+    size_t sent = 0;
+    troupe_err_t err = trp_rpc_socket_write(&connection->wire, head, rest, &sent);
+    if (err == TROUPE_OK && sent < head.size + rest.size) {
+        err = trp_rpc_connection_keep(connection, head, rest, sent);
+        /* Half a frame can't be taken back. */
+        err = err != TROUPE_OK && sent > 0 ? TROUPE_EUNREACHABLE : err;
+    }
+    return err;
+}
+
+/* The same behind what waits. */
+static troupe_err_t connection_join(trp_rpc_connection_t *connection, trp_view_t head,
+                                    trp_view_t rest, bool may_wait)
+{
+    troupe_err_t err = trp_rpc_connection_keep(connection, head, rest, 0);
+    if (err == TROUPE_OK && !(may_wait && connection->out.size < CONNECTION_BATCH_SIZE)) {
+        err = trp_rpc_connection_flush(connection);
+    }
+    return err;
+}
+
+void trp_rpc_connection_hurry(trp_rpc_connection_t *connection)
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    uint64_t line = atomic_load_explicit(&connection->line, memory_order_relaxed);
+    troupe_err_t err = line != 0 ? trp_rpc_connection_flush(connection) : TROUPE_OK;
+    connection->burst = 0;
+    connection->is_flood = false;
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        trp_rpc_connection_lose(connection, line, err);
+    }
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint64_t line,
+                                          trp_view_t frame, uint64_t deadline_ns)
+{
+    uint8_t bytes[TRP_FRAME_HEAD_SIZE + TRP_REQUEST_SIZE];
+    if (atomic_load_explicit(&connection->line, memory_order_relaxed) != line) {
+        return TROUPE_EAGAIN;
+    }
+    trp_store_le32(bytes, (uint32_t)frame.size);
+    memcpy(bytes + TRP_FRAME_HEAD_SIZE, frame.data, TRP_REQUEST_SIZE);
+    if (frame.data[0] == TRP_REQUEST_CALL) {
+        if (TRP_UNLIKELY(frame.size > connection->terms.request_size)) {
+            return TROUPE_ETOOBIG;
+        }
+        if (TRP_UNLIKELY(connection->terms.contract == 0) &&
+            (frame.data[1] & TRP_REQUEST_ONEWAY) != 0) {
+            return TROUPE_ENOENT; /* Nobody would tell its caller later. */
+        }
+        /* The servant's version, which this connection has asked for. */
+        trp_store_le64(bytes + TRP_FRAME_HEAD_SIZE + TRP_REQUEST_CONTRACT_OFFSET,
+                       connection->terms.contract);
+        bytes[TRP_FRAME_HEAD_SIZE + 1] &=
+            (uint8_t) ~(connection->terms.is_once ? TRP_REQUEST_IDEMPOTENT : 0);
+    }
+    trp_view_t head = trp_view_make(bytes, sizeof(bytes));
+    trp_view_t rest = trp_view_make(frame.data + TRP_REQUEST_SIZE, frame.size - TRP_REQUEST_SIZE);
+    bool may_wait = connection_is_flooded(connection);
+    if (!may_wait && connection->out.size == 0 && connection->wire.ssl == NULL) {
+        return connection_write(connection, head, rest);
+    }
+    troupe_err_t err =
+        connection_make_room(connection, line, sizeof(bytes) + rest.size, deadline_ns);
+    return err == TROUPE_OK ? connection_join(connection, head, rest, may_wait) : err;
+}
+
+/* EAGAIN: that connection has ended, and nothing of the frame was understood there. */
+static troupe_err_t connection_put(trp_rpc_connection_t *connection, uint64_t line,
+                                   trp_view_t frame, uint64_t deadline_ns)
+{
+    (void)pthread_mutex_lock(&connection->mutex);
+    troupe_err_t err = connection_put_locked(connection, line, frame, deadline_ns);
+    bool is_left = connection->out.size > 0;
+    (void)pthread_mutex_unlock(&connection->mutex);
+    if (TRP_UNLIKELY(is_left)) {
+        (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else the next call sends it. */
+    }
+    return err;
+}
+
+/* Who was silent for a while may have gone; to find that out before a call is lost costs one look. */
+static void connection_look(trp_rpc_connection_t *connection)
+{
+    uint64_t now = trp_clock_coarse();
+    uint64_t heard = atomic_load_explicit(&connection->heard_ns, memory_order_relaxed);
+    if (now - heard < CONNECTION_QUIET_NS || !trp_leader_try(&connection->lead)) {
+        return;
+    }
+    uint64_t line = atomic_load(&connection->line);
+    atomic_store_explicit(&connection->heard_ns, now, memory_order_relaxed);
+    if (line != 0) {
+        trp_rpc_connection_read(connection, line, 0);
+    }
+    trp_leader_pass(&connection->lead);
+}
+
+/* The present connection's number; if need be one is made. */
+static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                    uint64_t *ret_line)
+{
+    trp_latch_t latch;
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && (*ret_line = atomic_load(&connection->line)) == 0) {
+        trp_latch_init(&latch);
+        atomic_store(&connection->must_connect, true);
+        if (deadline_ns == 0) { /* On a dispatcher, which must not wait. */
+            err = trp_lazy_thread_rouse(&connection->lazy_thread);
+            return err == TROUPE_OK ? TROUPE_EUNREACHABLE : err;
+        }
+        if (atomic_load(&connection->is_closed)) {
+            err = TROUPE_ESTOPPED;
+        } else if (trp_leader_await(&connection->lead, &latch, true, deadline_ns)) {
+            if (atomic_load(&connection->line) == 0) {
+                err = trp_rpc_connection_connect(connection, &latch, deadline_ns);
+            }
+            trp_leader_pass(&connection->lead);
+        } else if (!trp_latch_is_set(&latch)) {
+            err = TROUPE_EUNREACHABLE;
+        }
+        /* What may be better soon is tried again as long as there is time. */
+        if (err != TROUPE_OK && !trp_rpc_connection_is_refusal(err) && err != TROUPE_ESTOPPED) {
+            err = trp_clock_now() < deadline_ns ? TROUPE_OK : err;
+        }
+    }
+    return err;
+}
+
+/* What can't be written to has ended. What it has said before is heard first: maybe a good-bye, and which calls it has never
+ * seen. */
+static void connection_hear_out(trp_rpc_connection_t *connection, uint64_t line, bool may_wait)
+{
+    for (uint32_t i = 0; i < CONNECTION_HEAR_MAX && atomic_load(&connection->line) == line; i++) {
+        trp_latch_t latch;
+        uint64_t until = may_wait ? trp_clock_now() + CONNECTION_HEAR_NS : 0;
+        trp_latch_init(&latch);
+        bool leads = may_wait ? trp_leader_await(&connection->lead, &latch, false, until)
+                              : trp_leader_try(&connection->lead);
+        if (leads && atomic_load(&connection->line) == line) {
+            trp_rpc_connection_read(connection, line, until);
+        }
+        if (leads) {
+            trp_leader_pass(&connection->lead);
+        }
+    }
+    trp_rpc_connection_lose(connection, line, TROUPE_EUNREACHABLE);
+}
+
+/* By the connection that there is now. EAGAIN: it has ended; the call can go by another one. */
+static troupe_err_t connection_try(trp_rpc_connection_t *connection, trp_view_t frame, uint64_t id,
+                                   uint64_t deadline_ns)
+{
+    uint64_t line = 0;
+    troupe_err_t err = connection_line(connection, deadline_ns, &line);
+    bool may_park = deadline_ns == 0 && id != 0 && frame.data[0] == TRP_REQUEST_CALL;
+    if (err == TROUPE_EUNREACHABLE && may_park) {
+        if (trp_pending_table_park(connection->pending, id) &&
+            atomic_load(&connection->line) != 0) {
+            trp_rpc_connection_resume(connection); /* Who connected has not seen it. */
+        }
+        return TROUPE_OK;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (id != 0 && !trp_pending_table_mark(connection->pending, id, line)) {
+        return TROUPE_OK; /* It has ended meanwhile, and has its result. */
+    }
+    err = connection_put(connection, line, frame, deadline_ns);
+    if (err == TROUPE_ENOENT && trp_rpc_connection_rest(connection, line)) {
+        return TROUPE_EAGAIN; /* And asks first. */
+    }
+    if (err != TROUPE_EUNREACHABLE) {
+        return err;
+    }
+    if (id != 0) { /* Not one of those that end with this connection. */
+        (void)trp_pending_table_mark(connection->pending, id, 0);
+    }
+    connection_hear_out(connection, line, deadline_ns != 0);
+    return TROUPE_EAGAIN;
+}
+
+TRP_NOINLINE troupe_err_t trp_rpc_connection_send(trp_rpc_connection_t *connection,
+                                                  trp_view_t frame, uint64_t deadline_ns)
+{
+    TRP_ASSERT(frame.size >= TRP_REQUEST_SIZE);
+    bool is_cancel = frame.data[0] == TRP_REQUEST_CANCEL;
+    uint64_t id = is_cancel ? 0 : trp_load_le64(frame.data + TRP_REQUEST_ID_OFFSET);
+    if (atomic_load(&connection->line) != 0) {
+        connection_look(connection);
+    } else if (is_cancel) {
+        return TROUPE_EUNREACHABLE; /* Who has gone need not be told. */
+    }
+    troupe_err_t err = TROUPE_EAGAIN;
+    while (err == TROUPE_EAGAIN) {
+        err = connection_try(connection, frame, id, deadline_ns);
+    }
+    return err;
+}
+
+troupe_err_t trp_rpc_connection_reach(trp_rpc_connection_t *connection, uint64_t deadline_ns)
+{
+    uint64_t line = 0;
+    return connection_line(connection, deadline_ns, &line);
+}
+
+troupe_err_t trp_rpc_connection_wait(trp_rpc_connection_t *connection, uint64_t deadline_ns)
+{
+    troupe_err_t err = trp_rpc_connection_reach(connection, deadline_ns);
+    uint64_t next = trp_clock_now() + CONNECTION_ASK_NS;
+    while (trp_rpc_connection_is_unserved(err) && next < deadline_ns) {
+        trp_latch_t pause;
+        trp_latch_init(&pause);
+        (void)trp_latch_wait(&pause, next);
+        troupe_err_t last = trp_rpc_connection_reach(connection, deadline_ns);
+        uint64_t now = trp_clock_now();
+        /* A question that the deadline has cut off says nothing: the answer before it holds. */
+        err = last == TROUPE_EUNREACHABLE && now >= deadline_ns ? err : last;
+        next = now + CONNECTION_ASK_NS;
+    }
+    if (trp_rpc_connection_is_unserved(err)) { /* There is no time to ask once more. */
+        trp_latch_t pause;
+        trp_latch_init(&pause);
+        (void)trp_latch_wait(&pause, deadline_ns);
+    }
+    return err == TROUPE_ENOENT ? TROUPE_ETIMEOUT : err;
+}

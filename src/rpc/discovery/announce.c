@@ -1,0 +1,330 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/discovery/announce.h"
+
+#include <string.h>
+#include <time.h>
+
+#include <troupe/service.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/limits.h"
+#include "rpc/discovery/announce_codec.h"
+#include "rpc/discovery/drain_ack.h"
+#include "rpc/discovery/version_check.h"
+#include "rpc/internal.h"
+
+#define ANNOUNCE_AGAIN_NS (100 * TRP_NS_PER_MS)
+
+static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_announce_init(trp_announce_t *tell)
+{
+    pthread_condattr_t attributes;
+    memset(tell, 0, sizeof(*tell));
+    tell->again.fn = announce_on_alarm;
+    (void)pthread_mutex_init(&tell->mutex, NULL);
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(&tell->changed, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
+void trp_announce_fini(trp_announce_t *tell)
+{
+    trp_free(tell->own);
+    trp_free(tell->peers);
+    (void)pthread_cond_destroy(&tell->changed);
+    (void)pthread_mutex_destroy(&tell->mutex);
+}
+
+/* Room for one more element. */
+static troupe_err_t announce_reserve(void **items, size_t len, size_t *capacity, size_t size,
+                                     size_t max)
+{
+    if (len < *capacity) {
+        return TROUPE_OK;
+    }
+    if (len == max) {
+        return TROUPE_EFULL;
+    }
+    size_t wanted = len * 2 + 8;
+    void *grown = trp_realloc(*items, wanted * size);
+    if (grown == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *items = grown;
+    *capacity = wanted;
+    return TROUPE_OK;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* All that this node serves. NULL without memory. */
+static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
+{
+    trp_announce_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    const trp_announcement_t offer = {
+        .servants = tell->own,
+        .len = tell->is_draining ? 0 : (uint32_t)tell->own_len,
+        .flags = TRP_ANNOUNCE_KNOWS_QUIET | (tell->is_draining ? TRP_ANNOUNCE_STOPS : 0),
+    };
+    uint8_t *data = trp_announcement_write(&offer, ret_size);
+    (void)pthread_mutex_unlock(&tell->mutex);
+    return data;
+}
+
+/* ---- telling: on the system dispatcher ------------------------------------------------------- */
+
+/* Whether there is no need to tell it again. */
+static bool announce_peer(trp_rpc_t *rpc, uint64_t uid, const uint8_t *data, size_t size)
+{
+    troupe_err_t err = trp_link_control_send(rpc->link, uid, TRP_SERVICE_RPC, data, size);
+    /* Without a session it is told when the next one begins. */
+    return err != TROUPE_EFULL && err != TROUPE_ENOMEM;
+}
+
+static uint64_t announce_peer_at(trp_announce_t *tell, size_t index)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    uint64_t uid = index < tell->peers_len ? tell->peers[index].uid : 0;
+    (void)pthread_mutex_unlock(&tell->mutex);
+    return uid;
+}
+
+static void announce_all(trp_dispatcher_t *d, trp_rpc_t *rpc)
+{
+    size_t size = 0;
+    uint8_t *data = announce_write(rpc, &size);
+    bool is_told = data != NULL;
+    uint64_t uid = 0;
+    for (size_t i = 0; data != NULL && (uid = announce_peer_at(&rpc->tell, i)) != 0; i++) {
+        is_told = announce_peer(rpc, uid, data, size) && is_told;
+    }
+    trp_free(data);
+    if (!is_told) {
+        trp_alarm_set(d, &rpc->tell.again, d->now + ANNOUNCE_AGAIN_NS);
+    }
+}
+
+static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    announce_all(d, TRP_CONTAINER_OF(alarm, trp_rpc_t, tell.again));
+}
+
+static void announce_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_rpc_t *rpc = NULL;
+    TRP_ASSERT(size == sizeof(rpc));
+    memcpy(&rpc, payload, sizeof(rpc));
+    announce_all(d, rpc);
+}
+
+troupe_err_t trp_announce_everybody(trp_rpc_t *rpc)
+{
+    return trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), announce_task,
+                            &rpc, sizeof(rpc));
+}
+
+/* ---- own servants: any thread ---------------------------------------------------------------- */
+
+/* Locked. */
+static trp_servant_info_t *announce_find(const trp_announce_t *tell, troupe_ref_t servant)
+{
+    for (size_t i = 0; i < tell->own_len; i++) {
+        if (troupe_ref_equal(tell->own[i].servant, servant)) {
+            return &tell->own[i];
+        }
+    }
+    return NULL;
+}
+
+/* Locked: makes this node's own picture and the others' follow. */
+static troupe_err_t announce_changed(trp_rpc_t *rpc)
+{
+    const trp_announce_t *tell = &rpc->tell;
+    troupe_err_t err =
+        trp_service_directory_set_node(&rpc->known, rpc->runtime->uid, tell->own, tell->own_len);
+    if (err == TROUPE_OK && rpc->link != NULL) {
+        err = trp_announce_everybody(rpc);
+    }
+    return err;
+}
+
+troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
+{
+    trp_announce_t *tell = &rpc->tell;
+    troupe_err_t err = TROUPE_OK;
+    (void)pthread_mutex_lock(&tell->mutex);
+    if (announce_find(tell, info->servant) == NULL) {
+        void *own = tell->own;
+        err = announce_reserve(&own, tell->own_len, &tell->own_capacity, sizeof(*tell->own),
+                               TRP_ANNOUNCEMENT_LEN_MAX);
+        tell->own = own;
+        if (err == TROUPE_OK) {
+            tell->own[tell->own_len++] = *info;
+            err = announce_changed(rpc);
+            tell->own_len -= err != TROUPE_OK;
+        }
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    return err;
+}
+
+void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant)
+{
+    trp_announce_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    trp_servant_info_t *info = announce_find(tell, servant);
+    if (info != NULL) {
+        *info = tell->own[--tell->own_len];
+        /* Others who aren't told call it in vain, and then another one. */
+        (void)!announce_changed(rpc);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+/* ---- peers ----------------------------------------------------------------------------------- */
+
+/* Locked. Its index; `peers_len`: it isn't there. */
+static size_t announce_find_peer(const trp_announce_t *tell, uint64_t uid)
+{
+    size_t i = 0;
+    while (i < tell->peers_len && tell->peers[i].uid != uid) {
+        i++;
+    }
+    return i;
+}
+
+static void announce_add_peer(trp_announce_t *tell, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    void *peers = tell->peers;
+    if (announce_find_peer(tell, uid) == tell->peers_len &&
+        announce_reserve(&peers, tell->peers_len, &tell->peers_capacity, sizeof(*tell->peers),
+                         TRP_ANNOUNCE_PEERS_MAX) == TROUPE_OK) {
+        tell->peers = peers;
+        tell->peers[tell->peers_len++] = (trp_announce_peer_t){.uid = uid};
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+/* Whether it says when it has nothing under way here. */
+static void announce_set_knows_quiet(trp_announce_t *tell, uint64_t uid, bool knows)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = announce_find_peer(tell, uid);
+    if (at < tell->peers_len) {
+        tell->peers[at].knows_quiet = knows;
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+void trp_announce_quiet(trp_announce_t *tell, uint64_t uid)
+{
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = announce_find_peer(tell, uid);
+    if (at < tell->peers_len) {
+        tell->peers[at].is_awaited = false;
+        (void)pthread_cond_broadcast(&tell->changed);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+}
+
+void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node)
+{
+    trp_announce_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    size_t at = announce_find_peer(tell, node);
+    if (at < tell->peers_len) {
+        tell->peers[at] = tell->peers[--tell->peers_len];
+        (void)pthread_cond_broadcast(&tell->changed);
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)!trp_service_directory_set_node(&rpc->known, node, NULL, 0); /* Less never fails. */
+}
+
+void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event)
+{
+    trp_rpc_t *rpc = context;
+    if (event->kind == TRP_LINK_EVENT_UP) {
+        size_t size = 0;
+        announce_add_peer(&rpc->tell, event->uid);
+        uint8_t *data = announce_write(rpc, &size);
+        if (data == NULL || !announce_peer(rpc, event->uid, data, size)) {
+            trp_alarm_set(d, &rpc->tell.again, d->now + ANNOUNCE_AGAIN_NS);
+        }
+        trp_free(data);
+        trp_service_directory_set_reachable(&rpc->known, event->uid, true);
+        trp_rpc_judge(rpc);
+    } else if (event->kind == TRP_LINK_EVENT_LOST) {
+        announce_set_knows_quiet(&rpc->tell, event->uid, false); /* It may never come back. */
+        trp_announce_quiet(&rpc->tell, event->uid);
+        trp_service_directory_set_reachable(&rpc->known, event->uid, false);
+    } else if (event->kind == TRP_LINK_EVENT_BYE || event->kind == TRP_LINK_EVENT_REPLACED ||
+               event->kind == TRP_LINK_EVENT_GONE) {
+        trp_announce_node_down(rpc, event->uid);
+    }
+}
+
+/* ---- what others tell ------------------------------------------------------------------------ */
+
+static troupe_err_t told_serves(trp_rpc_t *rpc, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
+{
+    trp_announcement_t offer;
+    troupe_err_t err = trp_announcement_read(data, uid, &offer);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_service_directory_set_node(&rpc->known, uid, offer.servants, offer.len);
+    trp_free(offer.servants);
+    if (err == TROUPE_OK && (offer.flags & TRP_ANNOUNCE_KNOWS_QUIET) != 0) {
+        announce_set_knows_quiet(&rpc->tell, uid, true);
+    }
+    if (err == TROUPE_OK && (offer.flags & TRP_ANNOUNCE_STOPS) != 0) {
+        trp_drain_ack_begin(rpc, d, uid);
+    }
+    return err;
+}
+
+/* Another node can't call a service of this one: its people are to know why. */
+static troupe_err_t told_refuses(const trp_rpc_t *rpc, uint64_t uid, trp_view_t data)
+{
+    const uint8_t *head = NULL;
+    char text[2 * TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    if (trp_view_take(&data, TRP_ANNOUNCE_REFUSAL_SIZE, &head) != TROUPE_OK ||
+        trp_load_le16(head + 4) != data.size) {
+        return TROUPE_EPROTOCOL;
+    }
+    TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused_by_peer",
+            "peer=%016llx version_here=%016llx version_there=%016llx reason=%s",
+            (unsigned long long)uid, (unsigned long long)trp_load_le64(head + 8),
+            (unsigned long long)trp_load_le64(head + 16),
+            trp_text_escape(text, sizeof(text), data.data, data.size));
+    return TROUPE_OK;
+}
+
+void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
+{
+    trp_rpc_t *rpc = context;
+    troupe_err_t err = TROUPE_EPROTOCOL;
+    if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_SERVES) {
+        err = told_serves(rpc, d, uid, data);
+        trp_rpc_judge(rpc);
+    } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_REFUSES) {
+        err = told_refuses(rpc, uid, data);
+    } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_QUIET) {
+        trp_announce_quiet(&rpc->tell, uid);
+        err = TROUPE_OK;
+    }
+    TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN,
+            "services.not_taken", "peer=%016llx error=%s", (unsigned long long)uid,
+            troupe_err_name(err));
+}

@@ -1,0 +1,45 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What this node serves, and telling the others: all of it, whenever a session with one begins and whenever it changes
+ * (docs/wire-rpc.md has the bytes).
+ *
+ *     servants of this node --own--> system dispatcher --control service--> peers --> their `known`
+ *
+ * Thread rule: each function says. */
+
+#ifndef TROUPE_RPC_DISCOVERY_ANNOUNCE_H
+#define TROUPE_RPC_DISCOVERY_ANNOUNCE_H
+
+#include <pthread.h>
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "actor/scheduler/alarm.h"
+#include "base/view.h"
+#include "net/link/event.h"
+#include "rpc/internal.h"
+
+#define TRP_ANNOUNCE_PEERS_MAX 4096u
+
+void trp_announce_init(trp_announce_t *tell);
+void trp_announce_fini(trp_announce_t *tell);
+
+/* A servant of this node is there, or has ended. Any thread. EFULL, ENOMEM. */
+troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info);
+void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant);
+
+/* Tells all of them again; without memory a bit later. Any thread. ESTOPPED. */
+troupe_err_t trp_announce_everybody(trp_rpc_t *rpc);
+/* Nobody waits for a peer to say that it is quiet any more. */
+void trp_announce_quiet(trp_announce_t *tell, uint64_t uid);
+
+/* A node is gone for good. Any thread. */
+void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node);
+
+/* Hooks of the link, on the system dispatcher. */
+void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event);
+void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data);
+
+#endif

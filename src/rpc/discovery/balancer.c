@@ -1,0 +1,193 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/discovery/balancer.h"
+
+#include <stddef.h>
+
+#include "base/attr.h"
+#include "base/memory.h"
+
+#define CAPACITY_MIN 8u
+
+typedef struct balancer_choice_cell {
+    _Atomic uint64_t node, id, contract;
+    _Atomic uint32_t instances;
+    const troupe_service_t *_Atomic service;
+    _Atomic bool is_once;
+} balancer_choice_cell_t;
+
+struct trp_balancer_choice_row {
+    trp_balancer_choice_row_t *outgrown; /* The next one that became too small. */
+    balancer_choice_cell_t cells[];
+};
+
+void trp_balancer_fini(trp_balancer_t *choices)
+{
+    while (choices->outgrown != NULL) {
+        trp_balancer_choice_row_t *row = choices->outgrown;
+        choices->outgrown = row->outgrown;
+        trp_free(row);
+    }
+    trp_free(atomic_load_explicit(&choices->row, memory_order_relaxed));
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
+{
+    if (len <= choices->capacity) {
+        return;
+    }
+    uint32_t capacity = choices->capacity < CAPACITY_MIN ? CAPACITY_MIN : len * 2;
+    capacity = capacity < len ? len : capacity;
+    trp_balancer_choice_row_t *row = trp_calloc(1, sizeof(*row) + capacity * sizeof(row->cells[0]));
+    if (row == NULL) {
+        return;
+    }
+    trp_balancer_choice_row_t *old = atomic_load_explicit(&choices->row, memory_order_relaxed);
+    if (old != NULL) {
+        old->outgrown = choices->outgrown;
+        choices->outgrown = old;
+    }
+    choices->capacity = capacity;
+    /* Release: pairs with the acquire in balancer_try. */
+    atomic_store_explicit(&choices->row, row, memory_order_release);
+}
+
+void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max)
+{
+    uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_relaxed);
+    atomic_store_explicit(&choices->turn, turn + 1, memory_order_relaxed);
+    /* Orders the odd turn before what is written; pairs with the fence of the reader. */
+    atomic_thread_fence(memory_order_seq_cst);
+    balancer_reserve(choices, len_max);
+    atomic_store_explicit(&choices->len, 0, memory_order_relaxed);
+    atomic_store_explicit(&choices->reachable_len, 0, memory_order_relaxed);
+}
+
+void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choice)
+{
+    uint32_t len = atomic_load_explicit(&choices->len, memory_order_relaxed);
+    if (len == choices->capacity) {
+        return;
+    }
+    trp_balancer_choice_row_t *row = atomic_load_explicit(&choices->row, memory_order_relaxed);
+    balancer_choice_cell_t *cell = &row->cells[len];
+    atomic_store_explicit(&cell->node, choice->servant.node, memory_order_relaxed);
+    atomic_store_explicit(&cell->id, choice->servant.id, memory_order_relaxed);
+    atomic_store_explicit(&cell->contract, choice->contract, memory_order_relaxed);
+    atomic_store_explicit(&cell->instances, choice->instances, memory_order_relaxed);
+    atomic_store_explicit(&cell->service, choice->service, memory_order_relaxed);
+    atomic_store_explicit(&cell->is_once, choice->is_once, memory_order_relaxed);
+    /* Release: who sees the length sees the row that is so long. */
+    atomic_store_explicit(&choices->len, len + 1, memory_order_release);
+}
+
+void trp_balancer_mark(trp_balancer_t *choices)
+{
+    uint32_t len = atomic_load_explicit(&choices->len, memory_order_relaxed);
+    /* Release: as in trp_balancer_add. */
+    atomic_store_explicit(&choices->reachable_len, len, memory_order_release);
+}
+
+void trp_balancer_end(trp_balancer_t *choices)
+{
+    uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_relaxed);
+    /* Release: who sees the even turn sees all that was written before. */
+    atomic_store_explicit(&choices->turn, turn + 1, memory_order_release);
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+static trp_balancer_choice_t cell_read(const balancer_choice_cell_t *cell)
+{
+    trp_balancer_choice_t choice;
+    choice.servant.node = atomic_load_explicit(&cell->node, memory_order_relaxed);
+    choice.servant.id = atomic_load_explicit(&cell->id, memory_order_relaxed);
+    choice.contract = atomic_load_explicit(&cell->contract, memory_order_relaxed);
+    choice.instances = atomic_load_explicit(&cell->instances, memory_order_relaxed);
+    choice.service = atomic_load_explicit(&cell->service, memory_order_relaxed);
+    choice.is_once = atomic_load_explicit(&cell->is_once, memory_order_relaxed);
+    return choice;
+}
+
+/* What is left of a servant's good name when another one has failed. */
+static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
+{
+    return failed.node != servant.node ? 2 : failed.id != servant.id ? 1 : 0;
+}
+
+static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, uint32_t len,
+                                          const trp_wish_t *wish)
+{
+    uint32_t best = 0;
+    uint32_t best_standing = 0;
+    uint64_t best_rank = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        trp_balancer_choice_t choice = cell_read(&row->cells[i]);
+        uint32_t standing = standing_after(wish->failed, choice.servant);
+        uint64_t rank = trp_key_rank(choice.servant, wish->key_hash);
+        if (rank == wish->home && standing > 0) { /* Whoever else of its node has failed. */
+            return i;
+        }
+        if (standing > best_standing || (standing == best_standing && rank >= best_rank)) {
+            best_standing = standing;
+            best_rank = rank;
+            best = i;
+        }
+    }
+    return best;
+}
+
+static uint32_t row_find_turn(const trp_balancer_choice_row_t *row, uint32_t len,
+                              const trp_wish_t *wish)
+{
+    uint32_t best = len > 1 ? wish->turn % len : 0; /* A division is slow. */
+    uint32_t best_standing = 0;
+    if (troupe_ref_is_none(wish->failed)) {
+        return best;
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        uint32_t index = (uint32_t)(((uint64_t)wish->turn + i) % len);
+        uint32_t standing = standing_after(wish->failed, cell_read(&row->cells[index]).servant);
+        if (standing > best_standing) {
+            best_standing = standing;
+            best = index;
+        }
+    }
+    return best;
+}
+
+/* One reading of the row; false: it was being written. */
+static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
+                         trp_balancer_choice_t *ret_choice, uint32_t *ret_len)
+{
+    /* Acquire: pairs with the release in trp_balancer_end. */
+    uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_acquire);
+    uint32_t len = atomic_load_explicit(&choices->reachable_len, memory_order_acquire);
+    if (len == 0) {
+        len = atomic_load_explicit(&choices->len, memory_order_acquire);
+    }
+    if (len > 0) {
+        const trp_balancer_choice_row_t *row =
+            atomic_load_explicit(&choices->row, memory_order_acquire);
+        uint32_t index =
+            wish->key_hash != 0 ? row_find_key(row, len, wish) : row_find_turn(row, len, wish);
+        *ret_choice = cell_read(&row->cells[index]);
+    }
+    *ret_len = len;
+    /* What was read is read before the second look; pairs with the fence in trp_balancer_begin. */
+    atomic_thread_fence(memory_order_acquire);
+    return (turn & 1u) == 0 && turn == atomic_load_explicit(&choices->turn, memory_order_relaxed);
+}
+
+bool trp_balancer_take(trp_balancer_t *choices, const trp_wish_t *wish,
+                       trp_balancer_choice_t *ret_choice)
+{
+    uint32_t len = 0;
+    while (!balancer_try(choices, wish, ret_choice, &len)) {
+        trp_cpu_relax();
+    }
+    return len > 0;
+}

@@ -1,0 +1,443 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/discovery/directory.h"
+
+#include <errno.h>
+#include <string.h>
+#include <time.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+
+#define VERDICTS_SPARED 64u
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_service_directory_init(trp_service_directory_t *known)
+{
+    pthread_condattr_t attributes;
+    memset(known, 0, sizeof(*known));
+    (void)pthread_mutex_init(&known->mutex, NULL);
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(&known->changed, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
+static void entry_free(trp_entry_t *entry)
+{
+    while (entry->verdicts != NULL) {
+        trp_verdict_on_t *verdict = entry->verdicts;
+        entry->verdicts = verdict->next;
+        trp_free(verdict);
+    }
+    trp_balancer_fini(&entry->choices);
+    trp_free(entry->description);
+    trp_free(entry->name);
+    trp_free(entry);
+}
+
+void trp_service_directory_fini(trp_service_directory_t *known)
+{
+    while (known->entries != NULL) {
+        trp_entry_t *entry = known->entries;
+        known->entries = entry->next;
+        entry_free(entry);
+    }
+    trp_free(known->servants);
+    (void)pthread_cond_destroy(&known->changed);
+    (void)pthread_mutex_destroy(&known->mutex);
+}
+
+/* ---- verdicts: locked ------------------------------------------------------------------------ */
+
+static trp_verdict_on_t *entry_verdict(const trp_entry_t *entry, uint64_t contract)
+{
+    trp_verdict_on_t *verdict = entry->verdicts;
+    while (verdict != NULL && verdict->contract != contract) {
+        verdict = verdict->next;
+    }
+    return verdict;
+}
+
+static trp_judgement_t entry_judgement(const trp_entry_t *entry, uint64_t contract)
+{
+    if (contract == entry->contract) {
+        return TRP_JUDGEMENT_GOOD;
+    }
+    const trp_verdict_on_t *verdict = entry_verdict(entry, contract);
+    return verdict != NULL ? verdict->judgement : TRP_JUDGEMENT_OPEN;
+}
+
+/* ---- choices: locked ------------------------------------------------------------------------- */
+
+static void entry_add_all(const trp_service_directory_t *known, trp_entry_t *entry,
+                          bool is_reachable)
+{
+    for (size_t i = 0; i < known->servants_len; i++) {
+        const trp_servant_info_t *info = &known->servants[i];
+        if (info->is_reachable == is_reachable && strcmp(info->name, entry->name) == 0 &&
+            entry_judgement(entry, info->contract) == TRP_JUDGEMENT_GOOD) {
+            const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
+            const trp_balancer_choice_t choice = {info->servant, info->contract, info->instances,
+                                                  info->service,
+                                                  verdict != NULL && verdict->is_once};
+            trp_balancer_add(&entry->choices, &choice);
+        }
+    }
+}
+
+static uint32_t service_directory_count(const trp_service_directory_t *known, const char *name)
+{
+    uint32_t len = 0;
+    for (size_t i = 0; i < known->servants_len; i++) {
+        len += strcmp(known->servants[i].name, name) == 0;
+    }
+    return len;
+}
+
+static void entry_renew(const trp_service_directory_t *known, trp_entry_t *entry)
+{
+    trp_balancer_begin(&entry->choices, service_directory_count(known, entry->name));
+    entry_add_all(known, entry, true);
+    trp_balancer_mark(&entry->choices);
+    entry_add_all(known, entry, false);
+    trp_balancer_end(&entry->choices);
+}
+
+static void service_directory_renew(trp_service_directory_t *known)
+{
+    for (trp_entry_t *entry = known->entries; entry != NULL; entry = entry->next) {
+        entry_renew(known, entry);
+    }
+    (void)pthread_cond_broadcast(&known->changed);
+}
+
+/* ---- servants -------------------------------------------------------------------------------- */
+
+/* Locked. */
+static troupe_err_t servants_reserve(trp_service_directory_t *known, size_t len)
+{
+    if (len > TRP_SERVICE_DIRECTORY_SERVANTS_MAX) {
+        return TROUPE_EFULL;
+    }
+    if (len <= known->servants_capacity) {
+        return TROUPE_OK;
+    }
+    trp_servant_info_t *servants = trp_realloc(known->servants, len * 2 * sizeof(*servants));
+    if (servants == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    known->servants = servants;
+    known->servants_capacity = len * 2;
+    return TROUPE_OK;
+}
+
+/* Locked. */
+static void servants_remove(trp_service_directory_t *known, uint64_t node)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < known->servants_len; i++) {
+        if (known->servants[i].servant.node != node) {
+            known->servants[kept++] = known->servants[i];
+        }
+    }
+    known->servants_len = kept;
+}
+
+troupe_err_t trp_service_directory_set_node(trp_service_directory_t *known, uint64_t node,
+                                            const trp_servant_info_t *servants, size_t len)
+{
+    (void)pthread_mutex_lock(&known->mutex);
+    troupe_err_t err = servants_reserve(known, known->servants_len + len);
+    if (err == TROUPE_OK) {
+        servants_remove(known, node);
+        if (len > 0) {
+            memcpy(known->servants + known->servants_len, servants, len * sizeof(*servants));
+            known->servants_len += len;
+        }
+        service_directory_renew(known);
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+    return err;
+}
+
+void trp_service_directory_set_reachable(trp_service_directory_t *known, uint64_t node,
+                                         bool is_reachable)
+{
+    bool has_changed = false;
+    (void)pthread_mutex_lock(&known->mutex);
+    for (size_t i = 0; i < known->servants_len; i++) {
+        trp_servant_info_t *info = &known->servants[i];
+        if (info->servant.node == node && info->is_reachable != is_reachable) {
+            info->is_reachable = is_reachable;
+            has_changed = true;
+        }
+    }
+    if (has_changed) {
+        service_directory_renew(known);
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+}
+
+bool trp_service_directory_look_up(trp_service_directory_t *known, const char *name,
+                                   trp_balancer_choice_t *choice)
+{
+    bool is_found = false;
+    (void)pthread_mutex_lock(&known->mutex);
+    for (size_t i = 0; i < known->servants_len && !is_found; i++) {
+        const trp_servant_info_t *info = &known->servants[i];
+        is_found =
+            troupe_ref_equal(info->servant, choice->servant) && strcmp(info->name, name) == 0;
+        if (is_found) {
+            choice->contract = info->contract;
+            choice->instances = info->instances;
+            choice->service = info->service;
+        }
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+    return is_found;
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+static trp_entry_t *entry_new(const troupe_service_t *service)
+{
+    trp_entry_t *entry = trp_calloc(1, sizeof(*entry));
+    if (entry == NULL) {
+        return NULL;
+    }
+    entry->name = trp_strdup(service->name);
+    entry->contract = service->hash;
+    entry->description = trp_memdup(service->description, service->description_size);
+    entry->description_size = service->description_size;
+    if (entry->name == NULL || entry->description == NULL) {
+        entry_free(entry);
+        return NULL;
+    }
+    return entry;
+}
+
+troupe_err_t trp_service_directory_open(trp_service_directory_t *known,
+                                        const troupe_service_t *service, trp_entry_t **ret_entry)
+{
+    troupe_err_t err = TROUPE_OK;
+    (void)pthread_mutex_lock(&known->mutex);
+    trp_entry_t *entry = known->entries;
+    while (entry != NULL &&
+           (entry->contract != service->hash || strcmp(entry->name, service->name) != 0)) {
+        entry = entry->next;
+    }
+    if (entry == NULL && known->entries_len == TRP_SERVICE_DIRECTORY_ENTRIES_MAX) {
+        err = TROUPE_EFULL;
+    } else if (entry == NULL) {
+        entry = entry_new(service);
+        err = entry != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+        if (entry != NULL) {
+            entry->next = known->entries;
+            known->entries = entry;
+            known->entries_len++;
+            entry_renew(known, entry);
+        }
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+    if (err == TROUPE_OK) {
+        *ret_entry = entry;
+    }
+    return err;
+}
+
+/* ---- judging --------------------------------------------------------------------------------- */
+
+/* Locked. */
+static bool service_directory_serves(const trp_service_directory_t *known, const char *name,
+                                     uint64_t contract)
+{
+    for (size_t i = 0; i < known->servants_len; i++) {
+        const trp_servant_info_t *info = &known->servants[i];
+        if (info->contract == contract && strcmp(info->name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Locked. Versions come and go; without this their verdicts would only come. */
+static void entry_forget(const trp_service_directory_t *known, trp_entry_t *entry)
+{
+    trp_verdict_on_t **link = &entry->verdicts;
+    if (entry->verdicts_len < entry->verdicts_max) {
+        return;
+    }
+    while (*link != NULL) {
+        trp_verdict_on_t *verdict = *link;
+        if (verdict->judgement == TRP_JUDGEMENT_ASKED ||
+            service_directory_serves(known, entry->name, verdict->contract)) {
+            link = &verdict->next;
+        } else {
+            *link = verdict->next;
+            entry->verdicts_len--;
+            trp_free(verdict);
+        }
+    }
+    entry->verdicts_max = 2 * entry->verdicts_len + VERDICTS_SPARED;
+}
+
+/* Locked. */
+static trp_verdict_on_t *entry_add_verdict(const trp_service_directory_t *known, trp_entry_t *entry,
+                                           uint64_t contract)
+{
+    entry_forget(known, entry);
+    trp_verdict_on_t *verdict = trp_calloc(1, sizeof(*verdict));
+    if (verdict != NULL) {
+        verdict->contract = contract;
+        verdict->next = entry->verdicts;
+        entry->verdicts = verdict;
+        entry->verdicts_len++;
+    }
+    return verdict;
+}
+
+/* Locked. */
+static bool entry_take_unjudged(trp_service_directory_t *known, trp_entry_t *entry,
+                                trp_unjudged_t *ret_unjudged)
+{
+    for (size_t i = 0; i < known->servants_len; i++) {
+        const trp_servant_info_t *info = &known->servants[i];
+        if (strcmp(info->name, entry->name) != 0 || !info->is_reachable ||
+            entry_judgement(entry, info->contract) != TRP_JUDGEMENT_OPEN) {
+            continue;
+        }
+        trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
+        if (verdict == NULL) {
+            verdict = entry_add_verdict(known, entry, info->contract);
+        }
+        if (verdict == NULL) {
+            return false;
+        }
+        verdict->judgement = TRP_JUDGEMENT_ASKED;
+        *ret_unjudged = (trp_unjudged_t){entry, info->servant, info->contract, false};
+        return true;
+    }
+    return false;
+}
+
+bool trp_service_directory_take_unjudged(trp_service_directory_t *known,
+                                         trp_unjudged_t *ret_unjudged)
+{
+    bool is_found = false;
+    (void)pthread_mutex_lock(&known->mutex);
+    for (trp_entry_t *entry = known->entries; entry != NULL && !is_found; entry = entry->next) {
+        is_found = entry_take_unjudged(known, entry, ret_unjudged);
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+    return is_found;
+}
+
+void trp_service_directory_judge(trp_service_directory_t *known, const trp_unjudged_t *unjudged,
+                                 trp_judgement_t judgement, const char *text)
+{
+    (void)pthread_mutex_lock(&known->mutex);
+    trp_verdict_on_t *verdict = entry_verdict(unjudged->entry, unjudged->contract);
+    TRP_ASSERT(verdict != NULL);
+    verdict->judgement = judgement;
+    verdict->is_once = unjudged->is_once;
+    trp_text_copy(verdict->text, sizeof(verdict->text), text != NULL ? text : "");
+    entry_renew(known, unjudged->entry);
+    (void)pthread_cond_broadcast(&known->changed);
+    (void)pthread_mutex_unlock(&known->mutex);
+}
+
+/* Locked. */
+static troupe_err_t entry_explain(const trp_service_directory_t *known, const trp_entry_t *entry,
+                                  char *ret_text)
+{
+    troupe_err_t err = TROUPE_ENOENT;
+    trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, "nobody serves %s", entry->name);
+    for (size_t i = 0; i < known->servants_len; i++) {
+        const trp_servant_info_t *info = &known->servants[i];
+        if (strcmp(info->name, entry->name) != 0) {
+            continue;
+        }
+        const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
+        if (verdict != NULL && verdict->judgement == TRP_JUDGEMENT_REFUSED) {
+            trp_text_copy(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE, verdict->text);
+            err = TROUPE_EVERSION;
+        } else {
+            trp_text_format(ret_text, TRP_SERVICE_DIRECTORY_TEXT_SIZE,
+                            "versions of %s are still being compared", entry->name);
+            return TROUPE_ENOTREADY;
+        }
+    }
+    return err;
+}
+
+troupe_err_t trp_service_directory_explain(trp_service_directory_t *known, const trp_entry_t *entry,
+                                           char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
+{
+    (void)pthread_mutex_lock(&known->mutex);
+    troupe_err_t err = entry_explain(known, entry, ret_text);
+    (void)pthread_mutex_unlock(&known->mutex);
+    return err;
+}
+
+troupe_err_t trp_service_directory_wait(trp_service_directory_t *known, trp_entry_t *entry,
+                                        uint64_t deadline_ns)
+{
+    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                                      (long)(deadline_ns % TRP_NS_PER_S)};
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    troupe_err_t err = TROUPE_OK;
+    int result = 0;
+    (void)pthread_mutex_lock(&known->mutex);
+    while (trp_balancer_are_none(&entry->choices) && result != ETIMEDOUT) {
+        result = pthread_cond_timedwait(&known->changed, &known->mutex, &deadline);
+    }
+    if (trp_balancer_are_none(&entry->choices)) {
+        err = entry_explain(known, entry, text);
+        err = err == TROUPE_EVERSION ? err : TROUPE_ETIMEOUT;
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+    return err;
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+/* Locked. Why no entry of that name goes with the version; "": one does, or there is none. */
+static const char *service_directory_refused(const trp_service_directory_t *known,
+                                             const trp_servant_info_t *info)
+{
+    const char *refused = "";
+    for (const trp_entry_t *entry = known->entries; entry != NULL; entry = entry->next) {
+        if (strcmp(entry->name, info->name) != 0) {
+            continue;
+        }
+        const trp_verdict_on_t *verdict = entry_verdict(entry, info->contract);
+        if (verdict == NULL || verdict->judgement != TRP_JUDGEMENT_REFUSED) {
+            return "";
+        }
+        refused = verdict->text;
+    }
+    return refused;
+}
+
+void trp_service_directory_visit(trp_service_directory_t *known, troupe_service_fn fn, void *user)
+{
+    (void)pthread_mutex_lock(&known->mutex);
+    for (size_t i = 0; i < known->servants_len; i++) {
+        const trp_servant_info_t *servant = &known->servants[i];
+        const troupe_service_info_t info = {
+            .name = servant->name,
+            .hash = servant->contract,
+            .servant = servant->servant,
+            .instances = servant->instances,
+            .is_reachable = servant->is_reachable,
+            .refused = service_directory_refused(known, servant),
+        };
+        fn(user, &info);
+    }
+    (void)pthread_mutex_unlock(&known->mutex);
+}

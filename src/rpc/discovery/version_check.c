@@ -1,0 +1,219 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/discovery/version_check.h"
+
+#include <string.h>
+
+#include <troupe/contract.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "contract/compatible.h"
+#include "contract/retry_safe.h"
+#include "rpc/frame.h"
+#include "rpc/internal.h"
+
+#define DESCRIBE_MS 5000u
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
+                                troupe_slot_t **ret_slot)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    const trp_underway_t underway = {.proxy = NULL};
+    const trp_attempt_t attempt = {.servant = servant, .deadline_ns = deadline_ns};
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = trp_pending_table_take(rpc->pending, &underway, &attempt, &slot);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_request_t request = {
+        .kind = TRP_REQUEST_CALL, .method = TRP_METHOD_DESCRIBE, .id = slot->id};
+    trp_request_put(frame, &request);
+    err = trp_rpc_post(rpc, servant, slot->id, trp_view_make(frame, sizeof(frame)), 0, false);
+    if (err != TROUPE_OK) {
+        trp_pending_table_put(slot);
+        return err;
+    }
+    trp_rpc_watch_deadline(rpc, deadline_ns);
+    *ret_slot = slot;
+    return TROUPE_OK;
+}
+
+/* The description in an answer; empty when it is none. */
+static trp_view_t describe_read(const troupe_slot_t *slot)
+{
+    trp_answer_t answer;
+    trp_view_t headers;
+    trp_view_t body = trp_view_make(NULL, 0);
+    bool is_there = slot->error == TROUPE_OK &&
+                    trp_answer_get(trp_view_make(trp_slot_data(slot), slot->size), &answer,
+                                   &headers, &body) == TROUPE_OK &&
+                    answer.status == TROUPE_OK;
+    return is_there ? body : trp_view_make(NULL, 0);
+}
+
+/* ---- judging --------------------------------------------------------------------------------- */
+
+/* In the slot that waits for the description. */
+typedef struct version_check_job {
+    trp_rpc_t *rpc;
+    trp_unjudged_t unjudged;
+} version_check_job_t;
+
+/* Tells the other node's people, too. */
+static void version_check_tell(const trp_rpc_t *rpc, const trp_unjudged_t *unjudged,
+                               const char *text)
+{
+    uint8_t data[TRP_ANNOUNCE_REFUSAL_SIZE + TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    size_t size = strnlen(text, TRP_SERVICE_DIRECTORY_TEXT_SIZE);
+    if (rpc->link == NULL || unjudged->servant.node == rpc->runtime->uid) {
+        return;
+    }
+    memset(data, 0, TRP_ANNOUNCE_REFUSAL_SIZE);
+    data[0] = TRP_ANNOUNCE_REFUSES;
+    trp_store_le16(data + 4, (uint16_t)size);
+    trp_store_le64(data + 8, unjudged->contract);
+    trp_store_le64(data + 16, unjudged->entry->contract);
+    memcpy(data + TRP_ANNOUNCE_REFUSAL_SIZE, text, size);
+    /* It is for people, and in this node's log in any case. */
+    (void)!trp_link_control_send(rpc->link, unjudged->servant.node, TRP_SERVICE_RPC, data,
+                                 TRP_ANNOUNCE_REFUSAL_SIZE + size);
+}
+
+static void version_check_refuse(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, const char *reason)
+{
+    char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
+    trp_text_format(text, sizeof(text), "%s: version %016llx here, %016llx there: %s",
+                    unjudged->entry->name, (unsigned long long)unjudged->entry->contract,
+                    (unsigned long long)unjudged->contract, reason);
+    TRP_LOG(rpc->log, TROUPE_LOG_RPC, TROUPE_LOG_WARN, "contract.refused", "peer=%016llx text=%s",
+            (unsigned long long)unjudged->servant.node, text);
+    trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_REFUSED, text);
+    version_check_tell(rpc, unjudged, text);
+}
+
+/* Whichever is the newer one, what only the caller calls idempotent isn't repeated. */
+static void version_check_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged, trp_view_t theirs)
+{
+    const trp_entry_t *entry = unjudged->entry;
+    const trp_view_t ours = trp_view_make(entry->description, entry->description_size);
+    char reason[TRP_SERVICE_DIRECTORY_TEXT_SIZE] = "";
+    /* What is judged is kept by the hash: so a description must be the one that it names. */
+    if (troupe_description_hash(theirs.data, theirs.size) != unjudged->contract) {
+        version_check_refuse(rpc, unjudged, "its description is of another version");
+        return;
+    }
+    const troupe_err_t err = trp_compatible_service(ours, theirs, reason, sizeof(reason));
+    if (err == TROUPE_ENOMEM) { /* No verdict: one would be kept for good. */
+        trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
+    } else if (err == TROUPE_OK) {
+        trp_unjudged_t judged = *unjudged;
+        judged.is_once = !trp_contract_may_repeat(ours, theirs);
+        trp_service_directory_judge(&rpc->known, &judged, TRP_JUDGEMENT_GOOD, NULL);
+    } else {
+        version_check_refuse(rpc, unjudged, reason);
+    }
+}
+
+static void version_check_answered(troupe_slot_t *slot)
+{
+    version_check_job_t *job = slot->then_context;
+    trp_view_t theirs = describe_read(slot);
+    if (theirs.size > 0) {
+        version_check_compare(job->rpc, &job->unjudged, theirs);
+    } else {
+        trp_service_directory_judge(&job->rpc->known, &job->unjudged, TRP_JUDGEMENT_OPEN, NULL);
+    }
+    trp_free(job);
+    trp_pending_table_put(slot);
+}
+
+static troupe_err_t version_check_begin(trp_rpc_t *rpc, const trp_unjudged_t *unjudged)
+{
+    version_check_job_t *job = trp_alloc(sizeof(*job));
+    troupe_slot_t *slot = NULL;
+    if (job == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *job = (version_check_job_t){rpc, *unjudged};
+    uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
+    troupe_err_t err = trp_describe_begin(rpc, unjudged->servant, deadline, &slot);
+    if (err != TROUPE_OK) {
+        trp_free(job);
+        return err;
+    }
+    slot->then_context = job;
+    trp_slot_give(slot, version_check_answered);
+    return TROUPE_OK;
+}
+
+TRP_NOINLINE void trp_rpc_judge(trp_rpc_t *rpc)
+{
+    trp_unjudged_t unjudged;
+    while (trp_service_directory_take_unjudged(&rpc->known, &unjudged)) {
+        if (version_check_begin(rpc, &unjudged) != TROUPE_OK) {
+            /* The next one who looks tries again. */
+            trp_service_directory_judge(&rpc->known, &unjudged, TRP_JUDGEMENT_OPEN, NULL);
+            return;
+        }
+    }
+}
+
+void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice)
+{
+    /* One that isn't told of judges itself: it refuses all versions but its own. */
+    if (!trp_service_directory_look_up(&rpc->known, service->name, choice)) {
+        choice->contract = service->hash;
+        choice->instances = TROUPE_INSTANCE_SINGLE;
+        trp_rpc_look_at_own(rpc, choice);
+    }
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_t servant, void *out,
+                                     size_t capacity, size_t *ret_size)
+{
+    uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
+    return trp_describe(node, servant, deadline, out, capacity, ret_size);
+}
+
+troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
+                          void *out, size_t capacity, size_t *ret_size)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (rpc == NULL || ret_size == NULL || (out == NULL && capacity > 0)) {
+        return rpc == NULL && node != NULL ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+    }
+    if (trp_external_is_inside(rpc->runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    troupe_slot_t *slot = NULL;
+    troupe_err_t err = trp_describe_begin(rpc, servant, deadline_ns, &slot);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (!trp_slots_await(&slot, 1, 1, deadline_ns)) {
+        (void)trp_slot_end(slot, TROUPE_ETIMEOUT);
+    }
+    trp_view_t description = describe_read(slot);
+    err = slot->error != TROUPE_OK      ? slot->error
+          : description.size == 0       ? TROUPE_EPROTOCOL
+          : description.size > capacity ? TROUPE_ETOOBIG
+                                        : TROUPE_OK;
+    if (description.size > 0) {
+        *ret_size = description.size;
+    }
+    if (err == TROUPE_OK) {
+        memcpy(out, description.data, description.size);
+    }
+    trp_pending_table_put(slot);
+    return err;
+}

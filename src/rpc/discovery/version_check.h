@@ -1,0 +1,31 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Versions of contracts: asks servants for their description, and compares it with that of this node's proxies.
+ *
+ * Thread rule: any. */
+
+#ifndef TROUPE_RPC_DISCOVERY_VERSION_CHECK_H
+#define TROUPE_RPC_DISCOVERY_VERSION_CHECK_H
+
+#include "rpc/discovery/directory.h"
+#include "rpc/pending/table.h"
+
+typedef struct trp_rpc trp_rpc_t;
+
+/* Begins to judge whatever nobody has judged yet; the verdicts follow. */
+void trp_rpc_judge(trp_rpc_t *rpc);
+
+/* Asks a servant for its description. The slot has no proxy: it is the caller's to read and to put back. */
+troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
+                                troupe_slot_t **ret_slot);
+
+/* As troupe_service_describe, with a deadline. */
+troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
+                          void *out, size_t capacity, size_t *ret_size);
+
+/* The version that one known servant has, for a proxy that has no other. */
+void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service,
+                     trp_balancer_choice_t *choice);
+
+#endif

@@ -1,0 +1,260 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Endpoints: sessions of a gateway that pass calls on. */
+
+#include <troupe/endpoint.h>
+
+#include <inttypes.h>
+#include <string.h>
+
+#include <troupe/send.h>
+#include <troupe/timer.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/gateway/listener/peek_placement.h"
+#include "net/gateway/session/session.h"
+#include "rpc/endpoint/affinity.h"
+#include "rpc/endpoint/forward.h"
+#include "rpc/internal.h"
+
+/* What all sessions of an endpoint are given. */
+typedef struct endpoint_rules {
+    uint32_t calls_max;
+    uint32_t idle_ms;
+    uint32_t frame_size_max;
+    troupe_greet_fn greet;
+    void *greet_context;
+} endpoint_rules_t;
+
+_Static_assert(sizeof(endpoint_rules_t) <= TROUPE_SESSION_ARGS_SIZE_MAX, "args are copied");
+
+typedef struct endpoint_session {
+    trp_guest_t guest;
+    endpoint_rules_t rules;
+    char *principal; /* Owned; NULL: nobody in particular. */
+    bool is_known;
+    uint32_t refusals;
+} endpoint_session_t;
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+static troupe_err_t session_send(troupe_actor_t *self, const trp_passed_t *answer)
+{
+    troupe_part_t parts[3] = {{answer->head, TRP_ANSWER_SIZE}};
+    size_t len = 1;
+    if (TRP_UNLIKELY(answer->headers.size > 0)) {
+        parts[len++] = (troupe_part_t){answer->headers.data, answer->headers.size};
+    }
+    if (answer->rest.size > 0) {
+        parts[len++] = (troupe_part_t){answer->rest.data, answer->rest.size};
+    }
+    return troupe_session_send_parts(self, parts, len);
+}
+
+static troupe_err_t session_refuse(troupe_actor_t *self, uint64_t id, troupe_err_t error,
+                                   const char *text)
+{
+    trp_passed_t refusal = {.rest = trp_view_from_string(text)};
+    const trp_answer_t head = {.status = (uint16_t)error, .id = id};
+    trp_answer_put(refusal.head, &head);
+    return session_send(self, &refusal);
+}
+
+/* An answer that can't be sent would leave its caller waiting: then the client learns it from the connection's end. */
+static troupe_err_t session_on_answer(troupe_actor_t *self, void *state, const trp_passed_t *answer)
+{
+    const endpoint_session_t *session = state;
+    troupe_err_t err = session_send(self, answer);
+    if (err == TROUPE_ETOOBIG) {
+        char text[128];
+        trp_text_format(text, sizeof(text),
+                        "the reply has %zu bytes packed, and the endpoint sends %" PRIu32
+                        " at most",
+                        answer->rest.size, session->rules.frame_size_max);
+        err = session_refuse(self, trp_load_le64(answer->head + TRP_ANSWER_ID_OFFSET), err, text);
+    }
+    if (err != TROUPE_OK) {
+        (void)!troupe_session_close(self);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- who it is ------------------------------------------------------------------------------- */
+
+troupe_text_t troupe_guest_header(const troupe_guest_t *guest, const char *name)
+{
+    const troupe_text_t none = {"", 0};
+    return guest != NULL && name != NULL
+               ? trp_headers_find(trp_view_make(guest->headers, guest->headers_size), name)
+               : none;
+}
+
+static troupe_err_t session_ask_who(const endpoint_session_t *session, const troupe_guest_t *guest,
+                                    troupe_text_t *ret_principal)
+{
+    if (session->rules.greet != NULL) {
+        return session->rules.greet(session->rules.greet_context, guest, ret_principal);
+    }
+    if (guest->tls !=
+        NULL) { /* Only who was asked for a certificate has a subject, and it was verified. */
+        *ret_principal = troupe_text_from(guest->tls->subject);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t session_greet(troupe_actor_t *self, endpoint_session_t *session,
+                                  trp_view_t headers)
+{
+    troupe_session_info_t info = {.size = sizeof(info)};
+    troupe_tls_info_t tls = {.size = sizeof(tls)};
+    troupe_text_t principal = {"", 0};
+    bool is_encrypted = troupe_session_get_tls(self, &tls) == TROUPE_OK;
+    troupe_err_t err = troupe_session_get(self, &info);
+    const troupe_guest_t guest = {info.client, is_encrypted ? &tls : NULL, headers.data,
+                                  headers.size};
+    if (err == TROUPE_OK) {
+        err = session_ask_who(session, &guest, &principal);
+    }
+    if (err == TROUPE_OK && principal.size > 0) {
+        session->principal = trp_memdup(principal.data, principal.size);
+        err = session->principal != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    }
+    if (err == TROUPE_OK) {
+        session->is_known = true;
+        session->guest.principal = (troupe_text_t){session->principal, principal.size};
+    }
+    return err;
+}
+
+/* Whether the client may call. Descriptions are for everybody who came in. */
+static bool session_admits(troupe_actor_t *self, endpoint_session_t *session, trp_view_t frame)
+{
+    trp_request_t request;
+    trp_view_t headers;
+    trp_view_t body;
+    if (trp_request_get(frame, &request, &headers, &body) != TROUPE_OK ||
+        request.kind != TRP_REQUEST_CALL || request.method == TRP_METHOD_DESCRIBE) {
+        return true;
+    }
+    troupe_err_t err = session_greet(self, session, headers);
+    if (err == TROUPE_OK) {
+        return true;
+    }
+    if ((request.flags & TRP_REQUEST_ONEWAY) == 0) {
+        err = session_refuse(self, request.id, err, "the endpoint doesn't let this client call");
+    }
+    if (err != TROUPE_OK || ++session->refusals >= TROUPE_ENDPOINT_REFUSALS_MAX) {
+        (void)!troupe_session_close(self);
+    }
+    return false;
+}
+
+/* ---- the session ----------------------------------------------------------------------------- */
+
+static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
+{
+    endpoint_session_t *session = state;
+    memcpy(&session->rules, args, sizeof(session->rules));
+    trp_guest_init(&session->guest, session_on_answer, session->rules.calls_max);
+    session->guest.size_max = session->rules.frame_size_max;
+    return session->rules.idle_ms != TROUPE_ENDPOINT_NEVER_IDLE
+               ? troupe_receive_timeout(self, session->rules.idle_ms)
+               : TROUPE_OK;
+}
+
+static troupe_err_t session_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    endpoint_session_t *session = state;
+    if (!message->is_frame) {
+        return TROUPE_OK; /* Nobody has anything to tell it. */
+    }
+    trp_view_t frame = trp_view_make(message->body, message->size);
+    if (TRP_UNLIKELY(!session->is_known) && !session_admits(self, session, frame)) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_forward(self, state, &session->guest, frame);
+    if (TRP_UNLIKELY(err == TROUPE_EPROTOCOL)) {
+        trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_BAD_FRAME);
+        err = TROUPE_OK;
+    }
+    return err;
+}
+
+static troupe_err_t session_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    endpoint_session_t *session = state;
+    if (signal->kind == TROUPE_SIGNAL_DRAINED) {
+        return trp_guest_part(&session->guest, self, state);
+    }
+    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && session->guest.calls == 0) {
+        trp_gateway_session_end(trp_gateway_session_of(self), TROUPE_SESSION_IDLE);
+    }
+    return TROUPE_OK;
+}
+
+static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    endpoint_session_t *session = state;
+    (void)reason;
+    trp_guest_fini(&session->guest, self);
+    trp_free(session->principal);
+}
+
+static const troupe_behavior_t session_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.endpoint",
+    .state_size = sizeof(endpoint_session_t),
+    .init = session_init,
+    .receive = session_receive,
+    .signal = session_signal,
+    .stop = session_stop,
+};
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+/* What is the endpoint's must be left to it. */
+static bool options_are_good(const troupe_endpoint_options_t *options)
+{
+    const troupe_session_options_t *session = &options->listener.session;
+    return options->size == sizeof(*options) &&
+           options->listener.size == sizeof(options->listener) &&
+           session->size == sizeof(*session) && session->behavior == NULL &&
+           session->args == NULL && session->transport == TROUPE_TRANSPORT_STREAM &&
+           session->framing.kind == TROUPE_FRAMING_NONE &&
+           session->framing.frame_size_max <= TROUPE_FRAME_SIZE_MAX &&
+           session->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST;
+}
+
+troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_options_t *options,
+                                  troupe_ref_t *ret_listener)
+{
+    if (node == NULL || options == NULL || ret_listener == NULL || !options_are_good(options)) {
+        return TROUPE_EINVAL;
+    }
+    size_t size_max = options->listener.session.framing.frame_size_max;
+    const endpoint_rules_t rules = {
+        .calls_max = options->calls_max != 0 ? options->calls_max : TROUPE_ENDPOINT_CALLS_MAX,
+        .idle_ms = options->idle_ms != 0 ? options->idle_ms : TROUPE_ENDPOINT_IDLE_MS,
+        .frame_size_max = size_max != 0 ? (uint32_t)size_max : TROUPE_ENDPOINT_FRAME_SIZE,
+        .greet = options->greet,
+        .greet_context = options->greet_context,
+    };
+    troupe_listener_options_t listener = options->listener;
+    listener.session.behavior = &session_behavior;
+    listener.session.args = &rules;
+    listener.session.args_size = sizeof(rules);
+    listener.session.slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    listener.session.framing.kind = TROUPE_FRAMING_LENGTH;
+    listener.session.framing.length_size = 4;
+    listener.session.framing.frame_size_max = rules.frame_size_max;
+    if (listener.session.idle_ms == 0) { /* One of its own sees to that. */
+        listener.session.idle_ms = TROUPE_IDLE_FOREVER;
+    }
+    const trp_peek_t hearing = {trp_affinity_place, trp_rpc_of(node), TRP_AFFINITY_CLIENTS_MAX};
+    bool is_free = hearing.context != NULL && listener.tls == NULL && listener.usher == NULL &&
+                   listener.spread == TROUPE_SPREAD_BY_KERNEL;
+    return trp_gateway_listen(node, &listener, is_free ? &hearing : NULL, ret_listener);
+}

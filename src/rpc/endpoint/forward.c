@@ -1,0 +1,479 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/endpoint/forward.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/send.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "rpc/cancel.h"
+#include "rpc/client/error_text.h"
+#include "rpc/endpoint/forward_select.h"
+#include "rpc/server/servant.h"
+
+#define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* Of a client that names none. */
+#define FORWARD_IDLE_NS                                                                            \
+    (UINT64_C(60) * TRP_NS_PER_S)             /* Then a stream is forgotten that nobody asks for. */
+#define FORWARD_LIMIT_SIZE 32u                /* Of the header that tells it. */
+#define FORWARD_ROOM_KEEP_MAX (1024u * 1024u) /* What a large request needed isn't kept. */
+#define FORWARD_REPEAT_MAX 16384u             /* Larger ones are not sent again. */
+#define FORWARD_REPEAT_KEEP 1024u             /* Memory for that stays with a record. */
+
+/* ---- records --------------------------------------------------------------------------------- */
+
+static void forward_put(trp_forward_t *pass)
+{
+    trp_rpc_shard_t *shard = pass->shard;
+    trp_list_remove(&pass->link);
+    pass->guest->calls--;
+    trp_rpc_buffer_clear(&pass->request, FORWARD_REPEAT_KEEP);
+    pass->next_free = shard->pass_free;
+    shard->pass_free = pass;
+}
+
+/* The client has forgotten them: what it asked for last stands last. */
+static void guest_sweep(trp_guest_t *guest, uint64_t now_ns)
+{
+    trp_node_link_t *first = trp_list_first(&guest->streams);
+    while (first != NULL &&
+           TRP_CONTAINER_OF(first, trp_forward_t, link)->idle_ns + FORWARD_IDLE_NS < now_ns) {
+        forward_put(TRP_CONTAINER_OF(first, trp_forward_t, link));
+        first = trp_list_first(&guest->streams);
+    }
+}
+
+static trp_forward_t *forward_new(trp_rpc_shard_t *shard)
+{
+    trp_forward_t *pass = trp_calloc(1, sizeof(*pass));
+    if (pass != NULL) {
+        pass->shard = shard;
+        pass->next = shard->passes;
+        shard->passes = pass;
+    }
+    return pass;
+}
+
+/* EFULL, ENOMEM. */
+static troupe_err_t forward_take(trp_rpc_shard_t *shard, trp_guest_t *guest,
+                                 trp_forward_t **ret_pass)
+{
+    guest_sweep(guest, shard->d->now);
+    if (guest->calls >= guest->calls_max) {
+        return TROUPE_EFULL;
+    }
+    trp_forward_t *pass = shard->pass_free;
+    if (pass != NULL) {
+        shard->pass_free = pass->next_free;
+    } else if ((pass = forward_new(shard)) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    pass->guest = guest;
+    pass->stream = 0;
+    pass->tries = 0;
+    pass->repeats = 0;
+    pass->key_size = 0;
+    pass->is_question = false;
+    pass->number = ++shard->pass_number;
+    guest->calls++;
+    trp_list_push_back(&guest->asked, &pass->link);
+    *ret_pass = pass;
+    return TROUPE_OK;
+}
+
+void trp_passes_fini(trp_rpc_shard_t *shard)
+{
+    while (shard->passes != NULL) {
+        trp_forward_t *pass = shard->passes;
+        shard->passes = pass->next;
+        trp_free(pass->request.data);
+        trp_free(pass);
+    }
+}
+
+/* ---- answers --------------------------------------------------------------------------------- */
+
+static troupe_err_t forward_refuse(troupe_actor_t *self, void *state, const trp_guest_t *guest,
+                                   uint64_t id, troupe_err_t error)
+{
+    const char *text = error == TROUPE_EVERSION ? "nobody serves that version of the contract"
+                                                : trp_error_text_text(NULL, error);
+    trp_passed_t passed = {.rest = trp_view_from_string(text)};
+    const trp_answer_t head = {.status = (uint16_t)error, .id = id};
+    trp_answer_put(passed.head, &head);
+    return guest->on_answer(self, state, &passed);
+}
+
+static troupe_err_t forward_give_up(troupe_actor_t *self, void *state, trp_forward_t *pass,
+                                    troupe_err_t error)
+{
+    const trp_guest_t *guest = pass->guest;
+    uint64_t id = pass->id;
+    forward_put(pass);
+    return forward_refuse(self, state, guest, id, error);
+}
+
+/* Keeps a stream that goes on for its next pull. */
+static void forward_rest(trp_forward_t *pass, uint64_t stream, uint64_t now_ns)
+{
+    pass->stream = stream;
+    pass->request.size = 0; /* What has begun isn't sent again. */
+    pass->idle_ns = now_ns;
+    trp_list_remove(&pass->link);
+    trp_list_push_back(&pass->guest->streams, &pass->link);
+}
+
+/* Who asks for a service learns how large a request may be: the framer would take a larger one for the end. */
+static void forward_add_limit(const trp_guest_t *guest, trp_passed_t *passed,
+                              uint8_t room[FORWARD_LIMIT_SIZE])
+{
+    char text[16];
+    trp_headers_t headers = {room, 0, FORWARD_LIMIT_SIZE};
+    trp_text_format(text, sizeof(text), "%" PRIu32, guest->size_max);
+    if (trp_headers_add(&headers, troupe_text_from(TRP_HEADER_SIZE_MAX), troupe_text_from(text)) ==
+        TROUPE_OK) {
+        uint32_t size = trp_load_le32(passed->head + TRP_ANSWER_HEADERS_OFFSET);
+        trp_store_le32(passed->head + TRP_ANSWER_HEADERS_OFFSET, size + (uint32_t)headers.size);
+        passed->headers = trp_view_make(room, headers.size);
+    }
+}
+
+/* Sends it to another servant. */
+static bool forward_again(troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error);
+
+/* What has ended a call without an answer; OK: it has one, or isn't made again. */
+static troupe_err_t forward_loss(const trp_forward_t *pass, const troupe_reply_t *reply)
+{
+    const trp_rpc_buffer_t *request = &pass->request;
+    bool is_lost = reply->error == TROUPE_OK &&
+                   trp_answer_is_lost(reply->message.body, reply->message.size) &&
+                   request->size > 0 && (request->data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
+    return is_lost ? TROUPE_ESTOPPED : reply->error;
+}
+
+static troupe_err_t forward_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                     void *context)
+{
+    trp_forward_t *pass = context;
+    const trp_guest_t *guest = pass->guest;
+    const troupe_message_t *message = &reply->message;
+    const uint8_t *frame = message->body;
+    troupe_err_t loss = forward_loss(pass, reply);
+    if (loss != TROUPE_OK && forward_again(self, pass, loss)) {
+        return TROUPE_OK;
+    }
+    if (reply->error != TROUPE_OK) {
+        return forward_give_up(self, state, pass, reply->error);
+    }
+    if (message->type.id != pass->shard->rpc->answer_type.id || message->size < TRP_ANSWER_SIZE) {
+        return forward_give_up(self, state, pass, TROUPE_EPROTOCOL);
+    }
+    uint8_t room[FORWARD_LIMIT_SIZE];
+    trp_passed_t passed = {.headers = {NULL, 0}};
+    memcpy(passed.head, frame, TRP_ANSWER_SIZE);
+    passed.head[1] &= (uint8_t)~TRP_ANSWER_LOST; /* Others were asked already. */
+    trp_store_le64(passed.head + TRP_ANSWER_ID_OFFSET, pass->id);
+    passed.rest = trp_view_make(frame + TRP_ANSWER_SIZE, message->size - TRP_ANSWER_SIZE);
+    if (TRP_UNLIKELY(pass->is_question) && guest->size_max > 0) {
+        forward_add_limit(guest, &passed, room);
+    }
+    if ((frame[1] & TRP_ANSWER_MORE) != 0) {
+        pass->servant = message->sender; /* An instance, not its host. */
+        trp_store_le64(passed.head + TRP_ANSWER_DETAIL_OFFSET, pass->number);
+        forward_rest(pass, trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET), self->dispatcher->now);
+    } else {
+        forward_put(pass);
+    }
+    return guest->on_answer(self, state, &passed);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static troupe_err_t forward_write_headers(const trp_guest_t *guest, trp_view_t headers,
+                                          troupe_text_t key, trp_headers_t *out)
+{
+    const troupe_text_t principal = troupe_text_from(TROUPE_HEADER_PRINCIPAL);
+    const troupe_text_t key_name = troupe_text_from(TRP_HEADER_KEY);
+    troupe_text_t name;
+    troupe_text_t value;
+    troupe_err_t err = TROUPE_OK;
+    if (guest->principal.size > 0) {
+        err = trp_headers_add(out, principal, guest->principal);
+    }
+    if (err == TROUPE_OK && key.size > 0) {
+        err = trp_headers_add(out, key_name, key);
+    }
+    while (err == TROUPE_OK && trp_headers_take(&headers, &name, &value)) {
+        if (!troupe_text_equal(name, principal) && !troupe_text_equal(name, key_name)) {
+            err = trp_headers_add(out, name, value);
+        }
+    }
+    return err;
+}
+
+/* Writes the frame anew: who the client is, is the session's to say. Empty: it can't be written. */
+static trp_view_t forward_write(trp_rpc_shard_t *shard, const trp_guest_t *guest,
+                                trp_forward_parts_t *parts)
+{
+    size_t room = TRP_REQUEST_SIZE + TROUPE_HEADERS_SIZE_MAX + parts->body.size;
+    uint8_t *data = trp_rpc_buffer_reserve(&shard->out, room);
+    if (data == NULL) {
+        return trp_view_make(NULL, 0);
+    }
+    trp_headers_t out = {data + TRP_REQUEST_SIZE, 0, TROUPE_HEADERS_SIZE_MAX};
+    if (forward_write_headers(guest, parts->headers, parts->key, &out) != TROUPE_OK) {
+        return trp_view_make(NULL, 0);
+    }
+    parts->head.headers_size = (uint32_t)out.size;
+    trp_request_put(data, &parts->head);
+    if (parts->body.size > 0) {
+        memcpy(out.data + out.size, parts->body.data, parts->body.size);
+    }
+    return trp_view_make(data, TRP_REQUEST_SIZE + out.size + parts->body.size);
+}
+
+/* ---- passing --------------------------------------------------------------------------------- */
+
+/* With the key by which a host finds who has the call. What doesn't arrive is ended by its deadline. */
+static void forward_send_cancel(trp_dispatcher_t *d, const trp_forward_t *pass, uint64_t sender)
+{
+    uint8_t frame[TRP_CANCEL_SIZE_MAX];
+    uint8_t key[16 + TRP_FORWARD_KEY_SIZE_MAX];
+    trp_headers_t headers = {key, 0, sizeof(key)};
+    if (pass->key_size > 0) {
+        (void)!trp_headers_add(&headers, troupe_text_from(TRP_HEADER_KEY),
+                               (troupe_text_t){pass->key, pass->key_size});
+    }
+    const trp_cancel_t cancel = {pass->servant, sender, pass->stream, pass->end_ns,
+                                 trp_view_make(key, headers.size)};
+    size_t size = trp_cancel_put(pass->shard->rpc, &cancel, frame);
+    const trp_letter_spec_t letter = {pass->servant, sender, pass->shard->rpc->request_type, frame,
+                                      size};
+    (void)!trp_send(d, &letter);
+}
+
+/* The client has gone, or its actor starts anew. */
+static void forward_abandon(trp_dispatcher_t *d, void *context)
+{
+    trp_forward_t *pass = context;
+    forward_send_cancel(d, pass, pass->ask);
+    forward_put(pass);
+}
+
+bool trp_passes_are_at(trp_dispatcher_t *d, uint64_t node)
+{
+    return trp_asks_wait_for(d, node, forward_abandon);
+}
+
+static troupe_err_t forward_ask(troupe_actor_t *self, trp_forward_t *pass, trp_view_t frame,
+                                uint64_t left_ns)
+{
+    pass->end_ns = trp_clock_add(trp_clock_now(), left_ns);
+    uint64_t left_ms = left_ns / TRP_NS_PER_MS + 1;
+    uint32_t timeout_ms =
+        left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? (uint32_t)left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
+    trp_letter_spec_t question = {pass->servant, 0, pass->shard->rpc->request_type, frame.data,
+                                  frame.size};
+    troupe_err_t err = trp_ask(self, &question, timeout_ms, forward_on_reply, pass);
+    if (err == TROUPE_OK) {
+        pass->ask = trp_ask_on_abandon(self, forward_abandon);
+    }
+    return err;
+}
+
+static bool forward_again(troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error)
+{
+    const trp_rpc_buffer_t *request = &pass->request;
+    while (trp_forward_choose_again(self, pass, error)) {
+        uint64_t now = trp_clock_now();
+        uint64_t left = now < pass->end_ns ? pass->end_ns - now : 1;
+        trp_store_le64(request->data + TRP_REQUEST_LEFT_OFFSET,
+                       trp_forward_time(pass->shard, pass->servant, left));
+        error = forward_ask(self, pass, trp_view_make(request->data, request->size), left);
+        if (error == TROUPE_OK) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Without memory for it the client hears of a refusal. */
+static void forward_keep(trp_forward_t *pass, trp_view_t frame)
+{
+    if (!pass->is_question && frame.size <= FORWARD_REPEAT_MAX) {
+        (void)trp_rpc_buffer_set(&pass->request, frame.data, frame.size);
+    }
+}
+
+static troupe_err_t forward_call(troupe_actor_t *self, void *state, trp_forward_t *pass,
+                                 trp_forward_parts_t *parts)
+{
+    trp_rpc_shard_t *shard = pass->shard;
+    troupe_err_t err = trp_forward_choose(self, pass->guest, parts);
+    if (err != TROUPE_OK) {
+        return forward_give_up(self, state, pass, err);
+    }
+    uint64_t left = parts->head.left_ns != 0 ? parts->head.left_ns : FORWARD_TIMEOUT_NS;
+    parts->head.left_ns = trp_forward_time(shard, parts->servant, left);
+    pass->servant = parts->servant;
+    pass->is_question = parts->head.method == TRP_METHOD_DESCRIBE;
+    pass->has_own_key = parts->has_own_key;
+    pass->key_size = (uint8_t)parts->key.size;
+    if (parts->key.size > 0) {
+        memcpy(pass->key, parts->key.data, parts->key.size);
+    }
+    trp_view_t frame = forward_write(shard, pass->guest, parts);
+    forward_keep(pass, frame);
+    err = frame.size > 0 ? forward_ask(self, pass, frame, left) : TROUPE_ETOOBIG;
+    trp_rpc_buffer_clear(&shard->out, FORWARD_ROOM_KEEP_MAX);
+    /* What can't be sent to one servant may be to another. */
+    return err == TROUPE_OK || forward_again(self, pass, err)
+               ? TROUPE_OK
+               : forward_give_up(self, state, pass, err);
+}
+
+/* Nobody waits to be told what becomes of it. But who calls a version that is gone would do so for ever: he is told, once
+ * a version. */
+static troupe_err_t forward_oneway(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                   trp_forward_parts_t *parts)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
+    parts->head.left_ns = 0;
+    troupe_err_t err = trp_forward_choose(self, guest, parts);
+    if (err != TROUPE_OK) {
+        bool is_news = err == TROUPE_EVERSION && guest->unserved != parts->head.contract;
+        guest->unserved = parts->head.contract;
+        return is_news ? forward_refuse(self, state, guest, 0, err) : TROUPE_OK;
+    }
+    trp_view_t frame = forward_write(shard, guest, parts);
+    const trp_letter_spec_t letter = {parts->servant, self->id, shard->rpc->request_type,
+                                      frame.data, frame.size};
+    if (frame.size > 0) {
+        (void)!trp_send(self->dispatcher, &letter); /* Counted there as a dead letter. */
+    }
+    return TROUPE_OK;
+}
+
+/* ---- streams and cancelling ------------------------------------------------------------------ */
+
+/* The client's stream of that number, or its call of that id; NULL: there is none. */
+static trp_forward_t *forward_find(trp_list_t *list, uint64_t number, uint64_t id)
+{
+    TRP_LIST_FOREACH (link, list) {
+        trp_forward_t *pass = TRP_CONTAINER_OF(link, trp_forward_t, link);
+        if (number != 0 ? pass->number == number : pass->id == id) {
+            return pass;
+        }
+    }
+    return NULL;
+}
+
+static troupe_err_t forward_pull(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                 const trp_request_t *request)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    trp_forward_t *pass =
+        request->contract != 0 ? forward_find(&guest->streams, request->contract, 0) : NULL;
+    if (pass == NULL) {
+        return forward_refuse(self, state, guest, request->id, TROUPE_ECANCELED);
+    }
+    uint64_t left = request->left_ns != 0 ? request->left_ns : FORWARD_TIMEOUT_NS;
+    const trp_request_t pull = {.kind = TRP_REQUEST_PULL,
+                                .left_ns = trp_forward_time(pass->shard, pass->servant, left),
+                                .contract = pass->stream};
+    trp_request_put(frame, &pull);
+    pass->id = request->id;
+    trp_list_remove(&pass->link);
+    trp_list_push_back(&guest->asked, &pass->link);
+    troupe_err_t err = forward_ask(self, pass, trp_view_make(frame, sizeof(frame)), left);
+    return err == TROUPE_OK ? TROUPE_OK : forward_give_up(self, state, pass, err);
+}
+
+/* Tells the servant, and the client that it was done. */
+static troupe_err_t forward_cancel(troupe_actor_t *self, void *state, trp_guest_t *guest,
+                                   const trp_request_t *request)
+{
+    trp_forward_t *pass = forward_find(&guest->asked, request->contract, request->id);
+    if (pass != NULL) {
+        forward_send_cancel(self->dispatcher, pass, pass->ask);
+        trp_ask_cancel(self->dispatcher, pass->ask);
+        return forward_give_up(self, state, pass, TROUPE_ECANCELED);
+    }
+    pass = request->contract != 0 ? forward_find(&guest->streams, request->contract, 0) : NULL;
+    if (pass != NULL) { /* Else it was answered meanwhile. */
+        forward_send_cancel(self->dispatcher, pass, self->id);
+        forward_put(pass);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- guests ---------------------------------------------------------------------------------- */
+
+void trp_guest_init(trp_guest_t *guest, trp_forward_fn on_answer, uint32_t calls_max)
+{
+    const trp_guest_t fresh = {.on_answer = on_answer, .calls_max = calls_max};
+    *guest = fresh;
+    trp_list_init(&guest->asked);
+    trp_list_init(&guest->streams);
+}
+
+void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self)
+{
+    while (!trp_list_is_empty(&guest->streams)) {
+        trp_forward_t *pass =
+            TRP_CONTAINER_OF(trp_list_first(&guest->streams), trp_forward_t, link);
+        forward_send_cancel(self->dispatcher, pass, self->id);
+        forward_put(pass);
+    }
+    TRP_ASSERT(trp_list_is_empty(&guest->asked)); /* Their asks have ended before. */
+}
+
+/* Without memory for it nothing is said, and the client learns the end from the connection. */
+troupe_err_t trp_guest_part(trp_guest_t *guest, troupe_actor_t *self, void *state)
+{
+    trp_rpc_buffer_t *out = &trp_rpc_shard_of(self->dispatcher)->out;
+    uint8_t *at = trp_rpc_buffer_reserve(out, (guest->calls + 1) * sizeof(uint64_t));
+    if (at == NULL) {
+        return TROUPE_OK;
+    }
+    TRP_LIST_FOREACH (link, &guest->asked) {
+        trp_store_le64(at, TRP_CONTAINER_OF(link, trp_forward_t, link)->id);
+        at += sizeof(uint64_t);
+    }
+    trp_passed_t passed = {.rest = trp_view_make(out->data, (size_t)(at - out->data))};
+    const trp_answer_t head = {.status = TROUPE_ESTOPPED};
+    trp_answer_put(passed.head, &head);
+    return guest->on_answer(self, state, &passed);
+}
+
+troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame)
+{
+    trp_forward_parts_t parts = {.key = {"", 0}};
+    if (trp_request_get(frame, &parts.head, &parts.headers, &parts.body) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (parts.head.kind == TRP_REQUEST_CANCEL) {
+        return forward_cancel(self, state, guest, &parts.head);
+    }
+    if (parts.head.kind == TRP_REQUEST_PULL) {
+        return forward_pull(self, state, guest, &parts.head);
+    }
+    if ((parts.head.flags & TRP_REQUEST_ONEWAY) != 0) {
+        return forward_oneway(self, state, guest, &parts);
+    }
+    if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0) {
+        return trp_forward_list(self, state, guest, parts.head.id);
+    }
+    trp_forward_t *pass = NULL;
+    troupe_err_t err = forward_take(trp_rpc_shard_of(self->dispatcher), guest, &pass);
+    if (err != TROUPE_OK) {
+        return forward_refuse(self, state, guest, parts.head.id, err);
+    }
+    pass->id = parts.head.id;
+    return forward_call(self, state, pass, &parts);
+}

@@ -1,0 +1,132 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/endpoint/forward_select.h"
+
+#include "base/clock.h"
+
+uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns)
+{
+    return servant.node == shard->d->uid ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
+}
+
+/* ---- clients' own instances ------------------------------------------------------------------ */
+
+/* The servant that has the client's own instance of that version; none: it has no such thing. */
+static troupe_ref_t guest_home(const trp_guest_t *guest, uint64_t contract)
+{
+    for (uint32_t i = 0; i < TRP_GUEST_HOMES; i++) {
+        if (guest->homes[i].contract == contract) {
+            return guest->homes[i].servant;
+        }
+    }
+    return troupe_ref_none();
+}
+
+static void guest_set_home(trp_guest_t *guest, const trp_balancer_choice_t *choice)
+{
+    uint32_t i = 0;
+    while (i < TRP_GUEST_HOMES && guest->homes[i].contract != choice->contract) {
+        i++;
+    }
+    if (i == TRP_GUEST_HOMES) { /* The eldest one makes room. */
+        i = guest->home_next++ % TRP_GUEST_HOMES;
+    }
+    guest->homes[i] = (trp_guest_home_t){choice->contract, choice->servant};
+}
+
+/* ---- finding --------------------------------------------------------------------------------- */
+
+static troupe_err_t pass_choose_description(trp_service_directory_t *known, trp_seek_t *seek,
+                                            trp_forward_parts_t *parts)
+{
+    trp_balancer_choice_t choice;
+    seek->purpose = TRP_SEEK_DESCRIPTION;
+    seek->name = parts->body;
+    seek->is_next = (parts->head.flags & TRP_REQUEST_NEXT) != 0;
+    if (!trp_service_directory_find(known, seek, &choice)) {
+        return TROUPE_ENOENT;
+    }
+    parts->servant = choice.servant;
+    parts->body = trp_view_make(NULL, 0);
+    parts->head.contract = 0; /* Whichever the servant has. */
+    return TROUPE_OK;
+}
+
+/* Whoever has that version: the client has compared it with its own. */
+troupe_err_t trp_forward_choose(const troupe_actor_t *self, trp_guest_t *guest,
+                                trp_forward_parts_t *parts)
+{
+    trp_service_directory_t *known = &trp_rpc_shard_of(self->dispatcher)->rpc->known;
+    uint64_t contract = parts->head.contract;
+    trp_seek_t seek = {.near = troupe_self(self), .contract = contract};
+    if (parts->head.method == TRP_METHOD_DESCRIBE) {
+        guest->unserved = 0; /* From now on the client knows better. */
+        return pass_choose_description(known, &seek, parts);
+    }
+    parts->key = trp_headers_find(parts->headers, TRP_HEADER_KEY);
+    if (parts->key.size > TRP_FORWARD_KEY_SIZE_MAX) {
+        return TROUPE_EINVAL;
+    }
+    if (parts->key.size > 0) {
+        seek.key_hash = trp_key_hash(parts->key.data, parts->key.size);
+    } else {
+        seek.home = guest_home(guest, contract);
+    }
+    trp_balancer_choice_t choice;
+    if (!trp_service_directory_find(known, &seek, &choice)) {
+        return TROUPE_EVERSION;
+    }
+    parts->has_own_key = choice.instances == TROUPE_INSTANCE_CALLER && parts->key.size == 0;
+    if (parts->has_own_key) {
+        parts->key = (troupe_text_t){(const char *)&self->id, sizeof(self->id)};
+        guest_set_home(guest, &choice);
+    }
+    parts->servant = choice.servant;
+    return TROUPE_OK;
+}
+
+/* ---- trying again ---------------------------------------------------------------------------- */
+
+/* As trp_attempt_again for callers with a node: what was certainly not begun, or may be begun twice. */
+static bool pass_may_repeat(const trp_forward_t *pass, troupe_err_t error)
+{
+    bool is_idempotent =
+        pass->request.size > 0 && (pass->request.data[1] & TRP_REQUEST_IDEMPOTENT) != 0;
+    return pass->request.size > 0 && error != TROUPE_ETIMEOUT &&
+           (error != TROUPE_EUNREACHABLE || is_idempotent) && trp_clock_now() < pass->end_ns &&
+           trp_request_has_attempts(trp_view_make(pass->request.data, pass->request.size),
+                                    pass->tries, pass->repeats);
+}
+
+bool trp_forward_choose_again(const troupe_actor_t *self, trp_forward_t *pass, troupe_err_t error)
+{
+    const trp_rpc_buffer_t *request = &pass->request;
+    bool stays = pass->key_size > 0 && trp_error_is_end(error) && pass->repeats < TRP_REPEATS_MAX;
+    pass->repeats += stays;
+    pass->tries += !stays;
+    if (!pass_may_repeat(pass, error)) {
+        return false;
+    }
+    trp_seek_t seek = {.near = troupe_self(self),
+                       .contract = trp_load_le64(request->data + TRP_REQUEST_CONTRACT_OFFSET)};
+    if (pass->has_own_key) {
+        seek.home = guest_home(pass->guest, seek.contract);
+        seek.home = troupe_ref_is_none(seek.home) ? pass->servant : seek.home; /* Forgotten. */
+    } else if (pass->key_size > 0) {
+        seek.key_hash = trp_key_hash(pass->key, pass->key_size);
+    }
+    if (pass->key_size == 0 || (pass->has_own_key && !stays && trp_error_is_loss(error))) {
+        seek.failed = pass->servant;
+    }
+    trp_balancer_choice_t choice;
+    if (!trp_service_directory_find(&pass->shard->rpc->known, &seek, &choice) ||
+        (!stays && troupe_ref_equal(choice.servant, pass->servant))) {
+        return false;
+    }
+    if (pass->has_own_key) {
+        guest_set_home(pass->guest, &choice);
+    }
+    pass->servant = choice.servant;
+    return true;
+}

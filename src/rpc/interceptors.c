@@ -1,0 +1,118 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/interceptors.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/attr.h"
+#include "base/memory.h"
+
+troupe_text_t troupe_exchange_header(const troupe_exchange_t *exchange, const char *name)
+{
+    const troupe_text_t none = {"", 0};
+    if (exchange == NULL || name == NULL) {
+        return none;
+    }
+    const trp_exchange_t *own = (const trp_exchange_t *)exchange; /* Its first member. */
+    trp_view_t added = own->added != NULL ? trp_view_make(own->added->data, own->added->size)
+                                          : trp_view_make(NULL, 0);
+    troupe_text_t value = trp_headers_find(added, name);
+    return value.size > 0 ? value : trp_headers_find(own->headers, name);
+}
+
+troupe_err_t troupe_exchange_set_header(troupe_exchange_t *exchange, const char *name,
+                                        troupe_text_t value)
+{
+    if (exchange == NULL || name == NULL || (value.data == NULL && value.size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    trp_exchange_t *own = (trp_exchange_t *)exchange;
+    return own->added != NULL ? trp_headers_add(own->added, troupe_text_from(name), value)
+                              : TROUPE_EBUSY;
+}
+
+troupe_err_t troupe_exchange_set_attempts_max(troupe_exchange_t *exchange, uint32_t attempts_max)
+{
+    if (exchange == NULL || attempts_max == 0 || attempts_max > TROUPE_ATTEMPTS_MAX) {
+        return TROUPE_EINVAL;
+    }
+    if (exchange->is_servant) {
+        return TROUPE_EBUSY;
+    }
+    const char digit = (char)('0' + attempts_max);
+    return troupe_exchange_set_header(exchange, TRP_HEADER_ATTEMPTS_MAX,
+                                      (troupe_text_t){&digit, 1});
+}
+
+troupe_text_t troupe_exchange_answer_header(const troupe_exchange_t *exchange, const char *name)
+{
+    const troupe_text_t none = {"", 0};
+    const trp_exchange_t *own = (const trp_exchange_t *)exchange;
+    return own != NULL && name != NULL ? trp_headers_find(own->answer, name) : none;
+}
+
+troupe_err_t troupe_exchange_set_answer_header(troupe_exchange_t *exchange, const char *name,
+                                               troupe_text_t value)
+{
+    if (exchange == NULL || name == NULL || (value.data == NULL && value.size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    trp_headers_t *out = ((trp_exchange_t *)exchange)->out;
+    return out != NULL ? trp_answer_headers_add(out, name, value) : TROUPE_EBUSY;
+}
+
+troupe_err_t trp_answer_headers_add(trp_headers_t *out, const char *name, troupe_text_t value)
+{
+    if (out->data == NULL) {
+        out->data = trp_alloc(TROUPE_HEADERS_SIZE_MAX);
+        if (out->data == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        out->capacity = TROUPE_HEADERS_SIZE_MAX;
+    }
+    return trp_headers_add(out, troupe_text_from(name), value);
+}
+
+TRP_NOINLINE troupe_err_t trp_interceptors_begin(const troupe_interceptor_t *row, uint32_t len,
+                                                 trp_exchange_t *exchange, trp_memos_t *memos)
+{
+    memos->len = 0;
+    for (uint32_t i = 0; i < len; i++) {
+        memos->items[i] = 0;
+        troupe_err_t err = row[i].begin != NULL
+                               ? row[i].begin(row[i].context, &exchange->seen, &memos->items[i])
+                               : TROUPE_OK;
+        if (err != TROUPE_OK) {
+            exchange->seen.error = err;
+            trp_interceptors_end(row, memos, exchange);
+            return err;
+        }
+        memos->len++;
+    }
+    return TROUPE_OK;
+}
+
+void trp_interceptors_end(const troupe_interceptor_t *row, trp_memos_t *memos,
+                          const trp_exchange_t *exchange)
+{
+    while (memos->len > 0) {
+        uint32_t i = --memos->len;
+        if (row[i].end != NULL) {
+            row[i].end(row[i].context, &exchange->seen, memos->items[i]);
+        }
+    }
+}
+
+troupe_err_t trp_interceptors_copy(const troupe_interceptor_t *row, size_t len,
+                                   troupe_interceptor_t ret_row[TROUPE_INTERCEPTORS_MAX])
+{
+    if (len > TROUPE_INTERCEPTORS_MAX || (row == NULL && len > 0)) {
+        return TROUPE_EINVAL;
+    }
+    if (len > 0) {
+        memcpy(ret_row, row, len * sizeof(*row));
+    }
+    return TROUPE_OK;
+}

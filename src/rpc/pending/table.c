@@ -1,0 +1,400 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/pending/table.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "base/spin_lock.h"
+#include "rpc/pending/reassembly.h"
+
+/* A slot that has come so far isn't taken again. The rest is for one call, which may renew its id: when it is
+ * sent again, and for each part of a stream. */
+#define GENERATION_MAX (UINT32_MAX / 2u)
+
+bool trp_attempt_set(trp_attempt_t *attempt, const trp_attempt_t *from)
+{
+    trp_rpc_buffer_t request = attempt->request; /* Its memory is used again. */
+    *attempt = *from;
+    attempt->request = request;
+    return trp_rpc_buffer_set(&attempt->request, from->request.data, from->request.size);
+}
+
+/* ---- finding --------------------------------------------------------------------------------- */
+
+/* Spreads threads over shards without counting them anywhere. */
+static uint32_t pending_own_shard(void)
+{
+    return (uint32_t)(trp_hash_u64((uint64_t)pthread_self()) >>
+                      (64u - TRP_PENDING_TABLE_SHARD_BITS));
+}
+
+/* Locked. Release: pairs with the acquire in slot_is_done (wait.c); what became of the call was written before. */
+static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
+{
+    atomic_store_explicit(&slot->state, (uint8_t)state, memory_order_release);
+}
+
+/* ---- taking and giving back ------------------------------------------------------------------ */
+
+void trp_slot_renew_id(troupe_slot_t *slot)
+{
+    /* Generation 0 never is. */
+    bool is_last = trp_id_generation(slot->id) == UINT32_MAX;
+    slot->id += is_last ? 2 - (UINT64_C(1) << 32) : 1;
+}
+
+/* Locked. */
+static void shard_put(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
+{
+    slot_set_state(slot, TRP_SLOT_FREE);
+    slot->done = NULL;
+    slot->underway.proxy = NULL;
+    slot->stream = NULL;
+    trp_rpc_buffer_clear(&slot->buffer, TRP_SLOT_KEEP_MAX);
+    trp_rpc_buffer_clear(&slot->attempt.request, TRP_SLOT_KEEP_MAX);
+    if (trp_id_generation(slot->id) < GENERATION_MAX) { /* Else it is retired. */
+        trp_slot_renew_id(slot);
+        slot->next_free = shard->free_first;
+        shard->free_first = trp_pending_table_id_index(slot->id) + 1;
+    }
+}
+
+/* Locked. */
+static troupe_slot_t *shard_take_fresh(trp_pending_table_t *pending,
+                                       trp_pending_table_shard_t *shard)
+{
+    if (shard->fresh == TRP_PENDING_TABLE_SHARD_LEN_MAX) {
+        return NULL;
+    }
+    troupe_slot_t **chunk = &shard->chunks[shard->fresh >> TRP_PENDING_TABLE_CHUNK_BITS];
+    if (*chunk == NULL) {
+        *chunk = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(**chunk) * TRP_PENDING_TABLE_CHUNK_LEN);
+        if (*chunk == NULL) {
+            return NULL;
+        }
+        memset(*chunk, 0, sizeof(**chunk) * TRP_PENDING_TABLE_CHUNK_LEN);
+    }
+    uint32_t index = shard->fresh++;
+    troupe_slot_t *slot = trp_pending_table_shard_at(shard, index);
+    uint32_t number = (uint32_t)(shard - pending->shards);
+    slot->pending = pending;
+    slot->shard = shard;
+    slot->id = trp_id_make(TRP_CALLER_DISPATCHER,
+                           TRP_SLOT_ASK | number << TRP_PENDING_TABLE_SHARD_SHIFT | index, 1);
+    return slot;
+}
+
+/* Locked. */
+static void slot_begin_wait(trp_pending_table_shard_t *shard, troupe_slot_t *slot,
+                            uint64_t deadline_ns)
+{
+    slot_set_state(slot, TRP_SLOT_WAITING);
+    slot->attempt.deadline_ns = deadline_ns;
+    slot->error = TROUPE_OK;
+    slot->size = 0;
+    slot->buffer.size = 0;
+    shard->waiting++;
+}
+
+/* Locked. Of the memos only those that are there. */
+static bool slot_set(troupe_slot_t *slot, const trp_underway_t *underway,
+                     const trp_attempt_t *attempt)
+{
+    slot->servant = troupe_ref_none();
+    slot->underway.proxy = underway->proxy;
+    slot->underway.method = underway->method;
+    slot->underway.begun_ns = underway->begun_ns;
+    slot->underway.tally = underway->tally;
+    slot->underway.memos.len = underway->memos.len;
+    slot->underway.memos.headers = underway->memos.headers;
+    for (uint32_t i = 0; i < underway->memos.len; i++) {
+        slot->underway.memos.items[i] = underway->memos.items[i];
+    }
+    return trp_attempt_set(&slot->attempt, attempt);
+}
+
+troupe_err_t trp_pending_table_take(trp_pending_table_t *pending, const trp_underway_t *underway,
+                                    const trp_attempt_t *attempt, troupe_slot_t **ret_slot)
+{
+    trp_pending_table_shard_t *shard = &pending->shards[pending_own_shard()];
+    troupe_slot_t *slot = NULL;
+    (void)pthread_mutex_lock(&shard->mutex);
+    bool is_closed = shard->is_closed;
+    if (is_closed) {
+        /* Nobody would end it. */
+    } else if (shard->free_first != 0) {
+        slot = trp_pending_table_shard_at(shard, shard->free_first - 1);
+        shard->free_first = slot->next_free;
+    } else {
+        slot = shard_take_fresh(pending, shard);
+    }
+    bool is_full = slot == NULL && shard->fresh == TRP_PENDING_TABLE_SHARD_LEN_MAX;
+    if (slot != NULL && slot_set(slot, underway, attempt)) {
+        slot_begin_wait(shard, slot, attempt->deadline_ns);
+    } else if (slot != NULL) {
+        shard_put(shard, slot);
+        slot = NULL;
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    if (slot == NULL) {
+        return is_closed ? TROUPE_ESTOPPED : is_full ? TROUPE_EFULL : TROUPE_ENOMEM;
+    }
+    *ret_slot = slot;
+    return TROUPE_OK;
+}
+
+void trp_pending_table_put(troupe_slot_t *slot)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    TRP_ASSERT(slot->state != TRP_SLOT_FREE && slot->sleeper == NULL);
+    shard->waiting -= slot->state == TRP_SLOT_WAITING;
+    shard_put(shard, slot);
+    (void)pthread_mutex_unlock(&shard->mutex);
+}
+
+uint64_t trp_pending_table_renew(troupe_slot_t *slot, troupe_ref_t servant, uint64_t deadline_ns)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    TRP_ASSERT(slot->state == TRP_SLOT_DONE);
+    trp_slot_renew_id(slot);
+    slot->attempt.servant = servant;
+    slot->attempt.request.size = 0; /* What has begun isn't sent again. */
+    slot_begin_wait(shard, slot, deadline_ns);
+    uint64_t id = slot->id;
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return id;
+}
+
+/* ---- ends ------------------------------------------------------------------------------------ */
+
+TRP_THREAD_LOCAL uint32_t trp_pending_table_telling;
+
+/* Whom to tell of a slot that is done, after the lock was let go. */
+typedef struct pending_news {
+    troupe_slot_t *given;     /* Its `done` is to be called. */
+    const trp_latch_t *latch; /* Somebody sleeps there. */
+} pending_news_t;
+
+/* Locked. */
+static pending_news_t slot_done(trp_pending_table_shard_t *shard, troupe_slot_t *slot)
+{
+    pending_news_t news = {slot->done != NULL ? slot : NULL, NULL};
+    trp_sleeper_t *sleeper = slot->sleeper;
+    slot_set_state(slot, TRP_SLOT_DONE);
+    shard->waiting--;
+    /* Acquire and release: who counts the last one down has seen all the others. */
+    if (sleeper != NULL &&
+        atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1 &&
+        trp_latch_set(&sleeper->latch)) {
+        news.latch = &sleeper->latch;
+    }
+    return news;
+}
+
+static void pending_tell(pending_news_t news)
+{
+    if (news.latch != NULL) {
+        trp_latch_wake(news.latch);
+    }
+    if (news.given != NULL) {
+        trp_pending_table_telling++;
+        news.given->done(news.given);
+        trp_pending_table_telling--;
+    }
+}
+
+/* Locked. Takes over the bytes that were copied before, if any were. */
+static void slot_fill(troupe_slot_t *slot, const trp_caller_answer_t *answer,
+                      trp_rpc_buffer_t *copied)
+{
+    slot->error = answer->error;
+    slot->servant = answer->sender;
+    slot->type = answer->type;
+    slot->size = (uint32_t)answer->size;
+    if (answer->size <= TRP_SLOT_ROOM) {
+        if (answer->size > 0) {
+            memcpy(slot->room, answer->data, answer->size);
+        }
+    } else if (copied->data != NULL) {
+        trp_free(slot->buffer.data);
+        slot->buffer = *copied;
+        *copied = (trp_rpc_buffer_t){NULL, 0, 0};
+    } else if (!trp_rpc_buffer_set(&slot->buffer, answer->data, answer->size)) {
+        slot->error = TROUPE_ENOMEM;
+        slot->size = 0;
+    }
+}
+
+/* Locked. Whether it was sent to another servant, as this one has failed or ended. */
+static bool slot_goes_on(const trp_pending_table_t *pending, troupe_slot_t *slot,
+                         const trp_caller_answer_t *answer)
+{
+    bool is_lost = answer->error == TROUPE_OK && slot->attempt.may_repeat &&
+                   trp_answer_is_lost(answer->data, answer->size);
+    if (answer->error == TROUPE_OK && !is_lost) {
+        return false;
+    }
+    slot->buffer.size = 0; /* Pieces of an answer that nobody will end. */
+    return pending->hooks.again != NULL &&
+           pending->hooks.again(pending->hooks.context, slot,
+                                is_lost ? TROUPE_ESTOPPED : answer->error);
+}
+
+bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_answer_t *answer)
+{
+    trp_pending_table_shard_t *shard = &pending->shards[trp_pending_table_id_shard(answer->id)];
+    trp_rpc_buffer_t copied = {NULL, 0, 0};
+    pending_news_t news = {NULL, NULL};
+    if (answer->size > TRP_PENDING_TABLE_COPY_MAX) {
+        (void)trp_rpc_buffer_set(&copied, answer->data, answer->size);
+    }
+    (void)pthread_mutex_lock(&shard->mutex);
+    troupe_slot_t *slot = trp_pending_table_shard_find(shard, answer->id);
+    bool must_wait = slot != NULL && slot_goes_on(pending, slot, answer);
+    if (slot != NULL && trp_answer_is_part(answer)) {
+        must_wait = trp_slot_add_part(slot, answer);
+    } else if (slot != NULL && !must_wait) {
+        slot_fill(slot, answer, &copied);
+    }
+    if (slot != NULL && !must_wait) {
+        news = slot_done(shard, slot);
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    trp_free(copied.data);
+    pending_tell(news);
+    return slot != NULL;
+}
+
+bool trp_slot_abandon(troupe_slot_t *slot, uint64_t *ret_id, troupe_ref_t *ret_servant)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    bool is_ours = slot->state == TRP_SLOT_WAITING;
+    *ret_id = slot->id;
+    *ret_servant = slot->attempt.servant;
+    if (is_ours) {
+        slot_set_state(slot, TRP_SLOT_DONE);
+        shard->waiting--;
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return is_ours;
+}
+
+bool trp_slot_end(troupe_slot_t *slot, troupe_err_t error)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    pending_news_t news = {NULL, NULL};
+    (void)pthread_mutex_lock(&shard->mutex);
+    bool is_ours = slot->state == TRP_SLOT_WAITING;
+    if (is_ours) {
+        slot->error = error;
+        news = slot_done(shard, slot);
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    pending_tell(news);
+    return is_ours;
+}
+
+/* The next slot from `index` on that is to end, ended; UINT32_MAX: there is none. */
+static uint32_t shard_end_next(trp_pending_table_t *pending, trp_pending_table_shard_t *shard,
+                               uint32_t index, const trp_caller_answer_t *answer,
+                               trp_slot_is_one_fn is_one, const void *context)
+{
+    pending_news_t news = {NULL, NULL};
+    trp_rpc_buffer_t none = {NULL, 0, 0};
+    bool is_found = false;
+    (void)pthread_mutex_lock(&shard->mutex);
+    while (!is_found && shard->waiting > 0 && index < shard->fresh) {
+        troupe_slot_t *slot = trp_pending_table_shard_at(shard, index++);
+        if (slot->state == TRP_SLOT_WAITING && is_one(slot, context)) {
+            is_found = true;
+            /* Once the pending table is closed nobody would end what is sent again. */
+            bool must_wait = !shard->is_closed && slot_goes_on(pending, slot, answer);
+            if (!must_wait) {
+                slot_fill(slot, answer, &none);
+                news = slot_done(shard, slot);
+            }
+        }
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    pending_tell(news);
+    return is_found ? index : UINT32_MAX;
+}
+
+void trp_pending_table_answer_all(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+                                  const void *context, const trp_caller_answer_t *answer)
+{
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        uint32_t index = 0;
+        while (index != UINT32_MAX) {
+            index = shard_end_next(pending, &pending->shards[i], index, answer, is_one, context);
+        }
+    }
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_pending_table_create(const trp_pending_table_hooks_t *hooks,
+                                      trp_pending_table_t **ret_pending)
+{
+    trp_pending_table_t *pending = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*pending));
+    if (pending == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memset(pending, 0, sizeof(*pending));
+    pending->hooks = *hooks;
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        trp_mutex_init_brief(&pending->shards[i].mutex);
+    }
+    *ret_pending = pending;
+    return TROUPE_OK;
+}
+
+static bool slot_is_any(const troupe_slot_t *slot, const void *context)
+{
+    (void)slot;
+    (void)context;
+    return true;
+}
+
+void trp_pending_table_close(trp_pending_table_t *pending)
+{
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        (void)pthread_mutex_lock(&pending->shards[i].mutex);
+        pending->shards[i].is_closed = true;
+        (void)pthread_mutex_unlock(&pending->shards[i].mutex);
+    }
+    trp_pending_table_end_all(pending, slot_is_any, NULL, TROUPE_ESTOPPED);
+}
+
+static void shard_fini(trp_pending_table_shard_t *shard)
+{
+    for (uint32_t i = 0; i < shard->fresh; i++) {
+        troupe_slot_t *slot = trp_pending_table_shard_at(shard, i);
+        trp_free(slot->buffer.data);
+        trp_free(slot->attempt.request.data);
+    }
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_CHUNKS; i++) {
+        trp_free(shard->chunks[i]);
+    }
+    (void)pthread_mutex_destroy(&shard->mutex);
+}
+
+void trp_pending_table_destroy(trp_pending_table_t **pending_p)
+{
+    trp_pending_table_t *pending = *pending_p;
+    *pending_p = NULL;
+    if (pending == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        shard_fini(&pending->shards[i]);
+    }
+    trp_free(pending);
+}

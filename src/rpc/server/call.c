@@ -1,0 +1,300 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A call as its servant sees it: what it brings along, and its answer. */
+
+#include <string.h>
+
+#include "actor/delivery/send.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "net/link/limits.h"
+#include "rpc/payload.h"
+#include "rpc/server/chunked_reply.h"
+#include "rpc/server/servant.h"
+
+#define ANSWER_ROOM 1024u /* Tried first for a reply, beside its headers. */
+
+/* ---- what it brings along -------------------------------------------------------------------- */
+
+const troupe_method_t *troupe_call_method(const troupe_call_t *call)
+{
+    return call != NULL ? call->method : NULL;
+}
+
+const void *troupe_call_methods(const troupe_call_t *call)
+{
+    return call->instance->served->servant.methods;
+}
+
+troupe_text_t troupe_call_header(const troupe_call_t *call, const char *name)
+{
+    const troupe_text_t none = {"", 0};
+    if (call == NULL || name == NULL) {
+        return none;
+    }
+    troupe_text_t added = trp_headers_find(trp_view_make(call->added.data, call->added.size), name);
+    return added.size > 0 ? added : trp_headers_find(call->headers, name);
+}
+
+troupe_text_t troupe_call_principal(const troupe_call_t *call)
+{
+    return troupe_call_header(call, TROUPE_HEADER_PRINCIPAL);
+}
+
+troupe_text_t troupe_call_key(const troupe_call_t *call)
+{
+    return troupe_call_header(call, TRP_HEADER_KEY);
+}
+
+uint32_t troupe_call_left_ms(const troupe_call_t *call)
+{
+    if (call == NULL || call->deadline_ns == 0) {
+        return UINT32_MAX;
+    }
+    uint64_t now = trp_clock_now();
+    uint64_t left = call->deadline_ns > now ? (call->deadline_ns - now) / TRP_NS_PER_MS : 0;
+    return left < UINT32_MAX ? (uint32_t)left : UINT32_MAX - 1;
+}
+
+/* ---- writing answers ------------------------------------------------------------------------- */
+
+/* Whether the call can be answered now, and where it is kept. */
+static troupe_err_t call_check(troupe_call_t **call_p)
+{
+    if (*call_p == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_is_here((*call_p)->self)) {
+        return TROUPE_ETHREAD;
+    }
+    *call_p = trp_call_present(*call_p);
+    return *call_p != NULL ? TROUPE_OK : TROUPE_EBUSY;
+}
+
+troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name, troupe_text_t value)
+{
+    if (name == NULL || (value.data == NULL && value.size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = call_check(&call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return trp_answer_headers_add(&call->out, name, value);
+}
+
+/* Behind head and headers, in as much room as it takes. */
+static troupe_err_t answer_write_body(trp_rpc_buffer_t *out, size_t headers_end,
+                                      trp_payload_t *payload)
+{
+    size_t wanted = headers_end + ANSWER_ROOM;
+    while (trp_rpc_buffer_reserve(out, wanted) != NULL) {
+        trp_payload_room_t room = {out->data, headers_end, out->capacity};
+        troupe_err_t err = trp_payload_write(payload, &room);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        if (room.size <= room.capacity) {
+            out->size = (uint32_t)room.size;
+            return TROUPE_OK;
+        }
+        wanted = room.size;
+    }
+    return TROUPE_ENOMEM;
+}
+
+static troupe_err_t answer_write_text(trp_rpc_buffer_t *out, size_t headers_end, troupe_text_t text)
+{
+    if (trp_rpc_buffer_reserve(out, headers_end + text.size) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (text.size > 0) {
+        memcpy(out->data + headers_end, text.data, text.size);
+    }
+    out->size = (uint32_t)(headers_end + text.size);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_answer_write(trp_rpc_shard_t *shard, const troupe_call_t *call,
+                              const trp_reply_t *reply)
+{
+    /* EEND is what callers are told of a stream that has ended well, and so can't be a failure. */
+    const trp_answer_t head = {
+        .flags = reply->flags,
+        .status = (uint16_t)(reply->status != TROUPE_EEND ? reply->status : TROUPE_EFAILED),
+        .headers_size = (uint32_t)call->out.size,
+        .id = call->id,
+        .detail = reply->detail,
+    };
+    size_t headers_end = TRP_ANSWER_SIZE + call->out.size;
+    trp_payload_t payload = {reply->layout, reply->message, call->is_local && reply->layout != NULL,
+                             &shard->problem};
+    troupe_err_t err = reply->layout != NULL
+                           ? answer_write_body(&shard->out, headers_end, &payload)
+                           : answer_write_text(&shard->out, headers_end, reply->text);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_answer_put(shard->out.data, &head);
+    if (call->out.size > 0) {
+        memcpy(shard->out.data + TRP_ANSWER_SIZE, call->out.data, call->out.size);
+    }
+    shard->out_type = payload.is_object ? shard->rpc->local_answer_type : shard->rpc->answer_type;
+    return TROUPE_OK;
+}
+
+/* ---- answering ------------------------------------------------------------------------------- */
+
+static void call_end_interceptors(troupe_call_t *call, const trp_reply_t *reply)
+{
+    const trp_served_t *served = call->instance->served;
+    const trp_exchange_t exchange = {
+        .seen = {.service = served->service,
+                 .method = call->method,
+                 .is_servant = true,
+                 .error = reply->status,
+                 .elapsed_ns = trp_clock_now() - call->begun_ns,
+                 .reply = reply->message,
+                 .raised = reply->status == TROUPE_ERAISED ? (uint32_t)reply->detail : 0},
+        .added = &call->added,
+        .headers = call->headers,
+        .answer = trp_view_make(call->out.data, call->out.size),
+    };
+    trp_interceptors_end(served->interceptors, &call->memos, &exchange);
+}
+
+void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
+{
+    call->is_answered = true;
+    if (call->counts != NULL) {
+        trp_count(&call->counts->errors, reply->status != TROUPE_OK);
+        if (call->begun_ns != 0) {
+            trp_server_stats_time(call->counts, trp_clock_now() - call->begun_ns);
+        }
+    }
+    if (call->memos.len > 0) {
+        call_end_interceptors(call, reply);
+    }
+    if (TRP_UNLIKELY(call->out.data != NULL)) {
+        trp_free(call->out.data);
+        call->out = (trp_headers_t){NULL, 0, 0};
+    }
+}
+
+troupe_err_t trp_answer_send(const troupe_call_t *call, troupe_type_t type, trp_view_t answer)
+{
+    trp_dispatcher_t *d = call->self->dispatcher;
+    bool is_far_caller = call->caller.node != d->uid && trp_id_is_caller(call->caller.id);
+    if (TRP_UNLIKELY(answer.size > TRP_LINK_ORDINARY_SIZE_MAX) && is_far_caller) {
+        trp_chunked_reply_send(trp_rpc_shard_of(d), call, answer);
+        return TROUPE_OK;
+    }
+    const trp_letter_spec_t letter = {call->caller, call->self->id, type, answer.data, answer.size};
+    return trp_send(d, &letter);
+}
+
+/* An answer that couldn't be given is none. */
+static void call_show(troupe_call_t *call, const trp_reply_t *reply, troupe_err_t err)
+{
+    if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
+                                          memory_order_relaxed)) &&
+        err == TROUPE_OK) {
+        trp_call_show(call, NULL, reply);
+    }
+}
+
+troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
+    if (call->due != NULL && call->due->stream != NULL) {
+        troupe_err_t err = trp_reply_stream_end(call->due, reply);
+        call_show(call, reply, err);
+        return err;
+    }
+    if (!troupe_ref_is_none(call->caller)) {
+        troupe_err_t err = trp_answer_write(shard, call, reply);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        err =
+            trp_answer_send(call, shard->out_type, trp_view_make(shard->out.data, shard->out.size));
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        if (call->counts != NULL) {
+            trp_count(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
+        }
+    }
+    call_show(call, reply, TROUPE_OK);
+    trp_call_close(call, reply);
+    if (call->due != NULL) {
+        trp_due_end(call->due);
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply)
+{
+    troupe_err_t err = call_check(&call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if ((call->method->reply != NULL) != (reply != NULL)) {
+        return TROUPE_EINVAL;
+    }
+    const trp_reply_t answer = {.layout = call->method->reply, .message = reply};
+    if ((call->method->flags & TROUPE_METHOD_STREAM) != 0) {
+        err = trp_reply_stream_put(call->due, reply);
+        call_show(call, &answer, err);
+        return err;
+    }
+    return trp_call_answer(call, &answer);
+}
+
+troupe_err_t troupe_call_end(troupe_call_t *call)
+{
+    troupe_err_t err = call_check(&call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_reply_t answer = {.status = TROUPE_OK};
+    return (call->method->flags & TROUPE_METHOD_STREAM) != 0 ? trp_call_answer(call, &answer)
+                                                             : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error, const void *data)
+{
+    troupe_err_t err = call_check(&call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (error == NULL || data == NULL) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < call->method->error_len; i++) {
+        if (call->method->errors[i] == error) {
+            const trp_reply_t answer = {.status = TROUPE_ERAISED,
+                                        .detail = error->error_number,
+                                        .layout = error,
+                                        .message = data};
+            return trp_call_answer(call, &answer);
+        }
+    }
+    return TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text)
+{
+    troupe_err_t err = call_check(&call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (error == TROUPE_OK || error == TROUPE_ERAISED) {
+        return TROUPE_EINVAL;
+    }
+    const trp_reply_t answer = {.status = error, .text = troupe_text_from(text)};
+    return trp_call_answer(call, &answer);
+}

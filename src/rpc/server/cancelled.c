@@ -1,0 +1,99 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/server/cancelled.h"
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+
+#define MARK_LIFE_NS (UINT64_C(60) * TRP_NS_PER_S) /* Where nobody knows when the call ends. */
+
+typedef struct cancelled_mark {
+    trp_table_entry_t entry; /* By `caller`. */
+    troupe_ref_t caller;
+    uint64_t end_ns;
+} cancelled_mark_t;
+
+void trp_cancelled_init(trp_cancelled_t *withdrawn)
+{
+    trp_table_init(&withdrawn->marks, trp_clock_now(), TRP_CANCELLED_MAX);
+    (void)pthread_mutex_init(&withdrawn->mutex, NULL);
+}
+
+/* Locked. */
+static void cancelled_remove(trp_cancelled_t *withdrawn, trp_table_entry_t *entry)
+{
+    trp_table_remove(&withdrawn->marks, entry);
+    trp_free(TRP_CONTAINER_OF(entry, cancelled_mark_t, entry));
+    atomic_store_explicit(&withdrawn->len, (uint32_t)trp_table_len(&withdrawn->marks),
+                          memory_order_relaxed);
+}
+
+void trp_cancelled_fini(trp_cancelled_t *withdrawn)
+{
+    TRP_TABLE_FOREACH (entry, &withdrawn->marks) {
+        cancelled_remove(withdrawn, entry);
+    }
+    trp_table_fini(&withdrawn->marks);
+    (void)pthread_mutex_destroy(&withdrawn->mutex);
+}
+
+/* Locked. Lets the oldest ones go whose time is over. */
+static void cancelled_sweep(trp_cancelled_t *withdrawn, uint64_t now_ns)
+{
+    trp_table_entry_t *first = trp_table_first(&withdrawn->marks);
+    while (first != NULL && TRP_CONTAINER_OF(first, cancelled_mark_t, entry)->end_ns <= now_ns) {
+        cancelled_remove(withdrawn, first);
+        first = trp_table_first(&withdrawn->marks);
+    }
+}
+
+void trp_cancelled_add(trp_cancelled_t *withdrawn, troupe_ref_t caller, uint64_t end_ns)
+{
+    uint64_t now = trp_clock_now();
+    cancelled_mark_t *mark = trp_calloc(1, sizeof(*mark));
+    if (mark == NULL) {
+        return; /* The call is run in vain. */
+    }
+    mark->caller = caller;
+    mark->end_ns = end_ns != 0 ? end_ns : now + MARK_LIFE_NS;
+    (void)pthread_mutex_lock(&withdrawn->mutex);
+    cancelled_sweep(withdrawn, now);
+    if (trp_table_len(&withdrawn->marks) == TRP_CANCELLED_MAX) {
+        cancelled_remove(withdrawn, trp_table_first(&withdrawn->marks));
+    }
+    troupe_err_t err =
+        trp_table_add(&withdrawn->marks, &mark->entry, &mark->caller, sizeof(mark->caller));
+    atomic_store_explicit(&withdrawn->len, (uint32_t)trp_table_len(&withdrawn->marks),
+                          memory_order_relaxed);
+    (void)pthread_mutex_unlock(&withdrawn->mutex);
+    if (err != TROUPE_OK) { /* It is marked already, or there is no memory. */
+        trp_free(mark);
+    }
+}
+
+bool trp_cancelled_take_mark(trp_cancelled_t *withdrawn, troupe_ref_t caller)
+{
+    (void)pthread_mutex_lock(&withdrawn->mutex);
+    trp_table_entry_t *entry = trp_table_find(&withdrawn->marks, &caller, sizeof(caller));
+    if (entry != NULL) {
+        cancelled_remove(withdrawn, entry);
+    }
+    cancelled_sweep(withdrawn, trp_clock_coarse());
+    (void)pthread_mutex_unlock(&withdrawn->mutex);
+    return entry != NULL;
+}
+
+void trp_cancelled_add_node(trp_cancelled_t *withdrawn, uint64_t node)
+{
+    if (trp_cancelled_has_node(withdrawn, node)) {
+        return;
+    }
+    (void)pthread_mutex_lock(&withdrawn->mutex);
+    uint32_t len = atomic_load_explicit(&withdrawn->node_len, memory_order_relaxed);
+    atomic_store_explicit(&withdrawn->nodes[len % TRP_CANCELLED_NODES_MAX], node,
+                          memory_order_relaxed);
+    atomic_store_explicit(&withdrawn->node_len, len + 1, memory_order_relaxed);
+    (void)pthread_mutex_unlock(&withdrawn->mutex);
+}

@@ -1,0 +1,163 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/server/chunked_reply.h"
+
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/delivery/remote_hooks.h"
+#include "actor/delivery/send.h"
+#include "base/memory.h"
+#include "rpc/frame.h"
+
+#define PIECE_SIZE 32768u
+#define CHUNKED_REPLY_TURN_MAX 256u /* Of one answer, before others have their turn. */
+#define CHUNKED_REPLY_REST_NS TRP_NS_PER_MS
+#define CHUNKED_REPLY_KEPT_MAX                                                                     \
+    ((size_t)512 * 1024 * 1024) /* Bytes of all answers that wait on a dispatcher. */
+
+/* An answer of which some is still to be sent. */
+typedef struct chunked_reply {
+    trp_node_link_t link;
+    troupe_ref_t caller;
+    uint64_t id;     /* The caller's name for the call. */
+    uint64_t sender; /* The servant. */
+    uint64_t deadline_ns;
+    trp_view_t whole;
+    size_t at;
+} chunked_reply_t;
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static bool chunked_reply_must_wait(trp_dispatcher_t *d, const chunked_reply_t *chunked_reply)
+{
+    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    return port->is_waiting != NULL &&
+           port->is_waiting(port->context, d, chunked_reply->caller.node);
+}
+
+static troupe_err_t chunked_reply_send_one(trp_dispatcher_t *d, chunked_reply_t *chunked_reply)
+{
+    uint8_t piece[TRP_ANSWER_SIZE + PIECE_SIZE];
+    const trp_answer_t head = {
+        .flags = TRP_ANSWER_PART, .id = chunked_reply->id, .detail = chunked_reply->whole.size};
+    size_t left = chunked_reply->whole.size - chunked_reply->at;
+    size_t size = left < PIECE_SIZE ? left : PIECE_SIZE;
+    trp_answer_put(piece, &head);
+    memcpy(piece + TRP_ANSWER_SIZE, chunked_reply->whole.data + chunked_reply->at, size);
+    const trp_letter_spec_t letter = {chunked_reply->caller, chunked_reply->sender,
+                                      trp_rpc_shard_of(d)->rpc->answer_type, piece,
+                                      TRP_ANSWER_SIZE + size};
+    troupe_err_t err = trp_send(d, &letter);
+    chunked_reply->at += err == TROUPE_OK ? size : 0;
+    return err;
+}
+
+/* The method has run: were the call to fail otherwise it might be sent to another servant, and done twice. */
+static void chunked_reply_give_up(trp_dispatcher_t *d, const chunked_reply_t *chunked_reply)
+{
+    uint8_t answer[TRP_ANSWER_SIZE];
+    const trp_answer_t head = {.status = TROUPE_EOVERLOAD, .id = chunked_reply->id};
+    trp_answer_put(answer, &head);
+    const trp_letter_spec_t letter = {chunked_reply->caller, chunked_reply->sender,
+                                      trp_rpc_shard_of(d)->rpc->answer_type, answer,
+                                      sizeof(answer)};
+    (void)!trp_send(d,
+                    &letter); /* Without memory for it, too, the caller's deadline ends the call. */
+}
+
+/* Sends what the link takes now. True: nothing is left, or nobody waits for it any more. */
+static bool chunked_reply_go_on(trp_dispatcher_t *d, chunked_reply_t *chunked_reply)
+{
+    if (chunked_reply->deadline_ns != 0 && chunked_reply->deadline_ns <= d->now) {
+        return true;
+    }
+    for (uint32_t i = 0;
+         i < CHUNKED_REPLY_TURN_MAX && chunked_reply->at < chunked_reply->whole.size; i++) {
+        if (chunked_reply_must_wait(d, chunked_reply) ||
+            chunked_reply_send_one(d, chunked_reply) != TROUPE_OK) {
+            return false; /* Without memory for one it is tried again, too. */
+        }
+    }
+    return chunked_reply->at == chunked_reply->whole.size;
+}
+
+/* ---- what is left ---------------------------------------------------------------------------- */
+
+static void chunked_reply_free(chunked_reply_t *chunked_reply)
+{
+    trp_list_remove(&chunked_reply->link);
+    trp_free(chunked_reply);
+}
+
+static void chunked_reply_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_rpc_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_rpc_shard_t, pieces_alarm);
+    TRP_LIST_FOREACH_SAFE (link, &shard->pieces) {
+        chunked_reply_t *chunked_reply = TRP_CONTAINER_OF(link, chunked_reply_t, link);
+        if (chunked_reply_go_on(d, chunked_reply)) {
+            chunked_reply_free(chunked_reply);
+        }
+    }
+    if (!trp_list_is_empty(&shard->pieces)) {
+        trp_alarm_set(d, alarm, d->now + CHUNKED_REPLY_REST_NS);
+    }
+}
+
+/* All of them are large, so that there are never many. */
+static size_t chunked_reply_kept(const trp_rpc_shard_t *shard)
+{
+    size_t size = 0;
+    TRP_LIST_FOREACH (link, &shard->pieces) {
+        size += TRP_CONTAINER_OF(link, chunked_reply_t, link)->whole.size;
+    }
+    return size;
+}
+
+/* False without memory. */
+static bool chunked_reply_keep(trp_rpc_shard_t *shard, const chunked_reply_t *sent)
+{
+    size_t left = sent->whole.size - sent->at;
+    bool has_room = chunked_reply_kept(shard) + sent->whole.size <= CHUNKED_REPLY_KEPT_MAX;
+    chunked_reply_t *kept = has_room ? trp_alloc(sizeof(*kept) + sent->whole.size) : NULL;
+    if (kept == NULL) {
+        return false;
+    }
+    uint8_t *data = (uint8_t *)(kept + 1);
+    memcpy(data + sent->at, sent->whole.data + sent->at, left);
+    *kept = *sent;
+    kept->whole.data = data;
+    trp_list_push_back(&shard->pieces, &kept->link);
+    trp_alarm_set(shard->d, &shard->pieces_alarm, shard->d->now + CHUNKED_REPLY_REST_NS);
+    return true;
+}
+
+void trp_chunked_reply_send(trp_rpc_shard_t *shard, const troupe_call_t *call, trp_view_t whole)
+{
+    chunked_reply_t chunked_reply = {.caller = call->caller,
+                                     .id = call->id,
+                                     .sender = call->self->id,
+                                     .deadline_ns = call->deadline_ns,
+                                     .whole = whole};
+    if (!chunked_reply_go_on(shard->d, &chunked_reply) &&
+        !chunked_reply_keep(shard, &chunked_reply)) {
+        chunked_reply_give_up(shard->d, &chunked_reply);
+    }
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_chunked_reply_init(trp_rpc_shard_t *shard)
+{
+    trp_list_init(&shard->pieces);
+    shard->pieces_alarm.fn = chunked_reply_on_alarm;
+}
+
+void trp_chunked_reply_fini(trp_rpc_shard_t *shard)
+{
+    trp_alarm_cancel(shard->d, &shard->pieces_alarm);
+    while (!trp_list_is_empty(&shard->pieces)) {
+        chunked_reply_free(TRP_CONTAINER_OF(trp_list_first(&shard->pieces), chunked_reply_t, link));
+    }
+}

@@ -1,0 +1,307 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Calls that a servant answers later. */
+
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "rpc/server/drain.h"
+#include "rpc/server/servant.h"
+
+#define DUE_RETRY_NS (10 * TRP_NS_PER_MS) /* When there was no memory to tell of an end. */
+#define DUE_AGAIN_NS TRP_NS_PER_S         /* When it was told, and nothing has come of it. */
+#define DUE_HEADERS_KEEP 256u             /* Memory for headers that stays for the next call. */
+
+/* ---- the shard's ------------------------------------------------------------------------------ */
+
+static trp_due_t *dues_at(const trp_rpc_shard_t *shard, uint32_t index)
+{
+    return &shard->dues[index >> TRP_DUE_CHUNK_BITS][index & (TRP_DUE_CHUNK_LEN - 1)];
+}
+
+static trp_due_t *dues_take_fresh(trp_rpc_shard_t *shard)
+{
+    if (shard->due_fresh == TRP_DUES_MAX) {
+        return NULL;
+    }
+    trp_due_t **chunk = &shard->dues[shard->due_fresh >> TRP_DUE_CHUNK_BITS];
+    if (*chunk == NULL) {
+        *chunk = trp_calloc(TRP_DUE_CHUNK_LEN, sizeof(**chunk));
+        if (*chunk == NULL) {
+            return NULL;
+        }
+    }
+    uint32_t index = shard->due_fresh++;
+    trp_due_t *due = dues_at(shard, index);
+    due->index = index;
+    due->generation = 1;
+    return due;
+}
+
+static trp_due_t *dues_take(trp_rpc_shard_t *shard)
+{
+    if (shard->due_free == 0) {
+        return dues_take_fresh(shard);
+    }
+    trp_due_t *due = dues_at(shard, shard->due_free - 1);
+    shard->due_free = due->next_free;
+    return due;
+}
+
+static void dues_put(trp_rpc_shard_t *shard, trp_due_t *due)
+{
+    due->is_open = false;
+    trp_rpc_buffer_clear(&due->headers, DUE_HEADERS_KEEP);
+    due->generation++;
+    if (due->generation != 0) { /* Else it is retired. */
+        due->next_free = shard->due_free;
+        shard->due_free = due->index + 1;
+    }
+}
+
+void trp_dues_init(trp_rpc_shard_t *shard)
+{
+    trp_list_init(&shard->streams);
+    trp_table_init(&shard->dues_by_caller, shard->d->uid ^ shard->d->index, TRP_DUES_MAX);
+}
+
+void trp_dues_fini(trp_rpc_shard_t *shard)
+{
+    trp_table_fini(&shard->dues_by_caller);
+    for (uint32_t i = 0; i < shard->due_fresh; i++) {
+        trp_free(dues_at(shard, i)->headers.data);
+    }
+    for (uint32_t i = 0; i < TRP_DUE_CHUNKS; i++) {
+        trp_free(shard->dues[i]);
+    }
+}
+
+static uint64_t due_id(const trp_due_t *due)
+{
+    return (uint64_t)due->generation << 32 | due->index;
+}
+
+/* ---- deferring ------------------------------------------------------------------------------- */
+
+/* It hears of it as if the caller had cancelled. */
+void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
+{
+    uint8_t frame[TRP_REQUEST_SIZE];
+    const trp_request_t cancel = {
+        .kind = TRP_REQUEST_CANCEL, .contract = due_id(due), .id = due->call.id};
+    trp_request_put(frame, &cancel);
+    const trp_incoming_t in = {
+        .target = due->call.self->id,
+        .sender = troupe_ref_none(), /* Else a full mailbox would answer the caller. */
+        .data = frame,
+        .size = sizeof(frame),
+        .type = trp_rpc_shard_of(d)->rpc->request_type.id,
+        .origin = TRP_ORIGIN_MADE,
+    };
+    trp_message_t *message = trp_incoming_cell(d, &in, false);
+    /* It comes back as long as the call is open: the mailbox may be full. */
+    trp_alarm_set(d, &due->alarm, d->now + (message != NULL ? DUE_AGAIN_NS : DUE_RETRY_NS));
+    if (message != NULL) {
+        d->user.made++;
+        trp_deliver(d, message);
+    }
+}
+
+static void due_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_due_expire(d, TRP_CONTAINER_OF(alarm, trp_due_t, alarm));
+}
+
+/* What the call brought along lies in its message, and on the stack what interceptors have added, which counts first. */
+static bool due_keep_headers(trp_due_t *due, const troupe_call_t *call)
+{
+    due->headers.size = 0;
+    bool is_kept = (call->added.size == 0 ||
+                    trp_rpc_buffer_append(&due->headers, call->added.data, call->added.size)) &&
+                   (call->headers.size == 0 ||
+                    trp_rpc_buffer_append(&due->headers, call->headers.data, call->headers.size));
+    due->call.headers = trp_view_make(due->headers.data, due->headers.size);
+    due->call.added = (trp_headers_t){NULL, 0, 0};
+    return is_kept;
+}
+
+static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_due_t *due)
+{
+    due->call = *call;
+    due->call.due = due;
+    due->alarm.fn = due_on_alarm;
+    if (!due_keep_headers(due, call)) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
+                                     sizeof(due->call.caller));
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    due->is_open = true;
+    due->is_far = call->caller.node != shard->d->uid;
+    if (due->is_far) {
+        trp_drain_add_due(shard->rpc);
+    }
+    trp_list_push_back(&call->instance->dues, &due->link);
+    call->instance->due_len++;
+    if (call->deadline_ns != 0) {
+        trp_alarm_set(shard->d, &due->alarm, call->deadline_ns);
+    }
+    return TROUPE_OK;
+}
+
+TRP_NOINLINE troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due)
+{
+    if (call == NULL || ret_due == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_is_here(call->self)) {
+        return TROUPE_ETHREAD;
+    }
+    if (call->due != NULL && call->due->stream != NULL) { /* It is kept open anyway. */
+        ret_due->id = due_id(call->due);
+        return TROUPE_OK;
+    }
+    if (call->is_answered || call->due != NULL || troupe_ref_is_none(call->caller)) {
+        return TROUPE_EBUSY; /* There is no answer that would be due. */
+    }
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
+    if (call->instance->due_len >= call->instance->served->due_max) {
+        return TROUPE_EFULL;
+    }
+    trp_due_t *due = dues_take(shard);
+    if (due == NULL) {
+        return shard->due_fresh == TRP_DUES_MAX ? TROUPE_EFULL : TROUPE_ENOMEM;
+    }
+    troupe_err_t err = due_open(shard, call, due);
+    if (err != TROUPE_OK) {
+        dues_put(shard, due);
+        return err;
+    }
+    call->due = due;
+    ret_due->id = due_id(due);
+    return TROUPE_OK;
+}
+
+troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due)
+{
+    if (!trp_is_here(self)) {
+        return NULL;
+    }
+    const trp_rpc_shard_t *shard = trp_rpc_shard_of(self->dispatcher);
+    uint32_t index = (uint32_t)due.id;
+    if (shard == NULL || index >= shard->due_fresh) {
+        return NULL;
+    }
+    trp_due_t *found = dues_at(shard, index);
+    bool is_it = found->is_open && found->generation == due.id >> 32 && found->call.self == self;
+    return is_it ? &found->call : NULL;
+}
+
+/* ---- ends ------------------------------------------------------------------------------------ */
+
+void trp_due_end(trp_due_t *due)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(due->call.self->dispatcher);
+    TRP_ASSERT(due->is_open);
+    trp_reply_stream_close(due);
+    trp_alarm_cancel(shard->d, &due->alarm);
+    trp_table_remove(&shard->dues_by_caller, &due->entry);
+    trp_list_remove(&due->link);
+    trp_instance_t *instance = due->call.instance;
+    instance->due_len--;
+    bool is_last = instance->is_leaving && instance->due_len == 0;
+    if (instance->served->is_once || is_last) { /* It may be a stream's turn, and no callback. */
+        trp_system_send(shard->d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
+    }
+    if (due->is_far) {
+        trp_drain_end_due(shard->rpc);
+    }
+    dues_put(shard, due);
+}
+
+static trp_due_t *due_find(const trp_rpc_shard_t *shard, troupe_ref_t caller)
+{
+    trp_table_entry_t *entry = trp_table_find(&shard->dues_by_caller, &caller, sizeof(caller));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_due_t, entry) : NULL;
+}
+
+bool trp_due_is_awaited(const trp_rpc_shard_t *shard, troupe_ref_t caller)
+{
+    return due_find(shard, caller) != NULL;
+}
+
+troupe_err_t trp_due_set_caller(trp_due_t *due, troupe_ref_t caller)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(due->call.self->dispatcher);
+    if (due_find(shard, caller) != NULL) {
+        return TROUPE_EEXIST;
+    }
+    trp_table_remove(&shard->dues_by_caller, &due->entry);
+    due->call.caller = caller;
+    troupe_err_t err = trp_table_add(&shard->dues_by_caller, &due->entry, &due->call.caller,
+                                     sizeof(due->call.caller));
+    TRP_ASSERT(err == TROUPE_OK); /* One has just been taken out: there is room and memory. */
+    return err;
+}
+
+TRP_NOINLINE troupe_err_t trp_due_cancel(troupe_actor_t *self, void *state, troupe_ref_t caller,
+                                         uint64_t stream)
+{
+    const troupe_call_t *call = troupe_call_due(self, (troupe_due_t){stream});
+    trp_due_t *due = stream != 0 ? (call != NULL ? call->due : NULL)
+                                 : due_find(trp_rpc_shard_of(self->dispatcher), caller);
+    if (due == NULL || due->call.self != self) {
+        return TROUPE_OK; /* It was answered meanwhile. */
+    }
+    const troupe_due_t id = {due_id(due)};
+    troupe_due_fn on_due = due->call.instance->served->servant.on_due;
+    trp_call_drop(&due->call, TROUPE_ECANCELED);
+    trp_due_end(due);
+    return on_due != NULL ? on_due(self, state, id, TROUPE_DUE_ENDED) : TROUPE_OK;
+}
+
+static void dues_on_node_down(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint64_t node = 0;
+    const trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    TRP_ASSERT(size == sizeof(node));
+    memcpy(&node, payload, sizeof(node));
+    TRP_TABLE_FOREACH (entry, &shard->dues_by_caller) {
+        trp_due_t *due = TRP_CONTAINER_OF(entry, trp_due_t, entry);
+        if (due->call.caller.node == node) {
+            trp_due_expire(d, due);
+        }
+    }
+}
+
+void trp_dues_node_down(const trp_rpc_t *rpc, uint64_t node)
+{
+    for (uint32_t i = 0; i < rpc->runtime->len; i++) { /* Without memory their time ends them. */
+        (void)!trp_runtime_post(rpc->runtime, i, dues_on_node_down, &node, sizeof(node));
+    }
+}
+
+void trp_dues_orphan(trp_instance_t *instance)
+{
+    const trp_reply_t reply = {.flags = TRP_ANSWER_LOST,
+                               .status = TROUPE_ESTOPPED,
+                               .text = troupe_text_from("the servant ended before it answered")};
+    while (!trp_list_is_empty(&instance->dues)) {
+        trp_due_t *due = TRP_CONTAINER_OF(trp_list_first(&instance->dues), trp_due_t, link);
+        (void)!trp_call_answer(&due->call, &reply);
+        if (due->stream != NULL) {
+            trp_reply_stream_flush(due);
+        }
+        if (due->is_open) { /* No memory, or nobody waits: the caller learns it from his next pull or his deadline. */
+            trp_call_drop(&due->call, TROUPE_ESTOPPED);
+            trp_due_end(due);
+        }
+    }
+}

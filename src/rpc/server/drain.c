@@ -1,0 +1,132 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/server/drain.h"
+
+#include <errno.h>
+#include <time.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "base/attr.h"
+#include "base/clock.h"
+#include "rpc/discovery/announce.h"
+#include "rpc/frame.h"
+#include "rpc/rpc.h"
+
+#define DRAIN_HEAR_MS 1000u /* For others to hear that there is nothing here any more. */
+
+/* ---- servants -------------------------------------------------------------------------------- */
+
+/* Relaxed: nothing else is told by it. */
+bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
+                       const troupe_message_t *message)
+{
+    if (TRP_LIKELY(!atomic_load_explicit(&rpc->is_closed, memory_order_relaxed))) {
+        return false;
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    const uint8_t *frame = message->body;
+    bool is_call = message->size >= TRP_REQUEST_SIZE && frame[0] == TRP_REQUEST_CALL &&
+                   (frame[1] & TRP_REQUEST_ONEWAY) == 0;
+    if (!is_call || message->sender.node == d->uid) {
+        return false;
+    }
+    trp_ask_reply_fail(d, message->sender, TROUPE_ESTOPPED);
+    return true;
+}
+
+void trp_drain_add_due(trp_rpc_t *rpc)
+{
+    atomic_fetch_add(&rpc->far_dues, 1);
+}
+
+void trp_drain_end_due(trp_rpc_t *rpc)
+{
+    if (atomic_fetch_sub(&rpc->far_dues, 1) == 1 && rpc->tell.is_draining) {
+        (void)pthread_mutex_lock(&rpc->tell.mutex);
+        (void)pthread_cond_broadcast(&rpc->tell.changed);
+        (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    }
+}
+
+/* ---- the node: the thread that stops it ------------------------------------------------------ */
+
+/* Asks all peers for a sign that they have nothing under way here. */
+static void drain_ask(trp_rpc_t *rpc)
+{
+    trp_announce_t *tell = &rpc->tell;
+    (void)pthread_mutex_lock(&tell->mutex);
+    for (size_t i = 0; i < tell->peers_len; i++) {
+        tell->peers[i].is_awaited = tell->peers[i].knows_quiet;
+    }
+    (void)pthread_mutex_unlock(&tell->mutex);
+    (void)!trp_announce_everybody(
+        rpc); /* Without memory for it the wait is in vain, and bounded. */
+}
+
+/* Locked. */
+static bool drain_awaits_peers(const trp_rpc_t *rpc)
+{
+    bool is_awaited = false;
+    for (size_t i = 0; i < rpc->tell.peers_len; i++) {
+        is_awaited = is_awaited || rpc->tell.peers[i].is_awaited;
+    }
+    return is_awaited;
+}
+
+/* Locked. */
+static bool drain_awaits_dues(const trp_rpc_t *rpc)
+{
+    return atomic_load(&rpc->far_dues) > 0;
+}
+
+/* Locked. False: the deadline has passed. */
+static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uint64_t deadline_ns)
+{
+    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                                      (long)(deadline_ns % TRP_NS_PER_S)};
+    int result = 0;
+    while (awaits(rpc) && result != ETIMEDOUT) {
+        result = pthread_cond_timedwait(&rpc->tell.changed, &rpc->tell.mutex, &deadline);
+    }
+    return !awaits(rpc);
+}
+
+/* Whether peers had nothing under way here when they were asked last. A stream whose caller was busy with its replies was
+ * under way all the same: its last answer may be on its way still when it has ended. */
+static bool drain_is_done(trp_rpc_t *rpc, uint64_t deadline_ns)
+{
+    (void)pthread_mutex_lock(&rpc->tell.mutex);
+    bool is_quiet = drain_wait(rpc, drain_awaits_peers, deadline_ns) && !drain_awaits_dues(rpc);
+    if (!is_quiet) {
+        (void)drain_wait(rpc, drain_awaits_dues, deadline_ns);
+    }
+    (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    return is_quiet;
+}
+
+void trp_rpc_begin_drain(trp_rpc_t *rpc)
+{
+    (void)pthread_mutex_lock(&rpc->tell.mutex);
+    bool is_needed = rpc->link != NULL && rpc->tell.own_len > 0;
+    atomic_store(&rpc->tell.is_draining, is_needed);
+    (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    if (is_needed) {
+        drain_ask(rpc);
+    }
+}
+
+troupe_err_t trp_rpc_drain(trp_rpc_t *rpc, uint64_t deadline_ns)
+{
+    if (!atomic_load(&rpc->tell.is_draining)) {
+        return TROUPE_OK;
+    }
+    uint64_t heard = trp_clock_add(trp_clock_now(), trp_clock_from_ms(DRAIN_HEAR_MS));
+    bool is_done = drain_is_done(rpc, heard < deadline_ns ? heard : deadline_ns);
+    atomic_store(&rpc->is_closed, true);
+    while (!is_done && trp_clock_now() < deadline_ns) {
+        drain_ask(rpc);
+        is_done = drain_is_done(rpc, deadline_ns);
+    }
+    return is_done ? TROUPE_OK : TROUPE_ETIMEOUT;
+}

@@ -1,0 +1,385 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* From a request to the program's function. */
+
+#include "rpc/server/servant.h"
+
+#include <string.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/limits.h"
+#include "rpc/payload.h"
+
+#define FAULT_FIRST 100 /* Errors from here on are failures of the actor, too. */
+
+/* ---- methods --------------------------------------------------------------------------------- */
+
+/* Most services number their methods from 1 on without a gap. */
+const troupe_method_t *trp_service_method(const troupe_service_t *service, uint16_t number)
+{
+    uint32_t guess = number - 1u;
+    if (TRP_LIKELY(guess < service->method_len && service->methods[guess].number == number)) {
+        return &service->methods[guess];
+    }
+    for (uint32_t i = 0; i < service->method_len; i++) {
+        if (service->methods[i].number == number) {
+            return &service->methods[i];
+        }
+    }
+    return NULL;
+}
+
+/* ---- refusing -------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE void call_refuse(troupe_call_t *call, troupe_err_t error, uint64_t detail,
+                                     const char *text)
+{
+    const trp_reply_t reply = {.status = error, .detail = detail, .text = troupe_text_from(text)};
+    /* Without memory for it the caller's deadline ends the call. */
+    if (trp_call_answer(call, &reply) != TROUPE_OK) {
+        trp_call_drop(call, error);
+    }
+}
+
+static TRP_NOINLINE void call_refuse_version(troupe_call_t *call, uint64_t contract)
+{
+    const troupe_service_t *service = call->instance->served->service;
+    char text[160];
+    trp_text_format(text, sizeof(text),
+                    "%s is served in version %016llx, and was called in %016llx", service->name,
+                    (unsigned long long)service->hash, (unsigned long long)contract);
+    call_refuse(call, TROUPE_EVERSION, service->hash, text);
+}
+
+static TRP_NOINLINE void call_refuse_method(troupe_call_t *call, uint32_t number)
+{
+    const troupe_service_t *service = call->instance->served->service;
+    char text[160];
+    trp_text_format(text, sizeof(text), "%s has no method %u in version %016llx", service->name,
+                    number, (unsigned long long)service->hash);
+    call_refuse(call, TROUPE_EMETHOD, 0, text);
+}
+
+static TRP_NOINLINE void call_refuse_permission(troupe_call_t *call)
+{
+    char text[160];
+    trp_text_format(text, sizeof(text), "%s needs the permission \"%s\"", call->method->name,
+                    call->method->permission);
+    call_refuse(call, TROUPE_EPERM, 0, text);
+}
+
+/* ---- serving --------------------------------------------------------------------------------- */
+
+static bool call_is_permitted(const troupe_call_t *call)
+{
+    const trp_served_t *served = call->instance->served;
+    return call->method->permission == NULL ||
+           (served->permit != NULL &&
+            served->permit(served->permit_context, troupe_call_principal(call),
+                           call->method->permission));
+}
+
+/* Makes the struct of the request in the shard's room. */
+static TRP_NOINLINE troupe_err_t call_unpack(trp_rpc_shard_t *shard, const troupe_layout_t *layout,
+                                             trp_view_t body, troupe_memory_t *memory,
+                                             troupe_problem_t *problem)
+{
+    if (TRP_UNLIKELY(layout->size > shard->request_size)) {
+        void *request = trp_alloc(layout->size);
+        if (request == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        trp_free(shard->request);
+        shard->request = request;
+        shard->request_size = layout->size;
+    }
+    return troupe_layout_unpack(layout, body.data, body.size, memory, shard->request, problem);
+}
+
+/* The counters of its method; NULL without memory. */
+static trp_method_figures_t *call_figures(const troupe_call_t *call)
+{
+    const trp_served_t *served = call->instance->served;
+    trp_method_figures_t *row = trp_server_stats_row(served->counts, call->self->dispatcher->index,
+                                                     served->service->method_len);
+    return TRP_LIKELY(row != NULL) ? row + (call->method - served->service->methods) : NULL;
+}
+
+/* Whether somebody still waits for it. It may have stood in the mailbox for long. */
+static bool call_is_awaited(const troupe_call_t *call)
+{
+    trp_rpc_t *rpc = call->instance->served->rpc;
+    trp_cancelled_t *withdrawn = &rpc->withdrawn;
+    bool is_late = call->deadline_ns <= trp_dispatcher_now(call->self->dispatcher);
+    bool is_foreign = call->caller.node != rpc->runtime->uid;
+    bool is_withdrawn = trp_cancelled_take(withdrawn, call->caller) ||
+                        (is_foreign && trp_cancelled_has_node(withdrawn, call->caller.node));
+    if (TRP_LIKELY(!is_late && !is_withdrawn)) {
+        return true;
+    }
+    trp_method_figures_t *row = call_figures(call);
+    if (row != NULL) {
+        trp_count(is_withdrawn ? &row->cancelled : &row->expired, 1);
+    }
+    return false;
+}
+
+/* Counts a call, and now and then begins to take its time. */
+static void call_count(troupe_call_t *call, size_t size)
+{
+    trp_method_figures_t *row = call_figures(call);
+    if (TRP_UNLIKELY(row == NULL)) {
+        return;
+    }
+    if (atomic_load_explicit(&row->calls, memory_order_relaxed) % TRP_SERVER_STATS_SAMPLE == 0) {
+        call->begun_ns = trp_clock_now();
+    }
+    trp_count(&row->calls, 1);
+    trp_count(&row->bytes_in, size);
+    call->counts = row;
+}
+
+/* A call without an answer fails; if there was one that could not be sent, its caller hears what was wrong with it. */
+static TRP_NOINLINE void call_fail_unanswered(troupe_call_t *call, troupe_err_t err)
+{
+    const troupe_problem_t problem = trp_rpc_shard_of(call->self->dispatcher)->problem;
+    char text[TROUPE_PROBLEM_SIZE + 32];
+    if (problem.text[0] != '\0') {
+        trp_text_format(text, sizeof(text), "the reply can't be sent: %s", problem.text);
+    } else {
+        trp_text_copy(text, sizeof(text), err == TROUPE_OK ? "the servant has not answered" : "");
+    }
+    call_refuse(call, err != TROUPE_OK ? err : TROUPE_EFAILED, 0, text);
+}
+
+/* What follows from how the program's function has returned. */
+static troupe_err_t call_returned(troupe_call_t *call, troupe_err_t err)
+{
+    bool is_kept = call->due != NULL && err == TROUPE_OK;
+    call = trp_call_present(call);
+    if (call != NULL && !is_kept) {
+        bool is_receipt = err == TROUPE_OK && call->method->reply == NULL;
+        if (is_receipt || troupe_ref_is_none(call->caller)) {
+            call_refuse(call, err, 0, NULL);
+        } else {
+            call_fail_unanswered(call, err);
+        }
+    }
+    return (int)err >= FAULT_FIRST ? err : TROUPE_OK;
+}
+
+/* A stream is kept open from the beginning. */
+static troupe_err_t call_open_stream(troupe_call_t *call)
+{
+    troupe_due_t id;
+    if ((call->method->flags & TROUPE_METHOD_STREAM) == 0) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = troupe_call_defer(call, &id);
+    if (err == TROUPE_OK) {
+        err = trp_reply_stream_open(call->due);
+    }
+    return err;
+}
+
+static troupe_err_t call_run(troupe_call_t *call, void *state, const void *request)
+{
+    troupe_err_t open_err = call_open_stream(call);
+    if (open_err != TROUPE_OK) {
+        call_refuse(call, open_err, 0, NULL);
+        return TROUPE_OK;
+    }
+    const trp_served_t *served = call->instance->served;
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
+    troupe_method_fn fn = served->servant.functions[call->method - served->service->methods];
+    shard->problem.text[0] = '\0';
+    shard->serving = call;
+    troupe_err_t err = fn(call->self, state, call, request);
+    shard->serving = NULL;
+    return call_returned(call, err);
+}
+
+/* The interceptors' turn. False: one of them has refused it. */
+static bool call_intercept(troupe_call_t *call, const void *request)
+{
+    const trp_served_t *served = call->instance->served;
+    if (TRP_LIKELY(served->interceptor_len == 0)) {
+        return true;
+    }
+    if (call->begun_ns == 0) {
+        call->begun_ns = trp_clock_now();
+    }
+    trp_exchange_t exchange = {
+        .seen = {.service = served->service,
+                 .method = call->method,
+                 .request = request,
+                 .is_servant = true},
+        .added = &call->added,
+        .headers = call->headers,
+        .out = &call->out,
+    };
+    troupe_err_t err = trp_interceptors_begin(served->interceptors, served->interceptor_len,
+                                              &exchange, &call->memos);
+    if (err != TROUPE_OK) {
+        call_refuse(call, err, 0, "an interceptor of the service has refused it");
+    }
+    return err == TROUPE_OK;
+}
+
+/* Whether the body is the struct itself. Others may set the flag as they like. */
+static bool call_has_object(const troupe_call_t *call, const trp_request_t *request)
+{
+    return call->is_local && (request->flags & TRP_REQUEST_OBJECT) != 0;
+}
+
+static troupe_err_t call_serve(troupe_call_t *call, void *state, trp_view_t body, bool is_object)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(call->self->dispatcher);
+    troupe_memory_t memory =
+        TROUPE_MEMORY_INIT(shard->room, sizeof(shard->room), trp_rpc_memory_max(body.size));
+    uint8_t added[TROUPE_HEADERS_SIZE_MAX];
+    const void *request = NULL;
+    troupe_err_t err = TROUPE_OK;
+    if (is_object) {
+        request = trp_object_open(call->method->request, trp_object_find(body).data);
+    } else if (call->method->request != NULL) {
+        err = call_unpack(shard, call->method->request, body, &memory, NULL);
+        request = shard->request;
+    }
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        troupe_problem_t problem = {""};
+        troupe_memory_free(&memory);
+        (void)!call_unpack(shard, call->method->request, body, &memory, &problem);
+        call_refuse(call, err, 0, problem.text);
+        err = TROUPE_OK; /* The caller's fault, not the servant's. */
+    } else {
+        if (TRP_UNLIKELY(atomic_load_explicit(&call->instance->served->counts->is_dumped,
+                                              memory_order_relaxed))) {
+            trp_call_show(call, request, NULL);
+        }
+        call->added = (trp_headers_t){added, 0, sizeof(added)};
+        /* Permission comes after interceptors: one of them may have found out who calls. */
+        if (!call_intercept(call, request)) {
+            err = TROUPE_OK;
+        } else if (!call_is_permitted(call)) {
+            call_refuse_permission(call);
+        } else {
+            err = call_run(call, state, request);
+        }
+    }
+    troupe_memory_free(&memory);
+    return err;
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+/* The description of the contract. */
+static TRP_NOINLINE void call_describe(troupe_call_t *call)
+{
+    const troupe_service_t *service = call->instance->served->service;
+    const trp_reply_t reply = {
+        .detail = service->hash,
+        .text = {service->description, service->description_size},
+    };
+    if (trp_call_answer(call, &reply) != TROUPE_OK) {
+        call_refuse(call, TROUPE_ENOMEM, 0, NULL);
+    }
+}
+
+/* When its caller gives up, as a point of this node's clock. The link notes that as a request comes in, but for those
+ * that come through its bulk lane. */
+static uint64_t request_deadline(const trp_dispatcher_t *d, const troupe_message_t *message,
+                                 uint64_t left_ns)
+{
+    bool is_bulk = message->size > TRP_LINK_ORDINARY_SIZE_MAX && message->sender.node != d->uid;
+    return is_bulk && left_ns != 0 ? trp_clock_add(trp_clock_now(), left_ns) : left_ns;
+}
+
+static troupe_err_t servant_call(troupe_call_t *call, void *state, const trp_request_t *request,
+                                 trp_view_t body)
+{
+    const troupe_service_t *service = call->instance->served->service;
+    if (TRP_UNLIKELY(request->method == TRP_METHOD_DESCRIBE)) {
+        call_describe(call);
+        return TROUPE_OK;
+    }
+    if (TRP_UNLIKELY(request->contract != service->hash)) {
+        call_refuse_version(call, request->contract);
+        return TROUPE_OK;
+    }
+    call->method = trp_service_method(service, request->method);
+    if (call->method == NULL) {
+        call_refuse_method(call, request->method);
+        return TROUPE_OK;
+    }
+    if (call->deadline_ns != 0 && !call_is_awaited(call)) {
+        return TROUPE_OK;
+    }
+    call_count(call, body.size);
+    return call_serve(call, state, body, call_has_object(call, request));
+}
+
+static void call_init(troupe_call_t *call, troupe_actor_t *self, const troupe_message_t *message)
+{
+    call->self = self;
+    call->instance = trp_instance_of(self);
+    call->method = NULL;
+    call->caller = message->sender;
+    call->id = 0;
+    call->deadline_ns = 0;
+    call->headers = trp_view_make(NULL, 0);
+    call->added = (trp_headers_t){NULL, 0, 0};
+    call->out = (trp_headers_t){NULL, 0, 0};
+    call->is_answered = false;
+    call->is_shown = false;
+    call->is_local = false;
+    call->due = NULL;
+    call->begun_ns = 0;
+    call->counts = NULL;
+    call->memos.len = 0; /* The rest of them is nobody's before an interceptor begins. */
+}
+
+void trp_servant_refuse(troupe_actor_t *self, const troupe_message_t *message,
+                        const trp_request_t *request, troupe_err_t error, const char *text)
+{
+    troupe_call_t call;
+    call_init(&call, self, message);
+    call.id = request->id;
+    if ((request->flags & TRP_REQUEST_ONEWAY) != 0) {
+        call.caller = troupe_ref_none();
+    }
+    call_refuse(&call, error, 0, text);
+}
+
+TRP_FLATTEN troupe_err_t trp_servant_take(troupe_actor_t *self, void *state,
+                                          const troupe_message_t *message)
+{
+    trp_request_t request;
+    troupe_call_t call;
+    trp_view_t body;
+    call_init(&call, self, message);
+    if (trp_request_get(trp_view_make(message->body, message->size), &request, &call.headers,
+                        &body) != TROUPE_OK) {
+        call_refuse(&call, TROUPE_EPROTOCOL, 0, "what came is no request");
+        return TROUPE_OK;
+    }
+    call.id = request.id;
+    if (request.kind == TRP_REQUEST_CANCEL) {
+        (void)trp_cancelled_take(&call.instance->served->rpc->withdrawn, message->sender);
+        return trp_due_cancel(self, state, message->sender, request.contract);
+    }
+    if ((request.flags & TRP_REQUEST_ONEWAY) != 0) {
+        call.caller = troupe_ref_none();
+    }
+    call.is_local = message->type.id == call.instance->served->rpc->local_request_type.id;
+    call.deadline_ns = request_deadline(self->dispatcher, message, request.left_ns);
+    if (request.kind == TRP_REQUEST_PULL) {
+        return trp_reply_stream_pull(self, state, message, &request);
+    }
+    return servant_call(&call, state, &request, body);
+}

@@ -1,0 +1,328 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What is served, and the life of its instances: the program's callbacks with the room's around them. */
+
+#include <string.h>
+
+#include <troupe/inbox.h>
+#include <troupe/timer.h>
+
+#include "actor/delivery/send.h"
+#include "actor/threads/external_send.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "rpc/discovery/announce.h"
+#include "rpc/server/drain.h"
+#include "rpc/server/instance_router.h"
+
+#define STATE_ALIGN 16u
+
+/* ---- instances ------------------------------------------------------------------------------- */
+
+/* Others are told of it once it can serve. */
+static troupe_err_t servant_announce(const troupe_actor_t *self, const trp_served_t *served)
+{
+    trp_servant_info_t info = {
+        .servant = troupe_self(self),
+        .contract = served->service->hash,
+        .service = served->service,
+        .instances = (uint8_t)served->instances,
+        .is_reachable = true,
+    };
+    trp_text_copy(info.name, sizeof(info.name), served->service->name);
+    return trp_announce_add(served->rpc, &info);
+}
+
+static troupe_err_t servant_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_instance_t *instance = trp_instance_of(self);
+    const trp_served_t *served = trp_served_of(self);
+    instance->served = served;
+    trp_list_init(&instance->dues);
+    troupe_err_t err = served->own.init != NULL ? served->own.init(self, state, args) : TROUPE_OK;
+    if (err == TROUPE_OK && served->idle_ms > 0) {
+        err = troupe_receive_timeout(self, served->idle_ms);
+    }
+    if (err == TROUPE_OK && !served->is_private) {
+        err = servant_announce(self, served);
+    } else if (err != TROUPE_OK) { /* A restart that fails: it may be the end. */
+        trp_announce_remove(served->rpc, troupe_self(self));
+    }
+    return err;
+}
+
+/* It has had time enough. */
+static void instance_on_last(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_instance_t *instance = TRP_CONTAINER_OF(alarm, trp_instance_t, last);
+    if (!trp_list_is_empty(&instance->dues)) { /* Else it is ending. */
+        const trp_due_t *due = TRP_CONTAINER_OF(trp_list_first(&instance->dues), trp_due_t, link);
+        trp_system_send(d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
+    }
+}
+
+/* The host sends nothing more. Calls that are still open are answered first. */
+static void instance_leave(troupe_actor_t *self, trp_instance_t *instance)
+{
+    instance->is_leaving = true;
+    if (instance->due_len == 0) {
+        troupe_stop(self);
+        return;
+    }
+    instance->last.fn = instance_on_last;
+    trp_alarm_set(self->dispatcher, &instance->last,
+                  trp_dispatcher_now(self->dispatcher) + trp_clock_from_ms(TRP_SERVANT_LEAVE_MS));
+}
+
+/* What is no request: between host and instance, or the program's. */
+static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
+                                          const troupe_message_t *message)
+{
+    trp_instance_t *instance = trp_instance_of(self);
+    const trp_served_t *served = instance->served;
+    if (message->type.id != served->rpc->leave_type.id) {
+        return served->own.receive != NULL ? served->own.receive(self, state, message) : TROUPE_OK;
+    }
+    const troupe_ref_t parent = {self->dispatcher->uid, self->parent};
+    if (served->worker != NULL) {
+        trp_instance_router_release(self, state, message->sender);
+    } else if (troupe_ref_equal(message->sender, parent)) {
+        instance_leave(self, instance);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t servant_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    const trp_instance_t *instance = trp_instance_of(self);
+    const trp_served_t *served = instance->served;
+    if (TRP_UNLIKELY(!trp_rpc_is_request(served->rpc, message->type))) {
+        return servant_receive_other(self, state, message);
+    }
+    if (TRP_UNLIKELY(trp_drain_refuses(served->rpc, self, message))) {
+        return TROUPE_OK;
+    }
+    if (TRP_UNLIKELY(served->worker != NULL)) {
+        return trp_instance_router_take(self, state, message);
+    }
+    troupe_err_t err = trp_servant_take(self, state, message);
+    if (TRP_UNLIKELY(served->is_once) && instance->due_len == 0) {
+        troupe_stop(self);
+    }
+    return err;
+}
+
+static troupe_err_t servant_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    const trp_instance_t *instance = trp_instance_of(self);
+    const trp_served_t *served = instance->served;
+    if (signal->kind == TROUPE_SIGNAL_RECEIVE_TIMEOUT && served->idle_ms > 0) {
+        const trp_letter_spec_t leave = {
+            {self->dispatcher->uid, self->parent}, self->id, served->rpc->leave_type, NULL, 0};
+        if (instance->due_len == 0) {
+            (void)!trp_send(self->dispatcher, &leave); /* Else it asks again. */
+        }
+        return TROUPE_OK;
+    }
+    return served->own.signal != NULL ? served->own.signal(self, state, signal) : TROUPE_OK;
+}
+
+static void servant_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    trp_instance_t *instance = trp_instance_of(self);
+    trp_alarm_cancel(self->dispatcher, &instance->last);
+    if (instance->served->own.stop != NULL) {
+        instance->served->own.stop(self, state, reason);
+    }
+    if ((self->flags & TRP_CELL_RESTARTING) == 0) { /* First: what is made again goes elsewhere. */
+        trp_announce_remove(instance->served->rpc, troupe_self(self));
+    }
+    trp_dues_orphan(instance);
+}
+
+/* ---- what is served -------------------------------------------------------------------------- */
+
+static void served_set_behavior(trp_served_t *served, const troupe_servant_t *servant)
+{
+    if (servant->behavior != NULL) {
+        served->own = *servant->behavior;
+    }
+    size_t offset = (served->own.state_size + STATE_ALIGN - 1) & ~(size_t)(STATE_ALIGN - 1);
+    served->instance_offset = offset;
+    served->behavior = (troupe_behavior_t){
+        .size = sizeof(troupe_behavior_t),
+        .name = servant->service->name,
+        .state_size = offset + sizeof(trp_instance_t),
+        .init = servant_init,
+        .receive = servant_receive,
+        .signal = servant_signal,
+        .supervise = served->own.supervise,
+        .stop = servant_stop,
+    };
+}
+
+static troupe_err_t served_new(trp_rpc_t *rpc, const troupe_servant_t *servant,
+                               const troupe_serve_options_t *options, trp_served_t **ret_served)
+{
+    trp_served_t *served = trp_calloc(1, sizeof(*served));
+    if (served == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = trp_interceptors_copy(options->interceptors, options->interceptor_len,
+                                             served->interceptors);
+    if (err != TROUPE_OK) {
+        trp_free(served);
+        return err;
+    }
+    served->counts = trp_calloc(1, sizeof(*served->counts));
+    if (served->counts == NULL) {
+        trp_free(served);
+        return TROUPE_ENOMEM;
+    }
+    served->rpc = rpc;
+    served->service = servant->service;
+    served->servant = *servant;
+    served->interceptor_len = (uint32_t)options->interceptor_len;
+    served->due_max = options->due_max != 0 ? options->due_max : TRP_SERVANT_DUE_MAX;
+    served->permit = options->permit;
+    served->permit_context = options->permit_context;
+    served->instances = (uint32_t)options->instances;
+    served->is_private = options->is_private;
+    served_set_behavior(served, servant);
+    (void)pthread_mutex_lock(&rpc->mutex);
+    served->next = rpc->served;
+    rpc->served = served;
+    (void)pthread_mutex_unlock(&rpc->mutex);
+    *ret_served = served;
+    return TROUPE_OK;
+}
+
+/* How instances are spawned: as the program says, with its args kept for as long as there are any. */
+static troupe_err_t served_set_spawn(trp_served_t *served, const troupe_serve_options_t *options)
+{
+    served->spawn = (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
+    if (options->spawn != NULL) {
+        served->spawn = *options->spawn;
+    }
+    if (served->spawn.args != NULL) {
+        served->args = trp_memdup(served->spawn.args, served->spawn.args_size);
+        served->spawn.args = served->args;
+        if (served->args == NULL) {
+            return TROUPE_ENOMEM;
+        }
+    }
+    served->spawn.name = NULL;
+    /* A request that finds the mailbox full is answered at once. */
+    served->spawn.mailbox_len_max =
+        options->queue_len_max != 0 ? options->queue_len_max : TRP_SERVANT_QUEUE_LEN;
+    return TROUPE_OK;
+}
+
+/* A host in front of the program's servant, whose instances are its children. */
+static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_options_t *options,
+                                    trp_served_t **ret_front)
+{
+    troupe_servant_t servant = worker->servant;
+    troupe_serve_options_t plain = *options;
+    trp_served_t *front = NULL;
+    servant.behavior = &trp_instance_router_behavior;
+    plain.interceptors = NULL; /* Requests pass: those are the instances'. */
+    plain.interceptor_len = 0;
+    troupe_err_t err = served_new(worker->rpc, &servant, &plain, &front);
+    if (err == TROUPE_OK) {
+        err = served_set_spawn(front, options);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    bool is_call = options->instances == TROUPE_INSTANCE_CALL;
+    worker->is_private = true;
+    worker->is_once = is_call;
+    worker->idle_ms = is_call ? 0 : options->idle_ms != 0 ? options->idle_ms : TRP_SERVANT_IDLE_MS;
+    front->worker = worker;
+    front->instances_max =
+        options->instances_max != 0 ? options->instances_max : TRP_SERVANT_INSTANCES_MAX;
+    *ret_front = front;
+    return TROUPE_OK;
+}
+
+static bool servant_is_good(const troupe_servant_t *servant)
+{
+    return servant != NULL && servant->size == sizeof(*servant) && servant->service != NULL &&
+           servant->functions != NULL &&
+           (servant->behavior == NULL || servant->behavior->size == sizeof(troupe_behavior_t)) &&
+           strlen(servant->service->name) <= TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX;
+}
+
+static bool options_are_good(const troupe_serve_options_t *options)
+{
+    return options->size == sizeof(*options) &&
+           (unsigned)options->instances <= TROUPE_INSTANCE_KEY &&
+           (options->spawn == NULL || options->spawn->size == sizeof(troupe_spawn_options_t));
+}
+
+static troupe_err_t served_spawn(const trp_served_t *served, const troupe_serve_options_t *options,
+                                 troupe_ref_t *ret_ref)
+{
+    troupe_spawn_options_t spawn = served->spawn;
+    spawn.name = options->name != NULL ? options->name : served->service->name;
+    if (served->worker != NULL) { /* The args are for its instances. */
+        spawn.args = NULL;
+        spawn.args_size = 0;
+    }
+    return troupe_node_spawn(served->rpc->runtime->node, &served->behavior, &spawn, ret_ref);
+}
+
+troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
+                          const troupe_serve_options_t *options, troupe_ref_t *ret_ref)
+{
+    static const troupe_serve_options_t defaults = TROUPE_SERVE_OPTIONS_INIT;
+    options = options != NULL ? options : &defaults;
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (node == NULL || ret_ref == NULL || !servant_is_good(servant) ||
+        !options_are_good(options)) {
+        return TROUPE_EINVAL;
+    }
+    if (rpc == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    if (trp_external_is_inside(rpc->runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    trp_served_t *served = NULL;
+    troupe_ref_t ref;
+    troupe_err_t err = served_new(rpc, servant, options, &served);
+    if (err == TROUPE_OK) {
+        err = options->instances == TROUPE_INSTANCE_SINGLE
+                  ? served_set_spawn(served, options)
+                  : served_new_host(served, options, &served);
+    }
+    if (err == TROUPE_OK) {
+        err = served_spawn(served, options, &ref);
+    }
+    if (err == TROUPE_OK) {
+        (void)pthread_mutex_lock(&rpc->mutex);
+        served->ref = ref;
+        (void)pthread_mutex_unlock(&rpc->mutex);
+        *ret_ref = ref;
+    }
+    return err;
+}
+
+void trp_rpc_look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
+{
+    (void)pthread_mutex_lock(&rpc->mutex);
+    const trp_served_t *served = rpc->served;
+    while (served != NULL && !troupe_ref_equal(served->ref, choice->servant)) {
+        served = served->next;
+    }
+    if (served != NULL) {
+        choice->instances = served->instances;
+        choice->service = served->service;
+    }
+    (void)pthread_mutex_unlock(&rpc->mutex);
+}

@@ -1,0 +1,284 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Streams at their servant. */
+
+#include <string.h>
+
+#include "actor/delivery/deliver.h"
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "rpc/client/stream.h"
+#include "rpc/payload.h"
+#include "rpc/server/servant.h"
+
+#define FEED_SIZE_MAX                                                                              \
+    60000u /* Bytes of replies that wait for a pull; with a head in one envelope. */
+#define FEED_SILENT_MS 30000u /* Without a pull for so long the caller is gone. */
+#define ITEMS_ROOM 1024u      /* At first. */
+
+/* What a due has when it is a stream. */
+struct trp_reply_stream_out {
+    trp_rpc_buffer_t items; /* Room for an answer's head, then replies behind their sizes. */
+    trp_rpc_buffer_t end;   /* The last answer, when it is more than the end; else empty. */
+    troupe_type_t end_type;
+    trp_due_t *due;
+    trp_node_link_t link; /* In the shard's list of those to be sent. */
+    bool is_wanted;       /* The caller waits. */
+    bool has_ended;
+    troupe_err_t error; /* How. */
+    bool wants_room;    /* The servant was told that it is full. */
+};
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* Sends a frame whose head is still to be written, to who waits. What can't be sent is a caller that hears nothing
+ * until its time is over, and then gives up. */
+static void stream_send(trp_due_t *due, trp_rpc_buffer_t *frame, uint8_t flags)
+{
+    const trp_answer_t head = {
+        .flags = flags, .id = due->call.id, .detail = (uint64_t)due->generation << 32 | due->index};
+    const trp_rpc_t *rpc = due->call.instance->served->rpc;
+    troupe_type_t type = due->call.is_local ? rpc->local_answer_type : rpc->answer_type;
+    if (frame == &due->stream->items) {
+        trp_answer_put(frame->data, &head);
+    } else {
+        type = due->stream->end_type;
+        trp_store_le64(frame->data + TRP_ANSWER_ID_OFFSET, due->call.id);
+    }
+    (void)!trp_answer_send(&due->call, type, trp_view_make(frame->data, frame->size));
+    due->stream->is_wanted = false;
+}
+
+static void stream_watch(trp_due_t *due);
+
+/* Sends what is there, if the caller waits. `must` sends also nothing: a sign of life. */
+static void stream_flush(trp_due_t *due, bool must)
+{
+    struct trp_reply_stream_out *stream = due->stream;
+    if (!stream->is_wanted) {
+        return;
+    }
+    bool is_plain_end = stream->has_ended && stream->end.size == 0;
+    if (stream->items.size > TRP_ANSWER_SIZE || is_plain_end || (must && !stream->has_ended)) {
+        stream_send(due, &stream->items, is_plain_end ? 0 : TRP_ANSWER_MORE);
+        stream->items.size = TRP_ANSWER_SIZE;
+    } else if (stream->has_ended) {
+        stream_send(due, &stream->end, 0);
+        is_plain_end = true;
+    } else {
+        return;
+    }
+    if (is_plain_end) {
+        trp_call_drop(&due->call, due->stream->error);
+        trp_due_end(due);
+    } else {
+        stream_watch(due);
+    }
+}
+
+void trp_reply_stream_flush(trp_due_t *due)
+{
+    stream_flush(due, false);
+}
+
+/* Sends, in one answer each, what the callbacks of a turn have written. */
+static void stream_on_turn(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    (void)payload;
+    (void)size;
+    while (!trp_list_is_empty(&shard->streams)) {
+        trp_node_link_t *link = trp_list_pop_front(&shard->streams);
+        stream_flush(TRP_CONTAINER_OF(link, struct trp_reply_stream_out, link)->due, false);
+    }
+}
+
+static void stream_flush_soon(trp_due_t *due)
+{
+    trp_dispatcher_t *d = due->call.self->dispatcher;
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    struct trp_reply_stream_out *stream = due->stream;
+    if (!stream->is_wanted || trp_list_is_linked(&stream->link)) {
+        return;
+    }
+    bool is_first = trp_list_is_empty(&shard->streams);
+    trp_list_push_back(&shard->streams, &stream->link);
+    if (is_first && trp_dispatcher_defer(d, stream_on_turn) != TROUPE_OK) {
+        trp_list_remove(&stream->link);
+        stream_flush(due, false);
+    }
+}
+
+/* ---- times ----------------------------------------------------------------------------------- */
+
+/* Who waits hears something in time; who doesn't ask for a while is gone. */
+static void stream_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_due_t *due = TRP_CONTAINER_OF(alarm, trp_due_t, alarm);
+    if (due->stream->is_wanted) {
+        stream_flush(due, true);
+    } else {
+        trp_due_expire(d, due);
+    }
+}
+
+static void stream_watch(trp_due_t *due)
+{
+    trp_dispatcher_t *d = due->call.self->dispatcher;
+    uint64_t now = trp_dispatcher_now(d);
+    uint64_t at = now + trp_clock_from_ms(FEED_SILENT_MS);
+    if (due->stream->is_wanted && due->call.deadline_ns > now) {
+        at = now + (due->call.deadline_ns - now) / 2;
+    }
+    due->alarm.fn = stream_on_alarm;
+    trp_alarm_set(d, &due->alarm, at);
+}
+
+/* ---- replies --------------------------------------------------------------------------------- */
+
+TRP_NOINLINE troupe_err_t trp_reply_stream_open(trp_due_t *due)
+{
+    struct trp_reply_stream_out *stream = trp_calloc(1, sizeof(*stream));
+    if (stream == NULL || trp_rpc_buffer_reserve(&stream->items, ITEMS_ROOM) == NULL) {
+        trp_free(stream);
+        return TROUPE_ENOMEM;
+    }
+    stream->due = due;
+    stream->items.size = TRP_ANSWER_SIZE;
+    stream->is_wanted = true;
+    due->stream = stream;
+    stream_watch(due);
+    return TROUPE_OK;
+}
+
+void trp_reply_stream_close(trp_due_t *due)
+{
+    struct trp_reply_stream_out *stream = due->stream;
+    if (stream == NULL) {
+        return;
+    }
+    if (trp_list_is_linked(&stream->link)) {
+        trp_list_remove(&stream->link);
+    }
+    due->stream = NULL;
+    trp_free(stream->items.data);
+    trp_free(stream->end.data);
+    trp_free(stream);
+}
+
+/* Room behind what is there, which stays. */
+static bool items_grow(trp_rpc_buffer_t *items, size_t size)
+{
+    if (size <= items->capacity) {
+        return true;
+    }
+    void *data = trp_realloc(items->data, size * 2);
+    if (data != NULL) {
+        items->data = data;
+        items->capacity = (uint32_t)size * 2;
+    }
+    return data != NULL;
+}
+
+/* Writes a reply behind the others, where it is no part of them yet. EFULL. */
+static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload, size_t *ret_end)
+{
+    const size_t at = items->size + TRP_REPLY_STREAM_ITEM_HEAD;
+    if (!items_grow(items, at)) {
+        return TROUPE_ENOMEM;
+    }
+    trp_payload_room_t room = {items->data, at, items->capacity};
+    troupe_err_t err = trp_payload_write(payload, &room);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    bool is_first = items->size == TRP_ANSWER_SIZE; /* One that is large may always go. */
+    if (!is_first && room.size > FEED_SIZE_MAX) {
+        return TROUPE_EFULL;
+    }
+    if (room.size > items->capacity) {
+        if (!items_grow(items, room.size)) {
+            return TROUPE_ENOMEM;
+        }
+        room = (trp_payload_room_t){items->data, at, items->capacity};
+        err = trp_payload_write(payload, &room);
+    }
+    *ret_end = room.size;
+    return err;
+}
+
+troupe_err_t trp_reply_stream_put(trp_due_t *due, const void *reply)
+{
+    struct trp_reply_stream_out *stream = due->stream;
+    trp_rpc_buffer_t *items = &stream->items;
+    trp_payload_t payload = {due->call.method->reply, reply, due->call.is_local,
+                             &trp_rpc_shard_of(due->call.self->dispatcher)->problem};
+    size_t end = 0;
+    if (stream->has_ended) {
+        return TROUPE_EBUSY;
+    }
+    troupe_err_t err = items_write(items, &payload, &end);
+    stream->wants_room = stream->wants_room || err == TROUPE_EFULL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    uint32_t size = (uint32_t)(end - items->size - TRP_REPLY_STREAM_ITEM_HEAD);
+    trp_store_le32(items->data + items->size,
+                   size | (payload.is_object ? TRP_REPLY_STREAM_OBJECT : 0));
+    items->size = (uint32_t)end;
+    stream_flush_soon(due);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_reply_stream_end(trp_due_t *due, const trp_reply_t *reply)
+{
+    struct trp_reply_stream_out *stream = due->stream;
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(due->call.self->dispatcher);
+    if (stream->has_ended) {
+        return TROUPE_EBUSY;
+    }
+    if (reply->status != TROUPE_OK || due->call.out.size > 0) { /* Headers come with the end. */
+        troupe_err_t err = trp_answer_write(shard, &due->call, reply);
+        stream->end_type = shard->out_type;
+        if (err == TROUPE_OK &&
+            !trp_rpc_buffer_set(&stream->end, shard->out.data, shard->out.size)) {
+            err = TROUPE_ENOMEM;
+        }
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    stream->has_ended = true;
+    stream->error = reply->status;
+    stream_flush_soon(due);
+    return TROUPE_OK;
+}
+
+/* ---- pulls ----------------------------------------------------------------------------------- */
+
+TRP_NOINLINE troupe_err_t trp_reply_stream_pull(troupe_actor_t *self, void *state,
+                                                const troupe_message_t *message,
+                                                const trp_request_t *request)
+{
+    const troupe_due_t id = {request->contract};
+    troupe_call_t *call = troupe_call_due(self, id);
+    if (call == NULL || call->due->stream == NULL || call->due->stream->is_wanted ||
+        trp_due_set_caller(call->due, message->sender) != TROUPE_OK) {
+        trp_servant_refuse(self, message, request, TROUPE_ECANCELED, "there is no such stream");
+        return TROUPE_OK;
+    }
+    trp_due_t *due = call->due;
+    struct trp_reply_stream_out *stream = due->stream;
+    bool wants_room = stream->wants_room;
+    call->id = request->id;
+    call->deadline_ns = request->left_ns;
+    stream->is_wanted = true;
+    stream->wants_room = false;
+    stream_watch(due);
+    stream_flush(due, false);
+    troupe_due_fn on_due = trp_instance_of(self)->served->servant.on_due;
+    bool must_tell = wants_room && on_due != NULL && troupe_call_due(self, id) != NULL;
+    return must_tell ? on_due(self, state, id, TROUPE_DUE_ROOM) : TROUPE_OK;
+}

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Calls and answers in the node's log, in plain text, on both sides:
+ *
+ *     call   service=bank.teller method=open caller=#a.b request=bank.account{id: 7}       the servant's
+ *     answer service=bank.teller method=open caller=#a.b error=TROUPE_OK reply=...
+ *     called service=bank.teller method=open call=3 request=bank.account{id: 7}            the caller's
+ *     result service=bank.teller method=open call=3 servant=#c.d error=TROUPE_OK reply=...
+ *     more   of=#a.b text=...                                                              what found no room */
+
+#include <string.h>
+
+#include "base/text.h"
+#include "rpc/client/proxy.h"
+#include "rpc/server/servant.h"
+
+#define CALL_LOG_TEXT_SIZE 4096u /* Of a whole message; one beyond ends with "...". */
+#define CALL_LOG_PART_SIZE                                                                         \
+    600u /* Of it in one record: with names of any length there is room for no more. */
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+/* A message as text, and how much of it was written. */
+typedef struct call_log {
+    trp_log_t *log;
+    const char *id; /* What the records of one call have in common. */
+    size_t at;
+    char text[CALL_LOG_TEXT_SIZE];
+} call_log_t;
+
+static void call_log_print(call_log_t *call_log, const troupe_layout_t *layout, const void *message)
+{
+    call_log->at = 0;
+    memset(call_log->text, 0,
+           sizeof(call_log->text)); /* As much of it is looked at as there may be. */
+    if (layout != NULL && message != NULL) {
+        (void)troupe_layout_print(layout, message, call_log->text, sizeof(call_log->text));
+    }
+}
+
+/* The next part of the text, which `out` gets. */
+static const char *call_log_next(call_log_t *call_log, char out[CALL_LOG_PART_SIZE + 1])
+{
+    const char *rest = call_log->text + call_log->at;
+    size_t size = strlen(rest);
+    if (size > CALL_LOG_PART_SIZE) {
+        size = CALL_LOG_PART_SIZE;
+        while (size > 0 && (rest[size] & 0xc0) == 0x80) {
+            size--; /* Not within a character. */
+        }
+    }
+    memcpy(out, rest, size);
+    out[size] = '\0';
+    call_log->at += size;
+    return out;
+}
+
+static void call_log_rest(call_log_t *call_log)
+{
+    char part[CALL_LOG_PART_SIZE + 1];
+    while (call_log->text[call_log->at] != '\0') {
+        TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "more", "of=%s text=%s",
+                call_log->id, call_log_next(call_log, part));
+    }
+}
+
+/* ---- servants -------------------------------------------------------------------------------- */
+
+static void call_show_request(troupe_call_t *call, call_log_t *call_log)
+{
+    char part[CALL_LOG_PART_SIZE + 1];
+    call->is_shown = true;
+    TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "call",
+            "service=%s method=%s caller=%s request=%s", call->instance->served->service->name,
+            call->method != NULL ? call->method->name : "?", call_log->id,
+            call_log_next(call_log, part));
+    call_log_rest(call_log);
+}
+
+static void call_show_reply(const troupe_call_t *call, const trp_reply_t *reply,
+                            call_log_t *call_log)
+{
+    char part[CALL_LOG_PART_SIZE + 1];
+    call_log_print(call_log, reply->layout, reply->message);
+    if (reply->text.size > 0) {
+        (void)trp_text_escape(call_log->text, sizeof(call_log->text), reply->text.data,
+                              reply->text.size);
+    }
+    TRP_LOG(call_log->log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "answer",
+            "service=%s method=%s caller=%s error=%s reply=%s",
+            call->instance->served->service->name, call->method != NULL ? call->method->name : "?",
+            call_log->id, troupe_err_name(reply->status), call_log_next(call_log, part));
+    call_log_rest(call_log);
+}
+
+TRP_NOINLINE void trp_call_show(troupe_call_t *call, const void *request, const trp_reply_t *reply)
+{
+    char caller[TROUPE_REF_TEXT_SIZE];
+    call_log_t call_log;
+    bool is_description = reply != NULL && reply->status == TROUPE_OK && call->method == NULL;
+    if (is_description) { /* It is no call of the service's. */
+        return;
+    }
+    call_log.log = call->instance->served->rpc->log;
+    call_log.id = troupe_ref_format(call->caller, caller);
+    if (reply == NULL) {
+        call_log_print(&call_log, call->method->request, request);
+        call_show_request(call, &call_log);
+        return;
+    }
+    if (!call->is_shown) { /* No answer without a call. */
+        call_log.at = 0;
+        (void)trp_text_copy(call_log.text, sizeof(call_log.text),
+                            call->due != NULL ? "(it came before)" : "(it was not read)");
+        call_show_request(call, &call_log);
+    }
+    call_show_reply(call, reply, &call_log);
+}
+
+/* ---- callers --------------------------------------------------------------------------------- */
+
+static void call_log_begin(call_log_t *call_log, const trp_underway_t *underway, char ret_id[16])
+{
+    (void)trp_text_format(ret_id, 16, "%u", underway->tally.dump);
+    call_log->log = underway->proxy->log;
+    call_log->id = ret_id;
+}
+
+TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *message)
+{
+    const troupe_method_t *method = underway->method;
+    char id[16];
+    char part[CALL_LOG_PART_SIZE + 1];
+    call_log_t call_log;
+    underway->tally.dump = trp_client_stats_dump_number(underway->proxy->usage);
+    call_log_begin(&call_log, underway, id);
+    call_log_print(&call_log, method->request, message);
+    TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called",
+            "service=%s method=%s call=%s request=%s", underway->proxy->service->name, method->name,
+            id, call_log_next(&call_log, part));
+    call_log_rest(&call_log);
+}
+
+/* What the result's message is. */
+static const troupe_layout_t *result_layout(const troupe_method_t *method,
+                                            const troupe_result_t *result)
+{
+    for (uint32_t i = 0; result->raised != 0 && i < method->error_len; i++) {
+        if (method->errors[i]->error_number == result->raised) {
+            return method->errors[i];
+        }
+    }
+    return method->reply;
+}
+
+TRP_NOINLINE void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
+                                           const troupe_result_t *result)
+{
+    const troupe_method_t *method = underway->method;
+    char id[16];
+    char servant[TROUPE_REF_TEXT_SIZE];
+    char part[CALL_LOG_PART_SIZE + 1];
+    call_log_t call_log;
+    call_log_begin(&call_log, underway, id);
+    call_log_print(&call_log, result != NULL ? result_layout(method, result) : NULL,
+                   result != NULL ? result->reply : NULL);
+    if (result != NULL && result->reply == NULL) {
+        (void)trp_text_copy(call_log.text, sizeof(call_log.text), result->text);
+    }
+    TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "result",
+            "service=%s method=%s call=%s servant=%s error=%s reply=%s",
+            underway->proxy->service->name, method->name, id,
+            troupe_ref_format(result != NULL ? result->servant : troupe_ref_none(), servant),
+            troupe_err_name(error), call_log_next(&call_log, part));
+    call_log_rest(&call_log);
+}

@@ -1,0 +1,311 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/stats/client_stats.h"
+
+#include <string.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "base/clock.h"
+#include "base/hash.h"
+#include "base/memory.h"
+#include "rpc/stats/server_stats.h"
+
+#define CLIENT_STATS_PLACE_BITS 6u
+#define CLIENT_STATS_PLACES (1u << CLIENT_STATS_PLACE_BITS)
+#define CLIENT_STATS_PROBES 4u      /* Places that a thread tries. */
+#define CLIENT_STATS_CONDITIONS 48u /* Errors below 100, as many as there may be, */
+#define CLIENT_STATS_FAULTS 8u      /* and from there on. */
+#define CLIENT_STATS_ERRORS (CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULTS)
+#define CLIENT_STATS_FAULT_FIRST 100u
+
+/* Of one method in one place. */
+typedef struct client_stats_row {
+    trp_method_figures_t figures;
+    _Atomic uint64_t retries;
+    _Atomic uint64_t failed[CLIENT_STATS_ERRORS];
+} client_stats_row_t;
+
+typedef struct client_stats_place {
+    _Atomic uintptr_t owner;          /* What no two living threads have alike; 0: nobody's. */
+    client_stats_row_t *_Atomic rows; /* By method; NULL: it hasn't counted yet. */
+} client_stats_place_t;
+
+struct trp_client_stats {
+    trp_client_stats_t *next;
+    uint64_t contract;
+    char *service; /* Copies: a contract may be loaded for one call. */
+    char **methods;
+    uint32_t method_len;
+    _Atomic bool is_dumped;
+    _Atomic uint32_t dumped;                              /* Calls that were. */
+    client_stats_place_t places[CLIENT_STATS_PLACES + 1]; /* The last one is shared. */
+};
+
+/* ---- services -------------------------------------------------------------------------------- */
+
+void trp_client_stats_table_init(trp_client_stats_table_t *usages)
+{
+    memset(usages, 0, sizeof(*usages));
+    (void)pthread_mutex_init(&usages->mutex, NULL);
+}
+
+static void client_stats_free(trp_client_stats_t *usage)
+{
+    for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
+        trp_free(atomic_load_explicit(&usage->places[i].rows, memory_order_relaxed));
+    }
+    for (uint32_t i = 0; usage->methods != NULL && i < usage->method_len; i++) {
+        trp_free(usage->methods[i]);
+    }
+    trp_free(usage->methods);
+    trp_free(usage->service);
+    trp_free(usage);
+}
+
+void trp_client_stats_table_fini(trp_client_stats_table_t *usages)
+{
+    while (usages->first != NULL) {
+        trp_client_stats_t *usage = usages->first;
+        usages->first = usage->next;
+        client_stats_free(usage);
+    }
+    (void)pthread_mutex_destroy(&usages->mutex);
+}
+
+static trp_client_stats_t *client_stats_new(const troupe_service_t *service)
+{
+    trp_client_stats_t *usage = trp_calloc(1, sizeof(*usage));
+    if (usage == NULL) {
+        return NULL;
+    }
+    usage->contract = service->hash;
+    usage->service = trp_strdup(service->name);
+    usage->methods = trp_calloc(service->method_len + 1u, sizeof(*usage->methods));
+    usage->method_len = service->method_len;
+    bool is_whole = usage->service != NULL && usage->methods != NULL;
+    for (uint32_t i = 0; is_whole && i < service->method_len; i++) {
+        usage->methods[i] = trp_strdup(service->methods[i].name);
+        is_whole = usage->methods[i] != NULL;
+    }
+    if (!is_whole) {
+        client_stats_free(usage);
+        return NULL;
+    }
+    return usage;
+}
+
+trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *usages,
+                                          const troupe_service_t *service)
+{
+    (void)pthread_mutex_lock(&usages->mutex);
+    trp_client_stats_t *usage = usages->first;
+    while (usage != NULL &&
+           (usage->contract != service->hash || usage->method_len != service->method_len ||
+            strcmp(usage->service, service->name) != 0)) {
+        usage = usage->next;
+    }
+    if (usage == NULL && usages->len < TRP_CLIENT_STATS_TABLE_MAX &&
+        (usage = client_stats_new(service)) != NULL) {
+        usage->next = usages->first;
+        usages->first = usage;
+        usages->len++;
+    }
+    (void)pthread_mutex_unlock(&usages->mutex);
+    return usage;
+}
+
+/* ---- the log ----------------------------------------------------------------------------------- */
+
+bool trp_client_stats_is_dumped(trp_client_stats_t *usage)
+{
+    /* Relaxed, as all here: it orders nothing. */
+    return atomic_load_explicit(&usage->is_dumped, memory_order_relaxed);
+}
+
+uint32_t trp_client_stats_dump_number(trp_client_stats_t *usage)
+{
+    uint32_t number = atomic_fetch_add_explicit(&usage->dumped, 1, memory_order_relaxed) + 1;
+    return number != 0 ? number : 1;
+}
+
+bool trp_client_stats_table_dump(trp_client_stats_table_t *usages, const char *service, bool is_on)
+{
+    bool is_found = false;
+    (void)pthread_mutex_lock(&usages->mutex);
+    for (trp_client_stats_t *usage = usages->first; usage != NULL; usage = usage->next) {
+        if (service == NULL || strcmp(usage->service, service) == 0) {
+            atomic_store_explicit(&usage->is_dumped, is_on, memory_order_relaxed);
+            is_found = true;
+        }
+    }
+    (void)pthread_mutex_unlock(&usages->mutex);
+    return is_found;
+}
+
+/* ---- places ---------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *place,
+                                                        uint32_t method_len)
+{
+    client_stats_row_t *rows = trp_calloc(method_len, sizeof(*rows));
+    client_stats_row_t *others = NULL;
+    /* Release: who reads the pointer sees zeroes. Acquire: the same for rows that another thread has made. */
+    if (rows != NULL &&
+        !atomic_compare_exchange_strong_explicit(&place->rows, &others, rows, memory_order_acq_rel,
+                                                 memory_order_acquire)) {
+        trp_free(rows);
+        rows = others;
+    }
+    return rows;
+}
+
+/* This thread's place, or the shared one. A thread that ends leaves its place to the next one that gets its memory, and
+ * with that its mark. */
+static client_stats_place_t *client_stats_place(trp_client_stats_t *usage)
+{
+    uintptr_t own = (uintptr_t)&trp_here;
+    uint32_t first = (uint32_t)(trp_hash_u64(own) >> (64u - CLIENT_STATS_PLACE_BITS));
+    for (uint32_t i = 0; i < CLIENT_STATS_PROBES; i++) {
+        client_stats_place_t *place = &usage->places[(first + i) % CLIENT_STATS_PLACES];
+        uintptr_t owner = atomic_load_explicit(&place->owner, memory_order_relaxed);
+        if (TRP_LIKELY(owner == own) ||
+            (owner == 0 && atomic_compare_exchange_strong(&place->owner, &owner, own))) {
+            return place;
+        }
+    }
+    return &usage->places[CLIENT_STATS_PLACES];
+}
+
+/* Where this thread counts calls of a method. */
+typedef struct client_stats_spot {
+    client_stats_row_t *row; /* NULL: they aren't counted. */
+    bool is_shared;
+} client_stats_spot_t;
+
+static client_stats_spot_t client_stats_spot(trp_client_stats_t *usage, uint32_t method)
+{
+    client_stats_place_t *place = client_stats_place(usage);
+    client_stats_row_t *rows = atomic_load_explicit(&place->rows, memory_order_acquire);
+    if (TRP_UNLIKELY(rows == NULL)) {
+        rows = place_make_rows(place, usage->method_len);
+    }
+    return (client_stats_spot_t){rows != NULL ? rows + method : NULL,
+                                 place == &usage->places[CLIENT_STATS_PLACES]};
+}
+
+static inline void spot_count(client_stats_spot_t spot, _Atomic uint64_t *counter, uint64_t n)
+{
+    if (TRP_LIKELY(!spot.is_shared)) {
+        trp_count(counter, n);
+    } else {
+        atomic_fetch_add_explicit(counter, n, memory_order_relaxed);
+    }
+}
+
+/* ---- counting -------------------------------------------------------------------------------- */
+
+static uint32_t error_place(troupe_err_t error)
+{
+    uint32_t number = (uint32_t)error;
+    return number < CLIENT_STATS_CONDITIONS
+               ? number
+               : CLIENT_STATS_CONDITIONS +
+                     (number - CLIENT_STATS_FAULT_FIRST) % CLIENT_STATS_FAULTS;
+}
+
+void trp_client_stats_count(trp_client_stats_t *usage, uint32_t method,
+                            const trp_service_stats_t *tally, uint64_t begun_ns, troupe_err_t error)
+{
+    client_stats_spot_t spot = client_stats_spot(usage, method);
+    client_stats_row_t *row = spot.row;
+    if (TRP_UNLIKELY(row == NULL)) {
+        return;
+    }
+    uint64_t calls = atomic_load_explicit(&row->figures.calls, memory_order_relaxed);
+    if (begun_ns != 0 && calls % TRP_SERVER_STATS_SAMPLE == 0 && !spot.is_shared) {
+        trp_server_stats_time(&row->figures, trp_clock_now() - begun_ns);
+    }
+    spot_count(spot, &row->figures.calls, 1);
+    spot_count(spot, &row->figures.bytes_out, tally->bytes_out);
+    spot_count(spot, &row->figures.bytes_in, tally->bytes_in);
+    if (TRP_UNLIKELY(error != TROUPE_OK)) {
+        spot_count(spot, &row->figures.errors, 1);
+        spot_count(spot, &row->failed[error_place(error)], 1);
+    }
+    if (TRP_UNLIKELY(tally->retries > 0)) {
+        spot_count(spot, &row->retries, tally->retries);
+    }
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+static uint64_t count_read(_Atomic uint64_t *counter)
+{
+    return atomic_load_explicit(counter, memory_order_relaxed);
+}
+
+static void client_stats_sum(trp_client_stats_t *usage, uint32_t method,
+                             client_stats_row_t *ret_sum)
+{
+    memset(ret_sum, 0, sizeof(*ret_sum));
+    for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
+        /* Acquire: pairs with the release in place_make_rows. */
+        client_stats_row_t *rows =
+            atomic_load_explicit(&usage->places[i].rows, memory_order_acquire);
+        if (rows == NULL) {
+            continue;
+        }
+        trp_server_stats_add(&ret_sum->figures, &rows[method].figures);
+        trp_count(&ret_sum->retries, count_read(&rows[method].retries));
+        for (uint32_t k = 0; k < CLIENT_STATS_ERRORS; k++) {
+            trp_count(&ret_sum->failed[k], count_read(&rows[method].failed[k]));
+        }
+    }
+}
+
+static void client_stats_show(trp_client_stats_t *usage, uint32_t method, troupe_proxy_stats_fn fn,
+                              void *user)
+{
+    client_stats_row_t sum;
+    troupe_error_count_t failed[CLIENT_STATS_ERRORS];
+    size_t failed_len = 0;
+    client_stats_sum(usage, method, &sum);
+    for (uint32_t i = 0; i < CLIENT_STATS_ERRORS; i++) {
+        uint32_t number = i < CLIENT_STATS_CONDITIONS
+                              ? i
+                              : i - CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULT_FIRST;
+        uint64_t count = count_read(&sum.failed[i]);
+        if (count > 0) {
+            failed[failed_len++] = (troupe_error_count_t){(troupe_err_t)number, count};
+        }
+    }
+    const troupe_proxy_stats_t stats = {
+        .service = usage->service,
+        .method = usage->methods[method],
+        .calls = count_read(&sum.figures.calls),
+        .errors = count_read(&sum.figures.errors),
+        .failed = failed,
+        .failed_len = failed_len,
+        .retries = count_read(&sum.retries),
+        .bytes_out = count_read(&sum.figures.bytes_out),
+        .bytes_in = count_read(&sum.figures.bytes_in),
+        .p50_ns = trp_server_stats_quantile(&sum.figures, 500),
+        .p99_ns = trp_server_stats_quantile(&sum.figures, 990),
+    };
+    if (stats.calls > 0) {
+        fn(user, &stats);
+    }
+}
+
+void trp_client_stats_table_visit(trp_client_stats_table_t *usages, troupe_proxy_stats_fn fn,
+                                  void *user)
+{
+    (void)pthread_mutex_lock(&usages->mutex);
+    for (trp_client_stats_t *usage = usages->first; usage != NULL; usage = usage->next) {
+        for (uint32_t method = 0; method < usage->method_len; method++) {
+            client_stats_show(usage, method, fn, user);
+        }
+    }
+    (void)pthread_mutex_unlock(&usages->mutex);
+}

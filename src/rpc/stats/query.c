@@ -1,0 +1,98 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What others see of servants: figures of their methods; and whether calls are shown. */
+
+#include <string.h>
+
+#include <troupe/services.h>
+
+#include "rpc/server/servant.h"
+
+static uint64_t count_read(_Atomic uint64_t *counter)
+{
+    return atomic_load_explicit(counter, memory_order_relaxed);
+}
+
+/* ---- figures --------------------------------------------------------------------------------- */
+
+/* Of one method, over all dispatchers and all servants of the service. */
+static void served_sum(const trp_served_t *first, uint32_t method, trp_method_figures_t *ret_sum)
+{
+    memset(ret_sum, 0, sizeof(*ret_sum));
+    for (const trp_served_t *served = first; served != NULL; served = served->next) {
+        for (uint32_t i = 0; i < TRP_DISPATCHERS_MAX && served->service == first->service; i++) {
+            /* Acquire: pairs with the release in trp_server_stats_row. */
+            trp_method_figures_t *row =
+                atomic_load_explicit(&served->counts->rows[i], memory_order_acquire);
+            if (row != NULL) {
+                trp_server_stats_add(ret_sum, &row[method]);
+            }
+        }
+    }
+}
+
+static void served_show(const trp_served_t *served, troupe_method_stats_fn fn, void *user)
+{
+    for (uint32_t method = 0; method < served->service->method_len; method++) {
+        trp_method_figures_t sum;
+        served_sum(served, method, &sum);
+        const troupe_method_stats_t stats = {
+            .service = served->service->name,
+            .method = served->service->methods[method].name,
+            .calls = count_read(&sum.calls),
+            .errors = count_read(&sum.errors),
+            .bytes_in = count_read(&sum.bytes_in),
+            .bytes_out = count_read(&sum.bytes_out),
+            .p50_ns = trp_server_stats_quantile(&sum, 500),
+            .p99_ns = trp_server_stats_quantile(&sum, 990),
+            .cancelled = count_read(&sum.cancelled),
+            .expired = count_read(&sum.expired),
+        };
+        if (stats.calls + stats.cancelled + stats.expired > 0) {
+            fn(user, &stats);
+        }
+    }
+}
+
+/* Whether one of the same service stands before it in the list, and so has it in its sums. */
+static bool served_is_shown(const trp_served_t *first, const trp_served_t *served)
+{
+    while (first != served && first->service != served->service) {
+        first = first->next;
+    }
+    return first != served;
+}
+
+void troupe_service_stats(troupe_node_t *node, troupe_method_stats_fn fn, void *user)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    if (rpc == NULL || fn == NULL) {
+        return;
+    }
+    (void)pthread_mutex_lock(&rpc->mutex);
+    for (const trp_served_t *served = rpc->served; served != NULL; served = served->next) {
+        if (!served_is_shown(rpc->served, served)) {
+            served_show(served, fn, user);
+        }
+    }
+    (void)pthread_mutex_unlock(&rpc->mutex);
+}
+
+troupe_err_t troupe_service_dump(troupe_node_t *node, const char *service, bool is_on)
+{
+    trp_rpc_t *rpc = trp_rpc_of(node);
+    troupe_err_t err = TROUPE_ENOENT;
+    if (rpc == NULL) {
+        return node != NULL ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+    }
+    (void)pthread_mutex_lock(&rpc->mutex);
+    for (const trp_served_t *served = rpc->served; served != NULL; served = served->next) {
+        if (service == NULL || strcmp(service, served->service->name) == 0) {
+            atomic_store(&served->counts->is_dumped, is_on);
+            err = TROUPE_OK;
+        }
+    }
+    (void)pthread_mutex_unlock(&rpc->mutex);
+    return trp_client_stats_table_dump(&rpc->usages, service, is_on) ? TROUPE_OK : err;
+}

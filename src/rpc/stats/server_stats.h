@@ -1,0 +1,55 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Counters of methods: each dispatcher has its own, which it alone writes.
+ *
+ * Thread rule: writing on the dispatcher, reading on any thread. */
+
+#ifndef TROUPE_RPC_STATS_SERVER_STATS_H
+#define TROUPE_RPC_STATS_SERVER_STATS_H
+
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include "actor/delivery/channel_set.h"
+
+#define TRP_SERVER_STATS_SAMPLE 8u  /* One call of so many is timed. */
+#define TRP_SERVER_STATS_TIMES 168u /* Four steps an octave, up to 2^42 ns. */
+
+typedef struct trp_method_figures {
+    _Atomic uint64_t calls;
+    _Atomic uint64_t errors;
+    _Atomic uint64_t bytes_in;
+    _Atomic uint64_t bytes_out;
+    _Atomic uint64_t cancelled; /* Never begun: the caller had given up, */
+    _Atomic uint64_t expired;   /* or its time was over. */
+    _Atomic uint32_t times[TRP_SERVER_STATS_TIMES];
+} trp_method_figures_t;
+
+/* Of one service as it is served by one call of troupe_serve. */
+typedef struct trp_server_stats {
+    _Atomic bool is_dumped; /* Its messages are logged. */
+    trp_method_figures_t
+        *_Atomic rows[TRP_DISPATCHERS_MAX]; /* By method; NULL: none was called there. */
+} trp_server_stats_t;
+
+static inline void trp_count(_Atomic uint64_t *counter, uint64_t n)
+{
+    /* One writer: no need for an atomic addition. */
+    atomic_store_explicit(counter, atomic_load_explicit(counter, memory_order_relaxed) + n,
+                          memory_order_relaxed);
+}
+
+/* The dispatcher's own row; NULL without memory: what is not counted is served all the same. */
+trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,
+                                           uint32_t method_len);
+void trp_server_stats_time(trp_method_figures_t *row, uint64_t ns);
+void trp_server_stats_free(trp_server_stats_t *counts);
+
+/* Adds one to the other. */
+void trp_server_stats_add(trp_method_figures_t *sum, trp_method_figures_t *row);
+/* The time that so many of a thousand calls took at most; 0: none was timed. */
+uint64_t trp_server_stats_quantile(trp_method_figures_t *row, uint32_t permille);
+
+#endif
