@@ -7,7 +7,7 @@
 
 #include "base/utf8.h"
 #include "clock.h"
-#include "hub/outlet.h"
+#include "hub/connection/output.h"
 #include "hub_recipient.h"
 #include "hub_server.h"
 #include "hub_wire.h"

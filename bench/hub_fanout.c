@@ -7,7 +7,7 @@
 #include <stdlib.h>
 
 #include "clock.h"
-#include "hub/connection_actor.h"
+#include "hub/connection/connection_actor.h"
 #include "hub_recipient.h"
 #include "hub_server.h"
 #include "measure.h"

@@ -6,7 +6,7 @@
 #ifndef TROUPE_BENCH_HUB_RECIPIENT_H
 #define TROUPE_BENCH_HUB_RECIPIENT_H
 
-#include "hub/connection.h"
+#include "hub/connection/connection.h"
 
 typedef struct bench_recipient {
     trp_hub_sink_t sink;

@@ -9,7 +9,7 @@
 #include <openssl/sha.h>
 
 #include "base/utf8.h"
-#include "hub/envelope.h"
+#include "hub/codec/envelope.h"
 #include "hub_wire.h"
 #include "net/gateway/websocket/websocket_frame.h"
 

@@ -39,7 +39,7 @@ FOREIGN = [
     (r"msgpack", r"src/(net/link|net/protocol|cluster|pubsub|rpc)/|src/[a-z/]*codec|tests/|bench/"),
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),
-    (r"hiredis/", r"src/hub/redis_line\.c|bench/|tests/"),
+    (r"hiredis/", r"src/hub/backplane/redis_connection\.c|bench/|tests/"),
     (r"nats/", r"examples/nats_backplane/"),
     (r"uthash\.h", r"src/base/table\.h"),
     (r"libfyaml\.h", r"src/node/"),

@@ -8,13 +8,13 @@
 #include <inttypes.h>
 
 #include "base/text.h"
-#include "hub/bridge.h"
-#include "hub/builtin.h"
-#include "hub/cast.h"
-#include "hub/connection_actor.h"
+#include "hub/backplane/bridge.h"
+#include "hub/codec/broadcast_message.h"
+#include "hub/connection/builtin_actions.h"
+#include "hub/connection/connection_actor.h"
 #include "hub/options.h"
-#include "hub/presence_state.h"
-#include "hub/steward.h"
+#include "hub/presence/presence_state.h"
+#include "hub/root_actor.h"
 
 #define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
 
@@ -30,7 +30,7 @@ static void shard_init(trp_hub_shard_t *shard, troupe_hub_t *hub, trp_dispatcher
     shard->hub = hub;
     shard->d = d;
     (void)pthread_mutex_init(&shard->mutex, NULL);
-    trp_table_init(&shard->circles, seed,
+    trp_table_init(&shard->target_sets, seed,
                    UINT32_MAX); /* Connections are bounded, and their groups. */
     trp_list_init(&shard->debtors);
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
@@ -44,7 +44,7 @@ static void shard_fini(trp_hub_shard_t *shard)
     for (size_t i = 0; i < TRP_HUB_BUFFER_LEN; i++) {
         trp_buf_fini(&shard->buffers[i]);
     }
-    trp_table_fini(&shard->circles);
+    trp_table_fini(&shard->target_sets);
     (void)pthread_mutex_destroy(&shard->mutex);
 }
 
@@ -68,8 +68,8 @@ static void hub_init(troupe_hub_t *hub, trp_runtime_t *runtime, const troupe_hub
     hub->runtime = runtime;
     hub->options = *options;
     hub->behavior = trp_hub_connection_behavior(options->state_size);
-    hub->couriers_len = options->is_send_only ? 0 : runtime->groups[0].len;
-    atomic_init(&hub->unready, hub->couriers_len);
+    hub->shard_actors_len = options->is_send_only ? 0 : runtime->groups[0].len;
+    atomic_init(&hub->unready, hub->shard_actors_len);
     trp_latch_init(&hub->ready);
     for (size_t i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
         (void)trp_text_format(hub->errors[i], sizeof(hub->errors[i]), "%s:error:%s",
@@ -179,12 +179,12 @@ static troupe_err_t hub_start(troupe_hub_t *hub)
     options.name = hub->options.name;
     options.args = &hub;
     options.args_size = sizeof(hub);
-    troupe_ref_t steward;
+    troupe_ref_t root_actor;
     troupe_err_t err =
-        troupe_node_spawn(hub->runtime->node, &trp_hub_steward_behavior, &options, &steward);
-    if (err == TROUPE_OK && hub->couriers_len > 0 &&
+        troupe_node_spawn(hub->runtime->node, &trp_hub_root_actor_behavior, &options, &root_actor);
+    if (err == TROUPE_OK && hub->shard_actors_len > 0 &&
         !trp_latch_wait(&hub->ready, trp_clock_now() + trp_clock_from_ms(HUB_READY_MS))) {
-        troupe_port_kill(hub->port, steward);
+        troupe_port_kill(hub->port, root_actor);
         return TROUPE_ETIMEOUT;
     }
     return err;

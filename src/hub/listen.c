@@ -5,8 +5,8 @@
 
 #include <troupe/hub.h>
 
-#include "hub/connection_actor.h"
-#include "hub/envelope.h"
+#include "hub/codec/envelope.h"
+#include "hub/connection/connection_actor.h"
 #include "net/gateway/websocket/websocket_options.h"
 
 #define LISTEN_PING_MS 30000u

@@ -5,8 +5,8 @@
 
 #include <troupe/hub_broadcast.h>
 
-#include "hub/cast.h"
-#include "hub/circle.h"
+#include "hub/broadcast/target_index.h"
+#include "hub/codec/broadcast_message.h"
 
 #define REFRESH_MS 5000u /* How long a plain thread waits for a dispatcher that is behind. */
 
@@ -31,7 +31,7 @@ static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, fou
     for (uint32_t i = 0; i < hub->shards_len; i++) {
         trp_hub_shard_t *shard = &hub->shards[i];
         (void)pthread_mutex_lock(&shard->mutex);
-        trp_hub_circles_walk(shard, TRP_HUB_VISITOR, target, found_add, found);
+        trp_hub_target_sets_walk(shard, TRP_HUB_VISITOR, target, found_add, found);
         (void)pthread_mutex_unlock(&shard->mutex);
     }
 }

@@ -6,7 +6,7 @@
 #include <troupe/backplane.h>
 
 #include "base/text.h"
-#include "hub/json.h"
+#include "hub/codec/json.h"
 
 #define OPTIONS_NAME_SIZE_MAX 64u
 #define OPTIONS_NAME_LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_"

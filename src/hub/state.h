@@ -15,7 +15,7 @@
 
 #include "base/latch.h"
 #include "base/table.h"
-#include "hub/routes.h"
+#include "hub/connection/routes.h"
 #include "net/gateway/shard.h"
 
 #define TRP_HUB_TOPIC_SIZE 128u
@@ -39,15 +39,15 @@ typedef enum trp_hub_counter {
 
 /* The types of the hub's messages. */
 typedef enum trp_hub_mail {
-    TRP_HUB_MAIL_CAST,   /* To couriers; from plain threads to the steward. */
-    TRP_HUB_MAIL_EXPECT, /* To the steward, as the next two: receipt.h. */
+    TRP_HUB_MAIL_CAST,   /* To shard actors; from plain threads to the root actor. */
+    TRP_HUB_MAIL_EXPECT, /* To the root actor, as the next two: broadcast/receipt.h. */
     TRP_HUB_MAIL_REPORT,
     TRP_HUB_MAIL_OVERDUE,
-    TRP_HUB_MAIL_WATCH, /* To the roster, as the next. */
+    TRP_HUB_MAIL_WATCH, /* To the sync actor, as the next. */
     TRP_HUB_MAIL_UNWATCH,
     TRP_HUB_MAIL_PRESENCE, /* From it to watchers. */
     TRP_HUB_MAIL_RECEIPT,  /* To the program. */
-    TRP_HUB_MAIL_RESUME,   /* Between a connection and its courier: resume.h. */
+    TRP_HUB_MAIL_RESUME,   /* Between a connection and its shard actor: history/resume.h. */
     TRP_HUB_MAIL_WAKE,     /* To connections, as the next two: look at what waits. */
     TRP_HUB_MAIL_REFRESH,
     TRP_HUB_MAIL_TEXT, /* What the client of a sink says. */
@@ -61,26 +61,27 @@ typedef enum trp_hub_buffer {
     TRP_HUB_BUFFER_CAST,
     TRP_HUB_BUFFER_JOINED,
     TRP_HUB_BUFFER_PACKED,
-    TRP_HUB_BUFFER_TARGET, /* Of the round, and its frames: fanout.h. */
+    TRP_HUB_BUFFER_TARGET, /* Of the round, and its frames: broadcast/fanout.h. */
     TRP_HUB_BUFFER_ROUND,
     TRP_HUB_BUFFER_LEN
 } trp_hub_buffer_t;
 
-/* Who walks over circles: see circle.h. */
+/* Who walks over target sets: see broadcast/target_index.h. */
 typedef enum trp_hub_walker { TRP_HUB_OWNER, TRP_HUB_VISITOR, TRP_HUB_WALKER_LEN } trp_hub_walker_t;
 
 typedef struct trp_hub_shard {
     _Alignas(TRP_CACHE_LINE) troupe_hub_t *hub;
     trp_dispatcher_t *d;
-    troupe_ref_t courier;  /* None: no connections live here. Immutable once the hub is open. */
-    pthread_mutex_t mutex; /* Held by the owner to change circles, and by visitors to read them. */
-    trp_table_t circles;
-    const troupe_actor_t *courier_cell; /* NULL: it has not begun, or has ended. */
-    trp_parking_t senders;              /* pace.h */
+    troupe_ref_t shard_actor; /* None: no connections live here. Immutable once the hub is open. */
+    pthread_mutex_t
+        mutex; /* Held by the owner to change target sets, and by visitors to read them. */
+    trp_table_t target_sets;
+    const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
+    trp_parking_t senders;                  /* broadcast/backpressure.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
     trp_gateway_outbox_t round;
     uint32_t round_len;
-    trp_list_t debtors; /* deadline.h */
+    trp_list_t debtors; /* broadcast/write_deadline.h */
     trp_alarm_t dunning;
     trp_log_limit_t log_limit;
     trp_buf_t buffers[TRP_HUB_BUFFER_LEN];
@@ -100,8 +101,8 @@ struct troupe_hub {
     troupe_topic_t topic;
     struct trp_bridge *bridge; /* To its backplane; NULL: that is the cluster. */
     troupe_port_t *port;
-    troupe_ref_t steward;
-    uint32_t couriers_len;
+    troupe_ref_t root_actor;
+    uint32_t shard_actors_len;
     _Atomic uint32_t unready; /* Actors that the opener still waits for. */
     trp_latch_t ready;
     _Atomic uint64_t tokens; /* Of receipts. */

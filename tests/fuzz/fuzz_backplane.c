@@ -5,7 +5,7 @@
  * is written and read again. */
 
 #include "base/assert.h"
-#include "hub/bridge_envelope.h"
+#include "hub/backplane/bridge_envelope.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

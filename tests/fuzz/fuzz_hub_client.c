@@ -6,8 +6,8 @@
 #include <stdlib.h>
 
 #include "base/text.h"
-#include "hub/client_wire.h"
-#include "hub/json.h"
+#include "hub/client/client_wire.h"
+#include "hub/codec/json.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -6,8 +6,8 @@
 
 #include "base/assert.h"
 #include "base/text.h"
-#include "hub/envelope.h"
-#include "hub/transcode.h"
+#include "hub/codec/envelope.h"
+#include "hub/codec/transcode.h"
 
 static trp_buf_t buf_make(void)
 {

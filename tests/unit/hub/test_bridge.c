@@ -4,7 +4,7 @@
 /* What a hub does for any backplane, with one that the test plays itself. */
 
 #include "base/memory.h"
-#include "hub/bridge_envelope.h"
+#include "hub/backplane/bridge_envelope.h"
 #include "outpost.h"
 
 #define ENVELOPE_SIZE 1024u

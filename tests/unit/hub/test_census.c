@@ -4,7 +4,7 @@
 /* The pure core of presence, alone and on a network that loses, doubles and reorders. */
 
 #include "base/random.h"
-#include "hub/census.h"
+#include "hub/presence/replication.h"
 #include "support/check.h"
 
 #define NODES 3u
@@ -27,8 +27,8 @@ typedef struct packet {
     char text[SMALL_SIZE];
 } packet_t;
 
-static trp_census_t nodes[NODES];
-static trp_census_t *const one = &nodes[0];
+static trp_replication_t nodes[NODES];
+static trp_replication_t *const one = &nodes[0];
 
 static struct {
     trp_random_t random;
@@ -42,18 +42,18 @@ static struct {
 
 static void begin(size_t node, size_t members_max, size_t bulletin_size_max)
 {
-    trp_census_init(&nodes[node],
-                    &(trp_census_options_t){node + 1, 7, members_max, bulletin_size_max});
+    trp_replication_init(&nodes[node],
+                         &(trp_replication_options_t){node + 1, 7, members_max, bulletin_size_max});
 }
 
-static void hear(trp_census_t *census, troupe_text_t text)
+static void hear(trp_replication_t *census, troupe_text_t text)
 {
-    trp_bulletin_t bulletin;
-    REQUIRE(trp_bulletin_parse(text, &bulletin));
-    trp_census_read(census, &bulletin);
+    trp_sync_message_t bulletin;
+    REQUIRE(trp_sync_message_parse(text, &bulletin));
+    trp_replication_read(census, &bulletin);
 }
 
-static uint64_t members(const trp_census_t *census)
+static uint64_t members(const trp_replication_t *census)
 {
     return census->info.joins - census->info.leaves;
 }
@@ -80,15 +80,15 @@ static void world_change(void)
     const trp_stay_t stay = {{node + 1, connection}, groups[group], users[user]};
     world.truth[node][connection][group] = (uint8_t)(is_there ? 1 + user : ABSENT);
     if (is_there) {
-        REQUIRE_OK(trp_census_enter(&nodes[node], &stay));
+        REQUIRE_OK(trp_replication_enter(&nodes[node], &stay));
     } else {
-        trp_census_exit(&nodes[node], &stay);
+        trp_replication_exit(&nodes[node], &stay);
     }
 }
 
 static bool world_send(size_t from)
 {
-    const troupe_text_t text = trp_census_write(&nodes[from]);
+    const troupe_text_t text = trp_replication_write(&nodes[from]);
     for (size_t to = 0; text.size > 0 && to < NODES; to++) {
         if (!is_faulty() && from != world.cut_off && world.flying_len < FLYING_MAX) {
             packet_t *packet = &world.flying[world.flying_len++];
@@ -115,17 +115,17 @@ static void world_deliver(void)
 /* Whatever happens, the joins and leaves of a member alternate. */
 static void world_tell(size_t node)
 {
-    trp_census_t *census = &nodes[node];
+    trp_replication_t *census = &nodes[node];
     while (!trp_list_is_empty(&census->untold)) {
-        trp_change_t *change = trp_change_oldest(&census->untold);
-        const trp_stay_t stay = trp_change_stay(change);
+        trp_presence_change_t *change = trp_presence_change_oldest(&census->untold);
+        const trp_stay_t stay = trp_presence_change_stay(change);
         uint8_t *told =
             &world.told[node][stay.connection.node - 1][stay.connection.id][stay.group.size - 1];
         REQUIRE(troupe_text_equal(stay.group, groups[stay.group.size - 1]));
         REQUIRE(troupe_text_equal(stay.user, users[stay.user.size]));
         REQUIRE_EQ_U64(*told, change->is_join ? ABSENT : 1 + stay.user.size);
         *told = (uint8_t)(change->is_join ? 1 + stay.user.size : ABSENT);
-        trp_attendance_retire(&census->attendance, &census->untold);
+        trp_presence_table_retire(&census->table, &census->untold);
     }
 }
 
@@ -136,7 +136,7 @@ static void world_run(size_t ticks, size_t changes_max)
         for (size_t i = below(changes_max + 1); i > 0; i--) {
             world_change();
         }
-        trp_census_tick(&nodes[node]);
+        trp_replication_tick(&nodes[node]);
         while (world_send(node) && below(2) > 0) {
         }
         world_deliver();
@@ -155,19 +155,19 @@ static void world_live(uint64_t seed, bool has_faults)
     for (size_t phase = 0; phase < 3; phase++) {
         world.fault_percent = has_faults ? below(50) : 0;
         world.cut_off = has_faults ? below(NODES + 1) : NODES;
-        world_run(below(TRP_CENSUS_SILENCE_TICKS * 3 / 2), below(3));
+        world_run(below(TRP_REPLICATION_SILENCE_TICKS * 3 / 2), below(3));
     }
     world.fault_percent = 0;
     world.cut_off = NODES;
-    world_run((size_t)4 * TRP_CENSUS_BEAT_TICKS, 0);
+    world_run((size_t)4 * TRP_REPLICATION_BEAT_TICKS, 0);
     const uint64_t snapshots = one->info.snapshots;
-    world_run((size_t)2 * TRP_CENSUS_BEAT_TICKS, 0);
+    world_run((size_t)2 * TRP_REPLICATION_BEAT_TICKS, 0);
     CHECK_EQ_U64(one->info.snapshots, snapshots);
     for (size_t i = 0; i < NODES; i++) {
         CHECK_EQ_BYTES(world.told[i], sizeof(picture_t), world.truth, sizeof(picture_t));
         CHECK(has_faults || nodes[i].info.joins == one->info.joins);
         CHECK_EQ_U64(nodes[i].info.nodes, NODES - 1);
-        trp_census_fini(&nodes[i]);
+        trp_replication_fini(&nodes[i]);
     }
 }
 
@@ -194,13 +194,13 @@ static troupe_text_t json(const char *text)
 static void pass(size_t ticks)
 {
     for (size_t i = 0; i < ticks; i++) {
-        trp_census_tick(one);
+        trp_replication_tick(one);
     }
 }
 
 static bool wants_snapshot(void)
 {
-    return strstr(trp_census_write(one).data, "want") != NULL;
+    return strstr(trp_replication_write(one).data, "want") != NULL;
 }
 
 static void a_snapshot_with_a_hole_sweeps_nobody(void)
@@ -212,30 +212,30 @@ static void a_snapshot_with_a_hole_sweeps_nobody(void)
     CHECK(members(one) == 1 && one->info.holes == 1 && wants_snapshot());
     hear(one, json("{'from':'2','seq':4,'items':[['begin','0','',''],['end','0','','']]}"));
     CHECK_EQ_U64(members(one), 0);
-    trp_census_fini(one);
+    trp_replication_fini(one);
 }
 
 static void a_large_snapshot_is_paced(void)
 {
-    begin(0, SIZE_MAX, TRP_BULLETIN_SIZE_MAX);
-    begin(1, SIZE_MAX, TRP_BULLETIN_SIZE_MAX);
-    for (uint64_t i = 0; i <= TRP_CENSUS_PACE; i++) {
-        CHECK_OK(trp_census_enter(one, &(trp_stay_t){{1, i}, groups[0], users[1]}));
+    begin(0, SIZE_MAX, TRP_SYNC_MESSAGE_SIZE_MAX);
+    begin(1, SIZE_MAX, TRP_SYNC_MESSAGE_SIZE_MAX);
+    for (uint64_t i = 0; i <= TRP_REPLICATION_PACE; i++) {
+        CHECK_OK(trp_replication_enter(one, &(trp_stay_t){{1, i}, groups[0], users[1]}));
     }
-    while (trp_census_write(one).size > 0) {
+    while (trp_replication_write(one).size > 0) {
     }
     hear(one, json("{'from':'2','seq':1,'items':[['want','1','','']]}"));
     for (size_t tick = 0; tick < 2; tick++) {
-        for (troupe_text_t text; (text = trp_census_write(one)).size > 0;) {
+        for (troupe_text_t text; (text = trp_replication_write(one)).size > 0;) {
             hear(&nodes[1], text);
         }
-        CHECK_EQ_U64(members(&nodes[1]), TRP_CENSUS_PACE + tick);
+        CHECK_EQ_U64(members(&nodes[1]), TRP_REPLICATION_PACE + tick);
         pass(1);
     }
-    hear(&nodes[1], trp_census_write_bye(one));
+    hear(&nodes[1], trp_replication_write_bye(one));
     CHECK_EQ_U64(members(&nodes[1]), 0);
-    trp_census_fini(one);
-    trp_census_fini(&nodes[1]);
+    trp_replication_fini(one);
+    trp_replication_fini(&nodes[1]);
 }
 
 static void the_silent_expire_and_the_dismissed_stay_away(void)
@@ -243,14 +243,14 @@ static void the_silent_expire_and_the_dismissed_stay_away(void)
     begin(0, 10, SMALL_SIZE);
     hear(one, json("{'from':'2','seq':1,'items':[['join','1','g','']]}"));
     hear(one, json("{'from':'3','seq':1,'items':[['join','1','g','']]}"));
-    trp_census_dismiss(one, 3);
-    trp_census_dismiss(one, 4);
+    trp_replication_dismiss(one, 3);
+    trp_replication_dismiss(one, 4);
     hear(one, json("{'from':'3','seq':2,'items':[['join','2','g','']]}"));
-    pass(TRP_CENSUS_SILENCE_TICKS);
+    pass(TRP_REPLICATION_SILENCE_TICKS);
     CHECK(members(one) == 1 && one->info.nodes == 1);
     pass(1);
     CHECK(members(one) == 0 && one->info.nodes == 0 && one->info.expired == 1);
-    trp_census_fini(one);
+    trp_replication_fini(one);
 }
 
 static void what_has_no_room_is_counted_and_asked_for_again(void)
@@ -259,30 +259,30 @@ static void what_has_no_room_is_counted_and_asked_for_again(void)
     hear(one, json("{'from':'2','seq':1,'items':[['begin','0','',''],['join','1','g',''],"
                    "['join','2','g',''],['end','0','','']]}"));
     CHECK_FALSE(wants_snapshot());
-    pass(TRP_CENSUS_BEAT_TICKS);
+    pass(TRP_REPLICATION_BEAT_TICKS);
     CHECK(wants_snapshot());
     static const char zeros[32];
-    CHECK_ERR(trp_census_enter(one, &(trp_stay_t){{1, 1}, groups[0], users[0]}), TROUPE_EFULL);
-    CHECK_ERR(trp_census_enter(one, &(trp_stay_t){{1, 1}, groups[0], {zeros, sizeof(zeros)}}),
+    CHECK_ERR(trp_replication_enter(one, &(trp_stay_t){{1, 1}, groups[0], users[0]}), TROUPE_EFULL);
+    CHECK_ERR(trp_replication_enter(one, &(trp_stay_t){{1, 1}, groups[0], {zeros, sizeof(zeros)}}),
               TROUPE_ETOOBIG);
-    trp_bulletin_draft_t draft = {.size_max = SMALL_SIZE};
-    for (uint64_t i = 0; i < TRP_CENSUS_PEERS_MAX; i++) {
-        trp_bulletin_begin(&draft, UINT64_MAX - i, UINT64_MAX);
-        hear(one, trp_bulletin_end(&draft));
+    trp_sync_message_draft_t draft = {.size_max = SMALL_SIZE};
+    for (uint64_t i = 0; i < TRP_REPLICATION_PEERS_MAX; i++) {
+        trp_sync_message_begin(&draft, UINT64_MAX - i, UINT64_MAX);
+        hear(one, trp_sync_message_end(&draft));
     }
     CHECK_EQ_U64(one->info.refused, 4);
     CHECK(wants_snapshot());
-    trp_census_fini(one);
+    trp_replication_fini(one);
 }
 
 static troupe_err_t take_members(void *user)
 {
     (void)user;
     begin(0, 10, SMALL_SIZE);
-    troupe_err_t err = trp_census_enter(one, &(trp_stay_t){{1, 1}, groups[0], users[1]});
+    troupe_err_t err = trp_replication_enter(one, &(trp_stay_t){{1, 1}, groups[0], users[1]});
     hear(one, json("{'from':'2','seq':1,'items':[['join','1','g','']]}"));
     CHECK_EQ_U64(members(one) + one->info.refused, 2);
-    trp_census_fini(one);
+    trp_replication_fini(one);
     return err == TROUPE_OK && one->info.refused > 0 ? TROUPE_ENOMEM : err;
 }
 
@@ -310,9 +310,9 @@ static void what_is_no_bulletin_is_refused(void)
         "{'from':'2','seq':1,'items':[['join','1','g']]}",
         "{'from':'2','seq':1,'items':[['join','1','g','','']]}",
     };
-    trp_bulletin_t bulletin;
+    trp_sync_message_t bulletin;
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
-        if (trp_bulletin_parse(json(wrong[i]), &bulletin)) {
+        if (trp_sync_message_parse(json(wrong[i]), &bulletin)) {
             CHECK_FAIL("%s was taken", wrong[i]);
         }
     }

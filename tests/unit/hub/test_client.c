@@ -5,7 +5,7 @@
 
 #include <troupe/hub.h>
 
-#include "hub/client_state.h"
+#include "hub/client/client_state.h"
 #include "unit/gateway/papers.h"
 #include "unit/hub/caller.h"
 

@@ -3,8 +3,8 @@
 
 /* The hub's client, step by step, with a stand-in that is late, goes away, and talks nonsense. */
 
-#include "hub/client_groups.h"
-#include "hub/client_url.h"
+#include "hub/client/client_groups.h"
+#include "hub/client/client_url.h"
 #include "unit/gateway/stand_in.h"
 #include "unit/hub/caller.h"
 

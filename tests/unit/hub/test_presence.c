@@ -12,8 +12,8 @@
 #include <troupe/node.h>
 #include <troupe/redis.h>
 
-#include "hub/herald.h"
-#include "hub/presence_state.h"
+#include "hub/presence/notify.h"
+#include "hub/presence/presence_state.h"
 #include "redis_server.h"
 
 #define ROOM "{\"group\":\"room\"}"
@@ -182,7 +182,7 @@ static void who_cannot_be_counted_is_no_member_and_may_not_ask(void)
 {
     site_t site = site_open(NULL, NULL);
     troupe_hub_probe_t *guest = client_open(site, NULL);
-    trp_presence_lock(site.hub)->attendance.room = 0;
+    trp_presence_lock(site.hub)->table.room = 0;
     trp_presence_unlock(site.hub);
     CHECK_EQ_STR(call(guest, "@join", ROOM).error, "troupe:error:request-failed");
     CHECK_EQ_U64(site_info(site).refused, 1);
@@ -332,15 +332,15 @@ static troupe_err_t stammerer_init(troupe_actor_t *self, void *state, const void
     troupe_hub_t *hub = ((const site_t *)args)->hub;
     const troupe_type_t type = hub->types[TRP_HUB_MAIL_PRESENCE];
     trp_venue_t venue = {.group = room};
-    trp_attendee_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
-    trp_herald_init(state, self, hub);
-    trp_herald_watch(state, hub->steward, room);
+    trp_presence_entry_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
+    trp_presence_notify_init(state, self, hub);
+    trp_presence_notify_watch(state, hub->root_actor, room);
     hub->types[TRP_HUB_MAIL_PRESENCE].id = UINT16_MAX;
-    CHECK_ERR(trp_herald_tell(state, &attendee.join), TROUPE_ETYPE);
+    CHECK_ERR(trp_presence_notify_tell(state, &attendee.join), TROUPE_ETYPE);
     hub->types[TRP_HUB_MAIL_PRESENCE] = type;
-    CHECK_OK(trp_herald_tell(state, &attendee.join));
-    CHECK_OK(trp_herald_tell(state, &attendee.leave));
-    trp_herald_fini(state);
+    CHECK_OK(trp_presence_notify_tell(state, &attendee.join));
+    CHECK_OK(trp_presence_notify_tell(state, &attendee.leave));
+    trp_presence_notify_fini(state);
     return TROUPE_OK;
 }
 
@@ -357,7 +357,7 @@ static void a_change_that_is_tried_again_is_told_once(void)
 {
     static const troupe_behavior_t stammerer = {.size = sizeof(stammerer),
                                                 .name = "stammerer",
-                                                .state_size = sizeof(trp_herald_t),
+                                                .state_size = sizeof(trp_presence_notify_t),
                                                 .init = stammerer_init,
                                                 .receive = stammerer_receive};
     site_t site = site_open(NULL, NULL);
@@ -383,15 +383,15 @@ static void misuse_is_refused(void)
     size_t len = 0;
     REQUIRE_OK(troupe_hub_open(site.node, &options, &plain));
     CHECK_ERR(troupe_hub_presence_list(plain, room, NULL, 0, &len), TROUPE_ENOENT);
-    CHECK_ERR(troupe_hub_presence_watch(plain, hub->steward, room), TROUPE_ENOENT);
+    CHECK_ERR(troupe_hub_presence_watch(plain, hub->root_actor, room), TROUPE_ENOENT);
     CHECK_ERR(troupe_hub_presence_get(plain, &info), TROUPE_ENOENT);
     CHECK_ERR(troupe_hub_presence_list(NULL, room, NULL, 0, &len), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_list(hub, TRP_HUB_TEXT(""), NULL, 0, &len), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_list(hub, room, NULL, 1, &len), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_list(hub, room, NULL, 0, NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_watch(hub, troupe_ref_none(), room), TROUPE_EINVAL);
-    CHECK_ERR(troupe_hub_presence_watch(hub, hub->steward, TRP_HUB_TEXT("\xff")), TROUPE_EINVAL);
-    CHECK_ERR(troupe_hub_presence_unwatch(NULL, hub->steward), TROUPE_EINVAL);
+    CHECK_ERR(troupe_hub_presence_watch(hub, hub->root_actor, TRP_HUB_TEXT("\xff")), TROUPE_EINVAL);
+    CHECK_ERR(troupe_hub_presence_unwatch(NULL, hub->root_actor), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_get(NULL, &info), TROUPE_EINVAL);
     CHECK_ERR(troupe_hub_presence_get(hub, NULL), TROUPE_EINVAL);
     CHECK_NULL(troupe_hub_presence_event(NULL, NULL));
@@ -477,7 +477,7 @@ static void site_hurry(site_t site, size_t ticks)
 {
     troupe_hub_t *hub = site.hub;
     for (size_t i = 0; i < ticks; i++) {
-        CHECK_OK(troupe_port_tell(hub->port, hub->presence->roster, troupe_ref_none(),
+        CHECK_OK(troupe_port_tell(hub->port, hub->presence->sync_actor, troupe_ref_none(),
                                   hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0, PATIENCE_MS));
     }
 }
@@ -516,7 +516,7 @@ static void over_redis_an_outage_is_mended(void)
     redis_server_kill(&server);
     SOON(!site_backplane(a).is_connected && !site_backplane(b).is_connected);
     troupe_hub_probe_close(&busy);
-    site_hurry(a, (size_t)2 * TRP_CENSUS_SILENCE_TICKS);
+    site_hurry(a, (size_t)2 * TRP_REPLICATION_SILENCE_TICKS);
     expect(ann, "leave", "bob");
     redis_server_start(&server);
     expect(ann, "join", "bob");

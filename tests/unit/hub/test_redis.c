@@ -8,7 +8,7 @@
 #include <troupe/redis.h>
 
 #include "base/memory.h"
-#include "hub/redis_line.h"
+#include "hub/backplane/redis_connection.h"
 #include "net/gateway/sockaddr.h"
 #include "redis_server.h"
 

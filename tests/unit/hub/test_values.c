@@ -3,10 +3,10 @@
 
 /* The hub's pure parts: JSON, envelopes, MessagePack, casts, routes. */
 
-#include "hub/cast.h"
-#include "hub/envelope.h"
-#include "hub/routes.h"
-#include "hub/transcode.h"
+#include "hub/codec/broadcast_message.h"
+#include "hub/codec/envelope.h"
+#include "hub/codec/transcode.h"
+#include "hub/connection/routes.h"
 #include "support/check.h"
 
 #define T troupe_text_from

@@ -1,0 +1,134 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The life of a bridge, and its counters. */
+
+#include "hub/backplane/bridge.h"
+
+#include "hub/backplane/bridge_in.h"
+#include "hub/backplane/bridge_out.h"
+#include "hub/options.h"
+
+#define BRIDGE_ENVELOPE_SIZE_MAX (1u << 20)
+#define BRIDGE_DELIVERIES_MAX 16u
+#define BRIDGE_QUEUE_LEN_MAX 256u
+#define BRIDGE_QUEUE_WAIT_MS 100u
+/* For the first attempt, so that a hub whose broker is there does not begin with a gap. */
+#define BRIDGE_START_NS (2 * TRP_NS_PER_S)
+
+static troupe_backplane_policy_t policy_complete(troupe_backplane_policy_t policy)
+{
+    policy.envelope_size_max = trp_hub_or(policy.envelope_size_max, BRIDGE_ENVELOPE_SIZE_MAX);
+    policy.deliveries_max = trp_hub_or(policy.deliveries_max, BRIDGE_DELIVERIES_MAX);
+    policy.queue_len_max = trp_hub_or(policy.queue_len_max, BRIDGE_QUEUE_LEN_MAX);
+    policy.queue_wait_ms = trp_hub_or(policy.queue_wait_ms, BRIDGE_QUEUE_WAIT_MS);
+    return policy;
+}
+
+static troupe_err_t bridge_init(trp_bridge_t *bridge, troupe_hub_t *hub)
+{
+    uint64_t origin = 0;
+    troupe_err_t err = trp_random_system(&origin, sizeof(origin));
+    bridge->hub = hub;
+    bridge->backplane = hub->options.backplane;
+    bridge->policy = policy_complete(bridge->backplane->policy);
+    bridge->head = trp_bridge_head_of(origin);
+    trp_latch_init(&bridge->tried);
+    trp_bridge_host_init(bridge);
+    return err == TROUPE_OK ? trp_bridge_queue_init(&bridge->queue, hub, &bridge->policy) : err;
+}
+
+troupe_err_t trp_bridge_create(troupe_hub_t *hub)
+{
+    if (hub->options.backplane == NULL) {
+        return TROUPE_OK;
+    }
+    trp_bridge_t *bridge = trp_calloc(1, sizeof(*bridge));
+    troupe_err_t err = bridge != NULL ? bridge_init(bridge, hub) : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(bridge);
+        return err;
+    }
+    hub->bridge = bridge;
+    return TROUPE_OK;
+}
+
+void trp_bridge_destroy(troupe_hub_t *hub)
+{
+    trp_bridge_t *bridge = hub->bridge;
+    if (bridge == NULL) {
+        return;
+    }
+    if ((atomic_load(&bridge->life) & TRP_BRIDGE_STARTED) != 0) {
+        troupe_backplane_destroy(&bridge->backplane);
+    }
+    trp_bridge_queue_fini(&bridge->queue);
+    trp_free(bridge);
+}
+
+/* A node may stop while its hub is being opened: then the start is the second of the two steps. */
+static void bridge_step(trp_bridge_t *bridge, uint32_t step)
+{
+    const uint32_t both = TRP_BRIDGE_STARTED | TRP_BRIDGE_ENDED;
+    if ((atomic_fetch_or(&bridge->life, step) & both) == (both & ~step)) {
+        trp_bridge_send_notice(bridge);
+        bridge->backplane->stop(bridge->backplane);
+        atomic_store(&bridge->phase, 0);
+    }
+}
+
+troupe_err_t trp_bridge_start(troupe_hub_t *hub)
+{
+    trp_bridge_t *bridge = hub->bridge;
+    if (bridge == NULL) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = bridge->backplane->start(bridge->backplane, &bridge->host);
+    if (err != TROUPE_OK) {
+        troupe_port_kill(hub->port, hub->root_actor);
+        return err;
+    }
+    bridge_step(bridge, TRP_BRIDGE_STARTED);
+    (void)trp_latch_wait(&bridge->tried, trp_clock_now() + BRIDGE_START_NS);
+    atomic_fetch_or(&bridge->life, TRP_BRIDGE_OPEN);
+    return TROUPE_OK;
+}
+
+void trp_bridge_stop(troupe_hub_t *hub)
+{
+    trp_bridge_t *bridge = hub->bridge;
+    if (bridge != NULL) {
+        atomic_store(&bridge->is_woken, true); /* For good: the inbound actor is gone. */
+        trp_bridge_queue_close(&bridge->queue);
+        bridge_step(bridge, TRP_BRIDGE_ENDED);
+    }
+}
+
+troupe_err_t troupe_backplane_get(const troupe_hub_t *hub, troupe_backplane_info_t *ret_info)
+{
+    if (hub == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    trp_bridge_t *bridge = hub->bridge;
+    if (bridge == NULL) {
+        return TROUPE_ENOENT;
+    }
+    *ret_info = trp_bridge_queue_account(&bridge->queue);
+    ret_info->size = sizeof(*ret_info);
+    ret_info->is_connected = trp_bridge_is_connected(bridge);
+    ret_info->outages = atomic_load(&bridge->outages);
+    ret_info->gaps = atomic_load(&bridge->gaps);
+    ret_info->lost = atomic_load(&bridge->lost);
+    ret_info->published = atomic_load(&bridge->published);
+    ret_info->unsent = atomic_load(&bridge->unsent);
+    ret_info->rejected = atomic_load(&bridge->rejected);
+    return TROUPE_OK;
+}
+
+void troupe_backplane_destroy(troupe_backplane_t **backplane)
+{
+    if (backplane != NULL && *backplane != NULL) {
+        (*backplane)->destroy(*backplane);
+        *backplane = NULL;
+    }
+}

@@ -1,0 +1,190 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Envelopes of backplanes, written and read. */
+
+#include "hub/backplane/bridge_envelope.h"
+
+#include <inttypes.h>
+
+#include "base/text.h"
+#include "base/utf8.h"
+#include "contract/json_token.h"
+
+trp_bridge_head_t trp_bridge_head_of(uint64_t origin)
+{
+    trp_bridge_head_t head;
+    (void)trp_text_format(head.text, sizeof(head.text), "{\"origin\":\"%016" PRIx64 "\",", origin);
+    return head;
+}
+
+bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head)
+{
+    return envelope.size >= TRP_BRIDGE_HEAD_SIZE &&
+           memcmp(envelope.data, head->text, TRP_BRIDGE_HEAD_SIZE) == 0;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* After an error it writes no more. */
+typedef struct writer {
+    trp_buf_t *out;
+    troupe_err_t err;
+} writer_t;
+
+static void put(writer_t *writer, const char *text)
+{
+    if (writer->err == TROUPE_OK) {
+        writer->err = trp_buf_append_string(writer->out, text);
+    }
+}
+
+static void put_value(writer_t *writer, const char *before, trp_view_t value)
+{
+    put(writer, before);
+    if (writer->err == TROUPE_OK) {
+        writer->err = trp_buf_append(writer->out, value.data, value.size);
+    }
+}
+
+static void put_name(writer_t *writer, const char *before, troupe_text_t name)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    put_value(writer, before,
+              name.size > 0 ? trp_hub_json_quote_name(name, room) : TRP_HUB_VIEW("null"));
+}
+
+static void put_groups(writer_t *writer, const troupe_hub_target_t *target)
+{
+    put(writer, ",\"groups\":[");
+    for (size_t i = 0; i < target->group_len; i++) {
+        put_name(writer, i > 0 ? "," : "", target->groups[i]);
+    }
+    put(writer, "]");
+}
+
+static void put_target(writer_t *writer, const troupe_hub_target_t *target)
+{
+    const char digit = (char)('0' + target->kind);
+    put_value(writer, "\"target\":", trp_view_make(&digit, 1));
+    if (target->kind == TROUPE_HUB_GROUPS) {
+        put_groups(writer, target);
+    } else if (target->kind != TROUPE_HUB_ALL) {
+        put_name(writer, ",\"targetId\":", target->id);
+    }
+    if (target->except_connection.size > 0 || target->except_session.size > 0) {
+        put_name(writer, ",\"except\":{\"connection\":", target->except_connection);
+        put_name(writer, ",\"session\":", target->except_session);
+        put(writer, "}");
+    }
+}
+
+troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
+                                       trp_buf_t *out)
+{
+    writer_t writer = {out, TROUPE_OK};
+    trp_buf_clear(out);
+    put(&writer, head->text);
+    put_target(&writer, &cast->to);
+    put_name(&writer, ",\"action\":", cast->action);
+    if (cast->data.size > 0) {
+        put_value(&writer, ",\"data\":", trp_hub_view(cast->data));
+    }
+    put(&writer, "}");
+    return writer.err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+enum { KEY_TARGET, KEY_ID, KEY_GROUPS, KEY_EXCEPT, KEY_ACTION, KEY_DATA, KEY_LEN };
+
+/* Serializers of other languages write what is not set as null. */
+static bool is_absent(troupe_text_t value)
+{
+    return value.size == 0 || troupe_text_equal(value, TRP_HUB_TEXT("null"));
+}
+
+static bool read_name(troupe_text_t value, trp_bridge_names_t *names, troupe_text_t *ret_name)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    *ret_name = trp_hub_text_keep(trp_hub_json_name(value, room), &names->end);
+    return trp_hub_is_name(*ret_name);
+}
+
+static bool read_optional(troupe_text_t value, trp_bridge_names_t *names, troupe_text_t *ret_name)
+{
+    return is_absent(value) || read_name(value, names, ret_name);
+}
+
+static bool take_name(trp_json_t *json, trp_bridge_names_t *names, troupe_text_t *ret_name)
+{
+    (void)trp_json_peek(json);
+    const char *value = json->at;
+    return trp_json_skip(json, 0) &&
+           read_name((troupe_text_t){value, (size_t)(json->at - value)}, names, ret_name);
+}
+
+/* The value is known to be JSON. */
+static bool read_groups(troupe_text_t value, trp_bridge_names_t *names, troupe_hub_target_t *target)
+{
+    if (is_absent(value)) {
+        return target->kind != TROUPE_HUB_GROUPS;
+    }
+    trp_json_t json = {value.data, value.data + value.size};
+    target->groups = names->groups.items;
+    bool is_good = trp_json_take(&json, '[');
+    while (is_good && !trp_json_take(&json, ']')) {
+        is_good = target->group_len < TROUPE_HUB_GROUPS_MAX &&
+                  take_name(&json, names, &names->groups.items[target->group_len++]);
+        (void)trp_json_take(&json, ',');
+    }
+    return is_good;
+}
+
+static bool read_except(troupe_text_t value, trp_bridge_names_t *names, troupe_hub_target_t *target)
+{
+    static const troupe_text_t keys[] = {TROUPE_TEXT("connection"), TROUPE_TEXT("session")};
+    troupe_text_t values[TRP_ARRAY_LEN(keys)];
+    return is_absent(value) || (trp_hub_json_members(value, keys, TRP_ARRAY_LEN(keys), values) &&
+                                read_optional(values[0], names, &target->except_connection) &&
+                                read_optional(values[1], names, &target->except_session));
+}
+
+static const char *read_target(const troupe_text_t values[KEY_LEN], trp_bridge_names_t *names,
+                               troupe_hub_target_t *target)
+{
+    uint64_t kind = 0;
+    if (!trp_hub_json_u64(values[KEY_TARGET], &kind) || kind > TROUPE_HUB_GROUPS) {
+        return "target is no number from 0 to 4";
+    }
+    target->kind = (troupe_hub_target_kind_t)kind;
+    if (!read_groups(values[KEY_GROUPS], names, target)) {
+        return "groups is no list of up to 256 names";
+    }
+    if (!read_except(values[KEY_EXCEPT], names, target)) {
+        return "except is no object of names";
+    }
+    return read_optional(values[KEY_ID], names, &target->id) && trp_hub_target_check(target)
+               ? NULL
+               : "targetId or groups are not what the target needs";
+}
+
+const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
+                                     trp_hub_cast_t *ret_cast)
+{
+    static const troupe_text_t keys[KEY_LEN] = {
+        [KEY_TARGET] = TROUPE_TEXT("target"), [KEY_ID] = TROUPE_TEXT("targetId"),
+        [KEY_GROUPS] = TROUPE_TEXT("groups"), [KEY_EXCEPT] = TROUPE_TEXT("except"),
+        [KEY_ACTION] = TROUPE_TEXT("action"), [KEY_DATA] = TROUPE_TEXT("data"),
+    };
+    troupe_text_t values[KEY_LEN];
+    if (!trp_utf8_check(envelope.data, envelope.size) ||
+        !trp_hub_json_members(envelope, keys, KEY_LEN, values)) {
+        return "it is no JSON object, or too deep";
+    }
+    names->end = names->room;
+    *ret_cast = (trp_hub_cast_t){.data = values[KEY_DATA]};
+    return read_name(values[KEY_ACTION], names, &ret_cast->action)
+               ? read_target(values, names, &ret_cast->to)
+               : "action is no name";
+}

@@ -1,0 +1,41 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A cast as it crosses a backplane: the JSON envelope of docs/backplanes.md.
+ *
+ *     {"origin":"9f3c2a7be01d4c55","target":3,"targetId":"room:7","action":"chat:said","data":1}
+ *     '----------- head -----------'
+ *
+ * The origin comes first, so that a hub knows its echo without parsing it. Thread rule: pure. */
+
+#ifndef TROUPE_HUB_BACKPLANE_BRIDGE_ENVELOPE_H
+#define TROUPE_HUB_BACKPLANE_BRIDGE_ENVELOPE_H
+
+#include "hub/codec/broadcast_message.h"
+
+#define TRP_BRIDGE_HEAD_SIZE (sizeof("{\"origin\":\"0123456789abcdef\",") - 1)
+
+typedef struct trp_bridge_head {
+    char text[TRP_BRIDGE_HEAD_SIZE + 1];
+} trp_bridge_head_t;
+
+/* Where the names of an envelope lie once their escapes are undone. */
+typedef struct trp_bridge_names {
+    trp_hub_names_t groups;
+    char *end; /* Of what is used of `room`. */
+    char room[TRP_HUB_CAST_OVERHEAD];
+} trp_bridge_names_t;
+
+trp_bridge_head_t trp_bridge_head_of(uint64_t origin);
+bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head);
+
+/* Puts that of a good cast in the place of what `out` holds. ETOOBIG, ENOMEM. */
+troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
+                                       trp_buf_t *out);
+
+/* Reads any bytes. Returns what is wrong with them, or NULL: then the cast is good, and lies in
+ * them and in `names`. */
+const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t *names,
+                                     trp_hub_cast_t *ret_cast);
+
+#endif

@@ -1,0 +1,77 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* From casts to the backplane's `publish`. */
+
+#include "hub/backplane/bridge_out.h"
+
+#include "hub/broadcast/publish.h"
+
+static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
+{
+    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast, envelope);
+    if (err == TROUPE_ETOOBIG || envelope->size > bridge->policy.envelope_size_max) {
+        atomic_fetch_add(&bridge->rejected, 1);
+        return TROUPE_ETOOBIG;
+    }
+    return err;
+}
+
+/* Sync messages of presence are numbered, and mend their own holes: they are not `is_missed`. */
+static void out_publish(trp_bridge_t *bridge, const trp_buf_t *envelope, bool is_missed)
+{
+    troupe_backplane_t *backplane = bridge->backplane;
+    troupe_err_t err = trp_bridge_is_connected(bridge)
+                           ? backplane->publish(backplane, envelope->data, envelope->size)
+                           : TROUPE_EUNREACHABLE;
+    atomic_fetch_add(err == TROUPE_OK ? &bridge->published : &bridge->unsent, 1);
+    if (err != TROUPE_OK && is_missed) {
+        trp_bridge_owe_notice(bridge, err == TROUPE_EUNREACHABLE ? NULL : troupe_err_text(err));
+    }
+}
+
+troupe_err_t trp_bridge_check(trp_bridge_t *bridge, const trp_hub_cast_t *cast)
+{
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t envelope = {.limit = bridge->policy.envelope_size_max};
+    return out_write(bridge, cast, &envelope);
+}
+
+troupe_err_t trp_bridge_send(troupe_actor_t *self, trp_bridge_t *bridge, const trp_hub_cast_t *cast)
+{
+    troupe_hub_t *hub = bridge->hub;
+    trp_buf_t *envelope = trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_JOINED);
+    troupe_err_t err = out_write(bridge, cast, envelope);
+    if (err == TROUPE_OK && !hub->options.is_send_only) {
+        err = trp_hub_spread(self, hub, cast);
+    }
+    if (err == TROUPE_OK) {
+        out_publish(bridge, envelope, cast->action.data[0] != '@');
+    }
+    return err;
+}
+
+void trp_bridge_owe_notice(trp_bridge_t *bridge, const char *why)
+{
+    const troupe_hub_t *hub = bridge->hub;
+    atomic_store(&bridge->owes_notice, true);
+    if (why != NULL) {
+        TRP_LOG_LIMITED(hub->runtime->log, &bridge->loss_log_limit, trp_clock_now(), TROUPE_LOG_HUB,
+                        TROUPE_LOG_WARN, "backplane.unsent", "hub=%s text=%s", hub->options.name,
+                        why);
+    }
+}
+
+void trp_bridge_send_notice(trp_bridge_t *bridge)
+{
+    if (!trp_bridge_is_connected(bridge) || !atomic_exchange(&bridge->owes_notice, false)) {
+        return;
+    }
+    const trp_hub_cast_t notice = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t envelope = {.limit = bridge->policy.envelope_size_max};
+    troupe_err_t err = out_write(bridge, &notice, &envelope);
+    if (err == TROUPE_OK) {
+        out_publish(bridge, &envelope, true);
+    } else {
+        trp_bridge_owe_notice(bridge, troupe_err_text(err));
+    }
+}

@@ -1,0 +1,168 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A list and its counts under one lock, so that they agree whenever they are read. */
+
+#include "hub/backplane/bridge_queue.h"
+
+#include "hub/memory_account.h"
+
+troupe_err_t trp_bridge_queue_init(trp_bridge_queue_t *queue, const troupe_hub_t *hub,
+                                   const troupe_backplane_policy_t *policy)
+{
+    queue->hub = hub;
+    queue->policy = policy;
+    trp_list_init(&queue->items);
+    (void)pthread_mutex_init(&queue->mutex, NULL);
+    return trp_space_wait_init(&queue->room);
+}
+
+void trp_bridge_queue_fini(trp_bridge_queue_t *queue)
+{
+    TRP_ASSERT(trp_list_is_empty(&queue->items));
+    trp_space_wait_fini(&queue->room);
+    (void)pthread_mutex_destroy(&queue->mutex);
+}
+
+/* Under the lock. */
+static trp_bridge_item_t *queue_pop(trp_bridge_queue_t *queue)
+{
+    TRP_ASSERT(queue->account.queued > 0);
+    if (--queue->account.queued == queue->policy->queue_len_max / 2) {
+        queue->has_waited = false;
+        atomic_store(&queue->is_crowded, false);
+        trp_space_wait_tell(&queue->room);
+    }
+    queue->account.delivering++;
+    return TRP_CONTAINER_OF(trp_list_pop_front(&queue->items), trp_bridge_item_t, link);
+}
+
+void trp_bridge_queue_close(trp_bridge_queue_t *queue)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    queue->is_closed = true;
+    while (queue->account.queued > 0) {
+        trp_bridge_queue_free(queue, queue_pop(queue));
+    }
+    queue->account.dropped[TROUPE_BACKPLANE_DROP_STOPPED] += queue->account.delivering;
+    queue->account.delivering = 0;
+    (void)pthread_mutex_unlock(&queue->mutex);
+}
+
+/* ---- putting --------------------------------------------------------------------------------- */
+
+static bool queue_is_crowded(void *context)
+{
+    trp_bridge_queue_t *queue = context;
+    return atomic_load(&queue->is_crowded);
+}
+
+/* One read of a socket can bring more than the queue holds, which says nothing against the node.
+ * But the reader waits only once for one that is stuck: it has pings to send, and the broker would
+ * throw it out. Under the lock, which is let go meanwhile. */
+static void queue_wait(trp_bridge_queue_t *queue)
+{
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(queue->policy->queue_wait_ms);
+    queue->has_waited = true;
+    atomic_store(&queue->is_crowded, true);
+    (void)pthread_mutex_unlock(&queue->mutex);
+    (void)!trp_space_wait_wait(&queue->room, queue_is_crowded, queue, deadline_ns);
+    (void)pthread_mutex_lock(&queue->mutex);
+}
+
+static bool queue_is_full(const trp_bridge_queue_t *queue)
+{
+    return queue->account.queued == queue->policy->queue_len_max;
+}
+
+static troupe_err_t queue_push(trp_bridge_queue_t *queue, trp_bridge_item_t *item)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    if (queue_is_full(queue) && !queue->has_waited) {
+        queue_wait(queue);
+    }
+    const troupe_err_t err = queue->is_closed       ? TROUPE_ESTOPPED
+                             : queue_is_full(queue) ? TROUPE_EFULL
+                                                    : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        item->gap = queue->gap;
+        queue->gap = 0;
+        queue->account.received++;
+        queue->account.queued++;
+        trp_list_push_back(&queue->items, &item->link);
+    }
+    (void)pthread_mutex_unlock(&queue->mutex);
+    return err;
+}
+
+troupe_err_t trp_bridge_queue_put(trp_bridge_queue_t *queue, trp_view_t cast)
+{
+    trp_bridge_item_t *item = trp_hub_charge(queue->hub, sizeof(*item) + cast.size);
+    if (item == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    trp_list_link_init(&item->link);
+    item->size = cast.size;
+    memcpy(item->cast, cast.data, cast.size);
+    troupe_err_t err = queue_push(queue, item);
+    if (err != TROUPE_OK) {
+        trp_bridge_queue_free(queue, item);
+    }
+    return err;
+}
+
+void trp_bridge_queue_drop(trp_bridge_queue_t *queue, troupe_backplane_drop_t reason)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    queue->account.received++;
+    queue->account.dropped[reason]++;
+    queue->gap |= TROUPE_BACKPLANE_GAP_DROPPED;
+    (void)pthread_mutex_unlock(&queue->mutex);
+}
+
+void trp_bridge_queue_mark_gap(trp_bridge_queue_t *queue, uint32_t causes)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    queue->gap |= causes;
+    (void)pthread_mutex_unlock(&queue->mutex);
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+trp_bridge_item_t *trp_bridge_queue_take(trp_bridge_queue_t *queue, uint32_t *gap)
+{
+    trp_bridge_item_t *item = NULL;
+    (void)pthread_mutex_lock(&queue->mutex);
+    if (queue->account.queued == 0) {
+        *gap |= queue->gap;
+        queue->gap = 0;
+    } else if (queue->account.delivering < queue->policy->deliveries_max) {
+        item = queue_pop(queue);
+        *gap |= item->gap;
+    }
+    (void)pthread_mutex_unlock(&queue->mutex);
+    return item;
+}
+
+void trp_bridge_queue_free(const trp_bridge_queue_t *queue, trp_bridge_item_t *item)
+{
+    trp_hub_discharge(queue->hub, item, sizeof(*item) + item->size);
+}
+
+void trp_bridge_queue_finish(trp_bridge_queue_t *queue, uint64_t delivered, uint64_t failed)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    TRP_ASSERT(delivered + failed <= queue->account.delivering);
+    queue->account.delivering -= delivered + failed;
+    queue->account.delivered += delivered;
+    queue->account.dropped[TROUPE_BACKPLANE_DROP_OVERLOAD] += failed;
+    (void)pthread_mutex_unlock(&queue->mutex);
+}
+
+troupe_backplane_info_t trp_bridge_queue_account(trp_bridge_queue_t *queue)
+{
+    (void)pthread_mutex_lock(&queue->mutex);
+    const troupe_backplane_info_t account = queue->account;
+    (void)pthread_mutex_unlock(&queue->mutex);
+    return account;
+}

@@ -1,0 +1,63 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The bridge: all that a hub does for its backplane, whichever that is.
+ *
+ *     any actor --trp_hub_send--+--> bridge_out ---------------------publish--> backplane
+ *                               v                                                   |
+ *                           shard actors <-- inbound actor <-- bridge_queue <-- bridge_host <---'
+ *
+ * Thread rule: immutable once the backplane is started, but for the queue and the atomics. These
+ * are all sequentially consistent: who changes one and then finds `is_woken` set relies on the
+ * inbound actor, which clears that before it looks. */
+
+#ifndef TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H
+#define TROUPE_HUB_BACKPLANE_BRIDGE_STATE_H
+
+#include "hub/backplane/bridge_envelope.h"
+#include "hub/backplane/bridge_queue.h"
+
+/* To clients: you may have missed something. Between nodes: I could not publish something. */
+#define TRP_BRIDGE_GAP "@gap"
+
+/* Bits of `life`. */
+#define TRP_BRIDGE_STARTED 1u /* The backplane runs, and is the hub's. */
+#define TRP_BRIDGE_OPEN 2u    /* The program has the hub: from now on something can be missed. */
+#define TRP_BRIDGE_ENDED 4u
+
+typedef struct trp_bridge {
+    troupe_backplane_host_t host;
+    troupe_hub_t *hub;
+    troupe_backplane_t *backplane;
+    troupe_backplane_policy_t policy; /* With its defaults. */
+    trp_bridge_head_t head;
+    troupe_ref_t inbound_actor;
+    trp_bridge_queue_t queue;
+    trp_latch_t tried; /* The backplane has said how its first attempt went. */
+    trp_log_limit_t drop_log_limit;
+    trp_log_limit_t loss_log_limit;
+    _Atomic uint32_t life;
+    /* How often it has become connected or disconnected, times two, and one more if it is
+     * connected: from one word the inbound actor can tell all the events that it has not told. */
+    _Atomic uint64_t phase;
+    _Atomic bool is_woken;    /* The inbound actor is about to look. */
+    _Atomic bool owes_notice; /* To the other nodes, of something that was unsent or lost. */
+    _Atomic uint64_t outages; /* From here on as in troupe_backplane_info_t. */
+    _Atomic uint64_t gaps;
+    _Atomic uint64_t published;
+    _Atomic uint64_t lost;
+    _Atomic uint64_t unsent;
+    _Atomic uint64_t rejected;
+} trp_bridge_t;
+
+static inline bool trp_bridge_is_connected(const trp_bridge_t *bridge)
+{
+    return atomic_load(&bridge->phase) % 2 == 1;
+}
+
+static inline bool trp_bridge_is_open(const trp_bridge_t *bridge)
+{
+    return (atomic_load(&bridge->life) & TRP_BRIDGE_OPEN) != 0;
+}
+
+#endif

@@ -1,0 +1,203 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Whatever the inbound actor is told, it looks at everything; so what fails for want of memory is simply
+ * left for the next tick. */
+
+#include "hub/backplane/inbound_actor.h"
+
+#include <troupe/timer.h>
+
+#include "actor/threads/external_send.h"
+#include "hub/backplane/bridge_out.h"
+#include "hub/broadcast/publish.h"
+#include "hub/broadcast/receipt.h"
+
+/* A gap makes clients fetch their state, which a node that drops can least afford: but for the end
+ * of an outage there is one for each tick at most, and one notice. */
+#define INBOUND_ACTOR_TICK_MS 500u
+#define INBOUND_ACTOR_TICK_KEY 1u
+
+typedef struct inbound_actor {
+    troupe_actor_t *self;
+    troupe_hub_t *hub;
+    trp_bridge_t *bridge;
+    uint64_t changes;  /* Of the connection, that were told. */
+    uint32_t gap;      /* The causes of one that is yet to be told. */
+    bool has_told_gap; /* Since the last tick. */
+    uint64_t spread;   /* Casts so far; the next two count the same. */
+    uint64_t fenced;
+    uint64_t delivered;
+} inbound_actor_t;
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+static void inbound_actor_tell(const inbound_actor_t *inbound_actor,
+                               troupe_backplane_event_kind_t kind, uint32_t causes)
+{
+    const troupe_backplane_policy_t *policy = &inbound_actor->bridge->policy;
+    const troupe_backplane_event_t event = {kind, causes};
+    if (policy->on_event != NULL) {
+        policy->on_event(inbound_actor->self, &event, policy->context);
+    }
+}
+
+/* They alternate, and the last one is known. */
+static void inbound_actor_tell_changes(inbound_actor_t *inbound_actor)
+{
+    const uint64_t phase = atomic_load(&inbound_actor->bridge->phase);
+    while (inbound_actor->changes < phase / 2) {
+        const uint64_t later = phase / 2 - ++inbound_actor->changes;
+        if ((phase + later) % 2 == 1) {
+            trp_bridge_send_notice(inbound_actor->bridge);
+            inbound_actor_tell(inbound_actor, TROUPE_BACKPLANE_CONNECTED, 0);
+        } else {
+            inbound_actor_tell(inbound_actor, TROUPE_BACKPLANE_DISCONNECTED, 0);
+        }
+    }
+}
+
+static void inbound_actor_tell_gap(inbound_actor_t *inbound_actor)
+{
+    const trp_hub_cast_t gap = {.action = TROUPE_TEXT(TRP_BRIDGE_GAP)};
+    const bool is_due =
+        !inbound_actor->has_told_gap || (inbound_actor->gap & TROUPE_BACKPLANE_GAP_OUTAGE) != 0;
+    if (inbound_actor->gap == 0 || !is_due ||
+        trp_hub_spread(inbound_actor->self, inbound_actor->hub, &gap) != TROUPE_OK) {
+        return;
+    }
+    atomic_fetch_add(&inbound_actor->bridge->gaps, 1);
+    inbound_actor_tell(inbound_actor, TROUPE_BACKPLANE_GAP, inbound_actor->gap);
+    inbound_actor->gap = 0;
+    inbound_actor->has_told_gap = true;
+}
+
+/* ---- deliveries ------------------------------------------------------------------------------ */
+
+static troupe_err_t inbound_actor_spread(inbound_actor_t *inbound_actor,
+                                         const trp_bridge_item_t *item)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    const bool is_good = trp_hub_cast_unpack(trp_view_make(item->cast, item->size), &names, &cast);
+    TRP_ASSERT(is_good);
+    if (troupe_text_equal(cast.action, TRP_HUB_TEXT(TRP_BRIDGE_GAP))) {
+        inbound_actor->gap |= TROUPE_BACKPLANE_GAP_REMOTE;
+        return TROUPE_OK;
+    }
+    return trp_hub_spread(inbound_actor->self, inbound_actor->hub, &cast);
+}
+
+/* False: there is no more to be done now. */
+static bool inbound_actor_carry_next(inbound_actor_t *inbound_actor)
+{
+    trp_bridge_queue_t *queue = &inbound_actor->bridge->queue;
+    trp_bridge_item_t *item = trp_bridge_queue_take(queue, &inbound_actor->gap);
+    inbound_actor_tell_changes(inbound_actor); /* Here, so that a reconnect comes before its gap. */
+    inbound_actor_tell_gap(inbound_actor);
+    if (item == NULL) {
+        return false;
+    }
+    troupe_err_t err = inbound_actor_spread(inbound_actor, item);
+    trp_bridge_queue_free(queue, item);
+    if (err != TROUPE_OK) {
+        inbound_actor->gap |= TROUPE_BACKPLANE_GAP_DROPPED;
+        trp_hub_drop(trp_hub_shard_of(inbound_actor->hub, inbound_actor->self), err);
+        trp_bridge_queue_finish(queue, 0, 1);
+        return false;
+    }
+    inbound_actor->spread++;
+    return true;
+}
+
+static void inbound_actor_fence(inbound_actor_t *inbound_actor)
+{
+    trp_hub_cast_t fence = {.to = {.kind = TROUPE_HUB_GROUPS}, .action = TROUPE_TEXT("@fence")};
+    if (inbound_actor->fenced == inbound_actor->spread ||
+        trp_hub_receipt_expect(inbound_actor->self, inbound_actor->hub, inbound_actor->spread,
+                               &fence.order) != TROUPE_OK) {
+        return;
+    }
+    if (trp_hub_spread(inbound_actor->self, inbound_actor->hub, &fence) == TROUPE_OK) {
+        inbound_actor->fenced = inbound_actor->spread;
+    } else {
+        trp_hub_receipt_cancel(inbound_actor->self, inbound_actor->hub, &fence.order);
+    }
+}
+
+/* One that is overdue frees no places, or the mailbox of a stuck shard actor would grow for ever. */
+static void inbound_actor_on_receipt(inbound_actor_t *inbound_actor,
+                                     const troupe_hub_receipt_t *receipt)
+{
+    if (receipt->error == TROUPE_OK && receipt->tag > inbound_actor->delivered &&
+        receipt->tag <= inbound_actor->spread) {
+        trp_bridge_queue_finish(&inbound_actor->bridge->queue,
+                                receipt->tag - inbound_actor->delivered, 0);
+        inbound_actor->delivered = receipt->tag;
+    }
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static void inbound_actor_on_tick(inbound_actor_t *inbound_actor)
+{
+    inbound_actor->has_told_gap = false;
+    inbound_actor->fenced =
+        inbound_actor->delivered; /* A fence or its receipt may have been shed. */
+    trp_bridge_send_notice(inbound_actor->bridge);
+}
+
+static troupe_err_t inbound_actor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    inbound_actor_t *inbound_actor = state;
+    memcpy(&inbound_actor->bridge, args, sizeof(inbound_actor->bridge));
+    inbound_actor->self = self;
+    inbound_actor->hub = inbound_actor->bridge->hub;
+    return troupe_timer_every(self, INBOUND_ACTOR_TICK_KEY, INBOUND_ACTOR_TICK_MS,
+                              inbound_actor->hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0);
+}
+
+static troupe_err_t inbound_actor_receive(troupe_actor_t *self, void *state,
+                                          const troupe_message_t *message)
+{
+    (void)self;
+    inbound_actor_t *inbound_actor = state;
+    const troupe_hub_receipt_t *receipt = troupe_hub_receipt(inbound_actor->hub, message);
+    if (receipt != NULL) {
+        inbound_actor_on_receipt(inbound_actor, receipt);
+    } else if (trp_hub_is_mail(inbound_actor->hub, message, TRP_HUB_MAIL_OVERDUE)) {
+        inbound_actor_on_tick(inbound_actor);
+    }
+    atomic_store(&inbound_actor->bridge->is_woken, false);
+    while (inbound_actor_carry_next(inbound_actor)) {
+    }
+    inbound_actor_fence(inbound_actor);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_inbound_actor_spawn(troupe_actor_t *self, trp_bridge_t *bridge)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(troupe_behavior_t),
+        .name = "hub ferry",
+        .state_size = sizeof(inbound_actor_t),
+        .init = inbound_actor_init,
+        .receive = inbound_actor_receive,
+    };
+    const troupe_spawn_options_t options = {.size = sizeof(options),
+                                            .name = "ferry",
+                                            .args = &bridge,
+                                            .args_size = sizeof(bridge),
+                                            .place = TROUPE_PLACE_SAME};
+    return troupe_spawn(self, &behavior, &options, &bridge->inbound_actor);
+}
+
+void trp_inbound_actor_wake(trp_bridge_t *bridge)
+{
+    const trp_external_letter_t wake = {.to = bridge->inbound_actor,
+                                        .type = bridge->hub->types[TRP_HUB_MAIL_WAKE]};
+    if (!atomic_exchange(&bridge->is_woken, true) &&
+        trp_external_send(bridge->hub->runtime, &wake) != TROUPE_OK) {
+        atomic_store(&bridge->is_woken, false);
+    }
+}

@@ -1,0 +1,228 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The Redis backplane: its options, and the thread that visits the server again and again. Of the
+ * hub it knows no more than <troupe/backplane.h> says. */
+
+#include <troupe/redis.h>
+
+#include "actor/threads/detached_job.h"
+#include "base/backoff.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "base/thread.h"
+#include "hub/backplane/redis_session.h"
+#include "hub/options.h"
+#include "net/gateway/connector/resolve.h"
+
+#define REDIS_ADDRESS "127.0.0.1:6379"
+#define REDIS_TIMEOUT_MS 5000u
+#define REDIS_BACKOFF_MIN_MS 100u
+#define REDIS_BACKOFF_MAX_MS 5000u
+#define REDIS_BACKOFF_JITTER 0.5 /* All nodes lose the server at once; they come back apart. */
+#define REDIS_OUTBOX_SIZE_MAX (8u << 20)
+/* A shorter visit does not reset the back-off: a server that throws a slow subscriber out would be
+ * called again at once, for ever. */
+#define REDIS_STEADY_NS TRP_NS_PER_S
+#define REDIS_STRINGS 4u
+
+typedef struct redis {
+    troupe_backplane_t backplane;
+    trp_redis_client_t client;
+    char *strings[REDIS_STRINGS]; /* Those of the options. */
+    trp_resolve_t target;
+    trp_backoff_t backoff;
+    trp_random_t random;
+    pthread_t thread;
+} redis_t;
+
+/* ---- the thread ------------------------------------------------------------------------------ */
+
+static bool redis_resolve(redis_t *redis)
+{
+    trp_redis_client_t *client = &redis->client;
+    trp_resolve_t *target = &redis->target;
+    if (target->is_known) {
+        return true;
+    }
+    troupe_err_t err =
+        trp_detached_job_run(trp_resolve_resolve, target, sizeof(*target), &client->is_stopping);
+    if (err != TROUPE_OK) {
+        (void)trp_text_copy(client->why, sizeof(client->why),
+                            err == TROUPE_ENOENT ? target->text : troupe_err_text(err));
+    }
+    return err == TROUPE_OK;
+}
+
+/* Tries the addresses of the name until one has let it in. */
+static void redis_visit_any(redis_t *redis)
+{
+    for (uint32_t i = 0; i < redis->target.len; i++) {
+        uint64_t steady_ns = trp_clock_now() + REDIS_STEADY_NS;
+        if (trp_redis_visit(&redis->client, &redis->target.places[i])) {
+            if (trp_clock_now() >= steady_ns) {
+                trp_backoff_reset(&redis->backoff);
+            }
+            return;
+        }
+    }
+}
+
+static void redis_report(trp_redis_client_t *client)
+{
+    char why[TROUPE_CONNECT_ADDRESS_SIZE + TRP_REDIS_WHY_SIZE];
+    (void)trp_text_format(why, sizeof(why), "redis %s: %s", client->options.address, client->why);
+    if (!trp_redis_is_stopping(client)) {
+        client->host->disconnected(client->host, why);
+    }
+    if (client->unconfirmed > 0) {
+        client->host->lost(client->host, client->unconfirmed, why);
+        client->unconfirmed = 0;
+    }
+}
+
+static void redis_back_off(redis_t *redis)
+{
+    uint64_t end_ns = trp_clock_now() + trp_backoff_next(&redis->backoff, &redis->random);
+    struct pollfd bell = {.fd = redis->client.outbox.bell, .events = POLLIN};
+    while (!trp_redis_is_stopping(&redis->client) && trp_clock_now() < end_ns) {
+        (void)poll(&bell, 1, (int)trp_clock_left_ms(end_ns));
+        trp_redis_outbox_hush(&redis->client.outbox);
+    }
+}
+
+static void *redis_run(void *context)
+{
+    redis_t *redis = context;
+    while (!trp_redis_is_stopping(&redis->client)) {
+        if (redis_resolve(redis)) {
+            redis_visit_any(redis);
+        }
+        redis_report(&redis->client);
+        redis_back_off(redis);
+    }
+    return NULL;
+}
+
+/* ---- the backplane --------------------------------------------------------------------------- */
+
+static redis_t *redis_of(troupe_backplane_t *backplane)
+{
+    return TRP_CONTAINER_OF(backplane, redis_t, backplane);
+}
+
+static troupe_err_t redis_start(troupe_backplane_t *backplane, troupe_backplane_host_t *host)
+{
+    redis_t *redis = redis_of(backplane);
+    uint64_t seed = 0;
+    troupe_err_t err = trp_random_system(&seed, sizeof(seed));
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_random_seed(&redis->random, seed);
+    redis->client.host = host;
+    return trp_thread_start("troupe-redis", redis_run, redis, &redis->thread);
+}
+
+static troupe_err_t redis_publish(troupe_backplane_t *backplane, const void *envelope, size_t size)
+{
+    trp_redis_client_t *client = &redis_of(backplane)->client;
+    return trp_redis_outbox_put(&client->outbox, client->options.channel,
+                                trp_view_make(envelope, size));
+}
+
+static void redis_stop(troupe_backplane_t *backplane)
+{
+    redis_t *redis = redis_of(backplane);
+    /* Release: pairs with the acquire in trp_redis_is_stopping. */
+    atomic_store_explicit(&redis->client.is_stopping, true, memory_order_release);
+    trp_redis_outbox_ring(&redis->client.outbox);
+    (void)pthread_join(redis->thread, NULL);
+}
+
+static void redis_destroy(troupe_backplane_t *backplane)
+{
+    redis_t *redis = redis_of(backplane);
+    trp_redis_outbox_fini(&redis->client.outbox);
+    for (size_t i = 0; i < REDIS_STRINGS; i++) {
+        trp_free(redis->strings[i]);
+    }
+    trp_free(redis);
+}
+
+/* ---- making one ------------------------------------------------------------------------------ */
+
+static bool options_are_valid(const troupe_redis_options_t *options)
+{
+    return options != NULL && options->size == sizeof(*options) && options->channel != NULL &&
+           options->channel[0] != '\0' && (options->user == NULL || options->password != NULL);
+}
+
+static void options_fill(troupe_redis_options_t *options)
+{
+    options->address = options->address != NULL ? options->address : REDIS_ADDRESS;
+    options->timeout_ms = trp_hub_or(options->timeout_ms, REDIS_TIMEOUT_MS);
+    options->outbox_size_max = trp_hub_or(options->outbox_size_max, REDIS_OUTBOX_SIZE_MAX);
+    options->backoff_min_ms = trp_hub_or(options->backoff_min_ms, REDIS_BACKOFF_MIN_MS);
+    options->backoff_max_ms = trp_hub_or(options->backoff_max_ms, REDIS_BACKOFF_MAX_MS);
+    if (options->backoff_min_ms > options->backoff_max_ms) {
+        options->backoff_min_ms = options->backoff_max_ms;
+    }
+}
+
+static troupe_err_t redis_copy_strings(redis_t *redis)
+{
+    troupe_redis_options_t *options = &redis->client.options;
+    const char **fields[REDIS_STRINGS] = {&options->address, &options->channel, &options->user,
+                                          &options->password};
+    for (size_t i = 0; i < REDIS_STRINGS; i++) {
+        if (*fields[i] == NULL) {
+            continue;
+        }
+        redis->strings[i] = trp_strdup(*fields[i]);
+        if (redis->strings[i] == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        *fields[i] = redis->strings[i];
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *given)
+{
+    troupe_redis_options_t *options = &redis->client.options;
+    *options = *given;
+    options_fill(options);
+    redis->backplane = (troupe_backplane_t){.size = sizeof(troupe_backplane_t),
+                                            .start = redis_start,
+                                            .publish = redis_publish,
+                                            .stop = redis_stop,
+                                            .destroy = redis_destroy};
+    trp_backoff_init(&redis->backoff, trp_clock_from_ms(options->backoff_min_ms),
+                     trp_clock_from_ms(options->backoff_max_ms), REDIS_BACKOFF_JITTER);
+    troupe_err_t err = trp_redis_outbox_init(&redis->client.outbox, options->outbox_size_max);
+    if (err == TROUPE_OK) {
+        err = trp_resolve_parse(options->address, &redis->target);
+    }
+    return err == TROUPE_OK ? redis_copy_strings(redis) : err;
+}
+
+troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
+                                 troupe_backplane_t **ret_backplane)
+{
+    if (!options_are_valid(options) || ret_backplane == NULL) {
+        return TROUPE_EINVAL;
+    }
+    redis_t *redis = trp_calloc(1, sizeof(*redis));
+    if (redis == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err = redis_init(redis, options);
+    if (err != TROUPE_OK) {
+        redis_destroy(&redis->backplane);
+        return err;
+    }
+    *ret_backplane = &redis->backplane;
+    return TROUPE_OK;
+}

@@ -1,0 +1,76 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* One connection to a Redis server, which never blocks. hiredis makes its commands and reads its
+ * replies. The socket is ours: hiredis's own would wait for the resolver, raise SIGPIPE, and be
+ * inherited by the program's children.
+ *
+ * A function that returns false has ended the line's use, and `why` says why.
+ *
+ * Thread rule: a line belongs to its thread. */
+
+#ifndef TROUPE_HUB_BACKPLANE_REDIS_CONNECTION_H
+#define TROUPE_HUB_BACKPLANE_REDIS_CONNECTION_H
+
+#include <poll.h>
+
+#include "base/buf.h"
+#include "net/gateway/sockaddr.h"
+
+#define TRP_REDIS_WORDS_MAX 3u /* Of a command. */
+#define TRP_REDIS_WHY_SIZE 160u
+
+typedef enum trp_redis_reply_kind {
+    TRP_REDIS_OTHER,
+    TRP_REDIS_ERROR, /* With a text, which repeats no arguments of the command. */
+    TRP_REDIS_NUMBER,
+    TRP_REDIS_PONG,
+    TRP_REDIS_SUBSCRIBED,
+    TRP_REDIS_MESSAGE, /* With what was published. */
+} trp_redis_reply_kind_t;
+
+typedef struct trp_redis_reply {
+    trp_redis_reply_kind_t kind;
+    const char *text; /* Zero-terminated; borrowed for the call. */
+    size_t size;
+} trp_redis_reply_t;
+
+typedef struct trp_redis_line trp_redis_line_t;
+struct trp_redis_line {
+    /* Set by the owner. */
+    bool (*on_reply)(trp_redis_line_t *line, const trp_redis_reply_t *reply);
+    size_t reply_size_max; /* hiredis keeps a reply until it is whole, however large. */
+    uint32_t timeout_ms;
+
+    struct redisReader *reader;    /* NULL: it is not open. */
+    struct trp_redis_guard *guard; /* Bounds the reader's arrays. */
+    int fd;
+    trp_buf_t output; /* Commands; empty once all is written. */
+    size_t written;
+    size_t reply_size; /* Read since the last reply was whole. */
+    uint64_t due_ns;   /* When the server is pinged or, if it was, given up. */
+    bool is_pinged;
+    char why[TRP_REDIS_WHY_SIZE];
+};
+
+/* Adds a command to `commands`. ENOMEM; then nothing is added. Any thread. */
+troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len);
+
+/* Begins to connect. It must be closed, whether or not that works. */
+bool trp_redis_line_open(trp_redis_line_t *line, const trp_sockaddr_t *place);
+void trp_redis_line_close(trp_redis_line_t *line);
+
+/* Queues a command, of which arguments that are NULL are left out. */
+bool trp_redis_line_ask(trp_redis_line_t *line, const char *command, const char *first,
+                        const char *second);
+
+/* What to wait for, until `due_ns`. */
+struct pollfd trp_redis_line_interest(const trp_redis_line_t *line);
+
+/* Reads and writes a share, and watches that the server lives. `events` are poll's at `now_ns`. */
+bool trp_redis_line_serve(trp_redis_line_t *line, short events, uint64_t now_ns);
+
+/* Notes why, and returns false. */
+bool trp_redis_line_fail(trp_redis_line_t *line, const char *why);
+
+#endif

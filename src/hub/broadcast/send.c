@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/broadcast/send.h"
+
+#include "actor/scheduler/thread_check.h"
+#include "hub/backplane/bridge_out.h"
+#include "hub/broadcast/publish.h"
+#include "hub/broadcast/receipt.h"
+#include "hub/codec/envelope.h"
+#include "hub/history/append.h"
+
+bool trp_hub_cast_fits(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const trp_hub_envelope_t envelope =
+        trp_hub_envelope_of_broadcast(cast->action, cast->data, room);
+    trp_hub_pieces_t pieces;
+    trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
+    return pieces.size <= hub->options.limits.message_size_max &&
+           (pieces.size <= TROUPE_HISTORY_SIZE_MAX / 2 || !trp_hub_is_numbered(hub, cast));
+}
+
+troupe_err_t trp_hub_cast_of(const troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
+                             trp_buf_t *scratch, trp_hub_cast_t *ret_cast)
+{
+    *ret_cast =
+        (trp_hub_cast_t){.to = broadcast->to, .action = troupe_text_from(broadcast->action)};
+    if (!trp_hub_is_name(ret_cast->action) || broadcast->action[0] == '@' ||
+        !trp_hub_target_check(&broadcast->to)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_hub_json_of(&broadcast->data, scratch, &ret_cast->data);
+    return err == TROUPE_OK && !trp_hub_cast_fits(hub, ret_cast) ? TROUPE_ETOOBIG : err;
+}
+
+troupe_err_t trp_hub_send(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
+{
+    troupe_err_t err = hub->bridge != NULL ? trp_bridge_send(self, hub->bridge, cast)
+                                           : trp_hub_spread(self, hub, cast);
+    trp_hub_count(trp_hub_shard_of(hub, self), TRP_HUB_BROADCASTS,
+                  err == TROUPE_OK && cast->action.data[0] != '@');
+    return err;
+}
+
+static troupe_err_t actor_cast_of(const troupe_actor_t *self, troupe_hub_t *hub,
+                                  const troupe_hub_broadcast_t *broadcast, trp_hub_cast_t *ret_cast)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->channel_set.runtime) {
+        return TROUPE_EINVAL;
+    }
+    return trp_hub_cast_of(
+        hub, broadcast, trp_hub_buffer(trp_hub_shard_of(hub, self), TRP_HUB_BUFFER_DATA), ret_cast);
+}
+
+troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub,
+                                  const troupe_hub_broadcast_t *broadcast)
+{
+    trp_hub_cast_t cast;
+    troupe_err_t err = actor_cast_of(self, hub, broadcast, &cast);
+    return err == TROUPE_OK ? trp_hub_send(self, hub, &cast) : err;
+}
+
+troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, troupe_hub_t *hub,
+                                            const troupe_hub_broadcast_t *broadcast, uint64_t tag)
+{
+    trp_hub_cast_t cast;
+    troupe_err_t err = actor_cast_of(self, hub, broadcast, &cast);
+    if (err == TROUPE_OK) {
+        err = trp_hub_receipt_expect(self, hub, tag, &cast.order);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_hub_send(self, hub, &cast);
+    if (err != TROUPE_OK) {
+        trp_hub_receipt_cancel(self, hub, &cast.order);
+    }
+    return err;
+}
+
+const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
+                                               const troupe_message_t *message)
+{
+    const bool is_one = hub != NULL && message != NULL &&
+                        trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RECEIPT) &&
+                        message->size == sizeof(troupe_hub_receipt_t);
+    return is_one ? message->body : NULL;
+}
+
+/* A plain thread can't publish: the root actor does it for all of them. */
+troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
+                             uint32_t timeout_ms)
+{
+    if (hub == NULL || broadcast == NULL) {
+        return TROUPE_EINVAL;
+    }
+    const size_t size_max = hub->options.limits.message_size_max;
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t data = {.limit = size_max};
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = size_max + TRP_HUB_CAST_OVERHEAD};
+    trp_hub_cast_t cast;
+    troupe_err_t err = trp_hub_cast_of(hub, broadcast, &data, &cast);
+    if (err == TROUPE_OK && hub->bridge != NULL) {
+        err = trp_bridge_check(hub->bridge, &cast);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_hub_cast_pack(&cast, &packed);
+    }
+    return err == TROUPE_OK ? troupe_port_tell(hub->port, hub->root_actor, troupe_ref_none(),
+                                               hub->types[TRP_HUB_MAIL_CAST], packed.data,
+                                               packed.size, timeout_ms)
+                            : err;
+}

@@ -1,0 +1,186 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/broadcast/target_index.h"
+
+#define KEY_SIZE_MAX (1u + TROUPE_HUB_NAME_SIZE_MAX)
+#define WALK_AHEAD 8u /* Members that are fetched before their turn. */
+
+/* ---- target sets --------------------------------------------------------------------------------- */
+
+static size_t key_write(char *key, troupe_hub_target_kind_t kind, troupe_text_t name)
+{
+    TRP_ASSERT(name.size < KEY_SIZE_MAX);
+    key[0] = (char)kind;
+    if (name.size > 0) {
+        memcpy(key + 1, name.data, name.size);
+    }
+    return 1 + name.size;
+}
+
+trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
+                                              troupe_hub_target_kind_t kind, troupe_text_t name)
+{
+    char key[KEY_SIZE_MAX];
+    trp_table_entry_t *entry = trp_table_find(&shard->target_sets, key, key_write(key, kind, name));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_hub_target_set_t, entry) : NULL;
+}
+
+static trp_hub_target_set_t *target_set_create(trp_hub_shard_t *shard,
+                                               troupe_hub_target_kind_t kind, troupe_text_t name)
+{
+    trp_hub_target_set_t *target_set = trp_calloc(1, sizeof(*target_set) + 1 + name.size);
+    if (target_set == NULL ||
+        trp_table_add(&shard->target_sets, &target_set->entry, target_set->key,
+                      key_write(target_set->key, kind, name)) != TROUPE_OK) {
+        trp_free(target_set);
+        return NULL;
+    }
+    target_set->members = &target_set->only;
+    target_set->capacity = 1;
+    target_set->name_size = (uint8_t)name.size;
+    return target_set;
+}
+
+/* NULL: it has taken no memory for its members. */
+static trp_hub_connection_t **target_set_array(const trp_hub_target_set_t *target_set)
+{
+    return target_set->members != &target_set->only ? target_set->members : NULL;
+}
+
+static void target_set_end_if_empty(trp_hub_shard_t *shard, trp_hub_target_set_t *target_set)
+{
+    if (target_set->len == 0) {
+        trp_table_remove(&shard->target_sets, &target_set->entry);
+        trp_free(target_set_array(target_set));
+        trp_free(target_set);
+    }
+}
+
+static bool target_set_push(trp_hub_target_set_t *target_set, trp_hub_connection_t *connection)
+{
+    if (target_set->len == target_set->capacity) {
+        const uint32_t capacity = 2 * target_set->capacity + 1;
+        trp_hub_connection_t *first = target_set->members[0];
+        trp_hub_connection_t **members =
+            trp_realloc(target_set_array(target_set), capacity * sizeof(*members));
+        if (members == NULL) {
+            return false;
+        }
+        members[0] = first;
+        target_set->members = members;
+        target_set->capacity = capacity;
+    }
+    target_set->members[target_set->len++] = connection;
+    return true;
+}
+
+/* NULL: no memory. */
+static trp_hub_target_set_t *target_set_enter(trp_hub_connection_t *connection,
+                                              troupe_hub_target_kind_t kind, troupe_text_t name)
+{
+    trp_hub_shard_t *shard = connection->shard;
+    trp_hub_target_set_t *target_set = trp_hub_target_set_find(shard, kind, name);
+    (void)pthread_mutex_lock(&shard->mutex);
+    if (target_set == NULL) {
+        target_set = target_set_create(shard, kind, name);
+    }
+    if (target_set != NULL && !target_set_push(target_set, connection)) {
+        target_set = NULL;
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return target_set;
+}
+
+/* ---- seats ----------------------------------------------------------------------------------- */
+
+trp_hub_seat_t *trp_hub_seat_find(const trp_hub_connection_t *connection,
+                                  const trp_hub_target_set_t *target_set)
+{
+    for (uint32_t i = 0; i < connection->seats_len; i++) {
+        if (connection->seats[i].target_set == target_set) {
+            return &connection->seats[i];
+        }
+    }
+    return NULL;
+}
+
+trp_hub_seat_t *trp_hub_seat_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                 troupe_text_t name)
+{
+    trp_hub_seat_t *seats =
+        trp_realloc(connection->seats, (connection->seats_len + 1) * sizeof(*seats));
+    if (seats == NULL) {
+        return NULL;
+    }
+    connection->seats = seats;
+    trp_hub_target_set_t *target_set = target_set_enter(connection, kind, name);
+    if (target_set == NULL) {
+        return NULL;
+    }
+    seats[connection->seats_len] = (trp_hub_seat_t){target_set, target_set->len - 1, 0};
+    return &seats[connection->seats_len++];
+}
+
+void trp_hub_seat_remove(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
+{
+    trp_hub_target_set_t *target_set = seat->target_set;
+    trp_hub_connection_t *last = target_set->members[target_set->len - 1];
+    TRP_ASSERT(target_set->members[seat->index] == connection);
+    trp_hub_seat_find(last, target_set)->index = seat->index;
+    (void)pthread_mutex_lock(&connection->shard->mutex);
+    target_set->members[seat->index] = last;
+    target_set->len--;
+    target_set_end_if_empty(connection->shard, target_set);
+    (void)pthread_mutex_unlock(&connection->shard->mutex);
+    *seat = connection->seats[--connection->seats_len];
+}
+
+/* ---- walks ----------------------------------------------------------------------------------- */
+
+/* Each walk has a number, which it leaves with whom it has met. Those who are excepted are met
+ * first, and not visited. */
+typedef struct walk {
+    const trp_hub_shard_t *shard;
+    trp_hub_walker_t walker;
+    uint64_t number;
+    trp_hub_visit_fn visit;
+    void *context;
+} walk_t;
+
+static void walk_target_set(const walk_t *walk, troupe_hub_target_kind_t kind, troupe_text_t name)
+{
+    const trp_hub_target_set_t *target_set = trp_hub_target_set_find(walk->shard, kind, name);
+    const uint32_t len = target_set != NULL ? target_set->len : 0;
+    for (uint32_t i = 0; i < len; i++) {
+        trp_hub_connection_t *member = target_set->members[i];
+        if (i + WALK_AHEAD < len) {
+            trp_prefetch_write(target_set->members[i + WALK_AHEAD]);
+        }
+        if (member->walked[walk->walker] != walk->number && walk->visit != NULL) {
+            walk->visit(member, walk->context);
+        }
+        member->walked[walk->walker] = walk->number;
+    }
+}
+
+void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker,
+                              const troupe_hub_target_t *target, trp_hub_visit_fn visit,
+                              void *context)
+{
+    walk_t walk = {shard, walker, ++shard->walks[walker], NULL, context};
+    if (target->except_connection.size > 0) {
+        walk_target_set(&walk, TROUPE_HUB_CONNECTION, target->except_connection);
+    }
+    if (target->except_session.size > 0) {
+        walk_target_set(&walk, TROUPE_HUB_SESSION, target->except_session);
+    }
+    walk.visit = visit;
+    if (target->kind != TROUPE_HUB_GROUPS) {
+        walk_target_set(&walk, target->kind, target->id);
+        return;
+    }
+    for (size_t i = 0; i < target->group_len; i++) {
+        walk_target_set(&walk, TROUPE_HUB_GROUP, target->groups[i]);
+    }
+}

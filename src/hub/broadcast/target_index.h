@@ -1,0 +1,64 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Target sets: the connections of one shard that a target names. Everybody, each connection, each
+ * session and each group is one, for as long as it has members.
+ *
+ *     target sets[kind, name] -> members[i] -> connection -> seats[j] = {target set, i}
+ *
+ * Members lie in an array, so that a broadcast can fetch them ahead.
+ *
+ * Thread rule: the shard's dispatcher; a TRP_HUB_VISITOR is any thread that holds the shard's
+ * mutex. */
+
+#ifndef TROUPE_HUB_BROADCAST_TARGET_INDEX_H
+#define TROUPE_HUB_BROADCAST_TARGET_INDEX_H
+
+#include "hub/connection/connection.h"
+
+typedef struct trp_hub_target_set {
+    trp_table_entry_t entry;
+    trp_hub_connection_t **members;
+    trp_hub_connection_t
+        *only; /* The array, until a second comes: to most target sets none does. */
+    uint32_t len;
+    uint32_t capacity;
+    uint8_t name_size;
+    char key[]; /* The kind, then the name. */
+} trp_hub_target_set_t;
+
+static inline troupe_hub_target_kind_t
+trp_hub_target_set_kind(const trp_hub_target_set_t *target_set)
+{
+    return (troupe_hub_target_kind_t)target_set->key[0];
+}
+
+static inline troupe_text_t trp_hub_target_set_name(const trp_hub_target_set_t *target_set)
+{
+    return (troupe_text_t){target_set->key + 1, target_set->name_size};
+}
+
+/* NULL: it has no members. */
+trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
+                                              troupe_hub_target_kind_t kind, troupe_text_t name);
+
+/* NULL: it is no member, or there is no target set. Valid until its seats change. */
+trp_hub_seat_t *trp_hub_seat_find(const trp_hub_connection_t *connection,
+                                  const trp_hub_target_set_t *target_set);
+
+/* For who is no member: a seat without claims. NULL: no memory. */
+trp_hub_seat_t *trp_hub_seat_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
+                                 troupe_text_t name);
+
+/* Its last seat takes the place. */
+void trp_hub_seat_remove(trp_hub_connection_t *connection, trp_hub_seat_t *seat);
+
+/* Must not change target sets. */
+typedef void (*trp_hub_visit_fn)(trp_hub_connection_t *connection, void *context);
+
+/* Visits each connection of a good target once. */
+void trp_hub_target_sets_walk(trp_hub_shard_t *shard, trp_hub_walker_t walker,
+                              const troupe_hub_target_t *target, trp_hub_visit_fn visit,
+                              void *context);
+
+#endif

@@ -1,0 +1,299 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The life of a client: its options, and its keeper, the actor that is the parent of its connectors
+ * and whose end is the client's. */
+
+#include <troupe/hub_client.h>
+
+#include <troupe/inbox.h>
+
+#include "actor/delivery/system_message.h"
+#include "actor/threads/external_send.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "hub/client/client_driver.h"
+#include "hub/client/client_session.h"
+#include "hub/codec/envelope.h"
+
+#define CLIENT_EVENTS_MAX 256u
+#define CLIENT_PENDING_MAX 256u
+#define CLIENT_MESSAGE_SIZE_MAX (1024u * 1024u)
+#define CLIENT_WAIT_MS 30000u
+#define CLIENT_ANSWER_MS 300000u
+#define CLIENT_HEARTBEAT_MS 30000u
+#define CLIENT_UNSENT_LARGEST_MAX 12u /* What may wait for the socket, in the largest messages. */
+/* Without memory the keeper can't be told to end, so who waits for that tells it again. */
+#define CLIENT_DISPOSE_AGAIN_NS TRP_NS_PER_S
+
+#define HTTP_UNAUTHORIZED 401u
+#define HTTP_FORBIDDEN 403u
+
+/* ---- the keeper ------------------------------------------------------------------------------ */
+
+typedef struct keeper {
+    troupe_hub_client_t *client; /* Reference. */
+} keeper_t;
+
+static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *args)
+{
+    keeper_t *own = state;
+    own->client = trp_hubc_ref(((const keeper_t *)args)->client);
+    own->client->keeper = self;
+    own->client->d = self->dispatcher;
+    return TROUPE_OK;
+}
+
+static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static troupe_err_t keeper_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+{
+    (void)self;
+    troupe_hub_client_t *client = ((keeper_t *)state)->client;
+    if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
+        !troupe_ref_equal(signal->who, client->connector)) {
+        return TROUPE_OK;
+    }
+    client->connector = troupe_ref_none();
+    /* Relaxed: it was set before connectors were told to end. */
+    if (atomic_load_explicit(&client->connect.config.gateway->drain_gate.is_closed,
+                             memory_order_relaxed)) {
+        trp_hubc_halt(client, TROUPE_ESTOPPED, "the node stops");
+    } else {
+        trp_hubc_halt(client, signal->reason != TROUPE_OK ? signal->reason : TROUPE_EUNREACHABLE,
+                      "connecting was given up; the node's log says why");
+    }
+    return TROUPE_OK;
+}
+
+static void keeper_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    troupe_hub_client_t *client = ((keeper_t *)state)->client;
+    client->connector = troupe_ref_none();
+    client->keeper = NULL;
+    trp_hubc_halt(client, TROUPE_ESTOPPED, "the client was disposed of, or its node stops");
+    trp_hubc_unref(client);
+}
+
+static const troupe_behavior_t keeper_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "hub.client",
+    .state_size = sizeof(keeper_t),
+    .init = keeper_init,
+    .receive = keeper_receive,
+    .signal = keeper_signal,
+    .stop = keeper_stop,
+};
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+/* Other statuses are what proxies say while the hub restarts. */
+static void client_on_refusal(void *context, uint32_t status)
+{
+    if (status == HTTP_UNAUTHORIZED) {
+        trp_hubc_halt(context, TROUPE_EAUTH, "the upgrade was refused with 401");
+    } else if (status == HTTP_FORBIDDEN) {
+        trp_hubc_halt(context, TROUPE_EAUTH, "the upgrade was refused with 403");
+    }
+}
+
+static uint32_t client_or(uint32_t value, uint32_t otherwise)
+{
+    return value != 0 ? value : otherwise;
+}
+
+static troupe_hub_client_options_t client_defaults(const troupe_hub_client_options_t *wish)
+{
+    return (troupe_hub_client_options_t){
+        .renew_token = wish->renew_token,
+        .on_event = wish->on_event,
+        .context = wish->context,
+        .events_max = client_or(wish->events_max, CLIENT_EVENTS_MAX),
+        .pending_max = client_or(wish->pending_max, CLIENT_PENDING_MAX),
+        .message_size_max = client_or(wish->message_size_max, CLIENT_MESSAGE_SIZE_MAX),
+        .wait_ms = client_or(wish->wait_ms, CLIENT_WAIT_MS),
+        .answer_ms = client_or(wish->answer_ms, CLIENT_ANSWER_MS),
+        .is_once = wish->is_once,
+    };
+}
+
+static troupe_websocket_options_t client_websocket(troupe_hub_client_t *client,
+                                                   const troupe_hub_client_options_t *wish)
+{
+    return (troupe_websocket_options_t){
+        .size = sizeof(troupe_websocket_options_t),
+        .subprotocols = wish->prefers_msgpack ? TRP_HUB_MSGPACK : NULL,
+        .deflate = wish->deflate,
+        .target = client->url.target,
+        .headers = client->headers,
+        .on_refusal = client_on_refusal,
+        .context = client,
+    };
+}
+
+static troupe_session_options_t client_session(const troupe_hub_client_t *client,
+                                               const troupe_hub_client_options_t *wish)
+{
+    troupe_session_options_t session = TROUPE_SESSION_OPTIONS_INIT;
+    session.behavior = &trp_hubc_session_behavior;
+    session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
+    /* The hub's bound is of JSON without a position; in MessagePack "0.1," has 9 bytes. */
+    session.framing.frame_size_max =
+        (size_t)client->options.message_size_max / 4 * 9 + 2 * (size_t)TRP_HUB_NAME_ROOM;
+    if (wish->message_size_max > CLIENT_MESSAGE_SIZE_MAX) {
+        session.send_size_max = (size_t)wish->message_size_max * CLIENT_UNSENT_LARGEST_MAX;
+    }
+    session.handshake_ms = wish->connect_ms;
+    session.heartbeat.after_ms = client_or(wish->heartbeat_ms, CLIENT_HEARTBEAT_MS);
+    return session;
+}
+
+static troupe_err_t client_configure_connector(troupe_hub_client_t *client,
+                                               const troupe_hub_client_options_t *wish,
+                                               const char **ret_text)
+{
+    const troupe_tls_client_options_t tls = TROUPE_TLS_CLIENT_OPTIONS_INIT;
+    const troupe_websocket_options_t websocket = client_websocket(client, wish);
+    troupe_connect_options_t options = {
+        .size = sizeof(options),
+        .address = client->url.address,
+        .session = client_session(client, wish),
+        .tls = client->url.is_secure && wish->tls == NULL ? &tls : wish->tls,
+        .connect_ms = wish->connect_ms,
+        .backoff_min_ms = wish->backoff_min_ms,
+        .backoff_max_ms = wish->backoff_max_ms,
+        .attempts_max = wish->attempts_max,
+    };
+    options.session.websocket = &websocket;
+    options.session.args = &client;
+    options.session.args_size = sizeof(troupe_hub_client_t *);
+    troupe_err_t err = trp_connector_configure(&options, &client->connect, ret_text);
+    client->connect.config.gateway = trp_gateway_of(client->runtime);
+    return err;
+}
+
+/* NULL: they are all right, as far as they are not the connector's. */
+static const char *client_complain(const troupe_hub_client_options_t *wish, trp_hubc_url_t *ret_url)
+{
+    if (wish->size != sizeof(*wish)) {
+        return "size is not that of the options";
+    }
+    if (wish->url == NULL || !trp_hubc_url_parse(wish->url, ret_url)) {
+        return "url is none, such as wss://chat.example.org/hub, or not percent-encoded";
+    }
+    if (wish->tls != NULL && !ret_url->is_secure) {
+        return "tls is given, but the url is not wss://";
+    }
+    return wish->token != NULL && !trp_hubc_is_token(wish->token)
+               ? "token is too long, or not UTF-8"
+               : NULL;
+}
+
+static troupe_err_t client_configure(troupe_hub_client_t *client,
+                                     const troupe_hub_client_options_t *wish, const char **ret_text)
+{
+    *ret_text = client_complain(wish, &client->url);
+    if (*ret_text != NULL) {
+        return TROUPE_EINVAL;
+    }
+    client->options = client_defaults(wish);
+    (void)trp_text_copy(client->token, sizeof(client->token),
+                        wish->token != NULL ? wish->token : "");
+    client->headers = trp_strdup(wish->headers != NULL ? wish->headers : "");
+    return client->headers != NULL ? client_configure_connector(client, wish, ret_text)
+                                   : TROUPE_ENOMEM;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t client_start(troupe_hub_client_t *client,
+                                 const troupe_hub_client_options_t *wish)
+{
+    const char *text = NULL;
+    troupe_err_t err = client_configure(client, wish, &text);
+    if (err != TROUPE_OK) { /* Without the URL, which may hold a token. */
+        TRP_LOG(client->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub_client.options",
+                "text=\"%s\"", text != NULL ? text : troupe_err_text(err));
+        return err;
+    }
+    const keeper_t args = {client};
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    spawn.args = &args;
+    spawn.args_size = sizeof(args);
+    spawn.supervision.directive = TROUPE_STOP;
+    return troupe_node_spawn(client->runtime->node, &keeper_behavior, &spawn, &client->ref);
+}
+
+troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client_options_t *options,
+                                    troupe_hub_client_t **ret_client)
+{
+    if (node == NULL || options == NULL || ret_client == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_hub_client_t *client = NULL;
+    troupe_err_t err = trp_hubc_create(trp_node_runtime(node), &client);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = client_start(client, options);
+    if (err != TROUPE_OK) {
+        trp_hubc_unref(client);
+        return err;
+    }
+    *ret_client = client;
+    return TROUPE_OK;
+}
+
+void troupe_hub_client_dispose(troupe_hub_client_t *client)
+{
+    if (client == NULL) {
+        return;
+    }
+    trp_hubc_lock(client);
+    client->is_disposed = true;
+    trp_hubc_unlock(client);
+    (void)!trp_external_system(client->runtime, client->ref, TRP_SYSTEM_POISON);
+}
+
+static bool client_is_in_use(void *context)
+{
+    const troupe_hub_client_t *client = context;
+    return client->refs > 1;
+}
+
+void troupe_hub_client_close(troupe_hub_client_t **client_p)
+{
+    troupe_hub_client_t *client = client_p != NULL ? *client_p : NULL;
+    if (client == NULL) {
+        return;
+    }
+    bool may_wait = !trp_external_is_inside(client->runtime);
+    do {
+        troupe_hub_client_dispose(client);
+    } while (may_wait &&
+             trp_space_wait_wait(&client->room, client_is_in_use, client,
+                                 trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
+    trp_hubc_unref(client);
+    *client_p = NULL;
+}
+
+troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client, troupe_hub_client_info_t *ret_info)
+{
+    if (client == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    trp_hubc_lock(client);
+    *ret_info = client->info;
+    trp_hubc_unlock(client);
+    return TROUPE_OK;
+}

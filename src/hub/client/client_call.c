@@ -1,0 +1,247 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/client/client_call.h"
+
+#include <string.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "hub/codec/json.h"
+
+/* Beyond `pending_max`: a client that is full of requests can still log out, or disconnect. */
+#define CALL_SPARE_LEN 16u
+/* What a reply may take, in messages of the largest size: structs are larger than their JSON. */
+#define REPLY_LARGEST_MAX 16u
+
+/* ---- making ---------------------------------------------------------------------------------- */
+
+static bool call_is_name(const char *name)
+{
+    return trp_hub_is_name(troupe_text_from(name));
+}
+
+static bool call_is_text(const char *text, size_t capacity)
+{
+    size_t size = strnlen(text, capacity);
+    return size < capacity && trp_text_is_utf8(text, size);
+}
+
+bool trp_hubc_is_token(const char *token)
+{
+    return call_is_text(token, TROUPE_HUB_TOKEN_SIZE);
+}
+
+/* Whether it has what its kind needs. */
+static bool call_check(const troupe_hub_call_t *wish, const char **ret_subject)
+{
+    switch (wish->kind) {
+    case TROUPE_HUB_CALL_REQUEST:
+        *ret_subject = wish->action;
+        return wish->action != NULL && wish->action[0] != '@' && call_is_name(wish->action);
+    case TROUPE_HUB_CALL_AUTHENTICATE:
+        *ret_subject = wish->token;
+        return wish->token != NULL && wish->token[0] != '\0' && trp_hubc_is_token(wish->token);
+    case TROUPE_HUB_CALL_JOIN:
+    case TROUPE_HUB_CALL_LEAVE:
+    case TROUPE_HUB_CALL_PRESENCE:
+        *ret_subject = wish->group;
+        return call_is_name(wish->group) && call_is_text(wish->after.epoch, TROUPE_HUB_EPOCH_SIZE);
+    case TROUPE_HUB_CALL_CONNECT:
+        *ret_subject = wish->query;
+        return true;
+    case TROUPE_HUB_CALL_LOGOUT:
+    case TROUPE_HUB_CALL_DISCONNECT:
+        return true;
+    }
+    return false;
+}
+
+/* A message is packed where it is to stay. */
+static troupe_err_t call_keep_data(trp_hubc_call_t *call, const troupe_hub_data_t *data)
+{
+    troupe_text_t json = {NULL, 0};
+    troupe_err_t err = trp_hub_json_of(data, &call->data, &json);
+    return err == TROUPE_OK && data->layout == NULL
+               ? trp_buf_append(&call->data, json.data, json.size)
+               : err;
+}
+
+static troupe_err_t call_init(trp_hubc_call_t *call, troupe_hub_client_t *client,
+                              const troupe_hub_call_t *wish)
+{
+    const char *subject = NULL;
+    *call = (trp_hubc_call_t){
+        .client = client,
+        .kind = wish->kind,
+        .reply_layout = wish->reply_layout,
+        .after = wish->after,
+        .last = wish->last,
+        .wait_ms = wish->wait_ms != 0 ? wish->wait_ms : client->options.wait_ms,
+        .answer_ms = wish->answer_ms != 0 ? wish->answer_ms : client->options.answer_ms,
+        .retries = wish->retries,
+    };
+    trp_buf_init(&call->data, client->options.message_size_max);
+    if (!call_check(wish, &subject)) {
+        return TROUPE_EINVAL;
+    }
+    call->subject = subject != NULL ? trp_strdup(subject) : NULL;
+    if (subject != NULL && call->subject == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    return call_keep_data(call, &wish->data);
+}
+
+troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
+                                  trp_hubc_call_t **ret_call)
+{
+    trp_hubc_call_t *call = trp_alloc(sizeof(*call));
+    troupe_err_t err = call != NULL ? call_init(call, client, wish) : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_hubc_call_destroy(&call);
+        return err;
+    }
+    *ret_call = call;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *taker)
+{
+    troupe_hub_client_t *client = call->client;
+    uint64_t spare = call->kind == TROUPE_HUB_CALL_REQUEST ? 0 : CALL_SPARE_LEN;
+    troupe_err_t err = TROUPE_OK;
+    trp_hubc_lock(client);
+    if (client->is_disposed) {
+        err = TROUPE_ESTOPPED;
+    } else if (client->info.pending >= client->options.pending_max + spare) {
+        err = TROUPE_EFULL;
+    } else {
+        client->info.pending++;
+        client->refs++;
+        call->taker = *taker;
+    }
+    trp_hubc_unlock(client);
+    return err;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+void trp_hubc_call_destroy(trp_hubc_call_t **call_p)
+{
+    trp_hubc_call_t *call = *call_p;
+    if (call == NULL) {
+        return;
+    }
+    if (!trp_hubc_call_is_own(call)) {
+        trp_hubc_lock(call->client);
+        call->client->info.pending--;
+        trp_hubc_unlock(call->client);
+        trp_hubc_unref(call->client);
+    }
+    trp_buf_fini(&call->data);
+    trp_free(call->subject);
+    trp_free_p(call_p);
+}
+
+static troupe_err_t reply_keep(troupe_hub_reply_t *reply, troupe_text_t text, const char **ret_kept)
+{
+    void *room = NULL;
+    troupe_err_t err = troupe_memory_take(&reply->memory, text.size + 1, &room);
+    if (err == TROUPE_OK) {
+        char *kept = text.size > 0 ? memcpy(room, text.data, text.size) : room;
+        kept[text.size] = '\0';
+        *ret_kept = kept;
+    }
+    return err;
+}
+
+/* As for the hub, no data is a message without fields. */
+static troupe_err_t reply_unpack(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
+                                 troupe_problem_t *problem)
+{
+    bool is_empty = reply->data.size == 0 || strcmp(reply->data.data, "null") == 0;
+    troupe_text_t json = is_empty ? troupe_text_from("{}") : reply->data;
+    void *message = NULL;
+    troupe_err_t err = troupe_memory_take(&reply->memory, layout->size, &message);
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack_json(layout, json.data, json.size, &reply->memory, message,
+                                        problem);
+    }
+    reply->message = err == TROUPE_OK ? message : NULL;
+    return err;
+}
+
+static troupe_err_t reply_fill(troupe_hub_reply_t *reply, const troupe_layout_t *layout,
+                               const trp_hubc_outcome_t *outcome, troupe_problem_t *problem)
+{
+    if (outcome->data.size > 0) {
+        troupe_err_t err = reply_keep(reply, outcome->data, &reply->data.data);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        reply->data.size = outcome->data.size;
+    }
+    if (outcome->error == TROUPE_ERAISED) {
+        return reply_keep(reply, troupe_text_from(outcome->text), &reply->code);
+    }
+    return outcome->error == TROUPE_OK && layout != NULL ? reply_unpack(reply, layout, problem)
+                                                         : TROUPE_OK;
+}
+
+static void reply_fail(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
+{
+    reply->error = error;
+    (void)trp_text_copy(reply->problem.text, sizeof(reply->problem.text),
+                        text != NULL && text[0] != '\0' ? text : troupe_err_text(error));
+}
+
+static void reply_make(const trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome,
+                       troupe_hub_reply_t *reply)
+{
+    troupe_problem_t problem = {""};
+    trp_hubc_reply_init(reply, outcome->error, outcome->text);
+    reply->phase = call->phase;
+    reply->was_sent = call->was_sent;
+    reply->memory.size_max = (size_t)call->client->options.message_size_max * REPLY_LARGEST_MAX;
+    troupe_err_t err = reply_fill(reply, call->reply_layout, outcome, &problem);
+    if (err != TROUPE_OK) {
+        reply_fail(reply, err, problem.text);
+    }
+}
+
+void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
+                         const trp_hubc_outcome_t *outcome)
+{
+    troupe_hub_client_t *client = trp_hubc_ref(call->client);
+    const trp_hubc_taker_t taker = call->taker;
+    troupe_hub_reply_t reply;
+    reply_make(call, outcome, &reply);
+    trp_hubc_call_destroy(&call); /* First, so that its place is free for the taker's next. */
+    if (taker.borrow != NULL) {
+        taker.borrow(taker.context, &reply);
+    }
+    if (taker.keep != NULL) {
+        taker.keep(d, taker.context, &reply);
+    } else {
+        troupe_hub_reply_fini(&reply);
+    }
+    trp_hubc_unref(client);
+}
+
+void trp_hubc_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text)
+{
+    *reply = (troupe_hub_reply_t){.code = "", .data = TROUPE_TEXT("")};
+    if (error != TROUPE_OK) {
+        reply_fail(reply, error, text);
+    }
+}
+
+void troupe_hub_reply_fini(troupe_hub_reply_t *reply)
+{
+    if (reply != NULL) {
+        troupe_memory_free(&reply->memory);
+        reply->code = "";
+        reply->data = troupe_text_from("");
+        reply->message = NULL;
+    }
+}

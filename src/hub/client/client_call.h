@@ -1,0 +1,79 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A call of a client: checked and copied by who makes it, and ended by one reply.
+ *
+ * Thread rule: its maker's until it is posted, then the client's dispatcher's. */
+
+#ifndef TROUPE_HUB_CLIENT_CLIENT_CALL_H
+#define TROUPE_HUB_CLIENT_CLIENT_CALL_H
+
+#include "actor/scheduler/alarm.h"
+#include "base/buf.h"
+#include "hub/client/client_state.h"
+
+/* Who gets the reply. With neither function the call is the client's own. */
+typedef struct trp_hubc_taker {
+    troupe_hub_reply_fn borrow;
+    /* Takes the reply's memory over. `d` is NULL when the dispatchers have ended. */
+    void (*keep)(trp_dispatcher_t *d, void *context, const troupe_hub_reply_t *reply);
+    void *context;
+} trp_hubc_taker_t;
+
+struct trp_hubc_call {
+    troupe_hub_client_t *client;
+    trp_hubc_taker_t taker;
+    troupe_hub_call_kind_t kind;
+    char *subject;  /* The action, token, group or query; NULL: none. */
+    trp_buf_t data; /* JSON. */
+    const troupe_layout_t *reply_layout;
+    troupe_hub_position_t after;
+    uint32_t last;
+    uint32_t wait_ms;
+    uint32_t answer_ms;
+    uint32_t retries; /* That are left. */
+    bool was_sent;
+    bool is_overruled; /* A later LOGOUT or LEAVE has ended first, and is not to be undone. */
+    troupe_hub_phase_t phase; /* WAIT: it is in the list `waiting`; ANSWER: in the table `sent`. */
+    trp_alarm_t alarm;        /* The end of the phase. */
+    trp_node_link_t link;
+    uint64_t turn;
+    trp_table_entry_t entry;
+    char id[sizeof("18446744073709551615")];
+};
+
+/* How a call has ended. Borrowed. */
+typedef struct trp_hubc_outcome {
+    troupe_err_t error;
+    const char *text; /* ERAISED: the code; else the error in words, or NULL. */
+    troupe_text_t data;
+} trp_hubc_outcome_t;
+
+static inline bool trp_hubc_call_is_own(const trp_hubc_call_t *call)
+{
+    return call->taker.borrow == NULL && call->taker.keep == NULL;
+}
+
+static inline bool trp_hubc_call_is_command(const trp_hubc_call_t *call)
+{
+    return call->kind == TROUPE_HUB_CALL_AUTHENTICATE || call->kind == TROUPE_HUB_CALL_LOGOUT;
+}
+
+/* Whether it is UTF-8 that fits TROUPE_HUB_TOKEN_SIZE. */
+bool trp_hubc_is_token(const char *token);
+
+/* EINVAL, EBODY, ETOOBIG, ENOMEM. */
+troupe_err_t trp_hubc_call_create(troupe_hub_client_t *client, const troupe_hub_call_t *wish,
+                                  trp_hubc_call_t **ret_call);
+/* Makes it one of the program's, which is pending and refers to the client. EFULL, ESTOPPED. */
+troupe_err_t trp_hubc_call_admit(trp_hubc_call_t *call, const trp_hubc_taker_t *taker);
+/* Without a reply. */
+void trp_hubc_call_destroy(trp_hubc_call_t **call);
+/* Gives the taker its reply, and destroys the call. */
+void trp_hubc_call_reply(trp_dispatcher_t *d, trp_hubc_call_t *call,
+                         const trp_hubc_outcome_t *outcome);
+
+/* A reply without data. `text` may be NULL. */
+void trp_hubc_reply_init(troupe_hub_reply_t *reply, troupe_err_t error, const char *text);
+
+#endif

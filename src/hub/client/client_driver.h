@@ -1,0 +1,30 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Decides when a client connects, gives up, and what it sends next.
+ *
+ *     idle -> connecting -> connected <-> reconnecting
+ *               ^   |           |              |
+ *               |   v           v              |
+ *               disconnected <-----------------+          any -> disposed
+ *
+ * Thread rule: the client's dispatcher, in an actor's callback or not. */
+
+#ifndef TROUPE_HUB_CLIENT_CLIENT_DRIVER_H
+#define TROUPE_HUB_CLIENT_CLIENT_DRIVER_H
+
+#include "hub/client/client_call.h"
+
+/* Takes over a call of the program's. */
+void trp_hubc_take(trp_hubc_call_t *call);
+
+/* Sends what can be sent now. */
+void trp_hubc_pump(troupe_hub_client_t *client);
+
+/* The socket is lost, or of no more use; the connector makes another. */
+void trp_hubc_drop(troupe_hub_client_t *client, const char *text);
+
+/* It is DISCONNECTED, or with ESTOPPED DISPOSED, and all calls end for that reason. */
+void trp_hubc_halt(troupe_hub_client_t *client, troupe_err_t reason, const char *text);
+
+#endif

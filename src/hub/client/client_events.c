@@ -1,0 +1,166 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A full queue neither stops the reading, which would hold up the answers that its taker may be
+ * waiting for, nor ends the connection: a program that only calls need not take events at all. What
+ * finds no room is counted, and the count is handed out in its place. */
+
+#include "hub/client/client_events.h"
+
+#include <string.h>
+
+#include "actor/threads/external_send.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "hub/client/client_state.h"
+
+#define EVENTS_LARGEST_MAX 16u /* The queue's bytes, in messages of the largest size. */
+
+static const char *queued_keep(char **at, troupe_text_t text)
+{
+    char *kept = memcpy(*at, text.data, text.size);
+    kept[text.size] = '\0';
+    *at += text.size + 1;
+    return kept;
+}
+
+/* NULL without memory. */
+static trp_hubc_queued_t *queued_create(const troupe_hub_event_t *event)
+{
+    size_t size = (strlen(event->action) + 1) + (event->data.size + 1) +
+                  (strlen(event->group) + 1) + (strlen(event->text) + 1);
+    trp_hubc_queued_t *queued = trp_alloc(sizeof(*queued) + size);
+    if (queued == NULL) {
+        return NULL;
+    }
+    char *at = queued->strings;
+    *queued = (trp_hubc_queued_t){.event = *event};
+    queued->event.action = queued_keep(&at, troupe_text_from(event->action));
+    queued->event.data.data = queued_keep(&at, event->data);
+    queued->event.group = queued_keep(&at, troupe_text_from(event->group));
+    queued->event.text = queued_keep(&at, troupe_text_from(event->text));
+    return queued;
+}
+
+/* ---- the queue, under the lock --------------------------------------------------------------- */
+
+static void queue_push(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+{
+    trp_hubc_queue_t *queue = &client->queue;
+    bool has_room = queue->len < client->options.events_max &&
+                    queue->size / EVENTS_LARGEST_MAX < client->options.message_size_max;
+    trp_hubc_queued_t *queued = has_room ? queued_create(event) : NULL;
+    if (queued == NULL) {
+        queue->lost++;
+        client->info.lost_events++;
+        return;
+    }
+    queued->lost = queue->lost;
+    queue->lost = 0;
+    queue->len++;
+    queue->size += event->data.size;
+    trp_list_push_back(&queue->events, &queued->link);
+}
+
+static troupe_err_t queue_pop_loss(uint64_t *lost, troupe_hub_event_t **ret_event)
+{
+    troupe_hub_event_t event = trp_hubc_event_make(TROUPE_HUB_EVENT_OVERFLOW);
+    event.missed = *lost;
+    troupe_hub_event_t *copy = trp_memdup(&event, sizeof(event));
+    if (copy == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *lost = 0;
+    *ret_event = copy;
+    return TROUPE_OK;
+}
+
+/* EAGAIN: there is none. */
+static troupe_err_t queue_pop(trp_hubc_queue_t *queue, troupe_hub_event_t **ret_event)
+{
+    trp_node_link_t *link = trp_list_first(&queue->events);
+    if (link == NULL) {
+        return queue->lost > 0 ? queue_pop_loss(&queue->lost, ret_event) : TROUPE_EAGAIN;
+    }
+    trp_hubc_queued_t *first = TRP_CONTAINER_OF(link, trp_hubc_queued_t, link);
+    if (first->lost > 0) {
+        return queue_pop_loss(&first->lost, ret_event);
+    }
+    trp_list_remove(link);
+    queue->len--;
+    queue->size -= first->event.data.size;
+    *ret_event = &first->event;
+    return TROUPE_OK;
+}
+
+/* ---- telling --------------------------------------------------------------------------------- */
+
+/* A state changes in one step with its event: who finds DISPOSED and no event has had all. */
+void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+{
+    trp_hubc_lock(client);
+    if (event->kind == TROUPE_HUB_EVENT_STATE) {
+        client->info.state = event->state;
+        client->info.connections += event->state == TROUPE_HUB_CLIENT_CONNECTED;
+    }
+    if (client->options.on_event == NULL) {
+        queue_push(client, event);
+    }
+    trp_hubc_unlock(client);
+    trp_space_wait_tell(&client->room);
+    if (client->options.on_event != NULL) {
+        client->options.on_event(client->options.context, event);
+    }
+}
+
+void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state)
+{
+    if (state != client->info.state) {
+        troupe_hub_event_t event = trp_hubc_event_make(TROUPE_HUB_EVENT_STATE);
+        event.state = state;
+        event.reason = client->reason;
+        event.text = client->problem.text;
+        trp_hubc_tell(client, &event);
+    }
+}
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+typedef struct taking {
+    troupe_hub_client_t *client;
+    troupe_hub_event_t **ret_event;
+    troupe_err_t err;
+} taking_t;
+
+static bool taking_must_wait(void *context)
+{
+    taking_t *taking = context;
+    taking->err = queue_pop(&taking->client->queue, taking->ret_event);
+    if (taking->err == TROUPE_EAGAIN && taking->client->info.state == TROUPE_HUB_CLIENT_DISPOSED) {
+        taking->err = TROUPE_ESTOPPED;
+    }
+    return taking->err == TROUPE_EAGAIN;
+}
+
+troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
+                                    troupe_hub_event_t **ret_event)
+{
+    if (client == NULL || ret_event == NULL || client->options.on_event != NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};
+    uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
+    troupe_err_t err = trp_space_wait_wait(&client->room, taking_must_wait, &taking, deadline_ns);
+    trp_hubc_unref(client);
+    return err == TROUPE_OK ? taking.err : err;
+}
+
+void troupe_hub_event_free(troupe_hub_event_t **event)
+{
+    if (event != NULL) {
+        trp_free_p(event);
+    }
+}

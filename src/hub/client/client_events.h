@@ -1,0 +1,24 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A client's events, on their way to its callback or through its queue.
+ *
+ * Thread rule: the client's dispatcher. */
+
+#ifndef TROUPE_HUB_CLIENT_CLIENT_EVENTS_H
+#define TROUPE_HUB_CLIENT_CLIENT_EVENTS_H
+
+#include <troupe/hub_client.h>
+
+static inline troupe_hub_event_t trp_hubc_event_make(troupe_hub_event_kind_t kind)
+{
+    return (troupe_hub_event_t){
+        .kind = kind, .action = "", .data = TROUPE_TEXT(""), .group = "", .text = ""};
+}
+
+void trp_hubc_tell(troupe_hub_client_t *client, const troupe_hub_event_t *event);
+
+/* If that is a change it is told, with the client's `reason`. */
+void trp_hubc_set_state(troupe_hub_client_t *client, troupe_hub_client_state_t state);
+
+#endif

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/client/client_groups.h"
+
+#include <string.h>
+
+#include "base/assert.h"
+
+static trp_hubc_group_t *group_of(trp_table_entry_t *entry)
+{
+    return TRP_CONTAINER_OF(entry, trp_hubc_group_t, entry);
+}
+
+void trp_hubc_groups_init(trp_hubc_groups_t *groups, uint64_t seed)
+{
+    trp_table_init(&groups->table, seed, TRP_HUBC_GROUPS_MAX);
+    groups->has_due = false;
+}
+
+void trp_hubc_groups_fini(trp_hubc_groups_t *groups)
+{
+    TRP_TABLE_FOREACH (entry, &groups->table) {
+        trp_hubc_groups_remove(groups, group_of(entry));
+    }
+    trp_table_fini(&groups->table);
+}
+
+trp_hubc_group_t *trp_hubc_groups_find(const trp_hubc_groups_t *groups, const char *name)
+{
+    trp_table_entry_t *entry = trp_table_find(&groups->table, name, strlen(name));
+    return entry != NULL ? group_of(entry) : NULL;
+}
+
+/* The hub does not say when it takes a client out of a group, so positions pile up. */
+static void groups_evict(trp_hubc_groups_t *groups)
+{
+    TRP_TABLE_FOREACH (entry, &groups->table) {
+        trp_hubc_group_t *group = group_of(entry);
+        if (!group->is_joined && !group->is_due && group->call == NULL) {
+            trp_hubc_groups_remove(groups, group);
+            return;
+        }
+    }
+}
+
+static troupe_err_t groups_add(trp_hubc_groups_t *groups, const char *name,
+                               trp_hubc_group_t **ret_group)
+{
+    size_t size = strlen(name);
+    trp_hubc_group_t *group = trp_calloc(1, sizeof(*group) + size + 1);
+    if (group == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memcpy(group->name, name, size + 1);
+    troupe_err_t err = trp_table_add(&groups->table, &group->entry, group->name, size);
+    if (err != TROUPE_OK) {
+        trp_free(group);
+        return err;
+    }
+    *ret_group = group;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_hubc_groups_enter(trp_hubc_groups_t *groups, const char *name,
+                                   trp_hubc_group_t **ret_group)
+{
+    trp_hubc_group_t *group = trp_hubc_groups_find(groups, name);
+    if (group != NULL) {
+        *ret_group = group;
+        return TROUPE_OK;
+    }
+    if (trp_table_len(&groups->table) == TRP_HUBC_GROUPS_MAX) {
+        groups_evict(groups);
+    }
+    return groups_add(groups, name, ret_group);
+}
+
+void trp_hubc_groups_remove(trp_hubc_groups_t *groups, trp_hubc_group_t *group)
+{
+    trp_table_remove(&groups->table, &group->entry);
+    trp_free(group);
+}
+
+/* ---- joining --------------------------------------------------------------------------------- */
+
+static void group_set_due(trp_hubc_groups_t *groups, trp_hubc_group_t *group)
+{
+    group->is_due = true;
+    groups->has_due = true;
+}
+
+void trp_hubc_groups_rejoin(trp_hubc_groups_t *groups)
+{
+    TRP_TABLE_FOREACH (entry, &groups->table) {
+        trp_hubc_group_t *group = group_of(entry);
+        if (group->is_joined || group->call != NULL) {
+            group_set_due(groups, group);
+        }
+    }
+}
+
+trp_hubc_group_t *trp_hubc_groups_due(trp_hubc_groups_t *groups)
+{
+    if (!groups->has_due) {
+        return NULL;
+    }
+    TRP_TABLE_FOREACH (entry, &groups->table) {
+        trp_hubc_group_t *group = group_of(entry);
+        if (group->is_due && group->call == NULL) {
+            return group;
+        }
+    }
+    groups->has_due = false;
+    return NULL;
+}
+
+void trp_hubc_group_begin(trp_hubc_group_t *group, const struct trp_hubc_call *call)
+{
+    TRP_ASSERT(group->call == NULL);
+    group->call = call;
+    group->is_due = false;
+    group->early = (troupe_hub_position_t){0};
+}
+
+static bool group_has_reached(const trp_hubc_group_t *group, const troupe_hub_position_t *position)
+{
+    return strcmp(group->position.epoch, position->epoch) == 0 &&
+           group->position.seq >= position->seq;
+}
+
+void trp_hubc_group_end(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
+                        const troupe_hub_position_t *answer)
+{
+    TRP_ASSERT(group->call != NULL);
+    group->call = NULL;
+    if (answer == NULL) { /* What the program has not joined is caught up with when it is heard. */
+        group->is_due = group->is_joined;
+    } else {
+        if (!trp_hubc_is_position(&group->position)) {
+            group->position = *answer;
+        }
+        group->is_due |=
+            trp_hubc_is_position(&group->early) && !group_has_reached(group, &group->early);
+    }
+    groups->has_due |= group->is_due;
+}
+
+/* ---- broadcasts ------------------------------------------------------------------------------ */
+
+static bool group_is_next(const trp_hubc_group_t *group, const troupe_hub_event_t *event)
+{
+    if (!trp_hubc_is_position(&group->position)) {
+        return group->call == NULL || event->is_replay;
+    }
+    return strcmp(group->position.epoch, event->position.epoch) == 0 &&
+           event->position.seq == group->position.seq + 1;
+}
+
+bool trp_hubc_group_take(trp_hubc_groups_t *groups, trp_hubc_group_t *group,
+                         const troupe_hub_event_t *event)
+{
+    bool is_gap = event->kind == TROUPE_HUB_EVENT_GAP;
+    /* A gap too may be of what has come live meanwhile, unless the hub could not count it. */
+    if (group_has_reached(group, &event->position) && (!is_gap || event->missed > 0)) {
+        return false;
+    }
+    if (is_gap || group_is_next(group, event)) {
+        group->position = event->position;
+        return true;
+    }
+    group->early = event->position;
+    if (group->call == NULL) {
+        group_set_due(groups, group);
+    }
+    return false;
+}

@@ -1,0 +1,256 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/client/client_pending.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/text.h"
+#include "hub/client/client_events.h"
+#include "hub/client/client_wire.h"
+
+static trp_hubc_call_t *pending_of_link(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, trp_hubc_call_t, link);
+}
+
+static trp_hubc_call_t *pending_of_entry(trp_table_entry_t *entry)
+{
+    return TRP_CONTAINER_OF(entry, trp_hubc_call_t, entry);
+}
+
+static bool pending_changes_group(const trp_hubc_call_t *call)
+{
+    return call->kind == TROUPE_HUB_CALL_JOIN || call->kind == TROUPE_HUB_CALL_LEAVE;
+}
+
+/* The one that it joins or leaves; NULL: none, or none that is known. */
+static trp_hubc_group_t *pending_group(const trp_hubc_call_t *call)
+{
+    return pending_changes_group(call) ? trp_hubc_groups_find(&call->client->groups, call->subject)
+                                       : NULL;
+}
+
+trp_hubc_call_t *trp_hubc_pending_first(troupe_hub_client_t *client)
+{
+    trp_node_link_t *link = trp_list_first(&client->waiting);
+    return link != NULL ? pending_of_link(link) : NULL;
+}
+
+trp_hubc_call_t *trp_hubc_pending_find(const troupe_hub_client_t *client, const char *id)
+{
+    trp_table_entry_t *entry = trp_table_find(&client->sent, id, strlen(id));
+    trp_hubc_call_t *call = entry != NULL ? pending_of_entry(entry) : NULL;
+    return call != client->socket.command ? call : NULL; /* The id of that was never sent. */
+}
+
+bool trp_hubc_pending_is_blocked(const trp_hubc_call_t *call)
+{
+    const trp_hubc_group_t *group = pending_group(call);
+    return group != NULL && group->call != NULL;
+}
+
+/* ---- phases ---------------------------------------------------------------------------------- */
+
+static void pending_enter(trp_hubc_call_t *call, troupe_hub_phase_t phase, uint32_t timeout_ms)
+{
+    call->phase = phase;
+    trp_alarm_set(call->client->d, &call->alarm, trp_clock_now() + trp_clock_from_ms(timeout_ms));
+}
+
+static void pending_leave(trp_hubc_call_t *call)
+{
+    troupe_hub_client_t *client = call->client;
+    trp_alarm_cancel(client->d, &call->alarm);
+    if (call->phase == TROUPE_HUB_PHASE_ANSWER) {
+        trp_table_remove(&client->sent, &call->entry);
+    } else if (trp_list_is_linked(&call->link)) {
+        trp_list_remove(&call->link);
+    }
+    if (client->socket.command == call) {
+        client->socket.command = NULL;
+    }
+}
+
+void trp_hubc_pending_wait(trp_hubc_call_t *call)
+{
+    trp_node_link_t *end = &call->client->waiting.head;
+    trp_node_link_t *place = end;
+    while (place->prev != end && pending_of_link(place->prev)->turn > call->turn) {
+        place = place->prev;
+    }
+    trp_list_insert_before(place, &call->link);
+    pending_enter(call, TROUPE_HUB_PHASE_WAIT, call->wait_ms);
+}
+
+static troupe_err_t pending_write(trp_hubc_call_t *call)
+{
+    troupe_hub_client_t *client = call->client;
+    size_t size = trp_text_format(call->id, sizeof(call->id), "%" PRIu64, ++client->ids);
+    troupe_err_t err = trp_table_add(&client->sent, &call->entry, call->id, size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_hubc_wire_send(call);
+    if (err != TROUPE_OK) {
+        trp_table_remove(&client->sent, &call->entry);
+    }
+    return err;
+}
+
+static troupe_err_t pending_write_for_group(trp_hubc_call_t *call)
+{
+    trp_hubc_group_t *group = NULL;
+    troupe_err_t err = trp_hubc_groups_enter(&call->client->groups, call->subject, &group);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (trp_hubc_is_position(&group->position)) {
+        call->after = group->position;
+    }
+    err = pending_write(call);
+    if (err == TROUPE_OK) {
+        group->position = call->after;
+        trp_hubc_group_begin(group, call);
+    }
+    return err;
+}
+
+troupe_err_t trp_hubc_pending_send(trp_hubc_call_t *call)
+{
+    TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_WAIT);
+    troupe_err_t err =
+        pending_changes_group(call) ? pending_write_for_group(call) : pending_write(call);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    pending_leave(call);
+    pending_enter(call, TROUPE_HUB_PHASE_ANSWER, call->answer_ms);
+    call->was_sent = true;
+    if (trp_hubc_call_is_command(call)) {
+        call->client->socket.command = call;
+    }
+    return TROUPE_OK;
+}
+
+/* ---- what an end means ----------------------------------------------------------------------- */
+
+/* When its own `auth:` is refused the token stays: it never becomes anonymous unasked. */
+static void pending_settle_token(const trp_hubc_call_t *call, troupe_err_t error)
+{
+    troupe_hub_client_t *client = call->client;
+    bool is_refused = error == TROUPE_EAUTH && call->phase == TROUPE_HUB_PHASE_ANSWER;
+    if (call->kind == TROUPE_HUB_CALL_LOGOUT || (is_refused && !trp_hubc_call_is_own(call))) {
+        client->token[0] = '\0';
+        client->is_logged_out = true;
+    } else if (error == TROUPE_OK && !call->is_overruled) {
+        (void)trp_text_copy(client->token, sizeof(client->token), call->subject);
+        client->is_logged_out = false;
+    }
+}
+
+/* Of a group that the program has not joined, the client only wanted what it had missed. */
+static void pending_tell_refusal(const trp_hubc_call_t *call, const trp_hubc_group_t *group,
+                                 const char *code)
+{
+    if (group->is_joined || trp_hubc_call_is_own(call) || trp_hubc_is_position(&group->early)) {
+        troupe_hub_event_t event =
+            trp_hubc_event_make(group->is_joined ? TROUPE_HUB_EVENT_LEFT : TROUPE_HUB_EVENT_GAP);
+        event.group = group->name;
+        event.reason = TROUPE_ERAISED;
+        event.text = code;
+        trp_hubc_tell(call->client, &event);
+    }
+}
+
+static void pending_settle_join(const trp_hubc_call_t *call, trp_hubc_group_t *group,
+                                const trp_hubc_outcome_t *outcome)
+{
+    trp_hubc_groups_t *groups = &call->client->groups;
+    if (outcome->error == TROUPE_OK) {
+        troupe_hub_position_t answer = trp_hubc_wire_position(outcome->data);
+        group->is_joined |= !trp_hubc_call_is_own(call) && !call->is_overruled;
+        trp_hubc_group_end(groups, group, &answer);
+    } else if (outcome->error == TROUPE_ERAISED) {
+        pending_tell_refusal(call, group, outcome->text);
+        trp_hubc_groups_remove(groups, group);
+    } else {
+        trp_hubc_group_end(groups, group, NULL);
+    }
+}
+
+static void pending_overrule(const trp_hubc_call_t *call, trp_hubc_call_t *other)
+{
+    bool is_opposite =
+        call->kind == TROUPE_HUB_CALL_LOGOUT
+            ? other->kind == TROUPE_HUB_CALL_AUTHENTICATE
+            : other->kind == TROUPE_HUB_CALL_JOIN && strcmp(other->subject, call->subject) == 0;
+    other->is_overruled |= is_opposite && other->turn < call->turn;
+}
+
+/* A LOGOUT or LEAVE holds however it ends, even if that is before the calls ahead of it. */
+static void pending_overrule_earlier(const trp_hubc_call_t *call)
+{
+    TRP_TABLE_FOREACH (entry, &call->client->sent) {
+        pending_overrule(call, pending_of_entry(entry));
+    }
+    TRP_LIST_FOREACH_SAFE (link, &call->client->waiting) {
+        pending_overrule(call, pending_of_link(link));
+    }
+}
+
+/* An attempt is over. */
+static void pending_settle(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+{
+    trp_hubc_group_t *group = pending_group(call);
+    pending_leave(call);
+    if (call->kind == TROUPE_HUB_CALL_LOGOUT || call->kind == TROUPE_HUB_CALL_LEAVE) {
+        pending_overrule_earlier(call);
+    }
+    if (trp_hubc_call_is_command(call)) {
+        pending_settle_token(call, outcome->error);
+    } else if (group != NULL && call->kind == TROUPE_HUB_CALL_LEAVE) {
+        trp_hubc_groups_remove(&call->client->groups, group);
+    } else if (group != NULL && group->call == call) {
+        pending_settle_join(call, group, outcome);
+    }
+}
+
+/* ---- ends ------------------------------------------------------------------------------------ */
+
+void trp_hubc_pending_retry(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+{
+    TRP_ASSERT(call->phase == TROUPE_HUB_PHASE_ANSWER);
+    if (call->retries == 0) {
+        trp_hubc_pending_end(call, outcome);
+        return;
+    }
+    call->retries--;
+    pending_settle(call, outcome);
+    trp_hubc_pending_wait(call);
+}
+
+void trp_hubc_pending_retry_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome)
+{
+    TRP_TABLE_FOREACH (entry, &client->sent) {
+        trp_hubc_pending_retry(pending_of_entry(entry), outcome);
+    }
+}
+
+void trp_hubc_pending_end(trp_hubc_call_t *call, const trp_hubc_outcome_t *outcome)
+{
+    pending_settle(call, outcome);
+    trp_hubc_call_reply(call->client->d, call, outcome);
+}
+
+void trp_hubc_pending_end_all(troupe_hub_client_t *client, const trp_hubc_outcome_t *outcome)
+{
+    TRP_TABLE_FOREACH (entry, &client->sent) {
+        trp_hubc_pending_end(pending_of_entry(entry), outcome);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &client->waiting) {
+        trp_hubc_pending_end(pending_of_link(link), outcome);
+    }
+}

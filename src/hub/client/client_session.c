@@ -1,0 +1,289 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A session that the client has let go of lives on for a moment, perhaps beside the next one: each
+ * callback first looks whether it is still the client's. */
+
+#include "hub/client/client_session.h"
+
+#include <string.h>
+
+#include <troupe/offload.h>
+
+#include "actor/memory/cell.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "hub/client/client_driver.h"
+#include "hub/client/client_events.h"
+#include "hub/client/client_pending.h"
+#include "hub/client/client_wire.h"
+#include "hub/codec/json.h"
+
+typedef struct session {
+    troupe_hub_client_t *client; /* Reference. */
+} session_t;
+
+/* ---- renewing the token ---------------------------------------------------------------------- */
+
+typedef struct renewal {
+    troupe_hub_client_t *client; /* Reference. */
+    char token[TROUPE_HUB_TOKEN_SIZE];
+} renewal_t;
+
+static void renewal_free(renewal_t *renewal)
+{
+    trp_hubc_unref(renewal->client);
+    trp_free(renewal);
+}
+
+static troupe_err_t renewal_work(void *context)
+{
+    renewal_t *renewal = context;
+    const troupe_hub_client_options_t *options = &renewal->client->options;
+    troupe_err_t err = options->renew_token(options->context, renewal->token);
+    return err == TROUPE_OK && !trp_hubc_is_token(renewal->token) ? TROUPE_EINVAL : err;
+}
+
+static void renewal_fail(troupe_hub_client_t *client, troupe_err_t error)
+{
+    char text[TROUPE_PROBLEM_SIZE];
+    trp_text_format(text, sizeof(text), "renew_token has failed: %s", troupe_err_name(error));
+    if (error == TROUPE_EAUTH) {
+        trp_hubc_halt(client, error, text);
+    } else {
+        trp_hubc_drop(client, text);
+    }
+}
+
+static troupe_err_t renewal_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                                 void *context)
+{
+    (void)state;
+    renewal_t *renewal = context;
+    troupe_hub_client_t *client = renewal->client;
+    bool is_wanted = self != NULL && self == client->socket.session;
+    if (is_wanted && result == TROUPE_OK) {
+        (void)trp_text_copy(client->token, sizeof(client->token), renewal->token);
+        client->socket.is_renewing = false;
+        trp_hubc_pump(client);
+    } else if (is_wanted) {
+        renewal_fail(client, result);
+    }
+    renewal_free(renewal);
+    return TROUPE_OK;
+}
+
+static troupe_err_t renewal_begin(troupe_hub_client_t *client)
+{
+    renewal_t *renewal = trp_alloc(sizeof(*renewal));
+    if (renewal == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    renewal->client = trp_hubc_ref(client);
+    memcpy(renewal->token, client->token, sizeof(renewal->token));
+    client->socket.is_renewing = true;
+    troupe_err_t err = troupe_offload(client->socket.session, renewal_work, renewal_done, renewal);
+    if (err != TROUPE_OK) {
+        renewal_free(renewal);
+    }
+    return err;
+}
+
+/* Not if the program is about to say who it is. */
+static bool renewal_is_needed(troupe_hub_client_t *client)
+{
+    const trp_hubc_call_t *first = trp_hubc_pending_first(client);
+    return client->options.renew_token != NULL && !client->is_logged_out &&
+           (first == NULL || !trp_hubc_call_is_command(first));
+}
+
+/* ---- hearing --------------------------------------------------------------------------------- */
+
+static troupe_err_t hear_command(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+{
+    trp_hubc_call_t *call = client->socket.command;
+    if (call == NULL || call->kind != heard->command) {
+        return TROUPE_EPROTOCOL;
+    }
+    if (heard->outcome.error != TROUPE_OK && trp_hubc_call_is_own(call)) {
+        trp_hubc_halt(client, heard->outcome.error, heard->outcome.text);
+        return TROUPE_OK;
+    }
+    client->socket.is_greeted = true;
+    trp_hubc_groups_rejoin(&client->groups);
+    trp_hubc_pending_end(call, &heard->outcome);
+    return TROUPE_OK;
+}
+
+static void hear_answer(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+{
+    trp_hubc_call_t *call = trp_hubc_pending_find(client, heard->id);
+    if (call != NULL) {
+        trp_hubc_pending_end(call, &heard->outcome);
+        return;
+    }
+    trp_hubc_lock(client);
+    client->info.late_answers++;
+    trp_hubc_unlock(client);
+}
+
+static troupe_err_t hear_event(troupe_hub_client_t *client, const troupe_hub_event_t *event)
+{
+    if (trp_hubc_is_position(&event->position)) {
+        trp_hubc_group_t *group = NULL;
+        troupe_err_t err = trp_hubc_groups_enter(&client->groups, event->group, &group);
+        if (err != TROUPE_OK || !trp_hubc_group_take(&client->groups, group, event)) {
+            return err;
+        }
+    }
+    if (strcmp(event->action, "@skip") != 0) {
+        trp_hubc_tell(client, event);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t hear_any(troupe_hub_client_t *client, const trp_hubc_heard_t *heard)
+{
+    switch (heard->kind) {
+    case TRP_HUBC_HEARD_COMMAND:
+        return hear_command(client, heard);
+    case TRP_HUBC_HEARD_EVENT:
+        return hear_event(client, &heard->event);
+    case TRP_HUBC_HEARD_ANSWER:
+        hear_answer(client, heard);
+        break;
+    case TRP_HUBC_HEARD_PONG:
+        break;
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t hear_message(troupe_hub_client_t *client, troupe_text_t text, bool is_binary)
+{
+    trp_hubc_heard_t heard;
+    trp_buf_t scratch;
+    trp_buf_init(&scratch, (size_t)client->options.message_size_max * TRP_HUB_ESCAPE_SIZE);
+    troupe_err_t err = trp_hubc_wire_read(text, is_binary, &scratch, &heard);
+    if (err == TROUPE_OK) {
+        err = hear_any(client, &heard);
+    }
+    trp_buf_fini(&scratch);
+    return err;
+}
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static troupe_websocket_info_t session_websocket(troupe_actor_t *self)
+{
+    troupe_websocket_info_t info = {.size = sizeof(info)};
+    troupe_err_t err = troupe_websocket_get(self, &info);
+    TRP_ASSERT(err == TROUPE_OK);
+    return info;
+}
+
+static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
+{
+    session_t *own = state;
+    troupe_hub_client_t *client = trp_hubc_ref(*(troupe_hub_client_t *const *)args);
+    own->client = client;
+    if (!troupe_ref_equal(troupe_parent(self), client->connector)) {
+        return troupe_session_close(self);
+    }
+    TRP_ASSERT(client->socket.session == NULL);
+    client->socket.session = self;
+    client->socket.is_msgpack = session_websocket(self).subprotocol.size > 0; /* One is offered. */
+    trp_hubc_groups_rejoin(&client->groups);
+    troupe_err_t err = renewal_is_needed(client) ? renewal_begin(client) : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        renewal_fail(client, err);
+    }
+    trp_hubc_pump(client);
+    return TROUPE_OK;
+}
+
+/* What is no hub would be none the next time either. */
+static troupe_err_t session_refuse(troupe_hub_client_t *client, uint32_t code, const char *text)
+{
+    troupe_err_t err = troupe_websocket_close(client->socket.session, code, NULL);
+    client->socket.session = NULL;
+    trp_hubc_halt(client, TROUPE_EPROTOCOL, text);
+    return err;
+}
+
+static troupe_err_t session_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    troupe_hub_client_t *client = ((session_t *)state)->client;
+    bool is_binary = message->type.id == TROUPE_TYPE_BYTES.id;
+    if (self != client->socket.session || !message->is_frame) {
+        return TROUPE_OK;
+    }
+    if (is_binary && !client->socket.is_msgpack) {
+        return session_refuse(client, TROUPE_CLOSE_UNSUPPORTED, "binary where JSON is spoken");
+    }
+    troupe_err_t err =
+        hear_message(client, (troupe_text_t){message->body, message->size}, is_binary);
+    if (err == TROUPE_EPROTOCOL) {
+        return session_refuse(client, TROUPE_CLOSE_PROTOCOL,
+                              "a message is neither an envelope nor the answer to a command");
+    }
+    if (err != TROUPE_OK) {
+        trp_hubc_drop(client, troupe_err_text(err));
+    }
+    trp_hubc_pump(client);
+    return TROUPE_OK;
+}
+
+static void session_report_loss(troupe_actor_t *self, troupe_hub_client_t *client,
+                                troupe_session_end_t end)
+{
+    char text[TROUPE_PROBLEM_SIZE];
+    uint32_t code = session_websocket(self).close_code;
+    if (code != 0) {
+        trp_text_format(text, sizeof(text), "the hub has closed with %u", (unsigned)code);
+    } else {
+        trp_text_format(text, sizeof(text), "the connection has ended: %s",
+                        end == TROUPE_SESSION_BY_CLIENT ? "by the hub"
+                                                        : troupe_session_end_name(end));
+    }
+    trp_hubc_drop(client, text);
+}
+
+static void session_report_end(troupe_actor_t *self, troupe_hub_client_t *client)
+{
+    troupe_session_info_t info = {.size = sizeof(info)};
+    troupe_err_t err = troupe_session_get(self, &info);
+    TRP_ASSERT(err == TROUPE_OK);
+    if (info.end == TROUPE_SESSION_DRAINED) {
+        trp_hubc_halt(client, TROUPE_ESTOPPED, "the node stops");
+    } else if (info.end == TROUPE_SESSION_BAD_FRAME) {
+        trp_hubc_halt(client, TROUPE_EPROTOCOL, "a frame is none of WebSocket");
+    } else if (info.end == TROUPE_SESSION_FRAME_LARGE) { /* A replay would bring it again. */
+        trp_hubc_halt(client, TROUPE_ETOOBIG, "the hub has sent more than message_size_max");
+    } else {
+        session_report_loss(self, client, info.end);
+    }
+}
+
+/* When the keeper stops, it is for that to tell. */
+static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    troupe_hub_client_t *client = ((session_t *)state)->client;
+    if (self == client->socket.session) {
+        client->socket.session = NULL;
+        if ((client->keeper->flags & TRP_CELL_STOPPING) == 0) {
+            session_report_end(self, client);
+        }
+    }
+    trp_hubc_unref(client);
+}
+
+const troupe_behavior_t trp_hubc_session_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "hub.client.session",
+    .state_size = sizeof(session_t),
+    .init = session_init,
+    .receive = session_receive,
+    .stop = session_stop,
+};

@@ -1,0 +1,59 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/client/client_state.h"
+
+#include "base/memory.h"
+
+troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client)
+{
+    troupe_hub_client_t *client = trp_calloc(1, sizeof(*client));
+    troupe_err_t err = client != NULL ? trp_space_wait_init(&client->room) : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(client);
+        return err;
+    }
+    client->runtime = runtime;
+    client->refs = 1;
+    client->info.size = sizeof(client->info);
+    trp_list_init(&client->queue.events);
+    trp_list_init(&client->waiting);
+    trp_table_init(&client->sent, runtime->uid, SIZE_MAX); /* Calls and groups have the bounds. */
+    trp_hubc_groups_init(&client->groups, runtime->uid);
+    *ret_client = client;
+    return TROUPE_OK;
+}
+
+static void client_free(troupe_hub_client_t *client)
+{
+    TRP_ASSERT(client->info.pending == 0);
+    TRP_LIST_FOREACH_SAFE (at, &client->queue.events) {
+        trp_free(TRP_CONTAINER_OF(at, trp_hubc_queued_t, link));
+    }
+    trp_hubc_groups_fini(&client->groups);
+    trp_table_fini(&client->sent);
+    trp_space_wait_fini(&client->room);
+    trp_free(client->headers);
+    trp_free(client);
+}
+
+troupe_hub_client_t *trp_hubc_ref(troupe_hub_client_t *client)
+{
+    trp_hubc_lock(client);
+    client->refs++;
+    trp_hubc_unlock(client);
+    return client;
+}
+
+void trp_hubc_unref(troupe_hub_client_t *client)
+{
+    trp_hubc_lock(client);
+    uint32_t refs = --client->refs;
+    if (refs == 1) { /* Under the lock, for who waits in troupe_hub_client_close frees it. */
+        (void)pthread_cond_broadcast(&client->room.changed);
+    }
+    trp_hubc_unlock(client);
+    if (refs == 0) {
+        client_free(client);
+    }
+}

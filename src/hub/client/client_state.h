@@ -1,0 +1,99 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a client of a hub ("hubc" in the names of its parts) is made of.
+ *
+ *     any thread --- a call, as a task ---> the client's dispatcher: waiting -> sent -> reply
+ *                <-- events, by the queue --      keeper -> connector -> session
+ *
+ * The three are actors, parent and child. They and the tasks run on one dispatcher, so all but a
+ * few words need no lock, and a call reaches the socket without passing a mailbox. The program's
+ * callbacks can only post further tasks: nothing changes under the code that calls them.
+ *
+ * Thread rule: see the fields; the functions, any thread. */
+
+#ifndef TROUPE_HUB_CLIENT_CLIENT_STATE_H
+#define TROUPE_HUB_CLIENT_CLIENT_STATE_H
+
+#include <troupe/hub_client.h>
+
+#include "base/list.h"
+#include "base/space_wait.h"
+#include "hub/client/client_groups.h"
+#include "hub/client/client_url.h"
+#include "net/gateway/connector/connector.h"
+
+typedef struct trp_hubc_call trp_hubc_call_t;
+
+/* The connection of the moment; zeroed when there is none. */
+typedef struct trp_hubc_socket {
+    troupe_actor_t *session;
+    trp_hubc_call_t *command; /* Under way. Its answer has no id, so nothing is sent meanwhile. */
+    bool is_msgpack;
+    bool is_renewing; /* The token. */
+    bool is_greeted;  /* A command was answered. */
+} trp_hubc_socket_t;
+
+typedef struct trp_hubc_queue {
+    trp_list_t events;
+    uint32_t len;
+    size_t size;
+    uint64_t lost; /* Since the last that found room. */
+} trp_hubc_queue_t;
+
+struct troupe_hub_client {
+    /* Unchanged once it is open. */
+    trp_runtime_t *runtime;
+    troupe_ref_t ref;                    /* Of the keeper. */
+    troupe_hub_client_options_t options; /* With defaults; of its pointers only the callbacks. */
+    trp_connector_args_t connect;
+    char *headers;
+
+    /* Under the room's mutex. The state is written, and freely read, by the dispatcher alone. */
+    trp_space_wait_t room;
+    uint32_t refs; /* The program's, and one for whatever may still call it back. */
+    bool is_disposed;
+    troupe_hub_client_info_t info;
+    trp_hubc_queue_t queue;
+
+    /* The dispatcher's. */
+    trp_dispatcher_t *d;
+    troupe_actor_t *keeper;
+    troupe_ref_t connector; /* None: it does not connect. */
+    trp_hubc_socket_t socket;
+    trp_hubc_url_t url;
+    char token[TROUPE_HUB_TOKEN_SIZE];
+    bool is_logged_out; /* Said on each socket, as the upgrade may bring a session. */
+    trp_list_t waiting; /* Calls, by their `turn`. */
+    trp_table_t sent;   /* Calls, by their `id`. */
+    uint64_t turns;
+    uint64_t ids;
+    trp_hubc_groups_t groups;
+    troupe_err_t reason; /* Why it is not connected. */
+    troupe_problem_t problem;
+};
+
+static inline void trp_hubc_lock(troupe_hub_client_t *client)
+{
+    (void)pthread_mutex_lock(&client->room.mutex);
+}
+
+static inline void trp_hubc_unlock(troupe_hub_client_t *client)
+{
+    (void)pthread_mutex_unlock(&client->room.mutex);
+}
+
+/* An event in the queue, with its strings behind it. */
+typedef struct trp_hubc_queued {
+    troupe_hub_event_t event; /* First: the program frees it by this. */
+    trp_node_link_t link;
+    uint64_t lost; /* Just before it. */
+    char strings[];
+} trp_hubc_queued_t;
+
+/* With one reference. ENOMEM, ESYSTEM. */
+troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_client);
+troupe_hub_client_t *trp_hubc_ref(troupe_hub_client_t *client);
+void trp_hubc_unref(troupe_hub_client_t *client);
+
+#endif

@@ -1,0 +1,58 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/client/client_url.h"
+
+#include <string.h>
+
+#include "base/text.h"
+
+/* Anything else would end the request's line, or begin a fragment. */
+static bool url_is_encoded(const char *text)
+{
+    while (*text > ' ' && *text <= '~' && *text != '#') {
+        text++;
+    }
+    return *text == '\0';
+}
+
+static bool url_set_address(trp_hubc_url_t *url, const char *authority, size_t size)
+{
+    if (size == 0 || size + sizeof(":443") > sizeof(url->address) ||
+        memchr(authority, '@', size) != NULL) {
+        return false;
+    }
+    bool has_port = authority[size - 1] != ']' && memchr(authority, ':', size) != NULL;
+    const char *port = url->is_secure ? ":443" : ":80";
+    trp_text_format(url->address, sizeof(url->address), "%.*s%s", (int)size, authority,
+                    has_port ? "" : port);
+    return true;
+}
+
+bool trp_hubc_url_parse(const char *text, trp_hubc_url_t *ret_url)
+{
+    ret_url->is_secure = strncmp(text, "wss:", strlen("wss:")) == 0;
+    const char *scheme = ret_url->is_secure ? "wss://" : "ws://";
+    if (strncmp(text, scheme, strlen(scheme)) != 0 || !url_is_encoded(text)) {
+        return false;
+    }
+    const char *authority = text + strlen(scheme);
+    const char *target = authority + strcspn(authority, "/?");
+    if (strlen(target) + sizeof("/") > sizeof(ret_url->target)) {
+        return false;
+    }
+    trp_text_format(ret_url->target, sizeof(ret_url->target), "%s%s", target[0] == '/' ? "" : "/",
+                    target);
+    return url_set_address(ret_url, authority, (size_t)(target - authority));
+}
+
+bool trp_hubc_url_set_query(trp_hubc_url_t *url, const char *query)
+{
+    size_t path_size = strcspn(url->target, "?");
+    size_t room = sizeof(url->target) - path_size;
+    if (!url_is_encoded(query) || strlen(query) + sizeof("?") > room) {
+        return false;
+    }
+    trp_text_format(url->target + path_size, room, "%s%s", query[0] != '\0' ? "?" : "", query);
+    return true;
+}

@@ -1,0 +1,42 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a client says, and what it makes of what it hears: docs/hub-protocol.md. MessagePack is
+ * transcoded here, so that the rest of the client knows JSON alone.
+ *
+ * Thread rule: sending, the client's dispatcher; reading is pure. */
+
+#ifndef TROUPE_HUB_CLIENT_CLIENT_WIRE_H
+#define TROUPE_HUB_CLIENT_CLIENT_WIRE_H
+
+#include "hub/client/client_call.h"
+
+typedef enum trp_hubc_heard_kind {
+    TRP_HUBC_HEARD_PONG,
+    TRP_HUBC_HEARD_COMMAND, /* Its answer: `command` and `outcome`. */
+    TRP_HUBC_HEARD_ANSWER,  /* `id` and `outcome`. */
+    TRP_HUBC_HEARD_EVENT,
+} trp_hubc_heard_kind_t;
+
+/* Points into itself, and into the message or `scratch`. */
+typedef struct trp_hubc_heard {
+    trp_hubc_heard_kind_t kind;
+    troupe_hub_call_kind_t command;
+    trp_hubc_outcome_t outcome;
+    troupe_hub_event_t event;
+    char id[TROUPE_HUB_NAME_SIZE_MAX + 1];
+    char name[TROUPE_HUB_NAME_SIZE_MAX + 1]; /* Of the action, or the error. */
+    char group[TROUPE_HUB_NAME_SIZE_MAX + 1];
+} trp_hubc_heard_t;
+
+/* To the client's socket. ETOOBIG, EBODY, ENOMEM, and the errors of troupe_session_send. */
+troupe_err_t trp_hubc_wire_send(const trp_hubc_call_t *call);
+
+/* A message of the hub; text is UTF-8. EPROTOCOL, ENOMEM. */
+troupe_err_t trp_hubc_wire_read(troupe_text_t message, bool is_binary, trp_buf_t *scratch,
+                                trp_hubc_heard_t *ret_heard);
+
+/* Of the data with which `@join` is answered; none if there is none. */
+troupe_hub_position_t trp_hubc_wire_position(troupe_text_t data);
+
+#endif

@@ -1,0 +1,197 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/codec/broadcast_message.h"
+
+#define ORDER_SIZE (3 * sizeof(uint64_t))
+
+_Static_assert(TROUPE_HUB_NAME_SIZE_MAX <= UINT8_MAX, "a byte says the size of a name");
+
+/* ---- checking -------------------------------------------------------------------------------- */
+
+bool trp_hub_groups_check(const troupe_text_t *groups, size_t len)
+{
+    bool is_good = len <= TROUPE_HUB_GROUPS_MAX && (groups != NULL || len == 0);
+    for (size_t i = 0; is_good && i < len; i++) {
+        is_good = trp_hub_is_name(groups[i]);
+    }
+    return is_good;
+}
+
+/* The names that it goes by. */
+static size_t target_names(const troupe_hub_target_t *target, const troupe_text_t **ret_names)
+{
+    const bool is_union = target->kind == TROUPE_HUB_GROUPS;
+    *ret_names = is_union ? target->groups : &target->id;
+    return is_union ? target->group_len : target->kind != TROUPE_HUB_ALL;
+}
+
+static bool is_name_or_none(troupe_text_t text)
+{
+    return text.size == 0 || trp_hub_is_name(text);
+}
+
+/* A name for everybody is a kind that was forgotten: it must not go to all. */
+bool trp_hub_target_check(const troupe_hub_target_t *target)
+{
+    const troupe_text_t *names = NULL;
+    const size_t len = target_names(target, &names);
+    if (target->kind == TROUPE_HUB_ALL && (target->id.size > 0 || target->group_len > 0)) {
+        return false;
+    }
+    return (unsigned)target->kind <= TROUPE_HUB_GROUPS && trp_hub_groups_check(names, len) &&
+           is_name_or_none(target->except_connection) && is_name_or_none(target->except_session);
+}
+
+/* ---- packing --------------------------------------------------------------------------------- */
+
+static size_t target_size(const troupe_hub_target_t *target)
+{
+    const troupe_text_t *names = NULL;
+    const size_t len = target_names(target, &names);
+    size_t size =
+        3 + target->except_connection.size + target->except_session.size + sizeof(uint16_t);
+    for (size_t i = 0; i < len; i++) {
+        size += 1 + names[i].size;
+    }
+    return size;
+}
+
+/* Room for all was made before. */
+static uint8_t *put(trp_buf_t *out, size_t size)
+{
+    out->size += size;
+    return out->data + out->size - size;
+}
+
+static void put_text(trp_buf_t *out, troupe_text_t text)
+{
+    if (text.size > 0) {
+        memcpy(put(out, text.size), text.data, text.size);
+    }
+}
+
+static void put_name(trp_buf_t *out, troupe_text_t name)
+{
+    *put(out, 1) = (uint8_t)name.size;
+    put_text(out, name);
+}
+
+static void put_target(trp_buf_t *out, const troupe_hub_target_t *target)
+{
+    const troupe_text_t *names = NULL;
+    const size_t len = target_names(target, &names);
+    *put(out, 1) = (uint8_t)target->kind;
+    put_name(out, target->except_connection);
+    put_name(out, target->except_session);
+    trp_store_le16(put(out, sizeof(uint16_t)), (uint16_t)len);
+    for (size_t i = 0; i < len; i++) {
+        put_name(out, names[i]);
+    }
+}
+
+static void put_order(trp_buf_t *out, const trp_hub_order_t *order)
+{
+    const bool has_order = !troupe_ref_is_none(order->collector);
+    *put(out, 1) = has_order;
+    if (has_order) {
+        trp_store_le64(put(out, sizeof(uint64_t)), order->collector.node);
+        trp_store_le64(put(out, sizeof(uint64_t)), order->collector.id);
+        trp_store_le64(put(out, sizeof(uint64_t)), order->token);
+    }
+}
+
+troupe_err_t trp_hub_target_pack(const troupe_hub_target_t *target, trp_buf_t *out)
+{
+    trp_buf_clear(out);
+    troupe_err_t err = trp_buf_reserve(out, target_size(target));
+    if (err == TROUPE_OK) {
+        put_target(out, target);
+    }
+    return err;
+}
+
+troupe_err_t trp_hub_cast_pack(const trp_hub_cast_t *cast, trp_buf_t *out)
+{
+    trp_buf_clear(out);
+    troupe_err_t err = trp_buf_reserve(out, 1 + ORDER_SIZE + target_size(&cast->to) + 1 +
+                                                cast->action.size + cast->data.size);
+    if (err == TROUPE_OK) {
+        put_order(out, &cast->order);
+        put_target(out, &cast->to);
+        put_name(out, cast->action);
+        put_text(out, cast->data);
+    }
+    return err;
+}
+
+/* ---- unpacking ------------------------------------------------------------------------------- */
+
+static bool take_name(trp_view_t *bytes, troupe_text_t *ret_name)
+{
+    uint8_t size = 0;
+    trp_view_t name;
+    if (trp_view_take_u8(bytes, &size) != TROUPE_OK ||
+        trp_view_take_view(bytes, size, &name) != TROUPE_OK) {
+        return false;
+    }
+    *ret_name = trp_hub_text(name);
+    return true;
+}
+
+static bool take_target(trp_view_t *bytes, trp_hub_names_t *names, troupe_hub_target_t *ret_target)
+{
+    troupe_hub_target_t target = {.kind = TROUPE_HUB_ALL};
+    uint8_t kind = 0;
+    uint16_t len = 0;
+    bool is_good = trp_view_take_u8(bytes, &kind) == TROUPE_OK &&
+                   take_name(bytes, &target.except_connection) &&
+                   take_name(bytes, &target.except_session) &&
+                   trp_view_take_u16(bytes, &len) == TROUPE_OK &&
+                   len <= (kind == TROUPE_HUB_GROUPS ? TROUPE_HUB_GROUPS_MAX : 1);
+    troupe_text_t *items = &target.id;
+    if (kind == TROUPE_HUB_GROUPS) {
+        items = names->items;
+        target.groups = items;
+        target.group_len = len;
+    }
+    for (size_t i = 0; is_good && i < len; i++) {
+        is_good = take_name(bytes, &items[i]);
+    }
+    target.kind = (troupe_hub_target_kind_t)kind;
+    *ret_target = target;
+    return is_good && trp_hub_target_check(&target);
+}
+
+static bool take_order(trp_view_t *bytes, trp_hub_order_t *ret_order)
+{
+    uint8_t has_order = 0;
+    const uint8_t *at = NULL;
+    *ret_order = (trp_hub_order_t){.token = 0};
+    if (trp_view_take_u8(bytes, &has_order) != TROUPE_OK || has_order > 1 ||
+        trp_view_take(bytes, has_order * ORDER_SIZE, &at) != TROUPE_OK) {
+        return false;
+    }
+    if (has_order != 0) {
+        *ret_order =
+            (trp_hub_order_t){{trp_load_le64(at), trp_load_le64(at + 8)}, trp_load_le64(at + 16)};
+    }
+    return true;
+}
+
+bool trp_hub_target_unpack(trp_view_t bytes, trp_hub_names_t *names,
+                           troupe_hub_target_t *ret_target)
+{
+    return take_target(&bytes, names, ret_target) && bytes.size == 0;
+}
+
+bool trp_hub_cast_unpack(trp_view_t bytes, trp_hub_names_t *names, trp_hub_cast_t *ret_cast)
+{
+    if (!take_order(&bytes, &ret_cast->order) || !take_target(&bytes, names, &ret_cast->to) ||
+        !take_name(&bytes, &ret_cast->action)) {
+        return false;
+    }
+    ret_cast->data = trp_hub_text(bytes);
+    return trp_hub_is_name(ret_cast->action) &&
+           (bytes.size == 0 || trp_hub_json_check(ret_cast->data));
+}

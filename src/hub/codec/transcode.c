@@ -1,0 +1,246 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/codec/transcode.h"
+
+#include <inttypes.h>
+#include <math.h>
+
+#include "base/utf8.h"
+#include "contract/base64.h"
+#include "contract/float_text.h"
+#include "contract/json_token.h"
+#include "contract/msgpack_read.h"
+#include "contract/msgpack_write.h"
+
+#define ENVELOPE_DEPTH_MAX (TRP_HUB_DEPTH_MAX + 1) /* It bounds both recursions. */
+
+/* ---- to JSON --------------------------------------------------------------------------------- */
+
+typedef struct unpacker {
+    const uint8_t *at;
+    const uint8_t *end;
+    trp_buf_t *out;
+} unpacker_t;
+
+static troupe_err_t unpack_value(unpacker_t *from, uint32_t depth);
+
+/* Goes on at what a reader has returned, if that has found its kind. */
+static bool unpack_took(unpacker_t *from, const uint8_t *next)
+{
+    from->at = next != NULL ? next : from->at;
+    return next != NULL;
+}
+
+static troupe_err_t unpack_text(unpacker_t *from)
+{
+    size_t size = 0;
+    if (!unpack_took(from, trp_msgpack_read_text(from->at, from->end, &size)) ||
+        !trp_utf8_check(from->at - size, size)) {
+        return TROUPE_EBODY;
+    }
+    return trp_hub_json_quote(from->out, (troupe_text_t){(const char *)from->at - size, size});
+}
+
+static troupe_err_t write_base64(trp_buf_t *out, const uint8_t *data, size_t size)
+{
+    troupe_err_t err = trp_buf_append_u8(out, '"');
+    for (size_t i = 0; err == TROUPE_OK && i < size; i += 3) {
+        char digits[4];
+        trp_base64_encode(data + i, size - i, digits);
+        err = trp_buf_append(out, digits, sizeof(digits));
+    }
+    return err == TROUPE_OK ? trp_buf_append_u8(out, '"') : err;
+}
+
+static troupe_err_t write_real(trp_buf_t *out, double real)
+{
+    char digits[TRP_FLOAT_TEXT_SIZE];
+    return isfinite(real) ? trp_buf_append(out, digits, trp_float_text_format(real, false, digits))
+                          : TROUPE_EBODY;
+}
+
+static troupe_err_t unpack_scalar(unpacker_t *from)
+{
+    trp_msgpack_integer_t integer = {0, false};
+    double real = 0;
+    size_t size = 0;
+    bool is_true = false;
+    if (unpack_took(from, trp_msgpack_read_integer(from->at, from->end, &integer))) {
+        return integer.is_negative ? trp_buf_append_format(from->out, "-%" PRIu64, 0 - integer.bits)
+                                   : trp_buf_append_format(from->out, "%" PRIu64, integer.bits);
+    }
+    if (unpack_took(from, trp_msgpack_read_real(from->at, from->end, &real))) {
+        return write_real(from->out, real);
+    }
+    if (unpack_took(from, trp_msgpack_read_bool(from->at, from->end, &is_true))) {
+        return trp_buf_append_string(from->out, is_true ? "true" : "false");
+    }
+    if (unpack_took(from, trp_msgpack_read_bytes(from->at, from->end, &size))) {
+        return write_base64(from->out, from->at - size, size);
+    }
+    if (trp_msgpack_is_nil(from->at, from->end)) {
+        from->at++;
+        return trp_buf_append_string(from->out, "null");
+    }
+    return unpack_text(from);
+}
+
+static troupe_err_t unpack_key(unpacker_t *from)
+{
+    troupe_err_t err = unpack_text(from);
+    return err == TROUPE_OK ? trp_buf_append_u8(from->out, ':') : err;
+}
+
+static troupe_err_t unpack_members(unpacker_t *from, uint32_t depth, uint32_t len, bool is_map)
+{
+    troupe_err_t err = trp_buf_append_u8(from->out, is_map ? '{' : '[');
+    for (uint32_t i = 0; err == TROUPE_OK && i < len; i++) {
+        err = i > 0 ? trp_buf_append_u8(from->out, ',') : TROUPE_OK;
+        if (err == TROUPE_OK && is_map) {
+            err = unpack_key(from);
+        }
+        if (err == TROUPE_OK) {
+            err = unpack_value(from, depth);
+        }
+    }
+    return err == TROUPE_OK ? trp_buf_append_u8(from->out, is_map ? '}' : ']') : err;
+}
+
+static troupe_err_t unpack_value(unpacker_t *from, uint32_t depth)
+{
+    uint32_t len = 0;
+    const bool is_map = unpack_took(from, trp_msgpack_read_map(from->at, from->end, &len));
+    if (!is_map && !unpack_took(from, trp_msgpack_read_list(from->at, from->end, &len))) {
+        return unpack_scalar(from);
+    }
+    return depth > 0 ? unpack_members(from, depth - 1, len, is_map) : TROUPE_EBODY;
+}
+
+troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
+{
+    if (packed.size == 0) {
+        return TROUPE_EBODY;
+    }
+    unpacker_t from = {packed.data, packed.data + packed.size, out};
+    troupe_err_t err = unpack_value(&from, ENVELOPE_DEPTH_MAX);
+    return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
+}
+
+/* ---- to MessagePack -------------------------------------------------------------------------- */
+
+static troupe_err_t pack_value(trp_json_t *json, uint32_t depth, trp_buf_t *out);
+
+/* JSON does not say beforehand how much comes: a head is put before what was written from `begin`
+ * on. */
+static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
+                              size_t (*write)(uint8_t *room, uint32_t count), size_t count)
+{
+    uint8_t head[TRP_MSGPACK_HEAD_SIZE_MAX];
+    const size_t size = write(head, (uint32_t)count);
+    troupe_err_t err = trp_buf_reserve(out, size);
+    if (err == TROUPE_OK) {
+        memmove(out->data + begin + size, out->data + begin, out->size - begin);
+        memcpy(out->data + begin, head, size);
+        out->size += size;
+    }
+    return err;
+}
+
+static troupe_err_t pack_string(trp_json_t *json, trp_buf_t *out)
+{
+    trp_json_string_t string;
+    troupe_err_t err = trp_json_take_string(json, &string)
+                           ? trp_buf_reserve(out, string.raw.size + 1)
+                           : TROUPE_EBODY;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const size_t size = trp_json_unescape(&string, (char *)out->data + out->size);
+    out->size += size;
+    return pack_head(out, out->size - size, trp_msgpack_text, size);
+}
+
+/* Whole numbers stay exact as far as 64 bits go. Returns the size. */
+static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX])
+{
+    uint64_t bits = 0;
+    double real = 0;
+    if (trp_hub_json_u64(text, &bits)) {
+        return trp_msgpack_unsigned(room, bits);
+    }
+    if (text.data[0] == '-' &&
+        trp_hub_json_u64((troupe_text_t){text.data + 1, text.size - 1}, &bits) &&
+        bits - 1 <= INT64_MAX) {
+        return trp_msgpack_signed(room, -(int64_t)(bits - 1) - 1);
+    }
+    if (!trp_float_text_parse(text.data, text.size, &real) || !isfinite(real)) {
+        room[0] = TRP_MSGPACK_NIL; /* What JavaScript makes of 1e999, too. */
+        return 1;
+    }
+    memcpy(&bits, &real, sizeof(bits));
+    return trp_msgpack_f64(room, bits);
+}
+
+static troupe_err_t pack_scalar(trp_json_t *json, trp_buf_t *out)
+{
+    uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX];
+    const char *begin = json->at;
+    if (!trp_json_skip(json, 0)) {
+        return TROUPE_EBODY;
+    }
+    if (*begin == 'n') {
+        return trp_buf_append_u8(out, TRP_MSGPACK_NIL);
+    }
+    const size_t size = *begin == 't' || *begin == 'f'
+                            ? trp_msgpack_bool(room, *begin == 't')
+                            : number_pack((troupe_text_t){begin, (size_t)(json->at - begin)}, room);
+    return trp_buf_append(out, room, size);
+}
+
+static troupe_err_t pack_key(trp_json_t *json, trp_buf_t *out)
+{
+    troupe_err_t err = pack_string(json, out);
+    return err != TROUPE_OK || trp_json_take(json, ':') ? err : TROUPE_EBODY;
+}
+
+static troupe_err_t pack_members(trp_json_t *json, uint32_t depth, bool is_map, trp_buf_t *out)
+{
+    const char close = is_map ? '}' : ']';
+    const size_t begin = out->size;
+    size_t len = 0;
+    for (bool has_more = trp_json_peek(json) != close; has_more;
+         has_more = trp_json_take(json, ',')) {
+        troupe_err_t err = is_map ? pack_key(json, out) : TROUPE_OK;
+        if (err == TROUPE_OK) {
+            err = pack_value(json, depth, out);
+        }
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        len++;
+    }
+    return trp_json_take(json, close)
+               ? pack_head(out, begin, is_map ? trp_msgpack_map : trp_msgpack_list, len)
+               : TROUPE_EBODY;
+}
+
+static troupe_err_t pack_value(trp_json_t *json, uint32_t depth, trp_buf_t *out)
+{
+    const bool is_map = trp_json_take(json, '{');
+    if (is_map || trp_json_take(json, '[')) {
+        return depth > 0 ? pack_members(json, depth - 1, is_map, out) : TROUPE_EBODY;
+    }
+    return trp_json_peek(json) == '"' ? pack_string(json, out) : pack_scalar(json, out);
+}
+
+troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
+{
+    if (json.size == 0) {
+        return TROUPE_EBODY;
+    }
+    trp_json_t from = {json.data, json.data + json.size};
+    troupe_err_t err = pack_value(&from, ENVELOPE_DEPTH_MAX, out);
+    (void)trp_json_peek(&from);
+    return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
+}

@@ -1,0 +1,156 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/auth.h"
+
+#include "hub/broadcast/membership.h"
+#include "hub/connection/call.h"
+#include "hub/connection/output.h"
+
+#define HTTP_UNAUTHORIZED 401u
+
+bool trp_hub_connection_check(trp_hub_connection_t *connection, const char *step, troupe_err_t err)
+{
+    if (err != TROUPE_OK) {
+        const bool is_overload = err == TROUPE_ENOMEM || err == TROUPE_EOVERLOAD;
+        TRP_HUB_LOG(connection->shard, TROUPE_LOG_ERROR, "connection.failed",
+                    "connection=%s step=%s error=%s", connection->id, step, troupe_err_name(err));
+        trp_hub_output_close(connection, is_overload ? TROUPE_CLOSE_TRY_LATER : TROUPE_CLOSE_FAILED,
+                             "");
+    }
+    return err == TROUPE_OK;
+}
+
+static bool connection_identify(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
+{
+    return trp_hub_connection_check(connection, "session",
+                                    trp_hub_membership_identify(connection, identity));
+}
+
+static bool connection_hook(trp_hub_connection_t *connection, const char *name,
+                            troupe_err_t (*hook)(troupe_actor_t *self, void *context))
+{
+    return hook == NULL ||
+           trp_hub_connection_check(connection, name,
+                                    hook(connection->self, connection->hub->options.context));
+}
+
+static void authenticator_ask(trp_hub_call_t *call, troupe_text_t token)
+{
+    trp_hub_connection_t *connection = call->connection;
+    /* Its answer ends the identity that it may still be looking at. */
+    trp_hub_identity_t *before = trp_hub_identity_ref(connection->identity);
+    call->request.action = TRP_HUB_TEXT("@auth");
+    call->request.data = token;
+    call->request.context = connection->hub->options.context;
+    connection->is_authenticating = true;
+    trp_hub_call_run(call, connection->hub->options.authenticate);
+    trp_hub_identity_unref(&before);
+}
+
+/* ---- the upgrade ----------------------------------------------------------------------------- */
+
+void trp_hub_auth_open(trp_hub_connection_t *connection, trp_hub_identity_t *identity)
+{
+    const troupe_hub_hooks_t *hooks = &connection->hub->options.hooks;
+    if (!trp_hub_connection_check(connection, "open", trp_hub_membership_begin(connection)) ||
+        !connection_identify(connection, identity)) {
+        return;
+    }
+    connection->is_open = true;
+    trp_hub_count(connection->shard, TRP_HUB_CONNECTIONS, 1);
+    if (connection_hook(connection, "connected", hooks->connected) && identity != NULL) {
+        (void)connection_hook(connection, "authenticated", hooks->authenticated);
+    }
+}
+
+static troupe_err_t upgrade_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
+{
+    trp_hub_connection_t *connection = call->connection;
+    const bool is_excused =
+        result->failure != TROUPE_OK && connection->hub->options.admits_on_failure;
+    connection->is_authenticating = false;
+    call->request.http = NULL; /* It goes with the answer. */
+    if (result->error != NULL && !is_excused) {
+        trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
+        (void)!troupe_websocket_refuse(connection->self, HTTP_UNAUTHORIZED); /* Or it has gone. */
+    } else if (troupe_websocket_accept(connection->self) == TROUPE_OK) {
+        trp_hub_auth_open(connection, call->admitted);
+    } else {
+        troupe_stop(connection->self);
+    }
+    return TROUPE_OK;
+}
+
+void trp_hub_auth_upgrade(trp_hub_connection_t *connection)
+{
+    const troupe_hub_options_t *options = &connection->hub->options;
+    if (options->authenticate == NULL) {
+        trp_hub_auth_open(connection, NULL);
+        return;
+    }
+    char token[TROUPE_HTTP_HEAD_SIZE_MAX]; /* The authenticator may look at it after its answer. */
+    char *room = token;
+    trp_hub_call_t call = trp_hub_call_make(connection, upgrade_finish);
+    call.request.http = troupe_websocket_request(connection->self);
+    authenticator_ask(
+        &call,
+        trp_hub_text_keep(troupe_http_query(call.request.http, options->token_parameter), &room));
+}
+
+/* ---- commands -------------------------------------------------------------------------------- */
+
+static void login_refuse(trp_hub_connection_t *connection)
+{
+    if (!connection->hub->options.keeps_session) {
+        (void)connection_identify(connection, NULL);
+    }
+    trp_hub_count(connection->shard, TRP_HUB_REFUSED, 1);
+    trp_hub_output_say(connection, "auth:failed");
+}
+
+static troupe_err_t login_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
+{
+    (void)result;
+    trp_hub_connection_t *connection = call->connection;
+    connection->is_authenticating = false;
+    if (call->admitted == NULL) {
+        login_refuse(connection);
+    } else if (connection_identify(connection, call->admitted) &&
+               connection_hook(connection, "authenticated",
+                               connection->hub->options.hooks.authenticated)) {
+        trp_hub_output_say(connection, "auth:success");
+    }
+    return TROUPE_OK;
+}
+
+void trp_hub_auth_login(trp_hub_connection_t *connection, troupe_text_t token)
+{
+    if (connection->hub->options.authenticate == NULL) {
+        login_refuse(connection);
+        return;
+    }
+    trp_hub_call_t call = trp_hub_call_make(connection, login_finish);
+    authenticator_ask(&call, token);
+}
+
+void trp_hub_auth_logout(trp_hub_connection_t *connection)
+{
+    (void)connection_identify(connection, NULL);
+    trp_hub_output_say(connection, "logout:success");
+}
+
+void trp_hub_auth_refresh(trp_hub_connection_t *connection, const troupe_hub_session_t *wish)
+{
+    const troupe_hub_session_t *now = trp_hub_identity_session(connection->identity);
+    if (now == NULL || !troupe_text_equal(now->id, wish->id)) {
+        return;
+    }
+    const troupe_hub_session_t next = {now->id, now->user, wish->groups, wish->group_len};
+    trp_hub_identity_t *identity = NULL;
+    if (trp_hub_connection_check(connection, "refresh",
+                                 trp_hub_identity_create(&next, &identity))) {
+        (void)connection_identify(connection, identity);
+    }
+    trp_hub_identity_unref(&identity);
+}

@@ -1,0 +1,86 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/builtin_actions.h"
+
+#include "hub/broadcast/membership.h"
+#include "hub/codec/json.h"
+#include "hub/history/resume.h"
+#include "hub/presence/presence_state.h"
+
+#define BUILTIN_DATA_SIZE_MAX 4096u /* Anybody may send these, and a deferred one is kept. */
+
+static troupe_err_t builtin_refuse(troupe_hub_request_t *request, troupe_hub_error_t error)
+{
+    return troupe_hub_reject(request, request->hub->errors[error], troupe_hub_no_data());
+}
+
+/* Empty: the request names none. */
+static troupe_text_t builtin_group(const troupe_hub_request_t *request,
+                                   char room[TRP_HUB_NAME_ROOM])
+{
+    troupe_text_t value;
+    if (request->data.size > BUILTIN_DATA_SIZE_MAX) {
+        return TRP_HUB_TEXT("");
+    }
+    (void)trp_hub_json_members(request->data, &TRP_HUB_TEXT("group"), 1, &value);
+    const troupe_text_t group = trp_hub_json_name(value, room);
+    return trp_hub_is_name(group) ? group : TRP_HUB_TEXT("");
+}
+
+/* Who is a member by its session alone does not stay one by asking. */
+static troupe_err_t builtin_join(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    const troupe_hub_options_t *options = &request->hub->options;
+    trp_hub_connection_t *connection = trp_hub_connection_of(request->self);
+    trp_hub_resume_t wish;
+    if (group.size == 0 || !trp_hub_resume_parse(request->data, group, &wish)) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    const bool may_join = options->hooks.may_join != NULL &&
+                          options->hooks.may_join(request->self, group, options->context);
+    if (!may_join && !trp_hub_membership_has(connection, group)) {
+        return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+    }
+    troupe_err_t err = may_join ? trp_hub_membership_join(connection, group) : TROUPE_OK;
+    return err == TROUPE_OK ? trp_hub_resume_begin(request, &wish) : err;
+}
+
+static troupe_err_t builtin_leave(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    if (group.size == 0) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    (void)!trp_hub_membership_leave(trp_hub_connection_of(request->self),
+                                    group); /* Twice is once. */
+    return TROUPE_OK;
+}
+
+static troupe_err_t builtin_presence(troupe_hub_request_t *request)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t group = builtin_group(request, room);
+    if (group.size == 0 || !trp_presence_covers(request->hub, group)) {
+        return builtin_refuse(request, TROUPE_HUB_INVALID_REQUEST);
+    }
+    if (!trp_hub_membership_has(trp_hub_connection_of(request->self), group)) {
+        return builtin_refuse(request, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+    }
+    return trp_presence_answer(TRP_CONTAINER_OF(request, trp_hub_call_t, request), group);
+}
+
+static const troupe_hub_action_t builtin_actions[] = {
+    {.name = "@join", .run = builtin_join},
+    {.name = "@leave", .run = builtin_leave},
+    {.name = "@presence", .run = builtin_presence},
+};
+
+const troupe_hub_handler_t trp_hub_builtin = {
+    .actions = builtin_actions,
+    .action_len = TRP_ARRAY_LEN(builtin_actions),
+    .is_anonymous = true,
+};

@@ -1,0 +1,187 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/connection_actor.h"
+
+#include "actor/scheduler/thread_check.h"
+#include "hub/broadcast/membership.h"
+#include "hub/broadcast/write_deadline.h"
+#include "hub/codec/broadcast_message.h"
+#include "hub/codec/transcode.h"
+#include "hub/connection/auth.h"
+#include "hub/connection/output.h"
+#include "hub/connection/pipeline.h"
+#include "hub/connection/request_queue.h"
+#include "hub/history/resume.h"
+#include "net/gateway/websocket/websocket.h"
+
+/* ---- beginning ------------------------------------------------------------------------------- */
+
+static void connection_open_socket(trp_hub_connection_t *connection)
+{
+    const trp_ws_terms_t *terms = &trp_websocket_of(connection->socket)->terms;
+    const bool is_packed = troupe_text_equal(terms->subprotocol, TRP_HUB_TEXT(TRP_HUB_MSGPACK));
+    connection->form =
+        (is_packed ? TRP_HUB_FORM_MSGPACK : 0) | (terms->deflates ? TRP_HUB_FORM_DEFLATED : 0);
+    trp_hub_auth_upgrade(connection);
+    trp_hub_intake_look(connection);
+}
+
+/* A sink is of one life of the actor: should its supervisor restart it, it ends, as a socket's
+ * would. */
+static troupe_err_t connection_open_sink(trp_hub_connection_t *connection)
+{
+    trp_hub_connection_args_t *args = trp_cell_args(connection->self);
+    trp_hub_identity_t *identity = NULL;
+    connection->sink = args->sink;
+    args->sink = NULL;
+    if (connection->sink == NULL) {
+        troupe_stop(connection->self);
+        return TROUPE_OK;
+    }
+    troupe_err_t err =
+        args->session != NULL ? trp_hub_identity_create(args->session, &identity) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        trp_hub_auth_open(connection, identity);
+    }
+    trp_hub_identity_unref(&identity);
+    return err;
+}
+
+static troupe_err_t connection_init(troupe_actor_t *self, void *state, const void *args)
+{
+    trp_hub_connection_t *connection = state;
+    connection->self = self;
+    connection->hub = ((const trp_hub_connection_args_t *)args)->hub;
+    connection->shard = trp_hub_shard_of(connection->hub, self);
+    connection->socket = trp_gateway_session_of(self);
+    trp_list_init(&connection->calls);
+    trp_list_init(&connection->waiting);
+    (void)troupe_ref_format(troupe_self(self), connection->id);
+    if (connection->socket == NULL) {
+        return connection_open_sink(connection);
+    }
+    connection_open_socket(connection);
+    return TROUPE_OK;
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t packed)
+{
+    if ((connection->form & TRP_HUB_FORM_MSGPACK) == 0) {
+        trp_hub_output_close(connection, TROUPE_CLOSE_UNSUPPORTED,
+                             "binary needs the subprotocol " TRP_HUB_MSGPACK);
+        return;
+    }
+    trp_buf_t *json = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_REQUEST);
+    troupe_err_t err = trp_hub_json_from_msgpack(packed, json);
+    if (json->size > connection->hub->options.limits.message_size_max) {
+        trp_hub_output_close(connection, TROUPE_CLOSE_TOO_BIG, "too large as JSON");
+    } else if (err == TROUPE_OK) {
+        trp_hub_intake_take(connection, trp_hub_text(trp_buf_view(json)));
+    } else if (err == TROUPE_EBODY) { /* Its id may be in what came before the fault. */
+        trp_hub_count(connection->shard, TRP_HUB_REQUESTS, 1);
+        trp_hub_pipeline_refuse(connection, trp_hub_text(trp_buf_view(json)),
+                                TROUPE_HUB_INVALID_REQUEST);
+    } else {
+        (void)trp_hub_connection_check(connection, "msgpack", err);
+    }
+}
+
+/* A cast to the new groups, whose action is the session's id. */
+static void connection_on_refresh(trp_hub_connection_t *connection, trp_view_t packed)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    if (trp_hub_cast_unpack(packed, &names, &cast)) {
+        const troupe_hub_session_t wish = {
+            .id = cast.action, .groups = cast.to.groups, .group_len = cast.to.group_len};
+        trp_hub_auth_refresh(connection, &wish);
+    }
+}
+
+static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
+                                             const troupe_message_t *message)
+{
+    const troupe_hub_t *hub = connection->hub;
+    const trp_view_t body = trp_view_make(message->body, message->size);
+    if (message->is_frame) {
+        connection_on_binary(connection, body);
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WAKE)) {
+        connection->is_woken = false;
+        trp_hub_intake_look(connection);
+    } else if (trp_hub_is_resume(hub, message)) {
+        trp_hub_resume_end(connection, message->body);
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_REFRESH)) {
+        connection_on_refresh(connection, body);
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_TEXT) && connection->sink != NULL) {
+        trp_hub_intake_take(connection, trp_hub_text(body));
+    } else if (hub->options.hooks.message != NULL) {
+        (void)trp_hub_connection_check(
+            connection, "message",
+            hub->options.hooks.message(connection->self, message, hub->options.context));
+    } else {
+        TRP_HUB_LOG(connection->shard, TROUPE_LOG_WARN, "message.unhandled",
+                    "connection=%s text=\"%s\"", connection->id, "the hub has no hook `message`");
+    }
+}
+
+static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    trp_hub_connection_of(self)->is_outdated = false;
+    if (TRP_LIKELY(message->is_frame && message->type.id == TROUPE_TYPE_TEXT.id)) {
+        trp_hub_intake_take(state, (troupe_text_t){message->body, message->size});
+    } else {
+        connection_on_other(state, message);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- ending ---------------------------------------------------------------------------------- */
+
+static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    trp_hub_connection_t *connection = state;
+    const troupe_hub_options_t *options = &connection->hub->options;
+    const bool was_open = connection->is_open;
+    connection->is_open = false;
+    trp_hub_intake_abandon(connection);
+    if (was_open && options->hooks.disconnected != NULL) {
+        options->hooks.disconnected(self, options->context);
+    }
+    trp_hub_membership_end(connection);
+    trp_hub_deadline_cancel(connection);
+    trp_hub_count(connection->shard, TRP_HUB_CUT,
+                  connection->socket != NULL && connection->socket->end == TROUPE_SESSION_SLOW);
+    trp_hub_count(connection->shard, TRP_HUB_CONNECTIONS, was_open ? (uint64_t)-1 : 0);
+    if (connection->sink != NULL) {
+        connection->sink->end(connection->sink);
+    }
+}
+
+troupe_behavior_t trp_hub_connection_behavior(size_t state_size)
+{
+    return (troupe_behavior_t){
+        .size = sizeof(troupe_behavior_t),
+        .name = "hub connection",
+        .state_size = sizeof(trp_hub_connection_t) + state_size,
+        .init = connection_init,
+        .receive = connection_receive,
+        .stop = connection_stop,
+    };
+}
+
+troupe_err_t trp_hub_connection_find(troupe_actor_t *self, trp_hub_connection_t **ret_connection)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    if (self->behavior->receive != connection_receive) {
+        return TROUPE_EINVAL;
+    }
+    *ret_connection = trp_hub_connection_of(self);
+    return TROUPE_OK;
+}

@@ -1,0 +1,62 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/identity.h"
+
+#include "base/memory.h"
+#include "hub/codec/broadcast_message.h"
+
+static bool session_check(const troupe_hub_session_t *session)
+{
+    return session != NULL && trp_hub_is_name(session->id) &&
+           (session->user.size == 0 || trp_hub_is_name(session->user)) &&
+           trp_hub_groups_check(session->groups, session->group_len);
+}
+
+static size_t session_size(const troupe_hub_session_t *session)
+{
+    size_t size = session->id.size + session->user.size;
+    for (size_t i = 0; i < session->group_len; i++) {
+        size += sizeof(session->groups[i]) + session->groups[i].size;
+    }
+    return size;
+}
+
+troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
+                                     trp_hub_identity_t **ret_identity)
+{
+    if (!session_check(session)) {
+        return TROUPE_EINVAL;
+    }
+    trp_hub_identity_t *identity = trp_alloc(sizeof(*identity) + session_size(session));
+    if (identity == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    char *room = (char *)&identity->groups[session->group_len];
+    identity->refs = 1;
+    identity->session.id = trp_hub_text_keep(session->id, &room);
+    identity->session.user = trp_hub_text_keep(session->user, &room);
+    identity->session.groups = identity->groups;
+    identity->session.group_len = session->group_len;
+    for (size_t i = 0; i < session->group_len; i++) {
+        identity->groups[i] = trp_hub_text_keep(session->groups[i], &room);
+    }
+    *ret_identity = identity;
+    return TROUPE_OK;
+}
+
+trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity)
+{
+    if (identity != NULL) {
+        identity->refs++;
+    }
+    return identity;
+}
+
+void trp_hub_identity_unref(trp_hub_identity_t **identity_p)
+{
+    if (*identity_p != NULL && --(*identity_p)->refs == 0) {
+        trp_free(*identity_p);
+    }
+    *identity_p = NULL;
+}

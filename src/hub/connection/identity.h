@@ -1,0 +1,42 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An identity: the hub's copy of a troupe_hub_session_t, in one block that a connection and its
+ * requests share. ("Session" is the gateway's word within the library.)
+ *
+ * Thread rule: the connection's dispatcher. */
+
+#ifndef TROUPE_HUB_CONNECTION_IDENTITY_H
+#define TROUPE_HUB_CONNECTION_IDENTITY_H
+
+#include <troupe/hub_request.h>
+
+typedef struct trp_hub_identity {
+    troupe_hub_session_t session;
+    size_t refs;
+    troupe_text_t groups[]; /* And behind them all the texts. */
+} trp_hub_identity_t;
+
+/* EINVAL: it is none; ENOMEM. */
+troupe_err_t trp_hub_identity_create(const troupe_hub_session_t *session,
+                                     trp_hub_identity_t **ret_identity);
+
+/* All three take NULL, which is nobody. */
+trp_hub_identity_t *trp_hub_identity_ref(trp_hub_identity_t *identity);
+void trp_hub_identity_unref(trp_hub_identity_t **identity_p);
+
+static inline const troupe_hub_session_t *
+trp_hub_identity_session(const trp_hub_identity_t *identity)
+{
+    return identity != NULL ? &identity->session : NULL;
+}
+
+/* Whether a connection that has this identity is no more who it was with that session. */
+static inline bool trp_hub_identity_ends(const trp_hub_identity_t *identity,
+                                         const troupe_hub_session_t *before)
+{
+    return before != NULL &&
+           (identity == NULL || !troupe_text_equal(before->id, identity->session.id));
+}
+
+#endif

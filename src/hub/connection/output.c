@@ -1,0 +1,136 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/output.h"
+
+#include "actor/delivery/deliver.h"
+#include "hub/codec/transcode.h"
+#include "net/gateway/output/writer.h"
+#include "net/gateway/websocket/websocket_write.h"
+
+/* ---- frames ---------------------------------------------------------------------------------- */
+
+troupe_err_t trp_hub_frame_append(trp_buf_t *out, const trp_hub_pieces_t *pieces)
+{
+    troupe_err_t err = trp_buf_reserve(out, TRP_WS_HEAD_SIZE_MAX + pieces->size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    out->size += trp_ws_head_put(out->data + out->size, TRP_WS_TEXT, pieces->size);
+    return trp_hub_json_append(out, pieces->views, pieces->len);
+}
+
+trp_view_t trp_hub_frame_take(trp_view_t *frames)
+{
+    trp_ws_head_t head = {.size = 0};
+    const size_t head_size = trp_ws_head_get(frames->data, frames->size, &head);
+    const trp_view_t payload = {frames->data + head_size, (size_t)head.size};
+    TRP_ASSERT(head_size > 0 && payload.size <= frames->size - head_size);
+    *frames = trp_view_make(payload.data + payload.size, frames->size - head_size - payload.size);
+    return payload;
+}
+
+/* ---- ends ------------------------------------------------------------------------------------ */
+
+void trp_hub_output_cut(trp_hub_connection_t *connection)
+{
+    trp_gateway_session_t *socket = connection->socket;
+    if (socket != NULL && !socket->is_mute) {
+        trp_gateway_session_send_away(socket);
+        trp_gateway_shard_flush_soon(socket);
+    } else if (socket == NULL && !connection->is_closing) {
+        connection->is_closing = true;
+        trp_hub_count(connection->shard, TRP_HUB_CUT, 1);
+        trp_system_send(connection->shard->d, troupe_self(connection->self), TRP_SYSTEM_POISON, 0,
+                        NULL, 0);
+    }
+}
+
+void trp_hub_output_close(trp_hub_connection_t *connection, troupe_close_code_t code,
+                          const char *reason)
+{
+    if (connection->socket != NULL) {
+        trp_ws_part(connection->socket, code, trp_view_from_string(reason));
+    }
+    connection->is_closing = true;
+    troupe_stop(connection->self);
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE bool sink_send(trp_hub_connection_t *connection, const trp_hub_pieces_t *pieces)
+{
+    trp_buf_t *frame = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_JOINED);
+    return trp_hub_frame_append(frame, pieces) == TROUPE_OK &&
+           connection->sink->take(connection->sink, trp_buf_view(frame), 1);
+}
+
+static TRP_NOINLINE bool socket_send_packed(trp_hub_connection_t *connection,
+                                            const trp_hub_pieces_t *pieces)
+{
+    trp_buf_t *json = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_JOINED);
+    trp_buf_t *packed = trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_PACKED);
+    if (trp_hub_json_append(json, pieces->views, pieces->len) != TROUPE_OK ||
+        trp_hub_msgpack_from_json(trp_hub_text(trp_buf_view(json)), packed) != TROUPE_OK) {
+        return false;
+    }
+    trp_view_t views[] = {{NULL, 0}, trp_buf_view(packed)};
+    return trp_ws_send_views(connection->socket, TRP_WS_BINARY, views, TRP_ARRAY_LEN(views),
+                             packed->size) == TROUPE_OK;
+}
+
+static bool output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces, bool is_packed)
+{
+    const bool is_sent = connection->socket == NULL ? sink_send(connection, pieces)
+                         : is_packed
+                             ? socket_send_packed(connection, pieces)
+                             : trp_ws_send_views(connection->socket, TRP_WS_TEXT, pieces->views,
+                                                 pieces->len, pieces->size) == TROUPE_OK;
+    if (TRP_UNLIKELY(!is_sent)) {
+        trp_hub_output_cut(connection);
+    }
+    return is_sent;
+}
+
+bool trp_hub_output_send(trp_hub_connection_t *connection, trp_hub_pieces_t *pieces)
+{
+    return output_send(connection, pieces, (connection->form & TRP_HUB_FORM_MSGPACK) != 0);
+}
+
+bool trp_hub_output_send_success(trp_hub_connection_t *connection, troupe_text_t id,
+                                 troupe_text_t data)
+{
+    const trp_view_t before_id = TRP_HUB_VIEW("{\"id\":");
+    const trp_view_t before_data = TRP_HUB_VIEW(",\"data\":");
+    const size_t size = before_id.size + id.size + before_data.size + data.size + 1;
+    const size_t frame_size = trp_ws_head_size(size) + size;
+    trp_gateway_session_t *socket = connection->socket;
+    if (TRP_UNLIKELY(socket == NULL || connection->form != 0 || data.size == 0 ||
+                     socket->shard->current != socket ||
+                     size > connection->hub->options.limits.message_size_max ||
+                     !trp_writer_has_room(socket, frame_size))) {
+        return false;
+    }
+    uint8_t *to = trp_writer_take_room(socket, frame_size);
+    to = trp_output_copy(to + trp_ws_head_put(to, TRP_WS_TEXT, size), before_id);
+    trp_copy(to, id.data, id.size);
+    to = trp_output_copy(to + id.size, before_data);
+    *trp_output_copy(to, trp_hub_view(data)) = '}';
+    return true;
+}
+
+void trp_hub_output_say(trp_hub_connection_t *connection, const char *text)
+{
+    trp_hub_pieces_t pieces = {
+        .views[1] = trp_view_from_string(text), .len = 2, .size = strlen(text)};
+    (void)output_send(connection, &pieces, false);
+}
+
+void trp_hub_output_pong(trp_hub_connection_t *connection)
+{
+    const trp_gateway_session_t *socket = connection->socket;
+    if (socket == NULL || socket->bytes_out >= connection->pong_end) {
+        trp_hub_output_say(connection, "pong");
+        connection->pong_end = socket != NULL ? socket->bytes_out + socket->output.size : 0;
+    }
+}

@@ -1,0 +1,244 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/pipeline.h"
+
+#include <troupe/contract.h>
+
+#include "hub/connection/call.h"
+#include "hub/connection/output.h"
+
+#define BODY_ROOM_SIZE 2048u /* Most bodies fit on the stack. */
+#define BODY_GROWTH_MAX 16u  /* The others may take so many times `message_size_max`. */
+
+static const troupe_hub_filter_t *call_filter(const trp_hub_call_t *call, size_t index)
+{
+    const troupe_hub_options_t *options = &call->request.hub->options;
+    return index < options->filter_len
+               ? &options->filters[index]
+               : &call->route->handler->filters[index - options->filter_len];
+}
+
+/* ---- the answer ------------------------------------------------------------------------------ */
+
+typedef struct answer {
+    trp_hub_pieces_t pieces;
+    char error[TRP_HUB_NAME_ROOM];
+} answer_t;
+
+/* An echo was checked when it came. */
+static troupe_err_t answer_json(const trp_hub_call_t *call, const troupe_hub_data_t *data,
+                                troupe_text_t *ret_json)
+{
+    const troupe_text_t *came = &call->request.data;
+    if (data->layout == NULL && data->json.data == came->data && data->json.size == came->size) {
+        *ret_json = *came;
+        return TROUPE_OK;
+    }
+    return trp_hub_json_of(data, trp_hub_buffer(call->connection->shard, TRP_HUB_BUFFER_DATA),
+                           ret_json);
+}
+
+static troupe_err_t answer_write(const trp_hub_call_t *call, const char *error, troupe_text_t json,
+                                 answer_t *ret_answer)
+{
+    trp_hub_envelope_t envelope = {.id = call->id, .data = json};
+    if (error != NULL) {
+        const troupe_text_t name = troupe_text_from(error);
+        if (!trp_hub_is_name(name)) {
+            return TROUPE_EINVAL;
+        }
+        envelope.error = trp_hub_text(trp_hub_json_quote_name(name, ret_answer->error));
+    }
+    trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &ret_answer->pieces);
+    const size_t size_max = call->request.hub->options.limits.message_size_max;
+    return json.size == 0 || ret_answer->pieces.size <= size_max ? TROUPE_OK : TROUPE_ETOOBIG;
+}
+
+/* What can't be written becomes a failure, which can. `json` is its data, if that is known. */
+static troupe_err_t answer_settle(const trp_hub_call_t *call, troupe_hub_result_t *result,
+                                  troupe_text_t json, answer_t *ret_answer)
+{
+    troupe_err_t err = json.size > 0 ? TROUPE_OK : answer_json(call, &result->data, &json);
+    if (err == TROUPE_OK) {
+        err = answer_write(call, result->error, json, ret_answer);
+    }
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        *result = trp_hub_call_failure(call, err);
+        const troupe_err_t again = answer_write(call, result->error, TRP_HUB_TEXT(""), ret_answer);
+        TRP_ASSERT(again == TROUPE_OK);
+    }
+    return err;
+}
+
+static void filters_leave(const trp_hub_call_t *call, troupe_hub_result_t *result)
+{
+    for (size_t i = call->filters_len; i-- > 0;) {
+        const troupe_hub_filter_t *filter = call_filter(call, i);
+        if (result->error == NULL && filter->after != NULL) {
+            filter->after(&call->request, result, filter->context);
+        } else if (result->error != NULL && filter->on_error != NULL) {
+            filter->on_error(&call->request, result, filter->context);
+        }
+    }
+}
+
+static unsigned result_counter(const troupe_hub_t *hub, const troupe_hub_result_t *result)
+{
+    if (TRP_LIKELY(result->error == NULL)) {
+        return TRP_HUB_SUCCEEDED;
+    }
+    for (unsigned i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
+        if (result->error == hub->errors[i]) {
+            return TRP_HUB_ERRORS + i;
+        }
+    }
+    return TRP_HUB_REJECTED;
+}
+
+/* Filters see a result that can't be written as the failure that it is, and may leave another: so
+ * it is written twice. */
+static TRP_NOINLINE troupe_err_t request_finish_any(trp_hub_call_t *call,
+                                                    troupe_hub_result_t *result, troupe_text_t json)
+{
+    answer_t answer;
+    troupe_err_t err = answer_settle(call, result, json, &answer);
+    if (call->filters_len > 0) {
+        filters_leave(call, result);
+        (void)!answer_settle(call, result, TRP_HUB_TEXT(""), &answer);
+    }
+    trp_hub_count(call->connection->shard, result_counter(call->request.hub, result), 1);
+    (void)trp_hub_output_send(call->connection, &answer.pieces);
+    return err;
+}
+
+static TRP_FLATTEN troupe_err_t request_finish(trp_hub_call_t *call, troupe_hub_result_t *result)
+{
+    trp_hub_connection_t *connection = call->connection;
+    troupe_text_t json = {NULL, 0};
+    if (TRP_UNLIKELY(result->error != NULL || call->filters_len > 0 ||
+                     answer_json(call, &result->data, &json) != TROUPE_OK ||
+                     !trp_hub_output_send_success(connection, call->id, json))) {
+        return request_finish_any(call, result, json);
+    }
+    trp_hub_count(connection->shard, TRP_HUB_SUCCEEDED, 1);
+    return TROUPE_OK;
+}
+
+static TRP_NOINLINE void request_refuse(trp_hub_call_t *call, troupe_hub_error_t error)
+{
+    troupe_hub_result_t result = {.error = call->request.hub->errors[error]};
+    call->filters_len = call->request.hub->options.filter_len;
+    (void)!trp_hub_call_end(call, &result);
+}
+
+/* ---- the action ------------------------------------------------------------------------------ */
+
+static void request_act(trp_hub_call_t *call)
+{
+    const size_t len = call->request.hub->options.filter_len + call->route->handler->filter_len;
+    while (call->filters_len < len && !call->is_answered) {
+        const troupe_hub_filter_t *filter = call_filter(call, call->filters_len++);
+        troupe_err_t err =
+            filter->before != NULL ? filter->before(&call->request, filter->context) : TROUPE_OK;
+        if (err != TROUPE_OK) {
+            (void)!trp_hub_call_fail(call, err);
+        }
+    }
+    if (!call->is_answered) {
+        trp_hub_call_run(call, call->route->action->run);
+    }
+}
+
+static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory)
+{
+    const troupe_layout_t *layout = call->route->action->layout;
+    troupe_text_t data = call->request.data;
+    troupe_problem_t problem = {""};
+    void *message = NULL;
+    if (data.size == 0 || troupe_text_equal(data, TRP_HUB_TEXT("null"))) {
+        data = TRP_HUB_TEXT("{}");
+    }
+    troupe_err_t err = troupe_memory_take(memory, layout->size, &message);
+    if (err == TROUPE_OK) {
+        err = troupe_layout_unpack_json(layout, data.data, data.size, memory, message, &problem);
+    }
+    if (err != TROUPE_OK) {
+        TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid",
+                    "action=%s text=\"%s\"", call->route->name, problem.text);
+        return err;
+    }
+    call->request.message = message;
+    return TROUPE_OK;
+}
+
+static TRP_NOINLINE void request_act_typed(trp_hub_call_t *call)
+{
+    char room[BODY_ROOM_SIZE];
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(
+        room, sizeof(room),
+        (size_t)call->request.hub->options.limits.message_size_max * BODY_GROWTH_MAX);
+    troupe_err_t err = request_unpack(call, &memory);
+    if (err == TROUPE_OK) {
+        request_act(call);
+    } else if (err == TROUPE_ENOMEM) {
+        (void)!trp_hub_call_fail(call, err);
+    } else {
+        request_refuse(call, TROUPE_HUB_INVALID_REQUEST);
+    }
+    troupe_memory_free(&memory);
+}
+
+/* ---- the envelope ---------------------------------------------------------------------------- */
+
+/* False: it is no request. The call has what is needed to say so. */
+static bool request_read(trp_hub_call_t *call, troupe_text_t text, char room[TRP_HUB_NAME_ROOM])
+{
+    trp_hub_envelope_t envelope;
+    const bool is_object = trp_hub_envelope_parse(text, &envelope);
+    const bool has_id = trp_hub_envelope_has_id(&envelope);
+    call->id = has_id ? envelope.id : TRP_HUB_TEXT("\"\"");
+    call->request.action = trp_hub_json_name(envelope.action, room);
+    call->request.data = envelope.data;
+    return is_object && has_id && call->request.action.size > 0;
+}
+
+static void request_route(trp_hub_call_t *call)
+{
+    const trp_hub_route_t *route =
+        trp_hub_routes_find(&call->request.hub->routes, call->request.action);
+    if (route == NULL) {
+        request_refuse(call, TROUPE_HUB_INVALID_ACTION);
+        return;
+    }
+    call->route = route;
+    call->request.action.data = route->name; /* It outlives the frame. */
+    call->request.context = route->handler->context;
+    if (call->request.session == NULL && !route->action->is_anonymous &&
+        !route->handler->is_anonymous) {
+        request_refuse(call, TROUPE_HUB_AUTHORIZATION_REQUIRED);
+    } else if (route->action->layout != NULL) {
+        request_act_typed(call);
+    } else {
+        request_act(call);
+    }
+}
+
+TRP_FLATTEN void trp_hub_pipeline_run(trp_hub_connection_t *connection, troupe_text_t text)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    trp_hub_call_t call = trp_hub_call_make(connection, request_finish);
+    if (request_read(&call, text, room)) {
+        request_route(&call);
+    } else {
+        request_refuse(&call, TROUPE_HUB_INVALID_REQUEST);
+    }
+}
+
+void trp_hub_pipeline_refuse(trp_hub_connection_t *connection, troupe_text_t text,
+                             troupe_hub_error_t error)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    trp_hub_call_t call = trp_hub_call_make(connection, request_finish);
+    request_refuse(&call, request_read(&call, text, room) ? error : TROUPE_HUB_INVALID_REQUEST);
+}

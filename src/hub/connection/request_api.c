@@ -1,0 +1,174 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What handlers call. */
+
+#include <troupe/hub_request.h>
+
+#include "actor/scheduler/thread_check.h"
+#include "hub/broadcast/fanout.h"
+#include "hub/broadcast/membership.h"
+#include "hub/broadcast/send.h"
+#include "hub/connection/call.h"
+#include "hub/connection/connection_actor.h"
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static troupe_err_t request_check(const troupe_hub_request_t *request)
+{
+    return request == NULL              ? TROUPE_EINVAL
+           : trp_is_here(request->self) ? TROUPE_OK
+                                        : TROUPE_ETHREAD;
+}
+
+static trp_hub_call_t *call_of(troupe_hub_request_t *request)
+{
+    return TRP_CONTAINER_OF(request, trp_hub_call_t, request);
+}
+
+TRP_FLATTEN troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_hub_data_t data)
+{
+    troupe_hub_result_t result = {.data = data};
+    troupe_err_t err = request_check(request);
+    return err == TROUPE_OK ? trp_hub_call_end(call_of(request), &result) : err;
+}
+
+troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error,
+                               troupe_hub_data_t details)
+{
+    troupe_hub_result_t result = {.error = error != NULL ? error : "", .data = details};
+    troupe_err_t err = request_check(request);
+    return err == TROUPE_OK ? trp_hub_call_end(call_of(request), &result) : err;
+}
+
+troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure)
+{
+    troupe_err_t err = request_check(request);
+    return err == TROUPE_OK ? trp_hub_call_fail(call_of(request),
+                                                failure != TROUPE_OK ? failure : TROUPE_EFAILED)
+                            : err;
+}
+
+troupe_err_t troupe_hub_admit(troupe_hub_request_t *request, const troupe_hub_session_t *session)
+{
+    troupe_err_t err = request_check(request);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_hub_call_t *call = trp_hub_call_open(call_of(request));
+    if (call == NULL) {
+        return TROUPE_EBUSY;
+    }
+    err = call->id.size == 0 ? trp_hub_identity_create(session, &call->admitted) : TROUPE_EINVAL;
+    troupe_hub_result_t result = {.error = NULL};
+    if (err != TROUPE_OK) {
+        result = trp_hub_call_failure(call, err);
+    }
+    (void)!trp_hub_call_end(call, &result);
+    trp_hub_identity_unref(&call->admitted);
+    return err;
+}
+
+troupe_err_t troupe_hub_defer(troupe_hub_request_t *request, troupe_hub_ticket_t *ret_ticket)
+{
+    troupe_err_t err = ret_ticket != NULL ? request_check(request) : TROUPE_EINVAL;
+    if (err == TROUPE_OK) {
+        err = trp_hub_call_defer(call_of(request));
+    }
+    if (err == TROUPE_OK) {
+        *ret_ticket = call_of(request)->ticket;
+    }
+    return err;
+}
+
+/* ---- connections ----------------------------------------------------------------------------- */
+
+static trp_hub_connection_t *connection_or_null(troupe_actor_t *self)
+{
+    trp_hub_connection_t *connection = NULL;
+    return trp_hub_connection_find(self, &connection) == TROUPE_OK ? connection : NULL;
+}
+
+troupe_hub_request_t *troupe_hub_resume(troupe_actor_t *self, troupe_hub_ticket_t ticket)
+{
+    trp_hub_connection_t *connection = connection_or_null(self);
+    trp_hub_call_t *call = connection != NULL ? trp_hub_call_find(connection, ticket) : NULL;
+    if (call == NULL) {
+        return NULL;
+    }
+    connection->is_outdated = trp_hub_identity_ends(connection->identity, call->request.session);
+    return &call->request;
+}
+
+troupe_hub_t *troupe_hub_of(troupe_actor_t *self)
+{
+    const trp_hub_connection_t *connection = connection_or_null(self);
+    return connection != NULL ? connection->hub : NULL;
+}
+
+troupe_text_t troupe_hub_connection_id(troupe_actor_t *self)
+{
+    const trp_hub_connection_t *connection = connection_or_null(self);
+    return troupe_text_from(connection != NULL ? connection->id : NULL);
+}
+
+const troupe_hub_session_t *troupe_hub_session(troupe_actor_t *self)
+{
+    const trp_hub_connection_t *connection = connection_or_null(self);
+    return connection != NULL ? trp_hub_identity_session(connection->identity) : NULL;
+}
+
+void *troupe_hub_state(troupe_actor_t *self)
+{
+    trp_hub_connection_t *connection = connection_or_null(self);
+    return connection != NULL && connection->hub->options.state_size > 0 ? connection->state : NULL;
+}
+
+troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group)
+{
+    trp_hub_connection_t *connection = NULL;
+    troupe_err_t err =
+        trp_hub_is_name(group) ? trp_hub_connection_find(self, &connection) : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return connection->is_outdated ? TROUPE_EPERM : trp_hub_membership_join(connection, group);
+}
+
+troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group)
+{
+    trp_hub_connection_t *connection = NULL;
+    troupe_err_t err =
+        trp_hub_is_name(group) ? trp_hub_connection_find(self, &connection) : TROUPE_EINVAL;
+    return err == TROUPE_OK ? trp_hub_membership_leave(connection, group) : err;
+}
+
+bool troupe_hub_is_member(troupe_actor_t *self, troupe_text_t group)
+{
+    const trp_hub_connection_t *connection = connection_or_null(self);
+    return connection != NULL && trp_hub_is_name(group) &&
+           trp_hub_membership_has(connection, group);
+}
+
+static troupe_err_t connection_notify(trp_hub_connection_t *connection,
+                                      const troupe_hub_broadcast_t *broadcast)
+{
+    trp_hub_cast_t cast;
+    troupe_err_t err = trp_hub_cast_of(
+        connection->hub, broadcast, trp_hub_buffer(connection->shard, TRP_HUB_BUFFER_DATA), &cast);
+    if (err == TROUPE_OK) {
+        (void)trp_hub_fanout_single(connection, &cast, TRP_HUB_TEXT(""));
+    }
+    return err;
+}
+
+troupe_err_t troupe_hub_notify(troupe_actor_t *self, const char *action, troupe_hub_data_t data)
+{
+    const troupe_hub_broadcast_t broadcast = {.action = action, .data = data};
+    trp_hub_connection_t *connection = NULL;
+    troupe_err_t err = trp_hub_connection_find(self, &connection);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return connection->is_open ? connection_notify(connection, &broadcast) : TROUPE_ENOTREADY;
+}

@@ -1,0 +1,215 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/connection/request_queue.h"
+
+#include <troupe/timer.h>
+
+#include "hub/connection/auth.h"
+#include "hub/connection/call.h"
+#include "hub/connection/output.h"
+#include "hub/connection/pipeline.h"
+#include "hub/memory_account.h"
+
+#define LOGIN_PREFIX "auth:"
+#define LOGIN_PREFIX_SIZE (sizeof(LOGIN_PREFIX) - 1)
+
+typedef enum word { WORD_REQUEST, WORD_PING, WORD_LOGIN, WORD_LOGOUT } word_t;
+
+typedef struct waiter {
+    trp_node_link_t link;
+    word_t word;
+    uint64_t due_ns;
+    troupe_text_t text;
+    char room[];
+} waiter_t;
+
+static word_t word_of(troupe_text_t text)
+{
+    if (text.size >= LOGIN_PREFIX_SIZE && memcmp(text.data, LOGIN_PREFIX, LOGIN_PREFIX_SIZE) == 0) {
+        return WORD_LOGIN;
+    }
+    if (troupe_text_equal(text, TRP_HUB_TEXT("ping"))) {
+        return WORD_PING;
+    }
+    return troupe_text_equal(text, TRP_HUB_TEXT("logout")) ? WORD_LOGOUT : WORD_REQUEST;
+}
+
+static bool word_may_begin(const trp_hub_connection_t *connection, word_t word)
+{
+    return !connection->is_authenticating && !connection->is_closing &&
+           !connection->shard->d->must_stop && connection->rested_ns <= connection->shard->d->now &&
+           (word != WORD_REQUEST ||
+            connection->running_len < connection->hub->options.limits.actions_max);
+}
+
+static void word_begin(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
+{
+    if (TRP_LIKELY(word == WORD_REQUEST)) {
+        trp_hub_pipeline_run(connection, text);
+    } else if (word == WORD_LOGIN) {
+        trp_hub_auth_login(connection, (troupe_text_t){text.data + LOGIN_PREFIX_SIZE,
+                                                       text.size - LOGIN_PREFIX_SIZE});
+    } else {
+        trp_hub_auth_logout(connection);
+    }
+}
+
+static void request_queue_flood(trp_hub_connection_t *connection, const char *reason)
+{
+    trp_hub_count(connection->shard, TRP_HUB_FLOODS, 1);
+    TRP_HUB_LOG(connection->shard, TROUPE_LOG_INFO, "connection.floods",
+                "connection=%s text=\"%s\"", connection->id, reason);
+    trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, reason);
+}
+
+/* ---- the line -------------------------------------------------------------------------------- */
+
+static waiter_t *waiter_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, waiter_t, link);
+}
+
+static uint32_t *line_len(trp_hub_connection_t *connection, word_t word)
+{
+    return word == WORD_REQUEST ? &connection->requests_len : &connection->commands_len;
+}
+
+static troupe_err_t line_enter(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
+{
+    trp_dispatcher_t *d = connection->shard->d;
+    waiter_t *waiter = trp_hub_charge(connection->hub, sizeof(*waiter) + text.size);
+    if (waiter == NULL) {
+        trp_hub_count(connection->shard, TRP_HUB_ABANDONED, word == WORD_REQUEST);
+        return TROUPE_EOVERLOAD;
+    }
+    char *room = waiter->room;
+    *waiter = (waiter_t){.word = word,
+                         .due_ns = trp_dispatcher_now(d) +
+                                   trp_clock_from_ms(connection->hub->options.limits.wait_ms)};
+    waiter->text = trp_hub_text_keep(text, &room);
+    trp_list_push_back(&connection->waiting, &waiter->link);
+    *line_len(connection, word) += 1;
+    connection->waiting_size += text.size;
+    return TROUPE_OK;
+}
+
+static void line_leave(trp_hub_connection_t *connection, waiter_t *waiter)
+{
+    trp_list_remove(&waiter->link);
+    *line_len(connection, waiter->word) -= 1;
+    connection->waiting_size -= waiter->text.size;
+    trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
+}
+
+/* Whether that part of the intake is taken. */
+static bool line_fills(const trp_hub_connection_t *connection, uint32_t part)
+{
+    const troupe_hub_limits_t *limits = &connection->hub->options.limits;
+    const bool is_behind = connection->requests_len > limits->actions_max;
+    return (is_behind &&
+            connection->requests_len - limits->actions_max >= limits->intake_max / part) ||
+           connection->waiting_size > limits->message_size_max / part;
+}
+
+/* Begins those that can, and refuses requests whose time is over. Returns when that of the next
+ * is. */
+static uint64_t line_advance(trp_hub_connection_t *connection, uint64_t now)
+{
+    TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
+        waiter_t *waiter = waiter_of(at);
+        if (at == trp_list_first(&connection->waiting) &&
+            word_may_begin(connection, waiter->word)) {
+            word_begin(connection, waiter->word, waiter->text);
+        } else if (waiter->word != WORD_REQUEST) {
+            continue; /* A command has no answer that says it was not run. */
+        } else if (waiter->due_ns > now) {
+            return waiter->due_ns;
+        } else {
+            if (line_fills(connection, 1) && !connection->is_closing) {
+                request_queue_flood(connection, "too many requests");
+            }
+            trp_hub_pipeline_refuse(connection, waiter->text, TROUPE_HUB_BUSY);
+        }
+        line_leave(connection, waiter);
+    }
+    return TRP_CLOCK_NEVER;
+}
+
+/* ---- looking --------------------------------------------------------------------------------- */
+
+/* A timer that fires early enough is left alone. */
+static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns, uint64_t now)
+{
+    troupe_actor_t *self = connection->self;
+    if (due_ns == TRP_CLOCK_NEVER ||
+        (due_ns >= connection->timer_ns && troupe_timer_is_active(self, TROUPE_HUB_TIMER_KEY))) {
+        return;
+    }
+    connection->timer_ns = due_ns;
+    (void)trp_hub_connection_check(
+        connection, "timer",
+        troupe_timer_once(self, TROUPE_HUB_TIMER_KEY, (due_ns - now) / TRP_NS_PER_MS + 1,
+                          connection->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0));
+}
+
+static void request_queue_tell_socket(const trp_hub_connection_t *connection,
+                                      trp_gateway_session_t *socket)
+{
+    const bool is_full = line_fills(connection, socket->is_held ? 2 : 1);
+    if (is_full != socket->is_held) {
+        trp_gateway_session_hold(socket, is_full);
+    }
+    socket->is_owing = connection->running_len > 0 || !trp_list_is_empty(&connection->waiting);
+}
+
+void trp_hub_intake_look(trp_hub_connection_t *connection)
+{
+    const uint64_t now = trp_dispatcher_now(connection->shard->d);
+    uint64_t waiter_due = line_advance(connection, now);
+    if (connection->rested_ns > now && connection->rested_ns < waiter_due) {
+        waiter_due = connection->rested_ns;
+    }
+    const uint64_t call_due = trp_hub_calls_sweep(connection, now);
+    request_queue_arm(connection, waiter_due < call_due ? waiter_due : call_due, now);
+    if (connection->socket != NULL) {
+        request_queue_tell_socket(connection, connection->socket);
+    }
+}
+
+static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, word_t word,
+                                            troupe_text_t text)
+{
+    if (word != WORD_REQUEST &&
+        connection->commands_len == connection->hub->options.limits.commands_max) {
+        request_queue_flood(connection, "too many commands");
+    } else if (trp_hub_connection_check(connection, "intake", line_enter(connection, word, text))) {
+        trp_hub_intake_look(connection);
+    }
+}
+
+void trp_hub_intake_take(trp_hub_connection_t *connection, troupe_text_t text)
+{
+    const word_t word = word_of(text);
+    trp_hub_count(connection->shard, TRP_HUB_REQUESTS, word == WORD_REQUEST);
+    if (TRP_UNLIKELY(word == WORD_PING)) {
+        trp_hub_output_pong(connection);
+    } else if (TRP_UNLIKELY(!trp_list_is_empty(&connection->waiting) ||
+                            !word_may_begin(connection, word))) {
+        request_queue_keep(connection, word, text);
+    } else {
+        word_begin(connection, word, text);
+        if (TRP_UNLIKELY(!trp_list_is_empty(&connection->calls))) {
+            trp_hub_intake_look(connection);
+        }
+    }
+}
+
+void trp_hub_intake_abandon(trp_hub_connection_t *connection)
+{
+    trp_hub_count(connection->shard, TRP_HUB_ABANDONED, connection->requests_len);
+    TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
+        line_leave(connection, waiter_of(at));
+    }
+    trp_hub_calls_abandon(connection);
+}

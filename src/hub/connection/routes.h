@@ -1,0 +1,37 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* From "handler:action" to both. An open-addressed table that is at most half full, and is built
+ * once: what clients ask for can't make its runs longer.
+ *
+ * Thread rule: immutable once it is built. */
+
+#ifndef TROUPE_HUB_CONNECTION_ROUTES_H
+#define TROUPE_HUB_CONNECTION_ROUTES_H
+
+#include <troupe/hub.h>
+
+typedef struct trp_hub_route {
+    char *name; /* NULL: the place is free. */
+    size_t name_size;
+    const troupe_hub_handler_t *handler;
+    const troupe_hub_action_t *action;
+} trp_hub_route_t;
+
+typedef struct trp_hub_routes {
+    trp_hub_route_t *places;
+    size_t capacity; /* A power of two. */
+} trp_hub_routes_t;
+
+/* With room for so many actions. ENOMEM. */
+troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len);
+void trp_hub_routes_fini(trp_hub_routes_t *routes);
+
+/* Both are borrowed. An action of a handler without a name goes by its own. EEXIST; ENOMEM. */
+troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
+                                const troupe_hub_action_t *action);
+
+/* NULL: there is none. */
+const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name);
+
+#endif

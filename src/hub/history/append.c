@@ -1,0 +1,157 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* To a group's history, and from its entries to envelopes. */
+
+#include "hub/history/append.h"
+
+#include "base/text.h"
+#include "hub/broadcast/fanout.h"
+#include "hub/broadcast/membership.h"
+#include "hub/broadcast/target_index.h"
+#include "hub/options.h"
+#include "pubsub/history/history_cursor.h"
+
+/* Of a group's history: so little that a socket's output takes all of it, in any form. */
+#define NUMBERED_SIZE_MAX (2u * 1024u * 1024u)
+#define STAMP_ROOM (TRP_HUB_NAME_ROOM + 128u)
+#define GAP_ROOM 48u
+
+static const trp_hub_cast_t skip_cast = {.action = TROUPE_TEXT("@skip")};
+
+/* ---- topics ---------------------------------------------------------------------------------- */
+
+/* The group is one token, whatever its name. */
+troupe_text_t trp_hub_numbered_topic(const troupe_hub_t *hub, troupe_text_t group,
+                                     char room[TRP_HUB_GROUP_TOPIC_SIZE])
+{
+    size_t size = trp_text_format(room, TRP_HUB_GROUP_TOPIC_SIZE, "%s.", hub->topic_name);
+    for (size_t i = 0; i < group.size; i++) {
+        const char byte = group.data[i];
+        if (byte == '.' || byte == '%') {
+            size += trp_text_format(room + size, TRP_HUB_GROUP_TOPIC_SIZE - size, "%%%02X",
+                                    (unsigned)byte);
+        } else {
+            room[size++] = byte;
+        }
+    }
+    return (troupe_text_t){room, size};
+}
+
+bool trp_hub_is_numbered(const troupe_hub_t *hub, const trp_hub_cast_t *cast)
+{
+    return cast->to.kind == TROUPE_HUB_GROUP && cast->action.data[0] != '@' &&
+           trp_hub_options_rule(&hub->options, cast->to.id)->history_len > 0;
+}
+
+troupe_err_t trp_hub_numbered_append(troupe_actor_t *self, const troupe_hub_t *hub,
+                                     troupe_text_t group, trp_view_t packed)
+{
+    char room[TRP_HUB_GROUP_TOPIC_SIZE];
+    const troupe_hub_group_rule_t *rule = trp_hub_options_rule(&hub->options, group);
+    const troupe_history_retention_t retention = {rule->history_len, rule->history_ms,
+                                                  NUMBERED_SIZE_MAX};
+    return troupe_history_append(self, trp_hub_numbered_topic(hub, group, room), &retention,
+                                 hub->types[TRP_HUB_MAIL_CAST], packed.data, packed.size);
+}
+
+troupe_err_t trp_hub_numbered_subscribe(troupe_actor_t *self, const troupe_hub_t *hub)
+{
+    char room[TRP_HUB_GROUP_TOPIC_SIZE];
+    const troupe_text_t pattern = trp_hub_numbered_topic(hub, TRP_HUB_TEXT("*"), room);
+    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options.no_ack = true;
+    return troupe_subscribe_pattern(self, pattern.data, pattern.size, &options);
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+/* The members that a numbered envelope has besides. */
+static troupe_text_t stamp_write(troupe_text_t group, troupe_history_position_t position,
+                                 bool is_replay, char room[STAMP_ROOM])
+{
+    char name[TRP_HUB_NAME_ROOM];
+    const troupe_text_t quoted = trp_hub_text(trp_hub_json_quote_name(group, name));
+    const size_t size = trp_text_format(
+        room, STAMP_ROOM, ",\"group\":%.*s," TRP_HUB_POSITION_FORMAT "%s", (int)quoted.size,
+        quoted.data, position.epoch, position.seq, is_replay ? ",\"replay\":true" : "");
+    return (troupe_text_t){room, size};
+}
+
+static bool is_of_session(const trp_hub_connection_t *connection, troupe_text_t id)
+{
+    const troupe_hub_session_t *session = trp_hub_identity_session(connection->identity);
+    return session != NULL && troupe_text_equal(session->id, id);
+}
+
+static void skip_target_set(trp_hub_shard_t *shard, const trp_hub_target_set_t *excepted,
+                            troupe_text_t group, troupe_text_t stamp)
+{
+    for (uint32_t i = 0; excepted != NULL && i < excepted->len; i++) {
+        if (trp_hub_membership_has(excepted->members[i], group)) {
+            (void)trp_hub_fanout_settle(shard); /* Earlier numbers go first. */
+            (void)trp_hub_fanout_single(excepted->members[i], &skip_cast, stamp);
+        }
+    }
+}
+
+void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
+                          troupe_history_position_t position)
+{
+    char room[STAMP_ROOM];
+    const troupe_hub_target_t *to = &cast->to;
+    const troupe_text_t stamp = stamp_write(to->id, position, false, room);
+    const trp_hub_target_set_t *one =
+        trp_hub_target_set_find(shard, TROUPE_HUB_CONNECTION, to->except_connection);
+    if (one != NULL && !is_of_session(one->members[0], to->except_session)) {
+        skip_target_set(shard, one, to->id, stamp);
+    }
+    skip_target_set(shard, trp_hub_target_set_find(shard, TROUPE_HUB_SESSION, to->except_session),
+                    to->id, stamp);
+    trp_hub_fanout_put(shard, cast, stamp);
+}
+
+/* ---- replays --------------------------------------------------------------------------------- */
+
+static void replay_gap(trp_hub_connection_t *connection, uint64_t missed, troupe_text_t stamp)
+{
+    char data[GAP_ROOM] = "{\"missed\":null}";
+    if (missed != TROUPE_HISTORY_MISSED_UNKNOWN) {
+        (void)trp_text_format(data, sizeof(data), "{\"missed\":%" PRIu64 "}", missed);
+    }
+    const trp_hub_cast_t gap = {.action = TROUPE_TEXT("@gap"), .data = troupe_text_from(data)};
+    (void)trp_hub_fanout_single(connection, &gap, stamp);
+}
+
+/* What is no cast has a number too, which the client must get past. */
+static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, troupe_text_t stamp)
+{
+    trp_hub_names_t names;
+    trp_hub_cast_t cast;
+    const bool is_for_it =
+        trp_hub_cast_unpack(packed, &names, &cast) &&
+        !troupe_text_equal(cast.to.except_connection, troupe_text_from(connection->id)) &&
+        !is_of_session(connection, cast.to.except_session);
+    (void)trp_hub_fanout_single(connection, is_for_it ? &cast : &skip_cast, stamp);
+}
+
+troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
+                                                  troupe_text_t group,
+                                                  troupe_history_position_t cursor,
+                                                  const trp_note_t *replay)
+{
+    char room[STAMP_ROOM];
+    troupe_history_position_t position = replay->position;
+    trp_view_t entries = replay->entries;
+    trp_history_entry_t entry;
+    const uint64_t missed = trp_cursor_missed(cursor, position);
+    (void)trp_hub_fanout_settle(connection->shard);
+    if (missed > 0) {
+        replay_gap(connection, missed, stamp_write(group, position, true, room));
+    }
+    while (trp_history_entry_take(&entries, &entry)) {
+        position.seq++;
+        replay_entry(connection, entry.body, stamp_write(group, position, true, room));
+    }
+    return position;
+}

@@ -1,0 +1,255 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Asking for replays in turn, and pacing them. */
+
+#include "hub/history/replays.h"
+
+#include <troupe/timer.h>
+
+#include "actor/delivery/deliver.h"
+#include "hub/broadcast/membership.h"
+#include "hub/connection/call.h"
+#include "hub/connection/output.h"
+#include "hub/history/append.h"
+#include "hub/memory_account.h"
+#include "pubsub/history/history.h"
+
+#define REPLAYS_ASKED_MAX 8u
+#define REPLAYS_TIMER_KEY 1u
+#define REPLAYS_TICK_MS 250u
+#define REPLAYS_TICK_NS (REPLAYS_TICK_MS * TRP_NS_PER_MS)
+#define REPLAYS_PATIENCE_NS_MAX (8 * REPLAYS_TICK_NS)
+#define REPLAYS_NS_PER_BYTE 250u                  /* 4 MB a second for each client. */
+#define REPLAYS_OUTPUT_SIZE_MAX ((size_t)1 << 20) /* That may wait for a client who gets one. */
+
+typedef struct replay {
+    trp_table_entry_t entry;
+    trp_node_link_t link;
+    uint64_t tag;
+    uint64_t asked_ns;    /* 0: it is not among the asked. */
+    uint64_t patience_ns; /* It doubles, as a keeper that is only late answers each time. */
+    troupe_ref_t connection;
+    trp_hub_resume_t wish;
+} replay_t;
+
+/* ---- clients --------------------------------------------------------------------------------- */
+
+/* NULL: it has ended, or waits no longer for that. */
+static trp_hub_connection_t *client_find(const trp_hub_replays_t *replays, troupe_ref_t ref,
+                                         troupe_hub_ticket_t ticket)
+{
+    troupe_actor_t *cell = trp_cell_find(replays->self->dispatcher, ref.id);
+    if (cell == NULL || cell->behavior != &replays->hub->behavior) {
+        return NULL;
+    }
+    trp_hub_connection_t *connection = trp_hub_connection_of(cell);
+    return connection->is_open && trp_hub_call_find(connection, ticket) != NULL ? connection : NULL;
+}
+
+static bool client_is_behind(const trp_hub_connection_t *connection, uint64_t now)
+{
+    return connection->replayed_ns > now + REPLAYS_TICK_NS ||
+           (connection->socket != NULL &&
+            connection->socket->output.size > REPLAYS_OUTPUT_SIZE_MAX);
+}
+
+static void client_charge(trp_hub_connection_t *connection, size_t size, uint64_t now)
+{
+    const uint64_t from = connection->replayed_ns > now ? connection->replayed_ns : now;
+    connection->replayed_ns = from + size * REPLAYS_NS_PER_BYTE;
+}
+
+/* ---- one replay ------------------------------------------------------------------------------ */
+
+static replay_t *replay_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, replay_t, link);
+}
+
+static troupe_err_t replay_create(trp_hub_replays_t *replays, troupe_ref_t connection,
+                                  const trp_hub_resume_t *wish)
+{
+    replay_t *replay = trp_hub_charge(replays->hub, sizeof(*replay));
+    if (replay == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    *replay = (replay_t){.tag = ++replays->last_tag,
+                         .patience_ns = REPLAYS_TICK_NS,
+                         .connection = connection,
+                         .wish = *wish};
+    troupe_err_t err =
+        trp_table_add(&replays->by_tag, &replay->entry, &replay->tag, sizeof(replay->tag));
+    if (err != TROUPE_OK) {
+        trp_hub_discharge(replays->hub, replay, sizeof(*replay));
+        return err;
+    }
+    trp_list_push_back(&replays->waiting, &replay->link);
+    return TROUPE_OK;
+}
+
+static void replay_unlink(trp_hub_replays_t *replays, replay_t *replay)
+{
+    trp_list_remove(&replay->link);
+    replays->asked_len -= replay->asked_ns != 0;
+    replay->asked_ns = 0;
+}
+
+static void replay_move(trp_hub_replays_t *replays, replay_t *replay, trp_list_t *list)
+{
+    replay_unlink(replays, replay);
+    trp_list_push_back(list, &replay->link);
+}
+
+static void replay_destroy(trp_hub_replays_t *replays, replay_t *replay)
+{
+    replay_unlink(replays, replay);
+    trp_table_remove(&replays->by_tag, &replay->entry);
+    trp_hub_discharge(replays->hub, replay, sizeof(*replay));
+}
+
+static void replay_end(trp_hub_replays_t *replays, replay_t *replay,
+                       trp_hub_connection_t *connection, troupe_history_position_t head)
+{
+    replay->wish.position = head;
+    if (troupe_tell(replays->self, replay->connection, replays->hub->types[TRP_HUB_MAIL_RESUME],
+                    &replay->wish, sizeof(replay->wish)) != TROUPE_OK) {
+        trp_hub_output_cut(connection);
+    }
+    replay_destroy(replays, replay);
+}
+
+/* Its client, if that can be sent it now. Else the replay is put aside, or ended. */
+static trp_hub_connection_t *replay_admit(trp_hub_replays_t *replays, replay_t *replay)
+{
+    trp_hub_connection_t *connection =
+        client_find(replays, replay->connection, replay->wish.ticket);
+    if (connection == NULL) {
+        replay_destroy(replays, replay);
+    } else if (!trp_hub_membership_has(connection, trp_hub_resume_group(&replay->wish))) {
+        replay_end(replays, replay, connection, (troupe_history_position_t){0, 0});
+    } else if (client_is_behind(connection, troupe_now(replays->self))) {
+        replay_move(replays, replay, &replays->resting);
+    } else {
+        return connection;
+    }
+    return NULL;
+}
+
+/* What can't be sent is like what gets no answer. */
+static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
+{
+    char room[TRP_HUB_GROUP_TOPIC_SIZE];
+    const trp_hub_resume_t *wish = &replay->wish;
+    const troupe_text_t topic =
+        trp_hub_numbered_topic(replays->hub, trp_hub_resume_group(wish), room);
+    const troupe_history_options_t options = {
+        .tag = replay->tag, .after = wish->position, .last = wish->last};
+    (void)!trp_history_ask(replays->self, trp_hub_view(topic), &options);
+    replay_move(replays, replay, &replays->asked);
+    replay->asked_ns = troupe_now(replays->self);
+    replays->asked_len++;
+}
+
+static void replay_send(trp_hub_replays_t *replays, replay_t *replay, const trp_note_t *answer)
+{
+    const trp_hub_resume_t *wish = &replay->wish;
+    trp_hub_connection_t *payer = client_find(replays, replay->connection, wish->ticket);
+    trp_hub_connection_t *connection = replay_admit(replays, replay);
+    if (payer != NULL) { /* Also if it has left the group: it was fetched. */
+        client_charge(payer, answer->entries.size, troupe_now(replays->self));
+    }
+    if (connection != NULL) {
+        const troupe_history_position_t head =
+            trp_hub_numbered_replay(connection, trp_hub_resume_group(wish), wish->position, answer);
+        replay_end(replays, replay, connection, head);
+    }
+}
+
+/* ---- all of a shard actor ------------------------------------------------------------------------ */
+
+/* One at a time for each client: the first answer may use up its pace. */
+static bool replays_have_asked_for(trp_hub_replays_t *replays, troupe_ref_t connection)
+{
+    TRP_LIST_FOREACH (at, &replays->asked) {
+        if (troupe_ref_equal(replay_of(at)->connection, connection)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void replays_advance(trp_hub_replays_t *replays)
+{
+    TRP_LIST_FOREACH_SAFE (at, &replays->waiting) {
+        if (replays->asked_len == REPLAYS_ASKED_MAX) {
+            return;
+        }
+        if (!replays_have_asked_for(replays, replay_of(at)->connection) &&
+            replay_admit(replays, replay_of(at)) != NULL) {
+            replay_ask(replays, replay_of(at));
+        }
+    }
+}
+
+static troupe_err_t replays_set_timer(const trp_hub_replays_t *replays)
+{
+    if (troupe_timer_is_active(replays->self, REPLAYS_TIMER_KEY)) {
+        return TROUPE_OK;
+    }
+    return troupe_timer_every(replays->self, REPLAYS_TIMER_KEY, REPLAYS_TICK_MS,
+                              replays->hub->types[TRP_HUB_MAIL_WAKE], NULL, 0);
+}
+
+void trp_hub_replays_init(trp_hub_replays_t *replays, troupe_actor_t *self, troupe_hub_t *hub)
+{
+    *replays = (trp_hub_replays_t){.self = self, .hub = hub};
+    trp_table_init(&replays->by_tag, 0, UINT32_MAX); /* They are charged to the node's ceiling. */
+    trp_list_init(&replays->waiting);
+    trp_list_init(&replays->asked);
+    trp_list_init(&replays->resting);
+}
+
+void trp_hub_replays_fini(trp_hub_replays_t *replays)
+{
+    TRP_TABLE_FOREACH (entry, &replays->by_tag) {
+        replay_destroy(replays, TRP_CONTAINER_OF(entry, replay_t, entry));
+    }
+    trp_table_fini(&replays->by_tag);
+}
+
+void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
+                         const trp_hub_resume_t *wish)
+{
+    trp_hub_connection_t *client = client_find(replays, connection, wish->ticket);
+    if (client != NULL && (replays_set_timer(replays) != TROUPE_OK ||
+                           replay_create(replays, connection, wish) != TROUPE_OK)) {
+        trp_hub_output_cut(client);
+    }
+    replays_advance(replays);
+}
+
+void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_note_t *answer)
+{
+    trp_table_entry_t *entry = trp_table_find(&replays->by_tag, &answer->tag, sizeof(answer->tag));
+    if (entry != NULL) {
+        replay_send(replays, TRP_CONTAINER_OF(entry, replay_t, entry), answer);
+        replays_advance(replays);
+    }
+}
+
+void trp_hub_replays_tick(trp_hub_replays_t *replays)
+{
+    trp_list_append(&replays->waiting, &replays->resting);
+    TRP_LIST_FOREACH_SAFE (at, &replays->asked) {
+        replay_t *replay = replay_of(at);
+        if (replay->asked_ns + replay->patience_ns <= troupe_now(replays->self)) {
+            replay->patience_ns *= replay->patience_ns < REPLAYS_PATIENCE_NS_MAX ? 2 : 1;
+            replay_move(replays, replay, &replays->waiting);
+        }
+    }
+    replays_advance(replays);
+    if (trp_table_len(&replays->by_tag) == 0) {
+        (void)troupe_timer_cancel(replays->self, REPLAYS_TIMER_KEY);
+    }
+}

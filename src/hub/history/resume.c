@@ -1,0 +1,84 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a client says of its position, and what it is answered. */
+
+#include "hub/history/resume.h"
+
+#include "base/text.h"
+#include "hub/connection/call.h"
+#include "hub/history/append.h"
+#include "hub/options.h"
+
+#define EPOCH_DIGITS 16u
+#define EPOCH_FOREIGN UINT64_MAX
+#define ANSWER_ROOM 64u
+
+/* To clients an epoch is any string: one that no hub has written is just another epoch. */
+static uint64_t resume_parse_epoch(troupe_text_t text)
+{
+    static const char digits[] = "0123456789abcdef";
+    uint64_t epoch = 0;
+    for (size_t i = 0; i < text.size; i++) {
+        const char *digit = memchr(digits, text.data[i], sizeof(digits) - 1);
+        if (digit == NULL) {
+            return EPOCH_FOREIGN;
+        }
+        epoch = epoch << 4 | (uint64_t)(digit - digits);
+    }
+    return text.size == EPOCH_DIGITS && epoch != 0 ? epoch : EPOCH_FOREIGN;
+}
+
+static bool resume_parse_position(troupe_text_t epoch, troupe_text_t seq,
+                                  troupe_history_position_t *ret_position)
+{
+    char room[TRP_HUB_NAME_ROOM];
+    const troupe_text_t name = trp_hub_json_name(epoch, room);
+    ret_position->epoch = resume_parse_epoch(name);
+    return name.size > 0 && trp_hub_json_u64(seq, &ret_position->seq);
+}
+
+bool trp_hub_resume_parse(troupe_text_t data, troupe_text_t group, trp_hub_resume_t *ret_wish)
+{
+    enum { EPOCH, SEQ, LAST, MEMBER_LEN };
+    static const troupe_text_t names[] = {TROUPE_TEXT("epoch"), TROUPE_TEXT("seq"),
+                                          TROUPE_TEXT("last")};
+    troupe_text_t values[MEMBER_LEN];
+    uint64_t last = 0;
+    (void)trp_hub_json_members(data, names, MEMBER_LEN, values);
+    if (values[LAST].size > 0 && !trp_hub_json_u64(values[LAST], &last)) {
+        return false;
+    }
+    *ret_wish = (trp_hub_resume_t){.last = last < UINT32_MAX ? (uint32_t)last : UINT32_MAX,
+                                   .group_size = (uint8_t)group.size};
+    memcpy(ret_wish->group, group.data, group.size);
+    return values[EPOCH].size + values[SEQ].size == 0 ||
+           resume_parse_position(values[EPOCH], values[SEQ], &ret_wish->position);
+}
+
+troupe_err_t trp_hub_resume_begin(troupe_hub_request_t *request, trp_hub_resume_t *wish)
+{
+    troupe_hub_t *hub = request->hub;
+    if (trp_hub_options_rule(&hub->options, trp_hub_resume_group(wish))->history_len == 0) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = troupe_hub_defer(request, &wish->ticket);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return troupe_tell(request->self, trp_hub_shard_of(hub, request->self)->shard_actor,
+                       hub->types[TRP_HUB_MAIL_RESUME], wish, sizeof(*wish));
+}
+
+void trp_hub_resume_end(trp_hub_connection_t *connection, const trp_hub_resume_t *wish)
+{
+    char json[ANSWER_ROOM] = "";
+    trp_hub_call_t *call = trp_hub_call_find(connection, wish->ticket);
+    if (wish->position.epoch != 0) {
+        (void)trp_text_format(json, sizeof(json), "{" TRP_HUB_POSITION_FORMAT "}",
+                              wish->position.epoch, wish->position.seq);
+    }
+    if (call != NULL) {
+        (void)!troupe_hub_answer(&call->request, troupe_hub_json(troupe_text_from(json)));
+    }
+}

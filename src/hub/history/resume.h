@@ -1,0 +1,48 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `@join` of a group that has a history: the connection's part. It defers the request, and has its
+ * shard actor fetch and send the replay (replays.h), which is so in order with the group's live
+ * entries.
+ *
+ *     connection --wish--> shard actor --the wish, with where the history stands--> connection
+ *
+ * Thread rule: _begin and _end in the connection's callbacks; the rest is pure. */
+
+#ifndef TROUPE_HUB_HISTORY_RESUME_H
+#define TROUPE_HUB_HISTORY_RESUME_H
+
+#include <troupe/history.h>
+
+#include "hub/connection/connection.h"
+
+/* The body of TRP_HUB_MAIL_RESUME, which never leaves its dispatcher. */
+typedef struct trp_hub_resume {
+    troupe_hub_ticket_t ticket;
+    troupe_history_position_t position; /* The client's; on the way back the history's. */
+    uint32_t last;
+    uint8_t group_size;
+    char group[TROUPE_HUB_NAME_SIZE_MAX];
+} trp_hub_resume_t;
+
+static inline troupe_text_t trp_hub_resume_group(const trp_hub_resume_t *wish)
+{
+    return (troupe_text_t){wish->group, wish->group_size};
+}
+
+static inline bool trp_hub_is_resume(const troupe_hub_t *hub, const troupe_message_t *message)
+{
+    return trp_hub_is_mail(hub, message, TRP_HUB_MAIL_RESUME) &&
+           message->size == sizeof(trp_hub_resume_t);
+}
+
+/* Reads the `data` of a `@join` of that group. False: it is invalid. */
+bool trp_hub_resume_parse(troupe_text_t data, troupe_text_t group, trp_hub_resume_t *ret_wish);
+
+/* Does nothing for a group without a history. Errors of troupe_hub_defer and troupe_tell. */
+troupe_err_t trp_hub_resume_begin(troupe_hub_request_t *request, trp_hub_resume_t *wish);
+
+/* Answers the request. */
+void trp_hub_resume_end(trp_hub_connection_t *connection, const trp_hub_resume_t *wish);
+
+#endif

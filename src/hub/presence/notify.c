@@ -1,0 +1,160 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/presence/notify.h"
+
+#include "hub/broadcast/backpressure.h"
+#include "hub/codec/broadcast_message.h"
+#include "hub/presence/format.h"
+
+typedef struct watcher {
+    trp_table_entry_t entry;
+    troupe_ref_t who;
+    uint64_t told; /* The number of the last change that it was sent. */
+    troupe_hub_name_t prefix;
+} watcher_t;
+
+static watcher_t *watcher_of(trp_table_entry_t *entry)
+{
+    return TRP_CONTAINER_OF(entry, watcher_t, entry);
+}
+
+static troupe_err_t event_tell(const trp_presence_notify_t *notify, troupe_ref_t who,
+                               const troupe_hub_presence_event_t *event)
+{
+    return troupe_tell(notify->self, who, notify->hub->types[TRP_HUB_MAIL_PRESENCE], event,
+                       sizeof(*event));
+}
+
+void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *self,
+                              troupe_hub_t *hub)
+{
+    *notify = (trp_presence_notify_t){.self = self, .hub = hub, .number = 1};
+    trp_table_init(&notify->watchers, hub->runtime->uid, TROUPE_HUB_WATCHERS_MAX);
+}
+
+void trp_presence_notify_fini(trp_presence_notify_t *notify)
+{
+    TRP_TABLE_FOREACH (entry, &notify->watchers) {
+        trp_presence_notify_unwatch(notify, watcher_of(entry)->who);
+    }
+}
+
+/* ---- watchers -------------------------------------------------------------------------------- */
+
+static troupe_err_t watcher_add(trp_presence_notify_t *notify, troupe_ref_t who,
+                                const troupe_hub_name_t *prefix)
+{
+    const watcher_t fresh = {.who = who, .prefix = *prefix};
+    watcher_t *watcher = trp_memdup(&fresh, sizeof(fresh));
+    if (watcher == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_err_t err =
+        trp_table_add(&notify->watchers, &watcher->entry, &watcher->who, sizeof(who));
+    if (err != TROUPE_OK) {
+        trp_free(watcher);
+        return err;
+    }
+    return troupe_watch(notify->self, who);
+}
+
+void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t who,
+                               troupe_text_t prefix)
+{
+    troupe_hub_presence_event_t answer = {.kind = TROUPE_HUB_PRESENCE_WATCHING,
+                                          .group = trp_presence_name(prefix)};
+    trp_presence_notify_unwatch(notify, who);
+    troupe_err_t err = watcher_add(notify, who, &answer.group);
+    if (err == TROUPE_OK) {
+        err = event_tell(notify, who, &answer);
+    }
+    if (err != TROUPE_OK) {
+        trp_presence_notify_unwatch(notify, who);
+        TRP_HUB_LOG(trp_hub_shard_of(notify->hub, notify->self), TROUPE_LOG_WARN,
+                    "presence.watch_refused", "error=%s", troupe_err_name(err));
+        answer.kind = TROUPE_HUB_PRESENCE_REFUSED;
+        (void)!event_tell(notify, who, &answer);
+    }
+}
+
+void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who)
+{
+    trp_table_entry_t *entry = trp_table_find(&notify->watchers, &who, sizeof(who));
+    if (entry != NULL) {
+        troupe_unwatch(notify->self, who);
+        trp_table_remove(&notify->watchers, entry);
+        trp_free(watcher_of(entry));
+    }
+}
+
+/* ---- telling --------------------------------------------------------------------------------- */
+
+static bool watcher_wants(const watcher_t *watcher, troupe_text_t group)
+{
+    const troupe_hub_name_t *prefix = &watcher->prefix;
+    return prefix->size <= group.size && memcmp(prefix->text, group.data, prefix->size) == 0;
+}
+
+static troupe_err_t notify_tell_watchers(const trp_presence_notify_t *notify, bool is_join,
+                                         const trp_stay_t *stay)
+{
+    const troupe_hub_presence_event_t event = {
+        .kind = is_join ? TROUPE_HUB_PRESENCE_JOIN : TROUPE_HUB_PRESENCE_LEAVE,
+        .group = trp_presence_name(stay->group),
+        .member = trp_presence_member(*stay),
+    };
+    TRP_TABLE_FOREACH (entry, &notify->watchers) {
+        watcher_t *watcher = watcher_of(entry);
+        const bool is_due = watcher->told != notify->number && watcher_wants(watcher, stay->group);
+        troupe_err_t err = is_due ? event_tell(notify, watcher->who, &event) : TROUPE_OK;
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        watcher->told = notify->number;
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t event_pack(trp_hub_shard_t *shard, bool is_join, const trp_stay_t *stay,
+                               trp_buf_t *packed)
+{
+    trp_buf_t *data = trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA);
+    troupe_err_t err = trp_presence_write_event(data, is_join, stay);
+    const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_GROUP, .id = stay->group},
+                                 .action = TROUPE_TEXT(TRP_PRESENCE_ACTION),
+                                 .data = trp_hub_text(trp_buf_view(data))};
+    return err == TROUPE_OK ? trp_hub_cast_pack(&cast, packed) : err;
+}
+
+/* One by one, as the hub's topic would reach those of other nodes, too. */
+static troupe_err_t notify_tell_shard_actors(trp_presence_notify_t *notify, bool is_join,
+                                             const trp_stay_t *stay)
+{
+    troupe_hub_t *hub = notify->hub;
+    trp_hub_shard_t *here = trp_hub_shard_of(hub, notify->self);
+    const trp_hub_shard_t *shards = &hub->shards[hub->runtime->groups[0].first];
+    trp_buf_t *packed = trp_hub_buffer(here, TRP_HUB_BUFFER_CAST);
+    troupe_err_t err = event_pack(here, is_join, stay, packed);
+    trp_hub_pace_sender(here);
+    while (err == TROUPE_OK && notify->shard_actors_told < hub->shard_actors_len) {
+        err = troupe_tell(notify->self, shards[notify->shard_actors_told].shard_actor,
+                          hub->types[TRP_HUB_MAIL_CAST], packed->data, packed->size);
+        notify->shard_actors_told += err == TROUPE_OK ? 1 : 0;
+    }
+    return err;
+}
+
+troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change)
+{
+    const trp_stay_t stay = trp_presence_change_stay(change);
+    troupe_err_t err = notify_tell_shard_actors(notify, change->is_join, &stay);
+    if (err == TROUPE_OK) {
+        err = notify_tell_watchers(notify, change->is_join, &stay);
+    }
+    if (err == TROUPE_OK) {
+        notify->number++;
+        notify->shard_actors_told = 0;
+    }
+    return err;
+}

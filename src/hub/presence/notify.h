@@ -1,0 +1,35 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The notifier tells joins and leaves on its own node: to the shard actors, for the members of the group,
+ * and to the program's watchers.
+ *
+ * Thread rule: in the callbacks of `self`, which is the sync actor. */
+
+#ifndef TROUPE_HUB_PRESENCE_NOTIFY_H
+#define TROUPE_HUB_PRESENCE_NOTIFY_H
+
+#include "hub/presence/table.h"
+#include "hub/state.h"
+
+typedef struct trp_presence_notify {
+    troupe_actor_t *self;
+    troupe_hub_t *hub;
+    trp_table_t watchers;
+    uint64_t number;            /* Of the change that is being told, from 1. */
+    uint32_t shard_actors_told; /* Of that one. */
+} trp_presence_notify_t;
+
+void trp_presence_notify_init(trp_presence_notify_t *notify, troupe_actor_t *self,
+                              troupe_hub_t *hub);
+void trp_presence_notify_fini(trp_presence_notify_t *notify);
+
+/* As troupe_hub_presence_watch and _unwatch. */
+void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t who,
+                               troupe_text_t prefix);
+void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who);
+
+/* After an error of troupe_tell it must get the same change again, and goes on where it was. */
+troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change);
+
+#endif

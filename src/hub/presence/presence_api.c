@@ -1,0 +1,85 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the program may ask of presence. */
+
+#include <troupe/hub_presence.h>
+
+#include "hub/presence/format.h"
+#include "hub/presence/presence_state.h"
+
+#define WATCH_WAIT_MS 5000u
+
+static size_t venue_copy(trp_venue_t *venue, troupe_hub_member_t *members, size_t capacity)
+{
+    trp_node_link_t *link = trp_list_first(&venue->attendees);
+    for (size_t i = 0; link != NULL && i < capacity && i < venue->len; i++, link = link->next) {
+        members[i] = trp_presence_member(
+            trp_presence_entry_stay(TRP_CONTAINER_OF(link, trp_presence_entry_t, in_venue)));
+    }
+    return venue->len;
+}
+
+troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
+                                      troupe_hub_member_t *ret_members, size_t capacity,
+                                      size_t *ret_len)
+{
+    if (hub == NULL || !trp_hub_is_name(group) || (ret_members == NULL && capacity > 0) ||
+        ret_len == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!trp_presence_covers(hub, group)) {
+        return TROUPE_ENOENT;
+    }
+    trp_venue_t *venue = trp_presence_table_venue(&trp_presence_lock(hub)->table, group);
+    *ret_len = venue != NULL ? venue_copy(venue, ret_members, capacity) : 0;
+    trp_presence_unlock(hub);
+    return TROUPE_OK;
+}
+
+static troupe_err_t sync_actor_tell(troupe_hub_t *hub, troupe_ref_t watcher, trp_hub_mail_t mail,
+                                    troupe_text_t prefix)
+{
+    if (hub == NULL || watcher.node != hub->runtime->uid ||
+        (prefix.size > 0 && !trp_hub_is_name(prefix))) {
+        return TROUPE_EINVAL;
+    }
+    if (hub->presence == NULL) {
+        return TROUPE_ENOENT;
+    }
+    return troupe_port_tell(hub->port, hub->presence->sync_actor, watcher, hub->types[mail],
+                            prefix.data, prefix.size, WATCH_WAIT_MS);
+}
+
+troupe_err_t troupe_hub_presence_watch(troupe_hub_t *hub, troupe_ref_t watcher,
+                                       troupe_text_t prefix)
+{
+    return sync_actor_tell(hub, watcher, TRP_HUB_MAIL_WATCH, prefix);
+}
+
+troupe_err_t troupe_hub_presence_unwatch(troupe_hub_t *hub, troupe_ref_t watcher)
+{
+    return sync_actor_tell(hub, watcher, TRP_HUB_MAIL_UNWATCH, TRP_HUB_TEXT(""));
+}
+
+const troupe_hub_presence_event_t *troupe_hub_presence_event(const troupe_hub_t *hub,
+                                                             const troupe_message_t *message)
+{
+    const bool is_one = hub != NULL && hub->presence != NULL && message != NULL &&
+                        trp_hub_is_mail(hub, message, TRP_HUB_MAIL_PRESENCE) &&
+                        troupe_ref_equal(message->sender, hub->presence->sync_actor);
+    return is_one ? message->body : NULL;
+}
+
+troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub, troupe_hub_presence_info_t *ret_info)
+{
+    if (hub == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    if (hub->presence == NULL) {
+        return TROUPE_ENOENT;
+    }
+    *ret_info = trp_presence_lock(hub)->info;
+    trp_presence_unlock(hub);
+    return TROUPE_OK;
+}

@@ -1,0 +1,372 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/presence/replication.h"
+
+#define NEVER UINT64_MAX
+
+typedef struct peer {
+    trp_table_entry_t entry;
+    trp_replication_origin_t origin;
+    uint64_t heard_at;
+    uint64_t want_at; /* When to ask for a snapshot; NEVER: none is needed. */
+    bool is_gone;     /* It is kept for a while, so that no late sync message brings it back. */
+} peer_t;
+
+static peer_t *peer_of(trp_table_entry_t *entry)
+{
+    return TRP_CONTAINER_OF(entry, peer_t, entry);
+}
+
+static trp_presence_entry_t *attendee_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, trp_presence_entry_t, in_origin);
+}
+
+static trp_sync_message_item_t item_of(trp_sync_message_verb_t verb, trp_stay_t stay)
+{
+    return (trp_sync_message_item_t){verb, stay.connection.id, stay.group, stay.user};
+}
+
+static void link_move(trp_node_link_t *link, trp_list_t *to)
+{
+    trp_list_remove(link);
+    trp_list_push_back(to, link);
+}
+
+/* ---- members --------------------------------------------------------------------------------- */
+
+static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_t connection)
+{
+    return connection.node == replication->own.uid ? &replication->unsent : &replication->untold;
+}
+
+/* NULL is nobody. */
+static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *attendee)
+{
+    if (attendee != NULL) {
+        trp_list_remove(&attendee->in_origin);
+        trp_presence_table_remove(&replication->table, attendee,
+                                  replication_queue(replication, attendee->key.connection));
+        replication->info.leaves++;
+    }
+}
+
+static troupe_err_t replication_put(trp_replication_t *replication,
+                                    trp_replication_origin_t *origin, const trp_stay_t *stay)
+{
+    trp_presence_entry_t *attendee = trp_presence_table_find(&replication->table, stay);
+    if (attendee != NULL && troupe_text_equal(trp_presence_entry_stay(attendee).user, stay->user)) {
+        if (origin != &replication->own) { /* Its own are listed as they are written. */
+            link_move(&attendee->in_origin, &origin->listed);
+        }
+        return TROUPE_OK;
+    }
+    replication_remove(replication, attendee);
+    troupe_err_t err = trp_presence_table_add(
+        &replication->table, stay, replication_queue(replication, stay->connection), &attendee);
+    if (err != TROUPE_OK) {
+        replication->info.refused++;
+        return err;
+    }
+    trp_list_push_back(&origin->listed, &attendee->in_origin);
+    replication->info.joins++;
+    return TROUPE_OK;
+}
+
+static void replication_sweep(trp_replication_t *replication, trp_list_t *attendees)
+{
+    TRP_LIST_FOREACH_SAFE (link, attendees) {
+        replication_remove(replication, attendee_of(link));
+    }
+}
+
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_stay_t *stay)
+{
+    TRP_ASSERT(stay->connection.node == replication->own.uid);
+    const trp_sync_message_item_t longest = item_of(TRP_SYNC_MESSAGE_LEAVE, *stay);
+    if (!trp_sync_message_fits(&replication->draft, &longest)) {
+        replication->info.refused++;
+        return TROUPE_ETOOBIG;
+    }
+    return replication_put(replication, &replication->own, stay);
+}
+
+void trp_replication_exit(trp_replication_t *replication, const trp_stay_t *stay)
+{
+    replication_remove(replication, trp_presence_table_find(&replication->table, stay));
+}
+
+/* ---- nodes ----------------------------------------------------------------------------------- */
+
+static void origin_init(trp_replication_origin_t *origin, uint64_t uid)
+{
+    origin->uid = uid;
+    trp_list_init(&origin->listed);
+    trp_list_init(&origin->unlisted);
+}
+
+static void origin_begin_snapshot(trp_replication_origin_t *origin)
+{
+    trp_list_append(&origin->unlisted, &origin->listed);
+    origin->is_listing = true;
+}
+
+static void origin_clear(trp_replication_t *replication, trp_replication_origin_t *origin)
+{
+    replication_sweep(replication, &origin->listed);
+    replication_sweep(replication, &origin->unlisted);
+}
+
+static peer_t *peer_find(const trp_replication_t *replication, uint64_t uid)
+{
+    trp_table_entry_t *entry = trp_table_find(&replication->peers, &uid, sizeof(uid));
+    return entry != NULL ? peer_of(entry) : NULL;
+}
+
+/* Its snapshot is wanted at once, by which it learns of this node, too. NULL: there is no room. */
+static peer_t *peer_create(trp_replication_t *replication, const trp_sync_message_t *first)
+{
+    peer_t *peer = trp_calloc(1, sizeof(*peer));
+    if (peer == NULL) {
+        return NULL;
+    }
+    origin_init(&peer->origin, first->from);
+    peer->origin.seq = first->seq - 1;
+    if (trp_table_add(&replication->peers, &peer->entry, &peer->origin.uid, sizeof(uint64_t)) !=
+        TROUPE_OK) {
+        trp_free(peer);
+        return NULL;
+    }
+    replication->info.nodes++;
+    return peer;
+}
+
+static void peer_dismiss(trp_replication_t *replication, peer_t *peer)
+{
+    origin_clear(replication, &peer->origin);
+    replication->info.nodes -= peer->is_gone ? 0 : 1;
+    peer->is_gone = true;
+    peer->want_at = NEVER;
+}
+
+static void peer_destroy(trp_replication_t *replication, peer_t *peer)
+{
+    peer_dismiss(replication, peer);
+    trp_table_remove(&replication->peers, &peer->entry);
+    trp_free(peer);
+}
+
+void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid)
+{
+    peer_t *peer = peer_find(replication, uid);
+    if (peer != NULL) {
+        peer_dismiss(replication, peer);
+    }
+}
+
+void trp_replication_tick(trp_replication_t *replication)
+{
+    replication->now++;
+    replication->allowance = TRP_REPLICATION_PACE;
+    TRP_TABLE_FOREACH (entry, &replication->peers) {
+        peer_t *peer = peer_of(entry);
+        if (replication->now - peer->heard_at > TRP_REPLICATION_SILENCE_TICKS) {
+            replication->info.expired += peer->is_gone ? 0 : 1;
+            peer_destroy(replication, peer);
+        }
+    }
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static void peer_doubt(peer_t *peer, uint64_t want_at)
+{
+    if (peer->want_at == NEVER) {
+        peer->want_at = want_at;
+    }
+}
+
+static void peer_apply(trp_replication_t *replication, peer_t *peer,
+                       const trp_sync_message_item_t *item)
+{
+    trp_replication_origin_t *origin = &peer->origin;
+    const trp_stay_t stay = {{origin->uid, item->id}, item->group, item->user};
+    switch (item->verb) {
+    case TRP_SYNC_MESSAGE_JOIN:
+        if (replication_put(replication, origin, &stay) != TROUPE_OK) {
+            peer_doubt(peer, replication->now +
+                                 TRP_REPLICATION_BEAT_TICKS); /* There may be room by then. */
+        }
+        break;
+    case TRP_SYNC_MESSAGE_LEAVE:
+        trp_replication_exit(replication, &stay);
+        break;
+    case TRP_SYNC_MESSAGE_BEGIN:
+        origin_begin_snapshot(origin);
+        peer->want_at = NEVER;
+        break;
+    case TRP_SYNC_MESSAGE_END:
+        if (origin->is_listing) {
+            replication_sweep(replication, &origin->unlisted);
+        }
+        origin->is_listing = false;
+        break;
+    case TRP_SYNC_MESSAGE_WANT:
+        replication->owes_snapshot = replication->owes_snapshot || item->id == replication->own.uid;
+        break;
+    default:
+        peer_dismiss(replication, peer);
+        break;
+    }
+}
+
+/* What follows a hole is newer than all that is known, so it is applied all the same. */
+static void peer_read(trp_replication_t *replication, peer_t *peer,
+                      trp_sync_message_t *sync_message)
+{
+    if (sync_message->seq != peer->origin.seq + 1) {
+        replication->info.holes++;
+        peer->origin.is_listing = false;
+        peer_doubt(peer, replication->now);
+    }
+    peer->origin.seq = sync_message->seq;
+    peer->heard_at = replication->now;
+    trp_sync_message_item_t item;
+    while (!peer->is_gone && trp_sync_message_take(sync_message, &item)) {
+        peer_apply(replication, peer, &item);
+    }
+}
+
+void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sync_message)
+{
+    if (sync_message->from == replication->own.uid) {
+        return;
+    }
+    peer_t *peer = peer_find(replication, sync_message->from);
+    if (peer == NULL) {
+        peer = peer_create(replication, sync_message);
+    }
+    if (peer == NULL) {
+        replication->info.refused++;
+    } else if (!peer->is_gone && sync_message->seq > peer->origin.seq) {
+        peer_read(replication, peer, sync_message);
+    }
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static bool write_verb(trp_replication_t *replication, trp_sync_message_verb_t verb, uint64_t id)
+{
+    return trp_sync_message_add(&replication->draft,
+                                &(trp_sync_message_item_t){.verb = verb, .id = id});
+}
+
+static bool write_stay(trp_replication_t *replication, bool is_join, trp_stay_t stay)
+{
+    const trp_sync_message_item_t item =
+        item_of(is_join ? TRP_SYNC_MESSAGE_JOIN : TRP_SYNC_MESSAGE_LEAVE, stay);
+    return trp_sync_message_add(&replication->draft, &item);
+}
+
+static void write_wants(trp_replication_t *replication)
+{
+    TRP_TABLE_FOREACH (entry, &replication->peers) {
+        peer_t *peer = peer_of(entry);
+        if (peer->want_at <= replication->now &&
+            write_verb(replication, TRP_SYNC_MESSAGE_WANT, peer->origin.uid)) {
+            peer->want_at = replication->now + TRP_REPLICATION_BEAT_TICKS;
+        }
+    }
+}
+
+/* This and the next return whether all are written. */
+static bool write_changes(trp_replication_t *replication)
+{
+    trp_presence_change_t *change = trp_presence_change_oldest(&replication->unsent);
+    while (change != NULL &&
+           write_stay(replication, change->is_join, trp_presence_change_stay(change))) {
+        link_move(&change->link, &replication->untold);
+        change = trp_presence_change_oldest(&replication->unsent);
+    }
+    return change == NULL;
+}
+
+static bool write_unlisted(trp_replication_t *replication)
+{
+    TRP_LIST_FOREACH_SAFE (link, &replication->own.unlisted) {
+        if (replication->allowance == 0 ||
+            !write_stay(replication, true, trp_presence_entry_stay(attendee_of(link)))) {
+            return false;
+        }
+        replication->allowance--;
+        link_move(link, &replication->own.listed);
+    }
+    return true;
+}
+
+static void write_snapshot(trp_replication_t *replication)
+{
+    trp_replication_origin_t *own = &replication->own;
+    const bool is_due = replication->owes_snapshot && replication->rested_at <= replication->now;
+    if (!own->is_listing && is_due && write_verb(replication, TRP_SYNC_MESSAGE_BEGIN, 0)) {
+        origin_begin_snapshot(own);
+        replication->owes_snapshot = false;
+        replication->info.snapshots++;
+    }
+    if (own->is_listing && write_unlisted(replication) &&
+        write_verb(replication, TRP_SYNC_MESSAGE_END, 0)) {
+        own->is_listing = false;
+        replication->rested_at = replication->now + TRP_REPLICATION_REST_TICKS;
+    }
+}
+
+troupe_text_t trp_replication_write(trp_replication_t *replication)
+{
+    trp_sync_message_begin(&replication->draft, replication->own.uid, replication->own.seq + 1);
+    write_wants(replication);
+    if (write_changes(
+            replication)) { /* A snapshot tells the present, which must not overtake them. */
+        write_snapshot(replication);
+    }
+    if (replication->draft.len == 0 && replication->now < replication->beat_at) {
+        return TRP_HUB_TEXT("");
+    }
+    replication->own.seq++;
+    replication->beat_at = replication->now + TRP_REPLICATION_BEAT_TICKS;
+    return trp_sync_message_end(&replication->draft);
+}
+
+troupe_text_t trp_replication_write_bye(trp_replication_t *replication)
+{
+    trp_sync_message_begin(&replication->draft, replication->own.uid, ++replication->own.seq);
+    (void)write_verb(replication, TRP_SYNC_MESSAGE_BYE, 0);
+    return trp_sync_message_end(&replication->draft);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+void trp_replication_init(trp_replication_t *replication, const trp_replication_options_t *options)
+{
+    memset(replication, 0, sizeof(*replication));
+    trp_presence_table_init(&replication->table, options->seed, options->members_max);
+    origin_init(&replication->own, options->uid);
+    trp_table_init(&replication->peers, options->seed, TRP_REPLICATION_PEERS_MAX);
+    trp_list_init(&replication->unsent);
+    trp_list_init(&replication->untold);
+    replication->allowance = TRP_REPLICATION_PACE;
+    replication->info.size = sizeof(replication->info);
+    replication->draft.size_max = options->sync_message_size_max;
+}
+
+void trp_replication_fini(trp_replication_t *replication)
+{
+    TRP_TABLE_FOREACH (entry, &replication->peers) {
+        peer_destroy(replication, peer_of(entry));
+    }
+    origin_clear(replication, &replication->own);
+    trp_list_append(&replication->untold, &replication->unsent);
+    while (!trp_list_is_empty(&replication->untold)) {
+        trp_presence_table_retire(&replication->table, &replication->untold);
+    }
+}

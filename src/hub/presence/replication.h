@@ -1,0 +1,83 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The replication: the pure core of presence. It keeps a node's presence table equal to that of the others,
+ * by sync messages that may be lost, doubled or late (docs/internals/presence.md).
+ *
+ *     enter, exit --> unsent --write--> untold --> the driver tells and retires them
+ *     read, tick, dismiss ------------> untold
+ *
+ * Time is counted in ticks, so that a node which was held up does not find all others silent.
+ *
+ * Thread rule: pure, on the caller's memory. */
+
+#ifndef TROUPE_HUB_PRESENCE_REPLICATION_H
+#define TROUPE_HUB_PRESENCE_REPLICATION_H
+
+#include "hub/presence/sync_message.h"
+#include "hub/presence/table.h"
+
+#define TRP_REPLICATION_TICK_MS 100u
+#define TRP_REPLICATION_BEAT_TICKS                                                                 \
+    20u /* Between two sync messages at most, and between two wants. */
+#define TRP_REPLICATION_SILENCE_TICKS 100u /* After which a node's members have left. */
+#define TRP_REPLICATION_REST_TICKS 5u      /* Between two snapshots. */
+#define TRP_REPLICATION_PACE 2048u         /* Members of a snapshot in one tick. */
+#define TRP_REPLICATION_PEERS_MAX 1024u
+
+/* The attendees of one node. A snapshot begins by making all unlisted, and moves them back. */
+typedef struct trp_replication_origin {
+    uint64_t uid;
+    uint64_t seq; /* Of its last sync message. */
+    trp_list_t listed;
+    trp_list_t unlisted;
+    bool is_listing; /* A snapshot is under way, and nothing of it was missed. */
+} trp_replication_origin_t;
+
+typedef struct trp_replication_options {
+    uint64_t uid;
+    uint64_t seed;
+    size_t members_max;
+    size_t sync_message_size_max;
+} trp_replication_options_t;
+
+typedef struct trp_replication {
+    trp_presence_table_t table;
+    trp_replication_origin_t own;
+    trp_table_t peers;
+    trp_list_t unsent; /* Changes, as the next. */
+    trp_list_t untold;
+    uint64_t now;
+    uint64_t beat_at;
+    uint64_t rested_at;
+    uint32_t allowance; /* What is left of the pace. */
+    bool owes_snapshot;
+    troupe_hub_presence_info_t info;
+    trp_sync_message_draft_t draft;
+} trp_replication_t;
+
+void trp_replication_init(trp_replication_t *replication, const trp_replication_options_t *options);
+void trp_replication_fini(trp_replication_t *replication);
+
+/* A connection of this node is in the group, with this user. Twice is once. EFULL, ENOMEM;
+ * ETOOBIG: no sync message would hold the names. */
+troupe_err_t trp_replication_enter(trp_replication_t *replication, const trp_stay_t *stay);
+
+/* It is not, with whichever user. */
+void trp_replication_exit(trp_replication_t *replication, const trp_stay_t *stay);
+
+/* Takes the items of a sync message. */
+void trp_replication_read(trp_replication_t *replication, trp_sync_message_t *sync_message);
+
+/* That node is known to be gone. */
+void trp_replication_dismiss(trp_replication_t *replication, uint64_t uid);
+
+void trp_replication_tick(trp_replication_t *replication);
+
+/* The next sync message, valid until another is written. Empty: none is due. */
+troupe_text_t trp_replication_write(trp_replication_t *replication);
+
+/* The last one. */
+troupe_text_t trp_replication_write_bye(trp_replication_t *replication);
+
+#endif

@@ -1,0 +1,212 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/presence/sync_actor.h"
+
+#include <inttypes.h>
+
+#include <troupe/cluster.h>
+#include <troupe/timer.h>
+
+#include "hub/backplane/bridge_state.h"
+#include "hub/broadcast/send.h"
+#include "hub/presence/notify.h"
+#include "hub/presence/presence_state.h"
+
+#define SYNC_ACTOR_TICK_KEY 1u
+/* What it does for one message; then others have their turn, and it can be parked. */
+#define SYNC_ACTOR_SYNC_MESSAGES_MAX 4u
+#define SYNC_ACTOR_CHANGES_MAX 1024u
+
+typedef struct sync_actor {
+    troupe_actor_t *self;
+    troupe_hub_t *hub;
+    trp_hub_shard_t *shard;
+    trp_presence_notify_t notify;
+    troupe_type_t member_event; /* Zero: it does not follow a cluster. */
+    uint64_t troubles;          /* That were logged. */
+} sync_actor_t;
+
+/* ---- work ------------------------------------------------------------------------------------ */
+
+/* One that is not sent is a hole for the others, which they mend. A backplane that is away is not
+ * offered it, or all their clients would be told of a gap in which they have missed nothing. */
+static void sync_actor_send(const sync_actor_t *sync_actor, troupe_text_t sync_message)
+{
+    if (sync_actor->hub->bridge != NULL && !trp_bridge_is_connected(sync_actor->hub->bridge)) {
+        return;
+    }
+    const trp_hub_cast_t cast = {
+        .to = {.kind = TROUPE_HUB_CONNECTION, .id = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME)},
+        .action = TROUPE_TEXT(TRP_SYNC_MESSAGE_NAME),
+        .data = sync_message,
+    };
+    troupe_err_t err = trp_hub_send(sync_actor->self, sync_actor->hub, &cast);
+    if (err != TROUPE_OK) {
+        trp_hub_drop(sync_actor->shard, err);
+    }
+}
+
+/* This and the next return whether there may be more to do now. What they use behind the lock stays
+ * as it is, since nobody else writes sync messages or retires changes. */
+static bool sync_actor_send_next(sync_actor_t *sync_actor)
+{
+    const troupe_text_t sync_message = trp_replication_write(trp_presence_lock(sync_actor->hub));
+    trp_presence_unlock(sync_actor->hub);
+    if (sync_message.size > 0) {
+        sync_actor_send(sync_actor, sync_message);
+    }
+    return sync_message.size > 0;
+}
+
+static bool sync_actor_tell_next(sync_actor_t *sync_actor)
+{
+    trp_presence_change_t *change =
+        trp_presence_change_oldest(&trp_presence_lock(sync_actor->hub)->untold);
+    trp_presence_unlock(sync_actor->hub);
+    if (change == NULL || trp_presence_notify_tell(&sync_actor->notify, change) != TROUPE_OK) {
+        return false; /* The next tick tries again. */
+    }
+    trp_replication_t *replication = trp_presence_lock(sync_actor->hub);
+    trp_presence_table_retire(&replication->table, &replication->untold);
+    trp_presence_unlock(sync_actor->hub);
+    return true;
+}
+
+static void sync_actor_repeat(sync_actor_t *sync_actor, bool (*step)(sync_actor_t *sync_actor),
+                              uint32_t times_max)
+{
+    for (uint32_t i = 0; i < times_max; i++) {
+        if (!step(sync_actor)) {
+            return;
+        }
+    }
+    trp_presence_wake(sync_actor->self, sync_actor->hub);
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+static void sync_actor_on_tick(sync_actor_t *sync_actor)
+{
+    trp_replication_t *replication = trp_presence_lock(sync_actor->hub);
+    trp_replication_tick(replication);
+    const troupe_hub_presence_info_t info = replication->info;
+    trp_presence_unlock(sync_actor->hub);
+    if (info.expired + info.refused > sync_actor->troubles) {
+        sync_actor->troubles = info.expired + info.refused;
+        TRP_HUB_LOG(sync_actor->shard, TROUPE_LOG_WARN, "presence.incomplete",
+                    "expired=%" PRIu64 " refused=%" PRIu64 " text=\"%s\"", info.expired,
+                    info.refused, "nodes fell silent, or there was no room for members");
+    }
+}
+
+static void sync_actor_take(sync_actor_t *sync_actor, const troupe_message_t *message)
+{
+    const troupe_hub_t *hub = sync_actor->hub;
+    if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_OVERDUE)) {
+        sync_actor_on_tick(sync_actor);
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WATCH) &&
+               message->size <= TROUPE_HUB_NAME_SIZE_MAX) {
+        trp_presence_notify_watch(&sync_actor->notify, message->sender,
+                                  (troupe_text_t){message->body, message->size});
+    } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_UNWATCH)) {
+        trp_presence_notify_unwatch(&sync_actor->notify, message->sender);
+    } else if (message->type.id == sync_actor->member_event.id &&
+               message->size == sizeof(troupe_member_event_t)) {
+        const troupe_member_event_t *event = message->body;
+        trp_replication_dismiss(trp_presence_lock(hub), event->member.uid);
+        trp_presence_unlock(hub);
+    }
+}
+
+static troupe_err_t sync_actor_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    (void)self;
+    sync_actor_t *sync_actor = state;
+    sync_actor_take(sync_actor, message);
+    /* Relaxed: see trp_presence_wake. */
+    atomic_store_explicit(&sync_actor->hub->presence->is_woken, false, memory_order_relaxed);
+    sync_actor_repeat(sync_actor, sync_actor_send_next, SYNC_ACTOR_SYNC_MESSAGES_MAX);
+    sync_actor_repeat(sync_actor, sync_actor_tell_next, SYNC_ACTOR_CHANGES_MAX);
+    return TROUPE_OK;
+}
+
+static troupe_err_t sync_actor_signal(troupe_actor_t *self, void *state,
+                                      const troupe_signal_t *signal)
+{
+    (void)self;
+    sync_actor_t *sync_actor = state;
+    trp_presence_notify_unwatch(&sync_actor->notify, signal->who);
+    return TROUPE_OK;
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t sync_actor_follow_cluster(sync_actor_t *sync_actor)
+{
+    const troupe_hub_t *hub = sync_actor->hub;
+    if (hub->bridge != NULL ||
+        troupe_cluster_event_type(hub->runtime->node, &sync_actor->member_event) != TROUPE_OK) {
+        return TROUPE_OK;
+    }
+    return troupe_cluster_subscribe(sync_actor->self,
+                                    TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_DOWN) |
+                                        TROUPE_MEMBER_EVENT_BIT(TROUPE_MEMBER_EVENT_REMOVED));
+}
+
+static troupe_err_t sync_actor_init(troupe_actor_t *self, void *state, const void *args)
+{
+    sync_actor_t *sync_actor = state;
+    memcpy(&sync_actor->hub, args, sizeof(sync_actor->hub));
+    sync_actor->self = self;
+    sync_actor->shard = trp_hub_shard_of(sync_actor->hub, self);
+    trp_presence_notify_init(&sync_actor->notify, self, sync_actor->hub);
+    troupe_err_t err = troupe_timer_every(self, SYNC_ACTOR_TICK_KEY, TRP_REPLICATION_TICK_MS,
+                                          sync_actor->hub->types[TRP_HUB_MAIL_OVERDUE], NULL, 0);
+    if (err == TROUPE_OK) {
+        err = sync_actor_follow_cluster(sync_actor);
+    }
+    if (err == TROUPE_OK) {
+        trp_hub_note_ready(sync_actor->hub);
+    }
+    return err;
+}
+
+/* A cluster was left before this, and needs no good-bye. */
+static void sync_actor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)self;
+    (void)reason;
+    sync_actor_t *sync_actor = state;
+    trp_presence_notify_fini(&sync_actor->notify);
+    if (sync_actor->hub->bridge != NULL) {
+        const troupe_text_t bye = trp_replication_write_bye(trp_presence_lock(sync_actor->hub));
+        trp_presence_unlock(sync_actor->hub);
+        sync_actor_send(sync_actor, bye);
+    }
+}
+
+/* On the root actor's dispatcher it gets no message before that has noted who the shard actors are. */
+troupe_err_t trp_sync_actor_spawn(troupe_actor_t *self, troupe_hub_t *hub)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(troupe_behavior_t),
+        .name = "hub roster",
+        .state_size = sizeof(sync_actor_t),
+        .init = sync_actor_init,
+        .receive = sync_actor_receive,
+        .signal = sync_actor_signal,
+        .stop = sync_actor_stop,
+    };
+    const troupe_spawn_options_t options = {.size = sizeof(options),
+                                            .name = "roster",
+                                            .args = &hub,
+                                            .args_size = sizeof(hub),
+                                            .place = TROUPE_PLACE_SAME};
+    if (hub->presence == NULL) {
+        return TROUPE_OK;
+    }
+    atomic_fetch_add(&hub->unready, 1);
+    return troupe_spawn(self, &behavior, &options, &hub->presence->sync_actor);
+}

@@ -1,0 +1,91 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Presence table: who is in which group, as far as this node knows.
+ *
+ *     venues[group] -> attendees, the oldest first        attendees[connection, venue]
+ *
+ * An attendee has its two changes within itself, and is kept until the second was told. So leaving
+ * takes no memory and can't fail, and queues of changes need no bound of their own.
+ *
+ * Thread rule: pure, on the caller's memory. */
+
+#ifndef TROUPE_HUB_PRESENCE_TABLE_H
+#define TROUPE_HUB_PRESENCE_TABLE_H
+
+#include <troupe/hub_presence.h>
+
+#include "base/list.h"
+#include "base/table.h"
+
+/* That a connection is in a group. Borrowed. */
+typedef struct trp_stay {
+    troupe_ref_t connection;
+    troupe_text_t group;
+    troupe_text_t user;
+} trp_stay_t;
+
+typedef struct trp_venue {
+    trp_table_entry_t entry;
+    trp_list_t attendees;
+    size_t len;
+    size_t refs; /* With those that have left, and are kept. */
+    troupe_text_t group;
+    char text[];
+} trp_venue_t;
+
+typedef struct trp_presence_change {
+    trp_node_link_t link; /* In a queue of the caller's. */
+    bool is_join;
+} trp_presence_change_t;
+
+typedef struct trp_presence_entry_key {
+    troupe_ref_t connection;
+    trp_venue_t *venue;
+} trp_presence_entry_key_t;
+
+typedef struct trp_presence_entry {
+    trp_table_entry_t entry;
+    trp_presence_entry_key_t key;
+    trp_node_link_t in_venue;
+    trp_node_link_t in_origin; /* The caller's. */
+    trp_presence_change_t join;
+    trp_presence_change_t leave;
+    uint8_t user_size;
+    char user[];
+} trp_presence_entry_t;
+
+typedef struct trp_presence_table {
+    trp_table_t venues;
+    trp_table_t attendees;
+    size_t room; /* For so many more. */
+} trp_presence_table_t;
+
+/* It holds no memory once all have left, and all changes are retired. */
+void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max);
+
+/* NULL: there is none. The user does not matter. */
+trp_venue_t *trp_presence_table_venue(const trp_presence_table_t *table, troupe_text_t group);
+trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
+                                              const trp_stay_t *stay);
+
+/* Enters one that is not there, and queues its join. EFULL, ENOMEM. */
+troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_t *stay,
+                                    trp_list_t *changes, trp_presence_entry_t **ret_attendee);
+
+/* Takes it out, and queues its leave. */
+void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *attendee,
+                               trp_list_t *changes);
+
+/* Ends the oldest change, which was told. */
+void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes);
+
+trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *attendee);
+
+/* NULL: there is none. */
+trp_presence_change_t *trp_presence_change_oldest(trp_list_t *changes);
+
+/* Immutable until the change is retired. */
+trp_stay_t trp_presence_change_stay(trp_presence_change_t *change);
+
+#endif

@@ -1,0 +1,241 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Probes: connections whose sink keeps what they are sent for a test's thread. */
+
+#include <troupe/hub_kit.h>
+
+#include <inttypes.h>
+
+#include "base/utf8.h"
+#include "hub/connection/connection_actor.h"
+#include "hub/connection/output.h"
+
+#define PROBE_SIZE_MAX ((size_t)16 * 1024 * 1024)
+#define PROBE_SEND_MS 5000u
+#define LETTER_STRINGS 5u /* The text and its four parts, each with a zero. */
+
+typedef struct letter {
+    trp_node_link_t link;
+    size_t size;
+    const char *id; /* As it stands in the text. */
+    troupe_hub_heard_t heard;
+    char room[];
+} letter_t;
+
+struct troupe_hub_probe {
+    trp_hub_sink_t sink;
+    troupe_hub_t *hub;
+    troupe_ref_t connection;
+    uint64_t calls;
+    letter_t *taken; /* The last, which the test still reads. */
+    trp_latch_t news;
+    pthread_mutex_t mutex; /* Of the rest. */
+    trp_list_t letters;
+    size_t size;
+    bool is_cut;
+    bool is_ended;
+};
+
+/* ---- on the connection's dispatcher ---------------------------------------------------------- */
+
+/* The room is zeroed. */
+static const char *string_keep(troupe_text_t text, char **room)
+{
+    const char *string = trp_hub_text_keep(text, room).data;
+    *room += 1;
+    return string;
+}
+
+static letter_t *letter_create(troupe_text_t text)
+{
+    letter_t *letter = trp_calloc(1, sizeof(*letter) + 2 * text.size + LETTER_STRINGS);
+    if (letter == NULL) {
+        return NULL;
+    }
+    char name[TRP_HUB_NAME_ROOM];
+    char *room = letter->room;
+    trp_hub_envelope_t envelope;
+    (void)trp_hub_envelope_parse(text, &envelope); /* The answer to a command has no parts. */
+    letter->size = text.size;
+    letter->id = string_keep(envelope.id, &room);
+    letter->heard.text = string_keep(text, &room);
+    letter->heard.action = string_keep(trp_hub_json_name(envelope.action, name), &room);
+    letter->heard.error = string_keep(trp_hub_json_name(envelope.error, name), &room);
+    letter->heard.data = string_keep(envelope.data, &room);
+    return letter;
+}
+
+/* The probe may be gone as soon as it is unlocked. */
+static void probe_unlock_and_tell(troupe_hub_probe_t *probe)
+{
+    if (trp_latch_set(&probe->news)) {
+        trp_latch_wake(&probe->news);
+    }
+    (void)pthread_mutex_unlock(&probe->mutex);
+}
+
+static bool probe_on_frames(trp_hub_sink_t *sink, trp_view_t frames, uint32_t len)
+{
+    troupe_hub_probe_t *probe = TRP_CONTAINER_OF(sink, troupe_hub_probe_t, sink);
+    (void)pthread_mutex_lock(&probe->mutex);
+    for (uint32_t i = 0; i < len && !probe->is_cut; i++) {
+        letter_t *letter = probe->size < PROBE_SIZE_MAX
+                               ? letter_create(trp_hub_text(trp_hub_frame_take(&frames)))
+                               : NULL;
+        probe->is_cut = letter == NULL;
+        if (letter != NULL) {
+            probe->size += letter->size;
+            trp_list_push_back(&probe->letters, &letter->link);
+        }
+    }
+    const bool has_all = !probe->is_cut;
+    probe_unlock_and_tell(probe);
+    return has_all;
+}
+
+static void probe_on_end(trp_hub_sink_t *sink)
+{
+    troupe_hub_probe_t *probe = TRP_CONTAINER_OF(sink, troupe_hub_probe_t, sink);
+    (void)pthread_mutex_lock(&probe->mutex);
+    probe->is_ended = true;
+    probe_unlock_and_tell(probe);
+}
+
+/* ---- on the test's thread -------------------------------------------------------------------- */
+
+/* Takes the oldest letter with that id, or with any. EAGAIN; ESTOPPED. */
+static troupe_err_t probe_take(troupe_hub_probe_t *probe, const char *id)
+{
+    TRP_LIST_FOREACH (at, &probe->letters) {
+        letter_t *letter = TRP_CONTAINER_OF(at, letter_t, link);
+        if (id == NULL || strcmp(letter->id, id) == 0) {
+            trp_list_remove(at);
+            trp_free(probe->taken);
+            probe->taken = letter;
+            probe->size -= letter->size;
+            return TROUPE_OK;
+        }
+    }
+    return probe->is_ended ? TROUPE_ESTOPPED : TROUPE_EAGAIN;
+}
+
+static troupe_err_t probe_wait(troupe_hub_probe_t *probe, const char *id, uint32_t timeout_ms,
+                               troupe_hub_heard_t *ret_heard)
+{
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    troupe_err_t err = TROUPE_EAGAIN;
+    do {
+        (void)pthread_mutex_lock(&probe->mutex);
+        trp_latch_shut(&probe->news);
+        err = probe_take(probe, id);
+        (void)pthread_mutex_unlock(&probe->mutex);
+    } while (err == TROUPE_EAGAIN && trp_latch_wait(&probe->news, deadline));
+    if (err == TROUPE_OK) {
+        *ret_heard = probe->taken->heard;
+    }
+    return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err;
+}
+
+static void probe_destroy(troupe_hub_probe_t *probe)
+{
+    (void)pthread_mutex_destroy(&probe->mutex);
+    trp_free(probe->taken);
+    trp_free(probe);
+}
+
+troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t *session,
+                                   troupe_hub_probe_t **ret_probe)
+{
+    if (hub == NULL || ret_probe == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (hub->options.is_send_only) {
+        return TROUPE_EPERM;
+    }
+    troupe_hub_probe_t *probe = trp_alloc(sizeof(*probe));
+    if (probe == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *probe = (troupe_hub_probe_t){.sink = {probe_on_frames, probe_on_end}, .hub = hub};
+    (void)pthread_mutex_init(&probe->mutex, NULL);
+    trp_list_init(&probe->letters);
+    const trp_hub_connection_args_t args = {hub, &probe->sink, session};
+    const troupe_spawn_options_t options = {
+        .size = sizeof(options), .args = &args, .args_size = sizeof(args)};
+    troupe_err_t err =
+        troupe_node_spawn(hub->runtime->node, &hub->behavior, &options, &probe->connection);
+    if (err != TROUPE_OK) {
+        probe_destroy(probe);
+        return err;
+    }
+    *ret_probe = probe;
+    return TROUPE_OK;
+}
+
+void troupe_hub_probe_close(troupe_hub_probe_t **probe)
+{
+    if (probe == NULL || *probe == NULL) {
+        return;
+    }
+    troupe_port_poison((*probe)->hub->port, (*probe)->connection);
+    troupe_hub_heard_t heard;
+    while (probe_wait(*probe, NULL, UINT32_MAX, &heard) != TROUPE_ESTOPPED) {
+    }
+    probe_destroy(*probe);
+    *probe = NULL;
+}
+
+troupe_ref_t troupe_hub_probe_ref(const troupe_hub_probe_t *probe)
+{
+    return probe != NULL ? probe->connection : troupe_ref_none();
+}
+
+static troupe_err_t probe_send(const troupe_hub_probe_t *probe, trp_view_t text)
+{
+    const troupe_hub_t *hub = probe->hub;
+    if (!trp_utf8_check(text.data, text.size)) {
+        return TROUPE_EINVAL;
+    }
+    if (text.size > hub->options.limits.message_size_max) {
+        return TROUPE_ETOOBIG;
+    }
+    return troupe_port_tell(hub->port, probe->connection, troupe_ref_none(),
+                            hub->types[TRP_HUB_MAIL_TEXT], text.data, text.size, PROBE_SEND_MS);
+}
+
+troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
+{
+    return probe != NULL && text != NULL ? probe_send(probe, trp_view_from_string(text))
+                                         : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
+                                   troupe_hub_heard_t *ret_heard)
+{
+    return probe != NULL && ret_heard != NULL ? probe_wait(probe, NULL, timeout_ms, ret_heard)
+                                              : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action, const char *data,
+                                   uint32_t timeout_ms, troupe_hub_heard_t *ret_answer)
+{
+    if (probe == NULL || ret_answer == NULL || !trp_hub_is_name(troupe_text_from(action))) {
+        return TROUPE_EINVAL;
+    }
+    char id[sizeof("\"probe-18446744073709551615\"")];
+    char room[TRP_HUB_NAME_ROOM];
+    const trp_hub_envelope_t envelope = {
+        .id = {id, trp_text_format(id, sizeof(id), "\"probe-%" PRIu64 "\"", ++probe->calls)},
+        .action = trp_hub_text(trp_hub_json_quote_name(troupe_text_from(action), room)),
+        .data = troupe_text_from(data),
+    };
+    trp_hub_pieces_t pieces;
+    trp_hub_envelope_write(&envelope, TRP_HUB_TEXT(""), &pieces);
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t text = {.limit = pieces.size};
+    troupe_err_t err = trp_hub_json_append(&text, pieces.views, pieces.len);
+    if (err == TROUPE_OK) {
+        err = probe_send(probe, trp_buf_view(&text));
+    }
+    return err == TROUPE_OK ? probe_wait(probe, id, timeout_ms, ret_answer) : err;
+}
