@@ -21,7 +21,7 @@
 #include <troupe/ref.h>
 
 #include "base/view.h"
-#include "node/address.h"
+#include "node/discovery/address.h"
 
 typedef struct trp_node trp_node_t;
 

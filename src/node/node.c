@@ -11,11 +11,11 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
-#include "node/admin.h"
+#include "node/admin/admin.h"
 #include "node/lookup.h"
 #include "node/node_cluster.h"
-#include "node/node_parts.h"
 #include "node/node_private.h"
+#include "node/subsystem_options.h"
 
 /* What each step of a stop may take of the time that is left then, in percent. */
 #define NODE_DRAIN_SHARE 50u

@@ -13,11 +13,11 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
-#include "node/node_parts.h"
+#include "node/discovery/known_peers.h"
+#include "node/discovery/resolver.h"
+#include "node/discovery/seeds.h"
 #include "node/node_private.h"
-#include "node/peers.h"
-#include "node/resolver.h"
-#include "node/seeds.h"
+#include "node/subsystem_options.h"
 
 /* A joining node becomes up when it has the others' subscriptions; it looks so often whether it has,
  * and doesn't wait for longer than this. */
@@ -31,15 +31,15 @@
 struct trp_node_cluster {
     trp_node_t *node;
     trp_cluster_t *cluster;
-    trp_store_t store; /* Seeds and their texts. */
+    trp_config_arena_t store; /* Seeds and their texts. */
     troupe_string_list_t seeds;
     const char *
         *late_seed; /* Where the first seed goes that is found later; NULL: not waited for. */
     _Atomic bool has_started;
-    const char *known[TRP_PEERS_MAX]; /* Peers of an earlier run. In the store. */
+    const char *known[TRP_KNOWN_PEERS_MAX]; /* Peers of an earlier run. In the store. */
     size_t known_len;
     /* Of the system dispatcher. */
-    trp_peers_t *peers; /* NULL: not kept. */
+    trp_known_peers_t *peers; /* NULL: not kept. */
     trp_resolver_t *resolver;
     trp_alarm_t sync;
     uint64_t sync_until;
@@ -138,9 +138,9 @@ static void cluster_tell_peers(trp_node_cluster_t *own, const troupe_member_even
         return;
     }
     if (event->kind == TROUPE_MEMBER_EVENT_JOINED || event->kind == TROUPE_MEMBER_EVENT_UP) {
-        trp_peers_add(own->peers, event->member.address);
+        trp_known_peers_add(own->peers, event->member.address);
     } else if (event->kind == TROUPE_MEMBER_EVENT_EXITED) {
-        trp_peers_remove(own->peers, event->member.address);
+        trp_known_peers_remove(own->peers, event->member.address);
     }
 }
 
@@ -237,7 +237,7 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
             return err;
         }
     }
-    own->late_seed = trp_store_take(&own->store, 1, sizeof(*own->late_seed));
+    own->late_seed = trp_config_arena_take(&own->store, 1, sizeof(*own->late_seed));
     own->seeds = (troupe_string_list_t){own->late_seed, 1};
     return own->late_seed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
@@ -250,11 +250,11 @@ static troupe_err_t cluster_take_peers(trp_node_cluster_t *own)
     if (path == NULL) {
         return TROUPE_OK;
     }
-    own->peers = trp_store_take(&own->store, 1, sizeof(*own->peers));
+    own->peers = trp_config_arena_take(&own->store, 1, sizeof(*own->peers));
     if (own->peers == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_peers_read(own->peers, path, problem);
+    troupe_err_t err = trp_known_peers_read(own->peers, path, problem);
     if (err == TROUPE_ECONFIG) {
         TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
                 "path=%s problem=%s", path, problem);
@@ -262,7 +262,7 @@ static troupe_err_t cluster_take_peers(trp_node_cluster_t *own)
     }
     for (size_t i = 0; i < own->peers->len && err == TROUPE_OK; i++) {
         const char *address = own->peers->addresses[i];
-        own->known[i] = trp_store_keep(&own->store, address, strlen(address));
+        own->known[i] = trp_config_arena_keep(&own->store, address, strlen(address));
         err = own->known[i] != NULL ? TROUPE_OK : TROUPE_ENOMEM;
         own->known_len += 1;
     }
@@ -308,7 +308,7 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_
     }
     own->node = node;
     own->sync.fn = cluster_on_sync_alarm;
-    trp_store_init(&own->store);
+    trp_config_arena_init(&own->store);
     troupe_err_t err = cluster_take_seeds(own);
     if (err == TROUPE_OK) {
         err = cluster_take_peers(own);
@@ -364,7 +364,7 @@ troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
         err = trp_seeds_seek(own->node);
     }
     if (err == TROUPE_OK && own->peers != NULL) {
-        err = trp_peers_keep(own->node, own->peers);
+        err = trp_known_peers_keep(own->node, own->peers);
     }
     return err;
 }
@@ -374,7 +374,8 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
     TRP_ASSERT(seeds->len > 0);
     if (!cluster_has_begun(own)) {
         TRP_ASSERT(own->late_seed != NULL);
-        own->late_seed[0] = trp_store_keep(&own->store, seeds->items[0], strlen(seeds->items[0]));
+        own->late_seed[0] =
+            trp_config_arena_keep(&own->store, seeds->items[0], strlen(seeds->items[0]));
         troupe_err_t err = own->late_seed[0] != NULL ? cluster_begin(own) : TROUPE_ENOMEM;
         if (err != TROUPE_OK) {
             return err;
@@ -439,7 +440,7 @@ void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p)
     }
     trp_cluster_destroy(&own->cluster);
     trp_resolver_destroy(&own->resolver);
-    trp_store_fini(&own->store);
+    trp_config_arena_fini(&own->store);
     trp_free(own);
 }
 

@@ -11,7 +11,7 @@
 #include <troupe/config.h>
 
 #include "base/text.h"
-#include "node/admin_request.h"
+#include "node/admin/admin_request.h"
 #include "tool.h"
 
 #define ARGS_TIMEOUT_MS 5000u

@@ -16,7 +16,7 @@
 
 #include "base/clock.h"
 #include "base/text.h"
-#include "node/admin_frame.h"
+#include "node/admin/admin_frame.h"
 
 #define CLIENT_GRACE_MS 1000u /* The node's own deadline comes first: its answer says more. */
 

@@ -3,7 +3,7 @@
 
 /* Tests of addresses as people write them. */
 
-#include "node/address.h"
+#include "node/discovery/address.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 
 /* Tests of the JSON writer: what it writes, a reader of another make takes. */
 
-#include "node/json.h"
+#include "node/admin/json.h"
 
 #include <stdio.h>
 #include <string.h>

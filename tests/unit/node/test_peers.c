@@ -3,7 +3,7 @@
 
 /* Tests of known peers: the list, its file, and files that are not as they should be. */
 
-#include "node/peers.h"
+#include "node/discovery/known_peers.h"
 
 #include <errno.h>
 #include <stdio.h>
@@ -13,14 +13,14 @@
 #include <unistd.h>
 
 #include "base/memory.h"
-#include "node/file.h"
+#include "node/discovery/file.h"
 #include "support/check.h"
 
 typedef struct fixture {
     char folder[64];
     char path[128];
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    trp_peers_t peers;
+    trp_known_peers_t peers;
 } fixture_t;
 
 static void fixture_init(fixture_t *f)
@@ -46,14 +46,14 @@ static troupe_err_t fixture_read(fixture_t *f)
 {
     memset(&f->peers, 0, sizeof(f->peers));
     f->problem[0] = '\0';
-    return trp_peers_read(&f->peers, f->path, f->problem);
+    return trp_known_peers_read(&f->peers, f->path, f->problem);
 }
 
-static void add_numbered(trp_peers_t *peers, uint32_t number)
+static void add_numbered(trp_known_peers_t *peers, uint32_t number)
 {
     char address[32];
     (void)snprintf(address, sizeof(address), "host%u:7001", number);
-    trp_peers_add(peers, address);
+    trp_known_peers_add(peers, address);
 }
 
 /* ---- the list ------------------------------------------------------------------------------------ */
@@ -61,19 +61,19 @@ static void add_numbered(trp_peers_t *peers, uint32_t number)
 static void the_newest_comes_first_and_each_once(void)
 {
     fixture_t f = {0};
-    trp_peers_add(&f.peers, "a:1");
+    trp_known_peers_add(&f.peers, "a:1");
     CHECK(f.peers.is_changed);
-    trp_peers_add(&f.peers, "b:1");
-    trp_peers_add(&f.peers, "a:1");
+    trp_known_peers_add(&f.peers, "b:1");
+    trp_known_peers_add(&f.peers, "a:1");
     REQUIRE_EQ_U64(f.peers.len, 2);
     CHECK_EQ_STR(f.peers.addresses[0], "a:1");
     CHECK_EQ_STR(f.peers.addresses[1], "b:1");
     f.peers.is_changed = false;
-    trp_peers_add(&f.peers, "a:1");
+    trp_known_peers_add(&f.peers, "a:1");
     CHECK(!f.peers.is_changed);
-    trp_peers_remove(&f.peers, "c:1");
+    trp_known_peers_remove(&f.peers, "c:1");
     CHECK(!f.peers.is_changed);
-    trp_peers_remove(&f.peers, "a:1");
+    trp_known_peers_remove(&f.peers, "a:1");
     CHECK(f.peers.is_changed);
     REQUIRE_EQ_U64(f.peers.len, 1);
     CHECK_EQ_STR(f.peers.addresses[0], "b:1");
@@ -82,15 +82,15 @@ static void the_newest_comes_first_and_each_once(void)
 static void the_oldest_goes_when_there_are_too_many(void)
 {
     fixture_t f = {0};
-    for (uint32_t i = 0; i < TRP_PEERS_MAX + 10; i++) {
+    for (uint32_t i = 0; i < TRP_KNOWN_PEERS_MAX + 10; i++) {
         add_numbered(&f.peers, i);
     }
-    REQUIRE_EQ_U64(f.peers.len, TRP_PEERS_MAX);
+    REQUIRE_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX);
     CHECK_EQ_STR(f.peers.addresses[0], "host73:7001");
-    CHECK_EQ_STR(f.peers.addresses[TRP_PEERS_MAX - 1], "host10:7001");
-    trp_peers_remove(&f.peers, "host10:7001");
-    trp_peers_remove(&f.peers, "host73:7001");
-    REQUIRE_EQ_U64(f.peers.len, TRP_PEERS_MAX - 2);
+    CHECK_EQ_STR(f.peers.addresses[TRP_KNOWN_PEERS_MAX - 1], "host10:7001");
+    trp_known_peers_remove(&f.peers, "host10:7001");
+    trp_known_peers_remove(&f.peers, "host73:7001");
+    REQUIRE_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX - 2);
     CHECK_EQ_STR(f.peers.addresses[0], "host72:7001");
 }
 
@@ -100,14 +100,14 @@ static void what_was_written_is_read_in_order(void)
 {
     fixture_t f;
     fixture_init(&f);
-    for (uint32_t i = 0; i < TRP_PEERS_MAX; i++) {
+    for (uint32_t i = 0; i < TRP_KNOWN_PEERS_MAX; i++) {
         add_numbered(&f.peers, i);
     }
-    trp_peers_t before = f.peers;
-    CHECK_OK(trp_peers_write(&f.peers, f.path, f.problem));
+    trp_known_peers_t before = f.peers;
+    CHECK_OK(trp_known_peers_write(&f.peers, f.path, f.problem));
     CHECK_OK(fixture_read(&f));
-    REQUIRE_EQ_U64(f.peers.len, TRP_PEERS_MAX);
-    for (size_t i = 0; i < TRP_PEERS_MAX; i++) {
+    REQUIRE_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX);
+    for (size_t i = 0; i < TRP_KNOWN_PEERS_MAX; i++) {
         CHECK_EQ_STR(f.peers.addresses[i], before.addresses[i]);
     }
     CHECK(!f.peers.is_changed);
@@ -121,14 +121,14 @@ static void the_longest_addresses_fit(void)
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     memset(address, 'h', sizeof(address));
     memcpy(address + sizeof(address) - 6, ":7001", 6);
-    for (size_t i = 0; i < TRP_PEERS_MAX; i++) {
+    for (size_t i = 0; i < TRP_KNOWN_PEERS_MAX; i++) {
         address[0] = (char)('A' + i % 26);
         address[1] = (char)('a' + i / 26);
-        trp_peers_add(&f.peers, address);
+        trp_known_peers_add(&f.peers, address);
     }
-    CHECK_OK(trp_peers_write(&f.peers, f.path, f.problem));
+    CHECK_OK(trp_known_peers_write(&f.peers, f.path, f.problem));
     CHECK_OK(fixture_read(&f));
-    CHECK_EQ_U64(f.peers.len, TRP_PEERS_MAX);
+    CHECK_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX);
     fixture_fini(&f);
 }
 
@@ -171,14 +171,14 @@ static void a_file_that_is_too_large_is_left_alone(void)
 {
     fixture_t f;
     fixture_init(&f);
-    char *text = malloc(TRP_PEERS_FILE_SIZE_MAX + 1);
+    char *text = malloc(TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1);
     REQUIRE(text != NULL);
-    memset(text, '\n', TRP_PEERS_FILE_SIZE_MAX + 1);
+    memset(text, '\n', TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1);
     memcpy(text, "a:1", 3);
-    fixture_write(&f, text, TRP_PEERS_FILE_SIZE_MAX);
+    fixture_write(&f, text, TRP_KNOWN_PEERS_FILE_SIZE_MAX);
     CHECK_OK(fixture_read(&f));
     CHECK_EQ_U64(f.peers.len, 1);
-    fixture_write(&f, text, TRP_PEERS_FILE_SIZE_MAX + 1);
+    fixture_write(&f, text, TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
     CHECK_EQ_STR(f.problem, "is too large");
     CHECK_EQ_U64(f.peers.len, 0);
@@ -188,17 +188,17 @@ static void a_file_that_is_too_large_is_left_alone(void)
 
 static void more_addresses_than_fit_are_told(void)
 {
-    char text[TRP_PEERS_MAX * 16 + 64];
+    char text[TRP_KNOWN_PEERS_MAX * 16 + 64];
     size_t size = 0;
     fixture_t f;
     fixture_init(&f);
-    for (uint32_t i = 0; i <= TRP_PEERS_MAX; i++) {
+    for (uint32_t i = 0; i <= TRP_KNOWN_PEERS_MAX; i++) {
         size += (size_t)snprintf(text + size, sizeof(text) - size, "host%u:7001\n", i);
     }
     fixture_write(&f, text, size);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
     CHECK_EQ_STR(f.problem, "has more than 64 addresses");
-    CHECK_EQ_U64(f.peers.len, TRP_PEERS_MAX);
+    CHECK_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX);
     fixture_fini(&f);
 }
 
@@ -206,11 +206,11 @@ static void what_can_not_be_read_or_written_is_told(void)
 {
     fixture_t f;
     fixture_init(&f);
-    trp_peers_add(&f.peers, "a:1");
-    CHECK_ERR(trp_peers_write(&f.peers, "/nowhere/at/all", f.problem), TROUPE_ESYSTEM);
+    trp_known_peers_add(&f.peers, "a:1");
+    CHECK_ERR(trp_known_peers_write(&f.peers, "/nowhere/at/all", f.problem), TROUPE_ESYSTEM);
     CHECK_EQ_STR(f.problem, "can't be written: No such file or directory");
     REQUIRE(mkdir(f.path, 0700) == 0);
-    CHECK_ERR(trp_peers_write(&f.peers, f.path, f.problem), TROUPE_ESYSTEM);
+    CHECK_ERR(trp_known_peers_write(&f.peers, f.path, f.problem), TROUPE_ESYSTEM);
     CHECK_EQ_STR(f.problem, "can't be written: Is a directory");
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
     CHECK_EQ_STR(f.problem, "can't be read: Is a directory");
@@ -236,7 +236,7 @@ static void a_link_in_the_way_is_not_followed(void)
 static troupe_err_t round_step(void *user)
 {
     fixture_t *f = user;
-    troupe_err_t err = trp_peers_write(&f->peers, f->path, f->problem);
+    troupe_err_t err = trp_known_peers_write(&f->peers, f->path, f->problem);
     return err == TROUPE_OK ? fixture_read(f) : err;
 }
 
@@ -244,7 +244,7 @@ static void writing_and_reading_survive_want_of_memory(void)
 {
     fixture_t f;
     fixture_init(&f);
-    trp_peers_add(&f.peers, "a:1");
+    trp_known_peers_add(&f.peers, "a:1");
     CHECK_ALLOCATIONS(round_step, &f);
     fixture_fini(&f);
 }

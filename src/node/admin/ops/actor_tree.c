@@ -1,0 +1,149 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Lists actors: a task on each dispatcher writes what it has into one buffer, in turn. */
+
+#include "node/admin/ops/actor_tree.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "actor/lifecycle/names.h"
+#include "actor/memory/cell.h"
+#include "actor/memory/cell_extra.h"
+#include "actor/scatter_gather.h"
+#include "actor/scheduler/dispatcher.h"
+#include "base/assert.h"
+#include "base/buf.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "node/node_private.h"
+
+#define TREE_SIZE_MAX ((size_t)512 * 1024 * 1024)
+
+typedef struct tree_census {
+    trp_scatter_gather_t base;
+    uint32_t len;
+    uint32_t len_max;
+    bool is_cut;
+    troupe_err_t error;
+    trp_buf_t rows;
+} tree_census_t;
+
+/* ---- on the dispatchers ------------------------------------------------------------------------- */
+
+static void census_fini(trp_scatter_gather_t *census)
+{
+    trp_buf_fini(&((tree_census_t *)census)->rows);
+}
+
+static troupe_err_t census_append_text(trp_buf_t *rows, const char *text)
+{
+    return trp_buf_append(rows, text, strlen(text) + 1);
+}
+
+static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell)
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    troupe_err_t err = troupe_path(cell, path, sizeof(path));
+    if (err != TROUPE_OK) {
+        memcpy(path, "...", 4); /* Longer than a path can be written. */
+    }
+    const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len,
+                                cell->extra == NULL ? 0 : cell->extra->children.alive, cell->flags};
+    const char *behavior = cell->behavior->name != NULL ? cell->behavior->name : "";
+    err = trp_buf_append(&census->rows, numbers, sizeof(numbers));
+    if (err == TROUPE_OK) {
+        err = census_append_text(&census->rows, path);
+    }
+    return err == TROUPE_OK ? census_append_text(&census->rows, behavior) : err;
+}
+
+static void census_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
+{
+    tree_census_t *census = (tree_census_t *)base;
+    trp_slot_t *entry = NULL;
+    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
+        if (entry->actor == NULL) {
+            continue;
+        }
+        if (census->len == census->len_max || census->error != TROUPE_OK) {
+            census->is_cut = true;
+            return;
+        }
+        census->error = census_add(census, entry->actor);
+        census->len += 1;
+    }
+}
+
+/* ---- the asker ------------------------------------------------------------------------------------ */
+
+static int tree_compare(const void *a, const void *b)
+{
+    return strcmp(((const trp_tree_row_t *)a)->path, ((const trp_tree_row_t *)b)->path);
+}
+
+/* Finds the rows in the memory that the dispatchers wrote. */
+static troupe_err_t tree_index(trp_tree_t *tree)
+{
+    const uint8_t *at = tree->memory;
+    tree->rows = trp_calloc(tree->len + 1, sizeof(*tree->rows));
+    if (tree->rows == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (size_t i = 0; i < tree->len; i++) {
+        uint32_t numbers[4];
+        trp_tree_row_t *row = &tree->rows[i];
+        memcpy(numbers, at, sizeof(numbers));
+        row->dispatcher = numbers[0];
+        row->mail = numbers[1];
+        row->children = numbers[2];
+        row->flags = numbers[3];
+        row->path = (const char *)at + sizeof(numbers);
+        row->behavior = row->path + strlen(row->path) + 1;
+        at = (const uint8_t *)row->behavior + strlen(row->behavior) + 1;
+    }
+    qsort(tree->rows, tree->len, sizeof(*tree->rows), tree_compare);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_node_tree(trp_node_t *node, uint32_t len_max, uint64_t deadline_ns,
+                           trp_tree_t *ret_tree)
+{
+    TRP_ASSERT(len_max > 0 && len_max <= TRP_TREE_LEN_MAX);
+    trp_tree_t tree = {NULL, 0, false, NULL};
+    size_t size = 0;
+    tree_census_t *census = trp_scatter_gather_new(sizeof(*census), census_visit, census_fini);
+    if (census == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_buf_init(&census->rows, TREE_SIZE_MAX);
+    census->error = TROUPE_OK;
+    census->len_max = len_max;
+    troupe_err_t err = trp_scatter_gather_take(&census->base, node->base.runtime, deadline_ns);
+    err = err == TROUPE_OK ? census->error : err;
+    if (err == TROUPE_OK) {
+        tree.memory = trp_buf_take(&census->rows, &size);
+        tree.len = census->len;
+        tree.is_cut = census->is_cut;
+    }
+    trp_scatter_gather_unref(&census->base);
+    if (err == TROUPE_OK) {
+        err = tree_index(&tree);
+    }
+    if (err != TROUPE_OK) {
+        trp_tree_fini(&tree);
+        return err;
+    }
+    *ret_tree = tree;
+    return TROUPE_OK;
+}
+
+void trp_tree_fini(trp_tree_t *tree)
+{
+    trp_free(tree->rows);
+    trp_free(tree->memory);
+    tree->rows = NULL;
+    tree->memory = NULL;
+    tree->len = 0;
+}

@@ -1,0 +1,354 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Operations that look at the clients of this node. */
+
+#include <troupe/gateway.h>
+
+#include "base/clock.h"
+#include "net/gateway/connector/connector.h"
+#include "net/gateway/listener/listener.h"
+#include "net/gateway/stats/top_sessions.h"
+#include "node/admin/admin_frame.h"
+#include "node/admin/ops/admin_ops.h"
+
+#define GATEWAY_SESSIONS_LIMIT 100u
+
+/* ---- taking ---------------------------------------------------------------------------------- */
+
+/* Lets the clients do something between two looks; returns how long that was. */
+static uint64_t gateway_pause(const trp_admin_session_t *session, uint32_t wait_ms)
+{
+    const uint64_t begin = trp_clock_now();
+    const uint64_t until = trp_clock_add(begin, trp_clock_from_ms(wait_ms));
+    (void)!trp_admin_wait(-1, 0, session->stop_fd, until); /* The node may stop meanwhile. */
+    return trp_clock_now() - begin;
+}
+
+static troupe_err_t gateways_look(const trp_admin_session_t *session, uint32_t timeout_ms,
+                                  trp_traffic_table_t *ret_table)
+{
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
+    return trp_traffic_take(session->node->gateway, NULL, deadline, ret_table);
+}
+
+troupe_err_t trp_admin_gateways_take(trp_admin_session_t *session,
+                                     const trp_admin_request_t *request,
+                                     trp_admin_gateways_t *ret_gateways)
+{
+    trp_admin_gateways_t gateways = {.between_ns = 0};
+    troupe_err_t err = TROUPE_OK;
+    if (request->wait_ms > 0) {
+        err = gateways_look(session, request->timeout_ms, &gateways.before);
+        if (err == TROUPE_OK) {
+            gateways.between_ns = gateway_pause(session, request->wait_ms);
+        }
+    }
+    if (err == TROUPE_OK) {
+        err = gateways_look(session, request->timeout_ms, &gateways.now);
+    }
+    if (err != TROUPE_OK) {
+        trp_admin_gateways_fini(&gateways);
+        return err;
+    }
+    *ret_gateways = gateways;
+    return TROUPE_OK;
+}
+
+void trp_admin_gateways_fini(trp_admin_gateways_t *gateways)
+{
+    trp_traffic_fini(&gateways->before);
+    trp_traffic_fini(&gateways->now);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* frames_out = frames_written + frames_waiting + the sum of unsent. */
+static void write_sent(trp_json_t *json, const troupe_frames_sent_t *sent)
+{
+    trp_json_u64(json, "frames_written", sent->written);
+    trp_json_u64(json, "frames_waiting", sent->waiting);
+    trp_json_object_begin(json, "unsent");
+    for (size_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
+        trp_json_u64(json, troupe_unsent_name((troupe_unsent_t)i), sent->unsent[i]);
+    }
+    trp_json_object_end(json);
+}
+
+static void write_traffic(trp_json_t *json, const troupe_traffic_t *traffic)
+{
+    trp_json_u64(json, "sessions", traffic->sessions);
+    trp_json_u64(json, "frames_in", traffic->frames_in);
+    trp_json_u64(json, "frames_out", traffic->frames_out);
+    trp_json_u64(json, "frames_refused", traffic->frames_refused);
+    trp_json_u64(json, "bytes_in", traffic->bytes_in);
+    trp_json_u64(json, "bytes_out", traffic->bytes_out);
+    trp_json_u64(json, "waiting", traffic->waiting_size);
+    write_sent(json, &traffic->sent);
+}
+
+/* A session that ended between the two looks may be missing in the second. */
+static uint64_t per_second(uint64_t now, uint64_t before, uint64_t between_ns)
+{
+    double more = now > before ? (double)(now - before) : 0;
+    return between_ns > 0 ? (uint64_t)(more * (double)TRP_NS_PER_S / (double)between_ns) : 0;
+}
+
+static void write_rates(trp_json_t *json, const troupe_traffic_t *before,
+                        const troupe_traffic_t *now, uint64_t between_ns)
+{
+    trp_json_u64(json, "frames_in_per_s",
+                 per_second(now->frames_in, before->frames_in, between_ns));
+    trp_json_u64(json, "frames_out_per_s",
+                 per_second(now->frames_out, before->frames_out, between_ns));
+    trp_json_u64(json, "bytes_in_per_s", per_second(now->bytes_in, before->bytes_in, between_ns));
+    trp_json_u64(json, "bytes_out_per_s",
+                 per_second(now->bytes_out, before->bytes_out, between_ns));
+}
+
+static void write_source_rates(trp_json_t *json, const trp_admin_gateways_t *gateways,
+                               const trp_traffic_row_t *row)
+{
+    for (size_t i = 0; i < gateways->before.len; i++) {
+        if (gateways->before.rows[i].source == row->source) {
+            write_rates(json, &gateways->before.rows[i].traffic, &row->traffic,
+                        gateways->between_ns);
+            return;
+        }
+    }
+}
+
+static void write_refusals(trp_json_t *json, const troupe_listener_info_t *info)
+{
+    uint64_t known = info->refused_full + info->refused_address + info->refused_rate;
+    trp_json_u64(json, "accepted", info->accepted);
+    trp_json_u64(json, "refused", info->refused);
+    trp_json_object_begin(json, "refused_by");
+    trp_json_u64(json, "connections_max", info->refused_full);
+    trp_json_u64(json, "connections_per_address_max", info->refused_address);
+    trp_json_u64(json, "accepts_per_second_max", info->refused_rate);
+    trp_json_u64(json, "other", info->refused > known ? info->refused - known : 0);
+    trp_json_object_end(json);
+    trp_json_u64(json, "handshakes_failed", info->handshakes_failed);
+    trp_json_u64(json, "handshakes_delayed", info->handshakes_delayed);
+}
+
+static void write_endings(trp_json_t *json, const troupe_listener_info_t *info)
+{
+    trp_json_object_begin(json, "ended");
+    for (size_t i = TROUPE_SESSION_OPEN + 1; i < TROUPE_SESSION_ENDS; i++) {
+        if (info->ended[i] > 0) {
+            trp_json_u64(json, troupe_session_end_name((troupe_session_end_t)i), info->ended[i]);
+        }
+    }
+    trp_json_object_end(json);
+    trp_json_u64(json, "cut", info->cut);
+    trp_json_u64(json, "crowded", info->crowded);
+}
+
+static void write_drops(trp_json_t *json, const troupe_datagram_drops_t *drops)
+{
+    trp_json_object_begin(json, "dropped");
+    trp_json_u64(json, "busy", drops->busy);
+    trp_json_u64(json, "bad", drops->bad);
+    trp_json_u64(json, "unsent", drops->unsent);
+    trp_json_u64(json, "truncated", drops->truncated);
+    trp_json_u64(json, "overrun", drops->overrun);
+    trp_json_u64(json, "hasty", drops->hasty);
+    trp_json_u64(json, "unconfirmed", drops->unconfirmed);
+    trp_json_object_end(json);
+}
+
+static void write_outcomes(trp_json_t *json, const trp_traffic_row_t *row)
+{
+    if (!row->has_protocol) {
+        return;
+    }
+    trp_json_object_begin(json, "protocol");
+    for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
+        trp_json_u64(json, troupe_outcome_name((troupe_outcome_t)i), row->outcomes[i]);
+    }
+    trp_json_object_end(json);
+}
+
+static void write_listener(trp_json_t *json, const trp_traffic_row_t *row)
+{
+    const trp_gateway_listener_t *listener =
+        TRP_CONTAINER_OF(row->source, trp_gateway_listener_t, source);
+    troupe_listener_info_t info = {.size = sizeof(info)};
+    trp_gateway_listener_get(listener, &info);
+    trp_json_bool(json, "draining", info.is_draining);
+    write_refusals(json, &info);
+    write_endings(json, &info);
+    if (listener->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
+        write_drops(json, &info.dropped);
+        trp_json_u64(json, "errors", info.errors);
+    }
+    write_outcomes(json, row);
+}
+
+static void write_connector(trp_json_t *json, const trp_traffic_row_t *row)
+{
+    troupe_connector_info_t info;
+    trp_connector_get(trp_connector_of(row->source), &info);
+    trp_json_text(json, "state", troupe_connector_state_name(info.state));
+    trp_json_u64(json, "attempts", info.attempts);
+    trp_json_u64(json, "connections", info.connections);
+    trp_json_u64(json, "failed",
+                 info.unresolved + info.refused + info.timeouts + info.handshakes + info.others);
+    trp_json_object_begin(json, "failed_by");
+    trp_json_u64(json, "unresolved", info.unresolved);
+    trp_json_u64(json, "refused", info.refused);
+    trp_json_u64(json, "timeouts", info.timeouts);
+    trp_json_u64(json, "handshakes", info.handshakes);
+    trp_json_u64(json, "other", info.others);
+    trp_json_object_end(json);
+    trp_json_text(json, "error", info.error);
+    if (trp_connector_of(row->source)->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
+        write_drops(json, &info.dropped);
+    }
+}
+
+static void write_rows(trp_json_t *json, const trp_admin_gateways_t *gateways, bool is_connector)
+{
+    trp_json_array_begin(json, is_connector ? "connectors" : "listeners");
+    for (size_t i = 0; i < gateways->now.len; i++) {
+        const trp_traffic_row_t *row = &gateways->now.rows[i];
+        if (row->is_connector != is_connector) {
+            continue;
+        }
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "address", row->source->address);
+        write_traffic(json, &row->traffic);
+        write_source_rates(json, gateways, row);
+        if (is_connector) {
+            write_connector(json, row);
+        } else {
+            write_listener(json, row);
+        }
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+}
+
+void trp_admin_gateways_write(trp_json_t *json, const trp_admin_gateways_t *gateways)
+{
+    write_rows(json, gateways, false);
+    write_rows(json, gateways, true);
+}
+
+/* ---- sessions -------------------------------------------------------------------------------- */
+
+/* One look, or two that are `between_ns` apart. */
+typedef struct rolls {
+    trp_top_sessions_t before;
+    trp_top_sessions_t now;
+    uint64_t between_ns;
+} rolls_t;
+
+static troupe_err_t rolls_look(const trp_admin_session_t *session,
+                               const trp_admin_request_t *request, uint32_t limit,
+                               trp_top_sessions_t *ret_roll)
+{
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
+    return trp_top_sessions_take(session->node->gateway, request->target, limit, deadline,
+                                 ret_roll);
+}
+
+/* Who is among the busiest then may not have been before. */
+static troupe_err_t rolls_take(const trp_admin_session_t *session,
+                               const trp_admin_request_t *request, uint32_t limit, rolls_t *rolls)
+{
+    if (request->wait_ms > 0) {
+        troupe_err_t err = rolls_look(session, request, TRP_TOP_SESSIONS_LEN_MAX, &rolls->before);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        trp_top_sessions_index(&rolls->before);
+        rolls->between_ns = gateway_pause(session, request->wait_ms);
+    }
+    return rolls_look(session, request, limit, &rolls->now);
+}
+
+static void rolls_fini(rolls_t *rolls)
+{
+    trp_top_sessions_fini(&rolls->before);
+    trp_top_sessions_fini(&rolls->now);
+}
+
+/* One that has begun since did all that it has done in between. */
+static void write_session_rates(trp_json_t *json, const rolls_t *rolls,
+                                const trp_top_sessions_row_t *row)
+{
+    static const troupe_traffic_t nothing;
+    if (rolls->between_ns == 0) {
+        return;
+    }
+    const trp_top_sessions_row_t *before = trp_top_sessions_find(&rolls->before, row);
+    if (before != NULL || row->age_ns <= rolls->between_ns) {
+        write_rates(json, before != NULL ? &before->traffic : &nothing, &row->traffic,
+                    rolls->between_ns);
+    }
+}
+
+static void write_reason(trp_json_t *json, const char *reason, uint64_t frames)
+{
+    if (frames > 0) {
+        trp_json_u64(json, reason, frames);
+    }
+}
+
+/* Frames in either direction that came to nothing. */
+static void write_losses(trp_json_t *json, const trp_top_sessions_row_t *row)
+{
+    trp_json_object_begin(json, "dropped");
+    write_reason(json, "refused", row->traffic.frames_refused - row->dropped.unconfirmed);
+    write_reason(json, "unconfirmed", row->dropped.unconfirmed);
+    for (size_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
+        write_reason(json, troupe_unsent_name((troupe_unsent_t)i), row->traffic.sent.unsent[i]);
+    }
+    write_reason(json, "busy", row->dropped.busy);
+    write_reason(json, "bad", row->dropped.bad);
+    write_reason(json, "hasty", row->dropped.hasty);
+    trp_json_object_end(json);
+}
+
+static void write_session(trp_json_t *json, const rolls_t *rolls, const trp_top_sessions_row_t *row)
+{
+    char who[TROUPE_REF_TEXT_SIZE];
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "client", row->client);
+    trp_json_text(json, "listener", row->source);
+    trp_json_text(json, "actor",
+                  troupe_ref_is_none(row->who) ? "" : troupe_ref_format(row->who, who));
+    trp_json_u64(json, "age_ms", row->age_ns / TRP_NS_PER_MS);
+    trp_json_u64(json, "frames_in", row->traffic.frames_in);
+    trp_json_u64(json, "frames_out", row->traffic.frames_out);
+    trp_json_u64(json, "bytes_in", row->traffic.bytes_in);
+    trp_json_u64(json, "bytes_out", row->traffic.bytes_out);
+    trp_json_u64(json, "waiting", row->traffic.waiting_size);
+    write_session_rates(json, rolls, row);
+    write_losses(json, row);
+    trp_json_object_end(json);
+}
+
+troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    rolls_t rolls = {.between_ns = 0};
+    uint32_t limit = request->limit > 0 ? request->limit : GATEWAY_SESSIONS_LIMIT;
+    limit = limit < TRP_TOP_SESSIONS_LEN_MAX ? limit : TRP_TOP_SESSIONS_LEN_MAX;
+    troupe_err_t err = rolls_take(session, request, limit, &rolls);
+    if (err != TROUPE_OK) {
+        rolls_fini(&rolls);
+        return trp_admin_refuse(session, err,
+                                err == TROUPE_ETIMEOUT ? "a dispatcher does not answer" : NULL);
+    }
+    trp_admin_rows_begin(session, "sessions");
+    for (size_t i = 0; i < rolls.now.len && err == TROUPE_OK; i++) {
+        write_session(&session->json, &rolls, &rolls.now.rows[i]);
+        err = trp_admin_rows_next(session, "sessions");
+    }
+    bool is_cut = rolls.now.total > rolls.now.len;
+    rolls_fini(&rolls);
+    return err == TROUPE_OK ? trp_admin_rows_end(session, is_cut) : err;
+}

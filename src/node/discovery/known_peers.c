@@ -1,0 +1,228 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Remembers peers, in memory and in a file. */
+
+#include "node/discovery/known_peers.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include <troupe/offload.h>
+#include <troupe/timer.h>
+
+#include "actor/runtime.h"
+#include "base/assert.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "node/discovery/address.h"
+#include "node/discovery/file.h"
+#include "node/node_private.h"
+
+#define KNOWN_PEERS_WRITE_MS                                                                       \
+    1000u /* Between two writes: membership may change a lot in a moment. */
+#define KNOWN_PEERS_TIMER_KEY 1u
+
+static const char known_peers_head[] =
+    "# Addresses of members that this node knew, the newest first. It writes this file anew.\n";
+
+_Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE <=
+                   TRP_KNOWN_PEERS_FILE_SIZE_MAX,
+               "what is written can be read");
+
+/* ---- the list ------------------------------------------------------------------------------------ */
+
+static size_t known_peers_find(const trp_known_peers_t *peers, const char *address)
+{
+    size_t i = 0;
+    while (i < peers->len && strcmp(peers->addresses[i], address) != 0) {
+        i++;
+    }
+    return i;
+}
+
+void trp_known_peers_add(trp_known_peers_t *peers, const char *address)
+{
+    char kept[TROUPE_MEMBER_ADDRESS_SIZE];
+    size_t at = known_peers_find(peers, address);
+    TRP_ASSERT(strlen(address) < sizeof(kept));
+    if (at == 0 && peers->len > 0) {
+        return;
+    }
+    (void)trp_text_copy(kept, sizeof(kept), address);
+    if (at == peers->len && peers->len < TRP_KNOWN_PEERS_MAX) {
+        peers->len += 1;
+    }
+    size_t moved = at < TRP_KNOWN_PEERS_MAX ? at : TRP_KNOWN_PEERS_MAX - 1;
+    memmove(peers->addresses + 1, peers->addresses, moved * sizeof(peers->addresses[0]));
+    memcpy(peers->addresses[0], kept, sizeof(kept));
+    peers->is_changed = true;
+}
+
+void trp_known_peers_remove(trp_known_peers_t *peers, const char *address)
+{
+    size_t at = known_peers_find(peers, address);
+    if (at == peers->len) {
+        return;
+    }
+    memmove(peers->addresses + at, peers->addresses + at + 1,
+            (peers->len - at - 1) * sizeof(peers->addresses[0]));
+    peers->len -= 1;
+    peers->is_changed = true;
+}
+
+/* ---- the file ------------------------------------------------------------------------------------ */
+
+static troupe_err_t known_peers_problem(char *out, const char *what, const char *why)
+{
+    trp_text_format(out, TRP_OPTION_PROBLEM_SIZE, "%s%s", what, why);
+    return TROUPE_ECONFIG;
+}
+
+/* Those of the file come behind those that are known already, in the file's order. */
+static troupe_err_t known_peers_take(trp_known_peers_t *peers, char *text, char *ret_problem)
+{
+    troupe_err_t err = TROUPE_OK;
+    char *rest = text;
+    for (const char *line = trp_file_next_line(&rest); line != NULL;
+         line = trp_file_next_line(&rest)) {
+        trp_node_address_t address;
+        if (strlen(line) >= TROUPE_MEMBER_ADDRESS_SIZE ||
+            trp_node_address_parse(line, &address) != TROUPE_OK || address.port == 0) {
+            err = known_peers_problem(ret_problem, "a line isn't host:port", "");
+        } else if (peers->len == TRP_KNOWN_PEERS_MAX) {
+            return known_peers_problem(ret_problem, "has more than 64 addresses", "");
+        } else if (known_peers_find(peers, line) == peers->len) {
+            (void)trp_text_copy(peers->addresses[peers->len], TROUPE_MEMBER_ADDRESS_SIZE, line);
+            peers->len += 1;
+        }
+    }
+    return err;
+}
+
+troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
+                                  char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    char *text = NULL;
+    size_t size = 0;
+    troupe_err_t err = trp_file_read(path, TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1, &text, &size);
+    if (err == TROUPE_ESYSTEM) {
+        return errno == ENOENT
+                   ? TROUPE_OK
+                   : known_peers_problem(ret_problem, "can't be read: ", trp_text_of_errno(errno));
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (size > TRP_KNOWN_PEERS_FILE_SIZE_MAX) {
+        err = known_peers_problem(ret_problem, "is too large", "");
+    } else if (memchr(text, '\0', size) != NULL) {
+        err = known_peers_problem(ret_problem, "isn't text", "");
+    } else {
+        err = known_peers_take(peers, text, ret_problem);
+    }
+    trp_free(text);
+    return err;
+}
+
+troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
+                                   char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    char text[TRP_KNOWN_PEERS_FILE_SIZE_MAX];
+    size_t size = trp_text_copy(text, sizeof(text), known_peers_head);
+    for (size_t i = 0; i < peers->len; i++) {
+        size += trp_text_format(text + size, sizeof(text) - size, "%s\n", peers->addresses[i]);
+    }
+    troupe_err_t err = trp_file_replace(path, text, size);
+    if (err == TROUPE_ESYSTEM) {
+        (void)known_peers_problem(ret_problem, "can't be written: ", trp_text_of_errno(errno));
+    }
+    return err;
+}
+
+/* ---- keeping it ---------------------------------------------------------------------------------- */
+
+typedef struct keeper {
+    trp_node_t *node;
+    trp_known_peers_t *peers;
+    bool is_writing;
+    bool has_failed; /* And was told. */
+} keeper_t;
+
+/* One write, on a thread of the offload pool. */
+typedef struct known_peers_work {
+    const char *path;
+    trp_known_peers_t peers; /* As they were. */
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+} known_peers_work_t;
+
+static troupe_err_t known_peers_work_run(void *context)
+{
+    known_peers_work_t *work = context;
+    return trp_known_peers_write(&work->peers, work->path, work->problem);
+}
+
+static troupe_err_t known_peers_work_done(troupe_actor_t *self, void *state, troupe_err_t result,
+                                          void *context)
+{
+    known_peers_work_t *work = context;
+    keeper_t *keeper = state;
+    if (self != NULL) {
+        keeper->is_writing = false;
+        keeper->peers->is_changed = keeper->peers->is_changed || result != TROUPE_OK;
+        TRP_LOG(result == TROUPE_OK || keeper->has_failed ? NULL : &keeper->node->log,
+                TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file", "path=%s problem=%s",
+                work->path, work->problem);
+        keeper->has_failed = result != TROUPE_OK;
+    }
+    trp_free(work);
+    return TROUPE_OK;
+}
+
+static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(keeper_t));
+    return troupe_timer_every(self, KNOWN_PEERS_TIMER_KEY, KNOWN_PEERS_WRITE_MS, TROUPE_TYPE_BYTES,
+                              NULL, 0);
+}
+
+static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    keeper_t *keeper = state;
+    bool is_due = keeper->peers->is_changed && !keeper->is_writing;
+    known_peers_work_t *work = is_due ? trp_calloc(1, sizeof(*work)) : NULL;
+    (void)message; /* Only the timer sends. */
+    if (work == NULL) {
+        return TROUPE_OK;
+    }
+    work->path = keeper->node->settings.values.node.peers_file;
+    work->peers = *keeper->peers;
+    keeper->is_writing =
+        troupe_offload(self, known_peers_work_run, known_peers_work_done, work) == TROUPE_OK;
+    if (keeper->is_writing) {
+        keeper->peers->is_changed = false;
+    } else {
+        trp_free(work);
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t keeper_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.peers",
+    .state_size = sizeof(keeper_t),
+    .init = keeper_init,
+    .receive = keeper_receive,
+};
+
+troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_known_peers_t *peers)
+{
+    troupe_ref_t ref = troupe_ref_none();
+    const keeper_t keeper = {.node = node, .peers = peers};
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = "peers";
+    options.args = &keeper;
+    options.args_size = sizeof(keeper);
+    return trp_runtime_spawn_system(node->base.runtime, &keeper_behavior, &options, &ref);
+}

@@ -1,0 +1,54 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Known peers: the addresses of those who were members with this node, kept in a file, so that it finds
+ * them again when it is started anew and its seeds have gone or moved.
+ *
+ *     events of members --> list (newest first) --> actor, once a second --> offload: file
+ *
+ * Who left in order is struck off; who died stays until newer ones push it out, for it may come back.
+ *
+ * Thread rule: a list belongs to the system dispatcher once the node has started; before that, and after
+ * the dispatchers have ended, to who makes and destroys the node. */
+
+#ifndef TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
+#define TROUPE_NODE_DISCOVERY_KNOWN_PEERS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+#include <troupe/cluster.h>
+#include <troupe/error.h>
+
+#include "node/config/option.h"
+
+typedef struct trp_node trp_node_t;
+
+#define TRP_KNOWN_PEERS_MAX 64u
+/* The longest file that is written fits twice: people may add comments. */
+#define TRP_KNOWN_PEERS_FILE_SIZE_MAX (2u * TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE)
+
+typedef struct trp_known_peers {
+    char addresses[TRP_KNOWN_PEERS_MAX][TROUPE_MEMBER_ADDRESS_SIZE]; /* The newest first. */
+    size_t len;
+    bool is_changed; /* Since it was written. */
+} trp_known_peers_t;
+
+/* Puts the address first; the oldest one goes when there are too many. */
+void trp_known_peers_add(trp_known_peers_t *peers, const char *address);
+void trp_known_peers_remove(trp_known_peers_t *peers, const char *address);
+
+/* Adds what is in the file; a file that isn't there is an empty one. Blocks on the disk. What can't be
+ * read is left out: then, or when the file can't be read at all, ECONFIG and `ret_problem` says what is
+ * wrong. ENOMEM. */
+troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
+                                  char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+
+/* Replaces the file, as a whole or not at all. Blocks on the disk. ESYSTEM: `ret_problem` says why. */
+troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
+                                   char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+
+/* Spawns the actor that writes the list when it has changed. Not on a dispatcher. */
+troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_known_peers_t *peers);
+
+#endif
