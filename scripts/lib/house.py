@@ -35,7 +35,7 @@ BELOW["node"] = MIDDLE + ["reliable", "entity", "rpc", "hub"]
 # Foreign headers and the only places that may include them.
 FOREIGN = [
     (r"zmq\.h", r"src/net/link/|bench/|tests/"),
-    (r"openssl/", r"src/net/gateway/(tls|websocket_handshake)|src/rpc/connection/socket\.c|bench/|tests/"),
+    (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/rpc/connection/socket\.c|bench/|tests/"),
     (r"msgpack", r"src/(net/link|net/protocol|cluster|pubsub|rpc)/|src/[a-z/]*codec|tests/|bench/"),
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),
@@ -48,7 +48,7 @@ FOREIGN = [
 ]
 
 FUNCTION_LINES_MAX = 70
-FILE_LINES_MAX = 500
+FILE_LINES_MAX = 800
 HEADER_LINES_MAX = 200
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.

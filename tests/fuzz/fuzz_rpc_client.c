@@ -28,7 +28,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 typedef struct client {
     troupe_proxy_t proxy;
-    trp_rpc_connection_t *carrier;
+    trp_rpc_connection_t *connection;
     int endpoint_fd;
     trp_intake_t farewell; /* What is read after a good-bye. */
     troupe_slot_t *calls[CALLS_MAX];
@@ -54,7 +54,7 @@ static void client_call(client_t *client, const troupe_method_t *method)
                                    .request = {frame, sizeof(frame), 0}};
     trp_request_put(frame, &request);
     must(client->len < CALLS_MAX);
-    must(trp_pending_table_take(client->carrier->desk, &underway, &attempt,
+    must(trp_pending_table_take(client->connection->pending, &underway, &attempt,
                                 &client->calls[client->len++]) == TROUPE_OK);
 }
 
@@ -66,16 +66,16 @@ static void client_open(client_t *client)
                                                   .service = service};
     int fds[2];
     *client = (client_t){.proxy = {.service = service}};
-    must(trp_rpc_connection_open(&options, &client->carrier) == TROUPE_OK);
+    must(trp_rpc_connection_open(&options, &client->connection) == TROUPE_OK);
     must(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds) == 0);
-    trp_rpc_connection_t *carrier = client->carrier;
-    carrier->wire.fd = fds[0];
+    trp_rpc_connection_t *connection = client->connection;
+    connection->wire.fd = fds[0];
     client->endpoint_fd = fds[1];
-    carrier->terms =
+    connection->terms =
         (trp_rpc_connection_terms_t){.contract = service->hash, .request_size = SIZE_MAX};
-    carrier->lines = FIRST_LINE;
-    atomic_store(&carrier->line, FIRST_LINE);
-    trp_buf_init(&client->farewell.buf, carrier->in.buf.limit);
+    connection->lines = FIRST_LINE;
+    atomic_store(&connection->line, FIRST_LINE);
+    trp_buf_init(&client->farewell.buf, connection->in.buf.limit);
     for (uint32_t i = 0; i < service->method_len; i++) {
         client_call(client, &service->methods[i]);
     }
@@ -85,15 +85,15 @@ static void client_open(client_t *client)
 static bool client_hear(client_t *client, const uint8_t *data, size_t size)
 {
     uint8_t sent[4096];
-    trp_rpc_connection_t *carrier = client->carrier;
-    bool was_parted = carrier->is_parted;
-    trp_intake_t *in = was_parted ? &client->farewell : &carrier->in;
+    trp_rpc_connection_t *connection = client->connection;
+    bool was_parted = connection->is_parted;
+    trp_intake_t *in = was_parted ? &client->farewell : &connection->in;
     must(trp_buf_append(&in->buf, data, size) == TROUPE_OK);
-    troupe_err_t err = trp_rpc_connection_take(carrier, in);
+    troupe_err_t err = trp_rpc_connection_take(connection, in);
     must(err == TROUPE_OK || err == TROUPE_EPROTOCOL);
-    if (carrier->is_parted && !was_parted) {
-        client->farewell = carrier->in;
-        trp_buf_init(&carrier->in.buf, client->farewell.buf.limit);
+    if (connection->is_parted && !was_parted) {
+        client->farewell = connection->in;
+        trp_buf_init(&connection->in.buf, client->farewell.buf.limit);
     }
     while (read(client->endpoint_fd, sent, sizeof(sent)) > 0) {
         /* With room for all that it sends, the client starts no thread. */
@@ -118,11 +118,11 @@ static void call_end(troupe_slot_t *call, size_t heard_size)
 
 static void client_close(client_t *client, size_t heard_size)
 {
-    trp_rpc_connection_close(client->carrier);
+    trp_rpc_connection_close(client->connection);
     for (uint32_t i = 0; i < client->len; i++) {
         call_end(client->calls[i], heard_size);
     }
-    trp_rpc_connection_destroy(&client->carrier);
+    trp_rpc_connection_destroy(&client->connection);
     trp_buf_fini(&client->farewell.buf);
     (void)close(client->endpoint_fd);
 }
