@@ -27,14 +27,16 @@ static X509 *papers_sign(EVP_PKEY *key)
     if (certificate == NULL || key == NULL) {
         return certificate;
     }
-    X509_NAME *name = X509_get_subject_name(certificate);
+    X509_NAME *name = X509_NAME_new();
     (void)X509_set_version(certificate, X509_VERSION_3);
     (void)ASN1_INTEGER_set(X509_get_serialNumber(certificate), 1);
     (void)X509_gmtime_adj(X509_getm_notBefore(certificate), -CHANNEL_VALID_S);
     (void)X509_gmtime_adj(X509_getm_notAfter(certificate), CHANNEL_VALID_S);
     (void)X509_NAME_add_entry_by_txt(name, "CN", MBSTRING_ASC, (const unsigned char *)"bench", -1,
                                      -1, 0);
+    (void)X509_set_subject_name(certificate, name);
     (void)X509_set_issuer_name(certificate, name);
+    X509_NAME_free(name);
     (void)X509_set_pubkey(certificate, key);
     (void)X509_sign(certificate, key, EVP_sha256());
     return certificate;

@@ -21,7 +21,15 @@
 #define TROUPE_MUST_USE_TYPE
 #endif
 
-#ifdef __cplusplus
+#if defined(__cplusplus) && defined(__GNUC__) && !defined(__clang__)
+/* Some functions have the name of a struct tag, which g++ reports as a hidden constructor. */
+#define TROUPE_BEGIN_DECLS                                                                         \
+    extern "C" {                                                                                   \
+    _Pragma("GCC diagnostic push") _Pragma("GCC diagnostic ignored \"-Wshadow\"")
+#define TROUPE_END_DECLS                                                                           \
+    _Pragma("GCC diagnostic pop")                                                                  \
+    }
+#elif defined(__cplusplus)
 #define TROUPE_BEGIN_DECLS extern "C" {
 #define TROUPE_END_DECLS }
 #else

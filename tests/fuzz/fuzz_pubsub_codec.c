@@ -17,7 +17,6 @@
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static trp_registry_t registry;
-static size_t entries;
 
 static void on_send(void *context, uint64_t peer, trp_view_t bytes)
 {
@@ -35,9 +34,9 @@ static void on_entry(void *context, uint64_t owner, const trp_atom_t *name, cons
 {
     (void)context;
     (void)group;
+    (void)weight;
     TRP_ASSERT(owner == PEER);
     TRP_ASSERT(name->space != TRP_SPACE_GROUP);
-    entries += weight > 0 ? 1 : 0;
 }
 
 static void on_received(void *context, uint64_t owner, uint64_t version)

@@ -9,6 +9,8 @@
 
 #include <troupe/contract.h>
 
+#include "base/assert.h"
+#include "base/attr.h"
 #include "format.h"
 #include "json.h"
 #include "layout.h"
@@ -149,14 +151,16 @@ trc_exit_t trc_command_check(const trc_arguments_t *arguments)
     trc_session_t sessions[2];
     const trc_contract_t *contracts[2] = {NULL, NULL};
     trc_exit_t code = TRC_EXIT_OK;
-    for (size_t i = 0; i < arguments->files_len; i++) {
+    size_t len = arguments->files_len;
+    TRP_ASSERT(len <= TRP_ARRAY_LEN(sessions));
+    for (size_t i = 0; i < len; i++) {
         trc_command_begin(arguments, &sessions[i]);
         contracts[i] = trc_load_file(&sessions[i], arguments->files[i]);
     }
     if (contracts[0] != NULL && contracts[1] != NULL) {
         code = command_judge(sessions, contracts);
     }
-    for (size_t i = 0; i < arguments->files_len; i++) {
+    for (size_t i = 0; i < len; i++) {
         trc_exit_t ended = trc_command_end(&sessions[i], code);
         code = ended > code ? ended : code;
     }

@@ -91,7 +91,7 @@ static void layout_fill_field(trc_arena_t *arena, troupe_layout_t *message,
     bool is_pointer = is_many || (type->inner != NULL && plain->value == TROUPE_VALUE_MESSAGE);
     field->number = (uint16_t)member->number.value;
     field->name = member->name.text;
-    field->form = (uint8_t)(type->form + TROUPE_FORM_PLAIN);
+    field->form = (uint8_t)((int)type->form + TROUPE_FORM_PLAIN);
     field->type = layout_type(plain);
     field->has_default = member->preset != NULL;
     field->offset =

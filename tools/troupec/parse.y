@@ -32,6 +32,7 @@ static void trc_yyerror(const trc_place_t *place, trc_parser_t *parser, const ch
 %locations
 %param {trc_parser_t *parser}
 %expect 0
+%initial-action { (void)yynerrs; } /* Bison sets it and never reads it. */
 
 %token NAME "a name" NUMBER "a number" STRING "a string"
 %token CONTRACT "`contract`" IMPORT "`import`" ENUM "`enum`" MESSAGE "`message`" ERROR "`error`"

@@ -68,13 +68,15 @@ static void paper_issue(paper_t *paper, const char *file, const char *name, cons
     paper->certificate = X509_new();
     REQUIRE(paper->key != NULL && paper->certificate != NULL);
     X509 *signer = issuer != NULL ? issuer->certificate : paper->certificate;
-    X509_NAME *subject = X509_get_subject_name(paper->certificate);
+    X509_NAME *subject = X509_NAME_new();
     (void)X509_set_version(paper->certificate, X509_VERSION_3);
     (void)ASN1_INTEGER_set(X509_get_serialNumber(paper->certificate), serial++);
     (void)X509_gmtime_adj(X509_getm_notBefore(paper->certificate), -3600);
     (void)X509_gmtime_adj(X509_getm_notAfter(paper->certificate), 86400);
     (void)X509_NAME_add_entry_by_txt(subject, "CN", MBSTRING_ASC, (const unsigned char *)name, -1,
                                      -1, 0);
+    (void)X509_set_subject_name(paper->certificate, subject);
+    X509_NAME_free(subject);
     (void)X509_set_issuer_name(paper->certificate, X509_get_subject_name(signer));
     (void)X509_set_pubkey(paper->certificate, paper->key);
     if (is_authority) {

@@ -660,10 +660,9 @@ static void check_shown(const char *name, const char *expected)
     const tls_wish_t wish = {.server_name = name, .authority = &authority};
     REQUIRE(enter(&client, &wish));
     X509 *certificate = SSL_get1_peer_certificate(client.ssl);
-    (void)X509_NAME_get_text_by_NID(X509_get_subject_name(certificate), NID_commonName, shown,
-                                    sizeof(shown));
+    (void)X509_NAME_oneline(X509_get_subject_name(certificate), shown, sizeof(shown));
     X509_free(certificate);
-    CHECK_STR(shown, expected);
+    CHECK_STR(shown + strlen("/CN="), expected);
     check_echo(&client, "info");
     CHECK_STR(record.info.server_name, name != NULL ? name : "");
     tls_client_leave(&client);

@@ -139,11 +139,19 @@ static int judge_on_verify(X509_STORE_CTX *store, void *argument)
 
 /* ---- revoked certificates -------------------------------------------------------------------- */
 
+/* False for a time that cannot be read. */
+static bool time_has_passed(const ASN1_TIME *when)
+{
+    int days = 0;
+    int seconds = 0;
+    return ASN1_TIME_diff(&days, &seconds, NULL, when) == 1 && days <= 0 && seconds <= 0;
+}
+
 static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char *ret_text)
 {
     const ASN1_TIME *next = X509_CRL_get0_nextUpdate(list);
-    bool has_expired = next != NULL && X509_cmp_current_time(next) < 0;
-    if (!has_expired && X509_cmp_current_time(X509_CRL_get0_lastUpdate(list)) < 0) {
+    bool has_expired = next != NULL && time_has_passed(next);
+    if (!has_expired && time_has_passed(X509_CRL_get0_lastUpdate(list))) {
         return TROUPE_OK;
     }
     char issuer[TROUPE_TLS_SUBJECT_SIZE];
@@ -153,21 +161,36 @@ static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char
     return TROUPE_EINVAL;
 }
 
+static troupe_err_t lists_check_time(const STACK_OF(X509_OBJECT) * objects, const char *path,
+                                     char *ret_text)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
+        const X509_CRL *list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, i));
+        err = list != NULL ? list_check_time(list, path, ret_text) : TROUPE_OK;
+    }
+    return err;
+}
+
 troupe_err_t trp_tls_peer_check_lists(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                       char ret_text[TRP_TLS_TEXT_SIZE])
 {
     X509_STORE *store = SSL_CTX_get_cert_store(ssl);
-    troupe_err_t err = TROUPE_OK;
     if (judge->crl_file[0] == '\0') {
         return TROUPE_OK;
     }
-    (void)X509_STORE_lock(store); /* Handshakes look for lists, which may sort them first. */
-    const STACK_OF(X509_OBJECT) *objects = X509_STORE_get0_objects(store);
-    for (int i = 0; i < sk_X509_OBJECT_num(objects) && err == TROUPE_OK; i++) {
-        const X509_CRL *list = X509_OBJECT_get0_X509_CRL(sk_X509_OBJECT_value(objects, i));
-        err = list != NULL ? list_check_time(list, judge->crl_file, ret_text) : TROUPE_OK;
+#if OPENSSL_VERSION_MAJOR >= 4
+    STACK_OF(X509_OBJECT) *objects = X509_STORE_get1_objects(store);
+    if (objects == NULL) {
+        return trp_tls_complain(ret_text, "the lists can't be checked", judge->crl_file);
     }
+    troupe_err_t err = lists_check_time(objects, judge->crl_file, ret_text);
+    sk_X509_OBJECT_pop_free(objects, X509_OBJECT_free);
+#else
+    (void)X509_STORE_lock(store); /* Handshakes look for lists, which may sort them first. */
+    troupe_err_t err = lists_check_time(X509_STORE_get0_objects(store), judge->crl_file, ret_text);
     (void)X509_STORE_unlock(store);
+#endif
     return err;
 }
 
