@@ -51,7 +51,8 @@ def read_figures(path):
             figure = dict(zip(COLUMNS, values))
             if len(values) != len(COLUMNS) or figure["field"] not in FIELDS:
                 raise TableError(f"{path}:{number}: not a figure")
-            comparison, bound = figure["bound"].split()
+            figure["is_judged"] = figure["bound"] != "-"
+            comparison, bound = figure["bound"].split() if figure["is_judged"] else (">=", "0")
             if comparison not in COMPARISONS or figure["scale"] not in ("rate", "time", "none"):
                 raise TableError(f"{path}:{number}: unknown comparison or scale")
             if comparison not in WORST_RUNS.get(figure["field"], COMPARISONS):
@@ -137,6 +138,11 @@ def judge(figure, rows):
     return compare(worst[figure["field"]], bound), bound, worst
 
 
+def limit_text(figure: dict, bound: float) -> str:
+    """The bound with its comparison, or a dash for a figure that is only reported."""
+    return f"{figure['comparison']} {number(bound)}" if figure["is_judged"] else "-"
+
+
 def show(figure, holds, bound, worst):
     """One line of the result."""
     measured = "not measured"
@@ -149,8 +155,10 @@ def show(figure, holds, bound, worst):
         elif figure["field"] == "ratio":
             measured += f" [{number(worst['median'])}, {number(worst['min'])}, {number(worst['max'])}]"
         ratio = number(worst["ratio"])
-    limit = f"{figure['comparison']} {number(bound)}"
+    limit = limit_text(figure, bound)
     verdict = "holds" if holds else "FALLS SHORT"
+    if not figure["is_judged"]:
+        verdict = "reported"
     print(f"{figure['name']:<64} {limit:>12}  {measured:<38} {ratio:>7}  {verdict}", flush=True)
 
 
@@ -178,7 +186,7 @@ def main():
     if arguments.list:
         for figure in figures:
             print(f"{figure['group']:<8} {figure['name']}: {figure['field']} "
-                  f"{figure['comparison']} {number(figure['bound'])} ({figure['scale']})")
+                  f"{limit_text(figure, figure['bound'])} ({figure['scale']})")
         return 0
     return run_figures(arguments.program, figures)
 
@@ -198,8 +206,9 @@ def run_figures(program, figures):
                 holds, bound, worst = judge(figure, rows or [])
                 holds = holds and not error
                 show(figure, holds, bound, worst)
-                short += not holds
-    print(f"{len(figures) - short} of {len(figures)} figures hold; "
+                short += figure["is_judged"] and not holds
+    judged = sum(figure["is_judged"] for figure in figures)
+    print(f"{judged - short} of {judged} figures hold; "
           f"{time.monotonic() - start:.0f} s")
     return 1 if short else 0
 

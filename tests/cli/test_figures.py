@@ -116,14 +116,14 @@ def bench_figures(command, program, *asked):
     return done.returncode, done.stdout.splitlines()
 
 
-def bench_figures_of(rows, status):
-    """The same of a benchmark that prints these rows and ends so; its rate and its losses are judged."""
+def bench_figures_of(rows, status, rate=">= 5"):
+    """The same of a benchmark that prints these rows and ends so; the table has its rate and its losses."""
     with tempfile.TemporaryDirectory() as folder:
         program = os.path.join(folder, "bench")
         with open(program, "w", encoding="utf-8") as script:
             script.write(f"#!/bin/sh\ncat <<'END'\n{json.dumps(rows)}\nEND\nexit {status}\n")
         os.chmod(program, 0o755)
-        return bench_figures("any", program, ("case=it", "median", ">= 5"), ("case=it", "lost", "<= 0"))
+        return bench_figures("any", program, ("case=it", "median", rate), ("case=it", "lost", "<= 0"))
 
 
 def the_exit_status_tells_whether_all_figures_hold():
@@ -131,6 +131,24 @@ def the_exit_status_tells_whether_all_figures_hold():
     assert status == 0 and lines[-1].startswith("2 of 2 figures hold"), lines
     status, lines = bench_figures_of([row(4, 4, 4)], 0)
     assert status == 1 and lines[-1].startswith("1 of 2 figures hold"), lines
+
+
+def a_figure_without_a_bound_is_reported_and_not_judged():
+    status, lines = bench_figures_of([row(4, 3, 5), row(9, 9, 9)], 0, rate="-")
+    assert status == 0 and lines[-1].startswith("1 of 1 figures hold"), lines
+    assert "4 (4, 3, 5)" in lines[1] and lines[1].endswith("reported"), lines
+
+
+def no_rate_is_judged_that_has_a_ratio_beside_it():
+    def rows_of(figure):
+        return figure["command"], set(figure["select"].split())
+
+    ratios = [rows_of(figure) for figure in TABLE if figure["field"] == "ratio"]
+    for figure in TABLE:
+        command, select = rows_of(figure)
+        has_ratio = any(command == other and select <= narrower for other, narrower in ratios)
+        if figure["scale"] == "rate" or not figure["is_judged"]:
+            assert figure["is_judged"] != has_ratio, figure["name"]
 
 
 def no_figure_holds_of_a_benchmark_that_failed_midway():
@@ -181,6 +199,8 @@ CASES = [
     each_value_that_is_named_needs_a_row_that_was_measured,
     one_malloc_in_ten_thousand_messages_is_one_too_many,
     the_exit_status_tells_whether_all_figures_hold,
+    a_figure_without_a_bound_is_reported_and_not_judged,
+    no_rate_is_judged_that_has_a_ratio_beside_it,
     no_figure_holds_of_a_benchmark_that_failed_midway,
     what_never_arrives_is_lost,
     each_row_is_judged_by_the_box_beside_its_own_runs,
