@@ -172,7 +172,7 @@ class Duet:
 
 def producers_and_consumers_may_die_and_come_back_at_any_moment():
     turns = 1000 if FULL else 50
-    seed = int(os.environ.get("TROUPE_TEST_SEED", time.time_ns() % 1000000))
+    seed = int(os.environ.get("TROUPE_TEST_SEED", "1"))
     print(f"TROUPE_TEST_SEED={seed}")
     chance = random.Random(seed)
     with Forwarder(0) as to_a, Forwarder(0) as to_b, Fleet(2, Puppets) as fleet:

@@ -8,6 +8,7 @@ it counts says what has happened."""
 
 import contextlib
 import os
+import random
 import selectors
 import socket
 import ssl
@@ -25,6 +26,7 @@ from netns import Network, why_not  # noqa: E402
 from skips import Skip  # noqa: E402
 
 CROWD = 1000 if FULL else 300
+CHANCE = random.Random(int(os.environ.get("TROUPE_TEST_SEED", "1")))
 SCANS = 20000 if FULL else 2000
 SCAN_ROUNDS = 20
 FLOOD_SIZE = 16 * 1024
@@ -311,7 +313,7 @@ def garbage_before_a_handshake_is_no_session():
     with certificate() as paths, siege(CROWD, 128 * 1024, **paths) as gate:
         crowd = [connect(gate, is_plain=True) for _ in range(CROWD)]
         for i, connection in enumerate(crowd):
-            connection.sendall((b"GET / HTTP/1.1\r\n\r\n", b"\x80\x2e\x01\x00\x02", os.urandom(300) + b"\xff" * 300,
+            connection.sendall((b"GET / HTTP/1.1\r\n\r\n", b"\x80\x2e\x01\x00\x02", CHANCE.randbytes(300) + b"\xff" * 300,
                                 frame(b"hello"))[i % 4])
             connection.shutdown(socket.SHUT_WR)
         all_end(crowd)
@@ -327,7 +329,7 @@ def garbage_after_a_handshake_ends_the_session_alone():
             connection = connect(gate)
             echo(connection, b"hello")
             raw.append(socket.socket(fileno=connection.detach()))
-            raw[-1].sendall(os.urandom(50) + b"\xff" * 100)
+            raw[-1].sendall(CHANCE.randbytes(50) + b"\xff" * 100)
         all_end(raw)
         assert gate.info()["lost"] == count, gate.info()
 

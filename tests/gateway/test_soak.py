@@ -22,7 +22,7 @@ from fleet import FULL, SLOWNESS, is_balanced, run, wait  # noqa: E402
 from gate import PATIENCE, Gate, certificate, dial, echo, frame, reset  # noqa: E402
 
 SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600" if FULL else "15"))
-SEED = int(os.environ.get("TROUPE_TEST_SEED", random.randrange(1 << 32)))
+SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 ROUND_SECONDS = 10 if FULL else 2
 WARM_UP = 5 if FULL else 2  # Rounds until pools and tables have the size that this load needs.
 CLIENTS = 12  # At the same time, beside those that will be killed.

@@ -6,12 +6,14 @@
 import base64
 import hashlib
 import os
+import random
 import socket
 import struct
 import zlib
 
 from gate import PATIENCE, encrypted
 
+CHANCE = random.Random(int(os.environ.get("TROUPE_TEST_SEED", "1")))
 MORE, TEXT, BINARY, CLOSE, PING, PONG = 0, 1, 2, 8, 9, 10
 DEFLATED = 4  # Among the three reserved bits.
 FLUSH = b"\x00\x00\xff\xff"
@@ -36,7 +38,7 @@ def head(opcode, size, fin=True, rsv=0, mask=b"\0\0\0\0", width=None):
 def frame(opcode, body=b"", mask=None, **options):
     """With a random mask, unless one is given; b"" is none."""
     body = body.encode() if isinstance(body, str) else body
-    mask = os.urandom(4) if mask is None else mask
+    mask = CHANCE.randbytes(4) if mask is None else mask
     pad = (mask * (len(body) // 4 + 1))[:len(body)]
     masked = (int.from_bytes(body, "big") ^ int.from_bytes(pad, "big")).to_bytes(len(body), "big")
     return head(opcode, len(body), mask=mask, **options) + masked
@@ -111,7 +113,7 @@ class RawSocket:
         return int(line.split()[1])
 
     def open(self, target="/", headers=None):
-        key = base64.b64encode(os.urandom(16))
+        key = base64.b64encode(CHANCE.randbytes(16))
         self.write(upgrade(target, {"Sec-WebSocket-Key": key.decode()} | (headers or {})))
         check(self.status(), 101, target)
         proof = hashlib.sha1(key + b"258EAFA5-E914-47DA-95CA-C5AB0DC85B11").digest()
