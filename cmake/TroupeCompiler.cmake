@@ -3,16 +3,23 @@
 
 # What every target is compiled with: the interface library troupe_flags.
 
-if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
-    set(CMAKE_BUILD_TYPE Release CACHE STRING "Kind of build" FORCE)
+# In a subproject, the build type and its flags are the outer project's choice.
+if(PROJECT_IS_TOP_LEVEL)
+    if(NOT CMAKE_BUILD_TYPE AND NOT CMAKE_CONFIGURATION_TYPES)
+        set(CMAKE_BUILD_TYPE Release CACHE STRING "Kind of build" FORCE)
+    endif()
+    # TRP_ASSERT doesn't look at NDEBUG; TRP_ASSERT_DEBUG does.
+    set(CMAKE_C_FLAGS_RELEASE "-O3 -g1 -DNDEBUG")
+    set(CMAKE_C_FLAGS_DEBUG "-Og -g")
+    if(TROUPE_SANITIZE)
+        # Fast enough for the long tests, and still with whole stacks.
+        set(CMAKE_C_FLAGS_DEBUG "-O1 -g")
+    endif()
 endif()
 
-# TRP_ASSERT doesn't look at NDEBUG; TRP_ASSERT_DEBUG does.
-set(CMAKE_C_FLAGS_RELEASE "-O3 -g1 -DNDEBUG")
-set(CMAKE_C_FLAGS_DEBUG "-Og -g")
-if(TROUPE_SANITIZE)
-    # Fast enough for the long tests, and still with whole stacks.
-    set(CMAKE_C_FLAGS_DEBUG "-O1 -g")
+set(troupe_werror "")
+if(TROUPE_WERROR)
+    set(troupe_werror -Werror)
 endif()
 
 set(CMAKE_C_STANDARD 11)
@@ -41,7 +48,7 @@ target_compile_options(
               -Wwrite-strings
               -Wformat=2
               -Wvla
-              $<$<BOOL:${TROUPE_WERROR}>:-Werror>
+              ${troupe_werror}
               $<$<C_COMPILER_ID:Clang>:-Wthread-safety>
               -fno-omit-frame-pointer
               -fno-semantic-interposition
@@ -50,7 +57,7 @@ target_compile_options(
               # Neighbouring fields that were just stored one by one must not be loaded as one vector: such
               # a load waits until all earlier stores are in the cache.
               -fno-tree-slp-vectorize
-              # Assertions name files by their place in the house.
+              # Assertions name files by their path in the source tree.
               -fmacro-prefix-map=${PROJECT_SOURCE_DIR}/=)
 
 if(TROUPE_SANITIZE)

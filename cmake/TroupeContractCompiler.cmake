@@ -4,15 +4,26 @@
 # `troupec`, the compiler of contracts. Its scanner and parser are made by flex and bison; all but its
 # main function is an object library, which tests and a fuzzer take in, too.
 
-find_package(FLEX 2.6 REQUIRED)
-find_package(BISON 3.8 REQUIRED)
+include(TroupeContract)
+
+# The library alone builds without flex and bison.
+if(TROUPE_TOOLS OR TROUPE_TESTS)
+    set(troupec_needs REQUIRED)
+else()
+    set(troupec_needs QUIET)
+endif()
+find_package(FLEX 2.6 ${troupec_needs})
+find_package(BISON 3.8 ${troupec_needs})
+if(NOT FLEX_FOUND OR NOT BISON_FOUND)
+    return()
+endif()
 
 set(troupec_folder "${PROJECT_SOURCE_DIR}/tools/troupec")
 set(troupec_generated "${PROJECT_BINARY_DIR}/generated/troupec")
 file(MAKE_DIRECTORY "${troupec_generated}")
 flex_target(troupec_scanner "${troupec_folder}/scan.l" "${troupec_generated}/scan.c")
 bison_target(troupec_parser "${troupec_folder}/parse.y" "${troupec_generated}/parse.c"
-             COMPILE_FLAGS "-Wall -Werror")
+             COMPILE_FLAGS "-Wall ${troupe_werror}")
 
 file(GLOB troupec_sources CONFIGURE_DEPENDS "${troupec_folder}/*.c")
 list(FILTER troupec_sources EXCLUDE REGEX "/main\\.c$")
@@ -31,4 +42,3 @@ target_link_libraries(troupec PRIVATE troupe_flags troupe_static ${troupe_depend
 if(TROUPE_TOOLS)
     install(TARGETS troupec EXPORT troupe-tools RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 endif()
-include(TroupeContract)

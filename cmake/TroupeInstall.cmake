@@ -33,7 +33,7 @@ configure_package_config_file(
     "${PROJECT_BINARY_DIR}/troupeConfig.cmake" INSTALL_DESTINATION "${troupe_package_dir}"
     PATH_VARS troupe_js_dir)
 write_basic_package_version_file("${PROJECT_BINARY_DIR}/troupeConfigVersion.cmake"
-                                 COMPATIBILITY SameMinorVersion)
+                                 COMPATIBILITY SameMajorVersion)
 install(FILES "${PROJECT_BINARY_DIR}/troupeConfig.cmake"
               "${PROJECT_BINARY_DIR}/troupeConfigVersion.cmake"
         DESTINATION "${troupe_package_dir}")

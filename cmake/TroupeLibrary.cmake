@@ -26,8 +26,8 @@ set_target_properties(
     PROPERTIES OUTPUT_NAME troupe
                EXPORT_NAME troupe
                VERSION ${PROJECT_VERSION}
-               # Before 1.0 every minor version may change the interface.
-               SOVERSION "${PROJECT_VERSION_MAJOR}.${PROJECT_VERSION_MINOR}"
+               # Later versions only add to the ABI of 0.1.0 (tests/compat), so the soname stays.
+               SOVERSION 0.1
                LINK_DEPENDS "${PROJECT_SOURCE_DIR}/cmake/troupe.map")
 if(TROUPE_SANITIZE)
     # The sanitizer's run-time is in the program, not in the library.

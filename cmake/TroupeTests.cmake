@@ -9,7 +9,7 @@
 #     tests/cli/test_*             cli       the command line
 #     tests/fuzz/fuzz_*.c          fuzz      corpus and random inputs; with TROUPE_FUZZ libFuzzer
 #     tests/contracts/test_*       contracts  troupec, and what it makes of the contracts there
-#     tests/<other>/test_*.c       <other>
+#     tests/<other>/test_*         <other>
 #     tests/puppet                 no test: a node that scripts of tests/cluster drive
 #     tests/shift                  no test: programs that have two versions of a contract, for tests/rpc
 #     tests/gate                   no test: a front door that scripts of tests/gateway drive
@@ -47,18 +47,19 @@ set(troupe_test_environment
     "TROUPE_WEBCHAT=${PROJECT_BINARY_DIR}/tests/troupe-webchat"
     "TROUPE_DASHBOARD=${PROJECT_BINARY_DIR}/tests/troupe-dashboard"
     "TROUPE_TEST_SANITIZER=${TROUPE_SANITIZE}"
+    "TROUPE_TEST_WERROR=${troupe_werror}"
     "ASAN_OPTIONS=detect_stack_use_after_return=1:strict_string_checks=1:allocator_may_return_null=1"
     "UBSAN_OPTIONS=print_stacktrace=1"
     "TSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/tsan.supp:halt_on_error=1:second_deadlock_stack=1:allocator_may_return_null=1"
     "LSAN_OPTIONS=suppressions=${PROJECT_SOURCE_DIR}/cmake/lsan.supp:print_suppressions=0")
 
-# Seconds. Sanitizers cost a factor of 5 to 15, the full counts as much again.
+# Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|cluster|cli|examples|gateway|hub|interop)$")
+    if(label MATCHES "^(sim|cluster|cli|compat|examples|install|gateway|hub|interop)$")
         set(timeout 180)
     endif()
-    if(TROUPE_SANITIZE OR TROUPE_COVERAGE)
+    if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
         math(EXPR timeout "${timeout} * 4")
     endif()
     set(full "$ENV{TROUPE_TEST_FULL}")
@@ -85,14 +86,20 @@ function(troupe_describe_test name label)
     endif()
 endfunction()
 
+# The shell command that starts the command line. In a cross build it begins with the emulator.
+set(troupe_tool_command ${CMAKE_CROSSCOMPILING_EMULATOR} "${PROJECT_BINARY_DIR}/troupe")
+list(JOIN troupe_tool_command " " troupe_tool_command)
+
 function(troupe_compile_as_test target)
     target_link_libraries(${target} PRIVATE troupe_test_support)
     # Compiled once and run for a moment; and deliberate misuse is no fault to be deduced at length.
     target_compile_options(${target} PRIVATE -O1)
     target_compile_definitions(
-        ${target} PRIVATE "TROUPE_TOOL=\"${PROJECT_BINARY_DIR}/troupe\""
+        ${target} PRIVATE "TROUPE_TOOL=\"${troupe_tool_command}\""
                           "TROUPE_SOURCE_DIR=\"${PROJECT_SOURCE_DIR}\"")
 endfunction()
+
+add_custom_target(unit-tests)
 
 # name: unit.base.wheel; source: tests/unit/base/test_wheel.c; extra: more sources.
 function(troupe_add_c_test name label source)
@@ -103,6 +110,9 @@ function(troupe_add_c_test name label source)
                                                "${PROJECT_BINARY_DIR}/tests")
     if(TARGET troupe)
         add_dependencies(${target} troupe)
+    endif()
+    if(label STREQUAL "unit")
+        add_dependencies(unit-tests ${target})
     endif()
     add_test(NAME "${name}" COMMAND ${target})
     troupe_describe_test("${name}" "${label}")

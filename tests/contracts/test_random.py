@@ -21,6 +21,7 @@ from values import Values
 TROUPEC = os.environ["TROUPEC"]
 SOURCE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"])
 FULL = os.environ.get("TROUPE_TEST_FULL", "") not in ("", "0")
+WERROR = os.environ.get("TROUPE_TEST_WERROR", "").split()
 FIRST = int(os.environ.get("TROUPE_TEST_SEED", "1"))
 SEEDS = 1000 if FULL else 40
 COMPILED = 10  # Of so many one is compiled.
@@ -57,9 +58,9 @@ def try_code(path, is_compiled):
     run(TROUPEC, "c", path)
     assert header.read_text() + source.read_text() == before, "the same contract gives other code"
     if shutil.which("clang-format"):
-        run("clang-format", f"--style=file:{SOURCE}/.clang-format", "--dry-run", "-Werror", header, source)
+        run("clang-format", f"--style=file:{SOURCE}/.clang-format", "--dry-run", *WERROR, header, source)
     if is_compiled:
-        run("cc", "-std=c11", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", "-Werror",
+        run("cc", "-std=c11", "-fsyntax-only", "-Wall", "-Wextra", "-Wpedantic", "-Wconversion", *WERROR,
             f"-I{SOURCE}/include", f"-I{path.parent}", source)
 
 

@@ -8,6 +8,7 @@
 set -euo pipefail
 readonly source=${TROUPE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
 readonly build=${TROUPE_BUILD_DIR:-$source/build/release}
+readonly werror=${TROUPE_TEST_WERROR:-}
 cd "$source"
 
 scratch=$(mktemp -d)
@@ -31,10 +32,10 @@ the_first_program_does_what_it_says() {
     lines=$(wc -l <"$scratch/first.c")
     [ "$lines" -gt 20 ] && [ "$lines" -le 41 ] || fail "the first program has $lines lines"
     if [ ! -e "$build/libtroupe.so" ]; then
-        cc -std=c11 -Wall -Wextra -Werror -fsyntax-only -Iinclude "$scratch/first.c" || fail "first.c does not compile"
+        cc -std=c11 -Wall -Wextra $werror -fsyntax-only -Iinclude "$scratch/first.c" || fail "first.c does not compile"
         return
     fi
-    cc -std=c11 -Wall -Wextra -Werror -Iinclude "$scratch/first.c" -o "$scratch/first" \
+    cc -std=c11 -Wall -Wextra $werror -Iinclude "$scratch/first.c" -o "$scratch/first" \
         -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "first.c does not compile" && return; }
     "$scratch/first" >"$scratch/printed" || fail "first ended with $?"
     diff -u "$scratch/expected" "$scratch/printed" || fail "first does not print what the README says"
@@ -64,14 +65,14 @@ the_shell_session_works() {
 late_answers_arrive() {
     between docs/protocols.md "answering later" | sed '/^```/d' >"$scratch/later.inc"
     [ -e "$build/libtroupe.so" ] || return 0
-    cc -std=gnu11 -Wall -Wextra -Werror -Iinclude -I"$scratch" tests/docs/later.c -o "$scratch/later" \
+    cc -std=gnu11 -Wall -Wextra $werror -Iinclude -I"$scratch" tests/docs/later.c -o "$scratch/later" \
         -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "the late answers do not compile" && return; }
     "$scratch/later" || fail "the late answers do not arrive"
 }
 
 the_first_hub_compiles() {
     between docs/hub.md "first hub" | sed '/^```/d' |
-        cc -std=c11 -Wall -Wextra -Wpedantic -Werror -fsyntax-only -Iinclude -x c - || fail "the first hub does not compile"
+        cc -std=c11 -Wall -Wextra -Wpedantic $werror -fsyntax-only -Iinclude -x c - || fail "the first hub does not compile"
 }
 
 # anchors FILE: the fragments that its headings have, as web views of Markdown make them.

@@ -1,0 +1,64 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+#
+# As a subproject, Troupe leaves the outer project's build type and flags alone, and builds only what that project
+# links. The quick run reads the build's commands; the full run also builds and runs the programs.
+
+# shellcheck source=../cli/common.sh
+. "$(dirname "$0")/../cli/common.sh"
+unset CFLAGS CMAKE_BUILD_TYPE
+
+# The outer project has the programs of this folder.
+cp -r "$TROUPE_SOURCE_DIR"/tests/install/{version.c,greet.c,greeting.troupe,words} "$WORK"
+cat >"$WORK/CMakeLists.txt" <<END
+cmake_minimum_required(VERSION 3.25)
+project(outer LANGUAGES C)
+include(FetchContent)
+FetchContent_Declare(troupe SOURCE_DIR "$TROUPE_SOURCE_DIR")
+FetchContent_MakeAvailable(troupe)
+
+add_executable(version version.c)
+target_link_libraries(version PRIVATE troupe::troupe)
+
+add_executable(greet EXCLUDE_FROM_ALL greet.c)
+troupe_contract(greet greeting.troupe words/language.troupe)
+target_link_libraries(greet PRIVATE troupe::static)
+END
+
+# commands TARGET: OUT has the commands that build it.
+commands() {
+    run 0 ninja -C "$WORK/build" -t commands "$1"
+}
+
+run 0 cmake -S "$WORK" -B "$WORK/build" -G Ninja
+run 0 grep -x 'CMAKE_BUILD_TYPE:STRING=' "$WORK/build/CMakeCache.txt"
+commands all
+has OUT libtroupe.so
+for unwanted in NDEBUG -O3 -Werror libtroupe.a troupec.dir troupec_objects.dir troupe.dir troupe-bench.dir \
+    troupe_testing.dir; do
+    lacks OUT "$unwanted"
+done
+OUT=$(grep -F -- "-c $WORK/version.c" <<<"$OUT")
+has OUT version.c
+for unwanted in " -W" " -f" " -std" " -D"; do
+    lacks OUT "$unwanted"
+done
+
+# A contract brings in its compiler.
+commands greet
+has OUT troupec_objects.dir
+lacks OUT libtroupe.so
+
+if [ -n "${TROUPE_TEST_FULL:-}" ]; then
+    run 0 ninja -C "$WORK/build" all greet
+    run 0 "$WORK/build/version"
+    run 0 "$WORK/build/greet"
+fi
+
+# The outer project's flags for its build type apply to Troupe too.
+run 0 cmake "$WORK/build" -DCMAKE_BUILD_TYPE=Release -DCMAKE_C_FLAGS_RELEASE=-Os
+commands troupe_shared
+has OUT " -Os "
+lacks OUT NDEBUG
+
+finish
