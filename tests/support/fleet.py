@@ -174,8 +174,10 @@ class Node:
 class Puppets(Node):
     """A node whose actors a test drives: see tests/puppet/main.c for the commands."""
 
+    program = PUPPET
+
     def launch(self, flags, log):
-        self.process = subprocess.Popen([*self.prefix, PUPPET, *flags],
+        self.process = subprocess.Popen([*self.prefix, self.program, *flags],
                                         stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log,
                                         text=True)
         self.changed = threading.Condition()

@@ -1,0 +1,94 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""A node of release 0.1.0 and today's node form one cluster, and exchange publishes and calls in both directions.
+
+`.ci/nightly compat` builds the release and runs this. TROUPE_RELEASE_BUILD names the build of the release, and
+TROUPE_BUILD_DIR today's."""
+
+import contextlib
+import os
+import subprocess
+import sys
+from pathlib import Path
+
+OLD, NEW = Path(os.environ["TROUPE_RELEASE_BUILD"]), Path(os.environ["TROUPE_BUILD_DIR"])
+BOTH_ORDERS = ((OLD, NEW), (NEW, OLD))
+os.environ.update(TROUPE_TOOL=str(NEW / "troupe"), TROUPE_PUPPET=str(NEW / "tests" / "troupe-puppet"))
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "support"))
+from fleet import Fleet, Puppets, are_whole, hexed, quiet, run, wait  # noqa: E402
+
+MESSAGES = 1000
+
+
+@contextlib.contextmanager
+def cluster(builds):
+    """A node of each build; the first founds the cluster."""
+    with Fleet(len(builds), Puppets) as fleet:
+        for node, build in zip(fleet.nodes, builds):
+            node.program = build / "tests" / "troupe-puppet"
+            node.seeds = [fleet[0].address] if node.index else []
+            assert node.start().wait_event(event="up")["error"] == "TROUPE_OK"
+            assert os.path.samefile(f"/proc/{node.process.pid}/exe", node.program)
+        wait(20, "one cluster", lambda: are_whole(fleet.nodes))
+        yield fleet.nodes
+        quiet(*fleet.nodes)
+
+
+def publishes_arrive_in_both_directions():
+    for builds in BOTH_ORDERS:
+        with cluster(builds) as nodes:
+            for sender, receiver in (nodes, nodes[::-1]):
+                topic = hexed(f"to.{receiver.index}")
+                receiver.ask("spawn subscriber")
+                receiver.ask(f"subscribe subscriber {topic} cluster")
+                ack = receiver.wait_event(event="ack")
+                assert (ack["error"], ack["nodes"]) == ("TROUPE_OK", 2), ack
+                sender.ask("spawn publisher")
+                sender.ask(f"publish publisher {topic} {MESSAGES}")
+                assert sender.wait_event(event="sent")["error"] == "TROUPE_OK"
+                wait(20, "all publishes", lambda: receiver.counts("subscriber")["received"] == MESSAGES)
+                sender.ask(f"confirm publisher {topic}")
+                confirmed = sender.wait_event(event="published")
+                assert (confirmed["error"], confirmed["subscribers"]) == ("TROUPE_OK", 1), confirmed
+
+
+def asks_and_watches_work_in_both_directions():
+    with cluster((OLD, NEW)) as nodes:
+        for sender, receiver in (nodes, nodes[::-1]):
+            sender.ask("spawn asker")
+            target = receiver.ask("spawn target")["ref"]
+            sender.ask(f"ask asker {target} 20000")
+            assert sender.wait_event(event="reply")["error"] == "TROUPE_OK"
+            sender.ask(f"watch asker {target}")
+            receiver.ask("stop target")
+            sender.wait_event(event="terminated", who=target)
+
+
+def services_are_called_in_both_directions():
+    """The client calls once as a member of the server's cluster, and once through an endpoint."""
+    calls = {
+        'same_desk {"id":1}': 'same_desk TROUPE_OK {"id":1}',
+        'stream_desk {"id":2}': 'stream_desk TROUPE_OK {"id":2} TROUPE_OK {"id":2} TROUPE_EEND',
+        'raising_desk {"id":1}': 'raising_desk TROUPE_ERAISED 1 {"id":7}',
+    }
+    for builds in BOTH_ORDERS:
+        serving, calling = (build / "tests" / "troupe-shift-old" for build in builds)
+        with subprocess.Popen([serving, "serve"], stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as server:
+            node, endpoint = server.stdout.readline().split()
+            for address in (node, endpoint):
+                results = subprocess.run([calling, "call", address], input="\n".join(calls) + "\n", text=True,
+                                         stdout=subprocess.PIPE, timeout=120, check=True).stdout.splitlines()
+                assert results == list(calls.values()), (calling, address, results)
+        assert server.returncode == 0
+
+
+CASES = [
+    publishes_arrive_in_both_directions,
+    asks_and_watches_work_in_both_directions,
+    services_are_called_in_both_directions,
+]
+
+if __name__ == "__main__":
+    sys.exit(run(CASES))
