@@ -16,30 +16,37 @@ quietly() {
     if [ $status -ne 0 ]; then
         echo "failed ($status): $*" >&2
         # The complaint first: with several compilers at once it isn't at the end.
-        grep -E -A 8 '(error:|undefined reference|Error [0-9])' "$log" | head -n 60 | cut -c 1-300 >&2 || true
+        grep -E -A 8 '(error:|undefined reference|Error [0-9])' "$log" | grep -v '^\[[0-9]*/' | head -n 60 | cut -c 1-300 >&2 || true
         tail -n 40 "$log" | cut -c 1-300 >&2
     fi
     rm -f "$log"
     return $status
 }
 
-# configure PRESET FOLDER
+# heading TEXT: a line between the parts of a long run, with the time since its start.
+heading() {
+    printf '\n=== %s (after %d min %d s)\n' "$1" $((SECONDS / 60)) $((SECONDS % 60))
+}
+
+# configure PRESET FOLDER [CMAKE_OPTION...]
 configure() {
     local generator=()
     if [ ! -f "$2/CMakeCache.txt" ] && command -v ninja >/dev/null; then
         generator=(-G Ninja)
     fi
-    quietly cmake --preset "$1" -B "$2" "${generator[@]}"
+    quietly cmake --preset "$1" -B "$2" "${generator[@]}" "${@:3}"
+}
+
+# build_targets FOLDER [TARGET...]
+build_targets() {
+    local targets=()
+    [ $# -eq 1 ] || targets=(--target "${@:2}")
+    quietly cmake --build "$1" -j "$(nproc)" "${targets[@]}"
 }
 
 # configure_and_build PRESET FOLDER [TARGET...]
 configure_and_build() {
-    local folder=$2
-    configure "$1" "$folder" || return
-    shift 2
-    local targets=()
-    [ $# -eq 0 ] || targets=(--target "$@")
-    quietly cmake --build "$folder" -j "$(nproc)" "${targets[@]}"
+    configure "$1" "$2" && build_targets "${@:2}"
 }
 
 # The value of an attribute of a JUnit file's first element.

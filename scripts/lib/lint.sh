@@ -1,0 +1,117 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Read by scripts/check: which files are linted, and how. Runs in the top folder.
+
+readonly recent_commits=30
+readonly recent_files_max=80
+readonly test_files='(^|/)tests?/'
+
+# linted_files REGEX: the files that match and are not exempt.
+linted_files() {
+    find . \( -path ./build -o -path ./tests/fuzz/corpus -o -name golden -o -name node_modules -o \
+        -type d -name '.?*' ! -name .ci \) -prune -o -type f -printf '%P\n' |
+        grep -E "$1" | grep -vxFf scripts/lint/exempt.txt | LC_ALL=C sort || true
+}
+
+# changed_files FILTER: the paths with such a change (git's --diff-filter), newest first. A file that was only moved
+# is left out.
+changed_files() {
+    local options=(--name-status --find-renames -l0 "--diff-filter=$1")
+    {
+        git diff "${options[@]}" HEAD
+        git rev-list --topo-order --no-merges -n "$recent_commits" HEAD |
+            git diff-tree --stdin --root --no-commit-id -r "${options[@]}"
+    } | awk -F '\t' '$1 != "R100" {print $NF}'
+}
+
+# The choice depends on the history alone, so one commit always gets the same files. A header stands for the source
+# of the same name. Without a history, every file counts as added.
+recent_c_files() {
+    if [ -e .git ]; then
+        git ls-files --others --exclude-standard
+        changed_files A
+        changed_files MR
+    else
+        linted_files '\.c$'
+    fi | sed 's/\.h$/.c/' | grep -xFf <(linted_files '\.c$') |
+        awk -v max="$recent_files_max" '!seen[$0]++ && count++ < max' || true
+}
+
+lint_shell() {
+    {
+        linted_files '\.sh$'
+        linted_files '(^|/)[^./]+$' | xargs -r awk 'FNR == 1 && /^#!.*[\/ ](ba)?sh$/ {print FILENAME} {nextfile}'
+    } | xargs -r shellcheck
+}
+
+lint_python() {
+    local status=0
+    linted_files '\.py$' | xargs -r flake8 || status=1
+    # One file at a time, because scripts in different folders may have the same name.
+    linted_files '\.py$' | sed -E "\\#$test_files#d" |
+        xargs -r -n 1 mypy --strict --follow-imports=silent --cache-dir=build/mypy --no-error-summary || status=1
+    return $status
+}
+
+lint_javascript() {
+    local status=0 tools=scripts/lint/node_modules files errors
+    if ! cmp -s scripts/lint/package-lock.json "$tools/installed.json"; then
+        quietly npm ci --prefix scripts/lint --include=dev --ignore-scripts --no-audit --no-fund || return
+        cp scripts/lint/package-lock.json "$tools/installed.json"
+    fi
+    linted_files '\.[cm]?js$' |
+        xargs -r "$tools/.bin/eslint" --config scripts/lint/eslint.config.js --max-warnings 0 || status=1
+    mapfile -t files < <(linted_files '\.[cm]?[jt]s$' | sed -E "\\#$test_files#d")
+    # tsc also reports on the exempt files that a new file imports. Those reports are dropped.
+    errors=$("$tools/.bin/tsc" --noEmit --pretty false --allowJs --checkJs --strict --skipLibCheck --target es2022 \
+        --module nodenext --typeRoots "$tools/@types" --types node "${files[@]}" 2>&1 |
+        awk -F '(' 'NR == FNR {exempt[$0]; next} /^[^ ]/ {show = !($1 in exempt)} show' scripts/lint/exempt.txt -)
+    [ -z "$errors" ] || { echo "$errors" && status=1; }
+    return $status
+}
+
+# tidy_commands BUILD: one compile command for each file, because clang-tidy checks a file once for every command.
+# The test examples.installed leaves the commands of the examples and of tests/install in folders of the build.
+tidy_commands() {
+    python3 -c 'import glob, json, sys
+commands = {}
+for path in [sys.argv[1] + "/compile_commands.json", *glob.glob(sys.argv[1] + "/installed-*/compile_commands.json")]:
+    for command in json.load(open(path)):
+        commands.setdefault(command["file"], command)
+json.dump(list(commands.values()), sys.stdout)' "$1"
+}
+
+# tidy_one FILE. clang-tidy exits with 0 after a warning, so its output decides.
+tidy_one() {
+    local output
+    # With its default of 225000 nodes a function, the analyzer takes three times as long.
+    if output=$(clang-tidy --quiet -p build/tidy "--header-filter=$tidy_headers" \
+        --extra-arg=-Wno-ignored-optimization-argument --extra-arg=-Xclang --extra-arg=-analyzer-config \
+        --extra-arg=-Xclang --extra-arg=max-nodes=75000 "$1" 2>&1) &&
+        [[ $output != *warning:* && $output != *error:* ]]; then
+        return 0
+    fi
+    echo "$output"
+    return 1
+}
+
+# lint_c BUILD FILE...
+lint_c() {
+    local folder=$1 generated
+    shift
+    [ $# -gt 0 ] || return 0
+    if [[ " $* " =~ \ (examples|tests/install)/ ]]; then
+        build_targets "$folder" && quietly ctest --test-dir "$folder" -R '^examples\.installed$' || return
+    elif [[ " $* " =~ \ (bench|tests)/ ]]; then
+        mapfile -t generated < <(ninja -C "$folder" -t targets all | grep -oE '^contracts/[^:]*\.troupe\.h')
+        build_targets "$folder" "${generated[@]}" || return
+    fi
+    mkdir -p build/tidy
+    tidy_commands "$folder" >build/tidy/compile_commands.json || return
+    tidy_headers="(src|include/troupe|tools)/.*$(linted_files '^(bench|examples|tests)/.*\.h$' | sed 's/^/|/' | tr -d '\n')"
+    export tidy_headers
+    export -f tidy_one
+    # shellcheck disable=SC2016 # The inner shell expands it.
+    printf '%s\n' "$@" | xargs -n 1 -P "$(nproc)" bash -c 'tidy_one "$0"'
+}
