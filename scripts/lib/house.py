@@ -36,7 +36,7 @@ BELOW["node"] = MIDDLE + ["reliable", "entity", "rpc", "hub"]
 FOREIGN = [
     (r"zmq\.h", r"src/net/link/|bench/|tests/"),
     (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/rpc/connection/socket\.c|bench/|tests/"),
-    (r"msgpack", r"src/(net/link|net/protocol|cluster|pubsub|rpc)/|src/[a-z/]*codec|tests/|bench/"),
+    (r"msgpack", r"src/base/(un)?pack\.c|src/net/protocol/msgpack_body\.c|tests/|bench/"),
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),
     (r"hiredis/", r"src/hub/backplane/redis_connection\.c|bench/|tests/"),

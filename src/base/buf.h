@@ -26,6 +26,12 @@ typedef struct trp_buf {
 /* An empty buffer that allocates nothing yet. */
 void trp_buf_init(trp_buf_t *buf, size_t limit);
 
+/* An empty buffer in the caller's memory. It never grows, and must not be passed to fini or take. */
+static inline trp_buf_t trp_buf_fixed(uint8_t *data, size_t capacity)
+{
+    return (trp_buf_t){.data = data, .capacity = capacity, .limit = capacity};
+}
+
 /* Frees the memory; the buffer is then as after init. */
 void trp_buf_fini(trp_buf_t *buf);
 

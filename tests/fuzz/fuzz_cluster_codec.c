@@ -19,6 +19,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 #define FUZZ_PEER 20
 #define FUZZ_START (100 * TRP_NS_PER_S)
 
+static trp_unpack_zone_t *zone;
+
 static void must(int held)
 {
     if (!held) {
@@ -30,11 +32,11 @@ static void must(int held)
 static void try_codec(trp_view_t message)
 {
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     trp_items_t items;
     trp_item_t item;
     uint8_t out[TRP_MESSAGE_SIZE_MAX];
-    if (trp_wire_decode(message, &wire, &view) != TROUPE_OK) {
+    if (trp_wire_decode(&zone, message, &wire, &view) != TROUPE_OK) {
         return;
     }
     trp_items_clear(&items);
@@ -45,8 +47,8 @@ static void try_codec(trp_view_t message)
     }
     size_t out_size = trp_wire_encode(&wire, &items, out);
     trp_wire_t again;
-    trp_view_t again_view;
-    must(trp_wire_decode(trp_view_make(out, out_size), &again, &again_view) == TROUPE_OK);
+    trp_unpack_t again_view;
+    must(trp_wire_decode(&zone, trp_view_make(out, out_size), &again, &again_view) == TROUPE_OK);
     must(again.type == wire.type && again.seq == wire.seq && again.to == wire.to);
     size_t len = 0;
     while (trp_wire_next(&again_view, &item) == TROUPE_OK) {
@@ -90,10 +92,10 @@ static size_t adopt_cluster(const trp_cluster_core_t *core, trp_view_t message,
                             uint8_t out[TRP_MESSAGE_SIZE_MAX])
 {
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     trp_items_t items;
     trp_item_t item;
-    if (trp_wire_decode(message, &wire, &view) != TROUPE_OK) {
+    if (trp_wire_decode(&zone, message, &wire, &view) != TROUPE_OK) {
         return 0;
     }
     trp_items_clear(&items);
@@ -131,5 +133,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     trp_view_t message = trp_view_make(data, size);
     try_codec(message);
     try_core(message);
+    trp_unpack_zone_destroy(&zone);
     return 0;
 }

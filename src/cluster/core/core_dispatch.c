@@ -80,7 +80,7 @@ static void dispatch_accept(trp_cluster_core_t *core, uint64_t from, const trp_w
 
 /* What only members of the same cluster say. */
 static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                            trp_view_t items)
+                            trp_unpack_t items)
 {
     switch (wire->type) {
     case TRP_WIRE_PING:
@@ -140,7 +140,7 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
 
 /* What is said before there is a common cluster; true when it was such a message. */
 static bool dispatch_stranger(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                              trp_view_t items)
+                              trp_unpack_t items)
 {
     switch (wire->type) {
     case TRP_WIRE_SEEK:
@@ -187,7 +187,7 @@ static void dispatch_heard(trp_cluster_core_t *core, uint64_t from)
 }
 
 static void dispatch_known(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                           trp_view_t items)
+                           trp_unpack_t items)
 {
     dispatch_heard(core, from);
     if (dispatch_has_news(wire->type)) {
@@ -204,35 +204,44 @@ static void dispatch_known(trp_cluster_core_t *core, uint64_t from, const trp_wi
     }
 }
 
-void trp_core_dispatch(trp_cluster_core_t *core, uint64_t from, trp_view_t message)
+static void dispatch_decoded(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
+                             trp_unpack_t items)
 {
-    trp_wire_t wire;
-    trp_view_t items;
-    core->stats.messages_in++;
-    core->stats.bytes_in += message.size;
-    troupe_err_t err = trp_wire_decode(message, &wire, &items);
-    if (err != TROUPE_OK) {
-        core->stats.malformed += err == TROUPE_EPROTOCOL ? 1 : 0;
-        core->stats.unknown += err == TROUPE_EPROTOCOL ? 0 : 1;
-        return;
-    }
     if (from == 0 || from == core->self->uid) {
         core->stats.spoofed++;
         return;
     }
-    bool is_last_word = wire.type == TRP_WIRE_FENCED || wire.type == TRP_WIRE_BYE;
+    bool is_last_word = wire->type == TRP_WIRE_FENCED || wire->type == TRP_WIRE_BYE;
     if (!is_last_word && trp_core_fence(core, from)) {
         return;
     }
-    if (dispatch_stranger(core, from, &wire, items)) {
+    if (dispatch_stranger(core, from, wire, items)) {
         return;
     }
     if (core->phase != TRP_PHASE_MEMBER) {
         return;
     }
-    if (wire.cluster != core->cluster) {
-        trp_cluster_merge_note_other(core, from, wire.cluster);
+    if (wire->cluster != core->cluster) {
+        trp_cluster_merge_note_other(core, from, wire->cluster);
         return;
     }
-    dispatch_known(core, from, &wire, items);
+    dispatch_known(core, from, wire, items);
+}
+
+/* A message that there is no memory to decode is lost, which the protocol tolerates. */
+void trp_core_dispatch(trp_cluster_core_t *core, uint64_t from, trp_view_t message)
+{
+    trp_unpack_zone_t *zone = NULL;
+    trp_wire_t wire;
+    trp_unpack_t items;
+    core->stats.messages_in++;
+    core->stats.bytes_in += message.size;
+    troupe_err_t err = trp_wire_decode(&zone, message, &wire, &items);
+    if (err == TROUPE_OK) {
+        dispatch_decoded(core, from, &wire, items);
+    }
+    core->stats.malformed += err == TROUPE_EPROTOCOL ? 1 : 0;
+    core->stats.out_of_memory += err == TROUPE_ENOMEM ? 1 : 0;
+    core->stats.unknown += err == TROUPE_EVERSION || err == TROUPE_ETYPE ? 1 : 0;
+    trp_unpack_zone_destroy(&zone);
 }

@@ -94,7 +94,7 @@ static void anti_entropy_send_range(trp_cluster_core_t *core, uint64_t to, size_
 }
 
 void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                              trp_view_t items)
+                              trp_unpack_t items)
 {
     trp_item_t item;
     (void)trp_view_digest(core); /* Brings the ranges up to date. */
@@ -170,7 +170,7 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to,
 }
 
 void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                trp_view_t items)
+                                trp_unpack_t items)
 {
     trp_uids_t seen = {0};
     trp_item_t item;
@@ -201,7 +201,7 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
     trp_uids_fini(&seen);
 }
 
-void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_view_t items)
+void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;
     size_t len = 0;

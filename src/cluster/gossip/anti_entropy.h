@@ -21,10 +21,10 @@ void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t 
 void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with);
 
 void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                              trp_view_t items);
+                              trp_unpack_t items);
 void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                trp_view_t items);
+                                trp_unpack_t items);
 /* Answers what was asked for; the records themselves are merged by the caller. */
-void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_view_t items);
+void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items);
 
 #endif

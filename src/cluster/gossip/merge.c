@@ -122,7 +122,7 @@ static void merge_item(trp_cluster_core_t *core, uint64_t from, const trp_item_t
     }
 }
 
-void trp_merge_items(trp_cluster_core_t *core, uint64_t from, trp_view_t items)
+void trp_merge_items(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;
     troupe_err_t err = TROUPE_OK;

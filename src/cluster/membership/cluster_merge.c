@@ -47,7 +47,7 @@ static void cluster_merge_yield(trp_cluster_core_t *core)
 }
 
 void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                   trp_view_t items)
+                                   trp_unpack_t items)
 {
     trp_item_t item;
     char address[TROUPE_MEMBER_ADDRESS_SIZE];

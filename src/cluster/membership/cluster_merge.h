@@ -20,7 +20,7 @@ void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to);
 
 /* A member of another cluster has announced it. */
 void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                                   trp_view_t items);
+                                   trp_unpack_t items);
 
 /* A member of this cluster has found a stronger one. */
 void trp_cluster_merge_on_yield(trp_cluster_core_t *core, uint64_t from);

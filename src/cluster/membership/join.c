@@ -311,7 +311,7 @@ void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
 }
 
 void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                      trp_view_t items)
+                      trp_unpack_t items)
 {
     trp_item_t seeker;
     if (trp_wire_next(&items, &seeker) != TROUPE_OK || seeker.kind != TRP_ITEM_MEMBER) {
@@ -355,7 +355,7 @@ void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_
     }
 }
 
-void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_view_t items)
+void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
@@ -379,7 +379,7 @@ void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_view_t it
 }
 
 void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                         trp_view_t items)
+                         trp_unpack_t items)
 {
     trp_item_t item;
     if (core->phase != TRP_PHASE_SEEKING || wire->cluster == 0) {

@@ -397,7 +397,7 @@ static bool split_brain_is_same(trp_cluster_core_t *core, uint64_t from, const t
 
 /* True when this node has heard from one of those who are to be downed. Their unreachability is taken
  * as a suspicion of the asker's, so a living one learns of it and refutes. */
-static bool split_brain_knows_better(trp_cluster_core_t *core, uint64_t from, trp_view_t items)
+static bool split_brain_knows_better(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;
     bool knows_better = false;
@@ -425,7 +425,7 @@ static bool split_brain_may_vote(const trp_cluster_core_t *core, uint64_t from)
 }
 
 void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                             trp_view_t items)
+                             trp_unpack_t items)
 {
     bool knows_better = split_brain_knows_better(core, from, items);
     bool grants =

@@ -26,7 +26,7 @@ void trp_split_brain_tick(trp_cluster_core_t *core);
 uint64_t trp_split_brain_wakeup(const trp_cluster_core_t *core);
 
 void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
-                             trp_view_t items);
+                             trp_unpack_t items);
 void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 
 #endif

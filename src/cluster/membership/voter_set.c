@@ -364,7 +364,7 @@ static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
            wire->digest == settle->partial_hash;
 }
 
-void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_view_t items)
+void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items)
 {
     trp_propose_t *settle = &core->settle;
     trp_item_t item;

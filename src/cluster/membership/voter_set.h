@@ -46,7 +46,7 @@ void trp_propose_send_proposal(trp_cluster_core_t *core, uint64_t to);
 void trp_propose_note_behind(trp_cluster_core_t *core, uint64_t uid);
 
 /* One part of a whole set. */
-void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_view_t items);
+void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items);
 
 /* The settled member with the lowest address that isn't down; NULL when none is known. */
 trp_member_t *trp_propose_leader(const trp_cluster_core_t *core);

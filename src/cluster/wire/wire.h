@@ -24,11 +24,11 @@
 
 #include <troupe/error.h>
 
+#include "base/unpack.h"
 #include "base/view.h"
 #include "cluster/core/identity.h"
 #include "cluster/core/members.h"
 #include "cluster/limits.h"
-#include "cluster/pack.h"
 
 #define TRP_WIRE_VERSION 1
 
@@ -72,6 +72,8 @@ typedef enum trp_item_kind {
     TRP_ITEM_UID = 8,      /* uid */
     TRP_ITEM_RANGE = 9,    /* index, hash */
 } trp_item_kind_t;
+
+#define TRP_ITEM_KIND_LAST TRP_ITEM_RANGE
 
 /* The head. */
 typedef struct trp_wire {
@@ -137,12 +139,14 @@ void trp_item_copy_address(const trp_item_t *item, char out[TROUPE_MEMBER_ADDRES
 size_t trp_wire_encode(const trp_wire_t *wire, const trp_items_t *items,
                        uint8_t out[TRP_MESSAGE_SIZE_MAX]);
 
-/* Decodes the head, and leaves the items in ret_items for trp_wire_next. EPROTOCOL: malformed;
- * EVERSION: of another version; ETYPE: of a type that isn't known here. */
-troupe_err_t trp_wire_decode(trp_view_t message, trp_wire_t *ret_wire, trp_view_t *ret_items);
+/* Decodes the head, and leaves the items in ret_items for trp_wire_next. They live in the zone, which
+ * the caller destroys, also after an error. EPROTOCOL: malformed; EVERSION: of another version;
+ * ETYPE: of a type that isn't known here; ENOMEM. */
+troupe_err_t trp_wire_decode(trp_unpack_zone_t **zone_p, trp_view_t message, trp_wire_t *ret_wire,
+                             trp_unpack_t *ret_items);
 
 /* Takes the next item of a known kind off. ENOENT at the end, EPROTOCOL when malformed: what came
  * before it is good. */
-troupe_err_t trp_wire_next(trp_view_t *items, trp_item_t *ret_item);
+troupe_err_t trp_wire_next(trp_unpack_t *items, trp_item_t *ret_item);
 
 #endif

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/pack.h"
 #include "cluster/wire/wire.h"
 
 /* ---- writing ---------------------------------------------------------------------------------- */
@@ -37,17 +38,13 @@ static void item_put_numbers(trp_pack_t *pack, const trp_item_t *item, const uin
 {
     trp_pack_array(pack, 1 + len);
     trp_pack_u64(pack, (uint64_t)item->kind);
-    for (size_t i = 0; i < len; i++) {
-        trp_pack_u64(pack, numbers[i]);
-    }
+    trp_pack_u64s(pack, numbers, len);
 }
 
 static void item_put_list(trp_pack_t *pack, const uint64_t *uids, size_t len)
 {
     trp_pack_array(pack, len);
-    for (size_t i = 0; i < len; i++) {
-        trp_pack_u64(pack, uids[i]);
-    }
+    trp_pack_u64s(pack, uids, len);
 }
 
 static void item_put_change(trp_pack_t *pack, const trp_item_t *item)
@@ -105,195 +102,121 @@ bool trp_items_add(trp_items_t *items, const trp_item_t *item, size_t size_max)
     if (items->size >= size_max) {
         return false;
     }
-    trp_pack_t pack;
-    trp_pack_init(&pack, items->data + items->size, size_max - items->size);
+    trp_buf_t buf = trp_buf_fixed(items->data + items->size, size_max - items->size);
+    trp_pack_t pack = {.out = &buf};
     item_put(&pack, item);
-    if (pack.overflow) {
+    if (pack.err != TROUPE_OK) {
         return false;
     }
-    items->size += pack.size;
+    items->size += buf.size;
     items->len++;
     return true;
 }
 
 /* ---- reading ---------------------------------------------------------------------------------- */
 
-static troupe_err_t item_take_numbers(trp_view_t *view, uint64_t *const *numbers, size_t len)
+static bool item_take_status(trp_unpack_t *fields, trp_item_t *item)
 {
-    for (size_t i = 0; i < len; i++) {
-        troupe_err_t err = trp_pack_read_u64(view, numbers[i]);
-        if (err != TROUPE_OK) {
-            return err;
+    item->uid = trp_unpack_u64(fields);
+    item->state = (uint32_t)trp_unpack_uint(fields, TROUPE_MEMBER_REMOVED);
+    item->incarnation = trp_unpack_u32(fields);
+    item->up_number = trp_unpack_u64(fields);
+    item->flags = (uint32_t)(trp_unpack_u64(fields) & (TRP_FLAGS_KEPT | TRP_FLAG_UNREACHABLE));
+    return item->uid != 0 && item->state >= TROUPE_MEMBER_JOINING;
+}
+
+static bool item_take_identity(trp_unpack_t *fields, trp_identity_view_t *identity)
+{
+    identity->address = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
+    identity->name = trp_unpack_string(fields, TRP_UNPACK_TEXT, SIZE_MAX);
+    trp_unpack_t roles = trp_unpack_array(fields);
+    if (roles.len > TRP_ROLES_MAX) {
+        return false;
+    }
+    identity->roles_len = roles.len;
+    for (size_t i = 0; i < roles.len; i++) {
+        identity->roles[i] = trp_unpack_string(&roles, TRP_UNPACK_TEXT, SIZE_MAX);
+    }
+    return !roles.is_bad && trp_identity_is_valid(identity);
+}
+
+static bool item_take_list(trp_unpack_t *fields, uint64_t *uids, size_t *ret_len)
+{
+    trp_unpack_t list = trp_unpack_array(fields);
+    if (list.len > TRP_CHANGE_MAX) {
+        return false;
+    }
+    for (size_t i = 0; i < list.len; i++) {
+        uids[i] = trp_unpack_u64(&list);
+        if (uids[i] == 0) {
+            return false;
         }
     }
-    return TROUPE_OK;
+    *ret_len = list.len;
+    return true;
 }
 
-static troupe_err_t item_take_status(trp_view_t *view, trp_item_t *item)
+static void item_take_proposal(trp_unpack_t *fields, trp_change_t *change)
 {
-    uint64_t state = 0;
-    uint64_t flags = 0;
-    troupe_err_t err = item_take_numbers(view, (uint64_t *[]){&item->uid, &state}, 2);
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_u32(view, &item->incarnation);
-    }
-    if (err == TROUPE_OK) {
-        err = item_take_numbers(view, (uint64_t *[]){&item->up_number, &flags}, 2);
-    }
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    if (item->uid == 0 || state < TROUPE_MEMBER_JOINING || state > TROUPE_MEMBER_REMOVED) {
-        return TROUPE_EPROTOCOL;
-    }
-    item->state = (uint32_t)state;
-    item->flags = (uint32_t)(flags & (TRP_FLAGS_KEPT | TRP_FLAG_UNREACHABLE));
-    return TROUPE_OK;
+    change->epoch = trp_unpack_u64(fields);
+    change->ballot = trp_unpack_u64(fields);
+    change->proposer = trp_unpack_u64(fields);
 }
 
-static troupe_err_t item_take_member(trp_view_t *view, trp_item_t *item)
-{
-    troupe_err_t err = item_take_status(view, item);
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_text(view, &item->identity.address);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_text(view, &item->identity.name);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_array(view, &item->identity.roles_len);
-    }
-    if (err == TROUPE_OK && item->identity.roles_len > TRP_ROLES_MAX) {
-        err = TROUPE_EPROTOCOL;
-    }
-    for (size_t i = 0; err == TROUPE_OK && i < item->identity.roles_len; i++) {
-        err = trp_pack_read_text(view, &item->identity.roles[i]);
-    }
-    item->identity.uid = item->uid;
-    if (err == TROUPE_OK && !trp_identity_is_valid(&item->identity)) {
-        err = TROUPE_EPROTOCOL;
-    }
-    return err;
-}
-
-static troupe_err_t item_take_list(trp_view_t *view, uint64_t *uids, size_t *ret_len)
-{
-    size_t len = 0;
-    troupe_err_t err = trp_pack_read_array(view, &len);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    if (len > TRP_CHANGE_MAX) {
-        return TROUPE_EPROTOCOL;
-    }
-    for (size_t i = 0; i < len; i++) {
-        err = trp_pack_read_u64(view, &uids[i]);
-        if (err != TROUPE_OK || uids[i] == 0) {
-            return TROUPE_EPROTOCOL;
-        }
-    }
-    *ret_len = len;
-    return TROUPE_OK;
-}
-
-static troupe_err_t item_take_change(trp_view_t *view, trp_change_t *change)
-{
-    troupe_err_t err =
-        item_take_numbers(view,
-                          (uint64_t *[]){&change->epoch, &change->ballot, &change->proposer,
-                                         &change->base, &change->result},
-                          5);
-    if (err == TROUPE_OK) {
-        err = item_take_list(view, change->added, &change->added_len);
-    }
-    if (err == TROUPE_OK) {
-        err = item_take_list(view, change->removed, &change->removed_len);
-    }
-    return err;
-}
-
-static troupe_err_t item_take_suspect(trp_view_t *view, trp_item_t *item)
-{
-    troupe_err_t err = trp_pack_read_u64(view, &item->uid);
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_u32(view, &item->incarnation);
-    }
-    if (err == TROUPE_OK) {
-        err = trp_pack_read_u64(view, &item->by);
-    }
-    return err;
-}
-
-/* How many fields each kind has at least, its kind not counted; 0: a kind not known here. */
-static size_t item_fields_len(uint64_t kind)
-{
-    static const uint8_t lens[] = {0, 5, 8, 3, 7, 7, 5, 2, 1, 2};
-    return kind < sizeof(lens) ? lens[kind] : 0;
-}
-
-static troupe_err_t item_take(trp_view_t *view, trp_item_t *item)
+/* False if a value is out of bounds. A missing or mistyped field makes the reader bad instead. */
+static bool item_take(trp_unpack_t *fields, trp_item_t *item)
 {
     trp_change_t *change = &item->change;
     switch (item->kind) {
     case TRP_ITEM_STATUS:
-        return item_take_status(view, item);
+        return item_take_status(fields, item);
     case TRP_ITEM_MEMBER:
-        return item_take_member(view, item);
+        if (!item_take_status(fields, item)) {
+            return false;
+        }
+        item->identity.uid = item->uid;
+        return item_take_identity(fields, &item->identity);
     case TRP_ITEM_SUSPECT:
-        return item_take_suspect(view, item);
+        item->uid = trp_unpack_u64(fields);
+        item->incarnation = trp_unpack_u32(fields);
+        item->by = trp_unpack_u64(fields);
+        break;
     case TRP_ITEM_PROPOSED:
     case TRP_ITEM_SETTLED:
-        return item_take_change(view, change);
+        item_take_proposal(fields, change);
+        change->base = trp_unpack_u64(fields);
+        change->result = trp_unpack_u64(fields);
+        return item_take_list(fields, change->added, &change->added_len) &&
+               item_take_list(fields, change->removed, &change->removed_len);
     case TRP_ITEM_ACKED:
-        return item_take_numbers(view,
-                                 (uint64_t *[]){&item->uid, &change->epoch, &change->ballot,
-                                                &change->proposer, &change->result},
-                                 5);
+        item->uid = trp_unpack_u64(fields);
+        item_take_proposal(fields, change);
+        change->result = trp_unpack_u64(fields);
+        break;
     case TRP_ITEM_VERSION:
     case TRP_ITEM_RANGE:
-        return item_take_numbers(view, (uint64_t *[]){&item->uid, &item->hash}, 2);
+        item->uid = trp_unpack_u64(fields);
+        item->hash = trp_unpack_u64(fields);
+        break;
     case TRP_ITEM_UID:
-        return trp_pack_read_u64(view, &item->uid);
+        item->uid = trp_unpack_u64(fields);
+        break;
     }
-    return TROUPE_EPROTOCOL;
+    return true;
 }
 
-/* One item with its kind; `ret_known` is false when it was one to skip. */
-static troupe_err_t item_take_any(trp_view_t *view, trp_item_t *item, bool *ret_known)
+troupe_err_t trp_wire_next(trp_unpack_t *items, trp_item_t *ret_item)
 {
-    size_t len = 0;
-    uint64_t kind = 0;
-    troupe_err_t err = trp_pack_read_array(view, &len);
-    if (err != TROUPE_OK || len == 0) {
-        return TROUPE_EPROTOCOL;
-    }
-    err = trp_pack_read_u64(view, &kind);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    size_t taken = item_fields_len(kind);
-    *ret_known = taken > 0;
-    if (taken > 0) {
-        item->kind = (trp_item_kind_t)kind;
-        err = len - 1 < taken ? TROUPE_EPROTOCOL : item_take(view, item);
-    }
-    for (size_t i = 1 + taken; err == TROUPE_OK && i < len; i++) {
-        err = trp_pack_read_skip(view);
-    }
-    return err;
-}
-
-troupe_err_t trp_wire_next(trp_view_t *items, trp_item_t *ret_item)
-{
-    while (items->size > 0) {
-        bool known = false;
-        memset(ret_item, 0, sizeof(*ret_item));
-        troupe_err_t err = item_take_any(items, ret_item, &known);
-        if (err != TROUPE_OK) {
-            return err;
+    while (items->at < items->len) {
+        trp_unpack_t fields = trp_unpack_array(items);
+        uint64_t kind = trp_unpack_u64(&fields);
+        if (fields.is_bad) {
+            return TROUPE_EPROTOCOL;
         }
-        if (known) {
-            return TROUPE_OK;
+        if (kind != 0 && kind <= TRP_ITEM_KIND_LAST) {
+            memset(ret_item, 0, sizeof(*ret_item));
+            ret_item->kind = (trp_item_kind_t)kind;
+            return item_take(&fields, ret_item) && !fields.is_bad ? TROUPE_OK : TROUPE_EPROTOCOL;
         }
     }
     return TROUPE_ENOENT;

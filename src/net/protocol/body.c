@@ -8,8 +8,6 @@
 #include "net/protocol/json_body.h"
 #include "net/protocol/message_body.h"
 #include "net/protocol/msgpack_body.h"
-#include "net/protocol/msgpack_scan.h"
-#include "net/protocol/msgpack_zone.h"
 
 /* If the key is a member the tree is there already. */
 static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
@@ -34,24 +32,12 @@ static troupe_err_t body_take_scratch(trp_run_t *run)
     return run->scratch != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-static troupe_err_t body_take_zone(trp_run_t *run)
-{
-    troupe_err_t err = body_take_scratch(run);
-    if (err == TROUPE_OK && run->scratch->zone == NULL) {
-        run->scratch->zone = trp_zone_create();
-        err = run->scratch->zone != NULL ? TROUPE_OK : TROUPE_ENOMEM;
-    }
-    return err;
-}
-
 static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
 {
-    if (!trp_msgpack_scan(body, &run->in.protocol->limits, &run->trouble)) {
-        return TROUPE_EPROTOCOL;
-    }
-    troupe_err_t err = body_take_zone(run);
+    troupe_err_t err = body_take_scratch(run);
     if (err == TROUPE_OK) {
-        err = trp_zone_decode(run->scratch->zone, body, &run->in.msgpack);
+        err = trp_msgpack_decode(&run->scratch->zone, body, &run->in.protocol->limits,
+                                 &run->trouble, &run->in.msgpack);
     }
     if (err != TROUPE_OK) {
         return err;

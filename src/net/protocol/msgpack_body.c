@@ -1,13 +1,33 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Looking at MessagePack. */
+/* Decoding and looking at MessagePack. */
 
 #include "net/protocol/msgpack_body.h"
 
 #include <math.h>
 #include <msgpack/object.h>
 #include <string.h>
+
+#include <troupe/protocol.h>
+
+#include "net/protocol/limits.h"
+
+_Static_assert(TROUPE_BODY_DEPTH_MAX <= TRP_UNPACK_DEPTH_MAX, "msgpack-c reads the deepest body");
+
+troupe_err_t trp_msgpack_decode(trp_unpack_zone_t **zone_p, trp_view_t body,
+                                const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble,
+                                const struct msgpack_object **ret_object)
+{
+    trp_view_t rest = body;
+    const char *wrong = trp_unpack_scan(&rest, limits->depth_max, limits->values_max);
+    if (wrong != NULL || rest.size > 0) {
+        (void)trp_trouble_set(ret_trouble, wrong != NULL ? wrong : "something behind the value",
+                              NULL);
+        return TROUPE_EPROTOCOL;
+    }
+    return trp_unpack_tree(zone_p, TRP_PROTOCOL_ZONE_SIZE, body, ret_object);
+}
 
 static trp_shaped_t msgpack_shaped(const msgpack_object *object)
 {

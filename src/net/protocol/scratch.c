@@ -9,12 +9,11 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
-#include "net/protocol/msgpack_zone.h"
 
 static void scratch_destroy(trp_scratch_t *scratch)
 {
     if (scratch != NULL) {
-        trp_zone_destroy(&scratch->zone);
+        trp_unpack_zone_destroy(&scratch->zone);
         trp_free(scratch->room);
         trp_buf_fini(&scratch->frame);
         trp_free(scratch);

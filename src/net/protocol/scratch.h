@@ -19,14 +19,14 @@
 
 #include "base/attr.h"
 #include "base/buf.h"
+#include "base/unpack.h"
 #include "net/protocol/limits.h"
 
-typedef struct trp_zone trp_zone_t;                 /* msgpack-c's; see body_msgpack.c. */
 typedef struct trp_message_room trp_message_room_t; /* See message_body.h. */
 
 typedef struct trp_scratch {
     trp_buf_t frame;
-    trp_zone_t *zone;         /* NULL: not needed so far. */
+    trp_unpack_zone_t *zone;  /* NULL: not needed so far. */
     trp_message_room_t *room; /* The same. */
 } trp_scratch_t;
 

@@ -17,13 +17,13 @@
 #ifndef TROUPE_PUBSUB_REGISTRY_CODEC_H
 #define TROUPE_PUBSUB_REGISTRY_CODEC_H
 
-#include <msgpack.h>
 #include <stdbool.h>
 #include <stdint.h>
 
 #include <troupe/error.h>
 
 #include "base/buf.h"
+#include "base/unpack.h"
 #include "base/view.h"
 #include "pubsub/directory/intern.h"
 
@@ -66,8 +66,8 @@ typedef struct trp_gossip {
     uint32_t nonce; /* want, delta: of the want that is answered; 0: pushed */
     bool is_full;   /* delta: forget what this does not tell again */
     uint32_t len;   /* Elements, hashes, or pairs of the vector. */
-    const msgpack_object *items;
-    msgpack_unpacked unpacked;
+    trp_unpack_t items;
+    trp_unpack_zone_t *zone;
 } trp_gossip_t;
 
 /* Decodes and checks all of it. TROUPE_EPROTOCOL, TROUPE_ETOOBIG, TROUPE_ENOMEM. After TROUPE_OK

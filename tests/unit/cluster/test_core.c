@@ -34,12 +34,15 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
 {
     trp_output_t output;
     trp_wire_t wire;
-    trp_view_t items;
+    trp_unpack_t items;
+    trp_unpack_zone_t *zone = NULL;
     memset(wanted, 0, sizeof(*wanted));
     while (trp_cluster_core_next(core, &output)) {
         switch (output.kind) {
         case TRP_OUTPUT_SEND:
-            CHECK_OK(trp_wire_decode(trp_view_make(output.data, output.size), &wire, &items));
+            CHECK_OK(
+                trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
+            trp_unpack_zone_destroy(&zone);
             wanted->sends[wire.type]++;
             break;
         case TRP_OUTPUT_EVENT:

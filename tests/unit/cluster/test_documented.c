@@ -36,9 +36,12 @@ static size_t sent(trp_cluster_core_t *core, trp_wire_type_t type)
     size_t len = 0;
     while (trp_cluster_core_next(core, &output)) {
         trp_wire_t wire;
-        trp_view_t items;
+        trp_unpack_t items;
+        trp_unpack_zone_t *zone = NULL;
         if (output.kind == TRP_OUTPUT_SEND && output.uid == SEEKER) {
-            CHECK_OK(trp_wire_decode(trp_view_make(output.data, output.size), &wire, &items));
+            CHECK_OK(
+                trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
+            trp_unpack_zone_destroy(&zone);
             len += wire.type == type ? 1 : 0;
         }
         trp_output_fini(&output);

@@ -5,8 +5,11 @@
 
 #include <string.h>
 
+#include "base/pack.h"
 #include "cluster/wire/wire.h"
 #include "support/check.h"
+
+static trp_unpack_zone_t *zone;
 
 static trp_item_t member_item(void)
 {
@@ -65,9 +68,9 @@ static void a_head_comes_back(void)
 {
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
     trp_wire_t wire;
-    trp_view_t items;
+    trp_unpack_t items;
     size_t size = encode(NULL, 0, bytes);
-    REQUIRE_OK(trp_wire_decode(trp_view_make(bytes, size), &wire, &items));
+    REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &items));
     CHECK_EQ_U64(wire.type, TRP_WIRE_GOSSIP);
     CHECK_EQ_U64(wire.cluster, 5);
     CHECK_EQ_U64(wire.seq, 6);
@@ -78,7 +81,8 @@ static void a_head_comes_back(void)
     CHECK_EQ_U64(wire.code, 1);
     CHECK_EQ_U64(wire.from, 12);
     CHECK_EQ_U64(wire.to, 13);
-    CHECK_EQ_U64(items.size, 0);
+    CHECK_EQ_U64(items.len, 0);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void every_item_comes_back(void)
@@ -101,10 +105,10 @@ static void every_item_comes_back(void)
         {.kind = TRP_ITEM_RANGE, .uid = 6, .hash = 7},
     };
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     trp_item_t item;
     size_t size = encode(sent, TRP_ARRAY_LEN(sent), bytes);
-    REQUIRE_OK(trp_wire_decode(trp_view_make(bytes, size), &wire, &view));
+    REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view));
     for (size_t i = 0; i < TRP_ARRAY_LEN(sent); i++) {
         REQUIRE_OK(trp_wire_next(&view, &item));
         CHECK_EQ_U64(item.kind, sent[i].kind);
@@ -134,6 +138,7 @@ static void every_item_comes_back(void)
         }
     }
     CHECK_ERR(trp_wire_next(&view, &item), TROUPE_ENOENT);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void an_idle_probe_is_small(void)
@@ -153,13 +158,16 @@ static void a_cut_message_is_refused_everywhere(void)
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
     trp_item_t items[] = {member_item(), change_item(TRP_ITEM_SETTLED)};
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     size_t size = encode(items, 2, bytes);
     for (size_t cut = 0; cut < size; cut++) {
-        CHECK_ERR(trp_wire_decode(trp_view_make(bytes, cut), &wire, &view), TROUPE_EPROTOCOL);
+        CHECK_ERR(trp_wire_decode(&zone, trp_view_make(bytes, cut), &wire, &view),
+                  TROUPE_EPROTOCOL);
     }
     bytes[size] = 0; /* One byte too many is as bad. */
-    CHECK_ERR(trp_wire_decode(trp_view_make(bytes, size + 1), &wire, &view), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_wire_decode(&zone, trp_view_make(bytes, size + 1), &wire, &view),
+              TROUPE_EPROTOCOL);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void every_changed_byte_is_refused_or_harmless(void)
@@ -171,10 +179,10 @@ static void every_changed_byte_is_refused_or_harmless(void)
         uint8_t kept = bytes[i];
         for (unsigned value = 0; value < 256; value++) {
             trp_wire_t wire;
-            trp_view_t view;
+            trp_unpack_t view;
             trp_item_t item;
             bytes[i] = (uint8_t)value;
-            if (trp_wire_decode(trp_view_make(bytes, size), &wire, &view) == TROUPE_OK) {
+            if (trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view) == TROUPE_OK) {
                 while (trp_wire_next(&view, &item) == TROUPE_OK) {
                     CHECK_LE_U64(item.change.added_len, TRP_CHANGE_MAX);
                 }
@@ -182,17 +190,18 @@ static void every_changed_byte_is_refused_or_harmless(void)
         }
         bytes[i] = kept;
     }
+    trp_unpack_zone_destroy(&zone);
 }
 
 /* A message of a newer node: elements behind the known ones, and items of an unknown kind. */
 static void what_is_newer_is_skipped(void)
 {
     uint8_t bytes[256];
-    trp_pack_t pack;
+    trp_buf_t buf = trp_buf_fixed(bytes, sizeof(bytes));
+    trp_pack_t pack = {.out = &buf};
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     trp_item_t item;
-    trp_pack_init(&pack, bytes, sizeof(bytes));
     trp_pack_array(&pack, 6);
     trp_pack_u64(&pack, TRP_WIRE_VERSION);
     trp_pack_u64(&pack, TRP_WIRE_GOSSIP);
@@ -210,28 +219,30 @@ static void what_is_newer_is_skipped(void)
     trp_pack_u64(&pack, 42);
     trp_pack_text(&pack, trp_view_from_string("more"));
     trp_pack_text(&pack, trp_view_from_string("and more"));
-    REQUIRE(!pack.overflow);
-    REQUIRE_OK(trp_wire_decode(trp_view_make(bytes, pack.size), &wire, &view));
+    REQUIRE_OK(pack.err);
+    REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(bytes, buf.size), &wire, &view));
     CHECK_EQ_U64(wire.to, 7);
     CHECK_OK(trp_wire_next(&view, &item));
     CHECK_EQ_U64(item.kind, TRP_ITEM_UID);
     CHECK_EQ_U64(item.uid, 42);
     CHECK_ERR(trp_wire_next(&view, &item), TROUPE_ENOENT);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void another_version_and_an_unknown_type_are_told_apart(void)
 {
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
     trp_wire_t wire = {.type = TRP_WIRE_BYE};
-    trp_view_t view;
+    trp_unpack_t view;
     size_t size = trp_wire_encode(&wire, NULL, bytes);
     bytes[1] = TRP_WIRE_VERSION + 1;
-    CHECK_ERR(trp_wire_decode(trp_view_make(bytes, size), &wire, &view), TROUPE_EVERSION);
+    CHECK_ERR(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view), TROUPE_EVERSION);
     bytes[1] = TRP_WIRE_VERSION;
     bytes[2] = TRP_WIRE_TYPE_LAST + 1;
-    CHECK_ERR(trp_wire_decode(trp_view_make(bytes, size), &wire, &view), TROUPE_ETYPE);
+    CHECK_ERR(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view), TROUPE_ETYPE);
     bytes[2] = 0;
-    CHECK_ERR(trp_wire_decode(trp_view_make(bytes, size), &wire, &view), TROUPE_ETYPE);
+    CHECK_ERR(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view), TROUPE_ETYPE);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void records_out_of_bounds_are_refused(void)
@@ -242,7 +253,7 @@ static void records_out_of_bounds_are_refused(void)
         uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
         trp_item_t item = member_item();
         trp_wire_t wire;
-        trp_view_t view;
+        trp_unpack_t view;
         switch (which) {
         case 0:
             item.identity.address = trp_view_make(text, sizeof(text));
@@ -264,9 +275,10 @@ static void records_out_of_bounds_are_refused(void)
             break;
         }
         size_t size = encode(&item, 1, bytes);
-        REQUIRE_OK(trp_wire_decode(trp_view_make(bytes, size), &wire, &view));
+        REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view));
         CHECK_ERR(trp_wire_next(&view, &item), TROUPE_EPROTOCOL);
     }
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void the_largest_record_fits_a_message(void)
@@ -275,7 +287,7 @@ static void the_largest_record_fits_a_message(void)
     uint8_t bytes[TRP_MESSAGE_SIZE_MAX];
     trp_item_t item = member_item();
     trp_wire_t wire;
-    trp_view_t view;
+    trp_unpack_t view;
     memset(text, 'x', sizeof(text));
     item.identity.address = trp_view_make(text, TRP_ADDRESS_SIZE_MAX);
     item.identity.name = trp_view_make(text, TRP_NAME_SIZE_MAX);
@@ -284,8 +296,9 @@ static void the_largest_record_fits_a_message(void)
         item.identity.roles[i] = trp_view_make(text, TRP_ROLE_SIZE_MAX);
     }
     size_t size = encode(&item, 1, bytes);
-    REQUIRE_OK(trp_wire_decode(trp_view_make(bytes, size), &wire, &view));
+    REQUIRE_OK(trp_wire_decode(&zone, trp_view_make(bytes, size), &wire, &view));
     CHECK_OK(trp_wire_next(&view, &item));
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void items_stop_at_their_limit(void)

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/buf.h"
-#include "net/link/unpack.h"
 #include "net/link/wire/hello.h"
 #include "net/link/wire/wire.h"
 #include "support/check.h"
@@ -286,8 +285,6 @@ static void pairs_and_refusals_are_read_as_written(void)
     trp_buf_fini(&buf);
 }
 
-/* ---- msgpack --------------------------------------------------------------------------------- */
-
 /* One of everything, as the library writes it. */
 static void pack_everything(msgpack_packer *packer)
 {
@@ -314,68 +311,25 @@ static void pack_everything(msgpack_packer *packer)
     msgpack_pack_int(packer, 70000);
 }
 
-static void any_item_is_skipped_whole(void)
+static void unknown_keys_and_trailing_bytes_are_skipped(void)
 {
     msgpack_sbuffer buffer;
     msgpack_packer packer;
     msgpack_sbuffer_init(&buffer);
     msgpack_packer_init(&packer, &buffer, msgpack_sbuffer_write);
+    msgpack_pack_map(&packer, 3);
+    msgpack_pack_str_with_body(&packer, "nonce", 5);
+    msgpack_pack_int(&packer, 41);
+    msgpack_pack_str_with_body(&packer, "newer", 5);
     pack_everything(&packer);
+    msgpack_pack_bin_with_body(&packer, "echo", 4);
     msgpack_pack_int(&packer, 42);
-    trp_view_t view = trp_view_make(buffer.data, buffer.size);
-    CHECK_OK(trp_unpack_skip(&view));
-    uint64_t last = 0;
-    CHECK_OK(trp_unpack_uint(&view, &last));
-    CHECK_EQ_U64(last, 42);
-    CHECK_EQ_U64(view.size, 0);
+    msgpack_pack_nil(&packer);
+    trp_hello_pair_t pair = {0};
+    CHECK_OK(trp_hello_get_pair(trp_view_make(buffer.data, buffer.size), &pair));
+    CHECK_EQ_U64(pair.nonce, 41);
+    CHECK_EQ_U64(pair.echo, 42);
     msgpack_sbuffer_destroy(&buffer);
-}
-
-static void numbers_and_blocks_of_every_width_are_read(void)
-{
-    static const uint64_t numbers[] = {0, 127, 128, 255, 256, 65535, 65536, UINT32_MAX, UINT64_MAX};
-    static char text[70000];
-    msgpack_sbuffer buffer;
-    msgpack_packer packer;
-    msgpack_sbuffer_init(&buffer);
-    msgpack_packer_init(&packer, &buffer, msgpack_sbuffer_write);
-    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
-        msgpack_pack_uint64(&packer, numbers[i]);
-    }
-    static const size_t sizes[] = {0, 31, 32, 255, 256, 65535, 65536};
-    for (size_t i = 0; i < TRP_ARRAY_LEN(sizes); i++) {
-        msgpack_pack_str_with_body(&packer, text, sizes[i]);
-        msgpack_pack_bin_with_body(&packer, text, sizes[i]);
-    }
-    trp_view_t view = trp_view_make(buffer.data, buffer.size);
-    for (size_t i = 0; i < TRP_ARRAY_LEN(numbers); i++) {
-        uint64_t number = 1;
-        CHECK_OK(trp_unpack_uint(&view, &number));
-        CHECK_EQ_U64(number, numbers[i]);
-    }
-    for (size_t i = 0; i < 2 * TRP_ARRAY_LEN(sizes); i++) {
-        trp_view_t block;
-        CHECK_OK(trp_unpack_block(&view, &block));
-        CHECK_EQ_U64(block.size, sizes[i / 2]);
-    }
-    CHECK_EQ_U64(view.size, 0);
-    msgpack_sbuffer_destroy(&buffer);
-}
-
-static void nesting_without_end_is_refused(void)
-{
-    uint8_t deep[64];
-    memset(deep, 0x91, sizeof(deep)); /* An array of one, of one, of one ... */
-    trp_view_t view = trp_view_make(deep, sizeof(deep));
-    CHECK_ERR(trp_unpack_skip(&view), TROUPE_EPROTOCOL);
-    static const uint8_t huge[] = {0xdd, 0xff, 0xff, 0xff, 0xff, 0x01};
-    view = trp_view_make(huge, sizeof(huge));
-    CHECK_ERR(trp_unpack_skip(&view), TROUPE_EPROTOCOL);
-    static const uint8_t negative[] = {0xff};
-    uint64_t number = 0;
-    view = trp_view_make(negative, sizeof(negative));
-    CHECK_ERR(trp_unpack_uint(&view, &number), TROUPE_EPROTOCOL);
-    CHECK_EQ_U64(view.size, 1);
 }
 
 static const check_case_t cases[] = {
@@ -392,9 +346,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_hello_lacking_what_it_must_say_is_refused),
     CHECK_CASE(texts_over_their_limit_are_refused),
     CHECK_CASE(pairs_and_refusals_are_read_as_written),
-    CHECK_CASE(any_item_is_skipped_whole),
-    CHECK_CASE(numbers_and_blocks_of_every_width_are_read),
-    CHECK_CASE(nesting_without_end_is_refused),
+    CHECK_CASE(unknown_keys_and_trailing_bytes_are_skipped),
 };
 
 CHECK_MAIN("link.wire", cases)

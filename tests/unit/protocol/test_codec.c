@@ -15,8 +15,6 @@
 #include "net/protocol/json_body.h"
 #include "net/protocol/json_scan.h"
 #include "net/protocol/msgpack_body.h"
-#include "net/protocol/msgpack_scan.h"
-#include "net/protocol/msgpack_zone.h"
 #include "support/check.h"
 
 static const trp_scan_limits_t wide = {TROUPE_BODY_DEPTH_MAX, TROUPE_BODY_VALUES_MAX};
@@ -250,26 +248,17 @@ static void json_without_memory_is_no_bad_json(void)
 
 /* ---- MessagePack ----------------------------------------------------------------------------- */
 
-static trp_zone_t *zone;
+static trp_unpack_zone_t *zone;
 
 static bool is_msgpack(const void *data, size_t size, const trp_scan_limits_t *limits)
 {
     trp_view_t body = exact(data, size);
     trp_trouble_t trouble = {NULL, NULL};
     const msgpack_object *object = NULL;
-    bool is_good = trp_msgpack_scan(body, limits, &trouble);
+    bool is_good = trp_msgpack_decode(&zone, body, limits, &trouble, &object) == TROUPE_OK;
     CHECK_EQ_U64(trouble.text == NULL, is_good);
-    if (is_good) {
-        CHECK_OK(trp_zone_decode(zone, body, &object));
-    }
     drop(body);
     return is_good;
-}
-
-static void open_zone(void)
-{
-    zone = trp_zone_create();
-    REQUIRE_NOT_NULL(zone);
 }
 
 /* One of each kind of head, by msgpack-c. */
@@ -320,7 +309,6 @@ static size_t pack_sample(uint8_t *out, size_t capacity)
 static void what_msgpack_c_packs_is_taken(void)
 {
     static uint8_t body[200000];
-    open_zone();
     CHECK_TRUE(is_msgpack(body, pack_sample(body, sizeof(body)), &wide));
     for (unsigned i = 0; i < 256; i++) {
         uint8_t one[32] = {(uint8_t)i};
@@ -328,20 +316,19 @@ static void what_msgpack_c_packs_is_taken(void)
             i < 0x81 || i == 0x90 || i == 0xa0 || i == 0xc0 || i == 0xc2 || i == 0xc3 || i >= 0xe0;
         CHECK_EQ_U64(is_msgpack(one, 1, &wide), is_alone);
     }
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void every_truncation_of_msgpack_is_refused(void)
 {
     uint8_t body[512];
     size_t full = pack_sample(body, sizeof(body));
-    open_zone();
     for (size_t size = 0; size < full; size++) {
         CHECK_FALSE(is_msgpack(body, size, &wide));
     }
     body[full] = 0xc0;
     CHECK_FALSE(is_msgpack(body, full + 1, &wide));
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 /* Whatever it becomes, what the scan takes msgpack-c takes, too. */
@@ -351,7 +338,6 @@ static void every_flipped_byte_of_msgpack_is_taken_or_refused(void)
     uint8_t flipped[sizeof(body)];
     size_t size = pack_sample(body, sizeof(body));
     uint64_t taken = 0;
-    open_zone();
     for (size_t at = 0; at < size; at++) {
         for (unsigned flip = 1; flip < 256; flip++) {
             memcpy(flipped, body, size);
@@ -360,7 +346,7 @@ static void every_flipped_byte_of_msgpack_is_taken_or_refused(void)
         }
     }
     CHECK_GT_U64(taken, 1000);
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void what_a_head_claims_is_not_believed(void)
@@ -383,18 +369,16 @@ static void what_a_head_claims_is_not_believed(void)
         {{0xa3, 'a', 'b'}, 3},
         {{0xc1}, 1},
     };
-    open_zone();
     for (size_t i = 0; i < TRP_ARRAY_LEN(claims); i++) {
         CHECK_FALSE(is_msgpack(claims[i].bytes, claims[i].size, &wide));
     }
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void msgpack_is_bounded_in_depth_and_values(void)
 {
     static uint8_t body[100000];
     trp_scan_limits_t limits = {4, 10};
-    open_zone();
     for (uint32_t max = 1; max <= TROUPE_BODY_DEPTH_MAX; max++) {
         trp_scan_limits_t deep = {max, 1000};
         memset(body, 0x91, max);
@@ -418,7 +402,7 @@ static void msgpack_is_bounded_in_depth_and_values(void)
     body[1] = body[2] = 0xff;
     CHECK_TRUE(is_msgpack(body, 3 + 65535, &wide));
     CHECK_TRUE(is_msgpack(body + 3, 1, &wide));
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void msgpack_of_random_bytes_is_taken_by_both_or_refused(void)
@@ -427,7 +411,6 @@ static void msgpack_of_random_bytes_is_taken_by_both_or_refused(void)
     uint8_t body[24];
     uint64_t rounds = check_count(200000, 5000000);
     trp_random_seed(&random, check_seed());
-    open_zone();
     for (uint64_t round = 0; round < rounds; round++) {
         size_t size = 1 + (size_t)trp_random_below(&random, sizeof(body));
         for (size_t i = 0; i < size; i++) {
@@ -437,7 +420,7 @@ static void msgpack_of_random_bytes_is_taken_by_both_or_refused(void)
         }
         (void)is_msgpack(body, size, &wide);
     }
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 /* ---- shapes ---------------------------------------------------------------------------------- */
@@ -513,8 +496,7 @@ static const char *msgpack_fails_by(const troupe_handler_t *handler, const void 
     trp_trouble_t trouble = {NULL, NULL};
     const msgpack_object *object = NULL;
     trp_view_t body = trp_view_make(data, size);
-    REQUIRE(trp_msgpack_scan(body, &wide, &trouble));
-    REQUIRE_OK(trp_zone_decode(zone, body, &object));
+    REQUIRE_OK(trp_msgpack_decode(&zone, body, &wide, &trouble, &object));
     bool is_good = trp_msgpack_check_shape(handler, object, &trouble);
     CHECK_EQ_U64(trouble.text == NULL, is_good);
     if (is_good) {
@@ -531,13 +513,12 @@ static void msgpack_has_the_shape_of_its_handler(void)
                                   'a',  'g',  'e', 0xca, 0,   0,   0,    0};
     static const uint8_t none[] = {0x81, 0xc4, 0x04, 'n', 'a', 'm', 'e', 0xa0};
     static const uint8_t bytes[] = {0x81, 0xa4, 'n', 'a', 'm', 'e', 0xc4, 0x00};
-    open_zone();
     CHECK_NULL(msgpack_fails_by(&person, good, sizeof(good)));
     CHECK_EQ_STR(msgpack_fails_by(&person, old, sizeof(old)), "age");
     CHECK_EQ_STR(msgpack_fails_by(&person, none, sizeof(none)), "name");
     CHECK_EQ_STR(msgpack_fails_by(&person, bytes, sizeof(bytes)), "name");
     CHECK_EQ_STR(msgpack_fails_by(&person, "\x90", 1), "");
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static void msgpack_has_a_kind(void)
@@ -560,7 +541,6 @@ static void msgpack_has_a_kind(void)
         {{0x80}, 1, TROUPE_KIND_MAP},
         {{0xd4, 1, 1}, 3, TROUPE_KIND_EXT},
     };
-    open_zone();
     for (size_t i = 0; i < TRP_ARRAY_LEN(values); i++) {
         for (uint32_t kind = 1; kind <= TROUPE_KIND_EXT; kind *= 2) {
             troupe_handler_t handler = {.kinds = kind};
@@ -568,7 +548,7 @@ static void msgpack_has_a_kind(void)
             CHECK_EQ_U64(is_good, kind == values[i].kind);
         }
     }
-    trp_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&zone);
 }
 
 static const check_case_t cases[] = {

@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "base/random.h"
-#include "pubsub/codec_scan.h"
 #include "pubsub/registry/codec.h"
 #include "support/check.h"
 
@@ -183,7 +182,6 @@ static void a_count_that_is_not_there_takes_no_memory(void)
                                          {0xc1},
                                          {0xff}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(hostile); i++) {
-        CHECK_ERR(trp_scan(trp_view_make(hostile[i], sizeof(hostile[i]))), TROUPE_EPROTOCOL);
         CHECK_ERR(trp_gossip_decode(trp_view_make(hostile[i], sizeof(hostile[i])), &got),
                   TROUPE_EPROTOCOL);
     }

@@ -25,6 +25,7 @@ static uint64_t last_to;
 static uint32_t entries;
 static uint64_t received;
 static uint64_t now_ns;
+static bool is_memory_failing; /* Then on_send decodes nothing: it would hide a failure. */
 
 static void on_send(void *context, uint64_t peer, trp_view_t bytes)
 {
@@ -32,7 +33,7 @@ static void on_send(void *context, uint64_t peer, trp_view_t bytes)
     (void)context;
     sent++;
     last_to = peer;
-    if (trp_gossip_decode(bytes, &gossip) == TROUPE_OK) {
+    if (!is_memory_failing && trp_gossip_decode(bytes, &gossip) == TROUPE_OK) {
         last = gossip;
         trp_gossip_fini(&gossip);
     }
@@ -325,7 +326,9 @@ static troupe_err_t step_registry(void *user)
 
 static void the_registry_survives_failing_allocations(void)
 {
+    is_memory_failing = true;
     CHECK_ALLOCATIONS(step_registry, NULL);
+    is_memory_failing = false;
 }
 
 static const check_case_t cases[] = {

@@ -1,66 +1,38 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Writing handshake bodies with msgpack-c, and reading them item by item. */
+/* Writing and reading handshake bodies. */
 
 #include "net/link/wire/hello.h"
 
-#include <msgpack.h>
 #include <string.h>
 
 #include "base/assert.h"
-#include "net/link/unpack.h"
+#include "base/pack.h"
+#include "base/unpack.h"
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-typedef struct hello_writer {
-    msgpack_packer packer;
-    trp_buf_t *out;
-    troupe_err_t err;
-} hello_writer_t;
-
-static int hello_write(void *data, const char *bytes, size_t size)
+static void hello_put_key(trp_pack_t *writer, const char *key)
 {
-    hello_writer_t *writer = data;
-    if (writer->err == TROUPE_OK) {
-        writer->err = trp_buf_append(writer->out, bytes, size);
-    }
-    return writer->err == TROUPE_OK ? 0 : -1;
+    trp_pack_text(writer, trp_view_from_string(key));
 }
 
-static void hello_writer_init(hello_writer_t *writer, trp_buf_t *out)
-{
-    writer->out = out;
-    writer->err = TROUPE_OK;
-    msgpack_packer_init(&writer->packer, writer, hello_write);
-}
-
-static void hello_put_text(hello_writer_t *writer, trp_view_t text)
-{
-    msgpack_pack_str(&writer->packer, text.size);
-    msgpack_pack_str_body(&writer->packer, text.data, text.size);
-}
-
-static void hello_put_key(hello_writer_t *writer, const char *key)
-{
-    hello_put_text(writer, trp_view_from_string(key));
-}
-
-static void hello_put_uint(hello_writer_t *writer, const char *key, uint64_t value)
+static void hello_put_uint(trp_pack_t *writer, const char *key, uint64_t value)
 {
     hello_put_key(writer, key);
-    msgpack_pack_uint64(&writer->packer, value);
+    trp_pack_u64(writer, value);
 }
 
-static void hello_put_string(hello_writer_t *writer, const char *key, trp_view_t value)
+static void hello_put_string(trp_pack_t *writer, const char *key, trp_view_t value)
 {
     hello_put_key(writer, key);
-    hello_put_text(writer, value);
+    trp_pack_text(writer, value);
 }
 
 #define HELLO_PAIR_KEYS 7u
 
-static void hello_put_pair_keys(hello_writer_t *writer, const trp_hello_pair_t *pair)
+static void hello_put_pair_keys(trp_pack_t *writer, const trp_hello_pair_t *pair)
 {
     hello_put_uint(writer, "nonce", pair->nonce);
     hello_put_uint(writer, "echo", pair->echo);
@@ -71,24 +43,21 @@ static void hello_put_pair_keys(hello_writer_t *writer, const trp_hello_pair_t *
     hello_put_uint(writer, "win", pair->window);
 }
 
-static void hello_put_sections(hello_writer_t *writer, const trp_hello_t *hello)
+static void hello_put_sections(trp_pack_t *writer, const trp_hello_t *hello)
 {
     hello_put_key(writer, "sections");
-    msgpack_pack_map(&writer->packer, hello->section_len);
+    trp_pack_map(writer, hello->section_len);
     for (uint32_t i = 0; i < hello->section_len; i++) {
-        hello_put_text(writer, hello->sections[i].name);
-        msgpack_pack_bin(&writer->packer, hello->sections[i].data.size);
-        msgpack_pack_bin_body(&writer->packer, hello->sections[i].data.data,
-                              hello->sections[i].data.size);
+        trp_pack_text(writer, hello->sections[i].name);
+        trp_pack_bytes(writer, hello->sections[i].data);
     }
 }
 
 troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
 {
     TRP_ASSERT(hello->section_len <= TRP_LINK_SECTIONS_MAX);
-    hello_writer_t writer;
-    hello_writer_init(&writer, out);
-    msgpack_pack_map(&writer.packer, HELLO_PAIR_KEYS + 9u);
+    trp_pack_t writer = {.out = out};
+    trp_pack_map(&writer, HELLO_PAIR_KEYS + 9u);
     hello_put_uint(&writer, "v", hello->version);
     hello_put_uint(&writer, "min", hello->version_min);
     hello_put_uint(&writer, "uid", hello->uid);
@@ -104,18 +73,16 @@ troupe_err_t trp_hello_put(const trp_hello_t *hello, trp_buf_t *out)
 
 troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out)
 {
-    hello_writer_t writer;
-    hello_writer_init(&writer, out);
-    msgpack_pack_map(&writer.packer, HELLO_PAIR_KEYS);
+    trp_pack_t writer = {.out = out};
+    trp_pack_map(&writer, HELLO_PAIR_KEYS);
     hello_put_pair_keys(&writer, pair);
     return writer.err;
 }
 
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out)
 {
-    hello_writer_t writer;
-    hello_writer_init(&writer, out);
-    msgpack_pack_map(&writer.packer, 3);
+    trp_pack_t writer = {.out = out};
+    trp_pack_map(&writer, 3);
     hello_put_uint(&writer, "reason", (uint64_t)refusal->reason);
     hello_put_uint(&writer, "uid", refusal->uid);
     hello_put_string(&writer, "text", refusal->text);
@@ -132,18 +99,6 @@ typedef struct hello_slot {
     size_t size_max;
 } hello_slot_t;
 
-static troupe_err_t hello_get_slot(trp_view_t *view, const hello_slot_t *slot)
-{
-    if (slot->number != NULL) {
-        return trp_unpack_uint(view, slot->number);
-    }
-    troupe_err_t err = trp_unpack_block(view, slot->text);
-    if (err == TROUPE_OK && slot->text->size > slot->size_max) {
-        err = TROUPE_EPROTOCOL;
-    }
-    return err;
-}
-
 static const hello_slot_t *hello_find(const hello_slot_t *slots, size_t len, trp_view_t key)
 {
     for (size_t i = 0; i < len; i++) {
@@ -154,45 +109,50 @@ static const hello_slot_t *hello_find(const hello_slot_t *slots, size_t len, trp
     return NULL;
 }
 
-static troupe_err_t hello_get_sections(trp_view_t *view, trp_hello_t *hello)
+/* Text and bytes are read alike. */
+static trp_view_t hello_get_string(trp_unpack_t *map, size_t size_max)
 {
-    uint32_t len = 0;
-    troupe_err_t err = trp_unpack_map(view, &len);
-    for (uint32_t i = 0; err == TROUPE_OK && i < len; i++) {
-        trp_hello_section_t section = {{NULL, 0}, {NULL, 0}};
-        err = trp_unpack_block(view, &section.name);
-        if (err == TROUPE_OK) {
-            err = trp_unpack_block(view, &section.data);
-        }
-        if (err == TROUPE_OK && hello->section_len < TRP_LINK_SECTIONS_MAX) {
+    return trp_unpack_string(map, TRP_UNPACK_TEXT | TRP_UNPACK_BYTES, size_max);
+}
+
+static void hello_get_sections(trp_unpack_t *map, trp_hello_t *hello)
+{
+    trp_unpack_t sections = trp_unpack_map(map);
+    while (trp_unpack_has_more(&sections)) {
+        trp_hello_section_t section;
+        section.name = hello_get_string(&sections, SIZE_MAX);
+        section.data = hello_get_string(&sections, SIZE_MAX);
+        if (hello->section_len < TRP_LINK_SECTIONS_MAX) {
             hello->sections[hello->section_len++] = section;
         }
     }
-    return err;
+    map->is_bad = sections.is_bad;
 }
 
-/* Reads a map into the slots; with `hello`, its sections too. Other keys are skipped. */
+/* Reads a map into the slots; with `hello`, its sections too. Other keys are skipped, and so is
+ * what follows the map. */
 static troupe_err_t hello_get_map(trp_view_t view, const hello_slot_t *slots, size_t slot_len,
                                   trp_hello_t *hello)
 {
-    uint32_t len = 0;
-    troupe_err_t err = trp_unpack_map(&view, &len);
-    for (uint32_t i = 0; err == TROUPE_OK && i < len; i++) {
-        trp_view_t key = trp_view_make(NULL, 0);
-        err = trp_unpack_block(&view, &key);
-        if (err != TROUPE_OK) {
-            break;
-        }
+    trp_unpack_zone_t *zone = NULL;
+    trp_unpack_t outer = {0};
+    troupe_err_t err = trp_unpack_open(&zone, &view, &outer);
+    trp_unpack_t map = trp_unpack_map(&outer);
+    while (trp_unpack_has_more(&map)) {
+        trp_view_t key = hello_get_string(&map, SIZE_MAX);
         const hello_slot_t *slot = hello_find(slots, slot_len, key);
-        if (slot != NULL) {
-            err = hello_get_slot(&view, slot);
+        if (slot != NULL && slot->number != NULL) {
+            *slot->number = trp_unpack_u64(&map);
+        } else if (slot != NULL) {
+            *slot->text = hello_get_string(&map, slot->size_max);
         } else if (hello != NULL && trp_view_equal_string(key, "sections")) {
-            err = hello_get_sections(&view, hello);
+            hello_get_sections(&map, hello);
         } else {
-            err = trp_unpack_skip(&view);
+            map.at += 1;
         }
     }
-    return err;
+    trp_unpack_zone_destroy(&zone);
+    return err == TROUPE_OK && map.is_bad ? TROUPE_EPROTOCOL : err;
 }
 
 #define HELLO_PAIR_SLOTS(pair)                                                                     \

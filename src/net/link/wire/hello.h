@@ -72,7 +72,7 @@ troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out);
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out);
 
 /* Read one; the views point into the body. EPROTOCOL when it is malformed, over a limit, or lacks what
- * it must say. */
+ * it must say; ENOMEM. */
 troupe_err_t trp_hello_get(trp_view_t body, trp_hello_t *ret_hello);
 troupe_err_t trp_hello_get_pair(trp_view_t body, trp_hello_pair_t *ret_pair);
 troupe_err_t trp_hello_get_refusal(trp_view_t body, trp_refusal_t *ret_refusal);

@@ -1,0 +1,288 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The scan, the tree and its readers. */
+
+#include "base/unpack.h"
+
+#include <msgpack.h>
+
+#include "base/assert.h"
+#include "base/memory.h"
+
+#define UNPACK_ZONE_SIZE 4096u /* The first block for a control message. */
+
+/* ---- the scan -------------------------------------------------------------------------------- */
+
+/* What stands behind a value's head. */
+typedef struct unpack_head {
+    uint64_t payload;  /* Bytes. */
+    uint64_t children; /* Values. */
+    bool is_container;
+} unpack_head_t;
+
+/* How the size of a value is written, for the heads 0xc0 to 0xdf. */
+typedef enum unpack_form {
+    FORM_NEVER = 0, /* 0xc1 is no value. */
+    FORM_FIXED,     /* `amount` bytes. */
+    FORM_SIZED,     /* A number of `width` bytes says how many; `amount` more. */
+    FORM_ARRAY,     /* A number of `width` bytes says how many values. */
+    FORM_MAP,       /* ... how many pairs. */
+} unpack_form_t;
+
+static const struct {
+    uint8_t form;
+    uint8_t width;
+    uint8_t amount;
+} unpack_forms[32] = {
+    {FORM_FIXED, 0, 0},                                         /* nil */
+    {FORM_NEVER, 0, 0}, {FORM_FIXED, 0, 0},                     /* false, true */
+    {FORM_FIXED, 0, 0}, {FORM_SIZED, 1, 0},                     /* bin */
+    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_SIZED, 1, 1}, /* ext, with a byte of type */
+    {FORM_SIZED, 2, 1}, {FORM_SIZED, 4, 1}, {FORM_FIXED, 0, 4}, /* float */
+    {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1},                     /* uint */
+    {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 1}, /* int */
+    {FORM_FIXED, 0, 2}, {FORM_FIXED, 0, 4}, {FORM_FIXED, 0, 8}, {FORM_FIXED, 0, 2}, /* fixext */
+    {FORM_FIXED, 0, 3}, {FORM_FIXED, 0, 5}, {FORM_FIXED, 0, 9}, {FORM_FIXED, 0, 17},
+    {FORM_SIZED, 1, 0}, /* str */
+    {FORM_SIZED, 2, 0}, {FORM_SIZED, 4, 0}, {FORM_ARRAY, 2, 0}, {FORM_ARRAY, 4, 0},
+    {FORM_MAP, 2, 0},   {FORM_MAP, 4, 0},
+};
+
+/* Takes a big-endian number. */
+static bool unpack_take_number(trp_view_t *rest, size_t width, uint64_t *ret_number)
+{
+    const uint8_t *data = NULL;
+    uint64_t number = 0;
+    if (trp_view_take(rest, width, &data) != TROUPE_OK) {
+        return false;
+    }
+    for (size_t i = 0; i < width; i++) {
+        number = number << 8 | data[i];
+    }
+    *ret_number = number;
+    return true;
+}
+
+/* A head from 0xc0 to 0xdf. */
+static bool unpack_take_wide(trp_view_t *rest, uint8_t byte, unpack_head_t *ret_head)
+{
+    uint64_t number = 0;
+    unsigned at = byte & 0x1fu;
+    unsigned form = unpack_forms[at].form;
+    if (form == FORM_NEVER || !unpack_take_number(rest, unpack_forms[at].width, &number)) {
+        return false;
+    }
+    if (form == FORM_ARRAY || form == FORM_MAP) {
+        *ret_head = (unpack_head_t){0, form == FORM_MAP ? 2 * number : number, true};
+    } else {
+        *ret_head = (unpack_head_t){unpack_forms[at].amount + number, 0, false};
+    }
+    return true;
+}
+
+static bool unpack_take_head(trp_view_t *rest, unpack_head_t *ret_head)
+{
+    uint8_t byte = 0;
+    if (trp_view_take_u8(rest, &byte) != TROUPE_OK) {
+        return false;
+    }
+    if (byte >= 0xc0 && byte < 0xe0) {
+        return unpack_take_wide(rest, byte, ret_head);
+    }
+    if (byte >= 0xa0 && byte < 0xc0) {
+        *ret_head = (unpack_head_t){byte & 0x1fu, 0, false};
+    } else if (byte >= 0x90 && byte < 0xa0) {
+        *ret_head = (unpack_head_t){0, byte & 0x0fu, true};
+    } else if (byte >= 0x80 && byte < 0x90) {
+        *ret_head = (unpack_head_t){0, 2 * (byte & 0x0fu), true};
+    } else {
+        *ret_head = (unpack_head_t){0, 0, false};
+    }
+    return true;
+}
+
+/* Takes one value off, without its children; NULL, or what is wrong. */
+static const char *unpack_take_value(trp_view_t *rest, unpack_head_t *ret_head)
+{
+    const uint8_t *data = NULL;
+    if (!unpack_take_head(rest, ret_head)) {
+        return "no MessagePack value";
+    }
+    if (ret_head->payload > rest->size || ret_head->children > rest->size) {
+        return "a value that claims more than there is";
+    }
+    (void)trp_view_take(rest, (size_t)ret_head->payload, &data);
+    return NULL;
+}
+
+const char *trp_unpack_scan(trp_view_t *bytes, uint32_t depth_max, uint32_t values_max)
+{
+    TRP_ASSERT(depth_max <= TRP_UNPACK_DEPTH_MAX);
+    uint64_t needed[TRP_UNPACK_DEPTH_MAX + 1] = {1}; /* Values that each open level still needs. */
+    uint32_t depth = 0;
+    for (uint64_t values = 1; needed[depth] > 0; values++) {
+        unpack_head_t head;
+        const char *wrong = unpack_take_value(bytes, &head);
+        if (wrong != NULL) {
+            return wrong;
+        }
+        if (values > values_max || head.children > values_max) {
+            return "too many values";
+        }
+        needed[depth] -= 1;
+        /* An empty container is a level too, as it is for msgpack-c. */
+        if (head.is_container) {
+            if (depth == depth_max) {
+                return "too many levels";
+            }
+            needed[++depth] = head.children;
+        }
+        while (depth > 0 && needed[depth] == 0) {
+            depth -= 1;
+        }
+    }
+    return NULL;
+}
+
+/* ---- the tree -------------------------------------------------------------------------------- */
+
+struct trp_unpack_zone {
+    msgpack_zone zone;
+    msgpack_object object;
+    msgpack_object outer; /* An array of `object` alone, for the first reader. */
+};
+
+static trp_unpack_zone_t *unpack_zone_create(size_t kept_size)
+{
+    trp_unpack_zone_t *zone = trp_calloc(1, sizeof(*zone));
+    if (zone == NULL || !msgpack_zone_init(&zone->zone, kept_size)) {
+        trp_free(zone);
+        return NULL;
+    }
+    zone->outer = (msgpack_object){.type = MSGPACK_OBJECT_ARRAY, .via.array = {1, &zone->object}};
+    return zone;
+}
+
+void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p)
+{
+    if (*zone_p != NULL) {
+        msgpack_zone_destroy(&(*zone_p)->zone);
+        trp_free(*zone_p);
+        *zone_p = NULL;
+    }
+}
+
+/* Only msgpack_unpack takes the caller's zone: msgpack_unpack_next allocates one for each value. */
+troupe_err_t trp_unpack_tree(trp_unpack_zone_t **zone_p, size_t kept_size, trp_view_t value,
+                             const struct msgpack_object **ret_object)
+{
+    if (*zone_p == NULL) {
+        *zone_p = unpack_zone_create(kept_size);
+    }
+    trp_unpack_zone_t *zone = *zone_p;
+    if (zone == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    size_t end = 0;
+    msgpack_zone_clear(&zone->zone);
+    msgpack_unpack_return result =
+        msgpack_unpack((const char *)value.data, value.size, &end, &zone->zone, &zone->object);
+    if (result != MSGPACK_UNPACK_SUCCESS) {
+        return result == MSGPACK_UNPACK_NOMEM_ERROR ? TROUPE_ENOMEM : TROUPE_EPROTOCOL;
+    }
+    *ret_object = &zone->object;
+    return TROUPE_OK;
+}
+
+/* ---- readers --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_unpack_open(trp_unpack_zone_t **zone_p, trp_view_t *bytes,
+                             trp_unpack_t *ret_reader)
+{
+    trp_view_t value = *bytes;
+    const msgpack_object *object = NULL;
+    if (trp_unpack_scan(bytes, TRP_UNPACK_DEPTH_MAX, UINT32_MAX) != NULL) {
+        return TROUPE_EPROTOCOL;
+    }
+    value.size -= bytes->size;
+    troupe_err_t err = trp_unpack_tree(zone_p, UNPACK_ZONE_SIZE, value, &object);
+    if (err == TROUPE_OK) {
+        *ret_reader = (trp_unpack_t){.container = &(*zone_p)->outer, .len = 1};
+    }
+    return err;
+}
+
+/* The next element; NULL if there is none. */
+static const msgpack_object *unpack_peek(const trp_unpack_t *reader)
+{
+    if (!trp_unpack_has_more(reader)) {
+        return NULL;
+    }
+    if (reader->container->type == MSGPACK_OBJECT_ARRAY) {
+        return &reader->container->via.array.ptr[reader->at];
+    }
+    const msgpack_object_kv *pair = &reader->container->via.map.ptr[reader->at / 2];
+    return reader->at % 2 == 0 ? &pair->key : &pair->val;
+}
+
+/* Takes the next element if it fits, and makes the reader bad otherwise. */
+static bool unpack_accept(trp_unpack_t *reader, bool fits)
+{
+    reader->at += fits ? 1 : 0;
+    reader->is_bad = !fits;
+    return fits;
+}
+
+static bool unpack_is(const msgpack_object *object, msgpack_object_type type)
+{
+    return object != NULL && object->type == type;
+}
+
+uint64_t trp_unpack_uint(trp_unpack_t *reader, uint64_t max)
+{
+    const msgpack_object *next = unpack_peek(reader);
+    bool fits = unpack_is(next, MSGPACK_OBJECT_POSITIVE_INTEGER) && next->via.u64 <= max;
+    return unpack_accept(reader, fits) ? next->via.u64 : 0;
+}
+
+bool trp_unpack_bool(trp_unpack_t *reader)
+{
+    const msgpack_object *next = unpack_peek(reader);
+    return unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_BOOLEAN)) && next->via.boolean;
+}
+
+trp_view_t trp_unpack_string(trp_unpack_t *reader, unsigned types, size_t size_max)
+{
+    const msgpack_object *next = unpack_peek(reader);
+    trp_view_t string = {NULL, 0};
+    if ((types & TRP_UNPACK_TEXT) != 0 && unpack_is(next, MSGPACK_OBJECT_STR)) {
+        string = trp_view_make(next->via.str.ptr, next->via.str.size);
+    } else if ((types & TRP_UNPACK_BYTES) != 0 && unpack_is(next, MSGPACK_OBJECT_BIN)) {
+        string = trp_view_make(next->via.bin.ptr, next->via.bin.size);
+    } else {
+        reader->is_bad = true;
+    }
+    return unpack_accept(reader, !reader->is_bad && string.size <= size_max)
+               ? string
+               : trp_view_make(NULL, 0);
+}
+
+bool trp_unpack_nil(trp_unpack_t *reader)
+{
+    return unpack_is(unpack_peek(reader), MSGPACK_OBJECT_NIL) && unpack_accept(reader, true);
+}
+
+trp_unpack_t trp_unpack_array(trp_unpack_t *reader)
+{
+    const msgpack_object *next = unpack_peek(reader);
+    bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_ARRAY));
+    return (trp_unpack_t){next, 0, fits ? next->via.array.size : 0, !fits};
+}
+
+trp_unpack_t trp_unpack_map(trp_unpack_t *reader)
+{
+    const msgpack_object *next = unpack_peek(reader);
+    bool fits = unpack_accept(reader, unpack_is(next, MSGPACK_OBJECT_MAP));
+    return (trp_unpack_t){next, 0, fits ? 2 * (size_t)next->via.map.size : 0, !fits};
+}
