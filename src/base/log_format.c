@@ -11,6 +11,7 @@
 #include <troupe/log.h>
 
 #include "base/attr.h"
+#include "base/json.h"
 #include "base/text.h"
 
 static const char *const log_level_names[] = {"?",    "trace", "debug", "info",
@@ -91,10 +92,11 @@ static void log_line_quote(log_line_t *line, const char *text)
 {
     log_line_put(line, '"');
     for (; *text != '\0'; text++) {
-        if (*text == '"' || *text == '\\') {
-            log_line_put(line, '\\');
+        char escaped[TRP_JSON_ESCAPE_SIZE_MAX + 1] = "?";
+        if ((unsigned char)*text >= ' ') {
+            (void)trp_json_escape(escaped, *text, TRP_JSON_SHORT_QUOTES);
         }
-        log_line_put(line, (unsigned char)*text < 0x20 ? '?' : *text);
+        log_line_puts(line, escaped);
     }
     log_line_put(line, '"');
 }

@@ -12,15 +12,11 @@
 #include <stddef.h>
 
 #define TRP_FLOAT_TEXT_SIZE 32u /* Bytes that any of them needs, with the terminating zero. */
-#define TRP_FLOAT_TEXT_DIGITS_MAX                                                                  \
-    63u /* Bytes of a number that is read: enough for any that was printed. */
 
 /* The fewest digits that are read as the same number; `is_single`: as the same float. Returns the
  * size. */
 size_t trp_float_text_format(double value, bool is_single, char text[TRP_FLOAT_TEXT_SIZE]);
 
-/* Whether it is a number as JSON has it, of no more digits than are read. */
-bool trp_float_text_check(const char *text, size_t size);
 /* Reads a number as JSON has it. False: it is none, or has too many digits. */
 bool trp_float_text_parse(const char *text, size_t size, double *ret_value);
 

@@ -12,11 +12,11 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/json.h"
 #include "base/text.h"
 #include "contract/base64.h"
 #include "contract/error_path.h"
 #include "contract/float_text.h"
-#include "contract/json_token.h"
 #include "contract/value.h"
 
 /* What is shown of a name or a value that is wrong. */
@@ -25,7 +25,7 @@
 #define DECODE_NAME_SIZE 512u
 
 typedef struct decoder {
-    trp_json_t json;
+    trp_json_reader_t json;
     troupe_memory_t *memory; /* NULL: there is none. */
     uint32_t depth;          /* Messages that are open. */
     troupe_err_t err;
@@ -285,7 +285,7 @@ static bool decode_value(decoder_t *decoder, const troupe_layout_type_t *type, c
 /* Elements up to the bracket that closes them, which are passed only to be counted. */
 static bool decode_count(const decoder_t *decoder, bool is_map, uint32_t *ret_len)
 {
-    trp_json_t ahead = decoder->json;
+    trp_json_reader_t ahead = decoder->json;
     trp_json_string_t key;
     uint32_t len = 0;
     if (trp_json_peek(&ahead) == (is_map ? '}' : ']')) {

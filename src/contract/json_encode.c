@@ -11,6 +11,7 @@
 
 #include <troupe/ref.h>
 
+#include "base/json.h"
 #include "base/text.h"
 #include "contract/base64.h"
 #include "contract/error_path.h"
@@ -21,6 +22,8 @@
 #define ENCODE_TEXT_SIZE_MAX 64u
 #define ENCODE_BYTES_SIZE_MAX 16u
 #define ENCODE_ELEMENTS_MAX 8u
+
+#define ENCODE_STYLE (TRP_JSON_SHORT_QUOTES | TRP_JSON_SHORT_CONTROLS | TRP_JSON_ESCAPE_DEL)
 
 /* JavaScript's numbers tell integers apart up to here. Larger ones are texts. */
 #define ENCODE_INTEGER_MAX (((uint64_t)1 << 53) - 1)
@@ -51,22 +54,6 @@ static void encode_words(encode_t *say, const char *text)
 
 /* ---- texts and bytes ------------------------------------------------------------------------- */
 
-static void encode_character(encode_t *say, char c)
-{
-    static const char plain[] = "\"\\\n\r\t\b\f";
-    static const char names[] = "\"\\nrtbf";
-    char text[8] = {'\\', 0};
-    const char *special = c != '\0' ? strchr(plain, c) : NULL;
-    if (special != NULL) {
-        text[1] = names[special - plain];
-        encode_put(say, text, 2);
-    } else if ((uint8_t)c < ' ' || c == 0x7f) {
-        encode_put(say, text, trp_text_format(text, sizeof(text), "\\u%04x", (unsigned)(uint8_t)c));
-    } else {
-        encode_put(say, &c, 1);
-    }
-}
-
 static void encode_text(encode_t *say, troupe_text_t text)
 {
     char escaped[ENCODE_TEXT_SIZE_MAX + sizeof("...")];
@@ -81,7 +68,7 @@ static void encode_text(encode_t *say, troupe_text_t text)
         size -= 1; /* Not within a character. */
     }
     for (size_t i = 0; i < size; i++) {
-        encode_character(say, text.data[i]);
+        encode_put(say, escaped, trp_json_escape(escaped, text.data[i], ENCODE_STYLE));
     }
     encode_words(say, is_cut ? "...\"" : "\"");
 }

@@ -32,7 +32,7 @@ static void hear(troupe_text_t message, bool is_binary)
 {
     trp_hubc_heard_t heard;
     trp_buf_t scratch;
-    trp_buf_init(&scratch, (message.size + 1) * TRP_HUB_ESCAPE_SIZE);
+    trp_buf_init(&scratch, (message.size + 1) * TRP_JSON_ESCAPE_SIZE_MAX);
     if (trp_hubc_wire_read(message, is_binary, &scratch, &heard) == TROUPE_OK &&
         !heard_is_sound(&heard)) {
         abort();

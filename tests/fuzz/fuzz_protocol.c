@@ -15,7 +15,7 @@
 #include "base/assert.h"
 #include "contract/description.h"
 #include "net/protocol/frame.h"
-#include "net/protocol/json_scan.h"
+#include "net/protocol/json_body.h"
 #include "net/protocol/pipeline.h"
 
 #define KINDS 7u

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "base/json.h"
+
 #define JSON_DEPTH_SPREAD 4u /* What lies deeper stands on one line. */
 
 typedef struct json {
@@ -19,14 +21,9 @@ static void json_put_text(json_t *json, const char *text)
 {
     trc_out_put(json->out, "\"");
     for (; *text != '\0'; text++) {
-        unsigned char byte = (unsigned char)*text;
-        if (byte == '"' || byte == '\\') {
-            trc_out_format(json->out, "\\%c", byte);
-        } else if (byte < 0x20 || byte == 0x7f) {
-            trc_out_format(json->out, "\\u%04x", byte);
-        } else {
-            trc_out_put_bytes(json->out, text, 1);
-        }
+        char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
+        size_t size = trp_json_escape(escaped, *text, TRP_JSON_SHORT_QUOTES | TRP_JSON_ESCAPE_DEL);
+        trc_out_put_bytes(json->out, escaped, size);
     }
     trc_out_put(json->out, "\"");
 }

@@ -7,9 +7,9 @@
 
 #include <inttypes.h>
 
+#include "base/json.h"
 #include "base/text.h"
 #include "base/utf8.h"
-#include "contract/json_token.h"
 
 trp_bridge_head_t trp_bridge_head_of(uint64_t origin)
 {
@@ -116,7 +116,7 @@ static bool read_optional(troupe_text_t value, trp_bridge_names_t *names, troupe
     return is_absent(value) || read_name(value, names, ret_name);
 }
 
-static bool take_name(trp_json_t *json, trp_bridge_names_t *names, troupe_text_t *ret_name)
+static bool take_name(trp_json_reader_t *json, trp_bridge_names_t *names, troupe_text_t *ret_name)
 {
     (void)trp_json_peek(json);
     const char *value = json->at;
@@ -130,7 +130,7 @@ static bool read_groups(troupe_text_t value, trp_bridge_names_t *names, troupe_h
     if (is_absent(value)) {
         return target->kind != TROUPE_HUB_GROUPS;
     }
-    trp_json_t json = {value.data, value.data + value.size};
+    trp_json_reader_t json = {value.data, value.data + value.size};
     target->groups = names->groups.items;
     bool is_good = trp_json_take(&json, '[');
     while (is_good && !trp_json_take(&json, ']')) {

@@ -162,7 +162,7 @@ static troupe_err_t hear_message(troupe_hub_client_t *client, troupe_text_t text
 {
     trp_hubc_heard_t heard;
     trp_buf_t scratch;
-    trp_buf_init(&scratch, (size_t)client->options.message_size_max * TRP_HUB_ESCAPE_SIZE);
+    trp_buf_init(&scratch, (size_t)client->options.message_size_max * TRP_JSON_ESCAPE_SIZE_MAX);
     troupe_err_t err = trp_hubc_wire_read(text, is_binary, &scratch, &heard);
     if (err == TROUPE_OK) {
         err = hear_any(client, &heard);

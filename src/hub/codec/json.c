@@ -7,7 +7,6 @@
 
 #include "base/assert.h"
 #include "base/utf8.h"
-#include "contract/json_token.h"
 
 bool trp_hub_is_name(troupe_text_t text)
 {
@@ -17,7 +16,7 @@ bool trp_hub_is_name(troupe_text_t text)
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-static bool json_is_at_end(trp_json_t *json)
+static bool json_is_at_end(trp_json_reader_t *json)
 {
     (void)trp_json_peek(json);
     return json->at == json->end;
@@ -28,7 +27,7 @@ bool trp_hub_json_check(troupe_text_t text)
     if (text.data == NULL || !trp_utf8_check(text.data, text.size)) {
         return false;
     }
-    trp_json_t json = {text.data, text.data + text.size};
+    trp_json_reader_t json = {text.data, text.data + text.size};
     return trp_json_skip(&json, TRP_HUB_DEPTH_MAX) && json_is_at_end(&json);
 }
 
@@ -42,7 +41,7 @@ static troupe_text_t string_name(const trp_json_string_t *string, char room[TRP_
     return name;
 }
 
-static bool json_take_member(trp_json_t *json, const troupe_text_t *names, size_t len,
+static bool json_take_member(trp_json_reader_t *json, const troupe_text_t *names, size_t len,
                              troupe_text_t *values)
 {
     trp_json_string_t key;
@@ -72,7 +71,7 @@ bool trp_hub_json_members(troupe_text_t object, const troupe_text_t *names, size
     if (object.size == 0) {
         return false;
     }
-    trp_json_t json = {object.data, object.data + object.size};
+    trp_json_reader_t json = {object.data, object.data + object.size};
     if (!trp_json_take(&json, '{')) {
         return false;
     }
@@ -107,47 +106,15 @@ bool trp_hub_json_u64(troupe_text_t value, uint64_t *ret_number)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static size_t escape_size(char c)
-{
-    return (uint8_t)c < ' ' ? TRP_HUB_ESCAPE_SIZE : c == '"' || c == '\\' ? 2 : 1;
-}
-
-/* There is room; returns the size. */
-static size_t json_quote(char *out, troupe_text_t text)
-{
-    char *at = out;
-    *at++ = '"';
-    for (size_t i = 0; i < text.size; i++) {
-        const size_t size = escape_size(text.data[i]);
-        if (size == TRP_HUB_ESCAPE_SIZE) {
-            (void)trp_text_format(at, size + 1, "\\u%04x", (unsigned)text.data[i]);
-        } else {
-            at[0] = '\\';
-            at[size - 1] = text.data[i];
-        }
-        at += size;
-    }
-    *at++ = '"';
-    return (size_t)(at - out);
-}
-
 trp_view_t trp_hub_json_quote_name(troupe_text_t name, char room[TRP_HUB_NAME_ROOM])
 {
     TRP_ASSERT(name.size <= TROUPE_HUB_NAME_SIZE_MAX);
-    return trp_view_make(room, json_quote(room, name));
+    return trp_view_make(room, trp_json_quote(room, trp_hub_view(name), TRP_JSON_SHORT_QUOTES));
 }
 
 troupe_err_t trp_hub_json_quote(trp_buf_t *out, troupe_text_t text)
 {
-    size_t size = 2;
-    for (size_t i = 0; i < text.size; i++) {
-        size += escape_size(text.data[i]);
-    }
-    troupe_err_t err = trp_buf_reserve(out, size);
-    if (err == TROUPE_OK) {
-        out->size += json_quote((char *)out->data + out->size, text);
-    }
-    return err;
+    return trp_json_append_quoted(out, trp_hub_view(text), TRP_JSON_SHORT_QUOTES);
 }
 
 troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t len)

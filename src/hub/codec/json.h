@@ -12,11 +12,11 @@
 #include <troupe/hub_request.h>
 
 #include "base/buf.h"
+#include "base/json.h"
 
-#define TRP_HUB_DEPTH_MAX 32u  /* Levels of `data`. */
-#define TRP_HUB_ESCAPE_SIZE 6u /* The most that a byte takes in a string: \u001f. */
+#define TRP_HUB_DEPTH_MAX 32u /* Levels of `data`. */
 /* Room for a name in quotes, however it is escaped. */
-#define TRP_HUB_NAME_ROOM (TRP_HUB_ESCAPE_SIZE * TROUPE_HUB_NAME_SIZE_MAX + 2u)
+#define TRP_HUB_NAME_ROOM (TRP_JSON_ESCAPE_SIZE_MAX * TROUPE_HUB_NAME_SIZE_MAX + 2u)
 
 #define TRP_HUB_TEXT(literal) ((troupe_text_t)TROUPE_TEXT(literal))
 #define TRP_HUB_VIEW(literal) ((trp_view_t){(const uint8_t *)(literal), sizeof(literal) - 1})

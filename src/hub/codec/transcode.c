@@ -6,10 +6,10 @@
 #include <inttypes.h>
 #include <math.h>
 
+#include "base/json.h"
 #include "base/utf8.h"
 #include "contract/base64.h"
 #include "contract/float_text.h"
-#include "contract/json_token.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"
 
@@ -129,7 +129,7 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
 
 /* ---- to MessagePack -------------------------------------------------------------------------- */
 
-static troupe_err_t pack_value(trp_json_t *json, uint32_t depth, trp_buf_t *out);
+static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out);
 
 /* JSON does not say beforehand how much comes: a head is put before what was written from `begin`
  * on. */
@@ -147,7 +147,7 @@ static troupe_err_t pack_head(trp_buf_t *out, size_t begin,
     return err;
 }
 
-static troupe_err_t pack_string(trp_json_t *json, trp_buf_t *out)
+static troupe_err_t pack_string(trp_json_reader_t *json, trp_buf_t *out)
 {
     trp_json_string_t string;
     troupe_err_t err = trp_json_take_string(json, &string)
@@ -182,7 +182,7 @@ static size_t number_pack(troupe_text_t text, uint8_t room[TRP_MSGPACK_HEAD_SIZE
     return trp_msgpack_f64(room, bits);
 }
 
-static troupe_err_t pack_scalar(trp_json_t *json, trp_buf_t *out)
+static troupe_err_t pack_scalar(trp_json_reader_t *json, trp_buf_t *out)
 {
     uint8_t room[TRP_MSGPACK_HEAD_SIZE_MAX];
     const char *begin = json->at;
@@ -198,13 +198,14 @@ static troupe_err_t pack_scalar(trp_json_t *json, trp_buf_t *out)
     return trp_buf_append(out, room, size);
 }
 
-static troupe_err_t pack_key(trp_json_t *json, trp_buf_t *out)
+static troupe_err_t pack_key(trp_json_reader_t *json, trp_buf_t *out)
 {
     troupe_err_t err = pack_string(json, out);
     return err != TROUPE_OK || trp_json_take(json, ':') ? err : TROUPE_EBODY;
 }
 
-static troupe_err_t pack_members(trp_json_t *json, uint32_t depth, bool is_map, trp_buf_t *out)
+static troupe_err_t pack_members(trp_json_reader_t *json, uint32_t depth, bool is_map,
+                                 trp_buf_t *out)
 {
     const char close = is_map ? '}' : ']';
     const size_t begin = out->size;
@@ -225,7 +226,7 @@ static troupe_err_t pack_members(trp_json_t *json, uint32_t depth, bool is_map, 
                : TROUPE_EBODY;
 }
 
-static troupe_err_t pack_value(trp_json_t *json, uint32_t depth, trp_buf_t *out)
+static troupe_err_t pack_value(trp_json_reader_t *json, uint32_t depth, trp_buf_t *out)
 {
     const bool is_map = trp_json_take(json, '{');
     if (is_map || trp_json_take(json, '[')) {
@@ -239,7 +240,7 @@ troupe_err_t trp_hub_msgpack_from_json(troupe_text_t json, trp_buf_t *out)
     if (json.size == 0) {
         return TROUPE_EBODY;
     }
-    trp_json_t from = {json.data, json.data + json.size};
+    trp_json_reader_t from = {json.data, json.data + json.size};
     troupe_err_t err = pack_value(&from, ENVELOPE_DEPTH_MAX, out);
     (void)trp_json_peek(&from);
     return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;

@@ -77,7 +77,7 @@ troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft)
 /* ---- reading --------------------------------------------------------------------------------- */
 
 /* A name or an empty string, and the character that follows it. */
-static bool take_field(trp_json_t *json, char end, char room[TRP_HUB_NAME_ROOM],
+static bool take_field(trp_json_reader_t *json, char end, char room[TRP_HUB_NAME_ROOM],
                        troupe_text_t *ret_field)
 {
     trp_json_string_t string;
@@ -102,7 +102,7 @@ static bool verb_parse(troupe_text_t word, trp_sync_message_verb_t *ret_verb)
 
 bool trp_sync_message_take(trp_sync_message_t *sync_message, trp_sync_message_item_t *ret_item)
 {
-    trp_json_t *json = &sync_message->items;
+    trp_json_reader_t *json = &sync_message->items;
     char room[TRP_HUB_NAME_ROOM];
     troupe_text_t word;
     (void)trp_json_take(json, ',');
@@ -119,7 +119,7 @@ static bool items_parse(troupe_text_t value, trp_sync_message_t *sync_message)
     if (value.size == 0 || value.data[0] != '[') {
         return false;
     }
-    const trp_json_t all = {value.data + 1, value.data + value.size};
+    const trp_json_reader_t all = {value.data + 1, value.data + value.size};
     trp_sync_message_item_t item;
     bool is_good = true;
     sync_message->items = all;

@@ -10,7 +10,7 @@
 #ifndef TROUPE_HUB_PRESENCE_SYNC_MESSAGE_H
 #define TROUPE_HUB_PRESENCE_SYNC_MESSAGE_H
 
-#include "contract/json_token.h"
+#include "base/json.h"
 #include "hub/codec/json.h"
 
 /* The action of its cast, and the connection that this goes to, which nobody is. */
@@ -60,7 +60,7 @@ troupe_text_t trp_sync_message_end(trp_sync_message_draft_t *draft);
 typedef struct trp_sync_message {
     uint64_t from;
     uint64_t seq;
-    trp_json_t items; /* That are left, in the borrowed text. */
+    trp_json_reader_t items; /* That are left, in the borrowed text. */
     char group[TRP_HUB_NAME_ROOM];
     char user[TRP_HUB_NAME_ROOM];
 } trp_sync_message_t;

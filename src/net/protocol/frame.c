@@ -8,6 +8,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "base/json.h"
 #include "net/protocol/key.h"
 
 static bool frame_is_space(uint8_t c)
@@ -59,22 +60,11 @@ static troupe_err_t frame_put_object(const troupe_protocol_t *protocol, troupe_k
     return err == TROUPE_OK ? trp_buf_append_u8(out, '}') : err;
 }
 
-static troupe_err_t frame_put_byte_escaped(trp_buf_t *out, uint8_t c)
-{
-    if (c < ' ' || c == '"' || c == '\\') {
-        return trp_buf_append_format(out, "\\u%04x", (unsigned)c);
-    }
-    return trp_buf_append_u8(out, c);
-}
-
 /* A member with a text, behind others. */
 static troupe_err_t frame_put_text(trp_buf_t *out, const char *name, trp_view_t text)
 {
-    troupe_err_t err = trp_buf_append_format(out, ",\"%s\":\"", name);
-    for (size_t i = 0; i < text.size && err == TROUPE_OK; i++) {
-        err = frame_put_byte_escaped(out, text.data[i]);
-    }
-    return err == TROUPE_OK ? trp_buf_append_u8(out, '"') : err;
+    troupe_err_t err = trp_buf_append_format(out, ",\"%s\":", name);
+    return err == TROUPE_OK ? trp_json_append_quoted(out, text, 0) : err;
 }
 
 static troupe_err_t frame_put_about(const troupe_protocol_t *protocol, trp_view_t about,

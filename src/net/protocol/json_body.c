@@ -9,10 +9,129 @@
 #include <math.h>
 #include <string.h>
 
-#include "net/protocol/json_scan.h"
+#include <troupe/protocol.h>
+
+#include "base/assert.h"
+#include "base/json.h"
+#include "base/utf8.h"
 
 /* From here on a double does not know its neighbours. */
 #define JSON_INTEGER_MAX 9007199254740992.0
+
+/* ---- the scan: recursive, to TROUPE_BODY_DEPTH_MAX levels at most ----------------------------- */
+
+typedef struct json_scan {
+    trp_json_reader_t json;
+    uint32_t values; /* Values that may still come. */
+    trp_trouble_t *trouble;
+} json_scan_t;
+
+static bool json_scan_value(json_scan_t *scan, uint32_t depth);
+
+static bool json_bad(const json_scan_t *scan, const char *text)
+{
+    return trp_trouble_set(scan->trouble, text, NULL);
+}
+
+/* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
+static bool json_has_zero(const char *at, const char *end)
+{
+    for (; (at = memchr(at, '\\', (size_t)(end - at))) != NULL; at += 2) {
+        if (at[1] == 'u' && memcmp(at + 2, "0000", 4) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool json_scan_string(json_scan_t *scan)
+{
+    trp_json_reader_t *json = &scan->json;
+    const char *from = json->at;
+    trp_json_string_t string = {{NULL, 0}, false};
+    bool is_good = trp_json_take_string(json, &string);
+    if ((string.has_escapes && json_has_zero(from, json->at)) ||
+        (!is_good && json->at < json->end && *json->at == '\\')) {
+        return json_bad(scan, "a bad escape in a string");
+    }
+    return is_good || json_bad(scan, "a string that does not end");
+}
+
+static bool json_scan_number(json_scan_t *scan)
+{
+    const char *from = scan->json.at;
+    if (!trp_json_pass_number(&scan->json)) {
+        return json_bad(scan, "no JSON value");
+    }
+    return (size_t)(scan->json.at - from) <= TRP_JSON_NUMBER_SIZE_MAX ||
+           json_bad(scan, "a number with too many digits");
+}
+
+/* A name and its colon. */
+static bool json_scan_name(json_scan_t *scan)
+{
+    if (trp_json_peek(&scan->json) != '"') {
+        return json_bad(scan, "no name in an object");
+    }
+    return json_scan_string(scan) &&
+           (trp_json_take(&scan->json, ':') || json_bad(scan, "no colon behind a name"));
+}
+
+/* Behind the opening bracket. */
+static bool json_scan_members(json_scan_t *scan, uint32_t depth, char close)
+{
+    if (trp_json_take(&scan->json, close)) {
+        return true;
+    }
+    do {
+        if ((close == '}' && !json_scan_name(scan)) || !json_scan_value(scan, depth)) {
+            return false;
+        }
+    } while (trp_json_take(&scan->json, ','));
+    return trp_json_take(&scan->json, close) ||
+           json_bad(scan, "an array or object that does not end");
+}
+
+static bool json_scan_value(json_scan_t *scan, uint32_t depth)
+{
+    if (scan->values == 0) {
+        return json_bad(scan, "too many values");
+    }
+    scan->values -= 1;
+    const char first = trp_json_peek(&scan->json);
+    switch (first) {
+    case '{':
+    case '[':
+        scan->json.at += 1;
+        return depth > 0 ? json_scan_members(scan, depth - 1, first == '{' ? '}' : ']')
+                         : json_bad(scan, "too many levels");
+    case '"':
+        return json_scan_string(scan);
+    case 't':
+    case 'f':
+    case 'n':
+        return trp_json_skip(&scan->json, 0) || json_bad(scan, "no JSON value");
+    default:
+        return json_scan_number(scan);
+    }
+}
+
+bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble)
+{
+    TRP_ASSERT(limits->depth_max <= TROUPE_BODY_DEPTH_MAX);
+    const char *data = (const char *)text.data;
+    json_scan_t scan = {{data, data + text.size}, limits->values_max, ret_trouble};
+    if (!trp_utf8_check(data, text.size)) {
+        return json_bad(&scan, "not UTF-8");
+    }
+    if (!json_scan_value(&scan, limits->depth_max)) {
+        return false;
+    }
+    (void)trp_json_peek(&scan.json);
+    return scan.json.at == scan.json.end || json_bad(&scan, "something behind the value");
+}
+
+/* ---- trees ----------------------------------------------------------------------------------- */
 
 troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
                              trp_trouble_t *ret_trouble, struct cJSON **ret_json)

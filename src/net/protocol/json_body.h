@@ -13,6 +13,12 @@
 
 struct cJSON;
 
+/* Whether a text is one JSON value as RFC 8259 has it, within limits; if not, the trouble says why.
+ * cJSON alone would take memory for as many values as the text has (64 bytes for two bytes of it),
+ * recurse a thousand levels deep, let numbers such as 01 and anything behind the value pass, cut
+ * strings at a \u0000, and answer a lack of memory as it does bad text. */
+bool trp_json_scan(trp_view_t text, const trp_scan_limits_t *limits, trp_trouble_t *ret_trouble);
+
 /* EPROTOCOL: the trouble says why; ENOMEM. The caller frees the value with trp_json_free. */
 troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
                              trp_trouble_t *ret_trouble, struct cJSON **ret_json);

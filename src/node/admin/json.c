@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/json.h"
 #include "base/text.h"
 
 void trp_json_init(trp_json_t *json, trp_buf_t *out)
@@ -31,26 +32,6 @@ static void json_put(trp_json_t *json, const void *data, size_t size)
 static void json_put_string(trp_json_t *json, const char *text)
 {
     json_put(json, text, strlen(text));
-}
-
-/* The bytes up to the next one that must be escaped go in one piece. */
-static void json_put_escaped(trp_json_t *json, const char *text, size_t size)
-{
-    size_t from = 0;
-    json_put_string(json, "\"");
-    for (size_t i = 0; i < size; i++) {
-        unsigned char c = (unsigned char)text[i];
-        char escape[8];
-        if (c >= ' ' && c != '"' && c != '\\' && c != 127) {
-            continue;
-        }
-        json_put(json, text + from, i - from);
-        size_t len = trp_text_format(escape, sizeof(escape), "\\u%04x", c);
-        json_put(json, escape, len);
-        from = i + 1;
-    }
-    json_put(json, text + from, size - from);
-    json_put_string(json, "\"");
 }
 
 /* The comma and the key before a member; `suffix` goes behind the key. */
@@ -120,10 +101,11 @@ void trp_json_bytes(trp_json_t *json, const char *key, const void *data, size_t 
 {
     bool is_text = size == 0 || (memchr(data, '\0', size) == NULL && trp_text_is_utf8(data, size));
     json_put_key(json, key, is_text ? "" : "_hex");
-    if (is_text) {
-        json_put_escaped(json, size > 0 ? data : "", size);
-    } else {
+    if (!is_text) {
         json_put_hex(json, data, size);
+    } else if (json->error == TROUPE_OK) {
+        json->error =
+            trp_json_append_quoted(json->out, trp_view_make(data, size), TRP_JSON_ESCAPE_DEL);
     }
 }
 

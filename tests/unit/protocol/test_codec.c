@@ -13,7 +13,6 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "net/protocol/json_body.h"
-#include "net/protocol/json_scan.h"
 #include "net/protocol/msgpack_body.h"
 #include "support/check.h"
 

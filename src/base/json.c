@@ -1,19 +1,22 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* JSON's tokens, and values that nobody wants. */
+/* JSON's tokens, values that are skipped, and escapes. */
 
-#include "contract/json_token.h"
+#include "base/json.h"
 
 #include "base/attr.h"
 #include "base/bytes.h"
-#include "contract/float_text.h"
 
 #define JSON_EACH_BYTE UINT64_C(0x0101010101010101)
 
+/* The short escapes: the letter behind the backslash, and the byte that it stands for. */
+static const char json_escape_names[] = "\"\\/bfnrt";
+static const char json_escape_bytes[] = "\"\\/\b\f\n\r\t";
+
 /* ---- characters ------------------------------------------------------------------------------ */
 
-char trp_json_peek(trp_json_t *json)
+char trp_json_peek(trp_json_reader_t *json)
 {
     for (; json->at < json->end; json->at += 1) {
         const char c = *json->at;
@@ -24,14 +27,14 @@ char trp_json_peek(trp_json_t *json)
     return '\0';
 }
 
-bool trp_json_take(trp_json_t *json, char c)
+bool trp_json_take(trp_json_reader_t *json, char c)
 {
     bool is_there = trp_json_peek(json) == c && json->at < json->end;
     json->at += is_there ? 1 : 0;
     return is_there;
 }
 
-bool trp_json_take_word(trp_json_t *json, const char *word)
+bool trp_json_take_word(trp_json_reader_t *json, const char *word)
 {
     size_t size = strlen(word);
     (void)trp_json_peek(json);
@@ -64,14 +67,12 @@ static int32_t json_hex(const char *at, const char *end)
 
 /* The character of an escape behind its backslash, and how many bytes that has. -1: there is none.
  * Surrogates come in pairs only. */
-static TRP_NOINLINE int32_t json_escape(const char *at, const char *end, size_t *ret_size)
+static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, size_t *ret_size)
 {
-    static const char names[] = "\"\\/bfnrt";
-    static const char plain[] = "\"\\/\b\f\n\r\t";
-    const char *name = at < end && *at != '\0' ? strchr(names, *at) : NULL;
+    const char *name = at < end && *at != '\0' ? strchr(json_escape_names, *at) : NULL;
     *ret_size = 1;
     if (name != NULL) {
-        return plain[name - names];
+        return json_escape_bytes[name - json_escape_names];
     }
     if (end - at < 5 || *at != 'u') {
         return -1;
@@ -116,7 +117,7 @@ static const char *json_pass_plain(const char *at, const char *end)
     return at;
 }
 
-bool trp_json_take_string(trp_json_t *json, trp_json_string_t *ret_string)
+bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string)
 {
     if (!trp_json_take(json, '"')) {
         return false;
@@ -125,7 +126,7 @@ bool trp_json_take_string(trp_json_t *json, trp_json_string_t *ret_string)
     ret_string->has_escapes = false;
     while ((json->at = json_pass_plain(json->at, json->end)) < json->end && *json->at != '"') {
         size_t size = 0;
-        if (*json->at != '\\' || json_escape(json->at + 1, json->end, &size) < 0) {
+        if (*json->at != '\\' || json_read_escape(json->at + 1, json->end, &size) < 0) {
             return false;
         }
         ret_string->has_escapes = true;
@@ -162,7 +163,7 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
             out[written++] = *at++;
             continue;
         }
-        written += json_put(out + written, json_escape(at + 1, end, &size));
+        written += json_put(out + written, json_read_escape(at + 1, end, &size));
         at += 1 + size;
     }
     return written;
@@ -170,7 +171,7 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
 
 /* ---- other values ---------------------------------------------------------------------------- */
 
-bool trp_json_take_number(trp_json_t *json, troupe_text_t *ret_number)
+bool trp_json_take_number(trp_json_reader_t *json, troupe_text_t *ret_number)
 {
     (void)trp_json_peek(json);
     const char *from = json->at;
@@ -181,14 +182,55 @@ bool trp_json_take_number(trp_json_t *json, troupe_text_t *ret_number)
     return json->at > from;
 }
 
-static TRP_NOINLINE bool json_skip_real(trp_json_t *json)
+/* Passes that character, with no white space before it. */
+static bool json_pass(trp_json_reader_t *json, char c)
+{
+    bool is_there = json->at < json->end && *json->at == c;
+    json->at += is_there ? 1 : 0;
+    return is_there;
+}
+
+static bool json_pass_digits(trp_json_reader_t *json)
+{
+    const char *from = json->at;
+    while (json->at < json->end && *json->at >= '0' && *json->at <= '9') {
+        json->at += 1;
+    }
+    return json->at > from;
+}
+
+/* No plus, no leading zeros, and digits on both sides of the point. */
+bool trp_json_pass_number(trp_json_reader_t *json)
+{
+    (void)json_pass(json, '-');
+    if ((!json_pass(json, '0') && !json_pass_digits(json)) ||
+        (json_pass(json, '.') && !json_pass_digits(json))) {
+        return false;
+    }
+    if (!json_pass(json, 'e') && !json_pass(json, 'E')) {
+        return true;
+    }
+    (void)(json_pass(json, '+') || json_pass(json, '-'));
+    return json_pass_digits(json);
+}
+
+bool trp_json_is_number(const char *text, size_t size)
+{
+    if (size == 0 || size > TRP_JSON_NUMBER_SIZE_MAX) {
+        return false;
+    }
+    trp_json_reader_t json = {text, text + size};
+    return trp_json_pass_number(&json) && json.at == json.end;
+}
+
+static TRP_NOINLINE bool json_skip_real(trp_json_reader_t *json)
 {
     troupe_text_t number;
-    return trp_json_take_number(json, &number) && trp_float_text_check(number.data, number.size);
+    return trp_json_take_number(json, &number) && trp_json_is_number(number.data, number.size);
 }
 
 /* Most are some digits, with a comma or a bracket behind them. */
-static bool json_skip_number(trp_json_t *json)
+static bool json_skip_number(trp_json_reader_t *json)
 {
     const char *at = json->at;
     while (at < json->end && *at >= '0' && *at <= '9') {
@@ -196,7 +238,7 @@ static bool json_skip_number(trp_json_t *json)
     }
     const size_t size = (size_t)(at - json->at);
     const bool is_whole =
-        size == 1 || (size > 1 && size <= TRP_FLOAT_TEXT_DIGITS_MAX && *json->at != '0');
+        size == 1 || (size > 1 && size <= TRP_JSON_NUMBER_SIZE_MAX && *json->at != '0');
     if (!is_whole || at == json->end || (*at != ',' && *at != ']' && *at != '}')) {
         return json_skip_real(json);
     }
@@ -205,7 +247,7 @@ static bool json_skip_number(trp_json_t *json)
 }
 
 /* The members of an object or a list, behind the bracket. */
-static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_t *json, uint32_t depth,
+static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_reader_t *json, uint32_t depth,
                                                        bool is_object)
 {
     char close = is_object ? '}' : ']';
@@ -224,7 +266,7 @@ static TRP_NOINLINE TRP_FLATTEN bool json_skip_members(trp_json_t *json, uint32_
     return trp_json_take(json, close);
 }
 
-bool trp_json_skip(trp_json_t *json, uint32_t depth)
+bool trp_json_skip(trp_json_reader_t *json, uint32_t depth)
 {
     trp_json_string_t string;
     switch (trp_json_peek(json)) {
@@ -243,4 +285,56 @@ bool trp_json_skip(trp_json_t *json, uint32_t depth)
     default:
         return json_skip_number(json);
     }
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE size_t json_write_escape(char *out, char c, unsigned style)
+{
+    static const char digits[] = "0123456789abcdef";
+    const char *special = c != '\0' ? strchr(json_escape_bytes, c) : NULL;
+    out[0] = '\\';
+    if (special != NULL &&
+        (style & (c < ' ' ? TRP_JSON_SHORT_CONTROLS : TRP_JSON_SHORT_QUOTES)) != 0) {
+        out[1] = json_escape_names[special - json_escape_bytes];
+        return 2;
+    }
+    const char code[] = {'u', '0', '0', digits[(uint8_t)c >> 4], digits[(uint8_t)c & 15]};
+    memcpy(out + 1, code, sizeof(code));
+    return TRP_JSON_ESCAPE_SIZE_MAX;
+}
+
+size_t trp_json_escape(char *out, char c, unsigned style)
+{
+    if (TRP_UNLIKELY((uint8_t)c < ' ' || c == '"' || c == '\\' ||
+                     (c == 0x7f && (style & TRP_JSON_ESCAPE_DEL) != 0))) {
+        return json_write_escape(out, c, style);
+    }
+    out[0] = c;
+    return 1;
+}
+
+TRP_FLATTEN size_t trp_json_quote(char *out, trp_view_t text, unsigned style)
+{
+    char *at = out;
+    *at++ = '"';
+    for (size_t i = 0; i < text.size; i++) {
+        at += trp_json_escape(at, (char)text.data[i], style);
+    }
+    *at++ = '"';
+    return (size_t)(at - out);
+}
+
+TRP_FLATTEN troupe_err_t trp_json_append_quoted(trp_buf_t *out, trp_view_t text, unsigned style)
+{
+    char escaped[TRP_JSON_ESCAPE_SIZE_MAX];
+    size_t size = 2;
+    for (size_t i = 0; i < text.size; i++) {
+        size += trp_json_escape(escaped, (char)text.data[i], style);
+    }
+    troupe_err_t err = trp_buf_reserve(out, size);
+    if (err == TROUPE_OK) {
+        out->size += trp_json_quote((char *)out->data + out->size, text, style);
+    }
+    return err;
 }
