@@ -60,8 +60,8 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
         return err;
     }
     node->base.runtime->node = &node->base;
-    node->threads = trp_config_arena_take(&node->settings.store, node->base.runtime->len,
-                                          sizeof(*node->threads));
+    node->threads =
+        trp_arena_take(&node->settings.store, node->base.runtime->len, sizeof(*node->threads));
     const trp_runtime_hook_t hook = {node, node_note_thread, node_forget_thread};
     return node->threads != NULL ? trp_runtime_add_hook(node->base.runtime, &hook) : TROUPE_ENOMEM;
 }

@@ -13,10 +13,10 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    trp_config_arena_t store;
+    trp_arena_t store;
     trp_admin_request_t request;
     char problem[TRP_ADMIN_PROBLEM_SIZE];
-    trp_config_arena_init(&store);
+    trp_arena_init(&store);
     troupe_err_t err = trp_admin_request_parse(data, size, &store, &request, problem);
     /* A refusal says why, and only a refusal does. */
     if ((err == TROUPE_EPROTOCOL) != (problem[0] != '\0')) {
@@ -25,6 +25,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (err == TROUPE_OK && trp_admin_op_name(request.op) == NULL) {
         abort();
     }
-    trp_config_arena_fini(&store);
+    trp_arena_fini(&store);
     return 0;
 }

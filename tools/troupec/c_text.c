@@ -9,13 +9,13 @@
 
 #define C_WIDTH 100u
 
-const char *trc_c_name(trc_arena_t *arena, const trc_declaration_t *declaration)
+const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     return trc_arena_format(arena, "%s_%s", declaration->contract->name.text,
                             declaration->name.text);
 }
 
-const char *trc_c_upper(trc_arena_t *arena, const char *name)
+const char *trc_c_upper(trp_arena_t *arena, const char *name)
 {
     char *upper = trc_arena_text(arena, name, strlen(name));
     for (char *at = upper; *at != '\0'; at++) {
@@ -24,7 +24,7 @@ const char *trc_c_upper(trc_arena_t *arena, const char *name)
     return upper;
 }
 
-const char *trc_c_type(trc_arena_t *arena, const trc_type_t *type)
+const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type)
 {
     if (type->path.target != NULL) {
         return trc_arena_format(arena, "%s_t", trc_c_name(arena, type->path.target));

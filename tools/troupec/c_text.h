@@ -13,12 +13,12 @@
 #include "out.h"
 
 /* "bank_account" */
-const char *trc_c_name(trc_arena_t *arena, const trc_declaration_t *declaration);
+const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration);
 /* "BANK_ACCOUNT" for that. */
-const char *trc_c_upper(trc_arena_t *arena, const char *name);
+const char *trc_c_upper(trp_arena_t *arena, const char *name);
 
 /* Of a built-in type or an enum "uint64_t", "bank_currency_t"; of a message "bank_account_t". */
-const char *trc_c_type(trc_arena_t *arena, const trc_type_t *type);
+const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type);
 
 /* A comment of these lines at an indentation; nothing for NULL. `note` (NULL: none) is added to it. */
 void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note);

@@ -17,7 +17,7 @@ typedef struct generated_name {
 } generated_name_t;
 
 typedef struct generated {
-    trc_arena_t *arena;
+    trp_arena_t *arena;
     generated_name_t *names;
     size_t len;
     size_t capacity;
@@ -66,7 +66,7 @@ static void generated_add_all(generated_t *generated, trc_place_t place, const c
 static void generated_add_members(generated_t *generated, const char *prefix,
                                   const trc_declaration_t *declaration)
 {
-    trc_arena_t *arena = generated->arena;
+    trp_arena_t *arena = generated->arena;
     const trc_member_t *member = declaration->members;
     for (; member != NULL; member = member->next) {
         const char *name = trc_arena_format(arena, "%s_%s", prefix, member->name.text);
@@ -163,7 +163,7 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
 void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
 {
     /* What is gathered is of no use afterwards. */
-    trc_arena_t scratch = TRC_ARENA_INIT;
+    trp_arena_t scratch = TRP_ARENA_INIT;
     generated_t generated = {.arena = &scratch};
     for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
         if (at->is_whole || at == contract) {
@@ -174,7 +174,7 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
         qsort(generated.names, generated.len, sizeof(generated_name_t), generated_compare);
     }
     generated_check_names(session, contract, &generated);
-    trc_arena_fini(&scratch);
+    trp_arena_fini(&scratch);
     const trc_declaration_t *message = contract->declarations;
     for (; message != NULL; message = message->next) {
         if (trc_declaration_has_fields(message)) {

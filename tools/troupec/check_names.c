@@ -57,7 +57,7 @@ static bool names_is_snake(const char *name)
 }
 
 /* "noFunds" and "No__Funds" become "no_funds". Empty when no letter is left to begin with. */
-static const char *names_to_snake(trc_arena_t *arena, const char *name)
+static const char *names_to_snake(trp_arena_t *arena, const char *name)
 {
     char *snake = trc_arena_take(arena, 2 * strlen(name) + 1);
     size_t size = 0;

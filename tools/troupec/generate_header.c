@@ -18,7 +18,7 @@ static bool header_has(const trc_contract_t *contract, trc_declaration_kind_t ki
 
 static void header_enum(trc_generator_t *generator, const trc_declaration_t *choices)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(arena, choices);
     const char *upper = trc_c_upper(arena, name);

@@ -23,7 +23,7 @@
 static const char *message_entry_name(trc_generator_t *generator, const trc_declaration_t *message,
                                       const trc_member_t *field)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     return trc_arena_format(arena, "%s_%s_entry", trc_c_name(arena, message), field->name.text);
 }
 
@@ -31,7 +31,7 @@ static const char *message_entry_name(trc_generator_t *generator, const trc_decl
 static const char *message_element(trc_generator_t *generator, const trc_declaration_t *message,
                                    const trc_member_t *field)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
     if (type->form == TRC_FORM_MAP) {
         return trc_arena_format(arena, "struct %s", message_entry_name(generator, message, field));
@@ -45,7 +45,7 @@ static const char *message_element(trc_generator_t *generator, const trc_declara
 /* "At most 100 bytes.", or what else the type doesn't say by itself. */
 static const char *message_note(trc_generator_t *generator, const trc_type_t *type)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *plain = type->form == TRC_FORM_OPTIONAL ? type->inner : type;
     if (type->form == TRC_FORM_OPTIONAL && plain->value == TROUPE_VALUE_MESSAGE) {
         return "NULL: none.";
@@ -85,7 +85,7 @@ static void message_member(trc_generator_t *generator, const trc_declaration_t *
 /* What stands for nothing in a member of that type. */
 static const char *message_blank(trc_generator_t *generator, const trc_type_t *type)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     switch (type->value) {
     case TROUPE_VALUE_BOOL:
         return "false";
@@ -105,14 +105,14 @@ static const char *message_blank(trc_generator_t *generator, const trc_type_t *t
 }
 
 /* A number as the contract has it: with a point or an exponent it is one of C, too. */
-static const char *message_float(trc_arena_t *arena, const trc_constant_t *preset, bool is_short)
+static const char *message_float(trp_arena_t *arena, const trc_constant_t *preset, bool is_short)
 {
     bool is_whole = strpbrk(preset->text, ".eE") == NULL;
     return trc_arena_format(arena, "%s%s%s", preset->text, is_whole ? ".0" : "",
                             is_short ? "f" : "");
 }
 
-static const char *message_text(trc_arena_t *arena, const trc_constant_t *preset)
+static const char *message_text(trp_arena_t *arena, const trc_constant_t *preset)
 {
     trc_out_t literal;
     trc_out_init(&literal);
@@ -125,7 +125,7 @@ static const char *message_text(trc_arena_t *arena, const trc_constant_t *preset
 
 static const char *message_preset(trc_generator_t *generator, const trc_member_t *field)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
     const trc_constant_t *preset = field->preset;
     if (type->value == TROUPE_VALUE_BOOL) {
@@ -204,7 +204,7 @@ static void message_macro_values(trc_out_t *out, const char *const *values, size
 
 static void message_init(trc_generator_t *generator, const trc_declaration_t *message)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *values[2 * TRC_FIELDS_MAX] = {"0"};
     size_t len = 0;
@@ -245,7 +245,7 @@ void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *m
 
 void trc_generate_entries(trc_generator_t *generator, const trc_declaration_t *message)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     for (const trc_member_t *field = message->members; field != NULL; field = field->next) {
         if (field->type->form != TRC_FORM_MAP) {
             continue;

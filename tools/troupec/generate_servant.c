@@ -25,7 +25,7 @@ static int servant_compare_errors(const void *a, const void *b)
 static size_t servant_errors(trc_generator_t *generator, const char *name,
                              const trc_member_t *method)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_declaration_t *errors[TRC_RAISED_MAX + 1];
     size_t len = 0;
     for (const trc_raised_t *at = method->method->raised; at != NULL; at = at->next) {
@@ -46,7 +46,7 @@ static size_t servant_errors(trc_generator_t *generator, const char *name,
 }
 
 /* "TROUPE_METHOD_ONEWAY | TROUPE_METHOD_IDEMPOTENT"; NULL for none. */
-static const char *servant_flags(trc_arena_t *arena, const trc_method_t *method)
+static const char *servant_flags(trp_arena_t *arena, const trc_method_t *method)
 {
     const char *flags = method->is_oneway ? "TROUPE_METHOD_ONEWAY" : NULL;
     if (method->is_stream) {
@@ -61,7 +61,7 @@ static const char *servant_flags(trc_arena_t *arena, const trc_method_t *method)
 
 static void servant_layout(trc_generator_t *generator, const char *name, const trc_path_t *path)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     if (path != NULL) {
         trc_generate_entry(generator, 8, name,
                            trc_arena_format(arena, "&%s_layout", trc_c_name(arena, path->target)));
@@ -71,7 +71,7 @@ static void servant_layout(trc_generator_t *generator, const char *name, const t
 static void servant_method(trc_generator_t *generator, const char *name, const trc_member_t *member,
                            size_t errors_len)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_method_t *method = member->method;
     const char *flags = servant_flags(arena, method);
     trc_out_put(generator->out, "    {\n");
@@ -129,7 +129,7 @@ static void servant_description(trc_generator_t *generator, const char *name,
 static void servant_service(trc_generator_t *generator, const char *name,
                             const trc_declaration_t *service)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_description_t description = trc_layout_describe(generator->session, service);
     servant_description(generator, name, &description);
     trc_out_format(generator->out,
@@ -158,7 +158,7 @@ static void servant_service(trc_generator_t *generator, const char *name,
 static void servant_function(trc_generator_t *generator, const char *name,
                              const trc_member_t *method)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *const parameters[] = {"troupe_actor_t *self", "void *state", "troupe_call_t *call",
                                       "const void *request"};
@@ -181,7 +181,7 @@ static void servant_function(trc_generator_t *generator, const char *name,
 static void servant_functions(trc_generator_t *generator, const char *name,
                               const trc_member_t *const *methods, size_t len)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const char **names = trc_arena_take(arena, (len + 1) * sizeof(*names));
     for (size_t i = 0; i < len; i++) {
         servant_function(generator, name, methods[i]);
@@ -197,7 +197,7 @@ static void servant_functions(trc_generator_t *generator, const char *name,
 
 void trc_generate_servant_head(trc_generator_t *generator, const char *name, const char *tail)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const char *const parameters[] = {trc_arena_format(arena, "const %s_methods_t *methods", name),
                                       "const troupe_behavior_t *behavior"};
     const trc_signature_t signature = {
@@ -221,7 +221,7 @@ static void servant_make(trc_generator_t *generator, const char *name, bool has_
 
 void trc_generate_servant(trc_generator_t *generator, const trc_declaration_t *service)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(arena, service);
     size_t len = 0;

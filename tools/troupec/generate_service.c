@@ -24,7 +24,7 @@ static void service_add(service_parameters_t *parameters, const char *item)
 static const char *service_pointer(trc_generator_t *generator, const trc_path_t *path,
                                    const char *name)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     return trc_arena_format(arena, "const %s_t *%s", trc_c_name(arena, path->target), name);
 }
 
@@ -43,7 +43,7 @@ static void service_function(trc_generator_t *generator, const char *type, const
 
 void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *error)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const char *name = trc_c_name(arena, error);
     service_parameters_t raise = {
         {"troupe_call_t *call", trc_arena_format(arena, "const %s_t *data", name)}, 2};
@@ -74,7 +74,7 @@ void trc_generate_error(trc_generator_t *generator, const trc_declaration_t *err
 static void service_methods(trc_generator_t *generator, const trc_declaration_t *service,
                             const char *name)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     trc_out_put(out, "\n");
     trc_c_comment(out, 0, "What serves it. A method that is NULL is none to callers.", NULL);
@@ -112,7 +112,7 @@ static void service_call(trc_generator_t *generator, const service_call_t *call,
                          const service_parameters_t *first, const service_parameters_t *last,
                          const char *suffix, const char *end)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     service_parameters_t parameters = *first;
     bool has_input = call->method->input != NULL;
     service_add(&parameters, "troupe_proxy_t *proxy");
@@ -157,7 +157,7 @@ static void service_calls(trc_generator_t *generator, const service_call_t *call
 /* The reply on both sides. */
 static void service_reply(trc_generator_t *generator, const service_call_t *call)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_path_t *output = call->method->output;
     service_parameters_t result = {{"const troupe_result_t *result"}, 1};
     service_parameters_t reply = {
@@ -175,7 +175,7 @@ static void service_reply(trc_generator_t *generator, const service_call_t *call
 }
 
 /* "Raises no_funds, closed." */
-static const char *service_note(trc_arena_t *arena, const trc_method_t *method)
+static const char *service_note(trp_arena_t *arena, const trc_method_t *method)
 {
     const char *note = NULL;
     for (const trc_raised_t *raised = method->raised; raised != NULL; raised = raised->next) {
@@ -187,7 +187,7 @@ static const char *service_note(trc_arena_t *arena, const trc_method_t *method)
 
 void trc_generate_service(trc_generator_t *generator, const trc_declaration_t *service)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     size_t len = 0;
     const char *name = trc_c_name(arena, service);

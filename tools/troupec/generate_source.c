@@ -34,7 +34,7 @@ static void source_number(trc_generator_t *generator, size_t indent, const char 
 
 void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *declaration)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     size_t len = 0;
     const trc_member_t **reserved = trc_members_sorted(arena, declaration->reserved, &len);
     if (len == 0) {
@@ -52,7 +52,7 @@ void trc_generate_reserved(trc_generator_t *generator, const trc_declaration_t *
 
 void trc_generate_history_entries(trc_generator_t *generator, const trc_declaration_t *declaration)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     size_t len = 0;
     (void)trc_members_sorted(arena, declaration->reserved, &len);
     if (len > 0) {
@@ -69,7 +69,7 @@ void trc_generate_history_entries(trc_generator_t *generator, const trc_declarat
 
 static void source_enum(trc_generator_t *generator, const trc_declaration_t *choices)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(arena, choices);
     size_t len = 0;
@@ -98,7 +98,7 @@ static void source_enum(trc_generator_t *generator, const trc_declaration_t *cho
 static void source_type(trc_generator_t *generator, size_t indent, const char *prefix,
                         const trc_type_t *type)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const char *value = trc_arena_format(arena, "TROUPE_VALUE_%s",
                                          type->value == TROUPE_VALUE_ENUM ? "ENUM"
                                          : type->value == TROUPE_VALUE_MESSAGE
@@ -118,7 +118,7 @@ static void source_type(trc_generator_t *generator, size_t indent, const char *p
     }
 }
 
-static const char *source_offset(trc_arena_t *arena, const char *name, const char *prefix,
+static const char *source_offset(trp_arena_t *arena, const char *name, const char *prefix,
                                  const char *member, const char *suffix)
 {
     return trc_arena_format(arena, "offsetof(%s_t, %s%s%s)", name, prefix, member, suffix);
@@ -127,7 +127,7 @@ static const char *source_offset(trc_arena_t *arena, const char *name, const cha
 /* What lists and maps have besides. */
 static void source_elements(trc_generator_t *generator, const char *name, const trc_member_t *field)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
     const char *element = trc_c_type(arena, type->inner);
     if (type->form == TRC_FORM_MAP) {
@@ -149,7 +149,7 @@ static void source_elements(trc_generator_t *generator, const char *name, const 
 static void source_field(trc_generator_t *generator, const char *name, const trc_member_t *field)
 {
     static const char *const forms[] = {"PLAIN", "OPTIONAL", "LIST", "MAP"};
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     const trc_type_t *type = field->type;
     const trc_type_t *plain = type->inner != NULL ? type->inner : type;
     trc_out_put(generator->out, "    {\n");
@@ -205,7 +205,7 @@ static void source_fields(trc_generator_t *generator, const char *name,
 
 static void source_message(trc_generator_t *generator, const trc_declaration_t *message)
 {
-    trc_arena_t *arena = &generator->session->arena;
+    trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
     const char *name = trc_c_name(arena, message);
     source_keys(generator, name, message);

@@ -15,13 +15,13 @@
 
 #define LAYOUT_ALIGN 8u
 
-static const char *layout_name(trc_arena_t *arena, const trc_declaration_t *declaration)
+static const char *layout_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     return trc_arena_format(arena, "%s.%s", declaration->contract->name.text,
                             declaration->name.text);
 }
 
-static const uint16_t *layout_reserved(trc_arena_t *arena, const trc_declaration_t *declaration,
+static const uint16_t *layout_reserved(trp_arena_t *arena, const trc_declaration_t *declaration,
                                        uint32_t *ret_len)
 {
     size_t len = 0;
@@ -36,7 +36,7 @@ static const uint16_t *layout_reserved(trc_arena_t *arena, const trc_declaration
 
 /* ---- enums ------------------------------------------------------------------------------------- */
 
-static void layout_fill_enum(trc_arena_t *arena, const trc_declaration_t *declaration)
+static void layout_fill_enum(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     size_t len = 0;
     troupe_layout_enum_t *choices = declaration->choices;
@@ -82,7 +82,7 @@ static uint32_t layout_take(troupe_layout_t *layout, uint32_t size)
     return offset;
 }
 
-static void layout_fill_field(trc_arena_t *arena, troupe_layout_t *message,
+static void layout_fill_field(trp_arena_t *arena, troupe_layout_t *message,
                               const trc_member_t *member, troupe_layout_field_t *field)
 {
     const trc_type_t *type = member->type;
@@ -145,7 +145,7 @@ static void layout_set_preset(const trc_constant_t *preset, troupe_value_t value
     }
 }
 
-static void layout_fill_defaults(trc_arena_t *arena, troupe_layout_t *message,
+static void layout_fill_defaults(trp_arena_t *arena, troupe_layout_t *message,
                                  const trc_member_t *const *members)
 {
     char *defaults = trc_arena_take(arena, message->size);
@@ -164,7 +164,7 @@ static void layout_fill_defaults(trc_arena_t *arena, troupe_layout_t *message,
 /* ---- messages ---------------------------------------------------------------------------------- */
 
 /* Behind the messages that it holds by value, whose sizes it needs: TRC_NESTING_MAX levels at most. */
-static void layout_fill_message(trc_arena_t *arena, const trc_declaration_t *declaration)
+static void layout_fill_message(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
     troupe_layout_t *message = declaration->layout;
     size_t len = 0;
@@ -200,7 +200,7 @@ static int layout_compare_errors(const void *a, const void *b)
     return x->error_number < y->error_number ? -1 : 1;
 }
 
-static void layout_fill_errors(trc_arena_t *arena, const trc_method_t *from,
+static void layout_fill_errors(trp_arena_t *arena, const trc_method_t *from,
                                troupe_method_t *method)
 {
     const troupe_layout_t **errors = trc_arena_take(arena, (TRC_RAISED_MAX + 1) * sizeof(*errors));
@@ -213,7 +213,7 @@ static void layout_fill_errors(trc_arena_t *arena, const trc_method_t *from,
     }
 }
 
-static void layout_fill_method(trc_arena_t *arena, const trc_member_t *member,
+static void layout_fill_method(trp_arena_t *arena, const trc_member_t *member,
                                troupe_method_t *method)
 {
     const trc_method_t *from = member->method;
@@ -229,7 +229,7 @@ static void layout_fill_method(trc_arena_t *arena, const trc_member_t *member,
     layout_fill_errors(arena, from, method);
 }
 
-static troupe_service_t *layout_make_service(trc_arena_t *arena,
+static troupe_service_t *layout_make_service(trp_arena_t *arena,
                                              const trc_declaration_t *declaration)
 {
     size_t len = 0;
@@ -249,7 +249,7 @@ static troupe_service_t *layout_make_service(trc_arena_t *arena,
 
 /* ---- the whole --------------------------------------------------------------------------------- */
 
-static void layout_make_places(trc_arena_t *arena, const trc_contract_t *contract)
+static void layout_make_places(trp_arena_t *arena, const trc_contract_t *contract)
 {
     trc_declaration_t *at = contract->declarations;
     for (; at != NULL; at = at->next) {
@@ -261,7 +261,7 @@ static void layout_make_places(trc_arena_t *arena, const trc_contract_t *contrac
     }
 }
 
-static void layout_fill(trc_arena_t *arena, const trc_contract_t *contract)
+static void layout_fill(trp_arena_t *arena, const trc_contract_t *contract)
 {
     const trc_declaration_t *at = contract->declarations;
     for (; at != NULL; at = at->next) {
@@ -273,7 +273,7 @@ static void layout_fill(trc_arena_t *arena, const trc_contract_t *contract)
     }
 }
 
-static const troupe_contract_t *layout_make_contract(trc_arena_t *arena,
+static const troupe_contract_t *layout_make_contract(trp_arena_t *arena,
                                                      const trc_contract_t *contract)
 {
     troupe_contract_t *made = trc_arena_take(arena, sizeof(*made));
@@ -298,7 +298,7 @@ static const troupe_contract_t *layout_make_contract(trc_arena_t *arena,
 
 const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contract_t *contract)
 {
-    trc_arena_t *arena = &session->arena;
+    trp_arena_t *arena = &session->arena;
     for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
         layout_make_places(arena, at);
     }

@@ -18,12 +18,13 @@
 void trc_session_init(trc_session_t *session)
 {
     memset(session, 0, sizeof(*session));
+    trp_arena_init(&session->arena);
     session->report.arena = &session->arena;
 }
 
 void trc_session_fini(trc_session_t *session)
 {
-    trc_arena_fini(&session->arena);
+    trp_arena_fini(&session->arena);
 }
 
 _Noreturn void trc_session_die(const char *why)

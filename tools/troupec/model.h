@@ -187,7 +187,7 @@ static inline uint32_t trc_declaration_limit(const trc_declaration_t *declaratio
 }
 
 /* The members (or reserved ones) by their numbers, in the arena. */
-const trc_member_t **trc_members_sorted(trc_arena_t *arena, const trc_member_t *members,
+const trc_member_t **trc_members_sorted(trp_arena_t *arena, const trc_member_t *members,
                                         size_t *ret_len);
 
 #endif

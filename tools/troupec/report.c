@@ -14,10 +14,10 @@
 #define REPORT_BEFORE_MAX 80
 #define REPORT_LINE_MAX 120
 
-static const char *report_format(trc_arena_t *arena, const char *format, va_list args)
+static const char *report_format(trp_arena_t *arena, const char *format, va_list args)
     __attribute__((format(printf, 2, 0)));
 
-static const char *report_format(trc_arena_t *arena, const char *format, va_list args)
+static const char *report_format(trp_arena_t *arena, const char *format, va_list args)
 {
     char text[1024];
     int size = vsnprintf(text, sizeof(text), format, args);

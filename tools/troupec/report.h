@@ -34,7 +34,7 @@ typedef struct trc_error {
 } trc_error_t;
 
 typedef struct trc_report {
-    trc_arena_t *arena;
+    trp_arena_t *arena;
     trc_error_t errors[TRC_ERRORS_MAX];
     size_t len; /* Of all errors, also of those for which there was no room. */
 } trc_report_t;

@@ -25,7 +25,7 @@
 #define TRC_FOLDERS_MAX 16u /* In which imports are looked for. */
 
 typedef struct trc_session {
-    trc_arena_t arena;
+    trp_arena_t arena;
     trc_report_t report;
     trc_contract_t *contracts;
     size_t contracts_len;

@@ -10,7 +10,7 @@
 #include "base/assert.h"
 #include "base/text.h"
 
-trc_source_t *trc_source_make(trc_arena_t *arena, const char *path, const char *text, size_t size)
+trc_source_t *trc_source_make(trp_arena_t *arena, const char *path, const char *text, size_t size)
 {
     TRP_ASSERT(size <= TRC_SOURCE_SIZE_MAX);
     trc_source_t *source = trc_arena_take(arena, sizeof(*source));
@@ -24,10 +24,10 @@ trc_source_t *trc_source_make(trc_arena_t *arena, const char *path, const char *
 }
 
 /* One byte more than is allowed is read, so that too much is noticed. */
-static trc_source_t *source_read_stream(trc_arena_t *arena, const char *path, FILE *stream,
+static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FILE *stream,
                                         const char **ret_reason)
 {
-    trc_arena_t scratch = TRC_ARENA_INIT;
+    trp_arena_t scratch = TRP_ARENA_INIT;
     char *text = trc_arena_take(&scratch, TRC_SOURCE_SIZE_MAX + 1);
     errno = 0;
     size_t size = fread(text, 1, TRC_SOURCE_SIZE_MAX + 1, stream);
@@ -39,11 +39,11 @@ static trc_source_t *source_read_stream(trc_arena_t *arena, const char *path, FI
     } else {
         source = trc_source_make(arena, path, text, size);
     }
-    trc_arena_fini(&scratch);
+    trp_arena_fini(&scratch);
     return source;
 }
 
-trc_source_t *trc_source_read(trc_arena_t *arena, const char *path, const char **ret_reason)
+trc_source_t *trc_source_read(trp_arena_t *arena, const char *path, const char **ret_reason)
 {
     if (strcmp(path, "-") == 0) {
         return source_read_stream(arena, "standard input", stdin, ret_reason);

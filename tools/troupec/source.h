@@ -40,10 +40,10 @@ typedef struct trc_position {
 } trc_position_t;
 
 /* A source of a copy of these bytes, which are at most TRC_SOURCE_SIZE_MAX. */
-trc_source_t *trc_source_make(trc_arena_t *arena, const char *path, const char *text, size_t size);
+trc_source_t *trc_source_make(trp_arena_t *arena, const char *path, const char *text, size_t size);
 
 /* Reads a file; "-" is the standard input. NULL when that fails, and `ret_reason` says why. */
-trc_source_t *trc_source_read(trc_arena_t *arena, const char *path, const char **ret_reason);
+trc_source_t *trc_source_read(trp_arena_t *arena, const char *path, const char **ret_reason);
 
 /* Its path without folders: "bank.troupe". */
 const char *trc_source_name(const trc_source_t *source);

@@ -20,8 +20,8 @@
 #include <troupe/error.h>
 #include <troupe/node.h>
 
+#include "base/arena.h"
 #include "base/view.h"
-#include "node/config/arena.h"
 
 /* X(OP, name, fields that must be there) */
 #define TRP_ADMIN_OP_TABLE(X)                                                                      \
@@ -91,7 +91,7 @@ typedef struct trp_admin_request {
 const char *trp_admin_op_name(trp_admin_op_t op);
 
 /* EPROTOCOL: `ret_problem` says why; ENOMEM. */
-troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_config_arena_t *store,
+troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *store,
                                      trp_admin_request_t *ret_request,
                                      char ret_problem[TRP_ADMIN_PROBLEM_SIZE]);
 

@@ -261,7 +261,7 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
 
 static troupe_err_t session_serve(trp_admin_session_t *session)
 {
-    trp_config_arena_t store;
+    trp_arena_t store;
     trp_admin_request_t request;
     char problem[TRP_ADMIN_PROBLEM_SIZE];
     troupe_err_t err = trp_admin_frame_read(session->fd, session->stop_fd,
@@ -269,7 +269,7 @@ static troupe_err_t session_serve(trp_admin_session_t *session)
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_config_arena_init(&store);
+    trp_arena_init(&store);
     err = trp_admin_request_parse(session->in.data, session->in.size, &store, &request, problem);
     if (err == TROUPE_OK) {
         TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
@@ -278,7 +278,7 @@ static troupe_err_t session_serve(trp_admin_session_t *session)
     } else {
         err = trp_admin_refuse(session, err, problem[0] != '\0' ? problem : NULL);
     }
-    trp_config_arena_fini(&store);
+    trp_arena_fini(&store);
     return err;
 }
 

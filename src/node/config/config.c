@@ -182,10 +182,10 @@ troupe_err_t troupe_config_create(troupe_config_t **ret_config)
         return TROUPE_ENOMEM;
     }
     config->values.node.size = sizeof(config->values.node);
-    trp_config_arena_init(&config->store);
+    trp_arena_init(&config->store);
     trp_buf_init(&config->errors, TRP_CONFIG_PROBLEMS_SIZE_MAX);
     trp_buf_init(&config->warnings, TRP_CONFIG_PROBLEMS_SIZE_MAX);
-    config->marks = trp_config_arena_take(&config->store, trp_option_len(), sizeof(*config->marks));
+    config->marks = trp_arena_take(&config->store, trp_option_len(), sizeof(*config->marks));
     if (config->marks == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -205,7 +205,7 @@ void troupe_config_destroy(troupe_config_t **config)
     }
     trp_buf_fini(&(*config)->errors);
     trp_buf_fini(&(*config)->warnings);
-    trp_config_arena_fini(&(*config)->store);
+    trp_arena_fini(&(*config)->store);
     trp_free(*config);
     *config = NULL;
 }

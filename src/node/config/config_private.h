@@ -11,9 +11,9 @@
 
 #include <troupe/config.h>
 
+#include "base/arena.h"
 #include "base/attr.h"
 #include "base/buf.h"
-#include "node/config/arena.h"
 #include "node/config/option.h"
 
 #define TRP_CONFIG_PROBLEMS_MAX 32 /* Lines of errors that are gathered; then it's enough. */
@@ -29,7 +29,7 @@ typedef struct trp_config_mark {
 
 struct troupe_config {
     trp_option_values_t values;
-    trp_config_arena_t store;
+    trp_arena_t store;
     trp_config_mark_t *marks; /* One an option, in the table's order. In the store. */
     uint32_t reading;         /* File loads so far. */
     size_t problems_len;

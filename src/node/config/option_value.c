@@ -19,7 +19,7 @@
 /* One assignment on its way. */
 typedef struct option_job {
     const trp_option_t *option;
-    trp_config_arena_t *store;
+    trp_arena_t *store;
     void *field;
     char *problem;
 } option_job_t;
@@ -180,7 +180,7 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
             return err;
         }
     }
-    char *kept = trp_config_arena_keep(job->store, value, strlen(value));
+    char *kept = trp_arena_keep(job->store, value, strlen(value));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -217,13 +217,13 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
     }
     const char **kept = NULL;
     if (len > 0) {
-        kept = trp_config_arena_take(job->store, len, sizeof(*kept));
+        kept = trp_arena_take(job->store, len, sizeof(*kept));
         if (kept == NULL) {
             return TROUPE_ENOMEM;
         }
     }
     for (size_t i = 0; i < len; i++) {
-        kept[i] = trp_config_arena_keep(job->store, items[i], strlen(items[i]));
+        kept[i] = trp_arena_keep(job->store, items[i], strlen(items[i]));
         if (kept[i] == NULL) {
             return TROUPE_ENOMEM;
         }
@@ -259,7 +259,7 @@ static troupe_err_t option_set_scalar(const option_job_t *job, const char *value
 }
 
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
-                               trp_config_arena_t *store, const char *const *items, size_t len,
+                               trp_arena_t *store, const char *const *items, size_t len,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);
@@ -296,7 +296,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
 
 /* Numbers go through their text, so that the same rules hold as in a file. */
 static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_option_values_t *from,
-                                        trp_option_values_t *to, trp_config_arena_t *store,
+                                        trp_option_values_t *to, trp_arena_t *store,
                                         char *ret_problem)
 {
     char shown[TRP_OPTION_KEY_SIZE_MAX];
@@ -311,7 +311,7 @@ static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_op
 }
 
 troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from,
-                              trp_option_values_t *to, trp_config_arena_t *store,
+                              trp_option_values_t *to, trp_arena_t *store,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);

@@ -76,7 +76,7 @@ static const client_setting_t *setting_find(const char *name)
 /* What the file's functions work at. */
 typedef struct clients_job {
     const troupe_string_list_t *pairs;
-    trp_config_arena_t *store;
+    trp_arena_t *store;
     trp_clients_t clients;
     char *problem;
 } clients_job_t;
@@ -128,8 +128,8 @@ static const char *setting_reach_text(client_reach_t reach)
 }
 
 /* The first line of a file that nobody else can read. */
-static troupe_err_t client_read_token(trp_config_arena_t *store, const char *path,
-                                      const char **ret_token, const char **ret_problem)
+static troupe_err_t client_read_token(trp_arena_t *store, const char *path, const char **ret_token,
+                                      const char **ret_problem)
 {
     char *text = NULL;
     size_t size = 0;
@@ -144,14 +144,14 @@ static troupe_err_t client_read_token(trp_config_arena_t *store, const char *pat
     *ret_problem = "there is no token in the file, or one beyond 3,072 bytes";
     err = TROUPE_ECONFIG;
     if (line != NULL) {
-        *ret_token = trp_config_arena_keep(store, line, strlen(line));
+        *ret_token = trp_arena_keep(store, line, strlen(line));
         err = *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     }
     trp_free(text);
     return err;
 }
 
-static troupe_err_t client_set(trp_config_arena_t *store, const client_setting_t *setting,
+static troupe_err_t client_set(trp_arena_t *store, const client_setting_t *setting,
                                const char *value, trp_client_t *client, const char **ret_problem)
 {
     char *field = (char *)client + setting->offset;
@@ -178,12 +178,12 @@ static troupe_err_t client_set(trp_config_arena_t *store, const client_setting_t
 /* ---- services ---------------------------------------------------------------------------------- */
 
 /* Cuts "name=value"; the name is kept. NULL without memory. */
-static char *clients_name(trp_config_arena_t *store, const char *pair, const char **ret_value)
+static char *clients_name(trp_arena_t *store, const char *pair, const char **ret_value)
 {
     const char *equals = strchr(pair, '=');
     TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
     *ret_value = equals + 1;
-    return trp_config_arena_keep(store, pair, (size_t)(equals - pair));
+    return trp_arena_keep(store, pair, (size_t)(equals - pair));
 }
 
 /* Whether the map has that name, of `size` bytes. */
@@ -288,10 +288,10 @@ static troupe_err_t clients_check(const clients_job_t *job)
     return TROUPE_OK;
 }
 
-troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_config_arena_t *store,
+troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *store,
                               trp_clients_t *ret_clients, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    trp_client_t *items = trp_config_arena_take(store, pairs->len + 1, sizeof(*items));
+    trp_client_t *items = trp_arena_take(store, pairs->len + 1, sizeof(*items));
     clients_job_t job = {pairs, store, {items, 0}, ret_problem};
     if (items == NULL) {
         return TROUPE_ENOMEM;

@@ -10,7 +10,7 @@
 
 #include <troupe/node.h>
 
-#include "node/config/arena.h"
+#include "base/arena.h"
 #include "node/config/option.h"
 #include "rpc/client/config.h"
 
@@ -20,7 +20,7 @@ typedef struct trp_clients {
 } trp_clients_t;
 
 /* Takes the map apart, and reads the files with tokens. ECONFIG: `ret_problem` says why, as "key: ..."; ENOMEM. */
-troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_config_arena_t *store,
+troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *store,
                               trp_clients_t *ret_clients,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 

@@ -137,7 +137,7 @@ static troupe_err_t settings_take_group(trp_settings_t *settings, const char *pa
         return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
                                     "a group's name is taken; `default` and `system` are there");
     }
-    const char *kept = trp_config_arena_keep(&settings->store, name, strlen(name));
+    const char *kept = trp_arena_keep(&settings->store, name, strlen(name));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -154,8 +154,7 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
         return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
                                     "more than 14 groups");
     }
-    settings->groups =
-        trp_config_arena_take(&settings->store, pairs->len + 1, sizeof(*settings->groups));
+    settings->groups = trp_arena_take(&settings->store, pairs->len + 1, sizeof(*settings->groups));
     if (settings->groups == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -330,7 +329,7 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
         return trp_settings_problem(ret_problem, TROUPE_EINVAL, "options",
                                     "the size is none that this version knows");
     }
-    trp_config_arena_init(&settings->store);
+    trp_arena_init(&settings->store);
     troupe_err_t err = settings_fill(settings, options, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(settings);
@@ -341,5 +340,5 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
 void trp_settings_fini(trp_settings_t *settings)
 {
     TRP_ASSERT(settings != NULL);
-    trp_config_arena_fini(&settings->store);
+    trp_arena_fini(&settings->store);
 }

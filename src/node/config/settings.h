@@ -16,8 +16,8 @@
 #include <troupe/log.h>
 #include <troupe/node.h>
 
+#include "base/arena.h"
 #include "net/link/link.h"
-#include "node/config/arena.h"
 #include "node/config/option.h"
 #include "node/config/rpc_clients.h"
 #include "node/discovery/address.h"
@@ -35,7 +35,7 @@ typedef struct trp_settings_group {
 } trp_settings_group_t;
 
 typedef struct trp_settings {
-    trp_config_arena_t store;
+    trp_arena_t store;
     trp_option_values_t values;
     bool has_links;
     bool has_keys;

@@ -127,7 +127,7 @@ troupe_err_t trp_settings_take_keys(trp_settings_t *settings, char *ret_problem)
                                     "is of no use without a key; set security.secret_key_file");
     }
     settings->allowed =
-        trp_config_arena_take(&settings->store, TRP_SETTINGS_KEYS_MAX, sizeof(*settings->allowed));
+        trp_arena_take(&settings->store, TRP_SETTINGS_KEYS_MAX, sizeof(*settings->allowed));
     if (settings->allowed == NULL) {
         return TROUPE_ENOMEM;
     }

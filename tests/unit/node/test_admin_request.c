@@ -11,14 +11,14 @@
 #include "support/check.h"
 
 typedef struct fixture {
-    trp_config_arena_t store;
+    trp_arena_t store;
     trp_admin_request_t request;
     char problem[TRP_ADMIN_PROBLEM_SIZE];
 } fixture_t;
 
 static troupe_err_t parse(fixture_t *f, const char *text)
 {
-    trp_config_arena_init(&f->store);
+    trp_arena_init(&f->store);
     return trp_admin_request_parse(text, strlen(text), &f->store, &f->request, f->problem);
 }
 
@@ -30,13 +30,13 @@ static void lists_of_strings_are_read(void)
     REQUIRE(f.request.headers.len == 2);
     CHECK_EQ_STR(f.request.headers.items[0], "a=1");
     CHECK_EQ_STR(f.request.headers.items[1], "");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
     CHECK(parse(&f, "{\"op\":\"call\",\"target\":\"a\",\"headers\":[\"a=1\",2]}") ==
           TROUPE_EPROTOCOL);
     CHECK_EQ_STR(f.problem, "field \"headers\" must be a list of strings");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
     CHECK(parse(&f, "{\"op\":\"call\",\"target\":\"a\",\"headers\":\"a=1\"}") == TROUPE_EPROTOCOL);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void a_request_is_read(void)
@@ -52,7 +52,7 @@ static void a_request_is_read(void)
     CHECK_FALSE(f.request.to_groups);
     CHECK_EQ_U64(f.request.timeout_ms, 77);
     CHECK_EQ_U64(f.request.wait_ms, 5);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void what_is_not_given_has_its_default(void)
@@ -63,7 +63,7 @@ static void what_is_not_given_has_its_default(void)
     CHECK_EQ_U64(f.request.topic.size, 0);
     CHECK_NULL(f.request.target);
     CHECK_EQ_STR(trp_admin_op_name(f.request.op), "members");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void what_is_wrong_is_named(void)
@@ -95,7 +95,7 @@ static void what_is_wrong_is_named(void)
         fixture_t f;
         CHECK_ERR(parse(&f, wrong[i][0]), TROUPE_EPROTOCOL);
         CHECK_EQ_STR(f.problem, wrong[i][1]);
-        trp_config_arena_fini(&f.store);
+        trp_arena_fini(&f.store);
     }
 }
 
@@ -105,7 +105,7 @@ static void deep_nesting_is_refused(void)
     static char deep[100000];
     memset(deep, '[', sizeof(deep) - 1);
     CHECK_ERR(parse(&f, deep), TROUPE_EPROTOCOL);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static troupe_err_t parse_once(void *user)
@@ -113,7 +113,7 @@ static troupe_err_t parse_once(void *user)
     fixture_t f;
     (void)user;
     troupe_err_t err = parse(&f, "{\"op\":\"ask\",\"target\":\"/user/a\",\"body_hex\":\"00\"}");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
     return err;
 }
 

@@ -11,14 +11,14 @@
 
 typedef struct fixture {
     trp_option_values_t values;
-    trp_config_arena_t store;
+    trp_arena_t store;
     char problem[TRP_OPTION_PROBLEM_SIZE];
 } fixture_t;
 
 static void fixture_init(fixture_t *f)
 {
     memset(f, 0, sizeof(*f));
-    trp_config_arena_init(&f->store);
+    trp_arena_init(&f->store);
 }
 
 static troupe_err_t assign(fixture_t *f, const char *key, const char *text)
@@ -111,7 +111,7 @@ static void every_default_is_taken_and_shown(void)
     }
     CHECK_EQ_U64(f.values.node.split_policy, TROUPE_SPLIT_KEEP_MAJORITY);
     CHECK_EQ_U64(f.values.node.log_level, TROUPE_LOG_INFO);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void sections_are_known(void)
@@ -149,7 +149,7 @@ static void numbers_keep_their_range(void)
     CHECK_ERR(assign(&f, "cluster.members_min", "3s"), TROUPE_ECONFIG);
     CHECK_ERR(assign(&f, "cluster.members_min", "18446744073709551616"), TROUPE_ECONFIG);
     CHECK_EQ_U64(f.values.node.members_min, 3);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void sizes_take_units(void)
@@ -178,7 +178,7 @@ static void sizes_take_units(void)
     CHECK_ERR(assign(&f, "limits.memory", "many"), TROUPE_ECONFIG);
     CHECK_OK(assign(&f, "limits.memory", "2MiB"));
     CHECK_EQ_U64(f.values.node.memory_size_max, 2u << 20);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void truth_has_several_words(void)
@@ -195,7 +195,7 @@ static void truth_has_several_words(void)
     }
     CHECK_ERR(assign(&f, "security.insecure", "maybe"), TROUPE_ECONFIG);
     CHECK_EQ_STR(f.problem, "\"maybe\" is neither true nor false");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void choices_are_suggested(void)
@@ -209,7 +209,7 @@ static void choices_are_suggested(void)
     CHECK_ERR(assign(&f, "cluster.split_brain", ""), TROUPE_ECONFIG);
     CHECK_OK(assign(&f, "log.level", "off"));
     CHECK_EQ_U64(f.values.node.log_level, TROUPE_LOG_OFF);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void lists_check_each_element(void)
@@ -232,7 +232,7 @@ static void lists_check_each_element(void)
     CHECK_ERR(assign(&f, "dispatchers.groups", "=4"), TROUPE_ECONFIG);
     CHECK_ERR(assign(&f, "dispatchers.groups", "blocking="), TROUPE_ECONFIG);
     CHECK_OK(assign(&f, "dispatchers.groups", "blocking=4"));
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void secrets_are_not_shown(void)
@@ -244,7 +244,7 @@ static void secrets_are_not_shown(void)
     const trp_option_t *option = trp_option_find("security.secret_key");
     CHECK_OK(trp_option_show(option, &f.values, text, sizeof(text)));
     CHECK_EQ_STR(text, "***");
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void foreign_bytes_in_errors_are_escaped(void)
@@ -255,7 +255,7 @@ static void foreign_bytes_in_errors_are_escaped(void)
     for (const char *c = f.problem; *c != '\0'; c++) {
         CHECK(*c >= ' ' && *c < 127);
     }
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static void a_text_that_does_not_fit_is_not_shown(void)
@@ -271,7 +271,7 @@ static void a_text_that_does_not_fit_is_not_shown(void)
     CHECK_OK(assign(&f, "cluster.roles", "abcd"));
     CHECK_ERR(trp_option_show(trp_option_find("cluster.roles"), &f.values, text, sizeof(text)),
               TROUPE_ETOOBIG);
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
 }
 
 static troupe_err_t adopt_all(void *user)
@@ -288,7 +288,7 @@ static troupe_err_t adopt_all(void *user)
     for (size_t i = 0; i < trp_option_len() && err == TROUPE_OK; i++) {
         err = trp_option_adopt(trp_option_at(i), &from, &f.values, &f.store, f.problem);
     }
-    trp_config_arena_fini(&f.store);
+    trp_arena_fini(&f.store);
     return err;
 }
 

@@ -1,12 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The memory of a reader: the caller's room, then a chain of blocks. Nothing is freed but all.
+/* The caller's block if there is one, then a chain of allocated blocks that are freed together.
  *
  *     blocks -> [next | ... taken ... | left] -> [next | taken ...] -> NULL
  *                                     ^ at */
 
-#include <troupe/contract.h>
+#include "base/arena.h"
+
+#include <string.h>
 
 #include "base/memory.h"
 
@@ -89,4 +91,33 @@ void troupe_memory_free(troupe_memory_t *memory)
     memory->left = 0;
     memory->allocated = 0;
     memory->blocks = NULL;
+}
+
+void trp_arena_init(trp_arena_t *arena)
+{
+    *arena = (trp_arena_t)TRP_ARENA_INIT;
+}
+
+void trp_arena_fini(trp_arena_t *arena)
+{
+    troupe_memory_free(arena);
+}
+
+void *trp_arena_take(trp_arena_t *arena, size_t len, size_t size)
+{
+    void *data = NULL;
+    if ((size > 0 && len > SIZE_MAX / size) ||
+        troupe_memory_take(arena, len * size, &data) != TROUPE_OK) {
+        return NULL;
+    }
+    return memset(data, 0, len * size);
+}
+
+char *trp_arena_keep(trp_arena_t *arena, const char *text, size_t size)
+{
+    char *kept = trp_arena_take(arena, size + 1, 1);
+    if (kept != NULL && size > 0) {
+        memcpy(kept, text, size);
+    }
+    return kept;
 }
