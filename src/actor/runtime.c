@@ -152,6 +152,7 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     runtime->uid = options->uid;
     runtime->options = *options;
     runtime->log = options->log;
+    runtime->system = (trp_system_hooks_t){trp_system_arrive, trp_system_abandon};
     options_fill(&runtime->options);
     troupe_err_t err = groups_fill(runtime);
     if (err == TROUPE_OK) {

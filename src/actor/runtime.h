@@ -65,6 +65,14 @@ typedef void (*trp_topic_fn)(void *context, trp_dispatcher_t *d, trp_message_t *
 /* An actor of this dispatcher has ended: the room with topics drops its subscriptions. */
 typedef void (*trp_ended_fn)(void *context, trp_dispatcher_t *d, uint64_t id);
 
+/* Delivery lies below supervision, watching, selections and offloading, and reaches them through these. */
+typedef struct trp_system_hooks {
+    /* Takes a system message for a living actor: handles it at once, or puts it into the mailbox. */
+    void (*arrive)(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+    /* Releases what an undelivered message carries. Returns true if it has also counted and freed the message. */
+    bool (*abandon)(trp_dispatcher_t *d, trp_message_t *message);
+} trp_system_hooks_t;
+
 /* The room that attaches something of its own to actors (see trp_cell_attachment); it sets the runtime's
  * `attach` before the start. Called on their dispatcher, outside callbacks. */
 typedef struct trp_attach_port {
@@ -94,6 +102,7 @@ struct trp_runtime {
     trp_log_t *log;
     trp_remote_port_t remote; /* All NULL: there are no other nodes. */
     trp_attach_port_t attach;
+    trp_system_hooks_t system;
     trp_caller_port_t callers; /* Set before the start. */
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];
     uint32_t hooks_len;

@@ -22,15 +22,6 @@ troupe_ref_t troupe_parent(const troupe_actor_t *self)
     return trp_dispatcher_ref(self->dispatcher, self->parent);
 }
 
-troupe_ref_t troupe_sender(const troupe_actor_t *self)
-{
-    if (!trp_is_here(self)) {
-        return troupe_ref_none();
-    }
-    trp_dispatcher_t *d = self->dispatcher;
-    return d->message == NULL ? troupe_ref_none() : trp_message_sender(d, d->message);
-}
-
 size_t troupe_children_len(const troupe_actor_t *self)
 {
     if (!trp_is_here(self)) {
@@ -69,15 +60,6 @@ uint32_t troupe_dispatcher(const troupe_actor_t *self)
 uint64_t troupe_now(const troupe_actor_t *self)
 {
     return trp_is_here(self) ? self->dispatcher->now : trp_clock_now();
-}
-
-troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capacity)
-{
-    bool is_named = (self->flags & TRP_CELL_NAMED) != 0;
-    if (ret_text == NULL || capacity == 0) {
-        return TROUPE_EINVAL;
-    }
-    return trp_names_format(self->name, is_named ? 0 : self->id, ret_text, capacity);
 }
 
 troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t *ret_ref)

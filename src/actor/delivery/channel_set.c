@@ -319,19 +319,6 @@ static void channel_set_wait_for_room(trp_channel_set_t *channel_set)
     (void)got; /* Nothing to read is as good. */
 }
 
-void trp_channel_set_abandon(trp_channel_set_t *channel_set)
-{
-    trp_runtime_t *runtime = channel_set->runtime;
-    if (atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
-        return;
-    }
-    for (uint32_t i = 0; i < runtime->len; i++) {
-        if (channel_set->out[i] != NULL) {
-            trp_leftovers_free(runtime->dispatchers[i], channel_set->out[i], true);
-        }
-    }
-}
-
 /* What finds no room in time stays in the outbox: the next channel set of the same index sends it, or the
  * end of the node frees it. */
 void trp_channel_set_close(trp_channel_set_t *channel_set)

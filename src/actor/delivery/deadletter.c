@@ -8,9 +8,7 @@
 
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
-#include "actor/delivery/selection.h"
 #include "actor/events.h"
-#include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/text.h"
 
@@ -115,31 +113,9 @@ void trp_dispatcher_drop_system(trp_dispatcher_t *d, troupe_drop_t reason)
     d->system.dropped[reason]++;
 }
 
-/* System messages that carry what must not be lost with them. */
-static bool drop_carrier(trp_dispatcher_t *d, trp_message_t *message)
-{
-    if ((message->flags & TRP_MESSAGE_SYSTEM) == 0 || trp_id_is_ask(message->target)) {
-        return false;
-    }
-    if (message->type == TRP_SYSTEM_OFFLOADED) {
-        trp_offload_abandon(d, message);
-        return true;
-    }
-    if (message->type == TRP_SYSTEM_SELECT) {
-        trp_selection_abandon(d, message);
-        return true;
-    }
-    if (message->type == TRP_SYSTEM_CHILD_ENDED) { /* Its parent is gone: as the node ends. */
-        trp_child_ended_t ended;
-        memcpy(&ended, trp_message_payload(message), sizeof(ended));
-        trp_names_remove(&d->channel_set.runtime->names, &ended.name);
-    }
-    return false;
-}
-
 void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
 {
-    if (drop_carrier(d, message)) {
+    if (d->channel_set.runtime->system.abandon(d, message)) {
         return;
     }
     if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
@@ -160,7 +136,7 @@ void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
                    !trp_id_is_ask(message->target);
     if (is_task) {
         trp_task_abandon(d, message);
-    } else if (drop_carrier(d, message)) {
+    } else if (d->channel_set.runtime->system.abandon(d, message)) {
         return;
     }
     trp_message_free(&d->channel_set.pool, message);
@@ -186,5 +162,18 @@ void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no
     }
     if (channel->outbox_head == NULL) {
         channel->outbox_tail = NULL;
+    }
+}
+
+void trp_channel_set_abandon(trp_channel_set_t *channel_set)
+{
+    trp_runtime_t *runtime = channel_set->runtime;
+    if (atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
+        return;
+    }
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        if (channel_set->out[i] != NULL) {
+            trp_leftovers_free(runtime->dispatchers[i], channel_set->out[i], true);
+        }
     }
 }

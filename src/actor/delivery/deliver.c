@@ -10,15 +10,9 @@
 #include "actor/delivery/early_mail.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
-#include "actor/lifecycle/children.h"
-#include "actor/lifecycle/spawn.h"
-#include "actor/lifecycle/watch.h"
-#include "actor/memory/cell_extra.h"
 #include "base/assert.h"
 
 /* ---- to a dispatcher ------------------------------------------------------------------------- */
-
-static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message);
 
 static void task_push(trp_dispatcher_t *d, trp_message_t *message)
 {
@@ -42,6 +36,26 @@ troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn)
     return TROUPE_OK;
 }
 
+troupe_err_t trp_dispatcher_post(trp_dispatcher_t *d, uint32_t target_index, trp_task_fn fn,
+                                 const void *payload, size_t size)
+{
+    trp_task_t task = {fn, NULL, payload, size};
+    return trp_dispatcher_post_task(d, target_index, &task);
+}
+
+troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index,
+                                      const trp_task_t *task)
+{
+    TRP_ASSERT(target_index < d->channel_set.runtime->len);
+    trp_message_t *message = trp_task_make(&d->channel_set.pool, task);
+    if (message == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    message->target = trp_id_make(target_index, TRP_SLOT_DISPATCHER, 0);
+    trp_route(d, message);
+    return TROUPE_OK;
+}
+
 /* A task that is posted inside a callback or another task waits for its end: tasks never nest. Only
  * tasks and topics are for dispatchers: a reference that names one may come from anywhere. */
 static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
@@ -58,7 +72,7 @@ static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     if (message->type != TRP_SYSTEM_TASK) {
-        deliver_system_dead(d, message);
+        trp_deliver_system_dead(d, message);
         return;
     }
     task_push(d, message);
@@ -85,10 +99,9 @@ void trp_dispatcher_run_tasks(trp_dispatcher_t *d)
     d->is_in_task = false;
 }
 
-/* ---- system messages ------------------------------------------------------------------------- */
+/* ---- everything but the plain case ----------------------------------------------------------- */
 
-/* What is done about a system message whose target has ended or never was. */
-static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message)
+void trp_deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message)
 {
     troupe_ref_t sender = trp_message_sender(d, message);
     if (message->type == TRP_SYSTEM_WATCH) {
@@ -98,47 +111,6 @@ static void deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message)
     }
     trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
 }
-
-static void deliver_system(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
-{
-    if (trp_guardian_refuses(d, cell, message)) {
-        trp_drop(d, message, TROUPE_DROP_PROTOCOL);
-        return;
-    }
-    switch ((trp_system_kind_t)message->type) {
-    case TRP_SYSTEM_WATCH:
-        trp_watchers_add(d, cell, trp_message_sender(d, message));
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
-        return;
-    case TRP_SYSTEM_UNWATCH:
-        trp_watchers_remove(cell, trp_message_sender(d, message));
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
-        return;
-    case TRP_SYSTEM_GAUGE:
-        trp_mailbox_depth_begin(&d->gauges, cell);
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
-        return;
-    case TRP_SYSTEM_CHILD_ENDED:
-        trp_children_ended(d, cell, message);
-        return;
-    case TRP_SYSTEM_POISON:
-    case TRP_SYSTEM_TERMINATED:
-    case TRP_SYSTEM_OFFLOADED:
-    case TRP_SYSTEM_SELECT:
-    case TRP_SYSTEM_CLIENT_ENDED:
-    case TRP_SYSTEM_DRAINED:
-        trp_mailbox_append_system(d, cell, message);
-        return;
-    default:
-        trp_mailbox_append_urgent(d, cell, message);
-        return;
-    }
-}
-
-/* ---- everything but the plain case ----------------------------------------------------------- */
 
 static void deliver_dead(trp_dispatcher_t *d, trp_message_t *message)
 {
@@ -159,7 +131,7 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     if ((slot & TRP_SLOT_ASK) != 0) {
         if (is_system && message->type == TRP_SYSTEM_WATCH) {
-            deliver_system_dead(d, message); /* An ask is no actor: it has ended, as it were. */
+            trp_deliver_system_dead(d, message); /* An ask is no actor: it has ended, as it were. */
         } else {
             trp_ask_reply_deliver(d, message);
         }
@@ -167,7 +139,7 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     }
     troupe_actor_t *cell = trp_cell_find(d, message->target);
     if (cell != NULL) {
-        deliver_system(d, cell, message);
+        d->channel_set.runtime->system.arrive(d, cell, message);
         return;
     }
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, slot);
@@ -178,7 +150,7 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     if (is_system) {
-        deliver_system_dead(d, message);
+        trp_deliver_system_dead(d, message);
     } else {
         deliver_dead(d, message);
     }
@@ -242,7 +214,7 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
         if (caller_is_answer(message)) {
             caller_deliver(d, message);
         } else if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
-            deliver_system_dead(d, message);
+            trp_deliver_system_dead(d, message);
         } else {
             trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
         }
@@ -322,11 +294,6 @@ void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kin
 
 /* ---- from links ------------------------------------------------------------------------------ */
 
-static uint64_t *origin_counter(trp_flow_t *flow, trp_origin_t origin)
-{
-    return origin == TRP_ORIGIN_RECEIVED ? &flow->received : &flow->made;
-}
-
 /* Bytes that are too many for a cell go into a body of their own. */
 static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
 {
@@ -377,7 +344,7 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
 
 void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in)
 {
-    (*origin_counter(&d->user, in->origin))++;
+    (*trp_origin_counter(&d->user, in->origin))++;
     TRP_ASSERT_DEBUG(trp_id_dispatcher(in->target) == d->index);
     trp_message_t *message = trp_incoming_cell(d, in, false);
     if (TRP_UNLIKELY(message == NULL)) {
@@ -386,73 +353,4 @@ void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in)
         return;
     }
     trp_deliver(d, message);
-}
-
-/* What another node may tell an actor of this one, and the size of its body. */
-static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
-{
-    switch (kind) {
-    case TRP_SYSTEM_WATCH:
-    case TRP_SYSTEM_UNWATCH:
-    case TRP_SYSTEM_KILL:
-    case TRP_SYSTEM_POISON:
-        return size == 0;
-    case TRP_SYSTEM_TERMINATED:
-        return size == sizeof(trp_terminated_t);
-    case TRP_SYSTEM_ASK_FAILED:
-        return size == sizeof(uint64_t);
-    default:
-        return false;
-    }
-}
-
-static bool system_is_own(trp_dispatcher_t *d, uint64_t target)
-{
-    const troupe_actor_t *cell = trp_cell_find(d, target);
-    return cell != NULL && trp_guardian_protects(d, cell);
-}
-
-static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
-{
-    trp_terminated_t terminated;
-    bool is_ask = trp_id_is_ask(in->target);
-    if (!system_is_foreign_kind(kind, in->size)) {
-        return false;
-    }
-    switch (kind) {
-    case TRP_SYSTEM_ASK_FAILED:
-        return is_ask;
-    case TRP_SYSTEM_WATCH:
-        return true; /* Of an ask, too: it is answered that there is no such actor. */
-    case TRP_SYSTEM_KILL:
-    case TRP_SYSTEM_POISON:
-        return !is_ask && !system_is_own(d, in->target);
-    case TRP_SYSTEM_TERMINATED: /* A node speaks for its own actors only. */
-        memcpy(&terminated, in->data, sizeof(terminated));
-        return !is_ask && terminated.who.node == in->sender.node;
-    default:
-        return !is_ask;
-    }
-}
-
-void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
-{
-    (*origin_counter(&d->system, in->origin))++;
-    if (!system_may_come(d, in, kind)) {
-        trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
-        return;
-    }
-    trp_message_t *message = trp_incoming_cell(d, in, true);
-    if (message == NULL) {
-        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
-        return;
-    }
-    message->type = (uint16_t)kind;
-    bool is_nobody =
-        trp_id_dispatcher(in->target) != d->index || trp_id_slot(in->target) == TRP_SLOT_DISPATCHER;
-    if (is_nobody) {
-        deliver_system_dead(d, message);
-    } else {
-        trp_deliver(d, message);
-    }
 }

@@ -21,6 +21,8 @@
 
 /* Everything that is not a plain message to a living actor. Takes the message over. */
 void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message);
+/* Drops a system message whose target has ended or never existed. A watch is answered first. */
+void trp_deliver_system_dead(trp_dispatcher_t *d, trp_message_t *message);
 /* Runs fn on this dispatcher soon, never at once: after the present activation, or in the next round. */
 troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn);
 /* Runs what was posted to this dispatcher. Outside callbacks. */
@@ -194,5 +196,10 @@ void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in);
 /* A system message of another node: watch, unwatch, terminated, poison, kill, ask failures. Unknown
  * kinds and bodies that don't fit are counted as protocol violations. */
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind);
+
+static inline uint64_t *trp_origin_counter(trp_flow_t *flow, trp_origin_t origin)
+{
+    return origin == TRP_ORIGIN_RECEIVED ? &flow->received : &flow->made;
+}
 
 #endif

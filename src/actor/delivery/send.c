@@ -388,6 +388,15 @@ static TRP_NOINLINE troupe_err_t reply_any(troupe_actor_t *self, troupe_type_t t
     return troupe_ref_is_none(to) ? TROUPE_ENOENT : troupe_tell(self, to, type, body, size);
 }
 
+troupe_ref_t troupe_sender(const troupe_actor_t *self)
+{
+    if (!trp_is_here(self)) {
+        return troupe_ref_none();
+    }
+    trp_dispatcher_t *d = self->dispatcher;
+    return d->message == NULL ? troupe_ref_none() : trp_message_sender(d, d->message);
+}
+
 troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, const void *body, size_t size)
 {
     if (!trp_is_here(self)) {

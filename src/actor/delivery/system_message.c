@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* System messages as an actor's activation takes them. */
+/* What each kind of system message does: on arrival, when it is dropped, and in the actor's activation. */
 
 #include "actor/delivery/system_message.h"
 
@@ -11,11 +11,147 @@
 #include "actor/delivery/selection.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/lifecycle.h"
+#include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/supervise.h"
 #include "actor/lifecycle/watch.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/threads/offload.h"
 #include "base/assert.h"
+
+/* ---- arrival --------------------------------------------------------------------------------- */
+
+void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+{
+    if (trp_guardian_refuses(d, cell, message)) {
+        trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+        return;
+    }
+    switch ((trp_system_kind_t)message->type) {
+    case TRP_SYSTEM_WATCH:
+        trp_watchers_add(d, cell, trp_message_sender(d, message));
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_UNWATCH:
+        trp_watchers_remove(cell, trp_message_sender(d, message));
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_GAUGE:
+        trp_mailbox_depth_begin(&d->gauges, cell);
+        d->system.taken++;
+        trp_message_free(&d->channel_set.pool, message);
+        return;
+    case TRP_SYSTEM_CHILD_ENDED:
+        trp_supervise_child_ended(d, cell, message);
+        return;
+    case TRP_SYSTEM_POISON:
+    case TRP_SYSTEM_TERMINATED:
+    case TRP_SYSTEM_OFFLOADED:
+    case TRP_SYSTEM_SELECT:
+    case TRP_SYSTEM_CLIENT_ENDED:
+    case TRP_SYSTEM_DRAINED:
+        trp_mailbox_append_system(d, cell, message);
+        return;
+    default:
+        trp_mailbox_append_urgent(d, cell, message);
+        return;
+    }
+}
+
+bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if ((message->flags & TRP_MESSAGE_SYSTEM) == 0 || trp_id_is_ask(message->target)) {
+        return false;
+    }
+    if (message->type == TRP_SYSTEM_OFFLOADED) {
+        trp_offload_abandon(d, message);
+        return true;
+    }
+    if (message->type == TRP_SYSTEM_SELECT) {
+        trp_selection_abandon(d, message);
+        return true;
+    }
+    if (message->type == TRP_SYSTEM_CHILD_ENDED) { /* Its parent is gone: as the node ends. */
+        trp_child_ended_t ended;
+        memcpy(&ended, trp_message_payload(message), sizeof(ended));
+        trp_names_remove(&d->channel_set.runtime->names, &ended.name);
+    }
+    return false;
+}
+
+/* ---- from links ------------------------------------------------------------------------------ */
+
+/* What another node may tell an actor of this one, and the size of its body. */
+static bool system_is_foreign_kind(trp_system_kind_t kind, size_t size)
+{
+    switch (kind) {
+    case TRP_SYSTEM_WATCH:
+    case TRP_SYSTEM_UNWATCH:
+    case TRP_SYSTEM_KILL:
+    case TRP_SYSTEM_POISON:
+        return size == 0;
+    case TRP_SYSTEM_TERMINATED:
+        return size == sizeof(trp_terminated_t);
+    case TRP_SYSTEM_ASK_FAILED:
+        return size == sizeof(uint64_t);
+    default:
+        return false;
+    }
+}
+
+static bool system_is_own(trp_dispatcher_t *d, uint64_t target)
+{
+    const troupe_actor_t *cell = trp_cell_find(d, target);
+    return cell != NULL && trp_guardian_protects(d, cell);
+}
+
+static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
+{
+    trp_terminated_t terminated;
+    bool is_ask = trp_id_is_ask(in->target);
+    if (!system_is_foreign_kind(kind, in->size)) {
+        return false;
+    }
+    switch (kind) {
+    case TRP_SYSTEM_ASK_FAILED:
+        return is_ask;
+    case TRP_SYSTEM_WATCH:
+        return true; /* Of an ask, too: it is answered that there is no such actor. */
+    case TRP_SYSTEM_KILL:
+    case TRP_SYSTEM_POISON:
+        return !is_ask && !system_is_own(d, in->target);
+    case TRP_SYSTEM_TERMINATED: /* A node speaks for its own actors only. */
+        memcpy(&terminated, in->data, sizeof(terminated));
+        return !is_ask && terminated.who.node == in->sender.node;
+    default:
+        return !is_ask;
+    }
+}
+
+void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
+{
+    (*trp_origin_counter(&d->system, in->origin))++;
+    if (!system_may_come(d, in, kind)) {
+        trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
+        return;
+    }
+    trp_message_t *message = trp_incoming_cell(d, in, true);
+    if (message == NULL) {
+        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
+        return;
+    }
+    message->type = (uint16_t)kind;
+    bool is_nobody =
+        trp_id_dispatcher(in->target) != d->index || trp_id_slot(in->target) == TRP_SLOT_DISPATCHER;
+    if (is_nobody) {
+        trp_deliver_system_dead(d, message);
+    } else {
+        trp_deliver(d, message);
+    }
+}
+
+/* ---- in the activation ----------------------------------------------------------------------- */
 
 static void system_body(trp_message_t *message, void *out, size_t size)
 {

@@ -122,28 +122,3 @@ void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kin
         trp_system_send(d, trp_dispatcher_ref(d, child), kind, cell->id, body, size);
     }
 }
-
-void trp_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
-{
-    trp_child_ended_t ended;
-    trp_extra_t *extra = cell->extra;
-    TRP_ASSERT(message->size == sizeof(ended) && extra != NULL);
-    memcpy(&ended, trp_message_payload(message), sizeof(ended));
-    bool was_awaited = trp_children_has(&extra->children, ended.child, ended.child_index) &&
-                       (extra->children.marks[ended.child_index] & TRP_CHILD_AWAITED) != 0;
-    bool was_there = trp_children_remove(&extra->children, ended.child, ended.child_index);
-    TRP_ASSERT(was_there);
-    trp_names_remove(&d->channel_set.runtime->names, &ended.name);
-    memcpy(trp_message_payload(message), &ended, sizeof(ended)); /* The name is gone. */
-    trp_supervise_child_ended(d, cell, ended.child, was_awaited);
-    uint32_t leaving = cell->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING);
-    if (leaving != 0 && extra->children.alive == 0) {
-        trp_extra_pend(cell, TRP_PENDING_CHILDREN_ENDED);
-    }
-    if (leaving != 0 || cell->behavior->signal == NULL) {
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
-        return;
-    }
-    trp_mailbox_append_system(d, cell, message);
-}

@@ -24,8 +24,6 @@ bool trp_children_has(const trp_children_t *children, uint64_t id, uint32_t inde
 /* The first child at `*index` or behind; 0 when there is none. Moves *index behind it. */
 uint64_t trp_children_next(const trp_children_t *children, uint32_t *index);
 
-/* TRP_SYSTEM_CHILD_ENDED: books the end at once, then leaves the signal in its place. */
-void trp_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 /* Sends a system message to all children. */
 void trp_children_tell(trp_dispatcher_t *d, troupe_actor_t *cell, trp_system_kind_t kind,
                        const void *body, size_t size);

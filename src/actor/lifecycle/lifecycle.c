@@ -22,28 +22,6 @@
 
 /* ---- the extra part -------------------------------------------------------------------------- */
 
-TRP_NOINLINE trp_extra_t *trp_extra_get(troupe_actor_t *cell)
-{
-    if (cell->extra == NULL) {
-        trp_extra_t *extra = trp_cell_slab_take(&cell->dispatcher->cells, sizeof(*extra));
-        if (extra == NULL) {
-            return NULL;
-        }
-        memset(extra, 0, sizeof(*extra));
-        extra->cell = cell;
-        trp_list_init(&extra->asks);
-        cell->extra = extra;
-    }
-    return cell->extra;
-}
-
-void trp_extra_pend(troupe_actor_t *cell, uint32_t pending)
-{
-    cell->extra->pending |= pending;
-    cell->flags |= TRP_CELL_PENDING;
-    trp_schedule(cell->dispatcher, cell);
-}
-
 void trp_extra_end(troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
@@ -135,9 +113,9 @@ void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reas
 
 static void end_drop_mail(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    uint32_t early_mail = cell->flags & (TRP_CELL_NO_INIT | TRP_CELL_RESTARTING);
+    uint32_t phase = cell->flags & (TRP_CELL_NO_INIT | TRP_CELL_RESTARTING);
     troupe_drop_t reason =
-        early_mail == TRP_CELL_NO_INIT ? TROUPE_DROP_INIT_FAILED : TROUPE_DROP_STOPPED;
+        phase == TRP_CELL_NO_INIT ? TROUPE_DROP_INIT_FAILED : TROUPE_DROP_STOPPED;
     trp_message_t *message = NULL;
     while ((message = trp_mailbox_pop_urgent(d, cell)) != NULL ||
            (message = trp_mailbox_pop(d, cell)) != NULL ||
@@ -318,4 +296,89 @@ troupe_err_t trp_signal(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_signal
     }
     troupe_signal_t signal = {kind, reason, who};
     return cell->behavior->signal(cell, cell->state, &signal);
+}
+
+/* ---- restart --------------------------------------------------------------------------------- */
+
+/* Restarting: children first, then the old state's stop, then (after the back-off) the new one's init.
+ * The mailbox, the watches and the reference stay. */
+
+void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay_ns)
+{
+    /* One that restarts already, or is not even born, begins anew in any case. */
+    uint32_t beginning = TRP_CELL_RESTARTING | TRP_CELL_NEWBORN;
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 || (cell->flags & beginning) != 0) {
+        cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
+        return;
+    }
+    trp_extra_t *extra = trp_extra_get(cell);
+    if (extra == NULL) {
+        trp_stop_begin(d, cell, TROUPE_ENOMEM);
+        return;
+    }
+    cell->flags |= TRP_CELL_RESTARTING;
+    d->attention = true;
+    cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
+    extra->restart_delay_ns = delay_ns;
+    extra->incarnation++;
+    trp_lifecycle_cancel(d, cell);
+    if (extra->children.alive > 0) {
+        trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);
+        return;
+    }
+    trp_restart_children_ended(d, cell);
+}
+
+static void backoff_over(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)d;
+    trp_extra_t *extra = TRP_CONTAINER_OF(alarm, trp_extra_t, backoff);
+    trp_extra_pend(extra->cell, TRP_PENDING_BACKOFF_OVER);
+}
+
+void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_extra_t *extra = cell->extra;
+    if ((cell->flags & TRP_CELL_RESTARTING) == 0 || extra->children.alive > 0) {
+        return;
+    }
+    if (cell->behavior->stop != NULL && (cell->flags & TRP_CELL_NO_INIT) == 0) {
+        d->is_ending = true;
+        cell->behavior->stop(cell, cell->state, (troupe_err_t)extra->failure);
+        d->is_ending = false;
+        d->must_stop = false; /* It has stopped; what is to come is another life. */
+    }
+    cell->flags |= TRP_CELL_NO_INIT;
+    trp_lifecycle_cancel(d, cell); /* Also what `stop` may have begun. */
+    trp_stash_unstash(d, cell);
+    cell->receive = cell->behavior->receive;
+    if (extra->becomes != NULL) {
+        extra->becomes->len = 0;
+    }
+    if (extra->restart_delay_ns > 0) {
+        extra->backoff.fn = backoff_over;
+        trp_alarm_set(d, &extra->backoff, trp_dispatcher_now(d) + extra->restart_delay_ns);
+        return;
+    }
+    trp_restart_finish(d, cell);
+}
+
+void trp_restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if ((cell->flags & TRP_CELL_RESTARTING) == 0) {
+        return;
+    }
+    cell->flags &= ~(uint32_t)(TRP_CELL_RESTARTING | TRP_CELL_NO_INIT);
+    memset(cell->state, 0, cell->behavior->state_size);
+    trp_extra_t *extra = cell->extra;
+    extra->failure = TROUPE_OK;
+    extra->is_escalated = false;
+    troupe_err_t err = TROUPE_OK;
+    if (cell->behavior->init != NULL) {
+        err = cell->behavior->init(cell, cell->state, trp_cell_args(cell));
+    }
+    if (err != TROUPE_OK) {
+        cell->flags |= TRP_CELL_NO_INIT;
+        trp_fail(d, cell, err);
+    }
 }

@@ -30,7 +30,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Ends whatever still lives as the dispatcher itself ends, parents and children in no order. */
 void trp_lifecycle_end_all(trp_dispatcher_t *d);
 
-/* restart.c */
+/* lifecycle.c */
 void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay_ns);
 void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell);
 void trp_restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
@@ -40,6 +40,9 @@ void trp_lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Takes the steps that are pending. Those that call the user's code wait while it is suspended. */
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell);
 
+/* delivery/system_message.c: the runtime's trp_system_hooks_t. */
+void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message);
 /* delivery/system_message.c: a system message out of the mailbox or the urgent ring. The caller frees it. */
 troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 

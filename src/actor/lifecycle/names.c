@@ -5,6 +5,9 @@
 
 #include <string.h>
 
+#include <troupe/actor.h>
+
+#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "base/text.h"
 
@@ -381,4 +384,13 @@ bool trp_names_match(const char *pattern, const char *text)
         rest = match_take(&pattern);
     }
     return rest == MATCH_END;
+}
+
+troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capacity)
+{
+    bool is_named = (self->flags & TRP_CELL_NAMED) != 0;
+    if (ret_text == NULL || capacity == 0) {
+        return TROUPE_EINVAL;
+    }
+    return trp_names_format(self->name, is_named ? 0 : self->id, ret_text, capacity);
 }

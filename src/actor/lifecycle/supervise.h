@@ -19,9 +19,9 @@ void trp_supervise(trp_dispatcher_t *d, troupe_actor_t *cell, const trp_child_fa
 /* A sibling has answered an all-for-one decision. */
 void trp_supervise_suspended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
                              const trp_suspended_t *suspended);
-/* A child has ended: its history goes, and a decision waits for one less. */
-void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t child,
-                               bool was_awaited);
+/* TRP_SYSTEM_CHILD_ENDED: books the end at once, then leaves the signal in its place. */
+void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+
 void trp_supervise_fini(trp_extra_t *extra);
 
 #endif

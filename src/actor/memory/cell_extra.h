@@ -71,7 +71,7 @@ struct trp_extra {
     troupe_supervision_t supervision;
     void *args;                      /* Copied; NULL: none. */
     struct trp_spawn_waiter *waiter; /* A plain thread that waits for init; NULL: none. */
-    /* lifecycle/children.c, lifecycle/supervise.c, lifecycle/restart.c */
+    /* lifecycle/children.c, lifecycle/supervise.c, lifecycle/lifecycle.c */
     trp_children_t children;
     trp_table_t restarts; /* trp_restart_window_t by child, see lifecycle/restart_window.h. */
     bool has_restarts;

@@ -1,0 +1,409 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The dispatcher's event loop: one round of work, and sleep when there is none. */
+
+#include "actor/scheduler/dispatcher.h"
+
+#include <sys/epoll.h>
+
+#include "actor/delivery/deliver.h"
+#include "actor/scheduler/activation.h"
+#include "base/assert.h"
+#include "base/clock.h"
+
+#define ROUND_ACTIVATIONS 64u /* Activations between two looks at channels, timers, sockets. */
+#define ROUND_LOOK 8u         /* Of these, before a look at the clock. */
+#define DRAIN_LEN 256u        /* Places taken of one channel in a round. */
+#define DRAIN_AHEAD 16u       /* Cells warmed ahead of the one that is delivered. */
+#define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
+/* Weight of the messages in mailboxes at which more has to wait: 4,096 small ones, or 16 MiB of bodies. */
+#define BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
+#define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
+#define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
+#define SLEEP_MS_MAX 60000
+#define POLL_WARM_SIZE 448u
+#define EVENTS_LEN 64
+
+/* ---- alarms ---------------------------------------------------------------------------------- */
+
+static void alarm_fire(trp_wheel_t *wheel, trp_wheel_timer_t *timer, void *user)
+{
+    (void)wheel;
+    trp_alarm_t *alarm = TRP_CONTAINER_OF(timer, trp_alarm_t, timer);
+    alarm->fn(user, alarm);
+}
+
+static bool round_timers(trp_dispatcher_t *d)
+{
+    if (TRP_LIKELY(d->now < d->wheel_next)) {
+        return false;
+    }
+    size_t fired = trp_wheel_advance(&d->wheel, d->now, alarm_fire, d);
+    d->wheel_next = trp_wheel_next(&d->wheel);
+    return fired > 0;
+}
+
+/* ---- descriptors ----------------------------------------------------------------------------- */
+
+/* What owns a descriptor lies behind it, and with thousands of them in no cache. */
+static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
+{
+    for (uintptr_t at = 0; poll != NULL && at < POLL_WARM_SIZE; at += TRP_CACHE_LINE) {
+        __builtin_prefetch((const void *)((uintptr_t)poll + at));
+    }
+}
+
+static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
+{
+    struct epoll_event events[EVENTS_LEN];
+    int len = epoll_wait(d->epoll_fd, events, EVENTS_LEN, timeout_ms);
+    if (timeout_ms != 0) {
+        atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
+        d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
+        d->slices.looked = d->now;
+    }
+    d->ready_len = len;
+    for (int i = 0; i < len; i++) {
+        trp_poll_t *poll = events[i].data.ptr;
+        poll_warm(i + 1 < len ? events[i + 1].data.ptr : NULL);
+        if (poll != NULL) { /* Else it is the waker. */
+            poll->fn(d, poll, events[i].events);
+        }
+        if ((uint32_t)(i + 1) % ROUND_LOOK == 0) { /* Many quick ones are not a slow one. */
+            trp_time_slice_look(&d->slices);
+        }
+    }
+    return len > 0;
+}
+
+static bool round_sockets(trp_dispatcher_t *d)
+{
+    if (d->polls == 0 || d->slices.looked < d->poll_next) {
+        return false;
+    }
+    d->poll_next = d->slices.looked + POLL_PERIOD_NS;
+    return dispatcher_poll(d, 0);
+}
+
+/* ---- channels -------------------------------------------------------------------------------- */
+
+/* True while the mailboxes hold so much that what comes in has to wait; never when nothing is left to
+ * run, so that two dispatchers that flood each other go on. */
+static bool dispatcher_is_behind(const trp_dispatcher_t *d)
+{
+    return TRP_UNLIKELY(d->backlog >= BACKLOG_HIGH) && d->run_first != NULL;
+}
+
+/* The backlog at which so many messages, or less, have brought enough. One may bring more than it weighs
+ * itself: a publish fills the mailboxes of all its subscribers, a link's frame holds many messages. */
+static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
+{
+    size_t mark = d->backlog + (size_t)len * TRP_MESSAGE_WEIGHT;
+    return mark > BACKLOG_HIGH ? mark : BACKLOG_HIGH;
+}
+
+/* A dispatcher stays as long as the runtime; the channel set of another thread may close meanwhile. */
+static void producer_wake(trp_runtime_t *runtime, uint32_t from)
+{
+    if (from < runtime->len) {
+        trp_waker_wake(&runtime->endpoints[from]->waker);
+        return;
+    }
+    pthread_mutex_lock(&runtime->endpoints_mutex);
+    if (runtime->endpoints[from] != NULL) {
+        trp_waker_wake(&runtime->endpoints[from]->waker);
+    }
+    pthread_mutex_unlock(&runtime->endpoints_mutex);
+}
+
+/* Publishes are as common here as tells, and need no look for an actor. */
+static TRP_ALWAYS_INLINE void channel_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    const trp_runtime_t *runtime = d->channel_set.runtime;
+    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
+        runtime->topic_fn(runtime->topic_context, d, message);
+    } else {
+        trp_deliver(d, message);
+    }
+}
+
+static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t from,
+                          uint32_t len_max)
+{
+    uint32_t ready = trp_channel_poll(channel);
+    if (TRP_LIKELY(ready == 0)) {
+        return false;
+    }
+    uint32_t len = ready < len_max ? ready : len_max;
+    size_t backlog_max = backlog_mark(d, len_max);
+    trp_channel_warm(channel, len);
+    for (uint32_t i = 0; i < len && i < DRAIN_AHEAD; i++) {
+        trp_prefetch_write(trp_channel_peek(channel, i)); /* A mailbox links it. */
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        trp_message_t *message = trp_channel_peek(channel, i);
+        if (i + DRAIN_AHEAD < len) {
+            trp_prefetch_write(trp_channel_peek(channel, i + DRAIN_AHEAD));
+        }
+        if (TRP_UNLIKELY(message == NULL)) {
+            continue;
+        }
+        channel_deliver(d, message);
+        if (TRP_UNLIKELY(d->backlog >= backlog_max)) {
+            len = i + 1;
+        }
+    }
+    while (len < ready && trp_channel_peek(channel, len) == NULL) {
+        len++; /* Its empty places go with a message. */
+    }
+    trp_channel_release(channel, len);
+    d->is_warm = d->is_warm || from < d->channel_set.runtime->len;
+    /* Pairs with the fence in trp_channel_set_wants_room: either the producer sees the room, or we see
+     * that it wants to be told of it. */
+    atomic_thread_fence(memory_order_seq_cst);
+    if (TRP_UNLIKELY(atomic_load_explicit(&channel->wants_room, memory_order_relaxed)) &&
+        trp_channel_poll(channel) <= TRP_CHANNEL_LOW) {
+        atomic_store_explicit(&channel->wants_room, false, memory_order_relaxed);
+        producer_wake(d->channel_set.runtime, from);
+    }
+    return true;
+}
+
+/* Up to so much of each channel, in turn, until there is too much backlog; of one at least. */
+static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t from = d->drain_next;
+    bool worked = false;
+    for (uint32_t i = 0; i < len && !(worked && dispatcher_is_behind(d)); i++) {
+        trp_channel_t *channel =
+            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+        if (channel != NULL) {
+            worked = channel_drain(d, channel, from, len_max) || worked;
+        }
+        from = from + 1 < len ? from + 1 : 0;
+    }
+    d->drain_next = from;
+    return worked;
+}
+
+static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
+{
+    if (trp_injector_is_empty(&d->injector)) {
+        return false;
+    }
+    size_t backlog_max = backlog_mark(d, len_max);
+    for (uint32_t i = 0; i < len_max && d->backlog < backlog_max; i++) {
+        trp_message_t *message = trp_injector_pop(&d->injector);
+        if (message == NULL) {
+            break;
+        }
+        trp_route(d,
+                  message); /* What is sent in an actor's name may go on to another dispatcher. */
+    }
+    return true;
+}
+
+/* A little, once a lap: when every actor that can run has had its turn. And only when as much was worked
+ * off as came in the last time, so that a receiver which is slow parks its senders, and its mailbox never
+ * runs over. If nothing was, waiting is no use: the mail is for actors that can't take it now, or these keep
+ * the dispatcher behind by themselves. It must still hear the others then, and be stopped. */
+static bool round_behind(trp_dispatcher_t *d)
+{
+    if ((d->lap->flags & TRP_CELL_SCHEDULED) != 0) {
+        return false;
+    }
+    size_t done = d->backlog_before > d->backlog ? d->backlog_before - d->backlog : 0;
+    d->debt = done > 0 && done < d->debt ? d->debt - done : 0;
+    bool worked = false;
+    if (d->debt == 0) {
+        size_t before = d->backlog;
+        worked = round_channels(d, DRAIN_LEN_BUSY);
+        worked = round_injector(d, DRAIN_LEN_BUSY) || worked;
+        d->debt = d->backlog > before ? d->backlog - before : 0;
+    }
+    d->backlog_before = d->backlog;
+    trp_run_queue_push(d, d->lap);
+    return worked;
+}
+
+/* What other threads have sent. */
+static bool round_incoming(trp_dispatcher_t *d)
+{
+    if (dispatcher_is_behind(d)) {
+        return round_behind(d);
+    }
+    bool worked = round_channels(d, DRAIN_LEN);
+    return round_injector(d, DRAIN_LEN) || worked;
+}
+
+/* ---- parking --------------------------------------------------------------------------------- */
+
+static void way_open(trp_dispatcher_t *d, uint32_t index)
+{
+    trp_channel_t *channel = d->channel_set.out[index];
+    trp_parking_release(d, &channel->parking);
+    if (channel->is_shut) {
+        channel->is_shut = false;
+        trp_injector_open_way(&d->injector, index);
+    }
+}
+
+/* Publishes what was put, and lets go the actors and ports whose channel has room again. */
+static void dispatcher_publish(trp_dispatcher_t *d)
+{
+    trp_channel_set_t *channel_set = &d->channel_set;
+    if (channel_set->dirty_len == 0 || !trp_channel_set_publish(channel_set)) {
+        return;
+    }
+    for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
+        trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
+        if (trp_channel_is_awaited(channel) && trp_channel_has_room(channel)) {
+            way_open(d, channel_set->dirty[i]);
+        }
+    }
+}
+
+/* ---- the round ------------------------------------------------------------------------------- */
+
+/* After its first activations the round goes on with the rest, unless the clock shows that its time is over. */
+static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
+{
+    if (*rest > 0) {
+        trp_time_slice_look(&d->slices);
+    }
+    d->slices.left = d->slices.looked < d->slices.round_end ? *rest : 0;
+    *rest = 0;
+    return d->slices.left > 0;
+}
+
+static bool round_activations(trp_dispatcher_t *d)
+{
+    uint32_t rest = ROUND_ACTIVATIONS - ROUND_LOOK;
+    if (d->run_first == NULL) {
+        return false;
+    }
+    d->slices.round_end = d->slices.looked + TRP_ROUND_NS;
+    d->slices.left = ROUND_LOOK;
+    do {
+        trp_activation_run(d);
+        dispatcher_publish(d);
+    } while (d->run_first != NULL && (TRP_LIKELY(--d->slices.left > 0) || round_goes_on(d, &rest)));
+    return true;
+}
+
+/* What tasks have posted to their own dispatcher. */
+static bool round_tasks(trp_dispatcher_t *d)
+{
+    if (TRP_LIKELY(d->task_first == NULL)) {
+        return false;
+    }
+    trp_dispatcher_run_tasks(d);
+    return true;
+}
+
+static bool dispatcher_round(trp_dispatcher_t *d)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_time_slice_look(&d->slices);
+    d->now = d->slices.looked;
+    if (TRP_UNLIKELY(d->reserve_len < TRP_SYSTEM_RESERVE)) {
+        trp_dispatcher_fill_reserve(d);
+    }
+    bool worked = round_incoming(d);
+    worked = round_timers(d) || worked;
+    worked = round_tasks(d) || worked;
+    worked = round_activations(d) || worked;
+    dispatcher_publish(d);
+    trp_channel_set_settle(&d->channel_set);
+    if (runtime->remote.flush != NULL) {
+        worked = runtime->remote.flush(runtime->remote.context, d) || worked;
+    }
+    return round_sockets(d) || worked;
+}
+
+/* ---- sleep ----------------------------------------------------------------------------------- */
+
+/* Anything that a round would find, looked at without taking it. */
+static bool dispatcher_has_work(trp_dispatcher_t *d)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    if (d->run_first != NULL || d->task_first != NULL || !trp_injector_is_empty(&d->injector) ||
+        atomic_load_explicit(&d->must_end, memory_order_acquire)) {
+        return true;
+    }
+    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    for (uint32_t from = 0; from < len; from++) {
+        trp_channel_t *channel =
+            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+        if (channel != NULL && trp_channel_poll(channel) > 0) {
+            return true;
+        }
+    }
+    for (uint32_t i = 0; i < d->channel_set.dirty_len; i++) {
+        if (trp_channel_has_room(d->channel_set.out[d->channel_set.dirty[i]])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* True when work came while it was waited for. Only what another dispatcher gives or takes comes soon
+ * enough: a link's answer goes through six threads, which need the processor that this one would keep. */
+static bool dispatcher_spin(trp_dispatcher_t *d)
+{
+    uint64_t end = trp_clock_now() + SPIN_NS;
+    do {
+        for (uint32_t i = 0; i < 8; i++) {
+            if (dispatcher_has_work(d)) {
+                return true;
+            }
+            trp_cpu_relax();
+        }
+    } while (trp_clock_now() < end);
+    return false;
+}
+
+static int sleep_timeout_ms(trp_dispatcher_t *d)
+{
+    if (d->wheel_next == TRP_CLOCK_NEVER) {
+        return -1;
+    }
+    uint64_t now = trp_clock_now();
+    if (d->wheel_next <= now) {
+        return 0;
+    }
+    uint64_t wait_ms = (d->wheel_next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    return wait_ms > SLEEP_MS_MAX ? SLEEP_MS_MAX : (int)wait_ms;
+}
+
+static void dispatcher_sleep(trp_dispatcher_t *d)
+{
+    atomic_store_explicit(&d->channel_set.waker.is_sleeping, true, memory_order_relaxed);
+    /* Pairs with the fence in trp_waker_is_asleep: either the sender sees the flag, or the look below
+     * sees what it published. */
+    atomic_thread_fence(memory_order_seq_cst);
+    if (dispatcher_has_work(d) || trp_channel_set_wants_room(&d->channel_set)) {
+        atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
+        return;
+    }
+    (void)dispatcher_poll(d, sleep_timeout_ms(d));
+}
+
+void trp_dispatcher_run(trp_dispatcher_t *d)
+{
+    /* The system's has no processor of its own: it would spin on that of one that has work. */
+    const bool may_spin = d->index != trp_runtime_system_index(d->channel_set.runtime);
+    while (!atomic_load_explicit(&d->must_end, memory_order_acquire)) {
+        if (dispatcher_round(d)) {
+            continue;
+        }
+        if (may_spin && (d->is_warm || d->channel_set.dirty_len > 0) && dispatcher_spin(d)) {
+            continue;
+        }
+        d->is_warm = false;
+        dispatcher_sleep(d);
+    }
+}
