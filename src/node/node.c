@@ -418,27 +418,3 @@ uint64_t troupe_node_uid(const troupe_node_t *node)
 {
     return node != NULL ? trp_node_of_const(node)->uid : 0;
 }
-
-const char *troupe_node_address(const troupe_node_t *node)
-{
-    const trp_node_t *own = node != NULL ? trp_node_of_const(node) : NULL;
-    return own != NULL && own->has_link_started ? trp_link_address(own->link) : "";
-}
-
-const char *troupe_node_cluster(const troupe_node_t *node)
-{
-    return node != NULL ? trp_node_of_const(node)->settings.values.node.cluster_name : "";
-}
-
-troupe_err_t troupe_node_leave(troupe_node_t *node)
-{
-    if (node == NULL) {
-        return TROUPE_EINVAL;
-    }
-    trp_node_t *own = trp_node_of(node);
-    if (own->cluster != NULL) {
-        return trp_node_cluster_leave(own->cluster);
-    }
-    trp_node_set_state(own, TROUPE_NODE_LEFT, TROUPE_OK);
-    return TROUPE_OK;
-}

@@ -493,3 +493,54 @@ troupe_err_t trp_node_cluster_leave_member(trp_node_cluster_t *own, uint64_t uid
 {
     return trp_cluster_leave_member(own->cluster, uid);
 }
+
+troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,
+                                  uint64_t *ret_uid)
+{
+    troupe_member_t *members = NULL;
+    size_t len = 0;
+    uint64_t found = 0;
+    if (node->cluster == NULL) {
+        return TROUPE_ENODE;
+    }
+    troupe_err_t err = trp_node_cluster_members(node->cluster, &members, &len);
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        trp_node_address_t own;
+        bool is_same = trp_node_address_parse(members[i].address, &own) == TROUPE_OK &&
+                       own.port == address->port && strcmp(own.host, address->host) == 0;
+        /* Of two incarnations at one address the one that isn't down counts. */
+        if (is_same && (found == 0 || members[i].state < TROUPE_MEMBER_DOWN)) {
+            found = members[i].uid;
+        }
+    }
+    trp_free(members);
+    if (err == TROUPE_OK && found == 0) {
+        err = TROUPE_ENODE;
+    }
+    *ret_uid = found;
+    return err;
+}
+
+const char *troupe_node_address(const troupe_node_t *node)
+{
+    const trp_node_t *own = node != NULL ? trp_node_of_const(node) : NULL;
+    return own != NULL && own->has_link_started ? trp_link_address(own->link) : "";
+}
+
+const char *troupe_node_cluster(const troupe_node_t *node)
+{
+    return node != NULL ? trp_node_of_const(node)->settings.values.node.cluster_name : "";
+}
+
+troupe_err_t troupe_node_leave(troupe_node_t *node)
+{
+    if (node == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_node_t *own = trp_node_of(node);
+    if (own->cluster != NULL) {
+        return trp_node_cluster_leave(own->cluster);
+    }
+    trp_node_set_state(own, TROUPE_NODE_LEFT, TROUPE_OK);
+    return TROUPE_OK;
+}

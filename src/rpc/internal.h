@@ -175,9 +175,6 @@ static inline trp_rpc_shard_t *trp_rpc_shard_of(const trp_dispatcher_t *d)
     return d->ext[TRP_EXT_RPC];
 }
 
-/* Fills in what and how a servant of this node serves that nobody was told of. Of others it says nothing. */
-void trp_rpc_look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice);
-
 /* Frees the records of endpoint/forward.c. */
 void trp_passes_fini(trp_rpc_shard_t *shard);
 

@@ -67,32 +67,6 @@ static void shard_detach(void *context, trp_dispatcher_t *d)
 
 /* ---- deadlines that nobody watches ----------------------------------------------------------- */
 
-static void sweep_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    trp_rpc_t *rpc = NULL;
-    TRP_ASSERT(size == sizeof(rpc));
-    memcpy(&rpc, payload, sizeof(rpc));
-    uint64_t at = atomic_load(&rpc->sweep_ns);
-    if (at != TRP_CLOCK_NEVER) {
-        trp_alarm_set(d, &rpc->sweep, at);
-    }
-}
-
-void trp_rpc_watch_deadline(trp_rpc_t *rpc, uint64_t deadline_ns)
-{
-    uint64_t at = atomic_load_explicit(&rpc->sweep_ns, memory_order_relaxed);
-    while (deadline_ns < at) {
-        if (!atomic_compare_exchange_weak(&rpc->sweep_ns, &at, deadline_ns)) {
-            continue;
-        }
-        if (trp_runtime_post(rpc->runtime, trp_runtime_system_index(rpc->runtime), sweep_task, &rpc,
-                             sizeof(rpc)) != TROUPE_OK) {
-            atomic_store(&rpc->sweep_ns, TRP_CLOCK_NEVER); /* The next call tries again. */
-        }
-        return;
-    }
-}
-
 /* Calls that come meanwhile find no time set, and ask for one of their own. */
 static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
@@ -104,29 +78,6 @@ static void sweep_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         (atomic_compare_exchange_strong(&rpc->sweep_ns, &at, next) || next < at)) {
         trp_alarm_set(d, &rpc->sweep, next);
     }
-}
-
-/* ---- sending from plain threads -------------------------------------------------------------- */
-
-troupe_err_t trp_rpc_post(const trp_rpc_t *rpc, troupe_ref_t servant, uint64_t id, trp_view_t frame,
-                          uint64_t room_deadline_ns, bool is_last)
-{
-    const troupe_ref_t caller = {id != 0 ? rpc->runtime->uid : 0, id};
-    if (servant.node != rpc->runtime->uid && rpc->link != NULL) {
-        /* A sender that nobody can answer, but somebody: the link's short way is for messages with one. */
-        const troupe_ref_t nobody = {rpc->runtime->uid, trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)};
-        const trp_outgoing_t message = {
-            .to = servant,
-            .sender = id != 0 ? caller : nobody,
-            .data = frame.data,
-            .size = frame.size,
-            .type = rpc->request_type.id, /* Objects stay here. */
-        };
-        return trp_external_outboxes_send(rpc->doors, &message, room_deadline_ns, is_last);
-    }
-    const trp_external_letter_t letter = {servant,    caller,     trp_rpc_type_of(rpc, frame.data),
-                                          frame.data, frame.size, room_deadline_ns};
-    return trp_external_send(rpc->runtime, &letter);
 }
 
 /* ---- callers --------------------------------------------------------------------------------- */

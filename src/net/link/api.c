@@ -60,17 +60,6 @@ void trp_link_redial(trp_link_t *link, const char *address)
     (void)api_command(link, TRP_COMMAND_REDIAL, address, 0);
 }
 
-void trp_link_forget(trp_link_t *link, uint64_t uid)
-{
-    trp_peer_t *peer = trp_link_peer_table_find_or_ban(&link->registry, uid);
-    if (peer == NULL || atomic_exchange(&peer->is_forgotten, true)) {
-        trp_peer_unref(&peer);
-        return;
-    }
-    peer->forget = (trp_work_item_t){NULL, TRP_WORK_ITEM_FORGET};
-    trp_work_queue_push(&link->work_queue, &peer->forget);
-}
-
 /* ---- in flight ------------------------------------------------------------------------------- */
 
 /* Lets the link thread count, and waits for it: what it walks is its own. */

@@ -15,7 +15,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/loop.h"
-#include "net/link/peer/unverified.h"
+#include "net/link/peer/handshake.h"
 #include "net/link/receive/deliver.h"
 #include "net/link/send/outbox.h"
 #include "net/link/socket/inbound.h"

@@ -34,24 +34,6 @@
 
 /* ---- timers ---------------------------------------------------------------------------------- */
 
-void trp_timer_init(trp_timer_t *timer, void (*fire)(trp_link_t *link, void *owner), void *owner)
-{
-    trp_wheel_timer_init(&timer->timer);
-    timer->fire = fire;
-    timer->owner = owner;
-}
-
-void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns)
-{
-    trp_wheel_cancel(&link->wheel, &timer->timer);
-    trp_wheel_add(&link->wheel, &timer->timer, trp_clock_add(link->now, delay_ns));
-}
-
-void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer)
-{
-    trp_wheel_cancel(&link->wheel, &timer->timer);
-}
-
 static void loop_fire(trp_wheel_t *wheel, trp_wheel_timer_t *at, void *user)
 {
     (void)wheel;
@@ -449,4 +431,15 @@ void *trp_loop_main(void *argument)
     loop_finish(link);
     trp_thread_lock_end(&link->turn);
     return NULL;
+}
+
+void trp_link_forget(trp_link_t *link, uint64_t uid)
+{
+    trp_peer_t *peer = trp_link_peer_table_find_or_ban(&link->registry, uid);
+    if (peer == NULL || atomic_exchange(&peer->is_forgotten, true)) {
+        trp_peer_unref(&peer);
+        return;
+    }
+    peer->forget = (trp_work_item_t){NULL, TRP_WORK_ITEM_FORGET};
+    trp_work_queue_push(&link->work_queue, &peer->forget);
 }

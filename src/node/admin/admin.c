@@ -25,8 +25,8 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "node/admin/admin_frame.h"
-#include "node/admin/admin_session.h"
 #include "node/admin/admin_wire.h"
+#include "node/admin/ops/admin_ops.h"
 #include "node/node_private.h"
 
 #define ADMIN_BACKLOG 16

@@ -13,7 +13,6 @@
 #include "base/clock.h"
 #include "node/admin/admin_agent.h"
 #include "node/admin/admin_frame.h"
-#include "node/admin/ops/admin_ops.h"
 
 static uint64_t session_deadline(uint32_t timeout_ms)
 {
@@ -121,7 +120,7 @@ static troupe_err_t session_send_order(trp_admin_session_t *session, const trp_a
     return err;
 }
 
-static void session_close_agent(trp_admin_session_t *session)
+void trp_admin_close_agent(trp_admin_session_t *session)
 {
     trp_admin_order_t order;
     if (session->inbox == NULL) {
@@ -221,7 +220,7 @@ troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_or
         err = trp_admin_await(session, deadline_ns, ret_note, &letter);
     }
     if (err == TROUPE_ETIMEOUT) {
-        session_close_agent(session); /* What it still says must not answer the next request. */
+        trp_admin_close_agent(session); /* What it still says must not answer the next request. */
     }
     if (err == TROUPE_OK && ret_note->error != TROUPE_OK) {
         err = (troupe_err_t)ret_note->error;
@@ -255,51 +254,4 @@ troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
         *ret_ref = note.sender;
     }
     return err;
-}
-
-/* ---- the session --------------------------------------------------------------------------------- */
-
-static troupe_err_t session_serve(trp_admin_session_t *session)
-{
-    trp_arena_t store;
-    trp_admin_request_t request;
-    char problem[TRP_ADMIN_PROBLEM_SIZE];
-    troupe_err_t err = trp_admin_frame_read(session->fd, session->stop_fd,
-                                            session_deadline(TRP_ADMIN_IDLE_MS), &session->in);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    trp_arena_init(&store);
-    err = trp_admin_request_parse(session->in.data, session->in.size, &store, &request, problem);
-    if (err == TROUPE_OK) {
-        TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
-                trp_admin_op_name(request.op));
-        err = trp_admin_ops_run(session, &request);
-    } else {
-        err = trp_admin_refuse(session, err, problem[0] != '\0' ? problem : NULL);
-    }
-    trp_arena_fini(&store);
-    return err;
-}
-
-void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd)
-{
-    trp_admin_session_t session;
-    memset(&session, 0, sizeof(session));
-    session.node = node;
-    session.type = type;
-    session.fd = fd;
-    session.stop_fd = stop_fd;
-    trp_buf_init(&session.in, TRP_ADMIN_REQUEST_SIZE_MAX);
-    trp_buf_init(&session.out, TRP_ADMIN_REPLY_SIZE_MAX);
-    troupe_err_t err = TROUPE_OK;
-    while (err == TROUPE_OK) {
-        err = session_serve(&session);
-    }
-    if (err == TROUPE_EPROTOCOL) {
-        (void)!trp_admin_refuse(&session, err, "the request is larger than 262144 bytes, or empty");
-    }
-    session_close_agent(&session);
-    trp_buf_fini(&session.in);
-    trp_buf_fini(&session.out);
 }

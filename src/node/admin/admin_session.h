@@ -38,9 +38,6 @@ typedef struct trp_admin_session {
     troupe_ref_t agent;
 } trp_admin_session_t;
 
-/* Serves the client until it goes, errs or the node stops. Closes nothing. */
-void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd);
-
 /* ---- answering: all return OK, or the error that ends the session ------------------------------ */
 
 /* Begins {"ok":true,...; the operation adds members and ends with _send. */
@@ -60,6 +57,8 @@ troupe_err_t trp_admin_rows_end(trp_admin_session_t *session, bool is_cut);
 
 /* Gives the agent an order, making inbox and agent first if need be. */
 troupe_err_t trp_admin_order(trp_admin_session_t *session, const trp_admin_order_t *order);
+/* Ends the agent, if the session has one. */
+void trp_admin_close_agent(trp_admin_session_t *session);
 /* Takes the next note; for troupe_letter_free. ETIMEOUT; ECANCELED: the node stops, or the
  * client has gone. */
 troupe_err_t trp_admin_await(trp_admin_session_t *session, uint64_t deadline_ns,

@@ -89,4 +89,14 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
 /* A number with an optional unit: 65536, 64KiB, "64 MiB", 1GiB. EINVAL. */
 troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size);
 
+/* ---- values ---------------------------------------------------------------------------------- */
+
+/* Text into values: what the kinds of options accept.
+ *
+ * Thread rule: pure functions over the caller's memory. */
+
+/* Writes the choice of that number, counted from 1; "" when there is none. */
+void trp_option_choice(const trp_option_t *option, uint32_t number,
+                       char ret_text[TRP_OPTION_KEY_SIZE_MAX]);
+
 #endif

@@ -432,3 +432,14 @@ troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *re
     result_explain(result, trp_error_text_text(proxy, error));
     return error;
 }
+
+trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot)
+{
+    const trp_rpc_t *rpc = slot->underway.proxy->rpc;
+    return (trp_outcome_t){
+        .error = slot->error,
+        .servant = slot->servant,
+        .frame = trp_view_make(trp_slot_data(slot), slot->size),
+        .is_local = rpc != NULL && slot->type == rpc->local_answer_type.id,
+    };
+}

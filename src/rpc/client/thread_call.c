@@ -116,17 +116,6 @@ bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error)
     return false;
 }
 
-trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot)
-{
-    const trp_rpc_t *rpc = slot->underway.proxy->rpc;
-    return (trp_outcome_t){
-        .error = slot->error,
-        .servant = slot->servant,
-        .frame = trp_view_make(trp_slot_data(slot), slot->size),
-        .is_local = rpc != NULL && slot->type == rpc->local_answer_type.id,
-    };
-}
-
 /* Gives out what a slot that is done holds, and ends it. */
 static troupe_err_t slot_finish(troupe_slot_t *slot, troupe_result_t *result)
 {

@@ -17,6 +17,7 @@
 #include "contract/retry_safe.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
+#include "rpc/server/servant.h"
 
 #define DESCRIBE_MS 5000u
 
@@ -166,13 +167,28 @@ TRP_NOINLINE void trp_rpc_judge(trp_rpc_t *rpc)
     }
 }
 
+/* Fills in what and how a servant of this node serves that was never announced. Other servants are left alone. */
+static void look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
+{
+    (void)pthread_mutex_lock(&rpc->mutex);
+    const trp_served_t *served = rpc->served;
+    while (served != NULL && !troupe_ref_equal(served->ref, choice->servant)) {
+        served = served->next;
+    }
+    if (served != NULL) {
+        choice->instances = served->instances;
+        choice->service = served->service;
+    }
+    (void)pthread_mutex_unlock(&rpc->mutex);
+}
+
 void trp_rpc_look_at(trp_rpc_t *rpc, const troupe_service_t *service, trp_balancer_choice_t *choice)
 {
     /* One that isn't told of judges itself: it refuses all versions but its own. */
     if (!trp_service_directory_look_up(&rpc->known, service->name, choice)) {
         choice->contract = service->hash;
         choice->instances = TROUPE_INSTANCE_SINGLE;
-        trp_rpc_look_at_own(rpc, choice);
+        look_at_own(rpc, choice);
     }
 }
 

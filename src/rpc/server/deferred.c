@@ -10,12 +10,26 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "rpc/server/drain.h"
 #include "rpc/server/servant.h"
 
 #define DUE_RETRY_NS (10 * TRP_NS_PER_MS) /* When there was no memory to tell of an end. */
 #define DUE_AGAIN_NS TRP_NS_PER_S         /* When it was told, and nothing has come of it. */
 #define DUE_HEADERS_KEEP 256u             /* Memory for headers that stays for the next call. */
+
+/* A drain waits for the deferred calls of other nodes, so they are counted. */
+static void drain_add_due(trp_rpc_t *rpc)
+{
+    atomic_fetch_add(&rpc->far_dues, 1);
+}
+
+static void drain_end_due(trp_rpc_t *rpc)
+{
+    if (atomic_fetch_sub(&rpc->far_dues, 1) == 1 && rpc->tell.is_draining) {
+        (void)pthread_mutex_lock(&rpc->tell.mutex);
+        (void)pthread_cond_broadcast(&rpc->tell.changed);
+        (void)pthread_mutex_unlock(&rpc->tell.mutex);
+    }
+}
 
 /* ---- the shard's ------------------------------------------------------------------------------ */
 
@@ -146,7 +160,7 @@ static troupe_err_t due_open(trp_rpc_shard_t *shard, troupe_call_t *call, trp_du
     due->is_open = true;
     due->is_far = call->caller.node != shard->d->uid;
     if (due->is_far) {
-        trp_drain_add_due(shard->rpc);
+        drain_add_due(shard->rpc);
     }
     trp_list_push_back(&call->instance->dues, &due->link);
     call->instance->due_len++;
@@ -221,7 +235,7 @@ void trp_due_end(trp_due_t *due)
         trp_system_send(shard->d, troupe_self(due->call.self), TRP_SYSTEM_POISON, 0, NULL, 0);
     }
     if (due->is_far) {
-        trp_drain_end_due(shard->rpc);
+        drain_end_due(shard->rpc);
     }
     dues_put(shard, due);
 }

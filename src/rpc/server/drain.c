@@ -35,20 +35,6 @@ bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
     return true;
 }
 
-void trp_drain_add_due(trp_rpc_t *rpc)
-{
-    atomic_fetch_add(&rpc->far_dues, 1);
-}
-
-void trp_drain_end_due(trp_rpc_t *rpc)
-{
-    if (atomic_fetch_sub(&rpc->far_dues, 1) == 1 && rpc->tell.is_draining) {
-        (void)pthread_mutex_lock(&rpc->tell.mutex);
-        (void)pthread_cond_broadcast(&rpc->tell.changed);
-        (void)pthread_mutex_unlock(&rpc->tell.mutex);
-    }
-}
-
 /* ---- the node: the thread that stops it ------------------------------------------------------ */
 
 /* Asks all peers for a sign that they have nothing under way here. */

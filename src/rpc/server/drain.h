@@ -22,8 +22,4 @@
 /* Whether a request is not to be begun, as its node is closed: then it was answered. On the servant's dispatcher. */
 bool trp_drain_refuses(const trp_rpc_t *rpc, const troupe_actor_t *self,
                        const troupe_message_t *message);
-/* A call of another node is kept open, and ends. On the servant's dispatcher. */
-void trp_drain_add_due(trp_rpc_t *rpc);
-void trp_drain_end_due(trp_rpc_t *rpc);
-
 #endif

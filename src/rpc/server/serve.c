@@ -312,17 +312,3 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
     }
     return err;
 }
-
-void trp_rpc_look_at_own(trp_rpc_t *rpc, trp_balancer_choice_t *choice)
-{
-    (void)pthread_mutex_lock(&rpc->mutex);
-    const trp_served_t *served = rpc->served;
-    while (served != NULL && !troupe_ref_equal(served->ref, choice->servant)) {
-        served = served->next;
-    }
-    if (served != NULL) {
-        choice->instances = served->instances;
-        choice->service = served->service;
-    }
-    (void)pthread_mutex_unlock(&rpc->mutex);
-}

@@ -41,28 +41,29 @@ static size_t session_pay(trp_gateway_session_t *session)
 }
 
 /* Half of what waits for the socket: no client is to blame for it, and none is sent away. */
-static size_t acceptor_pay(trp_datagram_socket_t *acceptor)
+static size_t udp_socket_pay(trp_datagram_socket_t *udp_socket)
 {
-    size_t size = trp_datagram_waiting(acceptor);
-    trp_datagram_thin(acceptor, size / 2);
-    crowd_note(acceptor->shard, acceptor->plan.source, size, false);
-    return size - trp_datagram_waiting(acceptor);
+    size_t size = trp_datagram_waiting(udp_socket);
+    udp_socket->shed(udp_socket, size / 2);
+    crowd_note(udp_socket->shard, udp_socket->plan.source, size, false);
+    return size - trp_datagram_waiting(udp_socket);
 }
 
 /* One of those with the most; of two alike, the one that loses datagrams and no client. Adds how much less waits; false:
  * nobody lags. */
 static bool shard_let_one_pay(trp_gateway_shard_t *shard, size_t *size)
 {
-    trp_node_link_t *acceptor =
+    trp_node_link_t *udp_socket =
         trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_DOOR);
     trp_node_link_t *session =
         trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
-    if (acceptor != NULL) {
-        *size += acceptor_pay(TRP_CONTAINER_OF(acceptor, trp_datagram_socket_t, slow_client_link));
+    if (udp_socket != NULL) {
+        *size +=
+            udp_socket_pay(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
     } else if (session != NULL) {
         *size += session_pay(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
     }
-    return acceptor != NULL || session != NULL;
+    return udp_socket != NULL || session != NULL;
 }
 
 /* One after the other, as long as nobody elsewhere has more. */

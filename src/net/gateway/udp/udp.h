@@ -99,6 +99,8 @@ struct trp_datagram_socket {
     trp_datagram_queue_t queue;
     trp_list_t aside;  /* Peers for which something waits until the queue is empty. */
     size_t aside_size; /* Bytes of that. */
+    /* Drops queued datagrams when all output together exceeds its limit: trp_datagram_thin. */
+    void (*shed)(trp_datagram_socket_t *udp_socket, size_t size);
     trp_node_link_t slow_client_link;
     uint8_t slow_client_rank;    /* See output/slow_clients.h; 0: the socket takes all. */
     trp_gateway_outbox_t outbox; /* Asks for a flush. */

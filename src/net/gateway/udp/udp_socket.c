@@ -238,6 +238,7 @@ troupe_err_t trp_datagram_socket_create(trp_datagram_socket_t *udp_socket, troup
         return err;
     }
     udp_socket_prepare(udp_socket, self, plan);
+    udp_socket->shed = trp_datagram_thin;
     (void)trp_session_origin_ref(plan->source);
     udp_socket->entrance = (trp_entrance_t){
         .source = plan->source, .close = udp_socket_close_entrance, .visit = udp_socket_visit};

@@ -55,4 +55,16 @@ void trp_handshake_on_version(trp_link_t *link, const trp_sender_t *sender);
 /* A refusal has come on a connection of ours. */
 void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t frame);
 
+/* ---- unverified peers ------------------------------------------------------------------------ */
+
+/* Unverified peers: nodes that have said HELLO and not yet proved who they are. They are few, and for a short time.
+ *
+ * Thread rule: the link thread. */
+
+void trp_unverified_init(trp_link_t *link);
+
+/* The peer of that uid, for a HELLO. When there are too many unverified peers the oldest is forgotten. ESTOPPED;
+ * EFULL: too many peers are known; ENOMEM. */
+troupe_err_t trp_unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer);
+
 #endif

@@ -10,8 +10,11 @@
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/scheduler/activation.h"
+#include "base/assert.h"
 #include "base/clock.h"
 #include "base/copy.h"
+#include "base/memory.h"
+#include "net/link/peer/credit.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/receive/frame_scan.h"
 #include "net/link/receive/publish_count.h"
@@ -274,4 +277,252 @@ void trp_deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
         }
     }
     trp_deliver_bulk_fini(&bulk);
+}
+
+/* ---- from the link thread to dispatchers ----------------------------------------------------- */
+
+/* The link thread's side of delivery: giving frames to dispatchers and taking them back. */
+
+/* Of the window: so many released bytes are worth waking the link thread. */
+#define DISPATCH_WAKE_SHARE 4u
+/* Messages up to this size may share a block with others: ZeroMQ reads as much of a connection at once. */
+#define DISPATCH_COPY_MAX 8192u
+
+/* ---- received frames ------------------------------------------------------------------------- */
+
+bool trp_received_done(trp_received_t *received)
+{
+    /* Acquire and release: whoever is last sees that all others are done with it. */
+    return atomic_fetch_sub_explicit(&received->refs, 1, memory_order_acq_rel) == 1;
+}
+
+void trp_received_give_back(trp_received_t *received)
+{
+    trp_link_t *link = received->link;
+    if (TRP_UNLIKELY(received->objects.items != NULL)) {
+        trp_object_row_fini(&received->objects);
+    }
+    uint64_t mark = link->window / DISPATCH_WAKE_SHARE;
+    uint64_t credit = received->credit;
+    uint64_t before = atomic_fetch_add_explicit(&received->peer->due, credit, memory_order_relaxed);
+    if (before + credit >= mark) {
+        trp_work_queue_push(&link->work_queue, &received->item);
+    } else {
+        trp_work_queue_put(&link->work_queue, &received->item);
+    }
+}
+
+/* What a frame without credit counts for. */
+static size_t received_cost(const trp_received_t *received)
+{
+    return sizeof(*received) + received->size;
+}
+
+static trp_received_t *received_take(trp_link_t *link)
+{
+    trp_received_t *received = link->received_free;
+    if (received != NULL) {
+        link->received_free = received->next_free;
+        return received;
+    }
+    return trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*received));
+}
+
+static void received_put(trp_link_t *link, trp_received_t *received)
+{
+    received->next_free = link->received_free;
+    link->received_free = received;
+}
+
+void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
+{
+    trp_peer_t *peer = received->peer;
+    atomic_fetch_sub_explicit(&peer->due, received->credit, memory_order_relaxed);
+    if (received->credit > 0) {
+        trp_credit_released(link, peer, received->session_id, received->credit);
+    } else {
+        trp_credit_let_go(peer, received_cost(received));
+    }
+    (void)zmq_msg_close(&received->message);
+    trp_peer_unref(&received->peer);
+    TRP_ASSERT(link->received_out > 0);
+    link->received_out--;
+    received_put(link, received);
+}
+
+void trp_deliver_fini(trp_link_t *link)
+{
+    TRP_ASSERT(link->received_out == 0);
+    while (link->received_free != NULL) {
+        trp_received_t *received = link->received_free;
+        link->received_free = received->next_free;
+        trp_free(received);
+    }
+}
+
+/* ---- giving --------------------------------------------------------------------------------- */
+
+static uint32_t mask_len(const uint64_t mask[TRP_LINK_MASK_WORDS])
+{
+    uint32_t len = 0;
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        len += (uint32_t)__builtin_popcountll(mask[word]);
+    }
+    return len;
+}
+
+static void dispatch_free(trp_link_t *link, trp_message_t *first)
+{
+    while (first != NULL) {
+        trp_message_t *next = first->next;
+        trp_message_free(&link->endpoint.pool, first);
+        first = next;
+    }
+}
+
+/* Makes the tasks for all dispatchers in the mask before any is sent: all or none. */
+static trp_message_t *dispatch_make(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                                    const trp_task_t *task)
+{
+    trp_message_t *first = NULL;
+    for (uint32_t left = mask_len(mask); left > 0; left--) {
+        trp_message_t *message = trp_task_make(&link->endpoint.pool, task);
+        if (message == NULL) {
+            dispatch_free(link, first);
+            return NULL;
+        }
+        message->next = first;
+        first = message;
+    }
+    return first;
+}
+
+static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
+                         trp_message_t *first)
+{
+    for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
+        for (uint64_t bits = mask[word]; bits != 0; bits &= bits - 1) {
+            trp_message_t *message = first;
+            first = message->next;
+            uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(bits);
+            message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
+            (void)trp_channel_set_put(&link->endpoint, index, message);
+        }
+    }
+    TRP_ASSERT(first == NULL);
+}
+
+/* A dispatcher has ended before it came to the frame. */
+static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_received_t *received = NULL;
+    (void)d;
+    (void)size;
+    memcpy(&received, payload, sizeof(received));
+    if (trp_received_done(received)) {
+        trp_received_give_back(received);
+    }
+}
+
+/* Takes over a frame for which no credit is given back: what it takes of the memory is counted instead. A
+ * small one is copied, as it would keep the whole block that ZeroMQ has read it into. */
+static void received_hold(trp_received_t *received, zmq_msg_t *message)
+{
+    size_t size = zmq_msg_size(message);
+    if (size <= DISPATCH_COPY_MAX && zmq_msg_init_size(&received->message, size) == 0) {
+        memcpy(zmq_msg_data(&received->message), zmq_msg_data(message), size);
+    } else {
+        (void)zmq_msg_init(&received->message);
+        (void)zmq_msg_move(&received->message, message);
+    }
+    received->credit = 0;
+    received->size = (uint32_t)size;
+    trp_credit_hold(received->peer, received_cost(received));
+}
+
+/* Takes over a frame whose bytes are given back as credit. */
+static void received_lend(trp_received_t *received, zmq_msg_t *message)
+{
+    (void)zmq_msg_init(&received->message);
+    (void)zmq_msg_move(&received->message, message);
+    received->size = (uint32_t)zmq_msg_size(&received->message);
+    received->credit = received->size;
+}
+
+troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
+                                    zmq_msg_t *message, const trp_frame_scan_t *walk)
+{
+    const uint64_t *mask = walk->mask;
+    TRP_ASSERT(mask_len(mask) > 0);
+    trp_received_t *received = received_take(link);
+    if (received == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const trp_task_t task = {trp_deliver_on_frame, dispatch_abandon_frame, &received,
+                             sizeof(received)};
+    trp_message_t *tasks = dispatch_make(link, mask, &task);
+    if (tasks == NULL) {
+        received_put(link, received);
+        return TROUPE_ENOMEM;
+    }
+    received->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_RECEIVED};
+    atomic_store_explicit(&received->refs, mask_len(mask), memory_order_relaxed);
+    received->link = link;
+    received->peer = trp_peer_ref(peer);
+    received->session_id = peer->session.id;
+    received->first = trp_frame_scan_first(mask);
+    trp_seen_init(&received->seen, walk->topics);
+    received->objects = (trp_object_row_t){NULL, received->seen.len};
+    if (TRP_LIKELY(lane == TRP_LANE_ORDINARY)) {
+        received_lend(received, message);
+    } else {
+        received_hold(received, message);
+    }
+    received->data = zmq_msg_data(&received->message);
+    link->received_out++;
+    dispatch_put(link, mask, tasks);
+    return TROUPE_OK;
+}
+
+/* ---- bulk bodies ----------------------------------------------------------------------------- */
+
+void trp_deliver_bulk_fini(trp_deliver_bulk_t *bulk)
+{
+    if (bulk->body != NULL) {
+        trp_body_unref(bulk->body);
+    }
+    trp_credit_bulk_taken(bulk->peer, bulk->share);
+    trp_peer_unref(&bulk->peer);
+}
+
+static void dispatch_abandon_bulk(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_deliver_bulk_t bulk;
+    (void)d;
+    (void)size;
+    memcpy(&bulk, payload, sizeof(bulk));
+    trp_deliver_bulk_fini(&bulk);
+}
+
+void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
+                           const uint64_t mask[TRP_LINK_MASK_WORDS])
+{
+    uint32_t len = mask_len(mask);
+    uint64_t share = body != NULL && len > 0 ? body->size / len : 0;
+    const trp_deliver_bulk_t bulk = {peer, bulk_id, body, share};
+    const trp_task_t task = {trp_deliver_on_bulk, dispatch_abandon_bulk, &bulk, sizeof(bulk)};
+    for (uint32_t i = 0; i < len; i++) {
+        (void)trp_peer_ref(peer);
+        (void)(body != NULL ? trp_body_ref(body) : NULL);
+    }
+    trp_credit_bulk_waits(peer, share * len);
+    if (trp_task_retry_post(&link->owed, mask, &task) == TROUPE_OK) {
+        return;
+    }
+    TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_ERROR,
+                    "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
+    for (uint32_t i = 0; i < len; i++) {
+        trp_deliver_bulk_t lost = bulk;
+        trp_deliver_bulk_fini(&lost);
+    }
 }

@@ -14,12 +14,8 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
-#include "net/link/receive/receive.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/socket.h"
-
-#define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried one right after the other, before one waits. */
-#define OUTBOUND_LAST_BUDGET 256u /* Messages taken before a broken session is ended. */
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -223,70 +219,6 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
 
 /* ---- what sockets tell ----------------------------------------------------------------------- */
 
-/* What an event means for the connection: OK when it goes on. */
-static troupe_err_t outbound_judge(const trp_link_t *link, uint16_t event, const char **ret_text)
-{
-    switch (event) {
-    case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
-        *ret_text = "the peer does not allow this node's key";
-        return TROUPE_EAUTH;
-    case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
-        *ret_text = "the peer does not use the same kind of security, or is no Troupe node";
-        return TROUPE_EAUTH;
-    case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
-        *ret_text = link->has_curve
-                        ? "the peer ended the key handshake: it may have another key than expected"
-                        : "the peer ended the connection before its handshake";
-        return link->has_curve ? TROUPE_EAUTH : TROUPE_EUNREACHABLE;
-    case ZMQ_EVENT_DISCONNECTED:
-        *ret_text = "the connection was closed";
-        return TROUPE_EUNREACHABLE;
-    case ZMQ_EVENT_CLOSED:
-    case ZMQ_EVENT_CONNECT_RETRIED:
-        *ret_text = "the address can't be reached";
-        return TROUPE_EUNREACHABLE;
-    default:
-        return TROUPE_OK;
-    }
-}
-
-/* A handshake that ends without a word may have been begun with another's key: the next key is tried, and
- * only when none is left something is told. */
-static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
-{
-    trp_dial_t *dial = conn->dial;
-    if (!link->has_curve || conn->is_session || dial == NULL ||
-        dial->keys_failed + 1 >= trp_curve_turns(link, conn->address)) {
-        return false;
-    }
-    dial->keys_failed += 1;
-    trp_outbound_close(link, conn);
-    if (dial->keys_failed % OUTBOUND_KEYS_AT_ONCE == 0) {
-        trp_dial_later(link, dial);
-    } else {
-        trp_dial_start(link, dial);
-    }
-    return true;
-}
-
-void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
-{
-    trp_outbound_t *conn = socket->conn;
-    trp_monitor_event_t event;
-    while (!conn->is_closed && trp_monitor_next(socket->monitor, &event)) {
-        const char *text = "";
-        troupe_err_t reason = outbound_judge(link, event.event, &text);
-        if (reason != TROUPE_OK && conn->is_session) {
-            /* What the peer sent before, perhaps a good-bye, is still to be taken. */
-            (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);
-        }
-        bool is_silent = event.event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
-        if (reason != TROUPE_OK && !(is_silent && outbound_try_next_key(link, conn))) {
-            trp_outbound_fail(link, conn, reason, text);
-        }
-    }
-}
-
 void trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 {
     trp_outbound_t *conn = socket->conn;
@@ -303,4 +235,248 @@ void trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
             return;
         }
     }
+}
+
+/* ---- dialling -------------------------------------------------------------------------------- */
+
+/* Dialling: which addresses to connect to, and when to try again. */
+
+#define DIAL_JITTER 0.5 /* Of a delay that is drawn at random, so that nodes don't dial in step. */
+
+/* The peer whose own dial it is; NULL: it is one of the link's list. */
+static trp_peer_t *dial_owner(trp_dial_t *dial)
+{
+    return dial->expect != 0 ? TRP_CONTAINER_OF(dial, trp_peer_t, dial) : NULL;
+}
+
+/* A peer is let go after some attempts, made or not, unless a room above wants it. */
+static void dial_on_retry(trp_link_t *link, void *owner)
+{
+    trp_dial_t *dial = owner;
+    trp_peer_t *peer = dial_owner(dial);
+    bool is_vain = peer != NULL && dial->backoff.attempts > link->options.tries_max;
+    if (is_vain && (trp_session_let_go(link, peer) || dial->is_hung_up)) {
+        return;
+    }
+    trp_dial_start(link, dial);
+}
+
+void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint64_t expect)
+{
+    (void)link;
+    memset(dial, 0, sizeof(*dial));
+    (void)trp_text_copy(dial->address, sizeof(dial->address), address);
+    dial->expect = expect;
+    dial->is_wanted = true;
+    trp_backoff_init(&dial->backoff, trp_clock_from_ms(TRP_LINK_BACKOFF_MIN_MS),
+                     trp_clock_from_ms(TRP_LINK_BACKOFF_MAX_MS), DIAL_JITTER);
+    trp_timer_init(&dial->retry, dial_on_retry, dial);
+}
+
+void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
+{
+    if (!dial->is_wanted || dial->conn != NULL || dial->address[0] == '\0' || link->is_ending) {
+        return;
+    }
+    if (dial->is_hung_up) {
+        trp_dial_later(link, dial);
+        return;
+    }
+    trp_timer_cancel(link, &dial->retry);
+    trp_outbound_plan_t plan = {.address = dial->address, .dial = dial, .expect = dial->expect};
+    troupe_err_t err = trp_outbound_open(link, &plan, &dial->conn);
+    if (err == TROUPE_OK) {
+        return;
+    }
+    if (dial->told != err) {
+        dial->told = err;
+        trp_events_failed(link, dial->address, err,
+                          trp_view_from_string(err == TROUPE_EINVAL ? "this is no address"
+                                                                    : "no connection can be made"));
+    }
+    trp_dial_later(link, dial);
+}
+
+void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
+{
+    if (dial->is_wanted && dial->conn == NULL && !trp_timer_is_set(&dial->retry) &&
+        !link->is_ending) {
+        trp_timer_set(link, &dial->retry, trp_backoff_next(&dial->backoff, &link->random));
+    }
+}
+
+/* Gives up the attempt that is on. */
+static void dial_drop(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_outbound_t *conn = dial->conn;
+    if (conn == NULL) {
+        return;
+    }
+    dial->conn = NULL;
+    conn->dial = NULL;
+    if (!conn->is_session) {
+        trp_outbound_close(link, conn);
+    }
+}
+
+void trp_dial_stop(trp_link_t *link, trp_dial_t *dial)
+{
+    dial->is_wanted = false;
+    trp_timer_cancel(link, &dial->retry);
+    dial_drop(link, dial);
+}
+
+void trp_dial_hang_up(trp_link_t *link, trp_dial_t *dial)
+{
+    const trp_peer_t *peer = dial_owner(dial);
+    if (peer == NULL) {
+        trp_dial_stop(link, dial);
+        return;
+    }
+    dial->is_hung_up = true;
+    dial_drop(link, dial);
+    if (!peer->session.is_up) {
+        trp_dial_later(link, dial);
+    }
+}
+
+void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
+{
+    trp_timer_cancel(link, &dial->retry);
+    trp_backoff_reset(&dial->backoff);
+    dial->told = TROUPE_OK;
+    if (dial == &peer->dial) {
+        return;
+    }
+    peer->dial.is_hung_up = false;
+    if (dial->peer != peer) {
+        trp_peer_unref(&dial->peer);
+        dial->peer = trp_peer_ref(peer);
+        trp_events_dialled(link, dial->address, peer->uid);
+    }
+}
+
+void trp_dials_release(trp_link_t *link, trp_peer_t *peer)
+{
+    TRP_LIST_FOREACH (at, &link->dials) {
+        trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+        if (dial->peer == peer) {
+            trp_peer_unref(&dial->peer);
+            dial->expect = 0;
+            trp_dial_later(link, dial);
+        }
+    }
+}
+
+/* ---- commands -------------------------------------------------------------------------------- */
+
+static trp_dial_t *dials_find(trp_link_t *link, const char *address)
+{
+    TRP_LIST_FOREACH (at, &link->dials) {
+        trp_dial_t *dial = TRP_CONTAINER_OF(at, trp_dial_t, link);
+        if (strcmp(dial->address, address) == 0) {
+            return dial;
+        }
+    }
+    return NULL;
+}
+
+/* A peer that is known by uid dials for itself. */
+static void dials_add_peer(trp_link_t *link, const char *address, uint64_t uid)
+{
+    trp_peer_t *peer = NULL;
+    if (trp_link_peer_table_want(&link->registry, link, uid, &peer) != TROUPE_OK) {
+        return;
+    }
+    trp_session_prepare(link, peer);
+    if (!peer->session.is_up) {
+        trp_session_set_address(link, peer, trp_view_from_string(address));
+        peer->dial.is_hung_up = false;
+        trp_dial_start(link, &peer->dial);
+    }
+    trp_peer_unref(&peer);
+}
+
+void trp_dials_add(trp_link_t *link, const char *address, uint64_t uid)
+{
+    if (uid != 0) {
+        dials_add_peer(link, address, uid);
+        return;
+    }
+    if (dials_find(link, address) != NULL || strcmp(address, link->advertise) == 0) {
+        return;
+    }
+    trp_dial_t *dial = link->dials_len < TRP_LINK_DIALS_MAX ? trp_alloc(sizeof(*dial)) : NULL;
+    if (dial == NULL) {
+        bool is_full = link->dials_len >= TRP_LINK_DIALS_MAX;
+        trp_events_failed(link, address, is_full ? TROUPE_EFULL : TROUPE_ENOMEM,
+                          trp_view_from_string("it is not dialled"));
+        return;
+    }
+    trp_dial_init(link, dial, address, 0);
+    trp_list_push_back(&link->dials, &dial->link);
+    link->dials_len++;
+    trp_dial_start(link, dial);
+}
+
+static void dial_free(trp_link_t *link, trp_dial_t *dial)
+{
+    trp_dial_stop(link, dial);
+    trp_peer_unref(&dial->peer);
+    trp_list_remove(&dial->link);
+    link->dials_len--;
+    trp_free(dial);
+}
+
+typedef struct dials_hangup {
+    trp_link_t *link;
+    const char *address;
+} dials_hangup_t;
+
+static void dials_hangup_peer(trp_peer_t *peer, void *context)
+{
+    const dials_hangup_t *hangup = context;
+    if (strcmp(peer->dial.address, hangup->address) == 0) {
+        trp_dial_hang_up(hangup->link, &peer->dial);
+    }
+}
+
+static void dials_hangup_peers(trp_link_t *link, const char *address)
+{
+    dials_hangup_t hangup = {link, address};
+    trp_link_peer_table_visit(&link->registry, dials_hangup_peer, &hangup);
+}
+
+void trp_dials_remove(trp_link_t *link, const char *address)
+{
+    trp_dial_t *dial = dials_find(link, address);
+    if (dial != NULL) {
+        dial_free(link, dial);
+    }
+    dials_hangup_peers(link, address);
+}
+
+/* What was told of it, and which key is next, are kept. */
+void trp_dials_renew(trp_link_t *link, const char *address)
+{
+    trp_dial_t *dial = dials_find(link, address);
+    dials_hangup_peers(link, address);
+    if (dial == NULL) {
+        trp_dials_add(link, address, 0);
+        return;
+    }
+    trp_dial_stop(link, dial);
+    trp_peer_unref(&dial->peer);
+    trp_backoff_reset(&dial->backoff);
+    dial->is_wanted = true;
+    dial->expect = 0;
+    trp_dial_start(link, dial);
+}
+
+void trp_dials_close(trp_link_t *link)
+{
+    TRP_LIST_FOREACH_SAFE (at, &link->dials) {
+        dial_free(link, TRP_CONTAINER_OF(at, trp_dial_t, link));
+    }
+    TRP_ASSERT(link->dials_len == 0);
 }

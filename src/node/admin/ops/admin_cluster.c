@@ -98,33 +98,6 @@ static troupe_err_t cluster_find(trp_node_t *node, const char *text, uint64_t *r
     return err == TROUPE_OK ? trp_node_find_member(node, &address, ret_uid) : err;
 }
 
-troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,
-                                  uint64_t *ret_uid)
-{
-    troupe_member_t *members = NULL;
-    size_t len = 0;
-    uint64_t found = 0;
-    if (node->cluster == NULL) {
-        return TROUPE_ENODE;
-    }
-    troupe_err_t err = trp_node_cluster_members(node->cluster, &members, &len);
-    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
-        trp_node_address_t own;
-        bool is_same = trp_node_address_parse(members[i].address, &own) == TROUPE_OK &&
-                       own.port == address->port && strcmp(own.host, address->host) == 0;
-        /* Of two incarnations at one address the one that isn't down counts. */
-        if (is_same && (found == 0 || members[i].state < TROUPE_MEMBER_DOWN)) {
-            found = members[i].uid;
-        }
-    }
-    trp_free(members);
-    if (err == TROUPE_OK && found == 0) {
-        err = TROUPE_ENODE;
-    }
-    *ret_uid = found;
-    return err;
-}
-
 /* ---- leaving ------------------------------------------------------------------------------------------ */
 
 static troupe_err_t cluster_finish(trp_admin_session_t *session, troupe_err_t err)

@@ -1,17 +1,21 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Finds the operation of a request. */
+/* Reads a client's requests and runs the operation of each. */
 
 #include "node/admin/ops/admin_ops.h"
 
+#include <string.h>
+
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/clock.h"
+#include "node/admin/admin_frame.h"
 
 typedef troupe_err_t (*admin_op_fn)(trp_admin_session_t *session,
                                     const trp_admin_request_t *request);
 
-troupe_err_t trp_admin_ops_run(trp_admin_session_t *session, const trp_admin_request_t *request)
+static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     static const admin_op_fn ops[] = {
         [TRP_ADMIN_INFO] = trp_admin_info,         [TRP_ADMIN_PING] = trp_admin_ping,
@@ -28,4 +32,50 @@ troupe_err_t trp_admin_ops_run(trp_admin_session_t *session, const trp_admin_req
     TRP_ASSERT((size_t)request->op < TRP_ARRAY_LEN(ops));
     TRP_ASSERT(ops[request->op] != NULL);
     return ops[request->op](session, request);
+}
+
+static troupe_err_t ops_serve_one(trp_admin_session_t *session)
+{
+    trp_arena_t store;
+    trp_admin_request_t request;
+    char problem[TRP_ADMIN_PROBLEM_SIZE];
+    uint64_t deadline_ns = trp_clock_add(trp_clock_now(), trp_clock_from_ms(TRP_ADMIN_IDLE_MS));
+    troupe_err_t err =
+        trp_admin_frame_read(session->fd, session->stop_fd, deadline_ns, &session->in);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_arena_init(&store);
+    err = trp_admin_request_parse(session->in.data, session->in.size, &store, &request, problem);
+    if (err == TROUPE_OK) {
+        TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
+                trp_admin_op_name(request.op));
+        err = ops_run(session, &request);
+    } else {
+        err = trp_admin_refuse(session, err, problem[0] != '\0' ? problem : NULL);
+    }
+    trp_arena_fini(&store);
+    return err;
+}
+
+void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd)
+{
+    trp_admin_session_t session;
+    memset(&session, 0, sizeof(session));
+    session.node = node;
+    session.type = type;
+    session.fd = fd;
+    session.stop_fd = stop_fd;
+    trp_buf_init(&session.in, TRP_ADMIN_REQUEST_SIZE_MAX);
+    trp_buf_init(&session.out, TRP_ADMIN_REPLY_SIZE_MAX);
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK) {
+        err = ops_serve_one(&session);
+    }
+    if (err == TROUPE_EPROTOCOL) {
+        (void)!trp_admin_refuse(&session, err, "the request is larger than 262144 bytes, or empty");
+    }
+    trp_admin_close_agent(&session);
+    trp_buf_fini(&session.in);
+    trp_buf_fini(&session.out);
 }

@@ -21,7 +21,8 @@ typedef struct trp_admin_gateways {
     uint64_t between_ns;
 } trp_admin_gateways_t;
 
-troupe_err_t trp_admin_ops_run(trp_admin_session_t *session, const trp_admin_request_t *request);
+/* Serves the client until it goes, errs or the node stops. Closes nothing. */
+void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int stop_fd);
 
 /* admin_cluster.c */
 troupe_err_t trp_admin_members(trp_admin_session_t *session, const trp_admin_request_t *request);

@@ -1,0 +1,76 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reads the events of ZeroMQ's socket monitor, which tell why an outbound connection has failed. */
+
+#include "net/link/receive/receive.h"
+#include "net/link/socket/curve.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/socket.h"
+
+#define OUTBOUND_KEYS_AT_ONCE 16u /* Keys tried one right after the other, before one waits. */
+#define OUTBOUND_LAST_BUDGET 256u /* Messages taken before a broken session is ended. */
+
+/* What an event means for the connection: OK when it goes on. */
+static troupe_err_t outbound_judge(const trp_link_t *link, uint16_t event, const char **ret_text)
+{
+    switch (event) {
+    case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
+        *ret_text = "the peer does not allow this node's key";
+        return TROUPE_EAUTH;
+    case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
+        *ret_text = "the peer does not use the same kind of security, or is no Troupe node";
+        return TROUPE_EAUTH;
+    case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
+        *ret_text = link->has_curve
+                        ? "the peer ended the key handshake: it may have another key than expected"
+                        : "the peer ended the connection before its handshake";
+        return link->has_curve ? TROUPE_EAUTH : TROUPE_EUNREACHABLE;
+    case ZMQ_EVENT_DISCONNECTED:
+        *ret_text = "the connection was closed";
+        return TROUPE_EUNREACHABLE;
+    case ZMQ_EVENT_CLOSED:
+    case ZMQ_EVENT_CONNECT_RETRIED:
+        *ret_text = "the address can't be reached";
+        return TROUPE_EUNREACHABLE;
+    default:
+        return TROUPE_OK;
+    }
+}
+
+/* A handshake that ends without a word may have been begun with another's key: the next key is tried, and
+ * only when none is left something is told. */
+static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
+{
+    trp_dial_t *dial = conn->dial;
+    if (!link->has_curve || conn->is_session || dial == NULL ||
+        dial->keys_failed + 1 >= trp_curve_turns(link, conn->address)) {
+        return false;
+    }
+    dial->keys_failed += 1;
+    trp_outbound_close(link, conn);
+    if (dial->keys_failed % OUTBOUND_KEYS_AT_ONCE == 0) {
+        trp_dial_later(link, dial);
+    } else {
+        trp_dial_start(link, dial);
+    }
+    return true;
+}
+
+void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
+{
+    trp_outbound_t *conn = socket->conn;
+    trp_monitor_event_t event;
+    while (!conn->is_closed && trp_monitor_next(socket->monitor, &event)) {
+        const char *text = "";
+        troupe_err_t reason = outbound_judge(link, event.event, &text);
+        if (reason != TROUPE_OK && conn->is_session) {
+            /* What the peer sent before, perhaps a good-bye, is still to be taken. */
+            (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);
+        }
+        bool is_silent = event.event == ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL;
+        if (reason != TROUPE_OK && !(is_silent && outbound_try_next_key(link, conn))) {
+            trp_outbound_fail(link, conn, reason, text);
+        }
+    }
+}

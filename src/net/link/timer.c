@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Timers of the link thread. */
+
+#include "base/clock.h"
+#include "net/link/state.h"
+
+void trp_timer_init(trp_timer_t *timer, void (*fire)(trp_link_t *link, void *owner), void *owner)
+{
+    trp_wheel_timer_init(&timer->timer);
+    timer->fire = fire;
+    timer->owner = owner;
+}
+
+void trp_timer_set(trp_link_t *link, trp_timer_t *timer, uint64_t delay_ns)
+{
+    trp_wheel_cancel(&link->wheel, &timer->timer);
+    trp_wheel_add(&link->wheel, &timer->timer, trp_clock_add(link->now, delay_ns));
+}
+
+void trp_timer_cancel(trp_link_t *link, trp_timer_t *timer)
+{
+    trp_wheel_cancel(&link->wheel, &timer->timer);
+}
