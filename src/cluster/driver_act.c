@@ -221,7 +221,7 @@ static void act_stop_self(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp
 
 /* ---- the log ---------------------------------------------------------------------------------- */
 
-static troupe_log_level_t act_note_level(trp_note_t note)
+static troupe_log_level_t act_note_level(trp_cluster_note_t note)
 {
     switch (note) {
     case TRP_NOTE_SUSPECT:

@@ -11,7 +11,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
 static void replay(const trp_history_t *history, const trp_excerpt_t *excerpt)
 {
-    trp_note_t note = {
+    trp_history_note_t note = {
         .kind = TRP_NOTE_REPLAY,
         .position = excerpt->start,
         .topic = history->topic,
@@ -35,7 +35,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     const trp_history_store_options_t options = {.size_max = 1024, .histories_max = 1};
     trp_history_store_t archive;
     trp_history_t *history = NULL;
-    trp_note_t note;
+    trp_history_note_t note;
     if (trp_note_read(trp_view_make(data, size), &note) != TROUPE_OK) {
         return 0;
     }

@@ -96,7 +96,7 @@ bool trp_outputs_pop(trp_outputs_t *outputs, trp_output_t *ret_output)
     return false;
 }
 
-const char *trp_note_name(trp_note_t note)
+const char *trp_note_name(trp_cluster_note_t note)
 {
     static const char *const names[] = {
         "unknown",      "starved",  "indirect_only", "suspect",

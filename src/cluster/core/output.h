@@ -39,7 +39,7 @@ typedef enum trp_stop_reason {
     TRP_STOP_YIELDED,   /* Its cluster gives way to a stronger one: start anew with a new uid. */
 } trp_stop_reason_t;
 
-typedef enum trp_note {
+typedef enum trp_cluster_note {
     TRP_NOTE_STARVED = 1,   /* Called late: this process or machine is short of time. count: ms. */
     TRP_NOTE_INDIRECT_ONLY, /* `uid` answers others, but not us. */
     TRP_NOTE_SUSPECT,       /* `uid` is suspected. */
@@ -51,13 +51,13 @@ typedef enum trp_note {
     TRP_NOTE_REPLACED,      /* `uid` was started anew at its address. */
     TRP_NOTE_SEED_IS_SELF,  /* A seed under another name is this node itself. */
     TRP_NOTE_FULL,          /* The member table is full: `uid` was not let in. */
-} trp_note_t;
+} trp_cluster_note_t;
 
 typedef struct trp_output {
     trp_output_kind_t kind;
     troupe_member_event_kind_t event;
     trp_stop_reason_t stop;
-    trp_note_t note;
+    trp_cluster_note_t note;
     uint64_t uid;
     uint64_t count;
     trp_identity_t *who; /* One reference, or NULL. */
@@ -92,7 +92,7 @@ bool trp_outputs_pop(trp_outputs_t *outputs, trp_output_t *ret_output);
 /* Frees what an output owns. */
 void trp_output_fini(trp_output_t *output);
 
-const char *trp_note_name(trp_note_t note);
+const char *trp_note_name(trp_cluster_note_t note);
 const char *trp_stop_reason_name(trp_stop_reason_t reason);
 
 #endif

@@ -56,7 +56,7 @@ void trp_view_reach_out(trp_cluster_core_t *core, trp_member_t *member)
     trp_view_connect(core, member->identity->address, member->uid);
 }
 
-void trp_view_note(trp_cluster_core_t *core, trp_note_t note, uint64_t uid, uint64_t count)
+void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t uid, uint64_t count)
 {
     trp_member_t *member = trp_members_find(&core->members, uid);
     trp_output_t output = {.kind = TRP_OUTPUT_NOTE, .note = note, .uid = uid, .count = count};

@@ -25,7 +25,7 @@ void trp_view_connect(trp_cluster_core_t *core, const char *address, uint64_t ui
 /* Asks for a connection to a member that has none, not more often than makes sense. */
 void trp_view_reach_out(trp_cluster_core_t *core, trp_member_t *member);
 
-void trp_view_note(trp_cluster_core_t *core, trp_note_t note, uint64_t uid, uint64_t count);
+void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t uid, uint64_t count);
 
 /* Adds a rumor. */
 void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,

@@ -62,7 +62,8 @@ static void shard_actor_on_cast(troupe_actor_t *self, const shard_actor_t *shard
     }
 }
 
-static void shard_actor_on_note(troupe_actor_t *self, shard_actor_t *shard_actor, trp_note_t *note)
+static void shard_actor_on_note(troupe_actor_t *self, shard_actor_t *shard_actor,
+                                trp_history_note_t *note)
 {
     trp_history_entry_t entry;
     if (note->kind == TRP_NOTE_REPLAY) {
@@ -92,7 +93,7 @@ static troupe_err_t shard_actor_receive(troupe_actor_t *self, void *state,
                                         const troupe_message_t *message)
 {
     shard_actor_t *shard_actor = state;
-    trp_note_t note;
+    trp_history_note_t note;
     if (trp_hub_is_mail(shard_actor->hub, message, TRP_HUB_MAIL_CAST)) {
         shard_actor_on_cast(self, shard_actor, trp_view_make(message->body, message->size), NULL);
     } else if (trp_history_unpack(self, message, &note) == TROUPE_OK) {

@@ -138,7 +138,7 @@ static void replay_entry(trp_hub_connection_t *connection, trp_view_t packed, tr
 troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
                                                   troupe_text_t group,
                                                   troupe_history_position_t cursor,
-                                                  const trp_note_t *replay)
+                                                  const trp_history_note_t *replay)
 {
     char room[STAMP_ROOM];
     troupe_history_position_t position = replay->position;

@@ -42,6 +42,6 @@ void trp_hub_numbered_put(trp_hub_shard_t *shard, const trp_hub_cast_t *cast,
 troupe_history_position_t trp_hub_numbered_replay(trp_hub_connection_t *connection,
                                                   troupe_text_t group,
                                                   troupe_history_position_t cursor,
-                                                  const trp_note_t *replay);
+                                                  const trp_history_note_t *replay);
 
 #endif

@@ -151,7 +151,8 @@ static void replay_ask(trp_hub_replays_t *replays, replay_t *replay)
     replays->asked_len++;
 }
 
-static void replay_send(trp_hub_replays_t *replays, replay_t *replay, const trp_note_t *answer)
+static void replay_send(trp_hub_replays_t *replays, replay_t *replay,
+                        const trp_history_note_t *answer)
 {
     const trp_hub_resume_t *wish = &replay->wish;
     trp_hub_connection_t *payer = client_find(replays, replay->connection, wish->ticket);
@@ -229,7 +230,7 @@ void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
     replays_advance(replays);
 }
 
-void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_note_t *answer)
+void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *answer)
 {
     trp_table_entry_t *entry = trp_table_find(&replays->by_tag, &answer->tag, sizeof(answer->tag));
     if (entry != NULL) {

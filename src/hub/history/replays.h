@@ -39,7 +39,7 @@ void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
                          const trp_hub_resume_t *wish);
 
 /* A keeper's answer. */
-void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_note_t *answer);
+void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *answer);
 
 /* For TRP_HUB_MAIL_WAKE, which a timer sends while there are any. */
 void trp_hub_replays_tick(trp_hub_replays_t *replays);

@@ -39,7 +39,7 @@ static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *keepers,
 static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers,
                                 trp_history_owner_phase_t phase)
 {
-    const trp_note_t pause = {.kind = TRP_NOTE_PAUSE, .tag = phase};
+    const trp_history_note_t pause = {.kind = TRP_NOTE_PAUSE, .tag = phase};
     history_owner->phase = phase;
     history_owner->awaited_until = troupe_now(history_owner->self) + HANDOFF_ANSWER_NS;
     for (uint32_t i = 0; i < keepers->reachable_len; i++) {
@@ -62,7 +62,7 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
                                  uint64_t heir)
 {
     const troupe_history_position_t none = {0, 0};
-    const trp_note_t transfer = {
+    const trp_history_note_t transfer = {
         .kind = TRP_NOTE_TRANSFER,
         .retention = history->retention,
         .topic = history->topic,
@@ -101,7 +101,7 @@ static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
 
 static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
 {
-    const trp_note_t resume = {.kind = TRP_NOTE_RESUME};
+    const trp_history_note_t resume = {.kind = TRP_NOTE_RESUME};
     for (uint32_t i = 0; i < keepers->reachable_len; i++) {
         troupe_err_t err = trp_ownership_send(history_owner, keepers->nodes[i], &resume, NULL);
         trp_history_owner_report(history_owner, "resume", err);
@@ -162,7 +162,7 @@ static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_
  * a RESUME tells the leaver not to choose this one, as its own PAUSE does during a hand-over. */
 static troupe_err_t handoff_stand_as_heir(trp_history_owner_t *history_owner, troupe_ref_t leaver)
 {
-    const trp_note_t resume = {.kind = TRP_NOTE_RESUME};
+    const trp_history_note_t resume = {.kind = TRP_NOTE_RESUME};
     bool is_handing_over = history_owner->phase >= TRP_HISTORY_OWNER_PAUSING &&
                            history_owner->phase < TRP_HISTORY_OWNER_RETIRED;
     atomic_store(&history_owner->is_used, true);
@@ -175,7 +175,7 @@ static troupe_err_t handoff_stand_as_heir(trp_history_owner_t *history_owner, tr
 static troupe_err_t handoff_pause(trp_history_owner_t *history_owner, troupe_ref_t leaver,
                                   uint64_t tag)
 {
-    const trp_note_t paused = {.kind = TRP_NOTE_PAUSED, .tag = tag};
+    const trp_history_note_t paused = {.kind = TRP_NOTE_PAUSED, .tag = tag};
     uint64_t until = troupe_now(history_owner->self) + HANDOFF_PAUSE_NS;
     troupe_err_t err = trp_map_put(&history_owner->leavers, leaver.node, until);
     return err == TROUPE_OK ? trp_history_tell(history_owner->self, leaver, &paused, NULL) : err;
@@ -195,7 +195,7 @@ static void handoff_expire(trp_history_owner_t *history_owner, const trp_snapsho
 /* ---- both ------------------------------------------------------------------------------------ */
 
 troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_t sender,
-                                 const trp_note_t *note)
+                                 const trp_history_note_t *note)
 {
     if (troupe_ref_is_none(sender)) {
         return TROUPE_EPROTOCOL;

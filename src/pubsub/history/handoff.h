@@ -21,7 +21,7 @@
 
 /* PAUSE, PAUSED or RESUME of another history owner. */
 troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_t sender,
-                                 const trp_note_t *note);
+                                 const trp_history_note_t *note);
 /* Takes the next step, if one is due. */
 troupe_err_t trp_handoff_advance(trp_history_owner_t *history_owner);
 /* Whether any history owner is leaving, so that steps may become due with time. */

@@ -36,11 +36,11 @@ troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic)
     return trp_pubsub_shard_get(self, &shard);
 }
 
-troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note,
+troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note_t *note,
                               const trp_excerpt_t *excerpt, troupe_body_t **ret_body)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    trp_note_t whole = *note;
+    trp_history_note_t whole = *note;
     if (excerpt != NULL) {
         whole.position = excerpt->start;
         whole.entries = trp_view_make(NULL, excerpt->size);
@@ -61,7 +61,7 @@ troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note
 }
 
 troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
-                                trp_note_t *ret_note)
+                                trp_history_note_t *ret_note)
 {
     if (message->type.id != history_history_owner(self)->type.id) {
         return TROUPE_ETYPE;
@@ -69,7 +69,7 @@ troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message
     return trp_note_read(trp_view_make(message->body, message->size), ret_note);
 }
 
-troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_note_t *note,
+troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_history_note_t *note,
                               const trp_excerpt_t *excerpt)
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
@@ -80,7 +80,7 @@ troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_n
 troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
                              const troupe_history_options_t *options)
 {
-    const trp_note_t ask = {
+    const trp_history_note_t ask = {
         .kind = TRP_NOTE_ASK,
         .position = options->after,
         .tag = options->tag,
@@ -114,7 +114,7 @@ static troupe_err_t history_send_entry(troupe_actor_t *self, troupe_text_t topic
                                        const trp_history_entry_t *entry)
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
-    const trp_note_t append = {
+    const trp_history_note_t append = {
         .kind = TRP_NOTE_APPEND,
         .retention = *retention,
         .origin = troupe_self(self),
@@ -162,7 +162,7 @@ bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *mes
                          troupe_history_event_t *ret_event)
 {
     trp_pubsub_shard_t *shard = NULL;
-    trp_note_t note;
+    trp_history_note_t note;
     trp_history_entry_t entry;
     if (message == NULL || ret_event == NULL || trp_pubsub_shard_get(self, &shard) != TROUPE_OK ||
         trp_history_unpack(self, message, &note) != TROUPE_OK || note.kind > TRP_NOTE_CAUGHT_UP) {

@@ -15,14 +15,14 @@
 troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic);
 
 /* The note as a body, with the excerpt's position and entries unless that is NULL. EOVERLOAD. */
-troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_note_t *note,
+troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note_t *note,
                               const trp_excerpt_t *excerpt, troupe_body_t **ret_body);
 /* ETYPE: it is another message; EPROTOCOL. */
 troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
-                                trp_note_t *ret_note);
+                                trp_history_note_t *ret_note);
 
 /* Packs and tells it. Errors as troupe_tell. */
-troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_note_t *note,
+troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_history_note_t *note,
                               const trp_excerpt_t *excerpt);
 
 /* Asks for a replay by `tag`, `after` and `last`. The answer is one REPLAY, in order with the

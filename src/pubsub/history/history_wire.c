@@ -66,12 +66,12 @@ bool trp_history_entry_take(trp_view_t *entries, trp_history_entry_t *ret_entry)
 
 /* ---- notes ----------------------------------------------------------------------------------- */
 
-size_t trp_note_size(const trp_note_t *note)
+size_t trp_note_size(const trp_history_note_t *note)
 {
     return WIRE_NOTE_HEAD_SIZE + wire_padded(note->topic.size) + note->entries.size;
 }
 
-void trp_note_write(const trp_note_t *note, uint8_t *out)
+void trp_note_write(const trp_history_note_t *note, uint8_t *out)
 {
     out[0] = (uint8_t)note->kind;
     out[1] = note->hops;
@@ -89,7 +89,7 @@ void trp_note_write(const trp_note_t *note, uint8_t *out)
 }
 
 /* Whether it has what its kind must have, with `len` entries. */
-static bool wire_fits_kind(const trp_note_t *note, size_t len)
+static bool wire_fits_kind(const trp_history_note_t *note, size_t len)
 {
     bool is_named = note->topic.size > 0;
     bool is_placed = is_named && note->position.epoch != 0 && note->position.seq <= INT64_MAX;
@@ -115,7 +115,7 @@ static bool wire_fits_kind(const trp_note_t *note, size_t len)
     return false;
 }
 
-static bool wire_is_valid(const trp_note_t *note)
+static bool wire_is_valid(const trp_history_note_t *note)
 {
     trp_view_t rest = note->entries;
     trp_history_entry_t entry;
@@ -127,7 +127,7 @@ static bool wire_is_valid(const trp_note_t *note)
            note->retention.size_max <= TROUPE_HISTORY_SIZE_MAX && wire_fits_kind(note, len);
 }
 
-troupe_err_t trp_note_read(trp_view_t bytes, trp_note_t *ret_note)
+troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note)
 {
     const uint8_t *head = NULL;
     const uint8_t *topic = NULL;
@@ -135,7 +135,7 @@ troupe_err_t trp_note_read(trp_view_t bytes, trp_note_t *ret_note)
         trp_view_take(&bytes, wire_padded(trp_load_le16(head + 2)), &topic) != TROUPE_OK) {
         return TROUPE_EPROTOCOL;
     }
-    const trp_note_t note = {
+    const trp_history_note_t note = {
         .kind = (trp_note_kind_t)head[0],
         .hops = head[1],
         .retention = {trp_load_le32(head + 4), trp_load_le32(head + 8), trp_load_le32(head + 12)},

@@ -35,7 +35,7 @@ typedef enum trp_note_kind {
     TRP_NOTE_RESUME = 11,
 } trp_note_kind_t;
 
-typedef struct trp_note {
+typedef struct trp_history_note {
     trp_note_kind_t kind;
     uint8_t hops; /* Links that a request has crossed. */
     troupe_history_retention_t retention;
@@ -45,7 +45,7 @@ typedef struct trp_note {
     troupe_ref_t origin; /* Who has made the request. */
     trp_view_t topic;
     trp_view_t entries; /* Packed. */
-} trp_note_t;
+} trp_history_note_t;
 
 typedef struct trp_history_entry {
     uint32_t age_ms;
@@ -54,11 +54,11 @@ typedef struct trp_history_entry {
     trp_view_t body;
 } trp_history_entry_t;
 
-size_t trp_note_size(const trp_note_t *note);
+size_t trp_note_size(const trp_history_note_t *note);
 /* Writes that many bytes. For entries that have a size and no data room is left, at the end. */
-void trp_note_write(const trp_note_t *note, uint8_t *out);
+void trp_note_write(const trp_history_note_t *note, uint8_t *out);
 /* Checks all of it, entries too; the note points into the bytes. EPROTOCOL. */
-troupe_err_t trp_note_read(trp_view_t bytes, trp_note_t *ret_note);
+troupe_err_t trp_note_read(trp_view_t bytes, trp_history_note_t *ret_note);
 
 size_t trp_history_entry_size(const trp_history_entry_t *entry);
 /* Returns where the next one begins. */

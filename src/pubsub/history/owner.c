@@ -28,7 +28,7 @@ static bool history_owner_is_holding(const trp_history_owner_t *history_owner)
 }
 
 static troupe_err_t history_owner_hold(trp_history_owner_t *history_owner,
-                                       const trp_note_t *request)
+                                       const trp_history_note_t *request)
 {
     if (history_owner->stash_size >= HISTORY_OWNER_STASH_SIZE_MAX) {
         return TROUPE_EFULL;
@@ -38,7 +38,7 @@ static troupe_err_t history_owner_hold(trp_history_owner_t *history_owner,
 }
 
 static troupe_err_t history_owner_dispatch(trp_history_owner_t *history_owner, troupe_ref_t sender,
-                                           const trp_note_t *note)
+                                           const trp_history_note_t *note)
 {
     switch (note->kind) {
     case TRP_NOTE_APPEND:
@@ -120,7 +120,7 @@ static troupe_err_t history_owner_receive(troupe_actor_t *self, void *state,
                                           const troupe_message_t *message)
 {
     trp_history_owner_t *history_owner = *(trp_history_owner_t **)state;
-    trp_note_t note = {0};
+    trp_history_note_t note = {0};
     troupe_err_t err = trp_history_unpack(self, message, &note);
     if (err == TROUPE_OK) {
         trp_history_owner_report(history_owner, "serve",

@@ -51,7 +51,7 @@ static void serve_oust(trp_history_owner_t *history_owner, trp_history_t *histor
     if (!other->has_claim) {
         history->rival = 0;
     } else if (other->node != history->rival) {
-        const trp_note_t yield = {.kind = TRP_NOTE_YIELD, .topic = history->topic};
+        const trp_history_note_t yield = {.kind = TRP_NOTE_YIELD, .topic = history->topic};
         serve_conflict(history_owner, history, other->node);
         trp_history_owner_report(history_owner, "yield",
                                  trp_ownership_send(history_owner, other->node, &yield, NULL));
@@ -61,7 +61,8 @@ static void serve_oust(trp_history_owner_t *history_owner, trp_history_t *histor
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* An entry that nobody is subscribed to is no dead letter: it is kept. */
-static troupe_err_t serve_publish(trp_history_owner_t *history_owner, const trp_note_t *entry)
+static troupe_err_t serve_publish(trp_history_owner_t *history_owner,
+                                  const trp_history_note_t *entry)
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     trp_route_cache_topic_t *topic = NULL;
@@ -78,12 +79,12 @@ static troupe_err_t serve_publish(trp_history_owner_t *history_owner, const trp_
 }
 
 static troupe_err_t serve_append(trp_history_owner_t *history_owner, trp_history_t *history,
-                                 const trp_note_t *append)
+                                 const trp_history_note_t *append)
 {
     trp_history_store_append(&history_owner->store, history, append,
                              troupe_now(history_owner->self));
     trp_history_owner_count(&history_owner->counts.appended);
-    const trp_note_t entry = {
+    const trp_history_note_t entry = {
         .kind = TRP_NOTE_ENTRY,
         .position = history->head,
         .origin = append->origin,
@@ -94,9 +95,10 @@ static troupe_err_t serve_append(trp_history_owner_t *history_owner, trp_history
 }
 
 static troupe_err_t serve_ask(trp_history_owner_t *history_owner, trp_history_t *history,
-                              const trp_note_t *ask)
+                              const trp_history_note_t *ask)
 {
-    const trp_note_t replay = {.kind = TRP_NOTE_REPLAY, .tag = ask->tag, .topic = ask->topic};
+    const trp_history_note_t replay = {
+        .kind = TRP_NOTE_REPLAY, .tag = ask->tag, .topic = ask->topic};
     trp_excerpt_t excerpt = trp_history_store_excerpt(&history_owner->store, history, ask->position,
                                                       ask->count, troupe_now(history_owner->self));
     trp_history_owner_count(&history_owner->counts.replays);
@@ -104,9 +106,9 @@ static troupe_err_t serve_ask(trp_history_owner_t *history_owner, trp_history_t 
 }
 
 static troupe_err_t serve_forward(trp_history_owner_t *history_owner, uint64_t node,
-                                  const trp_note_t *request)
+                                  const trp_history_note_t *request)
 {
-    trp_note_t forwarded = *request;
+    trp_history_note_t forwarded = *request;
     forwarded.hops++;
     return trp_ownership_send(history_owner, node, &forwarded, NULL);
 }
@@ -122,7 +124,8 @@ static bool serve_is_own(const trp_history_owner_t *history_owner, trp_view_t to
            trp_candidate_beats(&own, other);
 }
 
-troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner, const trp_note_t *request)
+troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner,
+                                     const trp_history_note_t *request)
 {
     trp_history_t *history = trp_history_store_find(&history_owner->store, request->topic);
     trp_candidate_t other;
@@ -153,7 +156,7 @@ static void serve_note_leaver(trp_history_owner_t *history_owner, uint64_t node)
 }
 
 troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
-                                       const trp_note_t *transfer)
+                                       const trp_history_note_t *transfer)
 {
     trp_history_t *history = trp_history_store_find(&history_owner->store, transfer->topic);
     serve_note_leaver(history_owner, troupe_sender(history_owner->self).node);

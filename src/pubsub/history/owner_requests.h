@@ -11,10 +11,11 @@
 #include "pubsub/history/owner_state.h"
 
 /* APPEND, ASK: serves it, or passes it on to the node that keeps the history. */
-troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner, const trp_note_t *request);
+troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner,
+                                     const trp_history_note_t *request);
 /* TRANSFER: goes on with another node's history. */
 troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
-                                       const trp_note_t *transfer);
+                                       const trp_history_note_t *transfer);
 /* YIELD: gives up a history that another node keeps too. */
 void trp_history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic);
 

@@ -147,7 +147,7 @@ bool trp_candidate_beats(const trp_candidate_t *one, const trp_candidate_t *othe
 }
 
 troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t node,
-                                const trp_note_t *note, const trp_excerpt_t *excerpt)
+                                const trp_history_note_t *note, const trp_excerpt_t *excerpt)
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     trp_route_cache_topic_t *path = NULL;

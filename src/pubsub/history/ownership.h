@@ -44,6 +44,6 @@ bool trp_candidate_beats(const trp_candidate_t *one, const trp_candidate_t *othe
 
 /* Sends to another node's history owner, as trp_history_tell does. EUNREACHABLE: the link has refused. */
 troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t node,
-                                const trp_note_t *note, const trp_excerpt_t *excerpt);
+                                const trp_history_note_t *note, const trp_excerpt_t *excerpt);
 
 #endif

@@ -45,7 +45,7 @@ static trp_view_t reader_topic(const reader_t *reader)
 
 /* ---- telling the parent ---------------------------------------------------------------------- */
 
-static bool reader_tell(reader_t *reader, trp_note_t *event)
+static bool reader_tell(reader_t *reader, trp_history_note_t *event)
 {
     event->topic = reader_topic(reader);
     event->tag = reader->options.tag;
@@ -58,7 +58,7 @@ static bool reader_tell(reader_t *reader, trp_note_t *event)
 
 static bool reader_tell_gap(reader_t *reader, troupe_history_position_t start)
 {
-    trp_note_t gap = {.kind = TRP_NOTE_GAP, .position = start};
+    trp_history_note_t gap = {.kind = TRP_NOTE_GAP, .position = start};
     gap.count = trp_cursor_missed(reader->cursor, start);
     if (gap.count > 0) {
         return reader_tell(reader, &gap);
@@ -72,7 +72,7 @@ static bool reader_tell_entries(reader_t *reader, trp_view_t entries)
     trp_history_entry_t entry;
     for (const uint8_t *at = entries.data; trp_history_entry_take(&entries, &entry);
          at = entries.data) {
-        trp_note_t event = {
+        trp_history_note_t event = {
             .kind = TRP_NOTE_ENTRY,
             .position = {reader->cursor.epoch, reader->cursor.seq + 1},
             .entries = {at, trp_history_entry_size(&entry)},
@@ -86,7 +86,7 @@ static bool reader_tell_entries(reader_t *reader, trp_view_t entries)
 
 static bool reader_tell_caught_up(reader_t *reader)
 {
-    trp_note_t event = {.kind = TRP_NOTE_CAUGHT_UP, .position = reader->cursor};
+    trp_history_note_t event = {.kind = TRP_NOTE_CAUGHT_UP, .position = reader->cursor};
     reader->is_caught_up = reader->is_caught_up || reader_tell(reader, &event);
     return reader->is_caught_up;
 }
@@ -111,7 +111,7 @@ static void reader_ask(reader_t *reader)
     (void)!trp_history_ask(reader->self, reader_topic(reader), &wish);
 }
 
-static void reader_on_replay(reader_t *reader, const trp_note_t *replay)
+static void reader_on_replay(reader_t *reader, const trp_history_note_t *replay)
 {
     reader->round++;
     if (!reader_tell_gap(reader, replay->position) ||
@@ -129,7 +129,7 @@ static void reader_on_replay(reader_t *reader, const trp_note_t *replay)
     }
 }
 
-static void reader_on_entry(reader_t *reader, const trp_note_t *entry)
+static void reader_on_entry(reader_t *reader, const trp_history_note_t *entry)
 {
     if (troupe_timer_is_active(reader->self, READER_TIMER_KEY)) {
         reader->skipped = entry->position;
@@ -148,7 +148,7 @@ static troupe_err_t reader_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     reader_t *reader = state;
-    trp_note_t note;
+    trp_history_note_t note;
     troupe_topic_t topic;
     if (trp_history_unpack(self, message, &note) != TROUPE_OK) {
         /* What is no plain publish is the timer, or the subscription's acknowledgement. */

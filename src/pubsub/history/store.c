@@ -201,7 +201,7 @@ void trp_history_store_renew(trp_history_store_t *store, trp_history_t *history)
 }
 
 void trp_history_store_append(trp_history_store_t *store, trp_history_t *history,
-                              const trp_note_t *note, uint64_t now)
+                              const trp_history_note_t *note, uint64_t now)
 {
     trp_view_t entries = note->entries;
     trp_history_entry_t entry;

@@ -86,7 +86,7 @@ void trp_history_store_renew(trp_history_store_t *store, trp_history_t *history)
 /* Numbers the note's entries, and keeps them by its retention. One for which there is no memory
  * has its number all the same, and is evicted with all before it. */
 void trp_history_store_append(trp_history_store_t *store, trp_history_t *history,
-                              const trp_note_t *note, uint64_t now);
+                              const trp_history_note_t *note, uint64_t now);
 
 /* What is kept behind that position, all if it is of another epoch; if it is none, the `last`. */
 trp_excerpt_t trp_history_store_excerpt(trp_history_store_t *store, trp_history_t *history,

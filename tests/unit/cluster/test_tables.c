@@ -278,7 +278,7 @@ static void sends_give_way_to_events(void)
 static void notes_and_reasons_have_names(void)
 {
     CHECK_STR(trp_note_name(TRP_NOTE_FULL), "member_table_full");
-    CHECK_STR(trp_note_name((trp_note_t)99), "unknown");
+    CHECK_STR(trp_note_name((trp_cluster_note_t)99), "unknown");
     CHECK_STR(trp_stop_reason_name(TRP_STOP_YIELDED), "yielded");
     CHECK_STR(trp_stop_reason_name((trp_stop_reason_t)99), "unknown");
     CHECK_STR(troupe_member_state_name(TROUPE_MEMBER_WEAKLY_UP), "weakly_up");

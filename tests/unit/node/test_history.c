@@ -70,8 +70,8 @@ struct player {
     size_t topic;
     troupe_history_options_t options;
     troupe_history_retention_t retention;
-    uint64_t first, last; /* To be appended. */
-    trp_note_t note;      /* To be forged. */
+    uint64_t first, last;    /* To be appended. */
+    trp_history_note_t note; /* To be forged. */
     troupe_ref_t follower;
     _Atomic bool must_stop;
     _Atomic uint64_t number; /* The last that it has appended, or got. */
@@ -198,7 +198,7 @@ static void subscribe(troupe_node_t *node, player_t *reader, act_fn act)
     CHECK_EVENTUALLY(reader->caught_up == 1, PATIENCE_MS);
 }
 
-static void forge(troupe_node_t *node, trp_note_t note)
+static void forge(troupe_node_t *node, trp_history_note_t note)
 {
     player_t forger = {.note = note};
     play(node, &forger, act_forge);
@@ -268,7 +268,8 @@ static void keep_unpublished(trp_dispatcher_t *d, void *payload, size_t size)
     trp_history_store_t *archive = &trp_pubsub_shard_of(d)->pubsub->history_owner->store;
     trp_history_entry_t entry = {
         0, type->version, trp_view_from_string(type->name), {payload, size}};
-    trp_note_t note = {.retention.len_max = 5, .entries = {packed, trp_history_entry_size(&entry)}};
+    trp_history_note_t note = {.retention.len_max = 5,
+                               .entries = {packed, trp_history_entry_size(&entry)}};
     (void)trp_history_entry_write(&entry, packed);
     trp_history_store_append(archive, trp_history_store_any(archive), &note, d->now);
     trp_history_owner_count(&trp_pubsub_shard_of(d)->pubsub->history_owner->counts.appended);
@@ -311,8 +312,8 @@ static void wrong_calls_are_refused_and_wrong_notes_counted(void)
     player_t player = {0};
     play(node, &player, act_misuse);
     CHECK_ERR(troupe_history_stats(node, NULL), TROUPE_EINVAL);
-    forge(node, (trp_note_t){.kind = TRP_NOTE_APPEND});
-    forge(node, (trp_note_t){
+    forge(node, (trp_history_note_t){.kind = TRP_NOTE_APPEND});
+    forge(node, (trp_history_note_t){
                     .kind = TRP_NOTE_GAP, .position = {1, 1}, .topic = trp_view_from_string("a")});
     CHECK_EVENTUALLY(stats_of(node).dropped == 2, PATIENCE_MS);
     troupe_node_destroy(&node);
@@ -430,7 +431,7 @@ static void a_keeper_that_dies_leaves_a_gap(void)
 static bool is_settled(troupe_node_t *one, troupe_node_t *other)
 {
     check_pause(10);
-    forge(one, (trp_note_t){.kind = TRP_NOTE_ASK, .topic = trp_view_from_string("a")});
+    forge(one, (trp_history_note_t){.kind = TRP_NOTE_ASK, .topic = trp_view_from_string("a")});
     return stats_of(one).conflicts + stats_of(other).conflicts > 0 &&
            stats_of(one).histories + stats_of(other).histories == 1;
 }
@@ -442,9 +443,9 @@ static void two_keepers_of_one_topic_become_one_in_a_new_epoch(void)
     append(one, 0, 1, 3);
     troupe_node_t *other = node_linked(one);
     subscribe(other, &reader, act_follow);
-    forge(other, (trp_note_t){.kind = TRP_NOTE_TRANSFER,
-                              .position = {1, 9},
-                              .topic = trp_view_from_string("a")});
+    forge(other, (trp_history_note_t){.kind = TRP_NOTE_TRANSFER,
+                                      .position = {1, 9},
+                                      .topic = trp_view_from_string("a")});
     CHECK_EVENTUALLY(is_settled(one, other), PATIENCE_MS);
     append(one, 0, 4, 5);
     expect(&reader, 5, 5, 1);

@@ -49,7 +49,7 @@ static void append(uint8_t topic, troupe_history_retention_t retention, uint32_t
     const trp_history_entry_t entry = {.age_ms = age_ms,
                                        .body = trp_view_make(&next, sizeof(next))};
     size_t size = (size_t)(trp_history_entry_write(&entry, packed) - packed);
-    const trp_note_t note = {.retention = retention, .entries = {packed, size}};
+    const trp_history_note_t note = {.retention = retention, .entries = {packed, size}};
     trp_history_store_append(&archive, history, &note, now);
 }
 
@@ -166,7 +166,7 @@ static void the_documented_note_is_read_whole_or_not_at_all(void)
 {
     uint8_t example[128];
     uint8_t written[128];
-    trp_note_t note;
+    trp_history_note_t note;
     trp_history_entry_t entry;
     size_t size = document_example(TROUPE_SOURCE_DIR "/docs/wire-pubsub.md", "entry", example, 128);
     REQUIRE_OK(trp_note_read(trp_view_make(example, size), &note));
