@@ -7,7 +7,7 @@
 
 #include "hub/codec/envelope.h"
 #include "hub/connection/connection_actor.h"
-#include "net/gateway/websocket/websocket_options.h"
+#include "net/gateway/websocket/websocket_handshake.h"
 
 #define LISTEN_PING_MS 30000u
 

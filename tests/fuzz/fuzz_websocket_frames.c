@@ -12,7 +12,7 @@
 
 #include "base/text.h"
 #include "lender.h"
-#include "net/gateway/websocket/websocket_decoder.h"
+#include "net/gateway/websocket/websocket_frame.h"
 
 typedef struct reading {
     trp_ws_rules_t rules;

@@ -9,7 +9,7 @@
 #include "hub/connection/output.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
-#include "net/gateway/websocket/websocket_write.h"
+#include "net/gateway/websocket/websocket.h"
 
 #define ROUND_SIZE ((size_t)TRP_POOL_BLOCK_MAX - sizeof(trp_body_t))
 

@@ -10,7 +10,7 @@
 #include "hub/history/append.h"
 #include "hub/history/replays.h"
 #include "hub/presence/presence_state.h"
-#include "net/gateway/websocket/websocket_write.h"
+#include "net/gateway/websocket/websocket.h"
 #include "pubsub/history/history.h"
 
 typedef struct shard_actor {

@@ -6,7 +6,7 @@
 #include "actor/delivery/deliver.h"
 #include "hub/codec/transcode.h"
 #include "net/gateway/output/writer.h"
-#include "net/gateway/websocket/websocket_write.h"
+#include "net/gateway/websocket/websocket.h"
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 

@@ -3,13 +3,23 @@
 
 /* The public face of gateways. */
 
+#include <troupe/client.h>
 #include <troupe/gateway.h>
 #include <troupe/node.h>
 
+#include "actor/delivery/system_message.h"
 #include "actor/scheduler/activation.h"
+#include "actor/scheduler/dispatcher.h"
 #include "actor/scheduler/thread_check.h"
+#include "actor/threads/external_send.h"
+#include "base/clock.h"
+#include "base/log.h"
 #include "base/text.h"
+#include "net/gateway/connector/connector.h"
+#include "net/gateway/connector/connector_actor.h"
+#include "net/gateway/drain.h"
 #include "net/gateway/gateway.h"
+#include "net/gateway/limits.h"
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/listener/listener_actor.h"
 #include "net/gateway/listener/peek_placement.h"
@@ -288,4 +298,177 @@ void *troupe_session_attribute(troupe_actor_t *self, const troupe_attribute_t *a
         *ret_error = err;
     }
     return value;
+}
+
+/* ---- connectors ------------------------------------------------------------------------------ */
+
+/* What a program calls to connect. */
+
+/* What the connector's actor is spawned with; `args` is borrowed by ret_spawn. */
+static troupe_err_t connect_prepare(const trp_runtime_t *runtime,
+                                    const troupe_connect_options_t *options,
+                                    trp_connector_args_t *args, troupe_spawn_options_t *ret_spawn)
+{
+    const char *text = NULL;
+    if (options == NULL || trp_gateway_of(runtime) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_connector_configure(options, args, &text);
+    if (err != TROUPE_OK) {
+        TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "connector.options",
+                "address=%s text=\"%s\"", options->address != NULL ? options->address : "", text);
+        return err;
+    }
+    args->config.gateway = trp_gateway_of(runtime);
+    *ret_spawn = (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
+    ret_spawn->name = options->name;
+    ret_spawn->args = args;
+    ret_spawn->args_size = sizeof(*args);
+    ret_spawn->supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_connect(troupe_actor_t *self, const troupe_connect_options_t *options,
+                            troupe_ref_t *ret_connector)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_connector_args_t args;
+    troupe_spawn_options_t spawn;
+    if (self == NULL || ret_connector == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err =
+        connect_prepare(self->dispatcher->channel_set.runtime, options, &args, &spawn);
+    return err == TROUPE_OK ? troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector)
+                            : err;
+}
+
+troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_options_t *options,
+                                 troupe_ref_t *ret_connector)
+{
+    trp_connector_args_t args;
+    troupe_spawn_options_t spawn;
+    if (node == NULL || ret_connector == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    troupe_err_t err = connect_prepare(runtime, options, &args, &spawn);
+    return err == TROUPE_OK ? trp_runtime_spawn(runtime, runtime->guardian_user,
+                                                &trp_connector_behavior, &spawn, ret_connector)
+                            : err;
+}
+
+troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
+                                  troupe_connector_info_t *ret_info)
+{
+    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
+    trp_connector_t *connector = gateway == NULL ? NULL : trp_connector_find(gateway, who.id);
+    if (connector == NULL) {
+        return TROUPE_ENOENT;
+    }
+    trp_connector_get(connector, ret_info);
+    trp_session_origin_unref(&connector->source);
+    return TROUPE_OK;
+}
+
+/* ---- draining -------------------------------------------------------------------------------- */
+
+/* What a program calls to drain. */
+
+static bool gateway_is_idle(trp_gateway_t *gateway)
+{
+    (void)pthread_mutex_lock(&gateway->mutex);
+    bool has_sources =
+        !trp_list_is_empty(&gateway->listeners) || !trp_list_is_empty(&gateway->connectors);
+    (void)pthread_mutex_unlock(&gateway->mutex);
+    return !has_sources &&
+           atomic_load_explicit(&gateway->drain_gate.connections, memory_order_relaxed) == 0;
+}
+
+/* A node without clients does not wait for its dispatchers; nor does one that has no time, whose sessions
+ * end with /user. */
+troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns)
+{
+    atomic_store_explicit(&gateway->drain_gate.is_closed, true, memory_order_seq_cst);
+    if (gateway_is_idle(gateway)) {
+        return TROUPE_OK;
+    }
+    if (deadline_ns <= trp_clock_now()) {
+        bool has_clients =
+            atomic_load_explicit(&gateway->drain_gate.connections, memory_order_relaxed) > 0;
+        return has_clients ? TROUPE_ETIMEOUT : TROUPE_OK;
+    }
+    return trp_drain(&gateway->drain_gate, NULL, deadline_ns);
+}
+
+/* Drains, ends the actor, and waits for that. */
+static troupe_err_t source_drain(trp_session_origin_t *source, troupe_ref_t who,
+                                 uint32_t timeout_ms)
+{
+    uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
+    troupe_err_t err = trp_drain(source->drain_gate, source, deadline);
+    if (err == TROUPE_ESTOPPED || err == TROUPE_ENOMEM) {
+        return err;
+    }
+    (void)!trp_external_system(source->drain_gate->runtime, who, TRP_SYSTEM_POISON);
+    uint64_t until = trp_clock_now() + trp_clock_from_ms(TRP_GATEWAY_CUT_MS);
+    troupe_err_t end = trp_drain_wait_closed(source, until);
+    return err == TROUPE_OK ? end : err;
+}
+
+static troupe_err_t drain_check(const troupe_node_t *node, trp_gateway_t **ret_gateway)
+{
+    if (node == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_runtime_t *runtime = trp_node_runtime(node);
+    *ret_gateway = trp_gateway_of(runtime);
+    if (*ret_gateway == NULL) {
+        return TROUPE_ENOENT;
+    }
+    return trp_external_is_inside(runtime) ? TROUPE_ETHREAD : TROUPE_OK;
+}
+
+troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms,
+                                   troupe_listener_info_t *ret_info)
+{
+    trp_gateway_t *gateway = NULL;
+    if (ret_info != NULL && ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = drain_check(node, &gateway);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_gateway_listener_t *listener = trp_gateway_find(gateway, who.id);
+    if (listener == NULL) {
+        return TROUPE_ENOENT;
+    }
+    err = source_drain(&listener->source, who, timeout_ms);
+    if (ret_info != NULL) {
+        trp_gateway_listener_get(listener, ret_info);
+    }
+    trp_gateway_listener_unref(&listener);
+    return err;
+}
+
+troupe_err_t troupe_connector_drain(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms)
+{
+    trp_gateway_t *gateway = NULL;
+    troupe_err_t err = drain_check(node, &gateway);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_connector_t *connector = trp_connector_find(gateway, who.id);
+    if (connector == NULL) {
+        return TROUPE_ENOENT;
+    }
+    err = source_drain(&connector->source, who, timeout_ms);
+    trp_session_origin_unref(&connector->source);
+    return err;
 }

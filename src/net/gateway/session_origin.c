@@ -8,7 +8,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "net/gateway/limits.h"
-#include "net/gateway/websocket/websocket_options.h"
+#include "net/gateway/websocket/websocket_handshake.h"
 
 /* 0 is for ever as well. */
 static uint64_t wish_ns(uint32_t wish_ms)

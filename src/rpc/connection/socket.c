@@ -16,7 +16,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
-#include "net/gateway/tls/tls_bio.h"
+#include "net/gateway/tls/tls.h"
 
 #define RPC_SOCKET_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
 #define RPC_SOCKET_STALL_MS                                                                        \

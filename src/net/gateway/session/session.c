@@ -9,12 +9,16 @@
 
 #include "actor/delivery/deliver.h"
 #include "actor/lifecycle/spawn.h"
+#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
+#include "net/gateway/session/bytes_readable.h"
+#include "net/gateway/session/has_open_asks.h"
 #include "net/gateway/session/reader.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
+#include "net/gateway/udp/udp.h"
 
 #define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
 
@@ -394,4 +398,240 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
 trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 {
     return self == NULL ? NULL : trp_cell_attachment(self);
+}
+
+/* ---- timeouts -------------------------------------------------------------------------------- */
+
+/* How a session's one alarm looks after the client's silence, and after ours. */
+
+/* Once the client was told that nothing more comes it can't be asked whether it is there. */
+static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session)
+{
+    trp_timeouts_limits_t limits = session->source->rules.patience;
+    limits.beat_ns = session->is_mute ? TRP_CLOCK_NEVER : limits.beat_ns;
+    const bool is_told = session->frames_out > 0 || session->company != NULL;
+    limits.idle_ns = trp_timeouts_silence(&limits, session->frames_in > 0, is_told);
+    return limits;
+}
+
+/* The alarm is left alone when it fires early enough. */
+static void session_arm(trp_gateway_session_t *session)
+{
+    const trp_timeouts_limits_t limits = session_limits(session);
+    uint64_t due = trp_timeouts_due(&session->patience, &limits);
+    due = session->resume_ns < due ? session->resume_ns : due;
+    if (due < session->alarm_ns) {
+        session->alarm_ns = due;
+        trp_alarm_set(session->shard->d, &session->deadline, due);
+    }
+}
+
+/* A heartbeat that can't be sent has to be answered as well: the client does not read. */
+static void session_beat(trp_gateway_session_t *session, uint64_t now)
+{
+    const trp_session_rules_t *rules = &session->source->rules;
+    session->patience.asked_ns = now;
+    (void)trp_writer_put_as(session, TRP_WS_PING,
+                            trp_view_make(rules->heartbeat, rules->heartbeat_size));
+    trp_gateway_shard_flush_soon(session);
+}
+
+/* The dispatcher was busy for so long that it has not read what the client said: that was no silence. */
+static void session_hear_unread(trp_gateway_session_t *session, const trp_timeouts_limits_t *limits,
+                                uint64_t now)
+{
+    if (trp_timeouts_silence_due(&session->patience, limits) <= now &&
+        trp_bytes_readable(session->poll.fd) > 0) {
+        session->patience.heard_ns = now;
+    }
+}
+
+static void session_judge_patience(trp_gateway_session_t *session, uint64_t now)
+{
+    const trp_timeouts_limits_t limits = session_limits(session);
+    const bool is_kept = session->company != NULL || trp_is_awaiting(session->cell);
+    trp_timeouts_excuse(&session->patience, &limits, now, is_kept, (uint32_t)session->frames_out,
+                        &session->output.seen);
+    session_hear_unread(session, &limits, now);
+    troupe_session_end_t end = trp_timeouts_judge(&session->patience, &limits, now);
+    if (end != TROUPE_SESSION_OPEN) {
+        trp_gateway_session_end(session, end);
+        trp_gateway_session_watch(session);
+        return;
+    }
+    if (trp_timeouts_beat_due(&session->patience, &limits) <= now) {
+        session_beat(session, now);
+    }
+    session_arm(session);
+}
+
+void trp_gateway_session_resume(trp_gateway_session_t *session)
+{
+    session->resume_ns = TRP_CLOCK_NEVER;
+    if (!session->is_held) {
+        session->is_paused = false;
+        trp_gateway_shard_resume_soon(session);
+    }
+}
+
+void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held)
+{
+    session->is_held = is_held;
+    if (is_held) {
+        session->is_paused = true;
+        trp_gateway_session_watch(session);
+    } else if (!session->is_read_out) {
+        trp_gateway_session_resume(session);
+    }
+}
+
+void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns)
+{
+    session->is_paused = true;
+    session->resume_ns = trp_clock_add(session->shard->d->now, wait_ns);
+    session_arm(session);
+}
+
+static void session_on_patience(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    session->alarm_ns = TRP_CLOCK_NEVER;
+    if (session->is_ended) {
+        return; /* Its actor is about to end. */
+    }
+    if (session->is_paused) { /* Nothing was read, for the actor's sake. */
+        trp_timeouts_forgive(&session->patience, d->now);
+    }
+    if (session->resume_ns <= d->now) {
+        trp_gateway_session_resume(session);
+    }
+    session_judge_patience(session, d->now);
+}
+
+void trp_gateway_session_begin_patience(trp_gateway_session_t *session)
+{
+    session->deadline.fn = session_on_patience;
+    session->alarm_ns = TRP_CLOCK_NEVER;
+    session->resume_ns = TRP_CLOCK_NEVER;
+    trp_timeouts_forgive(&session->patience, session->shard->d->now);
+    session_arm(session);
+}
+
+void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial)
+{
+    if (trp_timeouts_heard(&session->patience, session->shard->d->now, has_frame, is_partial)) {
+        session_arm(session);
+    }
+}
+
+void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial)
+{
+    if (trp_timeouts_note(&session->patience, session->shard->d->now, is_partial)) {
+        session_arm(session);
+    }
+}
+
+/* ---- statistics ------------------------------------------------------------------------------ */
+
+/* What a session has received and sent, and what became of it. */
+
+void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason)
+{
+    uint64_t frames = trp_output_clear(&session->output, &session->shard->memory);
+    frames += trp_conflation_clear(&session->latest, &session->shard->memory);
+    trp_gateway_session_lag(session);
+    if (frames > 0) { /* Once at most. */
+        session->frames_discarded += frames;
+        session->discarded_for = (uint8_t)reason;
+    }
+}
+
+static uint64_t session_frames(const trp_gateway_session_t *session)
+{
+    return session->transport->frames != NULL
+               ? session->transport->frames(session)
+               : trp_output_frames(&session->output) + trp_conflation_len(session->latest);
+}
+
+troupe_traffic_t trp_gateway_session_traffic(const trp_gateway_session_t *session)
+{
+    troupe_traffic_t traffic = {
+        .sessions = 1,
+        .frames_in = session->frames_in,
+        .frames_out = session->frames_out,
+        .frames_refused = session->frames_refused,
+        .bytes_in = session->bytes_in,
+        .bytes_out = session->bytes_out,
+        .waiting_size = trp_gateway_session_waiting(session),
+        .sent = {.written = session->output.frames_written, .waiting = session_frames(session)},
+    };
+    traffic.sent.unsent[session->discarded_for] = session->frames_discarded;
+    traffic.sent.unsent[TROUPE_UNSENT_OVERTAKEN] = session->frames_overtaken;
+    traffic.sent.unsent[TROUPE_UNSENT_REPLACED] = session->frames_replaced;
+    return traffic;
+}
+
+troupe_datagram_drops_t trp_gateway_session_drops(const trp_gateway_session_t *session)
+{
+    troupe_datagram_drops_t drops = {0};
+    if (session->transport->put != NULL) {
+        drops.busy = session->peer.busy;
+        drops.bad = session->peer.bad;
+        drops.hasty = session->peer.hasty;
+        drops.unconfirmed = session->peer.unconfirmed;
+        drops.unsent = session->frames_discarded;
+    }
+    return drops;
+}
+
+troupe_session_info_t trp_gateway_session_info(const trp_gateway_session_t *session)
+{
+    const bool is_stopping = (session->cell->flags & TRP_CELL_STOPPING) != 0;
+    return (troupe_session_info_t){
+        .size = sizeof(troupe_session_info_t),
+        .end = session->end == TROUPE_SESSION_OPEN && is_stopping ? TROUPE_SESSION_BY_ACTOR
+                                                                  : session->end,
+        .frames_in = session->frames_in,
+        .frames_out = session->frames_out,
+        .bytes_in = session->bytes_in,
+        .bytes_out = session->bytes_out,
+        .waiting_size = trp_gateway_session_waiting(session),
+        .frames_refused = session->frames_refused,
+        .dropped = trp_gateway_session_drops(session),
+        .sent = trp_gateway_session_traffic(session).sent,
+    };
+}
+
+static const char *const end_names[] = {
+    [TROUPE_SESSION_OPEN] = "open",
+    [TROUPE_SESSION_BY_ACTOR] = "by actor",
+    [TROUPE_SESSION_BY_CLIENT] = "by client",
+    [TROUPE_SESSION_LOST] = "lost",
+    [TROUPE_SESSION_BAD_FRAME] = "bad frame",
+    [TROUPE_SESSION_FRAME_LARGE] = "frame too large",
+    [TROUPE_SESSION_OVERLOAD] = "overload",
+    [TROUPE_SESSION_FRAME_SLOW] = "frame too slow",
+    [TROUPE_SESSION_SLOW] = "reads too slowly",
+    [TROUPE_SESSION_IDLE] = "idle",
+    [TROUPE_SESSION_DRAINED] = "drained",
+    [TROUPE_SESSION_UNANSWERED] = "no answer",
+    [TROUPE_SESSION_REPLACED] = "replaced",
+};
+
+const char *troupe_session_end_name(troupe_session_end_t end)
+{
+    return (size_t)end < TRP_ARRAY_LEN(end_names) ? end_names[end] : "?";
+}
+
+static const char *const unsent_names[] = {
+    [TROUPE_UNSENT_OVERTAKEN] = "overtaken", [TROUPE_UNSENT_REPLACED] = "replaced",
+    [TROUPE_UNSENT_SLOW] = "slow",           [TROUPE_UNSENT_LOST] = "lost",
+    [TROUPE_UNSENT_LATE] = "late",           [TROUPE_UNSENT_STOPPED] = "stopped",
+};
+
+_Static_assert(TRP_ARRAY_LEN(unsent_names) == TROUPE_UNSENT_LEN, "each reason has its name");
+
+const char *troupe_unsent_name(troupe_unsent_t reason)
+{
+    return (size_t)reason < TRP_ARRAY_LEN(unsent_names) ? unsent_names[reason] : "?";
 }

@@ -8,6 +8,8 @@
 #ifndef TROUPE_GATEWAY_TLS_TLS_H
 #define TROUPE_GATEWAY_TLS_TLS_H
 
+#include <openssl/bio.h>
+
 #include "base/token_bucket.h"
 #include "net/gateway/session/transport.h"
 #include "net/gateway/tls/tls_context.h"
@@ -43,5 +45,13 @@ trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_
 bool trp_tls_has_begun(const trp_gateway_session_t *session);
 
 void trp_tls_get(const trp_tls_t *tls, troupe_tls_info_t *ret_info);
+
+/* ---- the socket BIO -------------------------------------------------------------------------- */
+
+/* A socket as OpenSSL sees it. OpenSSL's own writes with write(2), and a client that is gone would raise
+ * SIGPIPE in a program that never asked for it. Thread rule: any; one at a time. */
+
+/* NULL: no memory. The descriptor stays the caller's. */
+BIO *trp_tls_socket_new(int fd);
 
 #endif

@@ -62,7 +62,7 @@ typedef struct trp_datagram_queue {
     trp_datagram_piece_t *piece; /* Sessions copy to its end. NULL: to a new one. */
 } trp_datagram_queue_t;
 
-/* ---- runs (segments.c) -------------------------------------------------------------------- */
+/* ---- runs (write.c) -------------------------------------------------------------------- */
 
 /* A run of the peer at the end of the queue, with room for a datagram of that size behind what it has; in its
  * piece there is, too. NULL: no memory, or too much waits for all clients. */

@@ -20,7 +20,7 @@ typedef struct trp_peer_facts {
     struct trp_datagram_run *run_first;     /* What it sends: see queue.h. */
     struct trp_datagram_run *run_last;
     trp_node_link_t aside_link; /* Something waits in `latest`. */
-    uint32_t heard; /* These are of heartbeat.c: what had come and gone at the last look. */
+    uint32_t heard;             /* These are of peer.c: what had come and gone at the last look. */
     uint32_t said;
     uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */
 } trp_peer_facts_t;

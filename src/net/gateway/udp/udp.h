@@ -63,7 +63,7 @@ struct trp_datagram_peer {
     uint32_t runs_len;                 /* In the socket's queue. */
     uint32_t cut_max;           /* Datagrams that the kernel can't cut for this peer are larger. */
     bool is_open;               /* In the socket's table and list. */
-    bool was_asked;             /* At the last look: see heartbeat.c. */
+    bool was_asked;             /* At the last look: see peer.c. */
     uint16_t local_size;        /* 0: the kernel chooses where answers come from. */
     trp_datagram_local_t local; /* The address of this machine that the client talks to. */
 };
@@ -151,7 +151,7 @@ void trp_datagram_peer_confirm(trp_datagram_peer_t *peer);
 void trp_datagram_peer_close(trp_datagram_peer_t *peer);
 /* Frees it unless its actor lives, or something of it is still to be sent. */
 void trp_datagram_peer_release(trp_datagram_peer_t *peer);
-/* Its heartbeat begins, if it has one, and ends when it is closed. (heartbeat.c) */
+/* Its heartbeat begins, if it has one, and ends when it is closed. (peer.c) */
 void trp_datagram_peer_beat(trp_datagram_peer_t *peer);
 /* The socket goes: open or not, it can send and receive no more. */
 void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
@@ -161,9 +161,9 @@ void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
 /* Handles what has come, up to the socket's share. Outside callbacks. (read.c) */
 void trp_datagram_read(trp_datagram_socket_t *udp_socket);
 
-/* Gives the kernel what it takes. (flush.c) */
+/* Gives the kernel what it takes. (write.c) */
 void trp_datagram_flush(trp_datagram_socket_t *udp_socket);
-/* The outbox's: the same, or a turn later when other actors may add to it. (flush.c) */
+/* The outbox's: the same, or a turn later when other actors may add to it. (write.c) */
 void trp_datagram_flush_late(trp_gateway_outbox_t *outbox);
 
 #endif

@@ -5,10 +5,16 @@
 
 #include "net/gateway/udp/write.h"
 
+#include <errno.h>
+#include <netinet/udp.h>
+#include <string.h>
+
 #include "base/assert.h"
 #include "base/copy.h"
+#include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/udp/amplification.h"
+#include "net/gateway/udp/udp.h"
 
 /* ---- room ------------------------------------------------------------------------------------ */
 
@@ -211,4 +217,440 @@ uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
         frames += run->len;
     }
     return frames;
+}
+
+/* ---- runs of datagrams ----------------------------------------------------------------------- */
+
+/* Runs: how they come into the queue of a datagram socket, and go. */
+
+#define RUN_CLASS 0u    /* Of the pool: 64 bytes. */
+#define PIECE_CLASS 10u /* 64 KiB: the largest datagram fits. An idle socket has none. */
+#define PIECE_SIZE                                                                                 \
+    (((size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + PIECE_CLASS)) - sizeof(trp_datagram_piece_t))
+
+_Static_assert(sizeof(trp_datagram_run_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + RUN_CLASS),
+               "a run fits its block");
+_Static_assert(PIECE_SIZE >= TRP_DATAGRAM_SIZE_MAX, "a datagram fits a piece");
+
+/* ---- pieces ---------------------------------------------------------------------------------- */
+
+/* While too much waits for all clients, a queue gets no longer. */
+static bool queue_may_grow(const trp_datagram_socket_t *udp_socket)
+{
+    return udp_socket->queue.run_first == NULL || !trp_gateway_shard_is_crowded(udp_socket->shard);
+}
+
+static bool piece_reserve(trp_datagram_socket_t *udp_socket, size_t size)
+{
+    trp_datagram_queue_t *queue = &udp_socket->queue;
+    if (queue->piece != NULL && PIECE_SIZE - queue->piece->end >= size) {
+        return true;
+    }
+    trp_datagram_piece_t *piece =
+        queue_may_grow(udp_socket) ? trp_output_memory_take(&udp_socket->shard->memory, PIECE_CLASS)
+                                   : NULL;
+    if (piece != NULL) {
+        piece->end = 0;
+        piece->runs_len = 0;
+        queue->piece = piece;
+    }
+    return piece != NULL;
+}
+
+static void piece_release(trp_datagram_socket_t *udp_socket, trp_datagram_piece_t *piece)
+{
+    if (piece->runs_len > 0) {
+        return;
+    }
+    if (udp_socket->queue.piece == piece) {
+        udp_socket->queue.piece = NULL;
+    }
+    trp_output_memory_put(&udp_socket->shard->memory, PIECE_CLASS, piece);
+}
+
+/* ---- runs ------------------------------------------------------------------------------------ */
+
+static uint16_t run_room(const trp_datagram_piece_t *piece, size_t size)
+{
+    if (size == 0) { /* There is nothing to cut. */
+        return 1;
+    }
+    size_t bytes = PIECE_SIZE - piece->end;
+    bytes = bytes < TRP_DATAGRAM_SIZE_MAX ? bytes : TRP_DATAGRAM_SIZE_MAX;
+    size_t len = bytes / size;
+    return (uint16_t)(len < TRP_DATAGRAM_RUN_LEN ? len : TRP_DATAGRAM_RUN_LEN);
+}
+
+/* An empty run at the end of the queue, and of what the peer has in it. */
+static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
+{
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_datagram_queue_t *queue = &udp_socket->queue;
+    trp_datagram_run_t *run =
+        trp_pool_take(&udp_socket->shard->d->channel_set.pool, RUN_CLASS, false);
+    if (run == NULL) {
+        return NULL;
+    }
+    *run = (trp_datagram_run_t){.peer = peer, .before = queue->run_last};
+    if (queue->run_last == NULL) {
+        queue->run_first = run;
+    } else {
+        queue->run_last->next = run;
+    }
+    queue->run_last = run;
+    queue->runs_len++;
+    trp_peer_facts_t *own = &peer->session.peer;
+    if (own->run_last == NULL) {
+        own->run_first = run;
+    } else {
+        own->run_last->own_next = run;
+    }
+    own->run_last = run;
+    peer->runs_len++;
+    return run;
+}
+
+/* The one before it may be the last now, but the piece goes on elsewhere. */
+static void queue_remove(trp_datagram_queue_t *queue, trp_datagram_run_t *run)
+{
+    if (run->before == NULL) {
+        queue->run_first = run->next;
+    } else {
+        run->before->next = run->next;
+        run->before->room = 0;
+    }
+    if (run->next == NULL) {
+        queue->run_last = run->before;
+    } else {
+        run->next->before = run->before;
+    }
+    queue->runs_len--;
+}
+
+/* It is empty, and the first of its peer's. */
+static void run_end(trp_datagram_run_t *run)
+{
+    trp_datagram_peer_t *peer = run->peer;
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_peer_facts_t *own = &peer->session.peer;
+    TRP_ASSERT(own->run_first == run);
+    queue_remove(&udp_socket->queue, run);
+    own->run_first = run->own_next;
+    if (own->run_first == NULL) {
+        own->run_last = NULL;
+    }
+    peer->runs_len--;
+    if (run->is_shared) {
+        trp_body_leave_output(run->body);
+        trp_body_unref(run->body);
+    } else {
+        run->piece->runs_len--;
+        piece_release(udp_socket, run->piece);
+    }
+    trp_pool_put(&udp_socket->shard->d->channel_set.pool, RUN_CLASS, run);
+    if (TRP_UNLIKELY(peer->session.company != NULL)) {
+        peer->session.company->sent(&peer->session);
+    }
+    trp_datagram_peer_release(peer);
+}
+
+/* ---- adding ---------------------------------------------------------------------------------- */
+
+TRP_NOINLINE trp_datagram_run_t *trp_datagram_run_for(trp_datagram_peer_t *peer, size_t size)
+{
+    trp_datagram_socket_t *udp_socket = peer->udp_socket;
+    trp_datagram_run_t *last = udp_socket->queue.run_last;
+    if (last != NULL && last->peer == peer && last->room > 0 && size > 0 && size < last->cut) {
+        last->room = 1;
+        return last;
+    }
+    if (!piece_reserve(udp_socket, size)) {
+        return NULL;
+    }
+    trp_datagram_piece_t *piece = udp_socket->queue.piece;
+    trp_datagram_run_t *run = run_new(peer);
+    if (run == NULL) {
+        piece_release(udp_socket, piece);
+        return NULL;
+    }
+    run->piece = piece;
+    run->data = piece->data + piece->end;
+    run->cut = (uint32_t)size;
+    run->room = run_room(piece, size);
+    piece->runs_len++;
+    return run;
+}
+
+bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
+                            size_t cut, uint32_t len)
+{
+    TRP_ASSERT(cut > 0 && len <= TRP_DATAGRAM_RUN_LEN && cut * len <= TRP_DATAGRAM_SIZE_MAX);
+    trp_datagram_run_t *run = queue_may_grow(peer->udp_socket) ? run_new(peer) : NULL;
+    if (run == NULL) {
+        return false;
+    }
+    if (trp_body_enter_output(body)) {
+        trp_output_memory_look(&peer->udp_socket->shard->memory);
+    }
+    run->body = trp_body_ref(body);
+    run->is_shared = true;
+    run->data = data;
+    run->size = (uint32_t)(cut * len);
+    run->cut = (uint32_t)cut;
+    run->len = (uint16_t)len;
+    peer->session.output.size += run->size;
+    peer->udp_socket->queue.size += run->size;
+    return true;
+}
+
+/* ---- taking off ------------------------------------------------------------------------------ */
+
+/* Datagrams off its shard; returns their bytes. */
+static uint32_t run_take(trp_datagram_run_t *run, uint32_t len)
+{
+    TRP_ASSERT(len <= run->len);
+    uint32_t size = len == run->len ? run->size : len * run->cut;
+    run->data += size;
+    run->size -= size;
+    run->len = (uint16_t)(run->len - len);
+    run->peer->session.output.size -= size;
+    run->peer->udp_socket->queue.size -= size;
+    return size;
+}
+
+void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent)
+{
+    trp_datagram_run_t *run = udp_socket->queue.run_first;
+    trp_gateway_session_t *session = &run->peer->session;
+    uint32_t size = run_take(run, len);
+    if (is_sent) {
+        session->bytes_out += size;
+        session->output.frames_written += len;
+    } else {
+        session->frames_discarded += len;
+        session->discarded_for = TROUPE_UNSENT_LOST;
+        udp_socket->tally.drops.unsent += len;
+    }
+    if (run->len == 0) {
+        run_end(run);
+    }
+}
+
+void trp_datagram_overtake(trp_datagram_peer_t *peer)
+{
+    trp_datagram_run_t *run = peer->session.peer.run_first;
+    (void)run_take(run, 1);
+    peer->session.frames_overtaken++;
+    if (run->len == 0) {
+        run_end(run);
+    }
+}
+
+/* ---- sending the queue ----------------------------------------------------------------------- */
+
+/* Sending: from the queue of a datagram socket to its socket, by the batch. */
+
+/* ---- entries of a batch ---------------------------------------------------------------------- */
+
+static void control_add(struct msghdr *header, int level, int type, trp_view_t value)
+{
+    struct cmsghdr *control =
+        (struct cmsghdr *)(void *)((uint8_t *)header->msg_control + header->msg_controllen);
+    control->cmsg_level = level;
+    control->cmsg_type = type;
+    control->cmsg_len = CMSG_LEN(value.size);
+    memcpy(CMSG_DATA(control), value.data, value.size);
+    header->msg_controllen += CMSG_SPACE(value.size);
+}
+
+/* The control messages: where it comes from, and where the kernel is to cut. */
+static void entry_control(trp_datagram_buffers_t *buffers, uint32_t at,
+                          const trp_datagram_run_t *run, uint32_t len)
+{
+    struct msghdr *header = &buffers->out[at].msg_hdr;
+    const trp_datagram_peer_t *peer = run->peer;
+    header->msg_control = &buffers->out_controls[at];
+    header->msg_controllen = 0;
+    if (peer->local_size > 0) {
+        bool is_in = peer->local_size == sizeof(peer->local.in);
+        control_add(header, is_in ? IPPROTO_IP : IPPROTO_IPV6, is_in ? IP_PKTINFO : IPV6_PKTINFO,
+                    trp_view_make(&peer->local, peer->local_size));
+    }
+    if (len > 1) {
+        uint16_t cut = (uint16_t)run->cut;
+        control_add(header, SOL_UDP, UDP_SEGMENT, trp_view_make(&cut, sizeof(cut)));
+    }
+}
+
+/* `len` datagrams of a run, behind `skipped` ones that other entries have. */
+static void entry_fill(trp_datagram_buffers_t *buffers, uint32_t at, const trp_datagram_run_t *run,
+                       uint32_t skipped, uint32_t len)
+{
+    struct msghdr *header = &buffers->out[at].msg_hdr;
+    uint32_t begin = skipped * run->cut;
+    uint32_t size = skipped + len == run->len ? run->size - begin : len * run->cut;
+    header->msg_name = &run->peer->session.client;
+    header->msg_namelen = run->peer->session.client_size;
+    buffers->out_pieces[at] = (struct iovec){(void *)(uintptr_t)(run->data + begin), size};
+    buffers->out_lens[at] = len;
+    entry_control(buffers, at, run, len);
+}
+
+static bool run_is_cut_by_kernel(const trp_datagram_socket_t *udp_socket,
+                                 const trp_datagram_run_t *run)
+{
+    return udp_socket->can_cut && run->cut <= run->peer->cut_max;
+}
+
+/* The queue's first runs as entries; returns their number. */
+static uint32_t udp_socket_gather(const trp_datagram_socket_t *udp_socket,
+                                  trp_datagram_buffers_t *buffers)
+{
+    uint32_t at = 0;
+    for (const trp_datagram_run_t *run = udp_socket->queue.run_first; run != NULL;
+         run = run->next) {
+        uint32_t step = run_is_cut_by_kernel(udp_socket, run) ? run->len : 1;
+        for (uint32_t skipped = 0; skipped < run->len; skipped += step) {
+            if (at == TRP_DATAGRAM_OUT_LEN) {
+                return at;
+            }
+            entry_fill(buffers, at, run, skipped, step);
+            at++;
+        }
+    }
+    return at;
+}
+
+/* ---- what the kernel says -------------------------------------------------------------------- */
+
+static bool error_is_of_cutting(int error)
+{
+    return error == EINVAL || error == EMSGSIZE || error == EIO || error == EOPNOTSUPP;
+}
+
+/* The kernel won't cut: for this peer datagrams so large, as they don't fit its path; or for nobody. */
+static void udp_socket_stop_cutting(trp_datagram_socket_t *udp_socket, int error)
+{
+    const trp_datagram_run_t *run = udp_socket->queue.run_first;
+    if (error == EINVAL || error == EMSGSIZE) {
+        run->peer->cut_max = run->cut - 1;
+    } else {
+        udp_socket->can_cut = false;
+    }
+}
+
+static void udp_socket_wait(trp_datagram_socket_t *udp_socket)
+{
+    udp_socket->is_full = true;
+    trp_datagram_socket_watch(udp_socket);
+}
+
+/* The first entry is lost. */
+static void udp_socket_give_up(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    udp_socket->refusals = 0;
+    trp_datagram_socket_note(udp_socket, error);
+    trp_datagram_consume(udp_socket, len, false);
+}
+
+/* The kernel has no memory for it, and may well say that the socket has room. Others are not to wait for one
+ * that never finds any. */
+static bool udp_socket_on_shortage(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    if (udp_socket->refusals >= TRP_GATEWAY_REFUSALS_MAX) {
+        udp_socket_give_up(udp_socket, len, error);
+        return true;
+    }
+    udp_socket->refusals++;
+    udp_socket->is_full = true;
+    trp_datagram_socket_rest(udp_socket);
+    return false;
+}
+
+/* The first entry was refused. False: no more can be sent now. */
+static bool udp_socket_on_error(trp_datagram_socket_t *udp_socket, uint32_t len, int error)
+{
+    if (error == EINTR) {
+        return true;
+    }
+    if (error == EAGAIN) {
+        udp_socket_wait(udp_socket);
+        return false;
+    }
+    if (error == ENOBUFS || error == ENOMEM) {
+        return udp_socket_on_shortage(udp_socket, len, error);
+    }
+    if (len > 1 && error_is_of_cutting(error)) {
+        udp_socket_stop_cutting(udp_socket, error);
+        return true;
+    }
+    /* Of this datagram or of an earlier one: what an unreachable peer costs is a datagram, not the
+     * socket. */
+    udp_socket_give_up(udp_socket, len, error);
+    return true;
+}
+
+/* ---- flushing -------------------------------------------------------------------------------- */
+
+/* One system call. False: no more can be sent now. */
+static bool udp_socket_send_batch(trp_datagram_socket_t *udp_socket,
+                                  trp_datagram_buffers_t *buffers)
+{
+    uint32_t len = udp_socket_gather(udp_socket, buffers);
+    int sent = sendmmsg(udp_socket->poll.fd, buffers->out, len, MSG_DONTWAIT | MSG_NOSIGNAL);
+    if (sent < 0) {
+        return udp_socket_on_error(udp_socket, buffers->out_lens[0], errno);
+    }
+    udp_socket->refusals = 0;
+    for (int i = 0; i < sent; i++) {
+        trp_datagram_consume(udp_socket, buffers->out_lens[i], true);
+    }
+    return true;
+}
+
+static inline bool udp_socket_has_more(trp_datagram_socket_t *udp_socket)
+{
+    return udp_socket->queue.run_first != NULL ||
+           (!trp_list_is_empty(&udp_socket->aside) && trp_datagram_join_next(udp_socket));
+}
+
+static void udp_socket_send(trp_datagram_socket_t *udp_socket)
+{
+    trp_datagram_buffers_t *buffers = trp_gateway_shard_kit(udp_socket->shard);
+    if (buffers == NULL) {
+        udp_socket->is_full = true;
+        trp_datagram_socket_rest(udp_socket);
+        return;
+    }
+    while (udp_socket_has_more(udp_socket) && udp_socket_send_batch(udp_socket, buffers)) {
+    }
+}
+
+/* What the socket doesn't take counts among all that waits for clients. */
+void trp_datagram_flush(trp_datagram_socket_t *udp_socket)
+{
+    if (!udp_socket->is_full && udp_socket_has_more(udp_socket)) {
+        udp_socket_send(udp_socket);
+    }
+    if (TRP_UNLIKELY(udp_socket->is_full || udp_socket->slow_client_rank > 0)) {
+        trp_datagram_lag(udp_socket);
+        trp_writer_judge_crowd(udp_socket->shard);
+    }
+}
+
+/* Every activation asks for a flush at its end. While others wait for their turn, they may have
+ * something to say to the socket's peers as well, and one system call takes it all. */
+void trp_datagram_flush_late(trp_gateway_outbox_t *outbox)
+{
+    trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(outbox, trp_datagram_socket_t, outbox);
+    const trp_dispatcher_t *d = udp_socket->shard->d;
+    if (d->run_first != NULL && udp_socket->delays < TRP_GATEWAY_DELAYS_MAX &&
+        udp_socket->queue.runs_len < TRP_DATAGRAM_OUT_LEN) {
+        udp_socket->delays++;
+        trp_gateway_shard_send_soon(udp_socket->shard, &udp_socket->outbox);
+        return;
+    }
+    udp_socket->delays = 0;
+    trp_datagram_flush(udp_socket);
+    trp_datagram_socket_report(udp_socket);
 }

@@ -11,7 +11,7 @@
 
 #include "net/gateway/udp/udp.h"
 
-/* ---- a transport's (write.c, conflation.c, output/audience_udp.c) ---------------------- */
+/* ---- a transport's (write.c, conflation.c, udp/broadcast.c) ---------------------- */
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);

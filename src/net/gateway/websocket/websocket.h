@@ -3,7 +3,7 @@
 
 /* A WebSocket is a transport on top of another one, TCP or TLS.
  *
- *     socket -> [TLS] -> frames -> websocket_read.c -> [size, kind][message]... -> session/reader.c
+ *     socket -> [TLS] -> frames -> websocket.c -> [size, kind][message]... -> session/reader.c
  *
  * The reader gets whole messages behind a plain head, which it can cut, put back and frame rate limiter as any
  * others: masks, fragments, control frames and compression end here. What is sent is wrapped before
@@ -15,7 +15,7 @@
 #define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_H
 
 #include "net/gateway/session/session.h"
-#include "net/gateway/websocket/websocket_decoder.h"
+#include "net/gateway/websocket/websocket_frame.h"
 #include "net/gateway/websocket/websocket_handshake.h"
 
 typedef enum trp_ws_state {
@@ -67,5 +67,38 @@ static inline trp_websocket_t *trp_websocket_of(const trp_gateway_session_t *ses
     return session->transport->wrap != NULL ? (trp_websocket_t *)(uintptr_t)session->transport
                                             : NULL;
 }
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* The reading half of a WebSocket's trp_transport_t. Thread rule: the session's dispatcher. */
+
+ssize_t trp_ws_read(trp_gateway_session_t *session, void *to, size_t capacity);
+bool trp_ws_is_pending(const trp_gateway_session_t *session);
+bool trp_ws_is_amid(const trp_gateway_session_t *session);
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+/* What a WebSocket sends: messages, pongs, and its last words. Thread rule: the session's
+ * dispatcher. */
+
+/* Of its trp_transport_t. */
+troupe_err_t trp_ws_wrap(trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
+                         trp_parts_t *parts);
+bool trp_ws_shut(trp_gateway_session_t *session);
+
+/* Sends a server's message of `size` bytes that lies in `views` from the second on, and is known
+ * to be good; the first is room for its head.
+ * Errors as troupe_session_send. */
+troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t opcode,
+                               trp_view_t *views, size_t len, size_t size);
+
+/* As trp_ws_wrap, of what is known to be good, and without a mask. */
+void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
+                  trp_parts_t *parts);
+
+void trp_ws_pong(trp_gateway_session_t *session, trp_view_t body);
+
+/* Says what the close frame will be, unless that was said before. It leaves behind all else. */
+void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
 
 #endif

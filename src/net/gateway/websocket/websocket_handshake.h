@@ -2,12 +2,14 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree
- * on. Options are complete: websocket_options.h.
+ * on. Options are complete: websocket_handshake.h.
  *
  * Thread rule: pure. */
 
 #ifndef TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
 #define TROUPE_GATEWAY_WEBSOCKET_WEBSOCKET_HANDSHAKE_H
+
+#include <troupe/websocket.h>
 
 #include "base/buf.h"
 #include "net/gateway/websocket/http.h"
@@ -54,5 +56,17 @@ troupe_err_t trp_ws_write_request(const troupe_websocket_options_t *options, con
 const char *trp_ws_judge_response(const troupe_websocket_options_t *options,
                                   const uint8_t nonce[TRP_WS_NONCE_SIZE],
                                   const trp_http_head_t *response, trp_ws_terms_t *ret_terms);
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+/* What a program says of its WebSockets is checked, and gets its defaults. Thread rule: pure. */
+
+#define TRP_WS_WORDS_SIZE_MAX 255u /* Of the list of subprotocols, and of a file's type. */
+
+/* What is wrong with them; NULL: nothing. */
+const char *trp_ws_options_complain(const troupe_session_options_t *session);
+
+/* They are good; NULL is allowed. */
+troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes);
 
 #endif

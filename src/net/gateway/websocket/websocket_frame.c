@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "net/gateway/websocket/websocket_decoder.h"
+#include "net/gateway/websocket/websocket_frame.h"
 
 #include "base/copy.h"
 #include "base/utf8.h"
