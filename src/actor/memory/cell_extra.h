@@ -47,7 +47,7 @@ typedef struct trp_watchers {
     uint32_t capacity;
 } trp_watchers_t;
 
-/* behavior/become.c */
+/* behavior/actor.c */
 typedef struct trp_becomes {
     uint32_t len;
     troupe_receive_fn stack[TROUPE_BECOME_DEPTH_MAX];
@@ -100,7 +100,7 @@ struct trp_extra {
     size_t stash_size;
     /* behavior/hold.c */
     trp_alarm_t hold;
-    /* behavior/become.c */
+    /* behavior/actor.c */
     trp_becomes_t *becomes;
     /* threads/offload.c */
     uint32_t

@@ -11,6 +11,8 @@
 
 #include <troupe/actor.h>
 
+#include "base/log.h"
+
 #define TRP_GROUPS_MAX 16u
 #define TRP_GROUP_NAME_SIZE_MAX 31u
 #define TRP_GROUP_SYSTEM "system" /* One dispatcher, always there. */
@@ -33,5 +35,15 @@ typedef struct trp_groups {
 /* `options` may be NULL. ENOENT: no such group or place. */
 troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_t *options,
                                uint32_t *ret_index);
+
+/* ---- processors ------------------------------------------------------------------------------ */
+
+/* The processors that this process may use; a cpuset or taskset may leave out any of them.
+ * Thread rule: any thread; the answer is that for the calling one. */
+
+/* How many the calling thread may use; at least 1. */
+uint32_t trp_cpu_set_len(void);
+/* Keeps the calling thread on one of them: the first for index 0, and so on in turn. What fails is logged. */
+void trp_cpu_set_pin(uint32_t index, trp_log_t *log);
 
 #endif
