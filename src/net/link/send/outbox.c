@@ -72,7 +72,7 @@ static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
     }
     *outbox_slot(outbox, out->uid) = (trp_outbox_slot_t){out->uid, out};
     outbox->len++;
-    /* Release: pairs with the acquire in in_flight.c. */
+    /* Release: pairs with the acquire in loop.c. */
     atomic_store_explicit(&peer->outs[outbox->index], out, memory_order_release);
     return out;
 }
