@@ -10,7 +10,6 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
-#include "cluster/gossip/detector_relay.h"
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/cluster_merge.h"
 #include "cluster/membership/join.h"

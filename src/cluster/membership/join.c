@@ -13,7 +13,6 @@
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/membership/cluster_merge.h"
 #include "cluster/membership/contacts.h"
-#include "cluster/membership/join_admit.h"
 #include "cluster/membership/voter_set.h"
 
 #define JOIN_FRESH_FACTOR 4    /* A promise counts for so many seek intervals from the question, */
@@ -402,4 +401,51 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
         trp_view_set_state(core, member, (troupe_member_state_t)item.state);
     }
     trp_anti_entropy_begin(core, from);
+}
+
+/* ---- admission ------------------------------------------------------------------------------- */
+
+/* Letting seekers in. */
+
+static void admit_welcome(trp_cluster_core_t *core, trp_member_t *member)
+{
+    trp_wire_t wire = {.type = TRP_WIRE_WELCOME, .epoch = core->settle.epoch};
+    member->owes_welcome = !trp_gossip_send_send_self(core, member->uid, &wire);
+}
+
+void trp_join_welcome_late(trp_cluster_core_t *core, uint64_t uid)
+{
+    trp_member_t *member = trp_members_find(&core->members, uid);
+    if (member != NULL && member->owes_welcome) {
+        admit_welcome(core, member);
+    }
+}
+
+/* The process at this address is another one now, so the one before has stopped for certain. */
+static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
+{
+    for (;;) {
+        trp_member_t *old =
+            trp_members_find_address(&core->members, member->identity->address, member->uid);
+        if (old == NULL || old == core->self) {
+            return;
+        }
+        trp_view_note(core, TRP_NOTE_REPLACED, old->uid, member->uid);
+        trp_view_set_flags(core, old, TRP_FLAG_GONE);
+        trp_view_set_state(core, old, TROUPE_MEMBER_DOWN);
+    }
+}
+
+void trp_join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
+{
+    trp_member_t *member = trp_members_find(&core->members, seeker->uid);
+    if (member == NULL) {
+        member = trp_view_add(core, &seeker->identity);
+    }
+    if (member == NULL || member->state >= TROUPE_MEMBER_DOWN) {
+        return;
+    }
+    trp_view_set_flags(core, member, seeker->flags & TRP_FLAG_READY);
+    admit_replace(core, member);
+    admit_welcome(core, member);
 }
