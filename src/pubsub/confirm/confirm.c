@@ -312,3 +312,258 @@ troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handl
     }
     return err;
 }
+
+/* ---- order ----------------------------------------------------------------------------------- */
+
+/* The turns of confirmed publishes at a topic: one that waits, or may yet have to, is not overtaken by the
+ * next one of its publisher.
+ *
+ * One that is under way to the targets of now holds up nobody: the next one takes the same ways behind it. One
+ * that went to others does, until somebody has taken it, for it is sent again if those had left; and so does
+ * one that is sent again. */
+
+/* Between two tries at the same targets, whose subscribers may change without a new version: on another node one
+ * leaves as another one comes; or too many were held for a pending one. Each pause is twice the last. */
+#define RETRY_MIN_MS 2u
+#define RETRY_MAX_MS 256u
+
+static trp_confirm_t *order_of(trp_node_link_t *link)
+{
+    return TRP_CONTAINER_OF(link, trp_confirm_t, link);
+}
+
+static bool order_is_before(const trp_confirm_t *confirm, const trp_confirm_t *other)
+{
+    return confirm->number < other->number && confirm->actor == other->actor &&
+           confirm->to_groups == other->to_groups;
+}
+
+/* Whether the next one can't just follow it. */
+static bool order_is_open(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    return confirm->retry_ns != 0 || confirm->version != topic->targets->version;
+}
+
+bool trp_confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    trp_waiting_t *waiting = topic->waiting;
+    if (waiting == NULL) {
+        return false;
+    }
+    TRP_LIST_FOREACH (link, &waiting->sent) {
+        if (!order_is_open(order_of(link), topic)) {
+            break; /* Nor is any that follows. */
+        }
+        if (order_is_before(order_of(link), confirm)) {
+            return true;
+        }
+    }
+    TRP_LIST_FOREACH (link, &waiting->confirms) {
+        if (order_of(link)->number >= confirm->number) {
+            break;
+        }
+        if (order_is_before(order_of(link), confirm)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trp_confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    trp_waiting_t *waiting = topic->waiting;
+    if (waiting == NULL) {
+        return false;
+    }
+    TRP_LIST_FOREACH (link, &waiting->sent) {
+        if (order_is_before(order_of(link), confirm)) {
+            return true;
+        }
+    }
+    return trp_confirm_is_behind(confirm, topic);
+}
+
+static bool order_has_targets(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    const trp_snapshot_t *targets = topic->targets;
+    return confirm->to_groups ? targets->group_len > 0 : targets->cache_len + targets->node_len > 0;
+}
+
+static bool order_is_pausing(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    return confirm->version == topic->targets->version &&
+           confirm->shard->d->now < confirm->retry_at;
+}
+
+bool trp_confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    return (order_has_targets(confirm, topic) || !confirm->may_wait) &&
+           !order_is_pausing(confirm, topic) && !trp_confirm_is_behind(confirm, topic);
+}
+
+void trp_confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+{
+    bool is_pausing = order_is_pausing(confirm, topic) && confirm->retry_at < confirm->wait_until;
+    trp_alarm_set(confirm->shard->d, &confirm->alarm,
+                  is_pausing ? confirm->retry_at : confirm->wait_until);
+}
+
+void trp_confirm_pause(trp_confirm_t *confirm)
+{
+    uint64_t max_ns = trp_clock_from_ms(RETRY_MAX_MS);
+    uint64_t next_ns = confirm->retry_ns * 2;
+    confirm->retry_ns = next_ns == 0 ? trp_clock_from_ms(RETRY_MIN_MS) : next_ns;
+    confirm->retry_ns = confirm->retry_ns < max_ns ? confirm->retry_ns : max_ns;
+    confirm->retry_at = trp_clock_add(confirm->shard->d->now, confirm->retry_ns);
+}
+
+troupe_err_t trp_confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+{
+    trp_waiting_t *waiting = trp_waiting_get(topic);
+    if (waiting == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (waiting->len >= TRP_WAITING_MAX) {
+        return TROUPE_EFULL;
+    }
+    trp_node_link_t *place = &waiting->confirms.head;
+    while (place->prev != &waiting->confirms.head &&
+           order_of(place->prev)->number > confirm->number) {
+        place = place->prev;
+    }
+    trp_list_insert_before(place, &confirm->link);
+    waiting->len++;
+    confirm->is_waiting = true;
+    trp_confirm_rest(confirm, topic);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+{
+    trp_waiting_t *waiting = trp_waiting_get(topic);
+    if (waiting == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    if (confirm->retry_ns != 0) {
+        trp_list_push_front(&waiting->sent, &confirm->link);
+    } else {
+        trp_list_push_back(&waiting->sent, &confirm->link);
+    }
+    return TROUPE_OK;
+}
+
+/* By an alarm, for whoever leaves may be in the middle of something. */
+static void order_pass(const trp_confirm_t *confirm, trp_waiting_t *waiting)
+{
+    TRP_LIST_FOREACH (link, &waiting->confirms) {
+        if (order_is_before(confirm, order_of(link))) {
+            trp_alarm_set(confirm->shard->d, &order_of(link)->alarm, confirm->shard->d->now);
+            return;
+        }
+    }
+}
+
+void trp_confirm_leave(trp_confirm_t *confirm)
+{
+    if (!trp_list_is_linked(&confirm->link)) {
+        return;
+    }
+    trp_route_cache_topic_t *topic =
+        trp_route_cache_at(&confirm->shard->cache, confirm->topic_id, confirm->topic_generation);
+    TRP_ASSERT(topic != NULL && topic->waiting != NULL);
+    trp_waiting_t *waiting = topic->waiting;
+    trp_list_remove(&confirm->link);
+    if (confirm->is_waiting) {
+        waiting->len--;
+        confirm->is_waiting = false;
+    } else if (order_is_open(confirm, topic)) {
+        order_pass(confirm, waiting);
+    }
+    trp_waiting_put(topic);
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* Sending a confirmed publish, and noting who owes an answer. */
+
+static void confirm_words(const trp_confirm_t *confirm, trp_routing_words_t *ret_words)
+{
+    if (confirm->to_groups) {
+        trp_group_words(confirm->shard, &confirm->choice, ret_words);
+    } else {
+        memset(ret_words, 0, sizeof(*ret_words));
+    }
+    ret_words->route |= TRP_ROUTE_CONFIRM;
+    ret_words->route |= confirm->may_wait ? TRP_ROUTE_WAIT : 0;
+    ret_words->token |= (uint64_t)confirm->key << 32;
+}
+
+static void confirm_send_plain(trp_confirm_t *confirm, trp_route_cache_topic_t *topic,
+                               const trp_publication_t *what, const trp_routing_words_t *words)
+{
+    trp_pubsub_shard_t *shard = confirm->shard;
+    const trp_snapshot_t *targets = topic->targets;
+    for (uint32_t i = 0; i < targets->node_len; i++) {
+        if (trp_publish_remote(shard, topic, targets->nodes[i], what, words)) {
+            trp_pending_acks_expect(&confirm->awaited, targets->nodes[i], TRP_PENDING_ACKS_PARTS);
+        } else {
+            confirm->is_lost = true;
+        }
+    }
+    for (uint32_t i = 0; i < targets->cache_len; i++) {
+        if (targets->caches[i] == shard->d->index) {
+            trp_incoming_publish(shard, topic, what, words);
+        } else if (!trp_publish_routed(shard, topic, targets->caches[i], what, words)) {
+            confirm->is_lost = true;
+            continue;
+        }
+        trp_pending_acks_expect(&confirm->awaited, 0, 1);
+    }
+}
+
+static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t *topic,
+                                const trp_publication_t *what, trp_routing_words_t *words)
+{
+    trp_pubsub_shard_t *shard = confirm->shard;
+    for (uint32_t i = 0; i < topic->targets->group_len; i++) {
+        const trp_target_group_t *group = &topic->targets->groups[i];
+        const trp_target_member_t *member = trp_group_choose(shard, topic, group, &confirm->choice);
+        words->group = group->id;
+        if (trp_group_send(shard, topic, member, what, words)) {
+            trp_pending_acks_expect(&confirm->awaited, member->node, 1);
+        } else {
+            confirm->is_lost = true;
+        }
+    }
+}
+
+troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+{
+    trp_pubsub_shard_t *shard = confirm->shard;
+    trp_body_t *body = confirm->body;
+    uint32_t len = topic->targets->node_len + topic->targets->group_len;
+    trp_publication_t what = {confirm->actor, 0, NULL, body, (uint32_t)body->size, body->type};
+    trp_routing_words_t words;
+    troupe_err_t err = trp_pending_acks_begin(&confirm->awaited, len);
+    if (err == TROUPE_OK && confirm->may_wait) {
+        err = trp_confirm_depart(confirm, topic);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    confirm->version = topic->targets->version;
+    confirm_words(confirm, &words);
+    trp_alarm_set(shard->d, &confirm->alarm,
+                  trp_clock_add(trp_dispatcher_now(shard->d), confirm->timeout_ns));
+    confirm->is_sending = true;
+    if (confirm->to_groups) {
+        confirm_send_groups(confirm, topic, &what, &words);
+    } else {
+        confirm_send_plain(confirm, topic, &what, &words);
+    }
+    confirm->is_sending = false;
+    if (!trp_confirm_found_nobody(confirm)) {
+        trp_confirm_leave(confirm);
+    }
+    return TROUPE_OK;
+}

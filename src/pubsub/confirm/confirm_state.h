@@ -49,12 +49,12 @@ static inline bool trp_confirm_found_nobody(const trp_confirm_t *confirm)
     return confirm->awaited.taken == 0 && confirm->awaited.missed == 0 && !confirm->is_lost;
 }
 
-/* ---- sending (confirm_send.c) ------------------------------------------------------------------ */
+/* ---- sending (confirm.c) ------------------------------------------------------------------ */
 
 /* Sends it; TROUPE_ENOMEM when what is awaited can't be kept. */
 troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
 
-/* ---- turns (confirm_order.c) -------------------------------------------------------------------- */
+/* ---- turns (confirm.c) -------------------------------------------------------------------- */
 
 /* Whether an earlier one of its publisher, to the same kind of subscribers, has to go first. */
 bool trp_confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);

@@ -10,6 +10,7 @@
 #ifndef TROUPE_PUBSUB_HISTORY_OWNER_H
 #define TROUPE_PUBSUB_HISTORY_OWNER_H
 
+#include "pubsub/history/owner_state.h"
 #include "pubsub/pubsub.h"
 
 typedef struct trp_history_owner trp_history_owner_t;
@@ -33,5 +34,20 @@ bool trp_history_owner_may_go(trp_history_owner_t *history_owner);
 /* Begins, and waits for that. ETIMEOUT. Any thread but a dispatcher's. */
 troupe_err_t trp_history_owner_leave_and_wait(trp_history_owner_t *history_owner,
                                               uint64_t deadline_ns);
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+/* What a history owner does with notes about a topic.
+ *
+ * Thread rule: the history owner's actor. */
+
+/* APPEND, ASK: serves it, or passes it on to the node that keeps the history. */
+troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner,
+                                     const trp_history_note_t *request);
+/* TRANSFER: goes on with another node's history. */
+troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
+                                       const trp_history_note_t *transfer);
+/* YIELD: gives up a history that another node keeps too. */
+void trp_history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic);
 
 #endif

@@ -31,6 +31,7 @@
 #include <troupe/error.h>
 
 #include "base/view.h"
+#include "pubsub/registry/codec.h"
 #include "pubsub/registry/node_entries.h"
 #include "pubsub/registry/registry_delta.h"
 #include "pubsub/registry/registry_state.h"
@@ -76,5 +77,19 @@ troupe_err_t trp_registry_receive(trp_registry_t *registry, uint64_t peer, trp_v
 void trp_registry_ack(trp_registry_t *registry, uint64_t peer, uint64_t version);
 /* Gossips, probes, prunes. Returns when it wants to be called again. */
 uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now);
+
+/* ---- version vectors ------------------------------------------------------------------------- */
+
+/* Digests and version vectors.
+ *
+ * Thread rule: a registry belongs to its thread. */
+
+void trp_registry_send_digest(trp_registry_t *registry, const trp_registry_peer_t *peer);
+void trp_registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
+                            const trp_gossip_t *digest);
+void trp_registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *peer,
+                            const trp_gossip_t *ranges);
+void trp_registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
+                            const trp_gossip_t *vector, uint64_t now);
 
 #endif

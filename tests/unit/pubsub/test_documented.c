@@ -10,7 +10,6 @@
 #include "pubsub/publish/outgoing.h"
 #include "pubsub/registry/codec.h"
 #include "pubsub/registry/registry.h"
-#include "pubsub/registry/registry_vector.h"
 #include "support/check.h"
 #include "support/document.h"
 
