@@ -101,7 +101,7 @@ struct trp_rpc {
     troupe_type_t leave_type; /* Between a host and its instances. */
     _Atomic bool is_stopped;
     _Atomic uint32_t
-        far_asks; /* Calls of actors that other threads have: see client/actor_call_endpoint.c. */
+        far_asks; /* Calls of actors that other threads have: see client/actor_call.c. */
     _Atomic uint32_t far_dues;       /* Calls of other nodes that servants answer later. */
     trp_cancelled_t withdrawn;       /* Calls that nobody waits for. */
     trp_service_directory_t known;   /* Who serves what. */

@@ -12,7 +12,7 @@
 #include "base/memory.h"
 #include "rpc/client/proxy.h"
 #include "rpc/client/stream.h"
-#include "rpc/discovery/announce_codec.h"
+#include "rpc/discovery/announce.h"
 #include "rpc/frame.h"
 
 #define MEMORY_MAX (1024u * 1024u)

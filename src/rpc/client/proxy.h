@@ -15,6 +15,9 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include <troupe/node.h>
+#include <troupe/ref.h>
+
 #include "rpc/connection/connection.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
@@ -178,5 +181,16 @@ void trp_underway_end(trp_underway_t *underway, troupe_err_t error);
 trp_outcome_t trp_slot_outcome(const troupe_slot_t *slot);
 /* The hook of pending tables: sends a call that has failed to another servant. */
 bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error);
+
+/* ---- finding a servant ----------------------------------------------------------------------- */
+
+/* Finds the servant that a proxy's address names.
+ *
+ * Thread rule: any thread but a dispatcher's. */
+
+/* "/user/x" of this node, or "troupe://host:port/user/x" of another member, which is asked for `timeout_ms` at most. ENOENT: no
+ * such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher can't wait for another node; EINVAL. */
+troupe_err_t trp_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
+                        troupe_ref_t *ret_ref);
 
 #endif

@@ -3,13 +3,14 @@
 
 /* Streams at their caller. */
 
+#include "rpc/client/stream.h"
+
 #include <string.h>
 
 #include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "rpc/client/stream.h"
 
 /* ---- what came ------------------------------------------------------------------------------- */
 

@@ -8,7 +8,7 @@
 
 #include "base/clock.h"
 #include "rpc/connection/state.h"
-#include "rpc/pending/by_connection.h"
+#include "rpc/pending/table.h"
 
 #define BACKGROUND_SLICE_NS (50 * TRP_NS_PER_MS)
 #define BACKGROUND_GATHER_NS (100 * TRP_NS_PER_US) /* For what a flood adds meanwhile. */

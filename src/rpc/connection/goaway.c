@@ -10,7 +10,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "rpc/connection/state.h"
-#include "rpc/pending/by_connection.h"
+#include "rpc/pending/table.h"
 
 #define PART_SLICE_NS (50 * TRP_NS_PER_MS)
 

@@ -16,7 +16,7 @@
 #include "contract/compatible.h"
 #include "contract/retry_safe.h"
 #include "rpc/client/proxy.h"
-#include "rpc/pending/by_connection.h"
+#include "rpc/pending/table.h"
 
 #define NEGOTIATE_VERSIONS_MAX 16u /* Of one service, that are looked at. */
 

@@ -9,7 +9,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "rpc/connection/state.h"
-#include "rpc/pending/by_connection.h"
+#include "rpc/pending/table.h"
 
 #define CONNECTION_QUIET_NS                                                                        \
     (100 * TRP_NS_PER_MS)       /* Then it is asked whether the server is still there. */

@@ -19,6 +19,7 @@
 #include "actor/scheduler/alarm.h"
 #include "base/view.h"
 #include "net/link/event.h"
+#include "rpc/discovery/directory.h"
 #include "rpc/internal.h"
 
 #define TRP_ANNOUNCE_PEERS_MAX 4096u
@@ -41,5 +42,25 @@ void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node);
 /* Hooks of the link, on the system dispatcher. */
 void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_event_t *event);
 void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data);
+
+/* ---- the wire format ------------------------------------------------------------------------- */
+
+/* An offer: the bytes in which a node tells its peers all that it serves (docs/wire-rpc.md).
+ *
+ * Thread rule: pure. */
+
+#define TRP_ANNOUNCEMENT_LEN_MAX 4096u /* Servants of one node that others are told of. */
+
+typedef struct trp_announcement {
+    trp_servant_info_t *servants;
+    uint32_t len;
+    uint8_t flags; /* TRP_ANNOUNCE_KNOWS_QUIET, TRP_ANNOUNCE_STOPS */
+} trp_announcement_t;
+
+/* The caller frees the bytes. NULL without memory. */
+uint8_t *trp_announcement_write(const trp_announcement_t *offer, size_t *ret_size);
+
+/* Of the node `uid`. The caller frees its `servants`. EPROTOCOL, ENOMEM. */
+troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announcement_t *ret_offer);
 
 #endif

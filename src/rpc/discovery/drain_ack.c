@@ -10,7 +10,7 @@
 #include "rpc/client/actor_call.h"
 #include "rpc/endpoint/forward.h"
 #include "rpc/internal.h"
-#include "rpc/pending/by_connection.h"
+#include "rpc/pending/table.h"
 
 #define DRAIN_ACK_REST_MIN_NS TRP_NS_PER_MS
 #define DRAIN_ACK_REST_MAX_NS (64 * TRP_NS_PER_MS) /* A look goes over all that wait. */

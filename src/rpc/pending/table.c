@@ -6,10 +6,11 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/spin_lock.h"
-#include "rpc/pending/reassembly.h"
+#include "rpc/frame.h"
 
 /* A slot that has come so far isn't taken again. The rest is for one call, which may renew its id: when it is
  * sent again, and for each part of a stream. */
@@ -32,7 +33,7 @@ static uint32_t pending_own_shard(void)
                       (64u - TRP_PENDING_TABLE_SHARD_BITS));
 }
 
-/* Locked. Release: pairs with the acquire in slot_is_done (wait.c); what became of the call was written before. */
+/* Locked. Release: pairs with the acquire in slot_is_done (table.c); what became of the call was written before. */
 static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
 {
     atomic_store_explicit(&slot->state, (uint8_t)state, memory_order_release);
@@ -397,4 +398,270 @@ void trp_pending_table_destroy(trp_pending_table_t **pending_p)
         shard_fini(&pending->shards[i]);
     }
     trp_free(pending);
+}
+
+/* ---- waiting --------------------------------------------------------------------------------- */
+
+/* Waiting for slots, and giving them to a callback instead. */
+
+/* Without the lock. Acquire: pairs with the release in slot_set_state (table.c). */
+static bool slot_is_done(const troupe_slot_t *slot)
+{
+    return atomic_load_explicit(&slot->state, memory_order_acquire) == TRP_SLOT_DONE;
+}
+
+/* Whether one wait of the pending table's owner does for all. */
+static bool slots_are_together(troupe_slot_t *const *slots, size_t len)
+{
+    for (size_t i = 1; i < len; i++) {
+        if (slots[i]->pending != slots[0]->pending) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Nobody waits by the pending table's own way: its owner has to see to the answers. */
+static troupe_err_t pending_attend(const trp_pending_table_t *pending)
+{
+    return pending->hooks.attend != NULL ? pending->hooks.attend(pending->hooks.context)
+                                         : TROUPE_OK;
+}
+
+bool trp_slot_is_done(troupe_slot_t *slot)
+{
+    const bool is_done = slot_is_done(slot);
+    if (!is_done) { /* Who only looks doesn't wait. */
+        (void)!pending_attend(slot->pending);
+    }
+    return is_done;
+}
+
+/* Says who waits for it. False: it is done, and knows nobody. */
+static bool slot_set_sleeper(troupe_slot_t *slot, trp_sleeper_t *sleeper)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    TRP_ASSERT(slot->sleeper == NULL);
+    bool must_wait = slot->state != TRP_SLOT_DONE;
+    slot->sleeper = must_wait ? sleeper : NULL;
+    (void)pthread_mutex_unlock(&shard->mutex);
+    if (!must_wait && atomic_fetch_sub_explicit(&sleeper->left, 1, memory_order_acq_rel) == 1) {
+        (void)trp_latch_set(&sleeper->latch); /* Nobody sleeps yet. */
+    }
+    return must_wait;
+}
+
+static void slot_clear_sleeper(troupe_slot_t *slot)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    slot->sleeper = NULL;
+    (void)pthread_mutex_unlock(&shard->mutex);
+}
+
+bool trp_slots_await(troupe_slot_t *const *slots, size_t len, size_t done_min, uint64_t deadline_ns)
+{
+    TRP_ASSERT(done_min > 0 && done_min <= len);
+    if (len == 1 && slot_is_done(slots[0])) {
+        return true;
+    }
+    trp_sleeper_t sleeper;
+    trp_latch_init(&sleeper.latch);
+    atomic_init(&sleeper.left, (int32_t)done_min);
+    bool must_wait = false;
+    for (size_t i = 0; i < len; i++) {
+        must_wait = slot_set_sleeper(slots[i], &sleeper) || must_wait;
+    }
+    if (!must_wait) { /* So it is with calls whose answers have come together. */
+        return true;
+    }
+    const trp_pending_table_hooks_t *hooks = &slots[0]->pending->hooks;
+    if (trp_latch_is_set(&sleeper.latch)) {
+        /* There is nothing to wait for. */
+    } else if (hooks->wait != NULL && slots_are_together(slots, len)) {
+        hooks->wait(hooks->context, &sleeper.latch, deadline_ns);
+    } else {
+        for (size_t i = 0; i < len; i++) {
+            (void)!pending_attend(slots[i]->pending); /* Else the deadline ends the wait. */
+        }
+        (void)trp_latch_wait(&sleeper.latch, deadline_ns);
+    }
+    /* Under the locks: whoever counts down has done so when this returns. */
+    for (size_t i = 0; i < len; i++) {
+        slot_clear_sleeper(slots[i]);
+    }
+    return trp_latch_is_set(&sleeper.latch);
+}
+
+void trp_slot_give(troupe_slot_t *slot, trp_slot_fn done)
+{
+    trp_pending_table_t *pending = slot->pending;
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    slot->done = done;
+    bool is_done = slot->state == TRP_SLOT_DONE;
+    trp_caller_answer_t failure = {.id = slot->id, .error = TROUPE_ENOMEM};
+    (void)pthread_mutex_unlock(&shard->mutex);
+    if (is_done) {
+        done(slot); /* On a thread that nobody waits for. */
+    } else if (pending_attend(pending) != TROUPE_OK) {
+        (void)trp_pending_table_answer(pending, &failure); /* Nobody else would end it. */
+    }
+}
+
+/* ---- deadlines ------------------------------------------------------------------------------- */
+
+/* Deadlines of slots that no thread waits for. */
+
+typedef struct pending_overdue {
+    uint64_t now_ns;
+    uint64_t *next_ns;
+} pending_overdue_t;
+
+static bool slot_is_overdue(const troupe_slot_t *slot, const void *context)
+{
+    const pending_overdue_t *overdue = context;
+    bool is_overdue = slot->attempt.deadline_ns <= overdue->now_ns;
+    if (!is_overdue && slot->attempt.deadline_ns < *overdue->next_ns) {
+        *overdue->next_ns = slot->attempt.deadline_ns;
+    }
+    return is_overdue;
+}
+
+uint64_t trp_pending_table_sweep(trp_pending_table_t *pending, uint64_t now_ns)
+{
+    uint64_t next_ns = TRP_CLOCK_NEVER;
+    const pending_overdue_t overdue = {now_ns, &next_ns};
+    trp_pending_table_end_all(pending, slot_is_overdue, &overdue, TROUPE_ETIMEOUT);
+    return next_ns;
+}
+
+/* ---- calls by connection --------------------------------------------------------------------- */
+
+bool trp_pending_table_mark(trp_pending_table_t *pending, uint64_t id, uint64_t mark)
+{
+    trp_pending_table_shard_t *shard = &pending->shards[trp_pending_table_id_shard(id)];
+    (void)pthread_mutex_lock(&shard->mutex);
+    troupe_slot_t *slot = trp_pending_table_shard_find(shard, id);
+    if (slot != NULL) {
+        slot->attempt.servant.id = mark;
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return slot != NULL;
+}
+
+bool trp_pending_table_park(trp_pending_table_t *pending, uint64_t id)
+{
+    trp_pending_table_shard_t *shard = &pending->shards[trp_pending_table_id_shard(id)];
+    (void)pthread_mutex_lock(&shard->mutex);
+    troupe_slot_t *slot = trp_pending_table_shard_find(shard, id);
+    if (slot != NULL) {
+        slot->attempt.servant.id = 0;
+        slot->attempt.is_parked = true;
+    }
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return slot != NULL;
+}
+
+uint64_t trp_pending_table_find_asker(troupe_slot_t *slot, uint64_t asker)
+{
+    trp_pending_table_shard_t *shard = slot->shard;
+    (void)pthread_mutex_lock(&shard->mutex);
+    bool is_his = slot->state == TRP_SLOT_WAITING && slot->attempt.asker == asker;
+    uint64_t id = is_his ? slot->id : 0;
+    (void)pthread_mutex_unlock(&shard->mutex);
+    return id;
+}
+
+void trp_pending_table_visit(trp_pending_table_t *pending, trp_slot_visit_fn fn, void *context)
+{
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        trp_pending_table_shard_t *shard = &pending->shards[i];
+        (void)pthread_mutex_lock(&shard->mutex);
+        for (uint32_t index = 0; shard->waiting > 0 && index < shard->fresh; index++) {
+            troupe_slot_t *slot = trp_pending_table_shard_at(shard, index);
+            if (slot->state == TRP_SLOT_WAITING) {
+                fn(slot, context);
+            }
+        }
+        (void)pthread_mutex_unlock(&shard->mutex);
+    }
+}
+
+uint32_t trp_pending_table_waiting(trp_pending_table_t *pending)
+{
+    uint32_t waiting = 0;
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS; i++) {
+        (void)pthread_mutex_lock(&pending->shards[i].mutex);
+        waiting += pending->shards[i].waiting;
+        (void)pthread_mutex_unlock(&pending->shards[i].mutex);
+    }
+    return waiting;
+}
+
+typedef struct marks_search {
+    trp_slot_is_one_fn is_one;
+    const void *context;
+    bool is_found;
+} marks_search_t;
+
+static void slot_match(troupe_slot_t *slot, void *context)
+{
+    marks_search_t *search = context;
+    search->is_found = search->is_found || search->is_one(slot, search->context);
+}
+
+bool trp_pending_table_has(trp_pending_table_t *pending, trp_slot_is_one_fn is_one,
+                           const void *context)
+{
+    marks_search_t search = {is_one, context, false};
+    trp_pending_table_visit(pending, slot_match, &search);
+    return search.is_found;
+}
+
+bool trp_pending_table_is_unused(trp_pending_table_t *pending)
+{
+    bool is_unused = true;
+    for (uint32_t i = 0; i < TRP_PENDING_TABLE_SHARDS && is_unused; i++) {
+        trp_pending_table_shard_t *shard = &pending->shards[i];
+        (void)pthread_mutex_lock(&shard->mutex);
+        for (uint32_t index = 0; index < shard->fresh && is_unused; index++) {
+            is_unused = trp_pending_table_shard_at(shard, index)->state == TRP_SLOT_FREE;
+        }
+        (void)pthread_mutex_unlock(&shard->mutex);
+    }
+    return is_unused;
+}
+
+/* ---- chunked replies ------------------------------------------------------------------------- */
+
+/* Large answers, which come to plain threads in pieces. */
+
+bool trp_answer_is_part(const trp_caller_answer_t *answer)
+{
+    return answer->error == TROUPE_OK && answer->size >= TRP_ANSWER_SIZE &&
+           (((const uint8_t *)answer->data)[1] & TRP_ANSWER_PART) != 0;
+}
+
+bool trp_slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer)
+{
+    const uint8_t *frame = answer->data;
+    uint64_t whole = trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET);
+    size_t size = answer->size - TRP_ANSWER_SIZE;
+    uint64_t before = slot->buffer.size;
+    slot->servant = answer->sender;
+    slot->type = answer->type;
+    if (whole > TROUPE_BULK_SIZE_MAX || before > whole || size > whole - before || size == 0) {
+        slot->error = TROUPE_EPROTOCOL;
+    } else if (!trp_rpc_buffer_append(&slot->buffer, frame + TRP_ANSWER_SIZE, size)) {
+        slot->error = TROUPE_ENOMEM;
+    } else if (slot->buffer.size < whole) {
+        return true;
+    }
+    slot->size = slot->error == TROUPE_OK ? slot->buffer.size : 0;
+    if (slot->size > 0 && slot->size <= TRP_SLOT_ROOM) { /* Where a small answer is looked for. */
+        memcpy(slot->room, slot->buffer.data, slot->size);
+    }
+    return false;
 }

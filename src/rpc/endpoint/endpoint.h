@@ -6,8 +6,8 @@
  *
  * Thread rule: any dispatcher. */
 
-#ifndef TROUPE_RPC_ENDPOINT_AFFINITY_H
-#define TROUPE_RPC_ENDPOINT_AFFINITY_H
+#ifndef TROUPE_RPC_ENDPOINT_ENDPOINT_H
+#define TROUPE_RPC_ENDPOINT_ENDPOINT_H
 
 #include <stdint.h>
 
