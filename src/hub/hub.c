@@ -3,18 +3,22 @@
 
 /* The life of a hub, and its counters. */
 
-#include <troupe/hub.h>
-
 #include <inttypes.h>
+
+#include <troupe/hub.h>
+#include <troupe/hub_broadcast.h>
 
 #include "base/text.h"
 #include "hub/backplane/bridge.h"
+#include "hub/broadcast/target_index.h"
 #include "hub/codec/broadcast_message.h"
+#include "hub/codec/envelope.h"
 #include "hub/connection/builtin_actions.h"
 #include "hub/connection/connection_actor.h"
 #include "hub/options.h"
 #include "hub/presence/presence_state.h"
 #include "hub/root_actor.h"
+#include "net/gateway/websocket/websocket_handshake.h"
 
 #define HUB_READY_MS 30000u /* Members that don't answer are given up long before. */
 
@@ -250,4 +254,179 @@ troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info
     ret_info->cut = hub_sum(hub, TRP_HUB_CUT);
     ret_info->floods = hub_sum(hub, TRP_HUB_FLOODS);
     return TROUPE_OK;
+}
+
+/* ---- listening ------------------------------------------------------------------------------- */
+
+/* A listener of the gateway whose sessions are a hub's connections. */
+
+#define LISTEN_PING_MS 30000u
+
+/* The program's routes, guarded if there is an authenticator. A listener may restart, so they are
+ * the node's. */
+typedef struct paths {
+    trp_node_cleanup_t ward;
+    troupe_websocket_route_t routes[];
+} paths_t;
+
+static void paths_destroy(trp_node_cleanup_t *ward)
+{
+    trp_free(TRP_CONTAINER_OF(ward, paths_t, ward));
+}
+
+static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *websocket)
+{
+    paths_t *paths = trp_alloc(sizeof(*paths) + websocket->route_len * sizeof(paths->routes[0]));
+    if (paths == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    paths->ward.destroy = paths_destroy;
+    trp_node_cleanups_add(&hub->runtime->cleanups, &paths->ward);
+    for (size_t i = 0; i < websocket->route_len; i++) {
+        paths->routes[i] = websocket->routes[i];
+        paths->routes[i].is_guarded = hub->options.authenticate != NULL;
+    }
+    websocket->routes = paths->routes;
+    return TROUPE_OK;
+}
+
+static void listen_set_session(const trp_hub_connection_args_t *args,
+                               troupe_session_options_t *session)
+{
+    session->behavior = &args->hub->behavior;
+    session->args = args;
+    session->args_size = sizeof(*args);
+    session->framing = (troupe_framing_t)TROUPE_FRAMING_INIT;
+    session->framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
+    session->framing.frame_size_max = args->hub->options.limits.message_size_max;
+    session->slow_client = TROUPE_SLOW_CLIENT_CLOSE;
+    if (session->heartbeat.after_ms == 0) {
+        session->heartbeat.after_ms = LISTEN_PING_MS;
+    }
+}
+
+static const char *listen_complain(const troupe_session_options_t *session)
+{
+    const char *text = trp_ws_options_complain(session);
+    const size_t len =
+        text == NULL && session->websocket != NULL ? session->websocket->route_len : 0;
+    for (size_t i = 0; i < len; i++) {
+        if (session->websocket->routes[i].behavior != NULL) {
+            return "websocket.routes: those of a hub have no behaviors";
+        }
+    }
+    return text;
+}
+
+troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_t *options,
+                               troupe_ref_t *ret_listener)
+{
+    if (hub == NULL || options == NULL || options->size != sizeof(*options)) {
+        return TROUPE_EINVAL;
+    }
+    if (hub->options.is_send_only) {
+        return TROUPE_EPERM;
+    }
+    const trp_hub_connection_args_t args = {.hub = hub};
+    troupe_listener_options_t listener = *options;
+    listen_set_session(&args, &listener.session);
+    const char *text = listen_complain(&listener.session);
+    if (text != NULL) {
+        TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "listener.options",
+                "text=\"%s\"", text);
+        return TROUPE_EINVAL;
+    }
+    troupe_websocket_options_t websocket = trp_ws_options_complete(listener.session.websocket);
+    websocket.subprotocols = TRP_HUB_JSON "," TRP_HUB_MSGPACK;
+    listener.session.websocket = &websocket;
+    troupe_err_t err = listen_guard(hub, &websocket);
+    return err == TROUPE_OK ? troupe_node_listen(hub->runtime->node, &listener, ret_listener) : err;
+}
+
+/* ---- looking up connections ------------------------------------------------------------------ */
+
+/* This node's connections, as any thread finds them. */
+
+#define REFRESH_MS 5000u /* How long a plain thread waits for a dispatcher that is behind. */
+
+typedef struct found {
+    troupe_ref_t *refs;
+    size_t capacity;
+    size_t len;
+} found_t;
+
+static void found_add(trp_hub_connection_t *connection, void *context)
+{
+    found_t *found = context;
+    if (found->len < found->capacity) {
+        found->refs[found->len] = troupe_self(connection->self);
+    }
+    found->len++;
+}
+
+static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, found_t *found)
+{
+    found->len = 0;
+    for (uint32_t i = 0; i < hub->shards_len; i++) {
+        trp_hub_shard_t *shard = &hub->shards[i];
+        (void)pthread_mutex_lock(&shard->mutex);
+        trp_hub_target_sets_walk(shard, TRP_HUB_VISITOR, target, found_add, found);
+        (void)pthread_mutex_unlock(&shard->mutex);
+    }
+}
+
+troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
+                             troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
+{
+    if (hub == NULL || target == NULL || ret_len == NULL ||
+        (ret_connections == NULL && capacity > 0) || !trp_hub_target_check(target)) {
+        return TROUPE_EINVAL;
+    }
+    found_t found = {ret_connections, capacity, 0};
+    hub_search(hub, target, &found);
+    *ret_len = found.len;
+    return TROUPE_OK;
+}
+
+/* With room for all, which is the caller's to free. */
+static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t *target,
+                                   found_t *found)
+{
+    for (hub_search(hub, target, found); found->len > found->capacity;
+         hub_search(hub, target, found)) {
+        trp_free(found->refs);
+        found->capacity = 2 * found->len;
+        found->refs = trp_calloc(found->capacity, sizeof(*found->refs));
+        if (found->refs == NULL) {
+            return TROUPE_ENOMEM;
+        }
+    }
+    return found->len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
+                                const troupe_text_t *groups, size_t group_len)
+{
+    if (hub == NULL || !trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
+        return TROUPE_EINVAL;
+    }
+    const trp_hub_cast_t wish = {
+        .to = {.kind = TROUPE_HUB_GROUPS, .groups = groups, .group_len = group_len},
+        .action = session};
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t packed = {.limit = TRP_HUB_CAST_OVERHEAD};
+    found_t found = {NULL, 0, 0};
+    troupe_err_t err = trp_hub_cast_pack(&wish, &packed);
+    if (err == TROUPE_OK) {
+        err = hub_search_all(hub, &(troupe_hub_target_t){.kind = TROUPE_HUB_SESSION, .id = session},
+                             &found);
+    }
+    /* One that can't be told must not leave the others in groups that were taken from them. */
+    for (size_t i = 0; found.refs != NULL && i < found.len; i++) {
+        troupe_err_t told = troupe_port_tell(hub->port, found.refs[i], troupe_ref_none(),
+                                             hub->types[TRP_HUB_MAIL_REFRESH], packed.data,
+                                             packed.size, REFRESH_MS);
+        err = err != TROUPE_OK ? err : told;
+    }
+    trp_free(found.refs);
+    return err;
 }

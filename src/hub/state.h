@@ -77,11 +77,11 @@ typedef struct trp_hub_shard {
         mutex; /* Held by the owner to change target sets, and by visitors to read them. */
     trp_table_t target_sets;
     const troupe_actor_t *shard_actor_cell; /* NULL: it has not begun, or has ended. */
-    trp_parking_t senders;                  /* broadcast/backpressure.h */
+    trp_parking_t senders;                  /* broadcast/publish.h */
     uint64_t walks[TRP_HUB_WALKER_LEN];
     trp_gateway_outbox_t round;
     uint32_t round_len;
-    trp_list_t debtors; /* broadcast/write_deadline.h */
+    trp_list_t debtors; /* broadcast/fanout.h */
     trp_alarm_t dunning;
     trp_log_limit_t log_limit;
     trp_buf_t buffers[TRP_HUB_BUFFER_LEN];

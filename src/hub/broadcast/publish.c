@@ -3,7 +3,6 @@
 
 #include "hub/broadcast/publish.h"
 
-#include "hub/broadcast/backpressure.h"
 #include "hub/history/append.h"
 
 troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_hub_cast_t *cast)
@@ -19,4 +18,41 @@ troupe_err_t trp_hub_spread(troupe_actor_t *self, troupe_hub_t *hub, const trp_h
     }
     return troupe_publish(self, hub->topic, hub->types[TRP_HUB_MAIL_CAST], packed->data,
                           packed->size);
+}
+
+/* ---- back-pressure --------------------------------------------------------------------------- */
+
+/* Mail of a shard actor from which on senders wait, until half of it is left. */
+#define BACKPRESSURE_MAIL_LEN 2048u
+#define BACKPRESSURE_MAIL_SIZE ((size_t)4 * 1024 * 1024)
+
+#define BACKPRESSURE_CREDIT_NS (2 * TRP_NS_PER_S) /* Tolls that a client may owe. */
+
+void trp_hub_pace_sender(trp_hub_shard_t *shard)
+{
+    const troupe_actor_t *shard_actor = shard->shard_actor_cell;
+    if (shard_actor != NULL && (shard_actor->mail_len >= BACKPRESSURE_MAIL_LEN ||
+                                shard_actor->mail_size >= BACKPRESSURE_MAIL_SIZE)) {
+        shard->d->park_on = &shard->senders;
+        shard->d->attention = true;
+    }
+}
+
+void trp_hub_pace_shard_actor(trp_hub_shard_t *shard)
+{
+    const troupe_actor_t *shard_actor = shard->shard_actor_cell;
+    /* What it sends is little, and one slow link must not hold up all connections here. */
+    shard->d->park_on = NULL;
+    if (shard->senders.len > 0 && shard_actor->mail_len < BACKPRESSURE_MAIL_LEN / 2 &&
+        shard_actor->mail_size < BACKPRESSURE_MAIL_SIZE / 2) {
+        trp_parking_release(shard->d, &shard->senders);
+    }
+}
+
+void trp_hub_pace_toll(trp_hub_connection_t *connection, uint64_t toll_ns)
+{
+    const uint64_t now = connection->shard->d->now;
+    const uint64_t earliest = now > BACKPRESSURE_CREDIT_NS ? now - BACKPRESSURE_CREDIT_NS : 0;
+    connection->rested_ns =
+        (connection->rested_ns > earliest ? connection->rested_ns : earliest) + toll_ns;
 }

@@ -3,8 +3,8 @@
 
 #include "hub/broadcast/shard_actor.h"
 
-#include "hub/broadcast/backpressure.h"
 #include "hub/broadcast/fanout.h"
+#include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"
 #include "hub/broadcast/target_index.h"
 #include "hub/history/append.h"

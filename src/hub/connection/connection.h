@@ -73,7 +73,7 @@ typedef struct trp_hub_connection {
     uint64_t timer_ns;    /* When its timer fires, if that is set. */
     uint64_t pong_end;    /* In the bytes that it is sent. */
     uint64_t replayed_ns; /* Until when its replays have used up its pace. */
-    uint64_t rested_ns;   /* Nothing begins before: broadcast/backpressure.h. */
+    uint64_t rested_ns;   /* Nothing begins before: broadcast/publish.h. */
     char id[TROUPE_REF_TEXT_SIZE];
     _Alignas(TRP_STATE_ALIGN) unsigned char state[]; /* The program's. */
 } trp_hub_connection_t;

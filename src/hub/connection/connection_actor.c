@@ -4,8 +4,8 @@
 #include "hub/connection/connection_actor.h"
 
 #include "actor/scheduler/thread_check.h"
+#include "hub/broadcast/fanout.h"
 #include "hub/broadcast/membership.h"
-#include "hub/broadcast/write_deadline.h"
 #include "hub/codec/broadcast_message.h"
 #include "hub/codec/transcode.h"
 #include "hub/connection/auth.h"

@@ -9,6 +9,7 @@
 #ifndef TROUPE_HUB_PRESENCE_NOTIFY_H
 #define TROUPE_HUB_PRESENCE_NOTIFY_H
 
+#include "base/buf.h"
 #include "hub/presence/table.h"
 #include "hub/state.h"
 
@@ -31,5 +32,23 @@ void trp_presence_notify_unwatch(trp_presence_notify_t *notify, troupe_ref_t who
 
 /* After an error of troupe_tell it must get the same change again, and goes on where it was. */
 troupe_err_t trp_presence_notify_tell(trp_presence_notify_t *notify, trp_presence_change_t *change);
+
+/* ---- formatting ------------------------------------------------------------------------------ */
+
+/* The forms in which presence is told: JSON for clients (docs/hub-protocol.md), structs for the
+ * program. Thread rule: pure. */
+
+#define TRP_PRESENCE_ACTION "@presence"
+
+/* Appends the data of an event. Errors of trp_buf_append. */
+troupe_err_t trp_presence_write_event(trp_buf_t *out, bool is_join, const trp_stay_t *stay);
+
+/* Appends that of an answer, with as many members as keep `out` within `size_max`; the asker, who
+ * is one, comes first in any case. Errors of trp_buf_append. */
+troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t *asker,
+                                     size_t size_max);
+
+troupe_hub_name_t trp_presence_name(troupe_text_t text);
+troupe_hub_member_t trp_presence_member(trp_stay_t stay);
 
 #endif

@@ -5,7 +5,7 @@
 
 #include <troupe/hub_presence.h>
 
-#include "hub/presence/format.h"
+#include "hub/presence/notify.h"
 #include "hub/presence/presence_state.h"
 
 #define WATCH_WAIT_MS 5000u

@@ -4,9 +4,9 @@
 #include "hub/presence/presence_state.h"
 
 #include "hub/backplane/bridge_state.h"
-#include "hub/broadcast/backpressure.h"
+#include "hub/broadcast/publish.h"
 #include "hub/options.h"
-#include "hub/presence/format.h"
+#include "hub/presence/notify.h"
 
 #define SYNC_MESSAGE_ENVELOPE_SIZE 128u /* What a backplane's envelope adds to one, at most. */
 
