@@ -7,10 +7,13 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <troupe/node.h>
+
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "net/link/link.h"
 #include "node/admin/admin.h"
 #include "node/lookup.h"
 #include "node/node_cluster.h"
@@ -417,4 +420,27 @@ void troupe_node_destroy(troupe_node_t **public_node)
 uint64_t troupe_node_uid(const troupe_node_t *node)
 {
     return node != NULL ? trp_node_of_const(node)->uid : 0;
+}
+
+/* ---- keys ------------------------------------------------------------------------------------ */
+
+/* Keys for everybody: what the link room makes, under a public name. */
+
+_Static_assert(TROUPE_KEY_SIZE == TRP_LINK_KEY_SIZE + 1, "one size of key");
+
+troupe_err_t troupe_key_generate(char ret_public[TROUPE_KEY_SIZE], char ret_secret[TROUPE_KEY_SIZE])
+{
+    trp_link_key_t public_key;
+    trp_link_key_t secret_key;
+    if (ret_public == NULL || ret_secret == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_link_keygen(&public_key, &secret_key);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    memcpy(ret_public, public_key.text, TROUPE_KEY_SIZE);
+    memcpy(ret_secret, secret_key.text, TROUPE_KEY_SIZE);
+    explicit_bzero(&secret_key, sizeof(secret_key));
+    return TROUPE_OK;
 }
