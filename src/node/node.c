@@ -198,7 +198,7 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     node->has_runtime_started = true;
     err = trp_lookup_start(node);
     if (err == TROUPE_OK) {
-        err = trp_history_owner_start(node->keeper);
+        err = trp_history_owner_start(node->history_owner);
     }
     if (err == TROUPE_OK && node->link != NULL) {
         err = trp_link_start(node->link);
@@ -315,7 +315,7 @@ static troupe_err_t node_hand_over(trp_node_t *node, uint64_t end_ns)
     if (state != TROUPE_NODE_JOINING && state != TROUPE_NODE_UP && state != TROUPE_NODE_LEAVING) {
         return TROUPE_OK;
     }
-    return trp_history_owner_leave_and_wait(node->keeper, node_share(end_ns, NODE_DRAIN_SHARE));
+    return trp_history_owner_leave_and_wait(node->history_owner, node_share(end_ns, NODE_DRAIN_SHARE));
 }
 
 static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
@@ -401,7 +401,7 @@ void troupe_node_destroy(troupe_node_t **public_node)
     }
     trp_node_cluster_destroy(&node->cluster);
     trp_rpc_destroy(&node->rpc);
-    trp_history_owner_destroy(&node->keeper);
+    trp_history_owner_destroy(&node->history_owner);
     trp_pubsub_destroy(&node->pubsub);
     trp_gateway_destroy(&node->gateway);
     trp_link_destroy(&node->link);

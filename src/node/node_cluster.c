@@ -104,7 +104,7 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
     TRP_LOG(is_synced ? NULL : &own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN,
             "node.topics_late", "waited_ms=%u", CLUSTER_SYNC_MAX_MS);
-    trp_history_owner_ready(own->node->keeper);
+    trp_history_owner_ready(own->node->history_owner);
     /* Fails only when the node has stopped meanwhile. */
     (void)!trp_cluster_ready(own->cluster);
 }
@@ -113,7 +113,7 @@ static void cluster_on_hand_over_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, hand_over);
     uint64_t now = trp_clock_now();
-    if (!trp_history_owner_may_go(own->node->keeper) && now < own->hand_over_until) {
+    if (!trp_history_owner_may_go(own->node->history_owner) && now < own->hand_over_until) {
         trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_HAND_OVER_LOOK_MS));
         return;
     }
@@ -155,7 +155,7 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
     } else if (event->kind == TROUPE_MEMBER_EVENT_UP) {
         trp_node_set_state(own->node, TROUPE_NODE_UP, TROUPE_OK);
     } else if (event->kind == TROUPE_MEMBER_EVENT_LEAVING) {
-        trp_history_owner_leave(own->node->keeper);
+        trp_history_owner_leave(own->node->history_owner);
         trp_node_set_state(own->node, TROUPE_NODE_LEAVING, TROUPE_OK);
     }
 }
@@ -388,8 +388,8 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
 static troupe_err_t cluster_leave_in_order(trp_node_cluster_t *own)
 {
     trp_runtime_t *runtime = own->node->base.runtime;
-    trp_history_owner_leave(own->node->keeper);
-    if (trp_history_owner_may_go(own->node->keeper)) {
+    trp_history_owner_leave(own->node->history_owner);
+    if (trp_history_owner_may_go(own->node->history_owner)) {
         return trp_cluster_leave(own->cluster);
     }
     return trp_runtime_post(runtime, trp_runtime_system_index(runtime), cluster_await_hand_over,

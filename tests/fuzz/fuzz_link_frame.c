@@ -85,7 +85,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (trp_wire_get_frame(trp_view_make(data, size), &header) != TROUPE_OK) {
         return 0;
     }
-    trp_ack_t ack;
+    trp_link_ack_t ack;
     trp_chunk_t chunk;
     (void)!trp_wire_get_ack(trp_view_make(data, size), &ack);
     (void)!trp_wire_get_chunk(trp_view_make(data, size), &chunk);

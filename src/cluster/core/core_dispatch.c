@@ -72,7 +72,7 @@ static void dispatch_bye(trp_cluster_core_t *core, uint64_t from)
 
 static void dispatch_accept(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
-    trp_change_t change = {
+    trp_member_change_t change = {
         .epoch = wire->epoch, .ballot = wire->seq, .proposer = wire->uid, .result = wire->digest};
     trp_propose_on_accepted(core, from, &change, false);
 }

@@ -18,11 +18,11 @@
 #include "cluster/core/identity.h"
 
 /* What this node observes of a member; none of it is final. */
-typedef enum trp_reach {
+typedef enum trp_member_reach {
     TRP_REACHABLE = 0,
     TRP_SUSPECT = 1,
     TRP_UNREACHABLE = 2,
-} trp_reach_t;
+} trp_member_reach_t;
 
 #define TRP_FLAG_GONE 1u        /* The process has stopped for certain: it is on no side. */
 #define TRP_FLAG_READY 2u       /* May become up. */
@@ -40,7 +40,7 @@ typedef struct trp_member {
     uint32_t flags;     /* TRP_FLAG_GONE | TRP_FLAG_READY */
 
     /* What is this node's own observation. */
-    trp_reach_t reach;
+    trp_member_reach_t reach;
     bool probe_soon;    /* Its connection broke: to be probed before its turn. */
     bool owes_welcome;  /* It asked to join before there was a connection to answer on. */
     bool acked;         /* It holds the present proposal. */

@@ -78,9 +78,9 @@ typedef struct trp_detector {
 typedef struct trp_propose {
     trp_uids_t settled;
     uint64_t epoch;    /* 0: no settled set yet. */
-    trp_change_t last; /* The change that made it, for passing on; epoch 0: it came whole. */
+    trp_member_change_t last; /* The change that made it, for passing on; epoch 0: it came whole. */
     bool has_proposal;
-    trp_change_t change;  /* The proposal, */
+    trp_member_change_t change;  /* The proposal, */
     trp_uids_t proposed;  /* and the set it leads to. */
     uint64_t ballot_seen; /* Highest of the epoch. */
     uint64_t proposed_at; /* When it was taken up here. */

@@ -172,10 +172,10 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
     view_event(core, view_state_event(state), member);
 }
 
-void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_reach_t reach)
+void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_member_reach_t reach)
 {
     TRP_ASSERT(member != core->self || reach == TRP_REACHABLE);
-    trp_reach_t before = member->reach;
+    trp_member_reach_t before = member->reach;
     if (before == reach) {
         return;
     }

@@ -44,7 +44,7 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
 void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member,
                         troupe_member_state_t state);
 
-void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_reach_t reach);
+void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_member_reach_t reach);
 
 /* A higher incarnation: the member itself has spoken since, so it is alive. */
 void trp_view_set_incarnation(trp_cluster_core_t *core, trp_member_t *member, uint32_t incarnation);

@@ -61,7 +61,7 @@ static bool propose_must_go(const trp_cluster_core_t *core, uint64_t uid)
     return member->state >= TROUPE_MEMBER_LEAVING;
 }
 
-static void propose_fill_batch(const trp_cluster_core_t *core, trp_change_t *change)
+static void propose_fill_batch(const trp_cluster_core_t *core, trp_member_change_t *change)
 {
     const trp_uids_t *settled = &core->settle.settled;
     for (size_t i = 0; i < core->members.len && change->added_len < TRP_CHANGE_MAX; i++) {
@@ -80,7 +80,7 @@ static void propose_fill_batch(const trp_cluster_core_t *core, trp_change_t *cha
 }
 
 /* The hash of the set that the change leads to. ENOMEM. */
-static troupe_err_t propose_fill_hashes(const trp_cluster_core_t *core, trp_change_t *change)
+static troupe_err_t propose_fill_hashes(const trp_cluster_core_t *core, trp_member_change_t *change)
 {
     trp_uids_t next = {0};
     change->base = trp_uids_hash(&core->settle.settled);
@@ -111,7 +111,7 @@ static void propose_send_open(trp_cluster_core_t *core)
     }
 }
 
-static void propose_propose(trp_cluster_core_t *core, trp_change_t *change)
+static void propose_propose(trp_cluster_core_t *core, trp_member_change_t *change)
 {
     change->epoch = core->settle.epoch + 1;
     change->ballot = core->settle.ballot_seen + 1;
@@ -148,7 +148,7 @@ static bool propose_is_accepted(const trp_cluster_core_t *core)
 /* Why each is settled out, so that those who haven't heard it yet learn it before the change. */
 static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *items)
 {
-    const trp_change_t *change = &core->settle.change;
+    const trp_member_change_t *change = &core->settle.change;
     trp_item_t item;
     trp_items_clear(items);
     for (size_t i = 0; i < change->removed_len; i++) {
@@ -197,7 +197,7 @@ static void propose_push_on(trp_cluster_core_t *core)
     const trp_propose_t *settle = &core->settle;
     if (!propose_is_mine(core)) {
         if (propose_is_down(core, settle->change.proposer)) {
-            trp_change_t change = settle->change; /* Go on with what it has begun. */
+            trp_member_change_t change = settle->change; /* Go on with what it has begun. */
             propose_propose(core, &change);
         }
         return;
@@ -345,7 +345,7 @@ static void propose_follow(trp_cluster_core_t *core)
 
 static void propose_lead(trp_cluster_core_t *core)
 {
-    trp_change_t change = {0};
+    trp_member_change_t change = {0};
     propose_let_go(core);
     uint64_t blocker = propose_blocker(core);
     if (blocker != 0) {

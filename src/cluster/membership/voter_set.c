@@ -118,7 +118,7 @@ static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t ep
 }
 
 /* The set that `change` leads to from the settled one. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_change_t *change,
+static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_member_change_t *change,
                                    trp_uids_t *ret_set)
 {
     troupe_err_t err = trp_uids_copy(ret_set, &core->settle.settled);
@@ -134,7 +134,7 @@ static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_cha
     return err;
 }
 
-static void voters_raise_added(trp_cluster_core_t *core, const trp_change_t *change)
+static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change_t *change)
 {
     for (size_t i = 0; i < change->added_len; i++) {
         trp_member_t *member = trp_members_find(&core->members, change->added[i]);
@@ -151,10 +151,10 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_change_t *cha
     }
 }
 
-troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_change_t *change)
+troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_member_change_t *change)
 {
     trp_uids_t next = {0};
-    trp_change_t kept = *change; /* May be the proposal, which adopting drops. */
+    trp_member_change_t kept = *change; /* May be the proposal, which adopting drops. */
     troupe_err_t err = voters_compute(core, &kept, &next);
     if (err == TROUPE_OK) {
         voters_adopt(core, &next, kept.epoch);
@@ -172,7 +172,7 @@ void trp_propose_note_behind(trp_cluster_core_t *core, uint64_t uid)
 }
 
 /* True when the change follows on the set that this node has. */
-static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change)
+static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
     const trp_propose_t *settle = &core->settle;
     if (change->epoch > TRP_EPOCH_MAX) {
@@ -186,7 +186,7 @@ static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_chang
     return change->epoch == settle->epoch + 1 && change->base == trp_uids_hash(&settle->settled);
 }
 
-void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change)
+void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
     if (!voters_fits(core, from, change)) {
         return;
@@ -202,7 +202,7 @@ void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_c
 
 /* ---- proposals -------------------------------------------------------------------------------- */
 
-static int voters_compare(const trp_change_t *a, const trp_change_t *b)
+static int voters_compare(const trp_member_change_t *a, const trp_member_change_t *b)
 {
     if (a->ballot != b->ballot) {
         return a->ballot > b->ballot ? 1 : -1;
@@ -219,7 +219,7 @@ static bool voters_is_slow(const trp_cluster_core_t *core)
 /* `passed_on`: the proposal didn't come from its proposer, so the way there may be cut. */
 static void voters_accept(trp_cluster_core_t *core, bool passed_on)
 {
-    const trp_change_t *change = &core->settle.change;
+    const trp_member_change_t *change = &core->settle.change;
     if (!trp_uids_has(&core->settle.settled, core->self->uid)) {
         return;
     }
@@ -238,7 +238,7 @@ static void voters_accept(trp_cluster_core_t *core, bool passed_on)
     }
 }
 
-troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_change_t *change, bool passed_on)
+troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool passed_on)
 {
     trp_propose_t *settle = &core->settle;
     trp_uids_t next = {0};
@@ -269,7 +269,7 @@ static void voters_hear_again(trp_cluster_core_t *core, bool passed_on)
     }
 }
 
-void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change)
+void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
     const trp_propose_t *settle = &core->settle;
     if (!voters_fits(core, from, change)) {
@@ -297,7 +297,7 @@ void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_
     }
 }
 
-void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_change_t *change,
+void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
                              bool tell)
 {
     const trp_propose_t *settle = &core->settle;

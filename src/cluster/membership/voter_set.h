@@ -29,11 +29,11 @@ void trp_propose_init(trp_cluster_core_t *core);
 troupe_err_t trp_propose_form(trp_cluster_core_t *core);
 
 /* News of a change, from its proposer or passed on by `from`. */
-void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change);
-void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_change_t *change);
+void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
+void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
 
 /* `uid` holds the proposal that `change` names. */
-void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_change_t *change,
+void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
                              bool tell);
 
 /* Sends the whole settled set to a member that is behind. */
@@ -67,11 +67,11 @@ static inline uint64_t trp_propose_up_number(uint64_t epoch, size_t place)
 }
 
 /* Adopts a change that is settled. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_change_t *change);
+troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_member_change_t *change);
 
 /* Takes up a proposal that is higher than the one held, and accepts it; `passed_on` when it didn't come
  * from its proposer. Errors as above. */
-troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_change_t *change, bool passed_on);
+troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool passed_on);
 
 /* Forgets the proposal that is held. */
 void trp_propose_drop_proposal(trp_cluster_core_t *core);

@@ -90,7 +90,7 @@ typedef struct trp_wire {
 } trp_wire_t;
 
 /* A change of the settled set: from the one of `epoch - 1` to the one of `epoch`. */
-typedef struct trp_change {
+typedef struct trp_member_change {
     uint64_t epoch;
     uint64_t ballot; /* Of two proposals for an epoch the higher (ballot, proposer) counts. */
     uint64_t proposer;
@@ -100,7 +100,7 @@ typedef struct trp_change {
     uint64_t removed[TRP_CHANGE_MAX];
     size_t added_len;
     size_t removed_len;
-} trp_change_t;
+} trp_member_change_t;
 
 /* One item; which fields count depends on its kind. */
 typedef struct trp_item {
@@ -113,7 +113,7 @@ typedef struct trp_item {
     uint64_t by;                  /* SUSPECT */
     uint64_t hash;                /* VERSION, RANGE; the index of a RANGE is in `uid`. */
     trp_identity_view_t identity; /* MEMBER; borrows from the message. */
-    trp_change_t change;          /* PROPOSED, SETTLED; ACKED uses all but base and the lists. */
+    trp_member_change_t change;          /* PROPOSED, SETTLED; ACKED uses all but base and the lists. */
 } trp_item_t;
 
 /* Items on their way into a message. */

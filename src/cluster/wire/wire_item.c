@@ -49,7 +49,7 @@ static void item_put_list(trp_pack_t *pack, const uint64_t *uids, size_t len)
 
 static void item_put_change(trp_pack_t *pack, const trp_item_t *item)
 {
-    const trp_change_t *change = &item->change;
+    const trp_member_change_t *change = &item->change;
     TRP_ASSERT(change->added_len <= TRP_CHANGE_MAX);
     TRP_ASSERT(change->removed_len <= TRP_CHANGE_MAX);
     trp_pack_array(pack, 8);
@@ -65,7 +65,7 @@ static void item_put_change(trp_pack_t *pack, const trp_item_t *item)
 
 static void item_put(trp_pack_t *pack, const trp_item_t *item)
 {
-    const trp_change_t *change = &item->change;
+    const trp_member_change_t *change = &item->change;
     switch (item->kind) {
     case TRP_ITEM_STATUS:
         item_put_status(pack, item, 0);
@@ -156,7 +156,7 @@ static bool item_take_list(trp_unpack_t *fields, uint64_t *uids, size_t *ret_len
     return true;
 }
 
-static void item_take_proposal(trp_unpack_t *fields, trp_change_t *change)
+static void item_take_proposal(trp_unpack_t *fields, trp_member_change_t *change)
 {
     change->epoch = trp_unpack_u64(fields);
     change->ballot = trp_unpack_u64(fields);
@@ -166,7 +166,7 @@ static void item_take_proposal(trp_unpack_t *fields, trp_change_t *change)
 /* False if a value is out of bounds. A missing or mistyped field makes the reader bad instead. */
 static bool item_take(trp_unpack_t *fields, trp_item_t *item)
 {
-    trp_change_t *change = &item->change;
+    trp_member_change_t *change = &item->change;
     switch (item->kind) {
     case TRP_ITEM_STATUS:
         return item_take_status(fields, item);

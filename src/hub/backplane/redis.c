@@ -335,16 +335,16 @@ void trp_redis_outbox_hush(const trp_redis_outbox_t *outbox)
 
 enum { SESSION_PUBLISHER, SESSION_SUBSCRIBER, SESSION_LINES_MAX };
 
-typedef struct session {
+typedef struct redis_session {
     trp_redis_client_t *client;
     trp_redis_line_t lines[SESSION_LINES_MAX];
     size_t line_len;
     bool is_ready[SESSION_LINES_MAX]; /* The server has answered the greeting. */
     bool is_connected;
     uint64_t end_ns; /* NEVER until the backplane stops. */
-} session_t;
+} redis_session_t;
 
-static void session_on_ready(session_t *session, size_t line)
+static void session_on_ready(redis_session_t *session, size_t line)
 {
     troupe_backplane_host_t *host = session->client->host;
     session->is_ready[line] = true;
@@ -359,7 +359,7 @@ static void session_on_ready(session_t *session, size_t line)
 /* A server that refuses to publish is not left: the node can still hear the others. */
 static bool publisher_on_reply(trp_redis_line_t *line, const trp_redis_reply_t *reply)
 {
-    session_t *session = TRP_CONTAINER_OF(line, session_t, lines[SESSION_PUBLISHER]);
+    redis_session_t *session = TRP_CONTAINER_OF(line, redis_session_t, lines[SESSION_PUBLISHER]);
     trp_redis_client_t *client = session->client;
     bool is_error = reply->kind == TRP_REDIS_ERROR;
     if (reply->kind == TRP_REDIS_PONG) {
@@ -380,7 +380,7 @@ static bool publisher_on_reply(trp_redis_line_t *line, const trp_redis_reply_t *
 
 static bool subscriber_on_reply(trp_redis_line_t *line, const trp_redis_reply_t *reply)
 {
-    session_t *session = TRP_CONTAINER_OF(line, session_t, lines[SESSION_SUBSCRIBER]);
+    redis_session_t *session = TRP_CONTAINER_OF(line, redis_session_t, lines[SESSION_SUBSCRIBER]);
     troupe_backplane_host_t *host = session->client->host;
     if (reply->kind == TRP_REDIS_MESSAGE) {
         host->received(host, reply->text, reply->size);
@@ -390,7 +390,7 @@ static bool subscriber_on_reply(trp_redis_line_t *line, const trp_redis_reply_t 
     return reply->kind != TRP_REDIS_ERROR || trp_redis_line_fail(line, reply->text);
 }
 
-static bool session_open_line(session_t *session, const trp_sockaddr_t *place)
+static bool session_open_line(redis_session_t *session, const trp_sockaddr_t *place)
 {
     const troupe_redis_options_t *options = &session->client->options;
     bool is_publisher = session->line_len == SESSION_PUBLISHER;
@@ -409,7 +409,7 @@ static bool session_open_line(session_t *session, const trp_sockaddr_t *place)
                         : trp_redis_line_ask(line, "SUBSCRIBE", options->channel, NULL);
 }
 
-static bool session_open(session_t *session, const trp_sockaddr_t *place)
+static bool session_open(redis_session_t *session, const trp_sockaddr_t *place)
 {
     if (!session_open_line(session, place)) {
         return false;
@@ -417,7 +417,7 @@ static bool session_open(session_t *session, const trp_sockaddr_t *place)
     return session->client->host->is_send_only || session_open_line(session, place);
 }
 
-static void session_close(session_t *session)
+static void session_close(redis_session_t *session)
 {
     trp_redis_client_t *client = session->client;
     const char *why = "the node stops";
@@ -431,7 +431,7 @@ static void session_close(session_t *session)
 
 /* Takes the next batch, if the last is written. False: it stops, and need not wait any longer. The
  * flag is read first, so that all that was published before the stop is seen. */
-static bool session_refill(session_t *session)
+static bool session_refill(redis_session_t *session)
 {
     trp_redis_client_t *client = session->client;
     trp_buf_t *output = &session->lines[SESSION_PUBLISHER].output;
@@ -445,7 +445,7 @@ static bool session_refill(session_t *session)
     return !is_stopping || (client->unconfirmed > 0 && trp_clock_now() < session->end_ns);
 }
 
-static void session_wait(const session_t *session, struct pollfd fds[SESSION_LINES_MAX + 1])
+static void session_wait(const redis_session_t *session, struct pollfd fds[SESSION_LINES_MAX + 1])
 {
     const trp_redis_outbox_t *outbox = &session->client->outbox;
     uint64_t due_ns = session->end_ns;
@@ -460,7 +460,7 @@ static void session_wait(const session_t *session, struct pollfd fds[SESSION_LIN
     }
 }
 
-static bool session_turn(session_t *session)
+static bool session_turn(redis_session_t *session)
 {
     struct pollfd fds[SESSION_LINES_MAX + 1] = {{0}};
     session_wait(session, fds);
@@ -475,7 +475,7 @@ static bool session_turn(session_t *session)
 
 bool trp_redis_visit(trp_redis_client_t *client, const trp_sockaddr_t *place)
 {
-    session_t session = {.client = client, .end_ns = TRP_CLOCK_NEVER};
+    redis_session_t session = {.client = client, .end_ns = TRP_CLOCK_NEVER};
     bool goes_on = session_open(&session, place);
     while (goes_on) {
         goes_on = session_refill(&session) && session_turn(&session);

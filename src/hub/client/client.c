@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of a client: its options, and its keeper, the actor that is the parent of its connectors
+/* The life of a client: its options, and its supervisor, the actor that is the parent of its connectors
  * and whose end is the client's. */
 
 #include <string.h>
@@ -28,28 +28,28 @@
 #define CLIENT_ANSWER_MS 300000u
 #define CLIENT_HEARTBEAT_MS 30000u
 #define CLIENT_UNSENT_LARGEST_MAX 12u /* What may wait for the socket, in the largest messages. */
-/* Without memory the keeper can't be told to end, so who waits for that tells it again. */
+/* Without memory the supervisor can't be told to end, so who waits for that tells it again. */
 #define CLIENT_DISPOSE_AGAIN_NS TRP_NS_PER_S
 
 #define HTTP_UNAUTHORIZED 401u
 #define HTTP_FORBIDDEN 403u
 
-/* ---- the keeper ------------------------------------------------------------------------------ */
+/* ---- the supervisor ------------------------------------------------------------------------------ */
 
-typedef struct keeper {
+typedef struct supervisor {
     troupe_hub_client_t *client; /* Reference. */
-} keeper_t;
+} supervisor_t;
 
-static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *args)
+static troupe_err_t supervisor_init(troupe_actor_t *self, void *state, const void *args)
 {
-    keeper_t *own = state;
-    own->client = trp_hubc_ref(((const keeper_t *)args)->client);
-    own->client->keeper = self;
+    supervisor_t *own = state;
+    own->client = trp_hubc_ref(((const supervisor_t *)args)->client);
+    own->client->supervisor = self;
     own->client->d = self->dispatcher;
     return TROUPE_OK;
 }
 
-static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
+static troupe_err_t supervisor_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
     (void)self;
@@ -58,10 +58,10 @@ static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static troupe_err_t keeper_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+static troupe_err_t supervisor_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
 {
     (void)self;
-    troupe_hub_client_t *client = ((keeper_t *)state)->client;
+    troupe_hub_client_t *client = ((supervisor_t *)state)->client;
     if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
         !troupe_ref_equal(signal->who, client->connector)) {
         return TROUPE_OK;
@@ -78,25 +78,25 @@ static troupe_err_t keeper_signal(troupe_actor_t *self, void *state, const troup
     return TROUPE_OK;
 }
 
-static void keeper_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+static void supervisor_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)self;
     (void)reason;
-    troupe_hub_client_t *client = ((keeper_t *)state)->client;
+    troupe_hub_client_t *client = ((supervisor_t *)state)->client;
     client->connector = troupe_ref_none();
-    client->keeper = NULL;
+    client->supervisor = NULL;
     trp_hubc_halt(client, TROUPE_ESTOPPED, "the client was disposed of, or its node stops");
     trp_hubc_unref(client);
 }
 
-static const troupe_behavior_t keeper_behavior = {
+static const troupe_behavior_t supervisor_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "hub.client",
-    .state_size = sizeof(keeper_t),
-    .init = keeper_init,
-    .receive = keeper_receive,
-    .signal = keeper_signal,
-    .stop = keeper_stop,
+    .state_size = sizeof(supervisor_t),
+    .init = supervisor_init,
+    .receive = supervisor_receive,
+    .signal = supervisor_signal,
+    .stop = supervisor_stop,
 };
 
 /* ---- options --------------------------------------------------------------------------------- */
@@ -230,12 +230,12 @@ static troupe_err_t client_start(troupe_hub_client_t *client,
                 "text=\"%s\"", text != NULL ? text : troupe_err_text(err));
         return err;
     }
-    const keeper_t args = {client};
+    const supervisor_t args = {client};
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
     spawn.args = &args;
     spawn.args_size = sizeof(args);
     spawn.supervision.directive = TROUPE_STOP;
-    return troupe_node_spawn(client->runtime->node, &keeper_behavior, &spawn, &client->ref);
+    return troupe_node_spawn(client->runtime->node, &supervisor_behavior, &spawn, &client->ref);
 }
 
 troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client_options_t *options,
@@ -362,15 +362,15 @@ troupe_err_t troupe_hub_client_begin(troupe_hub_client_t *client, const troupe_h
 
 /* ---- threads that wait ----------------------------------------------------------------------- */
 
-typedef struct waiter {
+typedef struct client_waiter {
     trp_latch_t done;
     troupe_hub_reply_t reply;
-} waiter_t;
+} client_waiter_t;
 
 static void waiter_keep(trp_dispatcher_t *d, void *context, const troupe_hub_reply_t *reply)
 {
     (void)d;
-    waiter_t *waiter = context;
+    client_waiter_t *waiter = context;
     waiter->reply = *reply;
     if (trp_latch_set(&waiter->done)) {
         trp_latch_wake(&waiter->done);
@@ -378,7 +378,7 @@ static void waiter_keep(trp_dispatcher_t *d, void *context, const troupe_hub_rep
 }
 
 /* The call has its own deadlines, and ends with the node at the latest. */
-static troupe_err_t waiter_call(waiter_t *waiter, troupe_hub_client_t *client,
+static troupe_err_t waiter_call(client_waiter_t *waiter, troupe_hub_client_t *client,
                                 const troupe_hub_call_t *call)
 {
     if (trp_external_is_inside(client->runtime)) {
@@ -396,7 +396,7 @@ static troupe_err_t waiter_call(waiter_t *waiter, troupe_hub_client_t *client,
 troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hub_call_t *call,
                                     troupe_hub_reply_t *reply)
 {
-    waiter_t waiter = {0};
+    client_waiter_t waiter = {0};
     troupe_err_t err =
         client != NULL && call != NULL ? waiter_call(&waiter, client, call) : TROUPE_EINVAL;
     if (err != TROUPE_OK) {
@@ -415,7 +415,7 @@ troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hu
 /* Shared by the call and an ask of the actor, of which either may end first. The reply stays here,
  * and the ask is only ended: that takes a system message, which no ceiling refuses. */
 typedef struct asker {
-    waiter_t waiter;
+    client_waiter_t waiter;
     _Atomic uint32_t refs;
     uint64_t ask;
     troupe_hub_ask_fn on_reply;

@@ -34,7 +34,7 @@ static void driver_connect(troupe_hub_client_t *client)
     driver_set_reason(client, TROUPE_OK, "");
     trp_hubc_set_state(client, TROUPE_HUB_CLIENT_CONNECTING);
     troupe_err_t err =
-        trp_spawn(client->keeper, &trp_connector_behavior, &spawn, NULL, &client->connector);
+        trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, NULL, &client->connector);
     if (err != TROUPE_OK) {
         trp_hubc_halt(client, err, troupe_err_text(err));
     }

@@ -19,9 +19,9 @@
 #include "hub/client/client_wire.h"
 #include "hub/codec/json.h"
 
-typedef struct session {
+typedef struct client_session {
     troupe_hub_client_t *client; /* Reference. */
-} session_t;
+} client_session_t;
 
 /* ---- renewing the token ---------------------------------------------------------------------- */
 
@@ -183,7 +183,7 @@ static troupe_websocket_info_t session_websocket(troupe_actor_t *self)
 
 static troupe_err_t session_init(troupe_actor_t *self, void *state, const void *args)
 {
-    session_t *own = state;
+    client_session_t *own = state;
     troupe_hub_client_t *client = trp_hubc_ref(*(troupe_hub_client_t *const *)args);
     own->client = client;
     if (!troupe_ref_equal(troupe_parent(self), client->connector)) {
@@ -213,7 +213,7 @@ static troupe_err_t session_refuse(troupe_hub_client_t *client, uint32_t code, c
 static troupe_err_t session_receive(troupe_actor_t *self, void *state,
                                     const troupe_message_t *message)
 {
-    troupe_hub_client_t *client = ((session_t *)state)->client;
+    troupe_hub_client_t *client = ((client_session_t *)state)->client;
     bool is_binary = message->type.id == TROUPE_TYPE_BYTES.id;
     if (self != client->socket.session || !message->is_frame) {
         return TROUPE_OK;
@@ -265,14 +265,14 @@ static void session_report_end(troupe_actor_t *self, troupe_hub_client_t *client
     }
 }
 
-/* When the keeper stops, it is for that to tell. */
+/* When the supervisor stops, it is for that to tell. */
 static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)reason;
-    troupe_hub_client_t *client = ((session_t *)state)->client;
+    troupe_hub_client_t *client = ((client_session_t *)state)->client;
     if (self == client->socket.session) {
         client->socket.session = NULL;
-        if ((client->keeper->flags & TRP_CELL_STOPPING) == 0) {
+        if ((client->supervisor->flags & TRP_CELL_STOPPING) == 0) {
             session_report_end(self, client);
         }
     }
@@ -282,7 +282,7 @@ static void session_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 const troupe_behavior_t trp_hubc_session_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "hub.client.session",
-    .state_size = sizeof(session_t),
+    .state_size = sizeof(client_session_t),
     .init = session_init,
     .receive = session_receive,
     .stop = session_stop,

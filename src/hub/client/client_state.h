@@ -4,7 +4,7 @@
 /* What a client of a hub ("hubc" in the names of its parts) is made of.
  *
  *     any thread --- a call, as a task ---> the client's dispatcher: waiting -> sent -> reply
- *                <-- events, by the queue --      keeper -> connector -> session
+ *                <-- events, by the queue --      supervisor -> connector -> session
  *
  * The three are actors, parent and child. They and the tasks run on one dispatcher, so all but a
  * few words need no lock, and a call reaches the socket without passing a mailbox. The program's
@@ -44,7 +44,7 @@ typedef struct trp_hubc_queue {
 struct troupe_hub_client {
     /* Unchanged once it is open. */
     trp_runtime_t *runtime;
-    troupe_ref_t ref;                    /* Of the keeper. */
+    troupe_ref_t ref;                    /* Of the supervisor. */
     troupe_hub_client_options_t options; /* With defaults; of its pointers only the callbacks. */
     trp_connector_args_t connect;
     char *headers;
@@ -58,7 +58,7 @@ struct troupe_hub_client {
 
     /* The dispatcher's. */
     trp_dispatcher_t *d;
-    troupe_actor_t *keeper;
+    troupe_actor_t *supervisor;
     troupe_ref_t connector; /* None: it does not connect. */
     trp_hubc_socket_t socket;
     trp_hubc_url_t url;

@@ -17,22 +17,22 @@
 
 /* ---- to JSON --------------------------------------------------------------------------------- */
 
-typedef struct unpacker {
+typedef struct transcoder {
     const uint8_t *at;
     const uint8_t *end;
     trp_buf_t *out;
-} unpacker_t;
+} transcoder_t;
 
-static troupe_err_t unpack_value(unpacker_t *from, uint32_t depth);
+static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth);
 
 /* Goes on at what a reader has returned, if that has found its kind. */
-static bool unpack_took(unpacker_t *from, const uint8_t *next)
+static bool unpack_took(transcoder_t *from, const uint8_t *next)
 {
     from->at = next != NULL ? next : from->at;
     return next != NULL;
 }
 
-static troupe_err_t unpack_text(unpacker_t *from)
+static troupe_err_t unpack_text(transcoder_t *from)
 {
     size_t size = 0;
     if (!unpack_took(from, trp_msgpack_read_text(from->at, from->end, &size)) ||
@@ -60,7 +60,7 @@ static troupe_err_t write_real(trp_buf_t *out, double real)
                           : TROUPE_EBODY;
 }
 
-static troupe_err_t unpack_scalar(unpacker_t *from)
+static troupe_err_t unpack_scalar(transcoder_t *from)
 {
     trp_msgpack_integer_t integer = {0, false};
     double real = 0;
@@ -86,13 +86,13 @@ static troupe_err_t unpack_scalar(unpacker_t *from)
     return unpack_text(from);
 }
 
-static troupe_err_t unpack_key(unpacker_t *from)
+static troupe_err_t unpack_key(transcoder_t *from)
 {
     troupe_err_t err = unpack_text(from);
     return err == TROUPE_OK ? trp_buf_append_u8(from->out, ':') : err;
 }
 
-static troupe_err_t unpack_members(unpacker_t *from, uint32_t depth, uint32_t len, bool is_map)
+static troupe_err_t unpack_members(transcoder_t *from, uint32_t depth, uint32_t len, bool is_map)
 {
     troupe_err_t err = trp_buf_append_u8(from->out, is_map ? '{' : '[');
     for (uint32_t i = 0; err == TROUPE_OK && i < len; i++) {
@@ -107,7 +107,7 @@ static troupe_err_t unpack_members(unpacker_t *from, uint32_t depth, uint32_t le
     return err == TROUPE_OK ? trp_buf_append_u8(from->out, is_map ? '}' : ']') : err;
 }
 
-static troupe_err_t unpack_value(unpacker_t *from, uint32_t depth)
+static troupe_err_t unpack_value(transcoder_t *from, uint32_t depth)
 {
     uint32_t len = 0;
     const bool is_map = unpack_took(from, trp_msgpack_read_map(from->at, from->end, &len));
@@ -122,7 +122,7 @@ troupe_err_t trp_hub_json_from_msgpack(trp_view_t packed, trp_buf_t *out)
     if (packed.size == 0) {
         return TROUPE_EBODY;
     }
-    unpacker_t from = {packed.data, packed.data + packed.size, out};
+    transcoder_t from = {packed.data, packed.data + packed.size, out};
     troupe_err_t err = unpack_value(&from, ENVELOPE_DEPTH_MAX);
     return err == TROUPE_OK && from.at != from.end ? TROUPE_EBODY : err;
 }

@@ -28,7 +28,7 @@ typedef struct replay {
     trp_node_link_t link;
     uint64_t tag;
     uint64_t asked_ns;    /* 0: it is not among the asked. */
-    uint64_t patience_ns; /* It doubles, as a keeper that is only late answers each time. */
+    uint64_t patience_ns; /* It doubles, as a history owner that is only late answers each time. */
     troupe_ref_t connection;
     trp_hub_resume_t wish;
 } replay_t;

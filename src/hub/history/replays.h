@@ -9,7 +9,7 @@
  *
  * A short request gets a long answer, and after a restart all clients ask at once. So only a few
  * are asked for at a time, which the shard actor's mailbox has room for, and each client is paced. A
- * replay is asked for again for as long as its request is open: a keeper that has died gets a
+ * replay is asked for again for as long as its request is open: a history owner that has died gets a
  * successor.
  *
  * Thread rule: in the shard actor's callbacks. */
@@ -38,7 +38,7 @@ void trp_hub_replays_fini(trp_hub_replays_t *replays);
 void trp_hub_replays_add(trp_hub_replays_t *replays, troupe_ref_t connection,
                          const trp_hub_resume_t *wish);
 
-/* A keeper's answer. */
+/* A history owner's answer. */
 void trp_hub_replays_take(trp_hub_replays_t *replays, const trp_history_note_t *answer);
 
 /* For TRP_HUB_MAIL_WAKE, which a timer sends while there are any. */

@@ -142,12 +142,12 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
 
 /* ---- keeping it ---------------------------------------------------------------------------------- */
 
-typedef struct keeper {
+typedef struct saver {
     trp_node_t *node;
     trp_known_peers_t *peers;
     bool is_writing;
     bool has_failed; /* And was told. */
-} keeper_t;
+} saver_t;
 
 /* One write, on a thread of the offload pool. */
 typedef struct known_peers_work {
@@ -166,63 +166,63 @@ static troupe_err_t known_peers_work_done(troupe_actor_t *self, void *state, tro
                                           void *context)
 {
     known_peers_work_t *work = context;
-    keeper_t *keeper = state;
+    saver_t *saver = state;
     if (self != NULL) {
-        keeper->is_writing = false;
-        keeper->peers->is_changed = keeper->peers->is_changed || result != TROUPE_OK;
-        TRP_LOG(result == TROUPE_OK || keeper->has_failed ? NULL : &keeper->node->log,
+        saver->is_writing = false;
+        saver->peers->is_changed = saver->peers->is_changed || result != TROUPE_OK;
+        TRP_LOG(result == TROUPE_OK || saver->has_failed ? NULL : &saver->node->log,
                 TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file", "path=%s problem=%s",
                 work->path, work->problem);
-        keeper->has_failed = result != TROUPE_OK;
+        saver->has_failed = result != TROUPE_OK;
     }
     trp_free(work);
     return TROUPE_OK;
 }
 
-static troupe_err_t keeper_init(troupe_actor_t *self, void *state, const void *args)
+static troupe_err_t saver_init(troupe_actor_t *self, void *state, const void *args)
 {
-    memcpy(state, args, sizeof(keeper_t));
+    memcpy(state, args, sizeof(saver_t));
     return troupe_timer_every(self, KNOWN_PEERS_TIMER_KEY, KNOWN_PEERS_WRITE_MS, TROUPE_TYPE_BYTES,
                               NULL, 0);
 }
 
-static troupe_err_t keeper_receive(troupe_actor_t *self, void *state,
+static troupe_err_t saver_receive(troupe_actor_t *self, void *state,
                                    const troupe_message_t *message)
 {
-    keeper_t *keeper = state;
-    bool is_due = keeper->peers->is_changed && !keeper->is_writing;
+    saver_t *saver = state;
+    bool is_due = saver->peers->is_changed && !saver->is_writing;
     known_peers_work_t *work = is_due ? trp_calloc(1, sizeof(*work)) : NULL;
     (void)message; /* Only the timer sends. */
     if (work == NULL) {
         return TROUPE_OK;
     }
-    work->path = keeper->node->settings.values.node.peers_file;
-    work->peers = *keeper->peers;
-    keeper->is_writing =
+    work->path = saver->node->settings.values.node.peers_file;
+    work->peers = *saver->peers;
+    saver->is_writing =
         troupe_offload(self, known_peers_work_run, known_peers_work_done, work) == TROUPE_OK;
-    if (keeper->is_writing) {
-        keeper->peers->is_changed = false;
+    if (saver->is_writing) {
+        saver->peers->is_changed = false;
     } else {
         trp_free(work);
     }
     return TROUPE_OK;
 }
 
-static const troupe_behavior_t keeper_behavior = {
+static const troupe_behavior_t saver_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "troupe.peers",
-    .state_size = sizeof(keeper_t),
-    .init = keeper_init,
-    .receive = keeper_receive,
+    .state_size = sizeof(saver_t),
+    .init = saver_init,
+    .receive = saver_receive,
 };
 
 troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_known_peers_t *peers)
 {
     troupe_ref_t ref = troupe_ref_none();
-    const keeper_t keeper = {.node = node, .peers = peers};
+    const saver_t saver = {.node = node, .peers = peers};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.name = "peers";
-    options.args = &keeper;
-    options.args_size = sizeof(keeper);
-    return trp_runtime_spawn_system(node->base.runtime, &keeper_behavior, &options, &ref);
+    options.args = &saver;
+    options.args_size = sizeof(saver);
+    return trp_runtime_spawn_system(node->base.runtime, &saver_behavior, &options, &ref);
 }

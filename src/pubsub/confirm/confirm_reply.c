@@ -37,7 +37,7 @@ static void confirm_reply_here(trp_pubsub_shard_t *shard, const trp_confirm_answ
 }
 
 void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
-                       trp_reach_t reach)
+                       trp_publish_reach_t reach)
 {
     trp_confirm_answer_t answer = {.key = (uint32_t)(words->token >> 32), .taken = reach.taken};
     answer.missed = reach.found - reach.taken;
@@ -89,7 +89,7 @@ void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
 {
     trp_waiting_t *waiting = trp_waiting_get(topic);
     trp_message_t *message = NULL;
-    trp_reach_t reach = {0, 0};
+    trp_publish_reach_t reach = {0, 0};
     if (waiting != NULL && waiting->held_len < TRP_WAITING_MAX) {
         message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS);
         reach.found = 1; /* Without a cell it is counted as refused. */

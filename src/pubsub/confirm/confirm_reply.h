@@ -21,7 +21,7 @@
 
 /* Tells who published whom it has reached here. */
 void trp_confirm_reply(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
-                       trp_reach_t reach);
+                       trp_publish_reach_t reach);
 /* Tells who published, on this node, that another node answers instead. */
 void trp_confirm_reply_by(trp_pubsub_shard_t *shard, const trp_routing_words_t *words,
                           uint64_t node);

@@ -151,7 +151,7 @@ void trp_topic_mask(trp_directory_t *directory, const trp_topic_t *topic)
 /* The snapshot is out of date: builds a new one when somebody uses the topic, else leaves it to the
  * next resolve. ret_change->targets is NULL when nobody must hear of it. */
 static troupe_err_t destinations_changed(trp_directory_t *directory, trp_topic_t *topic,
-                                         trp_change_t *ret_change)
+                                         trp_topic_change_t *ret_change)
 {
     memset(ret_change, 0, sizeof(*ret_change));
     trp_topic_mask(directory, topic);
@@ -181,7 +181,7 @@ static bool destinations_matters(const trp_placing_t *placing, uint32_t old)
 
 static troupe_err_t destinations_locked_place(trp_directory_t *directory,
                                               const trp_placing_t *placing,
-                                              trp_change_t *ret_change)
+                                              trp_topic_change_t *ret_change)
 {
     trp_topic_t *topic = NULL;
     uint32_t old = 0;
@@ -208,7 +208,7 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
 }
 
 troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t *placing,
-                                 trp_change_t *ret_change)
+                                 trp_topic_change_t *ret_change)
 {
     TRP_ASSERT(placing->name->space == TRP_SPACE_TOPIC || placing->name->space == TRP_SPACE_PATH);
     memset(ret_change, 0, sizeof(*ret_change));
@@ -252,7 +252,7 @@ static troupe_err_t destinations_touch_all(trp_directory_t *directory, destinati
     troupe_err_t result = TROUPE_OK;
     bool is_more = true;
     for (uint32_t id = 1; is_more; id++) {
-        trp_change_t change = {0, 0, NULL, {0}};
+        trp_topic_change_t change = {0, 0, NULL, {0}};
         pthread_mutex_lock(&directory->lock);
         is_more = id < directory->topic_capacity;
         trp_topic_t *topic = is_more ? directory->topics[id] : NULL;

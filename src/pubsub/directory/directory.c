@@ -284,7 +284,7 @@ void trp_directory_retry(trp_directory_t *directory, uint32_t id, uint32_t gener
 /* ---- sweeping -------------------------------------------------------------------------------- */
 
 static void directory_change(const trp_topic_t *topic, trp_snapshot_t *targets,
-                             trp_change_t *ret_change)
+                             trp_topic_change_t *ret_change)
 {
     ret_change->id = topic->name->id;
     ret_change->generation = topic->name->generation;
@@ -294,7 +294,7 @@ static void directory_change(const trp_topic_t *topic, trp_snapshot_t *targets,
 
 /* Looks at one record; returns whether route caches must hear of it. */
 static bool directory_sweep_topic(trp_directory_t *directory, trp_topic_t *topic, uint64_t now,
-                                  uint64_t idle_ns, trp_change_t *ret_change)
+                                  uint64_t idle_ns, trp_topic_change_t *ret_change)
 {
     if (topic->is_dirty && trp_snapshot_builder_build(directory, topic) == TROUPE_OK) {
         topic->is_dirty = false;
@@ -325,7 +325,7 @@ void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle
 {
     TRP_ASSERT(now > 0);
     for (uint32_t i = 0; i < budget; i++) {
-        trp_change_t change;
+        trp_topic_change_t change;
         bool is_news = false;
         pthread_mutex_lock(&directory->lock);
         uint32_t capacity = directory->topic_capacity;

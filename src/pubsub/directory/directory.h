@@ -59,7 +59,7 @@ void trp_directory_forgotten(trp_directory_t *directory, uint8_t cache, uint32_t
 /* Sets the weight of a place of a topic or path. When route caches must hear of it, ret_change->targets is
  * not NULL. Nothing is changed on error: TROUPE_EFULL, TROUPE_ENOMEM. */
 troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t *placing,
-                                 trp_change_t *ret_change);
+                                 trp_topic_change_t *ret_change);
 /* Subscribers of the name and group on this node, over all dispatchers. */
 uint32_t trp_directory_here(trp_directory_t *directory, const trp_atom_t *name,
                             const trp_atom_t *group);

@@ -50,14 +50,14 @@ typedef struct trp_placing {
 } trp_placing_t;
 
 /* News for the route caches in `interest`. The receiver owns one reference of `targets`. */
-typedef struct trp_change {
+typedef struct trp_topic_change {
     uint32_t id;
     uint32_t generation;
     trp_snapshot_t *targets; /* NULL: forget the topic. */
     uint64_t interest[TRP_ROUTE_CACHE_WORDS];
-} trp_change_t;
+} trp_topic_change_t;
 
-typedef void (*trp_change_fn)(void *context, const trp_change_t *change);
+typedef void (*trp_change_fn)(void *context, const trp_topic_change_t *change);
 
 #define TRP_PLACES_MAX (1u << 16) /* Of one topic: nodes times groups. */
 

@@ -78,20 +78,20 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
     return trp_fanout_put(shard, topic, cell, message) ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
-trp_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                            const trp_subscriber_t *subscriber, const trp_publication_t *what)
 {
     fanout_outcome_t outcome = fanout_one(shard, topic, subscriber, what);
-    return (trp_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
+    return (trp_publish_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
 }
 
 /* ---- all of a dispatcher --------------------------------------------------------------------- */
 
-static trp_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+static trp_publish_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                                trp_subscribers_t *list, const trp_publication_t *what)
 {
     const trp_subscriber_t *items = trp_subscribers_items(list);
-    trp_reach_t reach = {list->len, list->len};
+    trp_publish_reach_t reach = {list->len, list->len};
     for (uint32_t i = 0; i < list->len; i++) {
         fanout_outcome_t outcome = fanout_one(shard, topic, &items[i], what);
         if (TRP_UNLIKELY(outcome != FANOUT_TAKEN)) {
@@ -102,14 +102,14 @@ static trp_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_route_cache_
     return reach;
 }
 
-static TRP_NOINLINE trp_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
+static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
                                                 const trp_route_cache_topic_t *topic,
-                                                const trp_publication_t *what, trp_reach_t reach)
+                                                const trp_publication_t *what, trp_publish_reach_t reach)
 {
     for (uint32_t i = 0; i < topic->targets->pattern_len; i++) {
         const uint64_t *value = trp_map_find(&shard->cache.patterns, topic->targets->patterns[i]);
         if (value != NULL) {
-            trp_reach_t more =
+            trp_publish_reach_t more =
                 fanout_list(shard, topic, (trp_subscribers_t *)(uintptr_t)*value, what);
             reach.found += more.found;
             reach.taken += more.taken;
@@ -118,10 +118,10 @@ static TRP_NOINLINE trp_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
     return reach;
 }
 
-trp_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                              const trp_publication_t *what)
 {
-    trp_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
+    trp_publish_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
     if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {
         return fanout_patterns(shard, topic, what, reach);
     }

@@ -167,7 +167,7 @@ static const trp_target_member_t *group_other(trp_pubsub_shard_t *shard,
 /* Passes it on. False: there is nobody to pass it to, or it could not be sent, which is counted then. */
 static bool group_pass(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                        const trp_publication_t *what, const trp_routing_words_t *words,
-                       trp_reach_t *ret_reach)
+                       trp_publish_reach_t *ret_reach)
 {
     trp_routing_words_t next = *words;
     const trp_target_member_t *other = group_other(shard, topic, words);
@@ -188,7 +188,7 @@ static bool group_pass(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
 static void group_nobody(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                          const trp_publication_t *what, const trp_routing_words_t *words)
 {
-    trp_reach_t reach = {0, 0};
+    trp_publish_reach_t reach = {0, 0};
     if ((words->route & TRP_ROUTE_WAIT) != 0 && trp_fanout_is_pending(shard, topic, words->group)) {
         trp_confirm_reply_hold(shard, topic, what, words);
         return;
@@ -215,7 +215,7 @@ void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
         group_nobody(shard, topic, what, words);
         return;
     }
-    trp_reach_t reach = trp_fanout_one(shard, topic, member, what);
+    trp_publish_reach_t reach = trp_fanout_one(shard, topic, member, what);
     if ((words->route & TRP_ROUTE_CONFIRM) != 0) {
         trp_confirm_reply(shard, words, reach);
     }

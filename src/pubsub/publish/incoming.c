@@ -17,7 +17,7 @@ void trp_incoming_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *to
         trp_group_take(shard, topic, what, words);
         return;
     }
-    trp_reach_t reach = trp_fanout_plain(shard, topic, what);
+    trp_publish_reach_t reach = trp_fanout_plain(shard, topic, what);
     if (reach.found == 0 && (words->route & TRP_ROUTE_WAIT) != 0 &&
         trp_fanout_is_pending(shard, topic, 0)) {
         trp_confirm_reply_hold(shard, topic, what, words);

@@ -31,10 +31,10 @@ static inline troupe_ref_t trp_publication_sender(const trp_pubsub_shard_t *shar
 }
 
 /* Whom a publication has reached. Subscriptions that are pending are not there yet. */
-typedef struct trp_reach {
+typedef struct trp_publish_reach {
     uint32_t found; /* Subscribers. */
     uint32_t taken; /* Of them, mailboxes that took it; for the others it was counted as dropped. */
-} trp_reach_t;
+} trp_publish_reach_t;
 
 /* How a cell with TRP_MESSAGE_TOPIC is to be expanded, in extension words behind that of a foreign
  * sender. A plain publish has none of them. The number crosses links: 4 bits. */

@@ -60,7 +60,7 @@ static uint64_t acks_settled(const trp_acks_t *acks)
 
 static void acks_done(trp_acks_t *acks, const trp_ack_wish_t *wish)
 {
-    trp_ack_t ack;
+    trp_subscribe_ack_t ack;
     memset(&ack, 0, sizeof(ack));
     ack.wish = *wish;
     acks->sink.done(acks->sink.context, &ack);
@@ -69,7 +69,7 @@ static void acks_done(trp_acks_t *acks, const trp_ack_wish_t *wish)
 /* Ends a cluster-wide wish when all have it or its time is over. */
 static bool acks_try_cluster(trp_acks_t *acks, const trp_ack_wish_t *wish, uint64_t now)
 {
-    trp_ack_t ack;
+    trp_subscribe_ack_t ack;
     memset(&ack, 0, sizeof(ack));
     ack.wish = *wish;
     ack.nodes = acks->sink.count(acks->sink.context, wish->version, ack.missing,

@@ -41,16 +41,16 @@ typedef struct trp_ack_wish {
 } trp_ack_wish_t;
 
 /* What a wish has come to. */
-typedef struct trp_ack {
+typedef struct trp_subscribe_ack {
     trp_ack_wish_t wish; /* error: ETIMEOUT when members are missing at the deadline. */
     uint32_t nodes;      /* Other members that have it. */
     uint32_t missing_len;
     uint64_t missing[TROUPE_PUBSUB_MISSING_MAX];
-} trp_ack_t;
+} trp_subscribe_ack_t;
 
 typedef struct trp_acks_sink {
     void *context;
-    void (*done)(void *context, const trp_ack_t *ack);
+    void (*done)(void *context, const trp_subscribe_ack_t *ack);
     /* As trp_registry_acked. */
     uint32_t (*count)(void *context, uint64_t version, uint64_t *ret_missing, uint32_t capacity,
                       uint32_t *ret_missing_len);

@@ -37,7 +37,7 @@ struct trp_mediator {
 /* ---- telling dispatchers ---------------------------------------------------------------------- */
 
 /* Tells every shard that uses the topic; each answers with `applied`. */
-static void mediator_on_change(void *context, const trp_change_t *change)
+static void mediator_on_change(void *context, const trp_topic_change_t *change)
 {
     trp_mediator_t *mediator = context;
     trp_snapshot_t *targets = change->targets;
@@ -62,7 +62,7 @@ static void mediator_on_change(void *context, const trp_change_t *change)
 static troupe_err_t mediator_directory(trp_mediator_t *mediator, const trp_placing_t *placing)
 {
     trp_directory_t *directory = &mediator->pubsub->directory;
-    trp_change_t change;
+    trp_topic_change_t change;
     if (placing->name->space == TRP_SPACE_PATTERN) {
         return trp_directory_place_pattern(directory, placing, mediator_on_change, mediator);
     }
@@ -153,7 +153,7 @@ void trp_mediator_applied(trp_dispatcher_t *d, void *payload, size_t size)
 /* ---- acknowledging ----------------------------------------------------------------------------- */
 
 /* The answer to a wish: to a shard of this node, or to the owner of a bucket that is in effect now. */
-static void mediator_on_ack(void *context, const trp_ack_t *ack)
+static void mediator_on_ack(void *context, const trp_subscribe_ack_t *ack)
 {
     trp_mediator_t *mediator = context;
     if (ack->wish.kind == TRP_ACK_PEER) {

@@ -31,7 +31,7 @@ static trp_item_t member_item(void)
 static trp_item_t change_item(trp_item_kind_t kind)
 {
     trp_item_t item = {.kind = kind};
-    item.change = (trp_change_t){.epoch = 9,
+    item.change = (trp_member_change_t){.epoch = 9,
                                  .ballot = 2,
                                  .proposer = 11,
                                  .base = 12,

@@ -92,7 +92,7 @@ static void say(uint32_t conn, uint8_t lane, const words_t *words)
     sequences[lane] += words->count;
 }
 
-static void say_ack(trp_ack_t ack)
+static void say_ack(trp_link_ack_t ack)
 {
     uint8_t bytes[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(bytes, &ack);
@@ -139,7 +139,7 @@ static void an_ack_that_releases_more_than_it_takes_ends_the_session(void)
     begin();
     meet();
     uint64_t size = provoke(100);
-    say_ack((trp_ack_t){.taken_ordinary = 0, .released = size});
+    say_ack((trp_link_ack_t){.taken_ordinary = 0, .released = size});
     check_session_ends();
     finish();
 }
@@ -159,7 +159,7 @@ static void what_is_taken_before_it_is_sent_again_leaves_the_queue(void)
     puppet_welcome(&puppet, control, NONCE + 1, other);
     CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_DATA).sequence, 0);
     CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_DATA).sequence, 1);
-    say_ack((trp_ack_t){.taken_ordinary = 4, .released = size});
+    say_ack((trp_link_ack_t){.taken_ordinary = 4, .released = size});
     CHECK_EVENTUALLY(info_of_peer().queue_bytes == 0, PAIR_WAIT_MS);
     CHECK_EQ_U64(info_of_peer().protocol_errors, 0);
     finish();
@@ -173,7 +173,7 @@ static void credit_that_is_overdrawn_is_shown_as_none(void)
     uint64_t small = provoke(100);
     (void)provoke(60000);
     (void)provoke(60000);
-    say_ack((trp_ack_t){.taken_ordinary = 1, .released = small});
+    say_ack((trp_link_ack_t){.taken_ordinary = 1, .released = small});
     CHECK_EVENTUALLY(info_of_peer().credit_bytes == 0, PAIR_WAIT_MS);
     finish();
 }

@@ -182,7 +182,7 @@ static troupe_err_t act_match(troupe_actor_t *self, player_t *player)
 
 static troupe_err_t act_forge(troupe_actor_t *self, player_t *player)
 {
-    const trp_history_owner_t *keeper = trp_node_of(troupe_actor_node(self))->keeper;
+    const trp_history_owner_t *keeper = trp_node_of(troupe_actor_node(self))->history_owner;
     return trp_history_tell(self, keeper->ref, &player->note, NULL);
 }
 

@@ -8,11 +8,11 @@
 #include "pubsub/subscribe/acks.h"
 #include "support/check.h"
 
-static trp_ack_t done[16];
+static trp_subscribe_ack_t done[16];
 static uint32_t done_len;
 static uint32_t missing; /* What the members are said to lack. */
 
-static void on_done(void *context, const trp_ack_t *ack)
+static void on_done(void *context, const trp_subscribe_ack_t *ack)
 {
     (void)context;
     done[done_len % TRP_ARRAY_LEN(done)] = *ack;

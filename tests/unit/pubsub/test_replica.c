@@ -53,7 +53,7 @@ static void world_fini(void)
 }
 
 /* What the mediator and the sites do with a change. */
-static void on_change(void *context, const trp_change_t *change)
+static void on_change(void *context, const trp_topic_change_t *change)
 {
     trp_snapshot_t *targets = change->targets;
     (void)context;
@@ -78,7 +78,7 @@ static troupe_err_t place(trp_space_t space, const char *name, const char *group
 {
     const trp_atom_t *atom = NULL;
     const trp_atom_t *group_atom = NULL;
-    trp_change_t change = {.targets = NULL};
+    trp_topic_change_t change = {.targets = NULL};
     troupe_err_t err = trp_intern_intern(&world.names, space, trp_view_from_string(name), &atom);
     if (err == TROUPE_OK && group != NULL) {
         err = trp_intern_intern(&world.names, TRP_SPACE_GROUP, trp_view_from_string(group),

@@ -31,7 +31,7 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
-    trp_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
+    trp_link_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
                      session->chunk_bytes, peer->late.kept > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
@@ -333,7 +333,7 @@ static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
     credit_moves(link, peer, TRP_PARK_FRAMES);
 }
 
-troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack_t *ack)
+troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_link_ack_t *ack)
 {
     trp_session_t *session = &peer->session;
     if (ack->released > session->sent || ack->released < session->released ||

@@ -23,7 +23,7 @@ void trp_credit_bury(trp_link_t *link, trp_peer_t *peer);
 /* The peer has taken all below these sequences: hands over what they cover. EPROTOCOL when it can't be. */
 troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordinary,
                              uint64_t control);
-troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_ack_t *ack);
+troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_link_ack_t *ack);
 /* EPROTOCOL: see trp_credit_answered. */
 troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mark);
 void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark);

@@ -227,7 +227,7 @@ static troupe_err_t receive_data(trp_link_t *link, trp_in_t *in, zmq_msg_t *mess
 
 static troupe_err_t receive_ack(trp_link_t *link, trp_peer_t *peer, trp_view_t frame)
 {
-    trp_ack_t ack;
+    trp_link_ack_t ack;
     troupe_err_t err = trp_wire_get_ack(frame, &ack);
     return err == TROUPE_OK ? trp_credit_on_ack(link, peer, &ack) : err;
 }

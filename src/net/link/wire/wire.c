@@ -120,7 +120,7 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
     return TROUPE_OK;
 }
 
-void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_ack_t *ack)
+void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack)
 {
     trp_frame_header_t header = {.kind = TRP_FRAME_ACK,
                                  .lane = TRP_LANE_CONTROL,
@@ -132,14 +132,14 @@ void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_ack_t *ack)
     trp_store_le64(out + TRP_WIRE_FRAME_SIZE + 24, ack->bulk_released);
 }
 
-troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_ack_t *ret_ack)
+troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
 {
     if (frame.size < TRP_WIRE_ACK_SIZE) {
         return TROUPE_EPROTOCOL;
     }
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     uint16_t flags = trp_load_le16(frame.data + 6);
-    *ret_ack = (trp_ack_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
+    *ret_ack = (trp_link_ack_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
                            trp_load_le64(in + 24), (flags & WIRE_ACK_KEEPS_BULK) != 0};
     return TROUPE_OK;
 }

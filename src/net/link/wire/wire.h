@@ -109,12 +109,12 @@ typedef struct trp_chunk {
 } trp_chunk_t;
 
 #define TRP_WIRE_ACK_SIZE (TRP_WIRE_FRAME_SIZE + 32u)
-typedef struct trp_ack {
+typedef struct trp_link_ack {
     uint64_t taken_ordinary, taken_control; /* Sequences after the last envelopes taken. */
     uint64_t released;      /* Bytes of frames of this session released by dispatchers. */
     uint64_t bulk_released; /* Bytes of chunks of this session. */
     bool keeps_bulk;        /* More came, and is released when dispatchers have taken what waits. */
-} trp_ack_t;
+} trp_link_ack_t;
 
 /* ---- frames ---------------------------------------------------------------------------------- */
 
@@ -178,8 +178,8 @@ troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelo
 #define TRP_WIRE_TYPE_DEFINITION_SIZE 8u
 #define TRP_WIRE_NAME_DEFINITION_SIZE 5u
 
-void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_ack_t *ack);
-troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_ack_t *ret_ack);
+void trp_wire_put_ack(uint8_t out[TRP_WIRE_ACK_SIZE], const trp_link_ack_t *ack);
+troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack);
 
 void trp_wire_put_chunk(uint8_t out[TRP_WIRE_CHUNK_SIZE], const trp_chunk_t *chunk);
 troupe_err_t trp_wire_get_chunk(trp_view_t frame, trp_chunk_t *ret_chunk);
