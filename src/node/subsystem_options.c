@@ -13,6 +13,7 @@
 #include <troupe/protocol.h>
 
 #include "actor/scheduler/dispatcher.h"
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -66,20 +67,13 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
     return node->threads != NULL ? trp_runtime_add_hook(node->base.runtime, &hook) : TROUPE_ENOMEM;
 }
 
-/* host:port as the link takes it; brackets around an IPv6 host. */
-static void node_format_address(const trp_node_address_t *address, char *out, size_t capacity)
-{
-    bool is_v6 = strchr(address->host, ':') != NULL;
-    trp_text_format(out, capacity, is_v6 ? "[%s]:%u" : "%s:%u", address->host, address->port);
-}
-
 troupe_err_t trp_node_make_link(trp_node_t *node)
 {
     const trp_settings_t *settings = &node->settings;
     const troupe_node_options_t *own = &settings->values.node;
     char bind[TROUPE_NODE_ADDRESS_SIZE];
     trp_link_options_t options = TRP_LINK_OPTIONS_INIT;
-    node_format_address(&settings->bind, bind, sizeof(bind));
+    trp_address_format(bind, sizeof(bind), settings->bind.host, settings->bind.port);
     options.runtime = node->base.runtime;
     options.log = &node->log;
     options.uid = node->uid;

@@ -20,6 +20,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "base/address.h"
 #include "base/text.h"
 
 /* ---- text ------------------------------------------------------------------------------------ */
@@ -34,25 +35,6 @@ static troupe_err_t sockaddr_parse_unix(const char *path, trp_sockaddr_t *ret_pl
     address->sun_family = AF_UNIX;
     memcpy(address->sun_path, path, size + 1);
     ret_place->size = (socklen_t)(offsetof(struct sockaddr_un, sun_path) + size + 1);
-    return TROUPE_OK;
-}
-
-static troupe_err_t sockaddr_parse_port(const char *text, uint16_t *ret_port)
-{
-    uint32_t port = 0;
-    if (*text == '\0') {
-        return TROUPE_EINVAL;
-    }
-    for (; *text != '\0'; text++) {
-        if (*text < '0' || *text > '9') {
-            return TROUPE_EINVAL;
-        }
-        port = port * 10 + (uint32_t)(*text - '0');
-        if (port > UINT16_MAX) {
-            return TROUPE_EINVAL;
-        }
-    }
-    *ret_port = (uint16_t)port;
     return TROUPE_OK;
 }
 
@@ -102,27 +84,22 @@ static troupe_err_t sockaddr_set_4(const char *host, uint16_t port, trp_sockaddr
 
 troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place)
 {
-    char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 3];
+    char host[INET6_ADDRSTRLEN + IF_NAMESIZE + 1];
     uint16_t port = 0;
     memset(ret_place, 0, sizeof(*ret_place));
     if (strncmp(text, "unix:", 5) == 0) {
         return sockaddr_parse_unix(text + 5, ret_place);
     }
-    const char *colon = strrchr(text, ':');
-    size_t size = colon == NULL ? 0 : (size_t)(colon - text);
-    if (size == 0 || size >= sizeof(host) || sockaddr_parse_port(colon + 1, &port) != TROUPE_OK) {
+    if (!trp_address_split(text, host, sizeof(host), &port)) {
         return TROUPE_EINVAL;
     }
-    memcpy(host, text, size);
-    host[size] = '\0';
+    if (trp_address_has_brackets(text)) {
+        return sockaddr_set_6(host, port, ret_place);
+    }
     if (strcmp(host, "*") == 0) {
         ret_place->is_dual = true;
         (void)trp_text_copy(host, sizeof(host), "::");
         return sockaddr_set_6(host, port, ret_place);
-    }
-    if (host[0] == '[' && host[size - 1] == ']') {
-        host[size - 1] = '\0';
-        return sockaddr_set_6(host + 1, port, ret_place);
     }
     return sockaddr_set_4(host, port, ret_place);
 }

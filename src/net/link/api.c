@@ -35,7 +35,7 @@ static troupe_err_t api_command(trp_link_t *link, trp_command_kind_t kind, const
 
 troupe_err_t trp_link_dial(trp_link_t *link, const char *address, uint64_t uid)
 {
-    if (address == NULL || !trp_address_is_valid(address) || uid == link->options.uid) {
+    if (address == NULL || !trp_router_is_address(address) || uid == link->options.uid) {
         return TROUPE_EINVAL;
     }
     if (uid != 0) {

@@ -40,8 +40,8 @@ static troupe_err_t link_check(const trp_link_options_t *options)
     bool is_whole = options->size == sizeof(*options) && options->uid != 0 &&
                     link_text_fits(options->cluster, TRP_LINK_CLUSTER_SIZE_MAX) &&
                     link_text_fits(options->name, TRP_LINK_NAME_SIZE_MAX) &&
-                    options->listen != NULL && trp_address_is_valid(options->listen);
-    bool has_address = options->advertise == NULL || trp_address_is_valid(options->advertise);
+                    options->listen != NULL && trp_router_is_address(options->listen);
+    bool has_address = options->advertise == NULL || trp_router_is_address(options->advertise);
     bool has_keys = (options->public_key == NULL) == (options->secret_key == NULL);
     return is_whole && has_address && has_keys ? TROUPE_OK : TROUPE_EINVAL;
 }

@@ -16,6 +16,7 @@
 
 #include "actor/runtime.h"
 #include "actor/threads/offload.h"
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -108,8 +109,7 @@ bool trp_resolver_target(trp_resolver_t *resolver, const char *address, char *re
     TRP_ASSERT(err == TROUPE_OK); /* There is a name in it. */
     const char *host = name->hosts.texts[name->turn % name->hosts.len];
     name->turn += 1;
-    trp_text_format(ret_target, capacity, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host,
-                    parts.port);
+    trp_address_format(ret_target, capacity, host, parts.port);
     return true;
 }
 

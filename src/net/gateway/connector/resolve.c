@@ -5,46 +5,17 @@
 
 #include <errno.h>
 #include <netdb.h>
-#include <stdlib.h>
 #include <string.h>
 
+#include "base/address.h"
 #include "base/text.h"
 
-/* Letters, digits, '-', '.', and '_', as names have them in practice. */
-static bool resolve_is_name(const char *host)
-{
-    size_t size = strlen(host);
-    return size > 0 &&
-           strspn(host, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-._") ==
-               size;
-}
-
-static bool resolve_is_port(const char *port)
-{
-    size_t size = strlen(port);
-    if (size == 0 || size > 5 || strspn(port, "0123456789") != size) {
-        return false;
-    }
-    unsigned long number = strtoul(port, NULL, 10); /* Five digits at most. */
-    return number > 0 && number <= UINT16_MAX;
-}
-
-/* What stands before the port, without the brackets of IPv6. */
 static bool resolve_split(const char *address, trp_resolve_t *target)
 {
-    const char *colon = strrchr(address, ':');
-    if (colon == NULL || !resolve_is_port(colon + 1)) {
-        return false;
-    }
-    bool has_brackets = address[0] == '[' && colon > address + 1 && colon[-1] == ']';
-    const char *host = has_brackets ? address + 1 : address;
-    size_t size = (size_t)(colon - host) - (has_brackets ? 1 : 0);
-    if (size == 0 || size >= sizeof(target->host)) {
-        return false;
-    }
-    memcpy(target->host, host, size);
-    (void)trp_text_copy(target->port, sizeof(target->port), colon + 1);
-    return true;
+    uint16_t port = 0;
+    bool is_split = trp_address_split(address, target->host, sizeof(target->host), &port);
+    (void)trp_text_format(target->port, sizeof(target->port), "%u", (unsigned)port);
+    return is_split && port != 0;
 }
 
 /* An interface may come later, and have another number each time: it is looked up as a name is. */
@@ -72,7 +43,7 @@ troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target)
         ret_target->len = 1;
         return TROUPE_OK;
     }
-    return !is_unix && resolve_is_name(ret_target->host) ? TROUPE_OK : TROUPE_EINVAL;
+    return !is_unix && trp_address_is_name(ret_target->host) ? TROUPE_OK : TROUPE_EINVAL;
 }
 
 static troupe_err_t resolve_find_zone(trp_resolve_t *target)

@@ -13,6 +13,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/text.h"
 #include "net/link/limits.h"
@@ -21,25 +22,6 @@
 #define LISTENER_TURN_AWAY_MAX 1024 /* Of a backlog, in one go. */
 
 /* ---- opening --------------------------------------------------------------------------------- */
-
-/* Takes "host:port" apart; brackets around the host are dropped. */
-static bool listener_split(const char *address, char *host, size_t host_size, char *port,
-                           size_t port_size)
-{
-    const char *colon = strrchr(address, ':');
-    if (colon == NULL || (size_t)(colon - address) >= host_size) {
-        return false;
-    }
-    const char *from = address;
-    size_t size = (size_t)(colon - address);
-    if (size >= 2 && from[0] == '[' && from[size - 1] == ']') {
-        from++;
-        size -= 2;
-    }
-    memcpy(host, from, size);
-    host[size] = '\0';
-    return trp_text_copy(port, port_size, colon + 1) == strlen(colon + 1);
-}
 
 static troupe_err_t listener_error(int code)
 {
@@ -106,10 +88,12 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
 {
     TRP_ASSERT(listener->fd < 0);
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    char port[16];
-    if (!listener_split(address, host, sizeof(host), port, sizeof(port))) {
+    char port[8];
+    uint16_t number = 0;
+    if (!trp_address_split(address, host, sizeof(host), &number)) {
         return TROUPE_EINVAL;
     }
+    (void)trp_text_format(port, sizeof(port), "%u", (unsigned)number);
     struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_PASSIVE | AI_NUMERICSERV};
     struct addrinfo *infos = NULL;
     bool is_any = strcmp(host, "*") == 0;

@@ -11,6 +11,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -26,19 +27,12 @@ bool trp_router_is_loopback(const char *address)
            strncmp(address, "[::1]:", 6) == 0;
 }
 
-/* The colon before the port; NULL when there is none. */
-static const char *address_colon(const char *address)
+bool trp_router_is_address(const char *address)
 {
-    const char *colon = strrchr(address, ':');
-    return colon != NULL && colon != address && colon[1] != '\0' ? colon : NULL;
-}
-
-bool trp_address_is_valid(const char *address)
-{
-    uint64_t port = 0;
-    const char *colon = address_colon(address);
-    return colon != NULL && strlen(address) <= TRP_LINK_ADDRESS_SIZE_MAX &&
-           trp_text_parse_u64(colon + 1, UINT16_MAX, &port) == TROUPE_OK;
+    char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    uint16_t port = 0;
+    return strlen(address) <= TRP_LINK_ADDRESS_SIZE_MAX &&
+           trp_address_split(address, host, sizeof(host), &port);
 }
 
 /* Puts the port that was bound in the place of port 0. */

@@ -11,7 +11,7 @@
 #include "net/link/socket/socket.h"
 
 /* "host:port", with brackets around an IPv6 host. */
-bool trp_address_is_valid(const char *address);
+bool trp_router_is_address(const char *address);
 bool trp_router_is_loopback(const char *address);
 
 /* Listens at the address in `listen`; sets the ports there and in `advertise` that were 0. Errors of

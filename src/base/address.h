@@ -1,0 +1,29 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The text form of network addresses: host:port and [host]:port. Which hosts and ports are allowed
+ * is the caller's decision.
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_BASE_ADDRESS_H
+#define TROUPE_BASE_ADDRESS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+/* Splits at the last colon, and copies the host without its brackets. False if nothing precedes the
+ * colon, the host does not fit, or the port is not a number from 0 to 65535. */
+bool trp_address_split(const char *text, char *ret_host, size_t capacity, uint16_t *ret_port);
+
+/* Whether the host of an address that could be split stands in brackets. */
+bool trp_address_has_brackets(const char *text);
+
+/* Whether the host is a name of letters, digits, '-', '.' and '_'. */
+bool trp_address_is_name(const char *host);
+
+/* Writes host:port, with brackets around a host that contains a colon. */
+void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port);
+
+#endif
