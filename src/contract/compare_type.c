@@ -115,20 +115,22 @@ void trp_compare_type(trp_comparison_t *comparison, const trp_compare_place_t *p
 
 /* ---- pairs ----------------------------------------------------------------------------------- */
 
-static uint32_t *compare_slot(const trp_comparison_t *comparison, const void *before,
-                              const void *after)
+static uint64_t compare_pair_hash(const void *slot, const void *context)
 {
-    size_t mask = 2 * comparison->pair_capacity - 1;
-    size_t at = (size_t)trp_hash_u64((uintptr_t)before ^ trp_hash_u64((uintptr_t)after)) & mask;
-    while (comparison->slots[at] != 0) {
-        const trp_compare_pair_t *pair = &comparison->pairs[comparison->slots[at] - 1];
-        if (pair->before == before && pair->after == after) {
-            break;
-        }
-        at = (at + 1) & mask;
-    }
-    return &comparison->slots[at];
+    const trp_compare_pair_t *pair = slot;
+    (void)context;
+    return trp_hash_u64((uintptr_t)pair->before ^ trp_hash_u64((uintptr_t)pair->after));
 }
+
+static bool compare_pair_matches(const void *slot, const void *key)
+{
+    const trp_compare_pair_t *a = slot;
+    const trp_compare_pair_t *b = key;
+    return a->before == b->before && a->after == b->after;
+}
+
+static const trp_hash_kind_t compare_kind = {sizeof(trp_compare_pair_t), sizeof(void *),
+                                             compare_pair_hash, false};
 
 /* Room for twice as many pairs. */
 static bool compare_grow(trp_comparison_t *comparison)
@@ -141,17 +143,12 @@ static bool compare_grow(trp_comparison_t *comparison)
     }
     trp_compare_pair_t *pairs = trp_realloc(comparison->pairs, capacity * sizeof(*pairs));
     comparison->pairs = pairs != NULL ? pairs : comparison->pairs;
-    uint32_t *slots = pairs != NULL ? trp_calloc(2 * capacity, sizeof(*slots)) : NULL;
-    if (slots == NULL) {
+    if (pairs == NULL ||
+        trp_hash_table_reserve(&comparison->seen, &compare_kind, capacity, NULL) != TROUPE_OK) {
         comparison->err = TROUPE_ENOMEM;
         return false;
     }
-    trp_free(comparison->slots);
-    comparison->slots = slots;
     comparison->pair_capacity = capacity;
-    for (size_t i = 0; i < comparison->pair_len; i++) {
-        *compare_slot(comparison, pairs[i].before, pairs[i].after) = (uint32_t)i + 1;
-    }
     return true;
 }
 
@@ -160,10 +157,11 @@ static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
     if (comparison->pair_len == comparison->pair_capacity && !compare_grow(comparison)) {
         return;
     }
-    uint32_t *slot = compare_slot(comparison, pair.before, pair.after);
-    if (*slot == 0) {
+    const uint64_t hash = compare_pair_hash(&pair, NULL);
+    if (trp_hash_table_find(&comparison->seen, &compare_kind, hash, compare_pair_matches, &pair) ==
+        NULL) {
+        *(trp_compare_pair_t *)trp_hash_table_add(&comparison->seen, &compare_kind, hash) = pair;
         comparison->pairs[comparison->pair_len++] = pair;
-        *slot = (uint32_t)comparison->pair_len;
     }
 }
 
@@ -196,5 +194,5 @@ void trp_compare_enums(trp_comparison_t *comparison, const troupe_layout_enum_t 
 void trp_compare_end(trp_comparison_t *comparison)
 {
     trp_free(comparison->pairs);
-    trp_free(comparison->slots);
+    trp_hash_table_fini(&comparison->seen);
 }

@@ -12,6 +12,7 @@
 #include <troupe/contract.h>
 
 #include "base/attr.h"
+#include "base/hash_table.h"
 
 typedef struct trp_compare_pair {
     const void *before; /* Layouts, or enums. */
@@ -22,11 +23,11 @@ typedef struct trp_compare_pair {
 typedef struct trp_comparison {
     troupe_change_fn on_change; /* NULL: nobody wants to know. */
     void *context;
-    bool is_brief;          /* Only the first change that breaks is told, and ends it all. */
-    troupe_change_t change; /* The worst so far. */
-    troupe_err_t err;       /* The first one. */
-    trp_compare_pair_t *pairs;
-    uint32_t *slots; /* Twice as many: a pair's place + 1, found by its hash. */
+    bool is_brief;             /* Only the first change that breaks is told, and ends it all. */
+    troupe_change_t change;    /* The worst so far. */
+    troupe_err_t err;          /* The first one. */
+    trp_compare_pair_t *pairs; /* In the order in which they were met. */
+    trp_hash_table_t seen;     /* The same pairs, by their hash. */
     size_t pair_len;
     size_t pair_capacity;
 } trp_comparison_t;

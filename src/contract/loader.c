@@ -6,6 +6,7 @@
 #include "contract/loader.h"
 
 #include "base/hash.h"
+#include "base/hash_table.h"
 #include "contract/error_path.h"
 #include "contract/value.h"
 
@@ -51,28 +52,29 @@ const char *trp_loader_text(trp_loader_t *loader, troupe_text_t text)
     return copy;
 }
 
-/* A table that is at most half full. Its seed is an address, which peers don't know: they
- * can't choose names that collide. */
+static bool loader_is_named(const void *slot, const void *name)
+{
+    return strcmp(*(const char *const *)slot, name) == 0;
+}
+
+/* The table's seed is an address, which peers don't know: they can't choose names that collide. */
 bool trp_loader_unique(trp_loader_t *loader, const void *items, uint32_t len, size_t size,
                        size_t name_at)
 {
-    size_t slot_len = 2;
-    while (slot_len < 2 * (size_t)len) {
-        slot_len *= 2;
-    }
-    const char **slots = trp_loader_take(loader, slot_len, sizeof(*slots));
-    for (uint32_t i = 0; i < len && slots != NULL; i++) {
+    static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), NULL, false};
+    const size_t slot_len = trp_hash_table_slots_for(&kind, len);
+    const trp_hash_table_t names = {trp_loader_take(loader, slot_len, kind.slot_size), slot_len - 1,
+                                    0};
+    for (uint32_t i = 0; i < len && names.slots != NULL; i++) {
         const char *name = trp_value_pointer((const char *)items + i * size + name_at);
-        size_t at = (size_t)trp_hash_bytes(name, strlen(name), (uintptr_t)slots) & (slot_len - 1);
-        while (slots[at] != NULL) {
-            if (strcmp(slots[at], name) == 0) {
-                return trp_problem_say(loader->problem, "two are called %s", name);
-            }
-            at = (at + 1) & (slot_len - 1);
+        uint64_t hash = trp_hash_bytes(name, strlen(name), (uintptr_t)names.slots);
+        const char **slot = trp_hash_table_probe(&names, &kind, hash, loader_is_named, name);
+        if (*slot != NULL) {
+            return trp_problem_say(loader->problem, "two are called %s", name);
         }
-        slots[at] = name;
+        *slot = name;
     }
-    return slots != NULL;
+    return names.slots != NULL;
 }
 
 bool trp_loader_ascends(const trp_loader_t *loader, uint32_t number, uint32_t *last)

@@ -30,11 +30,7 @@ static troupe_err_t pubsub_attach(void *context, trp_dispatcher_t *d)
     if (shard == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_route_cache_init(&shard->cache, &pubsub->directory, (uint8_t)d->index);
-    if (err != TROUPE_OK) {
-        trp_free(shard);
-        return err;
-    }
+    trp_route_cache_init(&shard->cache, &pubsub->directory, (uint8_t)d->index);
     shard->pubsub = pubsub;
     shard->d = d;
     trp_map_init(&shard->ops);

@@ -7,36 +7,28 @@
 #include "base/memory.h"
 #include "base/text.h"
 
+static const trp_hash_kind_t routes_kind = {sizeof(trp_hub_route_t), sizeof(char *), NULL, false};
+
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len)
 {
-    size_t capacity = 1;
-    while (capacity < 2 * len) {
-        capacity *= 2;
-    }
-    routes->places = trp_calloc(capacity, sizeof(*routes->places));
-    routes->capacity = routes->places != NULL ? capacity : 0;
-    return routes->places != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    *routes = (trp_hub_routes_t){0};
+    return trp_hash_table_reserve(routes, &routes_kind, len, NULL);
 }
 
 void trp_hub_routes_fini(trp_hub_routes_t *routes)
 {
-    for (size_t i = 0; i < routes->capacity; i++) {
-        trp_free(routes->places[i].name);
+    const trp_hub_route_t *slots = routes->slots;
+    for (size_t i = 0; i < trp_hash_table_capacity(routes); i++) {
+        trp_free(slots[i].name);
     }
-    trp_free(routes->places);
-    *routes = (trp_hub_routes_t){NULL, 0};
+    trp_hash_table_fini(routes);
 }
 
-/* Where it is, or would be. */
-static trp_hub_route_t *routes_place(const trp_hub_routes_t *routes, troupe_text_t name)
+static bool routes_matches(const void *slot, const void *name)
 {
-    for (uint64_t at = trp_hash_bytes(name.data, name.size, 0);; at++) {
-        trp_hub_route_t *route = &routes->places[at & (routes->capacity - 1)];
-        if (route->name == NULL ||
-            troupe_text_equal((troupe_text_t){route->name, route->name_size}, name)) {
-            return route;
-        }
-    }
+    const trp_hub_route_t *route = slot;
+    return troupe_text_equal((troupe_text_t){route->name, route->name_size},
+                             *(const troupe_text_t *)name);
 }
 
 troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handler_t *handler,
@@ -46,16 +38,21 @@ troupe_err_t trp_hub_routes_add(trp_hub_routes_t *routes, const troupe_hub_handl
     const size_t size = handler->name != NULL ? trp_text_format(name, sizeof(name), "%s:%s",
                                                                 handler->name, action->name)
                                               : trp_text_copy(name, sizeof(name), action->name);
-    trp_hub_route_t *route = routes_place(routes, (troupe_text_t){name, size});
-    if (route->name != NULL) {
+    if (trp_hub_routes_find(routes, (troupe_text_t){name, size}) != NULL) {
         return TROUPE_EEXIST;
     }
-    *route = (trp_hub_route_t){trp_strdup(name), size, handler, action};
-    return route->name != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    char *kept = trp_strdup(name);
+    if (kept == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    trp_hub_route_t *route =
+        trp_hash_table_add(routes, &routes_kind, trp_hash_bytes(name, size, 0));
+    *route = (trp_hub_route_t){kept, size, handler, action};
+    return TROUPE_OK;
 }
 
 const trp_hub_route_t *trp_hub_routes_find(const trp_hub_routes_t *routes, troupe_text_t name)
 {
-    const trp_hub_route_t *route = routes_place(routes, name);
-    return route->name != NULL ? route : NULL;
+    return trp_hash_table_find(routes, &routes_kind, trp_hash_bytes(name.data, name.size, 0),
+                               routes_matches, &name);
 }

@@ -11,6 +11,8 @@
 
 #include <troupe/hub.h>
 
+#include "base/hash_table.h"
+
 typedef struct trp_hub_route {
     char *name; /* NULL: the place is free. */
     size_t name_size;
@@ -18,10 +20,7 @@ typedef struct trp_hub_route {
     const troupe_hub_action_t *action;
 } trp_hub_route_t;
 
-typedef struct trp_hub_routes {
-    trp_hub_route_t *places;
-    size_t capacity; /* A power of two. */
-} trp_hub_routes_t;
+typedef trp_hash_table_t trp_hub_routes_t;
 
 /* With room for so many actions. ENOMEM. */
 troupe_err_t trp_hub_routes_init(trp_hub_routes_t *routes, size_t len);

@@ -47,7 +47,7 @@ void troupe_protocol_destroy(troupe_protocol_t **protocol)
     troupe_protocol_t *gone = *protocol;
     *protocol = NULL;
     trp_key_numbers_fini(&gone->numbers);
-    trp_key_names_fini(&gone->names);
+    trp_hash_table_fini(&gone->names);
     trp_protocol_stats_fini(&gone->counts);
     trp_scratch_pool_fini(&gone->scratches);
     trp_free(gone->steps);

@@ -16,8 +16,7 @@
 #include <troupe/protocol.h>
 
 #include "base/log.h"
-#include "net/protocol/key_names.h"
-#include "net/protocol/key_numbers.h"
+#include "net/protocol/key_table.h"
 #include "net/protocol/rate.h"
 #include "net/protocol/schema.h"
 #include "net/protocol/scratch.h"

@@ -23,18 +23,13 @@ troupe_err_t trp_intern_init(trp_intern_t *atoms, uint32_t len_max, uint64_t see
     atoms->seed = seed;
     atoms->len_max = len_max != 0 ? len_max : TRP_INTERN_LEN_DEFAULT;
     atoms->entries = trp_calloc(INTERN_CAPACITY_MIN, sizeof(*atoms->entries));
-    atoms->buckets = trp_calloc((size_t)INTERN_CAPACITY_MIN * 2, sizeof(*atoms->buckets));
-    if (atoms->entries == NULL || atoms->buckets == NULL ||
-        pthread_mutex_init(&atoms->lock, NULL) != 0) {
+    if (atoms->entries == NULL || pthread_mutex_init(&atoms->lock, NULL) != 0) {
         trp_free(atoms->entries);
-        trp_free(atoms->buckets);
         atoms->entries = NULL;
-        atoms->buckets = NULL;
         return TROUPE_ENOMEM;
     }
     atoms->entry_capacity = INTERN_CAPACITY_MIN;
     atoms->entry_len = 1;
-    atoms->bucket_mask = INTERN_CAPACITY_MIN * 2 - 1;
     return TROUPE_OK;
 }
 
@@ -47,7 +42,7 @@ void trp_intern_fini(trp_intern_t *atoms)
         trp_free(atoms->entries[id].name);
     }
     trp_free(atoms->entries);
-    trp_free(atoms->buckets);
+    trp_hash_table_fini(&atoms->buckets);
     (void)pthread_mutex_destroy(&atoms->lock);
     memset(atoms, 0, sizeof(*atoms));
 }
@@ -59,69 +54,39 @@ uint64_t trp_intern_hash(const trp_intern_t *atoms, trp_space_t space, trp_view_
 
 /* ---- buckets --------------------------------------------------------------------------------- */
 
-/* The bucket that holds the name, or the empty one where it belongs. */
-static uint32_t intern_probe(const trp_intern_t *atoms, uint64_t hash, trp_space_t space,
-                             trp_view_t bytes)
+typedef struct intern_key {
+    const trp_intern_t *atoms;
+    uint64_t hash;
+    trp_space_t space;
+    trp_view_t bytes;
+} intern_key_t;
+
+static trp_atom_t *intern_name_in(const trp_intern_t *atoms, const uint32_t *bucket)
 {
-    uint32_t at = (uint32_t)hash & atoms->bucket_mask;
-    while (atoms->buckets[at] != 0) {
-        const trp_atom_t *name = atoms->entries[atoms->buckets[at]].name;
-        if (name->hash == hash && name->space == (uint8_t)space &&
-            trp_view_equal(trp_atom_view(name), bytes)) {
-            break;
-        }
-        at = (at + 1) & atoms->bucket_mask;
-    }
-    return at;
+    return bucket != NULL ? atoms->entries[*bucket].name : NULL;
 }
 
-/* Closes the hole at `hole`: whatever follows and may move back does, so that no mark is needed. */
-static void intern_close_hole(trp_intern_t *atoms, uint32_t hole)
+static uint64_t intern_bucket_hash(const void *bucket, const void *atoms)
 {
-    uint32_t at = hole;
-    for (;;) {
-        at = (at + 1) & atoms->bucket_mask;
-        if (atoms->buckets[at] == 0) {
-            break;
-        }
-        uint32_t home = (uint32_t)atoms->entries[atoms->buckets[at]].name->hash;
-        uint32_t distance = (at - home) & atoms->bucket_mask;
-        if (distance >= ((at - hole) & atoms->bucket_mask)) {
-            atoms->buckets[hole] = atoms->buckets[at];
-            hole = at;
-        }
-    }
-    atoms->buckets[hole] = 0;
+    return ((const trp_intern_t *)atoms)->entries[*(const uint32_t *)bucket].name->hash;
 }
 
-/* Doubles both arrays; the buckets are always twice the entries, so half of them are empty. */
-static troupe_err_t intern_grow(trp_intern_t *atoms)
+static const trp_hash_kind_t intern_kind = {sizeof(uint32_t), sizeof(uint32_t), intern_bucket_hash,
+                                            false};
+
+static bool intern_matches(const void *bucket, const void *wanted)
 {
-    uint32_t capacity = atoms->entry_capacity * 2;
-    size_t bucket_len = (size_t)capacity * 2;
-    uint32_t *buckets = trp_calloc(bucket_len, sizeof(*buckets));
-    if (buckets == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    trp_intern_entry_t *entries = trp_realloc(atoms->entries, capacity * sizeof(*entries));
-    if (entries == NULL) {
-        trp_free(buckets);
-        return TROUPE_ENOMEM;
-    }
-    atoms->entries = entries;
-    atoms->entry_capacity = capacity;
-    trp_free(atoms->buckets);
-    atoms->buckets = buckets;
-    atoms->bucket_mask = (uint32_t)(bucket_len - 1);
-    for (uint32_t id = 1; id < atoms->entry_len; id++) {
-        const trp_atom_t *name = entries[id].name;
-        if (name != NULL) {
-            uint32_t at =
-                intern_probe(atoms, name->hash, (trp_space_t)name->space, trp_atom_view(name));
-            buckets[at] = id;
-        }
-    }
-    return TROUPE_OK;
+    const intern_key_t *key = wanted;
+    const trp_atom_t *name = key->atoms->entries[*(const uint32_t *)bucket].name;
+    return name->hash == key->hash && trp_atom_is(name, key->space, key->bytes);
+}
+
+/* The bucket that holds the name's id; NULL if there is none. */
+static uint32_t *intern_bucket(const trp_intern_t *atoms, uint64_t hash, trp_space_t space,
+                               trp_view_t bytes)
+{
+    const intern_key_t key = {atoms, hash, space, bytes};
+    return trp_hash_table_find(&atoms->buckets, &intern_kind, hash, intern_matches, &key);
 }
 
 /* ---- ids ------------------------------------------------------------------------------------- */
@@ -138,8 +103,14 @@ static uint32_t intern_take_id(trp_intern_t *atoms)
         atoms->free_len--;
         return id;
     }
-    if (atoms->entry_len == atoms->entry_capacity && intern_grow(atoms) != TROUPE_OK) {
-        return 0;
+    if (atoms->entry_len == atoms->entry_capacity) {
+        trp_intern_entry_t *entries =
+            trp_realloc(atoms->entries, (size_t)atoms->entry_capacity * 2 * sizeof(*entries));
+        if (entries == NULL) {
+            return 0;
+        }
+        atoms->entries = entries;
+        atoms->entry_capacity *= 2;
     }
     id = atoms->entry_len++;
     memset(&atoms->entries[id], 0, sizeof(atoms->entries[id]));
@@ -163,8 +134,12 @@ static void intern_give_id(trp_intern_t *atoms, uint32_t id)
 static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t space,
                                 trp_view_t bytes, const trp_atom_t **ret_name)
 {
-    if (atoms->len >= atoms->len_max) {
+    if (atoms->buckets.len >= atoms->len_max) {
         return TROUPE_EFULL;
+    }
+    if (trp_hash_table_reserve(&atoms->buckets, &intern_kind, atoms->buckets.len + 1, atoms) !=
+        TROUPE_OK) {
+        return TROUPE_ENOMEM;
     }
     trp_atom_t *name = trp_alloc(sizeof(*name) + bytes.size);
     if (name == NULL) {
@@ -184,33 +159,32 @@ static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t 
     name->size = (uint16_t)bytes.size;
     name->space = (uint8_t)space;
     memcpy(name->bytes, bytes.data, bytes.size);
-    atoms->buckets[intern_probe(atoms, hash, space, bytes)] = id;
+    *(uint32_t *)trp_hash_table_add(&atoms->buckets, &intern_kind, hash) = id;
     entry->name = name;
-    atoms->len++;
     *ret_name = name;
     return TROUPE_OK;
 }
 
 static void intern_drop(trp_intern_t *atoms, trp_atom_t *name)
 {
-    uint32_t at = intern_probe(atoms, name->hash, (trp_space_t)name->space, trp_atom_view(name));
-    TRP_ASSERT(atoms->buckets[at] == name->id);
-    intern_close_hole(atoms, at);
+    uint32_t *bucket =
+        intern_bucket(atoms, name->hash, (trp_space_t)name->space, trp_atom_view(name));
+    TRP_ASSERT(intern_name_in(atoms, bucket) == name);
+    trp_hash_table_remove(&atoms->buckets, &intern_kind, bucket, atoms);
     atoms->entries[name->id].name = NULL;
     intern_give_id(atoms, name->id);
-    atoms->len--;
     trp_free(name);
 }
 
 static troupe_err_t intern_locked_intern(trp_intern_t *atoms, trp_space_t space, trp_view_t bytes,
                                          uint64_t hash, const trp_atom_t **ret_name)
 {
-    uint32_t id = atoms->buckets[intern_probe(atoms, hash, space, bytes)];
-    if (id == 0) {
+    trp_atom_t *name = intern_name_in(atoms, intern_bucket(atoms, hash, space, bytes));
+    if (name == NULL) {
         return intern_make(atoms, hash, space, bytes, ret_name);
     }
-    atoms->entries[id].name->refs++;
-    *ret_name = atoms->entries[id].name;
+    name->refs++;
+    *ret_name = name;
     return TROUPE_OK;
 }
 
@@ -237,8 +211,7 @@ troupe_err_t trp_intern_find(trp_intern_t *atoms, trp_space_t space, trp_view_t 
     }
     uint64_t hash = trp_intern_hash(atoms, space, bytes);
     pthread_mutex_lock(&atoms->lock);
-    uint32_t id = atoms->buckets[intern_probe(atoms, hash, space, bytes)];
-    trp_atom_t *name = id != 0 ? atoms->entries[id].name : NULL;
+    trp_atom_t *name = intern_name_in(atoms, intern_bucket(atoms, hash, space, bytes));
     if (name != NULL) {
         name->refs++;
         *ret_name = name;
@@ -299,7 +272,7 @@ void trp_intern_unref(trp_intern_t *atoms, const trp_atom_t **name_p)
 uint32_t trp_intern_len(trp_intern_t *atoms)
 {
     pthread_mutex_lock(&atoms->lock);
-    uint32_t len = atoms->len;
+    uint32_t len = (uint32_t)atoms->buckets.len;
     pthread_mutex_unlock(&atoms->lock);
     return len;
 }

@@ -21,6 +21,7 @@
 
 #include <troupe/error.h>
 
+#include "base/hash_table.h"
 #include "base/view.h"
 
 #define TRP_ATOM_SIZE_MAX 2048u
@@ -58,14 +59,12 @@ typedef struct trp_intern {
     pthread_mutex_t lock;
     uint64_t seed;
     uint32_t len_max;
-    uint32_t len;       /* Names alive. */
     uint32_t entry_len; /* Ids ever used, with id 0 that is none. */
     uint32_t entry_capacity;
     uint32_t free_first, free_last; /* Queue of free ids; 0: empty. */
     uint32_t free_len;
     trp_intern_entry_t *entries;
-    uint32_t *buckets; /* Open addressing, linear probing; 0: empty. */
-    uint32_t bucket_mask;
+    trp_hash_table_t buckets; /* The ids of the names that are alive. */
 } trp_intern_t;
 
 /* `len_max` 0 means TRP_INTERN_LEN_DEFAULT. TROUPE_ENOMEM. */
@@ -102,6 +101,11 @@ uint32_t trp_intern_len(trp_intern_t *names);
 static inline trp_view_t trp_atom_view(const trp_atom_t *name)
 {
     return trp_view_make(name->bytes, name->size);
+}
+
+static inline bool trp_atom_is(const trp_atom_t *name, trp_space_t space, trp_view_t bytes)
+{
+    return name->space == (uint8_t)space && trp_view_equal(trp_atom_view(name), bytes);
 }
 
 #endif

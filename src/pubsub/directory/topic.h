@@ -16,9 +16,9 @@
 
 #include <troupe/error.h>
 
+#include "base/map.h"
 #include "pubsub/directory/intern.h"
 #include "pubsub/directory/snapshot.h"
-#include "pubsub/map.h"
 #include "pubsub/publish/dispatcher_masks.h"
 #include "pubsub/subscribe/pattern.h"
 

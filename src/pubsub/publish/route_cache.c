@@ -10,24 +10,15 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
-#define CACHE_INDEX_MIN 256u
-
-troupe_err_t trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory,
-                                  uint8_t number)
+void trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory, uint8_t number)
 {
     memset(cache, 0, sizeof(*cache));
     TRP_ASSERT(number < TRP_ROUTE_CACHES_MAX);
-    cache->index = trp_calloc(CACHE_INDEX_MIN, sizeof(*cache->index));
-    if (cache->index == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    cache->index_mask = CACHE_INDEX_MIN - 1;
     cache->directory = directory;
     cache->number = number;
     trp_map_init(&cache->patterns);
     trp_map_init(&cache->groups);
     trp_map_init(&cache->actors);
-    return TROUPE_OK;
 }
 
 static void cache_drop(trp_route_cache_t *cache, trp_route_cache_topic_t *topic)
@@ -43,7 +34,7 @@ static void cache_drop(trp_route_cache_t *cache, trp_route_cache_topic_t *topic)
 
 void trp_route_cache_fini(trp_route_cache_t *cache)
 {
-    if (cache->index == NULL) {
+    if (cache->directory == NULL) {
         return;
     }
     TRP_ASSERT(cache->subscription_len == 0);
@@ -57,7 +48,7 @@ void trp_route_cache_fini(trp_route_cache_t *cache)
         trp_free(chunk);
     }
     trp_free(cache->chunks);
-    trp_free(cache->index);
+    trp_hash_table_fini(&cache->index);
     trp_map_fini(&cache->patterns);
     trp_map_fini(&cache->groups);
     trp_map_fini(&cache->actors);
@@ -110,16 +101,42 @@ static uint32_t cache_hash(uint64_t hash)
     return (uint32_t)(hash >> 32);
 }
 
-static const trp_route_cache_topic_t *cache_line(const trp_route_cache_t *cache, uint32_t id)
+typedef struct cache_slot {
+    uint32_t id;   /* 0: free. */
+    uint32_t hash; /* High half of the name's. */
+} cache_slot_t;
+
+typedef struct cache_key {
+    const trp_route_cache_t *cache;
+    uint64_t hash;
+    trp_space_t space;
+    trp_view_t bytes;
+} cache_key_t;
+
+static trp_route_cache_topic_t *cache_line(const trp_route_cache_t *cache, uint32_t id)
 {
     return &cache->chunks[id >> TRP_ROUTE_CACHE_CHUNK_BITS][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
 }
 
-static bool cache_is(const trp_route_cache_t *cache, uint32_t id, trp_space_t space,
-                     trp_view_t bytes)
+static uint64_t cache_slot_hash(const void *slot, const void *cache)
 {
-    const trp_atom_t *name = cache_line(cache, id)->name;
-    return name->space == (uint8_t)space && trp_view_equal(trp_atom_view(name), bytes);
+    return cache_line(cache, ((const cache_slot_t *)slot)->id)->name->hash;
+}
+
+static const trp_hash_kind_t cache_kind = {sizeof(cache_slot_t), sizeof(uint32_t), cache_slot_hash,
+                                           false};
+
+static inline bool cache_matches(const void *used, const void *wanted)
+{
+    const cache_slot_t *slot = used;
+    const cache_key_t *key = wanted;
+    return slot->hash == cache_hash(key->hash) &&
+           trp_atom_is(cache_line(key->cache, slot->id)->name, key->space, key->bytes);
+}
+
+static TRP_ALWAYS_INLINE cache_slot_t *cache_look_up(const cache_key_t *key)
+{
+    return trp_hash_table_find(&key->cache->index, &cache_kind, key->hash, cache_matches, key);
 }
 
 trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, trp_space_t space,
@@ -128,65 +145,10 @@ trp_route_cache_topic_t *trp_route_cache_find(const trp_route_cache_t *cache, tr
     if (TRP_UNLIKELY(bytes.size - 1 >= TRP_ATOM_SIZE_MAX)) {
         return NULL;
     }
-    uint64_t hash = trp_intern_hash(cache->directory->names, space, bytes);
-    uint32_t at = (uint32_t)hash & cache->index_mask;
-    while (cache->index[at].id != 0) {
-        const trp_route_cache_index_t *item = &cache->index[at];
-        if (item->hash == cache_hash(hash) && cache_is(cache, item->id, space, bytes)) {
-            return trp_route_cache_any(cache, item->id);
-        }
-        at = (at + 1) & cache->index_mask;
-    }
-    return NULL;
-}
-
-static void cache_index_put(trp_route_cache_index_t *index, uint32_t mask, const trp_atom_t *name)
-{
-    uint32_t at = (uint32_t)name->hash & mask;
-    while (index[at].id != 0) {
-        at = (at + 1) & mask;
-    }
-    index[at].hash = cache_hash(name->hash);
-    index[at].id = name->id;
-}
-
-static troupe_err_t cache_index_reserve(trp_route_cache_t *cache)
-{
-    if ((cache->len + 1) * 2 <= cache->index_mask + 1) {
-        return TROUPE_OK;
-    }
-    uint32_t mask = cache->index_mask * 2 + 1;
-    trp_route_cache_index_t *index = trp_calloc((size_t)mask + 1, sizeof(*index));
-    if (index == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    for (uint32_t i = 0; i <= cache->index_mask; i++) {
-        if (cache->index[i].id != 0) {
-            cache_index_put(index, mask, cache_line(cache, cache->index[i].id)->name);
-        }
-    }
-    trp_free(cache->index);
-    cache->index = index;
-    cache->index_mask = mask;
-    return TROUPE_OK;
-}
-
-static void cache_index_remove(trp_route_cache_t *cache, const trp_atom_t *name)
-{
-    uint32_t mask = cache->index_mask;
-    uint32_t hole = (uint32_t)name->hash & mask;
-    while (cache->index[hole].id != name->id) {
-        TRP_ASSERT(cache->index[hole].id != 0);
-        hole = (hole + 1) & mask;
-    }
-    for (uint32_t at = (hole + 1) & mask; cache->index[at].id != 0; at = (at + 1) & mask) {
-        uint32_t home = (uint32_t)cache_line(cache, cache->index[at].id)->name->hash & mask;
-        if (((at - home) & mask) >= ((at - hole) & mask)) {
-            cache->index[hole] = cache->index[at];
-            hole = at;
-        }
-    }
-    cache->index[hole].id = 0;
+    const cache_key_t key = {cache, trp_intern_hash(cache->directory->names, space, bytes), space,
+                             bytes};
+    const cache_slot_t *slot = cache_look_up(&key);
+    return slot != NULL ? cache_line(cache, slot->id) : NULL;
 }
 
 /* ---- snapshots ------------------------------------------------------------------------------- */
@@ -219,7 +181,7 @@ static troupe_err_t cache_enter(trp_route_cache_t *cache, trp_resolved_t *resolv
     const trp_atom_t *name = resolved->name;
     troupe_err_t err = cache_reserve(cache, name->id);
     if (err == TROUPE_OK) {
-        err = cache_index_reserve(cache);
+        err = trp_hash_table_reserve(&cache->index, &cache_kind, cache->index.len + 1, cache);
     }
     if (err != TROUPE_OK) {
         trp_directory_forgotten(cache->directory, cache->number, name->id, name->generation);
@@ -228,14 +190,14 @@ static troupe_err_t cache_enter(trp_route_cache_t *cache, trp_resolved_t *resolv
         return err;
     }
     uint32_t id = name->id;
-    trp_route_cache_topic_t *topic =
-        &cache->chunks[id >> TRP_ROUTE_CACHE_CHUNK_BITS][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
+    trp_route_cache_topic_t *topic = cache_line(cache, id);
     TRP_ASSERT(topic->name == NULL);
     topic->name = name;
     topic->id = id;
     topic->generation = name->generation;
     cache_set_targets(cache, topic, resolved->targets);
-    cache_index_put(cache->index, cache->index_mask, name);
+    cache_slot_t *slot = trp_hash_table_add(&cache->index, &cache_kind, name->hash);
+    *slot = (cache_slot_t){id, cache_hash(name->hash)};
     cache->len++;
     *ret_topic = topic;
     return TROUPE_OK;
@@ -297,7 +259,9 @@ bool trp_route_cache_forget(trp_route_cache_t *cache, uint32_t id, uint32_t gene
     if (topic == NULL || topic->subscribers.len > 0 || topic->waiting != NULL) {
         return false;
     }
-    cache_index_remove(cache, topic->name);
+    const cache_key_t key = {cache, topic->name->hash, (trp_space_t)topic->name->space,
+                             trp_atom_view(topic->name)};
+    trp_hash_table_remove(&cache->index, &cache_kind, cache_look_up(&key), cache);
     cache_drop(cache, topic);
     return true;
 }

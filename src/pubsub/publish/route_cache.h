@@ -23,11 +23,11 @@
 #include <troupe/pubsub.h>
 
 #include "base/attr.h"
+#include "base/map.h"
 #include "base/view.h"
 #include "pubsub/directory/directory.h"
 #include "pubsub/directory/intern.h"
 #include "pubsub/directory/snapshot.h"
-#include "pubsub/map.h"
 
 typedef struct trp_subscription trp_subscription_t;
 
@@ -97,18 +97,12 @@ static inline uint64_t trp_route_cache_direct(trp_route_cache_topic_t *topic)
 #define TRP_ROUTE_CACHE_CHUNK_BITS 10u
 #define TRP_ROUTE_CACHE_CHUNK_LEN (1u << TRP_ROUTE_CACHE_CHUNK_BITS)
 
-typedef struct trp_route_cache_index {
-    uint32_t hash; /* High half of the name's. */
-    uint32_t id;   /* 0: empty. */
-} trp_route_cache_index_t;
-
 typedef struct trp_route_cache {
     trp_directory_t *directory; /* Borrowed. */
     trp_route_cache_topic_t **chunks;
     uint32_t chunk_len;
-    uint32_t len;                   /* Topics resolved. */
-    trp_route_cache_index_t *index; /* By name; open addressing. */
-    uint32_t index_mask;
+    uint32_t len;           /* Topics resolved. */
+    trp_hash_table_t index; /* Their ids, by name. */
     uint8_t number;
     trp_map_t patterns; /* Pattern id -> trp_subscribers_t, its subscribers here. */
     trp_map_t groups;   /* Topic id << 32 | group id -> trp_route_cache_group_t */
@@ -117,8 +111,7 @@ typedef struct trp_route_cache {
     uint32_t next_subscription; /* Its number. */
 } trp_route_cache_t;
 
-troupe_err_t trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory,
-                                  uint8_t number);
+void trp_route_cache_init(trp_route_cache_t *cache, trp_directory_t *directory, uint8_t number);
 /* Drops all topics; there must be no subscription left. */
 void trp_route_cache_fini(trp_route_cache_t *cache);
 

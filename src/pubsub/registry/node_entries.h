@@ -24,8 +24,8 @@
 #include <troupe/error.h>
 
 #include "base/list.h"
+#include "base/map.h"
 #include "pubsub/directory/intern.h"
-#include "pubsub/map.h"
 
 typedef struct trp_registry_entry {
     const trp_atom_t *name;  /* Referenced. */

@@ -157,9 +157,9 @@ static void delta_begin_full(trp_registry_peer_t *peer, const trp_gossip_t *delt
 static size_t delta_sweep(trp_registry_t *registry, trp_registry_peer_t *peer)
 {
     size_t dropped = 0;
-    size_t at = peer->bucket.map.entries != NULL ? peer->bucket.map.mask + 1 : 0;
+    size_t at = trp_hash_table_capacity(&peer->bucket.map);
     while (at-- > 0) {
-        const trp_map_entry_t *item = &peer->bucket.map.entries[at];
+        const trp_map_entry_t *item = trp_hash_table_at(&peer->bucket.map, &trp_map_kind, at);
         if (item->key == 0 || !trp_node_entries_entry(item)->is_stale) {
             continue;
         }

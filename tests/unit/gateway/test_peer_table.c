@@ -66,7 +66,7 @@ static void come_and_go(uint64_t spread, uint64_t len)
         REQUIRE_EQ_U64(table.len, in);
     }
     check_all(&table, spread);
-    trp_peer_table_fini(&table);
+    trp_hash_table_fini(&table);
 }
 
 static void who_comes_and_goes_is_found_while_there(void)
@@ -89,13 +89,13 @@ static void a_flood_leaves_a_small_table(void)
         peers[i] = (peer_t){i, false};
         peer_toggle(&table, i, UINT64_MAX);
     }
-    CHECK_EQ_U64(table.capacity, 8192);
+    CHECK_EQ_U64(trp_hash_table_capacity(&table), 8192);
     for (uint64_t i = 0; i < PEERS_LEN; i++) {
         peer_toggle(&table, i, UINT64_MAX);
     }
     CHECK_EQ_U64(table.len, 0);
-    CHECK_LE_U64(table.capacity, 64);
-    trp_peer_table_fini(&table);
+    CHECK_LE_U64(trp_hash_table_capacity(&table), 64);
+    trp_hash_table_fini(&table);
 }
 
 /* Growing fails as a whole; what can't shrink stays. */
@@ -114,9 +114,9 @@ static void without_memory_the_table_stays_as_it_is(void)
         peer_toggle(&table, i, UINT64_MAX);
     }
     CHECK_GT_U64(trp_memory_fail_off(), 0);
-    CHECK_EQ_U64(table.capacity, 8192);
+    CHECK_EQ_U64(trp_hash_table_capacity(&table), 8192);
     check_all(&table, UINT64_MAX);
-    trp_peer_table_fini(&table);
+    trp_hash_table_fini(&table);
 }
 
 static void nobody_is_in_an_empty_table(void)
@@ -124,7 +124,7 @@ static void nobody_is_in_an_empty_table(void)
     trp_peer_table_t table = {NULL, 0, 0};
     uint64_t key = 7;
     CHECK_NULL(trp_peer_table_find(&table, 7, peer_is, &key));
-    trp_peer_table_fini(&table);
+    trp_hash_table_fini(&table);
 }
 
 static const check_case_t cases[] = {

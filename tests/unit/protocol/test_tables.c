@@ -8,8 +8,7 @@
 
 #include "base/memory.h"
 #include "base/random.h"
-#include "net/protocol/key_names.h"
-#include "net/protocol/key_numbers.h"
+#include "net/protocol/key_table.h"
 #include "net/protocol/rate.h"
 #include "net/protocol/scratch.h"
 #include "net/protocol/stats.h"
@@ -62,7 +61,7 @@ static void zeroed_tables_hold_nothing(void)
     CHECK_EQ_U64(trp_key_numbers_find(&numbers, 0), TRP_ROW_NONE);
     CHECK_EQ_U64(trp_key_names_find(&names, trp_view_from_string("a")), TRP_ROW_NONE);
     trp_key_numbers_fini(&numbers);
-    trp_key_names_fini(&names);
+    trp_hash_table_fini(&names);
 }
 
 /* ---- names ----------------------------------------------------------------------------------- */
@@ -85,7 +84,7 @@ static void names_are_found_and_others_are_not(void)
     }
     CHECK_EQ_U64(trp_key_names_find(&names, trp_view_from_string("name-")), TRP_ROW_NONE);
     CHECK_EQ_U64(trp_key_names_find(&names, trp_view_make(NULL, 0)), TRP_ROW_NONE);
-    trp_key_names_fini(&names);
+    trp_hash_table_fini(&names);
 }
 
 /* ---- the bucket ------------------------------------------------------------------------------ */

@@ -8,7 +8,6 @@
 
 #include "base/random.h"
 #include "pubsub/directory/intern.h"
-#include "pubsub/map.h"
 #include "support/check.h"
 
 static trp_view_t text(const char *bytes)
@@ -159,43 +158,6 @@ static void interning_survives_failing_allocations(void)
     CHECK_ALLOCATIONS(step_intern, NULL);
 }
 
-static void the_map_holds_what_was_put_and_not_removed(void)
-{
-    static uint64_t truth[1000];
-    trp_map_t map;
-    trp_random_t random;
-    memset(truth, 0, sizeof(truth));
-    trp_random_seed(&random, check_seed());
-    trp_map_init(&map);
-    for (uint32_t i = 0; i < 100000; i++) {
-        uint64_t key = 1 + trp_random_below(&random, 999);
-        uint64_t value = 1 + trp_random_below(&random, 1000000);
-        if (trp_random_below(&random, 2) == 0) {
-            uint64_t removed = 0;
-            CHECK_EQ_U64(trp_map_remove(&map, key, &removed), truth[key] != 0);
-            CHECK_EQ_U64(removed, truth[key]);
-            truth[key] = 0;
-        } else {
-            REQUIRE_OK(trp_map_put(&map, key, value));
-            truth[key] = value;
-        }
-    }
-    size_t len = 0;
-    for (uint64_t key = 1; key < 1000; key++) {
-        const uint64_t *found = trp_map_find(&map, key);
-        CHECK_EQ_U64(found != NULL ? *found : 0, truth[key]);
-        len += truth[key] != 0 ? 1 : 0;
-    }
-    CHECK_EQ_U64(map.len, len);
-    TRP_MAP_FOREACH(entry, &map)
-    {
-        CHECK_EQ_U64(entry->value, truth[entry->key]);
-        len--;
-    }
-    CHECK_EQ_U64(len, 0);
-    trp_map_fini(&map);
-}
-
 static const check_case_t cases[] = {
     CHECK_CASE(a_name_is_interned_once_in_its_space),
     CHECK_CASE(names_have_1_to_2048_bytes_of_any_value),
@@ -203,7 +165,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_full_table_is_a_typed_error),
     CHECK_CASE(names_that_come_and_go_are_all_found),
     CHECK_CASE(interning_survives_failing_allocations),
-    CHECK_CASE(the_map_holds_what_was_put_and_not_removed),
 };
 
 CHECK_MAIN("pubsub.atoms", cases)

@@ -32,7 +32,7 @@ static troupe_err_t world_init(void)
         err = trp_directory_init(&world.directory, &world.names, 1);
     }
     for (uint8_t i = 0; i < 2 && err == TROUPE_OK; i++) {
-        err = trp_route_cache_init(&world.replicas[i], &world.directory, i);
+        trp_route_cache_init(&world.replicas[i], &world.directory, i);
     }
     return err;
 }
@@ -40,7 +40,7 @@ static troupe_err_t world_init(void)
 static void world_fini(void)
 {
     for (uint32_t i = 0; i < 2; i++) {
-        if (world.replicas[i].index != NULL) {
+        if (world.replicas[i].directory != NULL) {
             trp_subscriptions_fini(&world.replicas[i]);
             trp_route_cache_fini(&world.replicas[i]);
         }

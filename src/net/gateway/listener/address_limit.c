@@ -163,6 +163,6 @@ void trp_address_limit_fini(trp_address_limit_t *crowd)
         crowd->spare = entry->next;
         trp_free(entry);
     }
-    trp_peer_table_fini(&crowd->table);
+    trp_hash_table_fini(&crowd->table);
     (void)pthread_mutex_destroy(&crowd->mutex);
 }

@@ -49,7 +49,7 @@ static troupe_err_t conflation_reserve(trp_conflation_t **latest, trp_random_t *
 static void conflation_free_if_empty(trp_conflation_t **latest)
 {
     if (*latest != NULL && (*latest)->first == NULL) {
-        trp_peer_table_fini(&(*latest)->keys);
+        trp_hash_table_fini(&(*latest)->keys);
         trp_free(*latest);
         *latest = NULL;
     }

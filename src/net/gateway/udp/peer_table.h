@@ -1,11 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who is found by the hash of an address: one flat array with linear probing, twice as large when it is
- * three quarters full, half as large when it is an eighth full. Taking out moves the rest of a run up,
- * so that no graves are left: tables through which a flood of addresses has gone are as fast as before.
- *
- *     |   | a | b | b' |   | c |  ...      b' wanted the place of b
+/* Peers, or other objects, by a hash that the table keeps. It grows when it is three quarters full
+ * and shrinks when it is an eighth full, so a flood of addresses leaves no large table behind.
  *
  * The hash is the caller's, and must be keyed: outsiders choose the addresses.
  * Thread rule: a table belongs to its thread. */
@@ -13,49 +10,75 @@
 #ifndef TROUPE_GATEWAY_UDP_PEER_TABLE_H
 #define TROUPE_GATEWAY_UDP_PEER_TABLE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
+#include "base/hash_table.h"
 
-#include <troupe/error.h>
+#define TRP_PEER_TABLE_SHRINK_MIN 64u /* A table with no more slots than this stays as it is. */
 
 typedef struct trp_peer_slot {
-    uint64_t hash;
     void *peer; /* NULL: free. */
+    uint64_t hash;
 } trp_peer_slot_t;
 
-/* Zeroed memory is an empty table that has taken no memory yet. */
-typedef struct trp_peer_table {
-    trp_peer_slot_t *slots;
-    size_t capacity; /* A power of two, or 0. */
-    size_t len;
-} trp_peer_table_t;
+/* Zeroed memory is an empty table; trp_hash_table_fini frees it. */
+typedef trp_hash_table_t trp_peer_table_t;
 
-void trp_peer_table_fini(trp_peer_table_t *table);
+typedef struct trp_peer_query {
+    uint64_t hash;
+    bool (*is_it)(const void *peer, const void *key); /* NULL: `key` is the peer itself. */
+    const void *key;
+} trp_peer_query_t;
+
+static inline uint64_t trp_peer_slot_hash(const void *slot, const void *context)
+{
+    (void)context;
+    return ((const trp_peer_slot_t *)slot)->hash;
+}
+
+static inline bool trp_peer_slot_matches(const void *used, const void *wanted)
+{
+    const trp_peer_slot_t *slot = used;
+    const trp_peer_query_t *query = wanted;
+    return query->is_it == NULL ? slot->peer == query->key
+                                : slot->hash == query->hash && query->is_it(slot->peer, query->key);
+}
+
+static const trp_hash_kind_t trp_peer_slot_kind = {sizeof(trp_peer_slot_t), sizeof(void *),
+                                                   trp_peer_slot_hash, true};
 
 /* Makes room for one more. ENOMEM: the table is as it was. */
-troupe_err_t trp_peer_table_reserve(trp_peer_table_t *table);
+static inline troupe_err_t trp_peer_table_reserve(trp_peer_table_t *table)
+{
+    return trp_hash_table_reserve(table, &trp_peer_slot_kind, table->len + 1, NULL);
+}
+
 /* Enters a peer that isn't there; there is room. */
-void trp_peer_table_add(trp_peer_table_t *table, uint64_t hash, void *peer);
+static inline void trp_peer_table_add(trp_peer_table_t *table, uint64_t hash, void *peer)
+{
+    trp_peer_slot_t *slot = trp_hash_table_add(table, &trp_peer_slot_kind, hash);
+    *slot = (trp_peer_slot_t){peer, hash};
+}
+
 /* Takes out a peer that is there. A table that can't be made smaller stays as large as it was. */
-void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash, const void *peer);
+static inline void trp_peer_table_remove(trp_peer_table_t *table, uint64_t hash, const void *peer)
+{
+    const trp_peer_query_t query = {hash, NULL, peer};
+    void *slot =
+        trp_hash_table_probe(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
+    trp_hash_table_remove(table, &trp_peer_slot_kind, slot, NULL);
+    if (table->mask >= TRP_PEER_TABLE_SHRINK_MIN && table->len < (table->mask + 1) / 8) {
+        (void)trp_hash_table_resize(table, &trp_peer_slot_kind, 2 * table->len, NULL);
+    }
+}
 
 /* The peer with that hash of which `is_it` is true; NULL. */
-static inline void *trp_peer_table_find(const trp_peer_table_t *table, uint64_t hash,
-                                        bool (*is_it)(const void *peer, const void *key),
-                                        const void *key)
+static TRP_ALWAYS_INLINE void *trp_peer_table_find(const trp_peer_table_t *table, uint64_t hash,
+                                                   bool (*is_it)(const void *peer, const void *key),
+                                                   const void *key)
 {
-    if (table->capacity == 0) {
-        return NULL;
-    }
-    size_t mask = table->capacity - 1;
-    for (size_t at = (size_t)hash & mask; table->slots[at].peer != NULL; at = (at + 1) & mask) {
-        const trp_peer_slot_t *slot = &table->slots[at];
-        if (slot->hash == hash && is_it(slot->peer, key)) {
-            return slot->peer;
-        }
-    }
-    return NULL;
+    const trp_peer_query_t query = {hash, is_it, key};
+    const trp_peer_slot_t *slot =
+        trp_hash_table_find(table, &trp_peer_slot_kind, hash, trp_peer_slot_matches, &query);
+    return slot != NULL ? slot->peer : NULL;
 }
 
 #endif

@@ -263,7 +263,7 @@ void trp_datagram_socket_shut(trp_datagram_socket_t *udp_socket)
     udp_socket->is_full = false;
     trp_datagram_lag(udp_socket); /* It has nothing, and goes. */
     trp_datagram_socket_report(udp_socket);
-    trp_peer_table_fini(&udp_socket->peers);
+    trp_hash_table_fini(&udp_socket->peers);
     trp_list_remove(&udp_socket->entrance.link);
     if (udp_socket->events != 0) {
         trp_dispatcher_poll_remove(d, &udp_socket->poll);

@@ -10,12 +10,9 @@
 #include "actor/lifecycle/watch.h"
 #include "actor/threads/external_send.h"
 #include "base/assert.h"
-#include "base/hash.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
 #include "net/link/send/transmit.h"
-
-#define OUTBOX_CAPACITY_MIN 16u
 
 _Static_assert(TRP_WIRE_FRAME_SIZE + TRP_LINK_BATCH_SIZE + TRP_LINK_ORDINARY_SIZE_MAX +
                        TRP_WIRE_ENVELOPE_EXTRA_MAX + 2u * (TRP_LINK_TOPIC_NAME_SIZE_MAX + 40u) +
@@ -26,38 +23,15 @@ _Static_assert(TRP_DISPATCHERS_MAX <= 64u * TRP_LINK_MASK_WORDS, "a bit for each
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
-static trp_outbox_slot_t *outbox_slot(const trp_outbox_t *outbox, uint64_t uid)
+static trp_out_t *outbox_look_up(const trp_outbox_t *outbox, uint64_t uid)
 {
-    uint32_t at = (uint32_t)trp_hash_u64(uid) & (outbox->capacity - 1);
-    while (outbox->slots[at].uid != 0 && outbox->slots[at].uid != uid) {
-        at = (at + 1) & (outbox->capacity - 1);
-    }
-    return &outbox->slots[at];
-}
-
-static troupe_err_t outbox_grow(trp_outbox_t *outbox)
-{
-    uint32_t capacity = outbox->capacity == 0 ? OUTBOX_CAPACITY_MIN : outbox->capacity * 2;
-    trp_outbox_slot_t *slots = trp_calloc(capacity, sizeof(*slots));
-    if (slots == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    trp_outbox_slot_t *old = outbox->slots;
-    uint32_t old_capacity = outbox->capacity;
-    outbox->slots = slots;
-    outbox->capacity = capacity;
-    for (uint32_t i = 0; i < old_capacity; i++) {
-        if (old[i].uid != 0) {
-            *outbox_slot(outbox, old[i].uid) = old[i];
-        }
-    }
-    trp_free(old);
-    return TROUPE_OK;
+    const uint64_t *out = trp_map_find(&outbox->outs, uid);
+    return out != NULL ? (trp_out_t *)(uintptr_t)*out : NULL;
 }
 
 static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
 {
-    if (outbox->len * 2 >= outbox->capacity && outbox_grow(outbox) != TROUPE_OK) {
+    if (trp_map_reserve(&outbox->outs) != TROUPE_OK) {
         return NULL;
     }
     trp_out_t *out = trp_calloc(1, sizeof(*out));
@@ -70,8 +44,7 @@ static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
     for (uint32_t wait = 0; wait < TRP_PARK_LEN; wait++) {
         trp_parking_init(&out->parking[wait]);
     }
-    *outbox_slot(outbox, out->uid) = (trp_outbox_slot_t){out->uid, out};
-    outbox->len++;
+    (void)trp_map_put(&outbox->outs, out->uid, (uintptr_t)out); /* Space is reserved. */
     /* Release: pairs with the acquire in loop.c. */
     atomic_store_explicit(&peer->outs[outbox->index], out, memory_order_release);
     return out;
@@ -79,7 +52,7 @@ static trp_out_t *outbox_add(trp_outbox_t *outbox, trp_peer_t *peer)
 
 trp_out_t *trp_outbox_find_slow(trp_outbox_t *outbox, uint64_t uid, troupe_drop_t *ret_reason)
 {
-    trp_out_t *out = outbox->capacity > 0 ? outbox_slot(outbox, uid)->out : NULL;
+    trp_out_t *out = outbox_look_up(outbox, uid);
     if (out == NULL) {
         trp_link_peer_table_t *registry = &outbox->link->registry;
         trp_peer_t *peer = uid != 0 ? trp_link_peer_table_find(registry, uid) : NULL;
@@ -244,8 +217,8 @@ static void outbox_on_release(trp_dispatcher_t *d, void *payload, size_t size)
     outbox_release_t release;
     memcpy(&release, payload, sizeof(release));
     trp_outbox_t *outbox = trp_outbox_of(d);
-    if (outbox != NULL && outbox->capacity > 0) {
-        trp_out_t *out = outbox_slot(outbox, release.uid)->out;
+    if (outbox != NULL) {
+        trp_out_t *out = outbox_look_up(outbox, release.uid);
         if (out != NULL) {
             trp_parking_release(d, &out->parking[release.wait]);
         }
@@ -279,7 +252,7 @@ void trp_outbox_on_reset(trp_dispatcher_t *d, void *payload, size_t size)
     TRP_ASSERT(size == sizeof(uid));
     memcpy(&uid, payload, sizeof(uid));
     trp_outbox_t *outbox = trp_outbox_of(d);
-    trp_out_t *out = outbox != NULL && outbox->capacity > 0 ? outbox_slot(outbox, uid)->out : NULL;
+    trp_out_t *out = outbox != NULL ? outbox_look_up(outbox, uid) : NULL;
     if (out != NULL) { /* Else nothing was sent from here. */
         outbox_end_frame(outbox, out);
         trp_watch_again(d, uid);
@@ -435,12 +408,11 @@ bool trp_outbox_meet_again(trp_outbox_t *outbox, trp_out_t *out)
 
 void trp_outbox_fini(trp_outbox_t *outbox)
 {
-    for (uint32_t i = 0; i < outbox->capacity; i++) {
-        if (outbox->slots[i].uid != 0) {
-            outbox_drop_out(outbox, outbox->slots[i].out);
-        }
+    TRP_MAP_FOREACH(entry, &outbox->outs)
+    {
+        outbox_drop_out(outbox, (trp_out_t *)(uintptr_t)entry->value);
     }
-    trp_free(outbox->slots);
+    trp_map_fini(&outbox->outs);
 }
 
 void trp_outbox_detach(void *context, trp_dispatcher_t *d)

@@ -15,6 +15,7 @@
 #define TROUPE_LINK_SEND_OUTBOX_H
 
 #include "actor/scheduler/dispatcher.h"
+#include "base/map.h"
 #include "net/link/receive/reorder.h"
 #include "net/link/state.h"
 
@@ -35,11 +36,6 @@ struct trp_out {
     uint32_t *names[TRP_LINK_NAMES_MAX / TRP_OUTBOX_NAME_PAGE]; /* Generations defined, by id. */
 };
 
-typedef struct trp_outbox_slot {
-    uint64_t uid; /* 0: free. */
-    trp_out_t *out;
-} trp_outbox_slot_t;
-
 typedef struct trp_outbox {
     trp_link_t *link;
     trp_dispatcher_t *d; /* NULL: it is an external outbox's. */
@@ -48,9 +44,7 @@ typedef struct trp_outbox {
     uint32_t index;  /* The dispatcher's, or one behind these. */
     trp_out_t *last; /* The one used last. */
     trp_out_t *dirty;
-    trp_outbox_slot_t *slots; /* Open addressing, a power of two, at most half full. */
-    uint32_t capacity;
-    uint32_t len;
+    trp_map_t outs;      /* Uid -> trp_out_t. */
     trp_reorder_t holds; /* Mail that waits behind bulk bodies. */
 } trp_outbox_t;
 

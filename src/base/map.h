@@ -6,31 +6,44 @@
  *
  * Thread rule: a map belongs to its thread. */
 
-#ifndef TROUPE_PUBSUB_MAP_H
-#define TROUPE_PUBSUB_MAP_H
+#ifndef TROUPE_BASE_MAP_H
+#define TROUPE_BASE_MAP_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
-
-#include <troupe/error.h>
+#include "base/hash.h"
+#include "base/hash_table.h"
 
 typedef struct trp_map_entry {
     uint64_t key; /* 0: empty. */
     uint64_t value;
 } trp_map_entry_t;
 
-typedef struct trp_map {
-    trp_map_entry_t *entries; /* NULL while the map was never written to. */
-    size_t mask;
-    size_t len;
-} trp_map_t;
+/* Zeroed memory is an empty map. */
+typedef trp_hash_table_t trp_map_t;
+
+static inline uint64_t trp_map_hash(const void *entry, const void *context)
+{
+    (void)context;
+    return trp_hash_u64(((const trp_map_entry_t *)entry)->key);
+}
+
+static inline bool trp_map_matches(const void *entry, const void *key)
+{
+    return ((const trp_map_entry_t *)entry)->key == *(const uint64_t *)key;
+}
+
+static const trp_hash_kind_t trp_map_kind = {sizeof(trp_map_entry_t), sizeof(uint64_t),
+                                             trp_map_hash, false};
 
 void trp_map_init(trp_map_t *map);
 void trp_map_fini(trp_map_t *map);
 
 /* Where the key's value lies, or NULL. Valid until the map is written to. */
-uint64_t *trp_map_find(const trp_map_t *map, uint64_t key);
+static inline uint64_t *trp_map_find(const trp_map_t *map, uint64_t key)
+{
+    trp_map_entry_t *entry =
+        trp_hash_table_find(map, &trp_map_kind, trp_hash_u64(key), trp_map_matches, &key);
+    return entry != NULL ? &entry->value : NULL;
+}
 
 /* Enters or replaces. TROUPE_ENOMEM, only when the key is new. */
 troupe_err_t trp_map_put(trp_map_t *map, uint64_t key, uint64_t value);
@@ -43,7 +56,7 @@ bool trp_map_remove(trp_map_t *map, uint64_t key, uint64_t *ret_value);
 
 /* Walks over the entries in no order; the body must not write to the map. */
 #define TRP_MAP_FOREACH(entry, map)                                                                \
-    for (trp_map_entry_t *entry = (map)->entries,                                                  \
+    for (trp_map_entry_t *entry = (map)->slots,                                                    \
                          *entry##_end = entry != NULL ? entry + (map)->mask + 1 : NULL;            \
          entry != entry##_end; entry++)                                                            \
         if (entry->key != 0)

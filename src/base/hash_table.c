@@ -1,0 +1,47 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Growing and shrinking open-addressed tables. */
+
+#include "base/hash_table.h"
+
+#include "base/memory.h"
+
+#define HASH_TABLE_LEN_MIN 8u /* A table that allocates has space for so many entries. */
+
+void trp_hash_table_fini(trp_hash_table_t *table)
+{
+    trp_free(table->slots);
+    *table = (trp_hash_table_t){0};
+}
+
+size_t trp_hash_table_slots_for(const trp_hash_kind_t *kind, size_t len)
+{
+    size_t capacity = 2;
+    while (trp_hash_table_len_max(kind, capacity) < len) {
+        capacity *= 2;
+    }
+    return capacity;
+}
+
+troupe_err_t trp_hash_table_resize(trp_hash_table_t *table, const trp_hash_kind_t *kind, size_t len,
+                                   const void *context)
+{
+    TRP_ASSERT(len >= table->len);
+    const size_t capacity =
+        trp_hash_table_slots_for(kind, len > HASH_TABLE_LEN_MIN ? len : HASH_TABLE_LEN_MIN);
+    trp_hash_table_t other = {trp_calloc(capacity, kind->slot_size), capacity - 1, 0};
+    if (other.slots == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (size_t at = 0; other.len < table->len; at++) {
+        const void *slot = trp_hash_table_at(table, kind, at);
+        if (trp_hash_table_is_used(kind, slot)) {
+            memcpy(trp_hash_table_add(&other, kind, kind->hash(slot, context)), slot,
+                   kind->slot_size);
+        }
+    }
+    trp_free(table->slots);
+    *table = other;
+    return TROUPE_OK;
+}
