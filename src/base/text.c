@@ -163,3 +163,163 @@ bool trp_text_is_utf8(const void *data, size_t size)
     }
     return true;
 }
+
+/* ---- percent-encoding ------------------------------------------------------------------------ */
+
+/* What stands for itself. Not among them: / * > # % ? and quotes of any meaning in a shell path. */
+static bool text_percent_is_plain(uint8_t byte)
+{
+    if ((byte >= '0' && byte <= '9') || (byte >= 'a' && byte <= 'z') ||
+        (byte >= 'A' && byte <= 'Z')) {
+        return true;
+    }
+    return byte != 0 && strchr("-._~!$&'()+,;=:@", byte) != NULL;
+}
+
+troupe_err_t trp_text_percent_encode(const void *data, size_t size, char *out, size_t capacity,
+                                     size_t *ret_size)
+{
+    TRP_ASSERT(data != NULL || size == 0);
+    const uint8_t *bytes = data;
+    size_t used = 0;
+    for (size_t i = 0; i < size; i++) {
+        bool plain = text_percent_is_plain(bytes[i]);
+        if (used + (plain ? 1 : 3) >= capacity) {
+            return TROUPE_ETOOBIG;
+        }
+        if (plain) {
+            out[used++] = (char)bytes[i];
+            continue;
+        }
+        out[used++] = '%';
+        out[used++] = text_hex_digit(bytes[i] >> 4);
+        out[used++] = text_hex_digit(bytes[i]);
+    }
+    if (used >= capacity) {
+        return TROUPE_ETOOBIG;
+    }
+    out[used] = '\0';
+    *ret_size = used;
+    return TROUPE_OK;
+}
+
+/* The value of a digit; 16 when it is none. */
+static unsigned text_percent_digit(char c)
+{
+    if (c >= '0' && c <= '9') {
+        return (unsigned)(c - '0');
+    }
+    if (c >= 'a' && c <= 'f') {
+        return (unsigned)(c - 'a') + 10;
+    }
+    return c >= 'A' && c <= 'F' ? (unsigned)(c - 'A') + 10 : 16;
+}
+
+/* Reads one byte of the meaning; returns how many bytes of text it took, 0 when they are wrong. */
+static size_t text_percent_read(const char *text, size_t size, uint8_t *ret_byte)
+{
+    if (text[0] != '%') {
+        *ret_byte = (uint8_t)text[0];
+        return 1;
+    }
+    if (size < 3) {
+        return 0;
+    }
+    unsigned high = text_percent_digit(text[1]);
+    unsigned low = text_percent_digit(text[2]);
+    if (high > 15 || low > 15) {
+        return 0;
+    }
+    *ret_byte = (uint8_t)(high << 4 | low);
+    return 3;
+}
+
+troupe_err_t trp_text_percent_decode(const char *text, size_t size, void *out, size_t capacity,
+                                     size_t *ret_size)
+{
+    TRP_ASSERT(text != NULL || size == 0);
+    uint8_t *bytes = out;
+    size_t used = 0;
+    for (size_t i = 0; i < size;) {
+        uint8_t byte = 0;
+        size_t taken = text_percent_read(text + i, size - i, &byte);
+        if (taken == 0) {
+            return TROUPE_EINVAL;
+        }
+        if (used >= capacity) {
+            return TROUPE_ETOOBIG;
+        }
+        bytes[used++] = byte;
+        i += taken;
+    }
+    *ret_size = used;
+    return TROUPE_OK;
+}
+
+/* ---- edit distance, for "did you mean" ------------------------------------------------------- */
+
+#define TEXT_DISTANCE_ROW (TRP_TEXT_DISTANCE_SIZE_MAX + 1)
+
+/* The table of distances between beginnings of `a` and `b`, of which three rows are kept: that of the
+ * letter before the last, of the last letter and of the present letter of `a`. */
+typedef struct text_distance {
+    const char *a;
+    const char *b;
+    size_t b_size;
+    size_t rows[3][TEXT_DISTANCE_ROW];
+} text_distance_t;
+
+static size_t text_distance_min(size_t x, size_t y)
+{
+    return x < y ? x : y;
+}
+
+/* Distance of the first i letters of a and the first j of b, both at least 1. */
+static size_t text_distance_cell(const text_distance_t *d, size_t i, size_t j)
+{
+    const size_t *row = d->rows[i % 3];
+    const size_t *above = d->rows[(i - 1) % 3];
+    size_t best = above[j - 1] + (d->a[i - 1] != d->b[j - 1]);
+    best = text_distance_min(best, above[j] + 1);
+    best = text_distance_min(best, row[j - 1] + 1);
+    if (i > 1 && j > 1 && d->a[i - 1] == d->b[j - 2] && d->a[i - 2] == d->b[j - 1]) {
+        best = text_distance_min(best, d->rows[(i - 2) % 3][j - 2] + 1);
+    }
+    return best;
+}
+
+size_t trp_text_distance(const char *a, const char *b)
+{
+    TRP_ASSERT(a != NULL && b != NULL);
+    size_t a_size = strnlen(a, TEXT_DISTANCE_ROW);
+    text_distance_t d = {a, b, strnlen(b, TEXT_DISTANCE_ROW), {{0}}};
+    if (a_size >= TEXT_DISTANCE_ROW || d.b_size >= TEXT_DISTANCE_ROW) {
+        return SIZE_MAX;
+    }
+    for (size_t j = 0; j <= d.b_size; j++) {
+        d.rows[0][j] = j;
+    }
+    for (size_t i = 1; i <= a_size; i++) {
+        d.rows[i % 3][0] = i;
+        for (size_t j = 1; j <= d.b_size; j++) {
+            d.rows[i % 3][j] = text_distance_cell(&d, i, j);
+        }
+    }
+    return d.rows[a_size % 3][d.b_size];
+}
+
+const char *trp_text_suggest(const char *word, const char *const *candidates, size_t len)
+{
+    TRP_ASSERT(word != NULL);
+    /* A third of the letters may be wrong: more is another word. */
+    size_t nearest = (strlen(word) + 2) / 3;
+    const char *best = NULL;
+    for (size_t i = 0; i < len; i++) {
+        size_t distance = trp_text_distance(word, candidates[i]);
+        if (distance < nearest || (distance == nearest && best == NULL)) {
+            nearest = distance;
+            best = candidates[i];
+        }
+    }
+    return best;
+}

@@ -12,29 +12,228 @@
 
 #include "contract/compare.h"
 
+#include <inttypes.h>
+#include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 
+#include "base/hash.h"
+#include "base/memory.h"
+#include "base/text.h"
 #include "contract/value.h"
+
+#define COMPARE_PAIRS_MAX 65536u
+#define COMPARE_PAIRS_MIN 32u
+#define COMPARE_TEXT_SIZE 256u
+
+/* "bank.account, field 3 balance", or the owner alone. */
+typedef struct compare_place {
+    const char *owner;
+    const char *kind; /* "field"; NULL: the owner itself is meant. */
+    uint32_t number;
+    const char *name;
+} compare_place_t;
+
+TRP_PRINTF(4, 5)
+static void compare_say(trp_comparison_t *comparison, troupe_change_t change,
+                        const compare_place_t *place, const char *format, ...)
+{
+    char where[COMPARE_TEXT_SIZE];
+    char text[COMPARE_TEXT_SIZE];
+    bool is_more = change == TROUPE_CHANGE_BREAKING && comparison->change != change;
+    comparison->change = change > comparison->change ? change : comparison->change;
+    if (comparison->on_change == NULL || (comparison->is_brief && !is_more)) {
+        return;
+    }
+    if (place->kind != NULL) {
+        (void)trp_text_format(where, sizeof(where), "%s, %s %" PRIu32 " %s", place->owner,
+                              place->kind, place->number, place->name);
+    } else {
+        (void)trp_text_copy(where, sizeof(where), place->owner);
+    }
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    comparison->on_change(comparison->context, change, where, text);
+}
+
+/* A limit of `what`; 0: there was, or is, none. */
+static void compare_limit(trp_comparison_t *comparison, const compare_place_t *place,
+                          const char *what, uint32_t before, uint32_t after)
+{
+    if (before == after) {
+        return;
+    }
+    if (before == 0 || (after != 0 && after < before)) {
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
+                    "may have only %" PRIu32 " %s, and old peers send more", after, what);
+    } else if (after == 0) {
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "may have any number of %s; old peers refuse more than %" PRIu32, what, before);
+    } else {
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "may have %" PRIu32 " %s; old peers refuse more than %" PRIu32, after, what,
+                    before);
+    }
+}
+
+/* Whether the number was among those that must not come back. */
+static void compare_reserved(trp_comparison_t *comparison, const compare_place_t *place,
+                             const uint16_t *reserved, uint32_t len)
+{
+    uint32_t low = 0;
+    uint32_t high = len;
+    while (low < high) {
+        uint32_t middle = low + (high - low) / 2;
+        low = reserved[middle] < place->number ? middle + 1 : low;
+        high = reserved[middle] < place->number ? high : middle;
+    }
+    if (low < len && reserved[low] == place->number) {
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
+                    "has a number that was reserved: old peers may mean something else");
+    }
+}
+
+/* ---- pairs ----------------------------------------------------------------------------------- */
+
+static uint64_t compare_pair_hash(const void *slot, const void *context)
+{
+    const trp_compare_pair_t *pair = slot;
+    (void)context;
+    return trp_hash_u64((uintptr_t)pair->before ^ trp_hash_u64((uintptr_t)pair->after));
+}
+
+static bool compare_pair_matches(const void *slot, const void *key)
+{
+    const trp_compare_pair_t *a = slot;
+    const trp_compare_pair_t *b = key;
+    return a->before == b->before && a->after == b->after;
+}
+
+static const trp_hash_kind_t compare_kind = {sizeof(trp_compare_pair_t), sizeof(void *),
+                                             compare_pair_hash, false};
+
+/* Room for twice as many pairs. */
+static bool compare_grow(trp_comparison_t *comparison)
+{
+    size_t before = comparison->pair_capacity;
+    size_t capacity = before > 0 ? 2 * before : COMPARE_PAIRS_MIN;
+    if (capacity > COMPARE_PAIRS_MAX) {
+        comparison->err = TROUPE_EFULL;
+        return false;
+    }
+    trp_compare_pair_t *pairs = trp_realloc(comparison->pairs, capacity * sizeof(*pairs));
+    comparison->pairs = pairs != NULL ? pairs : comparison->pairs;
+    if (pairs == NULL ||
+        trp_hash_table_reserve(&comparison->seen, &compare_kind, capacity, NULL) != TROUPE_OK) {
+        comparison->err = TROUPE_ENOMEM;
+        return false;
+    }
+    comparison->pair_capacity = capacity;
+    return true;
+}
+
+static void compare_add(trp_comparison_t *comparison, trp_compare_pair_t pair)
+{
+    if (comparison->pair_len == comparison->pair_capacity && !compare_grow(comparison)) {
+        return;
+    }
+    const uint64_t hash = compare_pair_hash(&pair, NULL);
+    if (trp_hash_table_find(&comparison->seen, &compare_kind, hash, compare_pair_matches, &pair) ==
+        NULL) {
+        *(trp_compare_pair_t *)trp_hash_table_add(&comparison->seen, &compare_kind, hash) = pair;
+        comparison->pairs[comparison->pair_len++] = pair;
+    }
+}
+
+/* Each contract counts its own revisions: of a type that has moved into another one they say nothing. */
+static bool compare_is_reversed(const char *before, uint32_t before_revision, const char *after,
+                                uint32_t after_revision)
+{
+    return after_revision < before_revision &&
+           strncmp(before, after, strcspn(before, ".") + 1) == 0;
+}
+
+/* Two messages, or enums, are to be compared, if that isn't done yet; the other way round if their revisions say so. */
+static void compare_queue_layouts(trp_comparison_t *comparison, const troupe_layout_t *before,
+                                  const troupe_layout_t *after)
+{
+    const bool is_reversed =
+        compare_is_reversed(before->name, before->revision, after->name, after->revision);
+    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, false}
+                                        : (trp_compare_pair_t){before, after, false});
+}
+
+static void compare_queue_enums(trp_comparison_t *comparison, const troupe_layout_enum_t *before,
+                                const troupe_layout_enum_t *after)
+{
+    const bool is_reversed =
+        compare_is_reversed(before->name, before->revision, after->name, after->revision);
+    compare_add(comparison, is_reversed ? (trp_compare_pair_t){after, before, true}
+                                        : (trp_compare_pair_t){before, after, true});
+}
+
+/* Frees what the comparison took; its result stays. */
+static void compare_end(trp_comparison_t *comparison)
+{
+    trp_free(comparison->pairs);
+    trp_hash_table_fini(&comparison->seen);
+}
+
+/* ---- types ----------------------------------------------------------------------------------- */
+
+/* Whether each value of the one kind is one of the other, written alike. */
+static bool compare_widens(troupe_value_t before, troupe_value_t after)
+{
+    const trp_value_kind_t *was = &trp_value_kinds[before];
+    const trp_value_kind_t *is = &trp_value_kinds[after];
+    bool are_integers = (trp_value_is_signed(before) || trp_value_is_unsigned(before)) &&
+                        (trp_value_is_signed(after) || trp_value_is_unsigned(after));
+    return (are_integers && was->min >= is->min && was->max <= is->max) ||
+           (before == TROUPE_VALUE_F32 && after == TROUPE_VALUE_F64);
+}
+
+static void compare_type(trp_comparison_t *comparison, const compare_place_t *place,
+                         const troupe_layout_type_t *before, const troupe_layout_type_t *after)
+{
+    const char *was = trp_value_kinds[before->value].name;
+    const char *is = trp_value_kinds[after->value].name;
+    if (before->value != after->value) {
+        bool widens = compare_widens(before->value, after->value);
+        compare_say(comparison, widens ? TROUPE_CHANGE_COMPATIBLE : TROUPE_CHANGE_BREAKING, place,
+                    widens ? "%s became %s; old peers refuse what they can't hold" : "%s became %s",
+                    was, is);
+        return;
+    }
+    if (before->value == TROUPE_VALUE_TEXT || before->value == TROUPE_VALUE_BYTES) {
+        compare_limit(comparison, place, "bytes", before->size_max, after->size_max);
+    } else if (before->value == TROUPE_VALUE_ENUM) {
+        compare_queue_enums(comparison, before->choices, after->choices);
+    } else if (before->value == TROUPE_VALUE_MESSAGE) {
+        compare_queue_layouts(comparison, before->message, after->message);
+    }
+}
 
 /* ---- fields ---------------------------------------------------------------------------------- */
 
 /* A field that one version alone has. Whoever does not have it writes none. */
-static void compare_only(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_only(trp_comparison_t *comparison, const compare_place_t *place,
                          const troupe_layout_field_t *field, bool is_new)
 {
     bool is_needed = field->form == TROUPE_FORM_PLAIN && !field->has_default;
     if (is_needed) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                        is_new ? "is new and must be there, which old peers don't know"
-                               : "is gone, and old peers need it");
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
+                    is_new ? "is new and must be there, which old peers don't know"
+                           : "is gone, and old peers need it");
     } else {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        is_new ? "is new; old peers pass it over"
-                               : "is gone; its number should be reserved");
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    is_new ? "is new; old peers pass it over"
+                           : "is gone; its number should be reserved");
     }
 }
 
-static void compare_form(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_form(trp_comparison_t *comparison, const compare_place_t *place,
                          const troupe_layout_field_t *before, const troupe_layout_field_t *after)
 {
     static const char *const names[] = {"none", "a value", "an optional", "a list", "a map"};
@@ -42,45 +241,45 @@ static void compare_form(trp_comparison_t *comparison, const trp_compare_place_t
     bool is_needed = after->form == TROUPE_FORM_PLAIN && !after->has_default;
     bool is_many = before->form >= TROUPE_FORM_LIST || after->form >= TROUPE_FORM_LIST;
     if (before->form != after->form && is_many) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s",
-                        names[before->form], names[after->form]);
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s became %s", names[before->form],
+                    names[after->form]);
         return;
     }
     /* A plain field is always written, with or without a default: only optional ones can be missing. */
     if (was_needed && after->form == TROUPE_FORM_OPTIONAL) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                        "became optional, and old peers need it");
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
+                    "became optional, and old peers need it");
     } else if (is_needed && before->form == TROUPE_FORM_OPTIONAL) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
-                        "was optional and must be there, which old peers don't know");
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
+                    "was optional and must be there, which old peers don't know");
     } else if (before->form != after->form || before->has_default != after->has_default) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "became %s",
-                        is_needed            ? "needed"
-                        : after->has_default ? "a value with a default"
-                                             : "optional");
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "became %s",
+                    is_needed            ? "needed"
+                    : after->has_default ? "a value with a default"
+                                         : "optional");
     }
     if (before->form >= TROUPE_FORM_LIST) {
-        trp_compare_limit(comparison, place, "elements", before->len_max, after->len_max);
+        compare_limit(comparison, place, "elements", before->len_max, after->len_max);
     }
 }
 
-static void compare_name(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_name(trp_comparison_t *comparison, const compare_place_t *place,
                          const char *before)
 {
     if (strcmp(before, place->name) != 0) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        "was called %s; JSON of old peers is not understood", before);
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "was called %s; JSON of old peers is not understood", before);
     }
 }
 
-static void compare_field(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_field(trp_comparison_t *comparison, const compare_place_t *place,
                           const troupe_layout_field_t *before, const troupe_layout_field_t *after)
 {
     compare_name(comparison, place, before->name);
     compare_form(comparison, place, before, after);
-    trp_compare_type(comparison, place, &before->type, &after->type);
+    compare_type(comparison, place, &before->type, &after->type);
     if (before->key != NULL && after->key != NULL) {
-        trp_compare_type(comparison, place, before->key, after->key);
+        compare_type(comparison, place, before->key, after->key);
     }
 }
 
@@ -95,23 +294,23 @@ static void compare_layouts(trp_comparison_t *comparison, const troupe_layout_t 
         bool has_old = was != NULL && (is == NULL || was->number <= is->number);
         bool has_new = is != NULL && (was == NULL || is->number <= was->number);
         const troupe_layout_field_t *shown = has_new ? is : was;
-        trp_compare_place_t place = {after->name, "field", shown->number, shown->name};
+        compare_place_t place = {after->name, "field", shown->number, shown->name};
         if (has_old && has_new) {
             compare_field(comparison, &place, was, is);
         } else {
             compare_only(comparison, &place, shown, has_new);
         }
         if (has_new && !has_old) {
-            trp_compare_reserved(comparison, &place, before->reserved, before->reserved_len);
+            compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         }
         old += has_old ? 1 : 0;
         new += has_new ? 1 : 0;
     }
-    trp_compare_place_t place = {after->name, NULL, 0, NULL};
-    trp_compare_limit(comparison, &place, "packed bytes", before->size_max, after->size_max);
+    compare_place_t place = {after->name, NULL, 0, NULL};
+    compare_limit(comparison, &place, "packed bytes", before->size_max, after->size_max);
     if (before->error_number != after->error_number) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u",
-                        before->error_number, after->error_number);
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, &place, "error %u became error %u",
+                    before->error_number, after->error_number);
     }
 }
 
@@ -121,16 +320,15 @@ static void compare_choice(trp_comparison_t *comparison, const troupe_layout_enu
                            const troupe_layout_choice_t *was, const troupe_layout_choice_t *is)
 {
     const troupe_layout_choice_t *shown = is != NULL ? is : was;
-    trp_compare_place_t place = {after->name, "value", shown->number, shown->name};
+    compare_place_t place = {after->name, "value", shown->number, shown->name};
     if (was == NULL) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                        "is new; old peers read it as none");
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                    "is new; old peers read it as none");
     } else if (is == NULL) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
-                        "is gone, and old peers send it");
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, &place, "is gone, and old peers send it");
     } else if (strcmp(was->name, is->name) != 0) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                        "was called %s; JSON of old peers is not understood", was->name);
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                    "was called %s; JSON of old peers is not understood", was->name);
     }
 }
 
@@ -143,10 +341,10 @@ static void compare_enums(trp_comparison_t *comparison, const troupe_layout_enum
     }
     for (uint32_t i = 0; i < after->choice_len; i++) {
         const troupe_layout_choice_t *is = &after->choices[i];
-        trp_compare_place_t place = {after->name, "value", is->number, is->name};
+        compare_place_t place = {after->name, "value", is->number, is->name};
         if (trp_enum_find(before, is->number) == NULL) {
             compare_choice(comparison, after, NULL, is);
-            trp_compare_reserved(comparison, &place, before->reserved, before->reserved_len);
+            compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         }
     }
 }
@@ -161,15 +359,15 @@ static const char *compare_flow(const troupe_method_t *method)
 }
 
 /* What a method takes or gives, either of which may be nothing. */
-static void compare_body(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_body(trp_comparison_t *comparison, const compare_place_t *place,
                          const char *what, const troupe_layout_t *before,
                          const troupe_layout_t *after)
 {
     if (before != NULL && after != NULL) {
-        trp_compare_layouts(comparison, before, after);
+        compare_queue_layouts(comparison, before, after);
     } else if (before != after) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s",
-                        before == NULL ? "has a new" : "has no more", what);
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "%s %s",
+                    before == NULL ? "has a new" : "has no more", what);
     }
 }
 
@@ -183,28 +381,28 @@ static const troupe_layout_t *compare_find_error(const troupe_method_t *method, 
     return NULL;
 }
 
-static void compare_errors(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_errors(trp_comparison_t *comparison, const compare_place_t *place,
                            const troupe_method_t *before, const troupe_method_t *after)
 {
     for (uint32_t i = 0; i < after->error_len; i++) {
         const troupe_layout_t *error = after->errors[i];
         const troupe_layout_t *was = compare_find_error(before, error->error_number);
         if (was != NULL) {
-            trp_compare_layouts(comparison, was, error);
+            compare_queue_layouts(comparison, was, error);
         } else {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                            "raises %s; old callers see a failure without its data", error->name);
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                        "raises %s; old callers see a failure without its data", error->name);
         }
     }
     for (uint32_t i = 0; i < before->error_len; i++) {
         if (compare_find_error(after, before->errors[i]->error_number) == NULL) {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
-                            before->errors[i]->name);
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
+                        before->errors[i]->name);
         }
     }
 }
 
-static void compare_method(trp_comparison_t *comparison, const trp_compare_place_t *place,
+static void compare_method(trp_comparison_t *comparison, const compare_place_t *place,
                            const troupe_method_t *before, const troupe_method_t *after)
 {
     const uint32_t flow = TROUPE_METHOD_ONEWAY | TROUPE_METHOD_STREAM;
@@ -212,23 +410,23 @@ static void compare_method(trp_comparison_t *comparison, const trp_compare_place
     const char *is = after->permission != NULL ? after->permission : "none";
     compare_name(comparison, place, before->name);
     if ((before->flags & flow) != (after->flags & flow)) {
-        trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s",
-                        compare_flow(before), compare_flow(after));
+        compare_say(comparison, TROUPE_CHANGE_BREAKING, place, "was %s and is %s",
+                    compare_flow(before), compare_flow(after));
     }
     if ((before->flags & TROUPE_METHOD_IDEMPOTENT) != (after->flags & TROUPE_METHOD_IDEMPOTENT)) {
         bool is_idempotent = (after->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        "%s; calls between old and new are not repeated",
-                        is_idempotent ? "became idempotent" : "is idempotent no more");
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "%s; calls between old and new are not repeated",
+                    is_idempotent ? "became idempotent" : "is idempotent no more");
     }
     if (before->deadline_ms != after->deadline_ms) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        "had a deadline of %u ms, and has %u ms", before->deadline_ms,
-                        after->deadline_ms);
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "had a deadline of %u ms, and has %u ms", before->deadline_ms,
+                    after->deadline_ms);
     }
     if (strcmp(was, is) != 0) {
-        trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
-                        "needed the permission %s, and needs %s", was, is);
+        compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place,
+                    "needed the permission %s, and needs %s", was, is);
     }
     compare_body(comparison, place, "request", before->request, after->request);
     compare_body(comparison, place, "reply", before->reply, after->reply);
@@ -246,16 +444,16 @@ static void compare_services(trp_comparison_t *comparison, const troupe_service_
         bool has_old = was != NULL && (is == NULL || was->number <= is->number);
         bool has_new = is != NULL && (was == NULL || is->number <= was->number);
         const troupe_method_t *shown = has_new ? is : was;
-        trp_compare_place_t place = {after->name, "method", shown->number, shown->name};
+        compare_place_t place = {after->name, "method", shown->number, shown->name};
         if (has_old && has_new) {
             compare_method(comparison, &place, was, is);
         } else if (has_new) {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                            "is new; old servants don't know it");
-            trp_compare_reserved(comparison, &place, before->reserved, before->reserved_len);
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                        "is new; old servants don't know it");
+            compare_reserved(comparison, &place, before->reserved, before->reserved_len);
         } else {
-            trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
-                            "is gone, and old callers call it; reserve its number");
+            compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
+                        "is gone, and old callers call it; reserve its number");
         }
         old += has_old ? 1 : 0;
         new += has_new ? 1 : 0;
@@ -294,20 +492,20 @@ static void compare_all_services(trp_comparison_t *comparison, const troupe_cont
     for (uint32_t i = 0; i < before->service_len; i++) {
         const troupe_service_t *was = before->services[i];
         const troupe_service_t *is = compare_find_service(after, was->name);
-        trp_compare_place_t place = {was->name, NULL, 0, NULL};
+        compare_place_t place = {was->name, NULL, 0, NULL};
         if (is != NULL && is->revision < was->revision) {
             compare_services(comparison, is, was);
         } else if (is != NULL) {
             compare_services(comparison, was, is);
         } else {
-            trp_compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
-                            "is gone, and old callers call it");
+            compare_say(comparison, TROUPE_CHANGE_BREAKING, &place,
+                        "is gone, and old callers call it");
         }
     }
     for (uint32_t i = 0; i < after->service_len; i++) {
-        trp_compare_place_t place = {after->services[i]->name, NULL, 0, NULL};
+        compare_place_t place = {after->services[i]->name, NULL, 0, NULL};
         if (compare_find_service(before, place.owner) == NULL) {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
         }
     }
 }
@@ -318,18 +516,18 @@ static void compare_all_messages(trp_comparison_t *comparison, const troupe_cont
     for (uint32_t i = 0; i < before->message_len; i++) {
         const troupe_layout_t *was = before->messages[i];
         const troupe_layout_t *is = compare_find_message(after, was->name);
-        trp_compare_place_t place = {was->name, NULL, 0, NULL};
+        compare_place_t place = {was->name, NULL, 0, NULL};
         if (is != NULL) {
-            trp_compare_layouts(comparison, was, is);
+            compare_queue_layouts(comparison, was, is);
         } else {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
-                            "is gone; where old peers send it by itself nobody reads it");
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place,
+                        "is gone; where old peers send it by itself nobody reads it");
         }
     }
     for (uint32_t i = 0; i < after->message_len; i++) {
-        trp_compare_place_t place = {after->messages[i]->name, NULL, 0, NULL};
+        compare_place_t place = {after->messages[i]->name, NULL, 0, NULL};
         if (compare_find_message(before, place.owner) == NULL) {
-            trp_compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
+            compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, &place, "is new");
         }
     }
 }
@@ -350,7 +548,7 @@ troupe_err_t trp_compare_run(trp_comparison_t *comparison, const troupe_contract
             compare_layouts(comparison, pair.before, pair.after);
         }
     }
-    trp_compare_end(comparison);
+    compare_end(comparison);
     if (comparison->err == TROUPE_OK) {
         *ret_change = comparison->change;
     }

@@ -3,13 +3,15 @@
 
 #include "contract/compatible.h"
 
+#include <string.h>
+
 #include <troupe/contract.h>
 
 #include "base/assert.h"
 #include "base/text.h"
 #include "contract/compare.h"
 #include "contract/error_path.h"
-#include "contract/loader.h"
+#include "contract/load.h"
 
 /* For the tables of a service. */
 #define COMPATIBLE_MEMORY_MAX (64u * 1024u * 1024u)
@@ -59,8 +61,8 @@ static troupe_err_t compatible_load(trp_view_t description, size_t memory_max,
     return err;
 }
 
-static troupe_err_t match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
-                          compatible_reason_t reason)
+static troupe_err_t compatible_match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
+                                     compatible_reason_t reason)
 {
     troupe_contract_t *own = NULL;
     troupe_contract_t *other = NULL;
@@ -83,12 +85,63 @@ static troupe_err_t match(trp_view_t ours, trp_view_t theirs, size_t memory_max,
 
 troupe_err_t trp_compatible_service(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
-    return match(ours, theirs, COMPATIBLE_MEMORY_MAX, (compatible_reason_t){reason, size});
+    return compatible_match(ours, theirs, COMPATIBLE_MEMORY_MAX,
+                            (compatible_reason_t){reason, size});
 }
 
 troupe_err_t trp_compatible_message(trp_view_t ours, trp_view_t theirs, char *reason, size_t size)
 {
     const size_t memory_max =
         COMPATIBLE_MEMORY_MIN + COMPATIBLE_MEMORY_FACTOR * (ours.size + theirs.size);
-    return match(ours, theirs, memory_max, (compatible_reason_t){reason, size});
+    return compatible_match(ours, theirs, memory_max, (compatible_reason_t){reason, size});
+}
+
+/* ---- retries --------------------------------------------------------------------------------- */
+
+static bool compatible_is_idempotent(const troupe_method_t *method)
+{
+    return (method->flags & TROUPE_METHOD_IDEMPOTENT) != 0;
+}
+
+static bool compatible_services_may_repeat(const troupe_service_t *caller,
+                                           const troupe_service_t *servant)
+{
+    for (uint32_t i = 0; i < caller->method_len; i++) {
+        for (uint32_t k = 0; k < servant->method_len; k++) {
+            if (caller->methods[i].number == servant->methods[k].number &&
+                compatible_is_idempotent(&caller->methods[i]) &&
+                !compatible_is_idempotent(&servant->methods[k])) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+static bool compatible_contracts_may_repeat(const troupe_contract_t *caller,
+                                            const troupe_contract_t *servant)
+{
+    for (uint32_t i = 0; i < caller->service_len; i++) {
+        for (uint32_t k = 0; k < servant->service_len; k++) {
+            if (strcmp(caller->services[i]->name, servant->services[k]->name) == 0 &&
+                !compatible_services_may_repeat(caller->services[i], servant->services[k])) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
+bool trp_compatible_may_repeat(trp_view_t caller, trp_view_t servant)
+{
+    troupe_contract_t *ours = NULL;
+    troupe_contract_t *theirs = NULL;
+    troupe_problem_t problem;
+    bool may_repeat =
+        trp_contract_load(caller, COMPATIBLE_MEMORY_MAX, &ours, &problem) == TROUPE_OK &&
+        trp_contract_load(servant, COMPATIBLE_MEMORY_MAX, &theirs, &problem) == TROUPE_OK &&
+        compatible_contracts_may_repeat(ours, theirs);
+    troupe_contract_destroy(&ours);
+    troupe_contract_destroy(&theirs);
+    return may_repeat;
 }

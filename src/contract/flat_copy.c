@@ -286,3 +286,75 @@ size_t troupe_layout_weigh(const void *copy)
 {
     return copy != NULL ? ((const copy_head_t *)copy - 1)->size : 0;
 }
+
+/* ---- moved copies: all their pointers are off by the same amount ----------------------------- */
+
+static void flat_relocate_message(const troupe_layout_t *layout, char *message, uint64_t by);
+
+/* Returns where it points to now. */
+static char *flat_relocate_pointer(char *at, uint64_t by)
+{
+    uint64_t address = trp_value_u64(at) + by;
+    memcpy(at, &address, sizeof(address));
+    return (char *)(uintptr_t)address;
+}
+
+static void flat_relocate_value(const troupe_layout_type_t *type, char *at, uint64_t by)
+{
+    if (type->value == TROUPE_VALUE_MESSAGE) {
+        flat_relocate_message(type->message, at, by);
+    } else if ((type->value == TROUPE_VALUE_TEXT || type->value == TROUPE_VALUE_BYTES) &&
+               trp_value_text(at).size > 0) {
+        (void)flat_relocate_pointer(at, by);
+    }
+}
+
+static void flat_relocate_elements(const troupe_layout_field_t *field, char *message, uint64_t by)
+{
+    uint32_t len = trp_field_len(field, message);
+    char *element = flat_relocate_pointer(message + field->offset, by);
+    if (!trp_value_points(field->type.value) &&
+        (field->key == NULL || !trp_value_points(field->key->value))) {
+        return;
+    }
+    for (uint32_t i = 0; i < len; i++, element += field->element_size) {
+        if (field->form == TROUPE_FORM_MAP) {
+            flat_relocate_value(field->key, element, by);
+        }
+        flat_relocate_value(&field->type, element + field->value_offset, by);
+    }
+}
+
+static void flat_relocate_field(const troupe_layout_field_t *field, char *message, uint64_t by)
+{
+    if (!trp_field_is_there(field, message)) {
+        return;
+    }
+    if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
+        flat_relocate_elements(field, message, by);
+    } else if (field->form == TROUPE_FORM_OPTIONAL && field->type.value == TROUPE_VALUE_MESSAGE) {
+        flat_relocate_message(field->type.message,
+                              flat_relocate_pointer(message + field->offset, by), by);
+    } else {
+        flat_relocate_value(&field->type, message + field->offset, by);
+    }
+}
+
+/* As deep as the image was made: within TROUPE_LAYOUT_DEPTH_MAX. */
+static void flat_relocate_message(const troupe_layout_t *layout, char *message, uint64_t by)
+{
+    const troupe_layout_field_t *end = trp_layout_end(layout);
+    for (const troupe_layout_field_t *field = layout->fields; field != end; field++) {
+        if (field->form != TROUPE_FORM_PLAIN || trp_value_points(field->type.value)) {
+            flat_relocate_field(field, message, by);
+        }
+    }
+}
+
+void trp_layout_image_moved(const troupe_layout_t *layout, void *image, uint64_t from)
+{
+    uint64_t by = (uint64_t)(uintptr_t)image - from;
+    if (by != 0) {
+        flat_relocate_message(layout, image, by);
+    }
+}

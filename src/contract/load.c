@@ -2,12 +2,426 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* Descriptions to tables, which work like generated ones. A description may come from a peer: the
- * codec has checked its limits, and all that the tables promise is checked here. */
+ * codec has checked its limits, and all that the tables promise is checked here.
+ *
+ * Functions return false, or NULL, when the description is not good; the loader's `err` and problem
+ * say why. */
 
+#include "contract/load.h"
+
+#include "base/hash.h"
+#include "base/hash_table.h"
 #include "base/memory.h"
+#include "contract/description.h"
 #include "contract/error_path.h"
-#include "contract/loader.h"
 #include "contract/value.h"
+
+/* ---- memory, names and numbers --------------------------------------------------------------- */
+
+typedef enum loader_state { LOADER_NEW = 0, LOADER_ON_ITS_WAY, LOADER_DONE } loader_state_t;
+
+typedef struct loader {
+    troupe_memory_t *memory; /* Holds all that is made. */
+    const trp_description_t *from;
+    troupe_layout_enum_t *enums; /* As many as the description has, in the same order. */
+    troupe_layout_t *messages;
+    troupe_layout_field_t **fields; /* Those of the messages, to be written. */
+    loader_state_t *states;         /* Of the messages. */
+    uint32_t depth;                 /* Messages that are on their way. */
+    troupe_err_t err;
+    troupe_problem_t *problem;
+} loader_t;
+
+/* Zeroed room. */
+static void *load_take(loader_t *loader, size_t len, size_t size)
+{
+    void *data = NULL;
+    troupe_err_t err = troupe_memory_take(loader->memory, len * size, &data);
+    if (err != TROUPE_OK) {
+        loader->err = err;
+        (void)trp_problem_say(loader->problem, "no memory for %zu bytes", len * size);
+        return NULL;
+    }
+    memset(data, 0, len * size);
+    return data;
+}
+
+/* A zero-terminated copy. */
+static const char *load_text(loader_t *loader, troupe_text_t text)
+{
+    char *copy = load_take(loader, text.size + 1, 1);
+    if (copy != NULL && text.size > 0) {
+        memcpy(copy, text.data, text.size);
+    }
+    return copy;
+}
+
+/* The same of a name, which may get into logs, C and JSON: letters, digits,
+ * underscores and dots. */
+static const char *load_name(loader_t *loader, troupe_text_t name)
+{
+    static const char allowed[] =
+        "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_.";
+    const char *copy = load_text(loader, name);
+    if (copy != NULL && (name.size == 0 || strspn(copy, allowed) != name.size)) {
+        (void)trp_problem_say(loader->problem, "a name that is none");
+        return NULL;
+    }
+    return copy;
+}
+
+static bool load_is_named(const void *slot, const void *name)
+{
+    return strcmp(*(const char *const *)slot, name) == 0;
+}
+
+/* Whether no two of `len` structs of `size` bytes have the same name, which is `name_at` bytes into
+ * each: JSON could not tell them apart.
+ * The table's seed is an address, which peers don't know: they can't choose names that collide. */
+static bool load_unique(loader_t *loader, const void *items, uint32_t len, size_t size,
+                        size_t name_at)
+{
+    static const trp_hash_kind_t kind = {sizeof(char *), sizeof(char *), NULL, false};
+    const size_t slot_len = trp_hash_table_slots_for(&kind, len);
+    const trp_hash_table_t names = {load_take(loader, slot_len, kind.slot_size), slot_len - 1, 0};
+    for (uint32_t i = 0; i < len && names.slots != NULL; i++) {
+        const char *name = trp_value_pointer((const char *)items + i * size + name_at);
+        uint64_t hash = trp_hash_bytes(name, strlen(name), (uintptr_t)names.slots);
+        const char **slot = trp_hash_table_probe(&names, &kind, hash, load_is_named, name);
+        if (*slot != NULL) {
+            return trp_problem_say(loader->problem, "two are called %s", name);
+        }
+        *slot = name;
+    }
+    return names.slots != NULL;
+}
+
+/* Whether a number comes behind the last one, which it then is. */
+static bool load_ascends(const loader_t *loader, uint32_t number, uint32_t *last)
+{
+    if (number <= *last) {
+        return trp_problem_say(loader->problem, "number %" PRIu32 " behind %" PRIu32, number,
+                               *last);
+    }
+    *last = number;
+    return true;
+}
+
+static bool load_reserved(loader_t *loader, const uint16_t *from, uint32_t len,
+                          const uint16_t **ret_reserved, uint32_t *ret_len)
+{
+    uint16_t *reserved = load_take(loader, len, sizeof(*reserved));
+    uint32_t last = 0;
+    for (uint32_t i = 0; i < len && reserved != NULL; i++) {
+        reserved[i] = from[i];
+        if (!load_ascends(loader, from[i], &last)) {
+            return false;
+        }
+    }
+    *ret_reserved = reserved;
+    *ret_len = len;
+    return reserved != NULL;
+}
+
+/* Compares a text with a name. */
+static int load_compare(troupe_text_t text, const char *name)
+{
+    size_t size = strlen(name);
+    int order = memcmp(text.data, name, text.size < size ? text.size : size);
+    return order != 0 ? order : (text.size > size) - (text.size < size);
+}
+
+/* The place of a name in a row of structs that begin with theirs, in order; UINT32_MAX: none. */
+static uint32_t load_find(const void *items, uint32_t len, size_t size, troupe_text_t name)
+{
+    uint32_t low = 0;
+    uint32_t high = len;
+    while (low < high && name.size > 0) {
+        uint32_t middle = low + (high - low) / 2;
+        int order = load_compare(name, trp_value_pointer((const char *)items + middle * size));
+        if (order == 0) {
+            return middle;
+        }
+        low = order > 0 ? middle + 1 : low;
+        high = order > 0 ? high : middle;
+    }
+    return UINT32_MAX;
+}
+
+/* The message of that name; NULL: there is none. */
+static const troupe_layout_t *load_find_message(const loader_t *loader, troupe_text_t name)
+{
+    uint32_t index =
+        load_find(loader->messages, loader->from->messages_len, sizeof(*loader->messages), name);
+    return index != UINT32_MAX ? &loader->messages[index] : NULL;
+}
+
+static const troupe_layout_enum_t *load_find_enum(const loader_t *loader, troupe_text_t name)
+{
+    uint32_t index =
+        load_find(loader->enums, loader->from->enums_len, sizeof(*loader->enums), name);
+    return index != UINT32_MAX ? &loader->enums[index] : NULL;
+}
+
+/* ---- layouts --------------------------------------------------------------------------------- */
+
+/* Messages of a description to layouts. Their structs have the members that generated ones have,
+ * each at a place that suits all kinds.
+ *
+ * Messages that are held by value make their holder larger, so they are laid out first; one that is
+ * met while it is on its way holds itself. */
+
+#define LOAD_ALIGN 8u
+/* Messages by value within messages by value could multiply without end. */
+#define LOAD_STRUCT_SIZE_MAX (64u * 1024u)
+
+/* ---- types ----------------------------------------------------------------------------------- */
+
+static bool load_message(loader_t *loader, uint32_t index);
+
+static bool load_type(loader_t *loader, const trp_description_type_t *from,
+                      troupe_layout_type_t *to)
+{
+    bool is_message = from->kind == TROUPE_VALUE_MESSAGE;
+    *to = (troupe_layout_type_t){.value = from->kind, .size_max = from->size_max};
+    if (from->kind == 0) {
+        return trp_problem_say(loader->problem, "a kind of value that only newer versions know");
+    }
+    if (!is_message && from->kind != TROUPE_VALUE_ENUM) {
+        return true;
+    }
+    to->message = is_message ? load_find_message(loader, from->name) : NULL;
+    to->choices = is_message ? NULL : load_find_enum(loader, from->name);
+    return to->message != NULL || to->choices != NULL ||
+           trp_problem_say(loader->problem, "a type that is not described");
+}
+
+/* Bytes of a value in a struct. A message is laid out first, if it isn't yet. */
+static bool load_size(loader_t *loader, const troupe_layout_type_t *type, uint32_t *ret_size)
+{
+    uint32_t size = trp_value_kinds[type->value].size;
+    if (type->value == TROUPE_VALUE_MESSAGE) {
+        if (!load_message(loader, (uint32_t)(type->message - loader->messages))) {
+            return false;
+        }
+        size = type->message->size;
+    }
+    *ret_size = (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+    return true;
+}
+
+/* ---- fields ---------------------------------------------------------------------------------- */
+
+/* Where a member of that size comes to lie. */
+static uint32_t load_place(troupe_layout_t *layout, uint32_t size)
+{
+    uint32_t offset = layout->size;
+    layout->size += size;
+    return offset;
+}
+
+static bool load_key(loader_t *loader, const trp_description_field_t *from,
+                     troupe_layout_field_t *to)
+{
+    troupe_layout_type_t *key = load_take(loader, 1, sizeof(*key));
+    to->key = key;
+    if (from->key == NULL) {
+        return trp_problem_say(loader->problem, "a map without a key");
+    }
+    if (key == NULL || !load_type(loader, from->key, key)) {
+        return false;
+    }
+    return trp_value_is_signed(key->value) || trp_value_is_unsigned(key->value) ||
+           key->value == TROUPE_VALUE_TEXT || key->value == TROUPE_VALUE_ENUM ||
+           trp_problem_say(loader->problem, "a key of the kind %s",
+                           trp_value_kinds[key->value].name);
+}
+
+/* Members of the struct. What a field points to is laid out later: it may be the message itself. */
+static bool load_offsets(loader_t *loader, troupe_layout_t *layout, troupe_layout_field_t *field)
+{
+    uint32_t size = 0;
+    bool is_pointer =
+        field->form != TROUPE_FORM_PLAIN &&
+        (field->form != TROUPE_FORM_OPTIONAL || field->type.value == TROUPE_VALUE_MESSAGE);
+    if (is_pointer) {
+        size = LOAD_ALIGN;
+    } else if (!load_size(loader, &field->type, &size)) {
+        return false;
+    }
+    field->offset = load_place(layout, size);
+    field->side_offset = field->form != TROUPE_FORM_PLAIN ? load_place(layout, LOAD_ALIGN) : 0;
+    return layout->size <= LOAD_STRUCT_SIZE_MAX ||
+           trp_problem_say(loader->problem, "too large a message");
+}
+
+static bool load_field(loader_t *loader, const trp_description_field_t *from,
+                       troupe_layout_t *layout, troupe_layout_field_t *to)
+{
+    to->number = from->number;
+    to->form = (uint8_t)from->form;
+    to->len_max = from->len_max;
+    to->has_default =
+        from->form == TROUPE_FORM_PLAIN &&
+        (from->has_unsigned_value || from->has_signed_value || from->has_real || from->has_text);
+    if (from->form == 0) {
+        return trp_problem_say(loader->problem, "a form that only newer versions know");
+    }
+    return load_type(loader, &from->type, &to->type) &&
+           (from->form != TROUPE_FORM_MAP || load_key(loader, from, to)) &&
+           load_offsets(loader, layout, to);
+}
+
+/* ---- defaults -------------------------------------------------------------------------------- */
+
+static bool load_default_integer(const loader_t *loader, const trp_description_field_t *from,
+                                 const troupe_layout_field_t *field, char *at)
+{
+    const trp_value_kind_t *kind = &trp_value_kinds[field->type.value];
+    bool is_signed = trp_value_is_signed(field->type.value);
+    bool fits = is_signed ? from->has_signed_value && from->signed_value >= kind->min &&
+                                from->signed_value <= (int64_t)kind->max
+                          : from->has_unsigned_value && from->unsigned_value <= kind->max;
+    if (field->type.value == TROUPE_VALUE_ENUM) {
+        fits = fits && trp_enum_find(field->type.choices, from->unsigned_value) != NULL;
+    }
+    if (!fits) {
+        return trp_problem_say(loader->problem, "a default that does not fit");
+    }
+    trp_value_set_integer(field->type.value, at,
+                          is_signed ? (uint64_t)from->signed_value : from->unsigned_value);
+    return true;
+}
+
+static bool load_default(loader_t *loader, const trp_description_field_t *from,
+                         const troupe_layout_field_t *field, char *at)
+{
+    float narrow = (float)from->real;
+    troupe_text_t text = from->text;
+    switch (field->type.value) {
+    case TROUPE_VALUE_TEXT:
+        text.data = load_text(loader, text);
+        memcpy(at, &text, sizeof(text));
+        return text.data != NULL;
+    case TROUPE_VALUE_F32:
+        memcpy(at, &narrow, sizeof(narrow));
+        return true;
+    case TROUPE_VALUE_F64:
+        memcpy(at, &from->real, sizeof(from->real));
+        return true;
+    case TROUPE_VALUE_BYTES:
+    case TROUPE_VALUE_REF:
+    case TROUPE_VALUE_MESSAGE:
+        return trp_problem_say(loader->problem, "a default that can't be");
+    default:
+        return load_default_integer(loader, from, field, at);
+    }
+}
+
+static bool load_defaults(loader_t *loader, const trp_description_layout_t *from,
+                          troupe_layout_t *to)
+{
+    char *defaults = load_take(loader, 1, to->size);
+    to->defaults = defaults;
+    for (uint32_t i = 0; i < to->field_len && defaults != NULL; i++) {
+        const troupe_layout_field_t *field = &to->fields[i];
+        char *at = defaults + field->offset;
+        if (field->has_default && !load_default(loader, &from->fields[i], field, at)) {
+            trp_problem_in(loader->problem, field->name);
+            return false;
+        }
+        if (field->form == TROUPE_FORM_PLAIN && field->type.message != NULL) {
+            memcpy(at, field->type.message->defaults, field->type.message->size);
+        }
+    }
+    return defaults != NULL;
+}
+
+/* ---- messages -------------------------------------------------------------------------------- */
+
+static bool load_fields(loader_t *loader, const trp_description_layout_t *from, troupe_layout_t *to)
+{
+    troupe_layout_field_t *fields = load_take(loader, from->fields_len, sizeof(*fields));
+    uint32_t last = 0;
+    for (uint32_t i = 0; i < from->fields_len && fields != NULL; i++) {
+        fields[i].name = load_name(loader, from->fields[i].name);
+        if (fields[i].name == NULL || !load_ascends(loader, from->fields[i].number, &last)) {
+            return false;
+        }
+        if (!load_field(loader, &from->fields[i], to, &fields[i])) {
+            trp_problem_in(loader->problem, fields[i].name);
+            return false;
+        }
+    }
+    to->fields = fields;
+    loader->fields[to - loader->messages] = fields;
+    to->field_len = from->fields_len;
+    to->size += from->fields_len == 0 ? LOAD_ALIGN : 0;
+    return fields != NULL &&
+           load_unique(loader, fields, from->fields_len, sizeof(*fields),
+                       offsetof(troupe_layout_field_t, name)) &&
+           load_defaults(loader, from, to);
+}
+
+static bool load_message(loader_t *loader, uint32_t index)
+{
+    const trp_description_layout_t *from = &loader->from->messages[index];
+    troupe_layout_t *to = &loader->messages[index];
+    if (loader->states[index] == LOADER_DONE) {
+        return true;
+    }
+    if (loader->states[index] == LOADER_ON_ITS_WAY || loader->depth == TROUPE_LAYOUT_DEPTH_MAX) {
+        return trp_problem_say(loader->problem, "a message that holds itself, or too many levels");
+    }
+    loader->states[index] = LOADER_ON_ITS_WAY;
+    loader->depth += 1;
+    to->size_max = from->size_max;
+    to->error_number = from->error;
+    to->revision = from->revision;
+    if (!load_fields(loader, from, to) || !load_reserved(loader, from->reserved, from->reserved_len,
+                                                         &to->reserved, &to->reserved_len)) {
+        trp_problem_in(loader->problem, to->name);
+        return false;
+    }
+    loader->depth -= 1;
+    loader->states[index] = LOADER_DONE;
+    return true;
+}
+
+/* Sizes of elements, once all messages have theirs. */
+static void load_elements(troupe_layout_field_t *fields, uint32_t len)
+{
+    for (uint32_t i = 0; i < len; i++) {
+        troupe_layout_field_t *field = &fields[i];
+        const troupe_layout_type_t *type = &field->type;
+        uint32_t size =
+            type->message != NULL ? type->message->size : trp_value_kinds[type->value].size;
+        if (field->form == TROUPE_FORM_MAP) {
+            uint32_t key = trp_value_kinds[field->key->value].size;
+            field->value_offset = (key + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+        }
+        if (field->form == TROUPE_FORM_LIST || field->form == TROUPE_FORM_MAP) {
+            size = (size + LOAD_ALIGN - 1) / LOAD_ALIGN * LOAD_ALIGN;
+            field->element_size = field->value_offset + size;
+        }
+    }
+}
+
+/* Fills all messages, which have their names. */
+static bool load_layouts(loader_t *loader)
+{
+    for (uint32_t i = 0; i < loader->from->messages_len; i++) {
+        if (!load_message(loader, i)) {
+            return false;
+        }
+    }
+    for (uint32_t i = 0; i < loader->from->messages_len; i++) {
+        load_elements(loader->fields[i], loader->messages[i].field_len);
+    }
+    return true;
+}
+
+/* ---- contracts ------------------------------------------------------------------------------- */
 
 /* Memory for the tables, and for what is read meanwhile. */
 #define LOAD_MEMORY_MAX (64u * 1024u * 1024u)
@@ -19,15 +433,15 @@ typedef struct load_contract {
 
 /* ---- enums ----------------------------------------------------------------------------------- */
 
-static bool load_enum(trp_loader_t *loader, const trp_description_choices_t *from,
+static bool load_enum(loader_t *loader, const trp_description_choices_t *from,
                       troupe_layout_enum_t *to)
 {
-    troupe_layout_choice_t *choices = trp_loader_take(loader, from->choices_len, sizeof(*choices));
+    troupe_layout_choice_t *choices = load_take(loader, from->choices_len, sizeof(*choices));
     uint32_t last = 0;
     for (uint32_t i = 0; i < from->choices_len && choices != NULL; i++) {
         choices[i].number = from->choices[i].number;
-        choices[i].name = trp_loader_name(loader, from->choices[i].name);
-        if (choices[i].name == NULL || !trp_loader_ascends(loader, choices[i].number, &last)) {
+        choices[i].name = load_name(loader, from->choices[i].name);
+        if (choices[i].name == NULL || !load_ascends(loader, choices[i].number, &last)) {
             return false;
         }
     }
@@ -35,20 +449,20 @@ static bool load_enum(trp_loader_t *loader, const trp_description_choices_t *fro
     to->choice_len = from->choices_len;
     to->revision = from->revision;
     return choices != NULL &&
-           trp_loader_unique(loader, choices, from->choices_len, sizeof(*choices),
-                             offsetof(troupe_layout_choice_t, name)) &&
-           trp_loader_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
-                               &to->reserved_len);
+           load_unique(loader, choices, from->choices_len, sizeof(*choices),
+                       offsetof(troupe_layout_choice_t, name)) &&
+           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
+                         &to->reserved_len);
 }
 
 /* Gives a row its names first, so that all can be found, and checks their order. */
-static bool load_names(trp_loader_t *loader, const void *from, size_t from_size, uint32_t len,
-                       void *to, size_t to_size)
+static bool load_names(loader_t *loader, const void *from, size_t from_size, uint32_t len, void *to,
+                       size_t to_size)
 {
     const char *last = "";
     for (uint32_t i = 0; i < len; i++) {
         const char *name =
-            trp_loader_name(loader, trp_value_text((const char *)from + (size_t)i * from_size));
+            load_name(loader, trp_value_text((const char *)from + (size_t)i * from_size));
         if (name == NULL) {
             return false;
         }
@@ -61,10 +475,10 @@ static bool load_names(trp_loader_t *loader, const void *from, size_t from_size,
     return true;
 }
 
-static bool load_enums(trp_loader_t *loader)
+static bool load_enums(loader_t *loader)
 {
     uint32_t len = loader->from->enums_len;
-    loader->enums = trp_loader_take(loader, len, sizeof(*loader->enums));
+    loader->enums = load_take(loader, len, sizeof(*loader->enums));
     if (loader->enums == NULL ||
         !load_names(loader, loader->from->enums, sizeof(*loader->from->enums), len, loader->enums,
                     sizeof(*loader->enums))) {
@@ -81,13 +495,13 @@ static bool load_enums(trp_loader_t *loader)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-static bool load_messages(trp_loader_t *loader, troupe_contract_t *contract)
+static bool load_messages(loader_t *loader, troupe_contract_t *contract)
 {
     uint32_t len = loader->from->messages_len;
-    const troupe_layout_t **messages = trp_loader_take(loader, len, sizeof(*messages));
-    loader->messages = trp_loader_take(loader, len, sizeof(*loader->messages));
-    loader->states = trp_loader_take(loader, len, sizeof(*loader->states));
-    loader->fields = trp_loader_take(loader, len, sizeof(*loader->fields));
+    const troupe_layout_t **messages = load_take(loader, len, sizeof(*messages));
+    loader->messages = load_take(loader, len, sizeof(*loader->messages));
+    loader->states = load_take(loader, len, sizeof(*loader->states));
+    loader->fields = load_take(loader, len, sizeof(*loader->fields));
     if (messages == NULL || loader->messages == NULL || loader->states == NULL ||
         loader->fields == NULL ||
         !load_names(loader, loader->from->messages, sizeof(*loader->from->messages), len,
@@ -99,28 +513,27 @@ static bool load_messages(trp_loader_t *loader, troupe_contract_t *contract)
     }
     contract->messages = messages;
     contract->message_len = len;
-    return trp_loader_layouts(loader);
+    return load_layouts(loader);
 }
 
 /* ---- services -------------------------------------------------------------------------------- */
 
 /* A message that a method names; none when it has none. */
-static bool load_named(trp_loader_t *loader, bool has_name, troupe_text_t name,
+static bool load_named(loader_t *loader, bool has_name, troupe_text_t name,
                        const troupe_layout_t **ret_message)
 {
-    *ret_message = has_name ? trp_loader_message(loader, name) : NULL;
+    *ret_message = has_name ? load_find_message(loader, name) : NULL;
     return !has_name || *ret_message != NULL ||
            trp_problem_say(loader->problem, "a message that is not described");
 }
 
-static bool load_errors(trp_loader_t *loader, const trp_description_method_t *from,
-                        troupe_method_t *to)
+static bool load_errors(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
 {
-    const troupe_layout_t **errors = trp_loader_take(loader, from->errors_len, sizeof(*errors));
+    const troupe_layout_t **errors = load_take(loader, from->errors_len, sizeof(*errors));
     uint32_t last = 0;
     for (uint32_t i = 0; i < from->errors_len && errors != NULL; i++) {
         if (!load_named(loader, true, from->errors[i], &errors[i]) ||
-            !trp_loader_ascends(loader, errors[i]->error_number, &last)) {
+            !load_ascends(loader, errors[i]->error_number, &last)) {
             return false;
         }
     }
@@ -129,30 +542,29 @@ static bool load_errors(trp_loader_t *loader, const trp_description_method_t *fr
     return errors != NULL;
 }
 
-static bool load_method(trp_loader_t *loader, const trp_description_method_t *from,
-                        troupe_method_t *to)
+static bool load_method(loader_t *loader, const trp_description_method_t *from, troupe_method_t *to)
 {
     to->number = from->number;
-    to->name = trp_loader_name(loader, from->name);
+    to->name = load_name(loader, from->name);
     to->flags = (from->oneway ? TROUPE_METHOD_ONEWAY : 0) |
                 (from->idempotent ? TROUPE_METHOD_IDEMPOTENT : 0) |
                 (from->stream ? TROUPE_METHOD_STREAM : 0);
     to->deadline_ms = from->deadline_ms;
-    to->permission = from->has_permission ? trp_loader_text(loader, from->permission) : NULL;
+    to->permission = from->has_permission ? load_text(loader, from->permission) : NULL;
     return to->name != NULL && (to->permission != NULL || !from->has_permission) &&
            load_named(loader, from->has_request, from->request, &to->request) &&
            load_named(loader, from->has_reply, from->reply, &to->reply) &&
            load_errors(loader, from, to);
 }
 
-static bool load_service(trp_loader_t *loader, const trp_description_service_t *from,
+static bool load_service(loader_t *loader, const trp_description_service_t *from,
                          troupe_service_t *to)
 {
-    troupe_method_t *methods = trp_loader_take(loader, from->methods_len, sizeof(*methods));
+    troupe_method_t *methods = load_take(loader, from->methods_len, sizeof(*methods));
     uint32_t last = 0;
     for (uint32_t i = 0; i < from->methods_len && methods != NULL; i++) {
         if (!load_method(loader, &from->methods[i], &methods[i]) ||
-            !trp_loader_ascends(loader, methods[i].number, &last)) {
+            !load_ascends(loader, methods[i].number, &last)) {
             return false;
         }
     }
@@ -160,18 +572,17 @@ static bool load_service(trp_loader_t *loader, const trp_description_service_t *
     to->method_len = from->methods_len;
     to->revision = from->revision;
     return methods != NULL &&
-           trp_loader_unique(loader, methods, from->methods_len, sizeof(*methods),
-                             offsetof(troupe_method_t, name)) &&
-           trp_loader_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
-                               &to->reserved_len);
+           load_unique(loader, methods, from->methods_len, sizeof(*methods),
+                       offsetof(troupe_method_t, name)) &&
+           load_reserved(loader, from->reserved, from->reserved_len, &to->reserved,
+                         &to->reserved_len);
 }
 
-static bool load_services(trp_loader_t *loader, troupe_contract_t *contract)
+static bool load_services(loader_t *loader, troupe_contract_t *contract)
 {
     const trp_description_t *from = loader->from;
-    troupe_service_t *services = trp_loader_take(loader, from->services_len, sizeof(*services));
-    const troupe_service_t **pointers =
-        trp_loader_take(loader, from->services_len, sizeof(*pointers));
+    troupe_service_t *services = load_take(loader, from->services_len, sizeof(*services));
+    const troupe_service_t **pointers = load_take(loader, from->services_len, sizeof(*pointers));
     if (services == NULL || pointers == NULL ||
         !load_names(loader, from->services, sizeof(*from->services), from->services_len, services,
                     sizeof(*services))) {
@@ -200,9 +611,9 @@ static troupe_err_t load_from(const void *description, size_t size, load_contrac
     troupe_err_t err =
         troupe_layout_unpack(&trp_description_message, description, size, &memory, &from, problem);
     if (err == TROUPE_OK) {
-        trp_loader_t loader = {
+        loader_t loader = {
             .memory = &loaded->memory, .from = &from, .err = TROUPE_EBODY, .problem = problem};
-        loaded->contract.name = trp_loader_name(&loader, from.name);
+        loaded->contract.name = load_name(&loader, from.name);
         bool is_good = loaded->contract.name != NULL && load_enums(&loader) &&
                        load_messages(&loader, &loaded->contract) &&
                        load_services(&loader, &loaded->contract);

@@ -5,9 +5,75 @@
 
 #include "net/protocol/body.h"
 
+#include <troupe/contract.h>
+
+#include "base/memory.h"
 #include "net/protocol/json_body.h"
-#include "net/protocol/message_body.h"
+#include "net/protocol/limits.h"
 #include "net/protocol/msgpack_body.h"
+
+/* ---- messages of contracts: read by their layout, without a tree ----------------------------- */
+
+struct trp_message_room {
+    troupe_memory_t memory;
+    troupe_problem_t problem;
+    char data[TRP_PROTOCOL_ROOM_SIZE];
+};
+
+static bool body_make_room(trp_message_room_t **room)
+{
+    if (*room == NULL) {
+        *room = trp_alloc(sizeof(**room));
+        if (*room == NULL) {
+            return false;
+        }
+        (*room)->memory = (troupe_memory_t)TROUPE_MEMORY_INIT((*room)->data, sizeof((*room)->data),
+                                                              TRP_PROTOCOL_MEMORY_MAX);
+    }
+    return true;
+}
+
+/* Reads the handler's message. The room is made if there is none; what is read lies in it and in the
+ * body until body_forget_message, and so does the trouble's text. EPROTOCOL: the trouble says why;
+ * ENOMEM. */
+static troupe_err_t body_read_message(const troupe_handler_t *handler, trp_view_t body,
+                                      trp_message_room_t **room, trp_trouble_t *ret_trouble,
+                                      const void **ret_message)
+{
+    void *message = NULL;
+    if (!body_make_room(room)) {
+        return TROUPE_ENOMEM;
+    }
+    troupe_memory_t *memory = &(*room)->memory;
+    troupe_problem_t *problem = &(*room)->problem;
+    troupe_err_t err = troupe_memory_take(memory, handler->layout->size, &message);
+    if (err != TROUPE_OK) {
+        return TROUPE_ENOMEM; /* The struct itself is as large as the program has it. */
+    }
+    if (handler->codec == TROUPE_CODEC_JSON) {
+        err = troupe_layout_unpack_json(handler->layout, (const char *)body.data, body.size, memory,
+                                        message, problem);
+    } else {
+        err = troupe_layout_unpack(handler->layout, body.data, body.size, memory, message, problem);
+    }
+    if (err == TROUPE_OK) {
+        *ret_message = message;
+    } else if (err != TROUPE_ENOMEM) {
+        (void)trp_trouble_set(ret_trouble, problem->text, NULL);
+        err = TROUPE_EPROTOCOL;
+    }
+    return err;
+}
+
+/* Frees what was allocated beyond the room. NULL is allowed. */
+static void body_forget_message(trp_message_room_t *room)
+{
+    if (room != NULL) {
+        troupe_memory_free(&room->memory);
+    }
+}
+
+/* ---- by codec -------------------------------------------------------------------------------- */
 
 /* If the key is a member the tree is there already. */
 static troupe_err_t body_decode_json(trp_run_t *run, trp_view_t body)
@@ -50,8 +116,8 @@ static troupe_err_t body_decode_msgpack(trp_run_t *run, trp_view_t body)
 static troupe_err_t body_decode_message(trp_run_t *run, trp_view_t body)
 {
     troupe_err_t err = body_take_scratch(run);
-    return err == TROUPE_OK ? trp_message_decode(&run->row->handler, body, &run->scratch->room,
-                                                 &run->trouble, &run->in.decoded)
+    return err == TROUPE_OK ? body_read_message(&run->row->handler, body, &run->scratch->room,
+                                                &run->trouble, &run->in.decoded)
                             : err;
 }
 
@@ -94,7 +160,7 @@ void trp_body_release(trp_run_t *run)
         trp_json_free(run->json);
     }
     if (run->scratch != NULL) {
-        trp_message_forget(run->scratch->room);
+        body_forget_message(run->scratch->room);
         trp_scratch_give(&run->in.protocol->scratches, run->site.dispatcher, &run->scratch);
     }
 }

@@ -10,8 +10,98 @@
 
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/protocol/options.h"
+#include "net/protocol/limits.h"
 #include "net/protocol/protocol.h"
+
+/* ---- options and their defaults -------------------------------------------------------------- */
+
+static bool builder_options_check_key(const troupe_protocol_options_t *options)
+{
+    if ((unsigned)options->key_kind > TROUPE_KEY_MEMBER_NUMBER) {
+        return false;
+    }
+    return options->key_size == 0 || options->key_size == 1 || options->key_size == 2 ||
+           options->key_size == 4;
+}
+
+/* It is written into frames as it is. */
+static bool builder_options_check_member(const char *member)
+{
+    size_t size = strlen(member);
+    for (size_t i = 0; i < size; i++) {
+        if (member[i] <= ' ' || member[i] > '~' || member[i] == '"' || member[i] == '\\') {
+            return false;
+        }
+    }
+    return size > 0 && size <= TRP_PROTOCOL_MEMBER_SIZE_MAX;
+}
+
+static bool builder_options_check_policy(const troupe_protocol_options_t *options,
+                                         troupe_policy_t policy)
+{
+    return (unsigned)policy <= TROUPE_POLICY_CALL &&
+           (policy != TROUPE_POLICY_ANSWER || options->has_error_key) &&
+           (policy != TROUPE_POLICY_CALL || options->refuse != NULL);
+}
+
+static bool builder_options_check(const troupe_protocol_options_t *options)
+{
+    return builder_options_check_key(options) &&
+           (options->key_member == NULL || builder_options_check_member(options->key_member)) &&
+           options->depth_max <= TROUPE_BODY_DEPTH_MAX &&
+           options->values_max <= TROUPE_BODY_VALUES_MAX &&
+           builder_options_check_policy(options, options->on_unknown) &&
+           builder_options_check_policy(options, options->on_malformed) &&
+           builder_options_check_policy(options, options->on_forbidden) &&
+           builder_options_check_policy(options, options->on_limited) &&
+           builder_options_check_policy(options, options->on_failed);
+}
+
+static uint32_t builder_options_or(uint32_t value, uint32_t fallback)
+{
+    return value != 0 ? value : fallback;
+}
+
+/* Checks them, and fills the defaults in. EINVAL. */
+static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
+                                         troupe_protocol_options_t *ret_options)
+{
+    if (options->size != sizeof(*options) || !builder_options_check(options)) {
+        return TROUPE_EINVAL;
+    }
+    *ret_options = *options;
+    ret_options->key_size = builder_options_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
+    ret_options->depth_max = builder_options_or(options->depth_max, TRP_PROTOCOL_DEPTH);
+    ret_options->values_max = builder_options_or(options->values_max, TRP_PROTOCOL_VALUES);
+    if (options->key_member == NULL) {
+        ret_options->key_member = TRP_PROTOCOL_KEY_MEMBER;
+    }
+    return TROUPE_OK;
+}
+
+static troupe_policy_t builder_options_policy(troupe_policy_t policy, troupe_policy_t fallback)
+{
+    return policy != TROUPE_POLICY_DEFAULT ? policy : fallback;
+}
+
+/* What is done about each outcome. */
+static void builder_options_policies(const troupe_protocol_options_t *options,
+                                     troupe_policy_t ret_policies[TROUPE_OUTCOME_LEN])
+{
+    troupe_policy_t tell = options->has_error_key ? TROUPE_POLICY_ANSWER : TROUPE_POLICY_CLOSE;
+    for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
+        ret_policies[i] = TROUPE_POLICY_IGNORE;
+    }
+    ret_policies[TROUPE_OUTCOME_UNKNOWN] = builder_options_policy(options->on_unknown, tell);
+    ret_policies[TROUPE_OUTCOME_MALFORMED] =
+        builder_options_policy(options->on_malformed, TROUPE_POLICY_CLOSE);
+    ret_policies[TROUPE_OUTCOME_FORBIDDEN] = builder_options_policy(options->on_forbidden, tell);
+    ret_policies[TROUPE_OUTCOME_LIMITED] = builder_options_policy(options->on_limited, tell);
+    ret_policies[TROUPE_OUTCOME_FAILED] =
+        builder_options_policy(options->on_failed, TROUPE_POLICY_FAIL);
+}
+
+/* ---- building -------------------------------------------------------------------------------- */
 
 #define BUILDER_CAPACITY 16u
 
@@ -21,7 +111,7 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options,
     troupe_protocol_options_t taken;
     const char *text = NULL;
     if (options == NULL || ret_protocol == NULL ||
-        trp_protocol_options_take(options, &taken) != TROUPE_OK) {
+        builder_options_take(options, &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
     troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
@@ -30,7 +120,7 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options,
     }
     protocol->options = taken;
     protocol->limits = (trp_scan_limits_t){taken.depth_max, taken.values_max};
-    trp_protocol_options_policies(&taken, protocol->policies);
+    builder_options_policies(&taken, protocol->policies);
     if (taken.has_error_key && !trp_protocol_can_say(protocol, taken.error_key, &text)) {
         trp_free(protocol);
         return TROUPE_EINVAL;

@@ -7,9 +7,101 @@
 
 #include <string.h>
 
+#include <troupe/gateway.h>
+
+#include "base/attr.h"
+#include "base/text.h"
 #include "net/protocol/body.h"
-#include "net/protocol/error_reply.h"
 #include "net/protocol/key.h"
+#include "net/protocol/send.h"
+
+/* ---- frames that were not handled ------------------------------------------------------------ */
+
+/* The policies. An error frame is
+ *
+ *     key of errors | code, 2 bytes | size of the key, 1 byte | the key as it came | text */
+
+/* What an error frame says; `text` is where it may be put together. */
+static const char *pipeline_refuse_text(const trp_run_t *run, troupe_outcome_t outcome,
+                                        char text[TROUPE_ERROR_TEXT_SIZE_MAX + 1])
+{
+    switch (outcome) {
+    case TROUPE_OUTCOME_UNKNOWN:
+        return "there is no such message";
+    case TROUPE_OUTCOME_FORBIDDEN:
+        return "not in the state of this session";
+    case TROUPE_OUTCOME_LIMITED:
+        return "too many messages";
+    case TROUPE_OUTCOME_MALFORMED:
+        break;
+    default:
+        return troupe_err_text(run->in.error);
+    }
+    if (run->trouble.field == NULL) {
+        return run->trouble.text;
+    }
+    (void)trp_text_format(text, TROUPE_ERROR_TEXT_SIZE_MAX + 1, "field %s %s", run->trouble.field,
+                          run->trouble.text);
+    return text;
+}
+
+/* A client that does not read its errors gets no further ones: that is counted, and no failure. */
+static void pipeline_refuse_error(trp_run_t *run, troupe_outcome_t outcome)
+{
+    char text[TROUPE_ERROR_TEXT_SIZE_MAX + 1];
+    trp_view_t about = trp_view_make(run->in.key, run->in.key_size);
+    troupe_err_t err =
+        trp_send_error(run->in.self, run->in.protocol, outcome, about,
+                       trp_view_from_string(pipeline_refuse_text(run, outcome, text)));
+    if (err != TROUPE_OK) {
+        atomic_fetch_add_explicit(&trp_run_counts(run)->answers_lost, 1, memory_order_relaxed);
+    }
+}
+
+static troupe_err_t pipeline_refuse_close(trp_run_t *run, troupe_outcome_t outcome)
+{
+    if (run->in.protocol->options.has_error_key) {
+        pipeline_refuse_error(run, outcome);
+    }
+    return troupe_session_close(run->in.self);
+}
+
+static troupe_err_t pipeline_refuse_fail(const trp_run_t *run, troupe_outcome_t outcome)
+{
+    switch (outcome) {
+    case TROUPE_OUTCOME_FORBIDDEN:
+        return TROUPE_EPERM;
+    case TROUPE_OUTCOME_LIMITED:
+        return TROUPE_EFULL;
+    case TROUPE_OUTCOME_FAILED:
+        return run->in.error;
+    default:
+        return TROUPE_EPROTOCOL;
+    }
+}
+
+/* Does what the policy says; returns what the dispatch is to return. */
+static troupe_err_t pipeline_refuse(trp_run_t *run, troupe_outcome_t outcome)
+{
+    const troupe_protocol_t *protocol = run->in.protocol;
+    switch (protocol->policies[outcome]) {
+    case TROUPE_POLICY_ANSWER:
+        pipeline_refuse_error(run, outcome);
+        return TROUPE_OK;
+    case TROUPE_POLICY_CLOSE:
+        return pipeline_refuse_close(run, outcome);
+    case TROUPE_POLICY_FAIL:
+        return pipeline_refuse_fail(run, outcome);
+    case TROUPE_POLICY_CALL:
+        return protocol->options.refuse(&run->in, protocol->options.refuse_context, outcome);
+    case TROUPE_POLICY_IGNORE:
+    case TROUPE_POLICY_DEFAULT:
+        break;
+    }
+    return TROUPE_OK;
+}
+
+/* ---- the steps ------------------------------------------------------------------------------- */
 
 /* The middleware that let a frame pass, so that their ends are called. */
 typedef struct pipeline_steps {
@@ -127,7 +219,94 @@ troupe_err_t trp_pipeline_run(const troupe_protocol_t *protocol, const trp_run_s
     troupe_outcome_t outcome = pipeline_walk(&run, found);
     session->counts[outcome] += 1;
     trp_protocol_stats_add(trp_run_counts(&run), outcome);
-    troupe_err_t err = trp_error_reply_outcome(&run, outcome);
+    troupe_err_t err = pipeline_refuse(&run, outcome);
     trp_body_release(&run);
     return err;
+}
+
+/* ---- dispatching ----------------------------------------------------------------------------- */
+
+static const char *const pipeline_outcome_names[TROUPE_OUTCOME_LEN] = {
+    [TROUPE_OUTCOME_HANDLED] = "handled",     [TROUPE_OUTCOME_ANSWERED] = "answered",
+    [TROUPE_OUTCOME_STOPPED] = "stopped",     [TROUPE_OUTCOME_UNKNOWN] = "unknown",
+    [TROUPE_OUTCOME_MALFORMED] = "malformed", [TROUPE_OUTCOME_FORBIDDEN] = "forbidden",
+    [TROUPE_OUTCOME_LIMITED] = "limited",     [TROUPE_OUTCOME_FAILED] = "failed",
+};
+
+const char *troupe_outcome_name(troupe_outcome_t outcome)
+{
+    return (size_t)outcome < TRP_ARRAY_LEN(pipeline_outcome_names) ? pipeline_outcome_names[outcome]
+                                                                   : "?";
+}
+
+/* What an actor has told a session is no reason to end its client's connection. */
+static TRP_NOINLINE troupe_err_t pipeline_not_frame(const troupe_protocol_t *protocol,
+                                                    uint32_t dispatcher)
+{
+    trp_protocol_stats_row_t *nobody =
+        trp_protocol_stats_at(&protocol->counts, dispatcher, protocol->len);
+    atomic_fetch_add_explicit(&nobody->not_frames, 1, memory_order_relaxed);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol, troupe_actor_t *self,
+                                      troupe_protocol_session_t *session, void *state,
+                                      const troupe_message_t *message)
+{
+    if (protocol == NULL || !protocol->is_built || self == NULL || session == NULL ||
+        message == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (!troupe_is_inside(self)) {
+        return TROUPE_ETHREAD;
+    }
+    if (TRP_UNLIKELY(!troupe_message_is_frame(message))) {
+        return pipeline_not_frame(protocol, troupe_dispatcher(self));
+    }
+    trp_run_site_t site = {self, troupe_dispatcher(self), troupe_now(self)};
+    return trp_pipeline_run(protocol, &site, session, state, message);
+}
+
+/* ---- counters -------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
+                                 troupe_protocol_info_t *ret_info)
+{
+    if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
+        ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    memset(ret_info, 0, sizeof(*ret_info));
+    ret_info->size = sizeof(*ret_info);
+    for (uint32_t row = 0; row <= protocol->len; row++) {
+        troupe_handler_info_t info;
+        uint64_t lost = 0;
+        trp_protocol_stats_sum(&protocol->counts, row, &info, &lost);
+        for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
+            ret_info->counts[i] += info.counts[i];
+        }
+        ret_info->answers_lost += lost;
+    }
+    ret_info->not_frames = trp_protocol_stats_not_frames(&protocol->counts);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t key,
+                                troupe_handler_info_t *ret_info)
+{
+    uint64_t lost = 0;
+    if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
+        ret_info->size != sizeof(*ret_info) ||
+        (!trp_protocol_is_numbered(protocol) && key.name == NULL)) {
+        return TROUPE_EINVAL;
+    }
+    uint32_t row = trp_protocol_is_numbered(protocol)
+                       ? trp_key_numbers_find(&protocol->numbers, key.number)
+                       : trp_key_names_find(&protocol->names, trp_view_from_string(key.name));
+    if (row == TRP_ROW_NONE) {
+        return TROUPE_ENOENT;
+    }
+    trp_protocol_stats_sum(&protocol->counts, row, ret_info, &lost);
+    ret_info->size = sizeof(*ret_info);
+    return TROUPE_OK;
 }

@@ -22,7 +22,7 @@
 #include "base/unpack.h"
 #include "net/protocol/limits.h"
 
-typedef struct trp_message_room trp_message_room_t; /* See message_body.h. */
+typedef struct trp_message_room trp_message_room_t; /* See body.c. */
 
 typedef struct trp_scratch {
     trp_buf_t frame;

@@ -14,7 +14,6 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "contract/compatible.h"
-#include "contract/retry_safe.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
 #include "rpc/server/servant.h"
@@ -116,7 +115,7 @@ static void version_check_compare(trp_rpc_t *rpc, const trp_unjudged_t *unjudged
         trp_service_directory_judge(&rpc->known, unjudged, TRP_JUDGEMENT_OPEN, NULL);
     } else if (err == TROUPE_OK) {
         trp_unjudged_t judged = *unjudged;
-        judged.is_once = !trp_contract_may_repeat(ours, theirs);
+        judged.is_once = !trp_compatible_may_repeat(ours, theirs);
         trp_service_directory_judge(&rpc->known, &judged, TRP_JUDGEMENT_GOOD, NULL);
     } else {
         version_check_refuse(rpc, unjudged, reason);
