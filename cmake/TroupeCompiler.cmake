@@ -49,7 +49,6 @@ target_compile_options(
               -Wformat=2
               -Wvla
               ${troupe_werror}
-              $<$<C_COMPILER_ID:Clang>:-Wthread-safety>
               -fno-omit-frame-pointer
               -fno-semantic-interposition
               -fno-plt

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The one place for what C11 itself can't say: hints, cleanup, format checks, thread roles for Clang's
- * analysis, and the hand-off marks that tell ThreadSanitizer about libraries it can't see into. */
+/* The one place for what C11 itself can't say: hints, cleanup, format checks, and the hand-off
+ * marks that tell ThreadSanitizer about libraries it can't see into. */
 
 #ifndef TROUPE_BASE_ATTR_H
 #define TROUPE_BASE_ATTR_H
@@ -67,45 +67,6 @@ static TRP_ALWAYS_INLINE void trp_prefetch_some(const void *at)
         __builtin_prefetch(at);
     }
 }
-
-/* ---- Thread roles -----------------------------------------------------------------------------
- * A role is a capability that a thread has, not a lock: "runs the dispatcher". TRP_ROLE(dispatcher)
- * in a header declares it together with three functions that cost nothing:
- *     trp_role_dispatcher_enter()   the thread's main function takes the role
- *     trp_role_dispatcher_leave()   and lays it down
- *     trp_role_dispatcher_assume()  for a place that the analysis can't follow (a callback)
- * A function that may only run in the role says TRP_REQUIRES(dispatcher) after its parameters. */
-#if defined(__clang__)
-#define TRP_THREAD_ATTR(x) __attribute__((x))
-#else
-#define TRP_THREAD_ATTR(x)
-#endif
-
-typedef struct TRP_THREAD_ATTR(capability("role")) trp_role {
-    char unused;
-} trp_role_t;
-
-#define TRP_ROLE(name)                                                                             \
-    extern trp_role_t trp_role_##name;                                                             \
-    static inline void trp_role_##name##_enter(void)                                               \
-        TRP_THREAD_ATTR(acquire_capability(trp_role_##name))                                       \
-            TRP_THREAD_ATTR(no_thread_safety_analysis)                                             \
-    {                                                                                              \
-    }                                                                                              \
-    static inline void trp_role_##name##_leave(void)                                               \
-        TRP_THREAD_ATTR(release_capability(trp_role_##name))                                       \
-            TRP_THREAD_ATTR(no_thread_safety_analysis)                                             \
-    {                                                                                              \
-    }                                                                                              \
-    static inline void trp_role_##name##_assume(void)                                              \
-        TRP_THREAD_ATTR(assert_capability(trp_role_##name))                                        \
-    {                                                                                              \
-    }                                                                                              \
-    extern trp_role_t trp_role_##name
-
-#define TRP_REQUIRES(name) TRP_THREAD_ATTR(requires_capability(trp_role_##name))
-#define TRP_EXCLUDES(name) TRP_THREAD_ATTR(locks_excluded(trp_role_##name))
-#define TRP_OWNED_BY(name) TRP_THREAD_ATTR(guarded_by(trp_role_##name))
 
 /* ---- Hand-off of a pointer between threads ----------------------------------------------------
  * Where a pointer crosses through code that ThreadSanitizer can't see into (libzmq, the kernel), the
