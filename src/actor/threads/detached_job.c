@@ -3,77 +3,117 @@
 
 #include "actor/threads/detached_job.h"
 
-#include <pthread.h>
 #include <string.h>
 
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/thread.h"
 
-#define JOB_LOOK_NS (50 * TRP_NS_PER_MS) /* Between two looks whether it is over. */
+#define JOB_POLL_NS (50 * TRP_NS_PER_MS) /* Between two checks of `is_over`. */
 
-typedef struct job {
-    _Atomic bool is_left; /* By its thread or by who waits: the other one frees it. */
-    trp_latch_t latch;    /* Open: all else is there to be read, and the thread is done with it. */
-    troupe_work_fn work;
+typedef struct trp_detached_work {
+    _Atomic bool is_left; /* By its thread or by the caller: the other one frees it. */
+    trp_latch_t latch;    /* Open: the result can be read, and the thread is done with it. */
+    troupe_work_fn fn;
     troupe_err_t result;
+    uint64_t ended_ns;
     _Alignas(max_align_t) unsigned char context[];
-} job_t;
+} work_t;
 
 /* True: the other one has left it before. */
-static bool job_leave(job_t *job)
+static bool work_leave(work_t *work)
 {
     /* Acquire and release: whoever is second sees that the first one is done with it. */
-    return atomic_exchange_explicit(&job->is_left, true, memory_order_acq_rel);
+    return atomic_exchange_explicit(&work->is_left, true, memory_order_acq_rel);
 }
 
-static void *job_main(void *argument)
+static void *work_main(void *argument)
 {
-    job_t *job = argument;
-    job->result = job->work(job->context);
-    if (job_leave(job)) {
-        trp_free(job);
-    } else if (trp_latch_set(&job->latch)) {
-        trp_latch_wake(&job->latch);
+    work_t *work = argument;
+    work->result = work->fn(work->context);
+    work->ended_ns = trp_clock_now();
+    if (work_leave(work)) {
+        trp_free(work);
+    } else if (trp_latch_set(&work->latch)) {
+        trp_latch_wake(&work->latch);
     }
     return NULL;
 }
 
-/* False: it is over, and the detached job is its thread's. */
-static bool job_wait(job_t *job, const _Atomic bool *is_over)
+static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const void *context,
+                              size_t size)
 {
-    while (!trp_latch_wait(&job->latch, trp_clock_add(trp_clock_now(), JOB_LOOK_NS))) {
+    pthread_t thread;
+    work_t *work = trp_calloc(1, sizeof(*work) + size);
+    if (work == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    atomic_init(&work->is_left, false);
+    trp_latch_init(&work->latch);
+    work->fn = fn;
+    memcpy(work->context, context, size);
+    troupe_err_t err = trp_thread_start("troupe-job", work_main, work, &thread);
+    if (err != TROUPE_OK) {
+        trp_free(work);
+        return err;
+    }
+    (void)pthread_detach(thread);
+    job->work = work;
+    return TROUPE_OK;
+}
+
+static troupe_err_t job_wait(trp_detached_job_t *job, uint64_t deadline_ns)
+{
+    for (;;) {
+        uint64_t poll_ns = trp_clock_add(trp_clock_now(), JOB_POLL_NS);
+        if (trp_latch_wait(&job->work->latch, poll_ns < deadline_ns ? poll_ns : deadline_ns)) {
+            return TROUPE_OK;
+        }
         /* Relaxed: nothing else is read because of it. */
-        if (atomic_load_explicit(is_over, memory_order_relaxed)) {
-            /* A thread that has just ended opens the latch at once. */
-            return job_leave(job) && trp_latch_wait(&job->latch, TRP_CLOCK_NEVER);
+        if (atomic_load_explicit(job->is_over, memory_order_relaxed)) {
+            return TROUPE_ECANCELED;
+        }
+        if (poll_ns >= deadline_ns) {
+            return TROUPE_ETIMEOUT;
         }
     }
-    return true;
+}
+
+troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, void *context,
+                                  size_t size, uint64_t deadline_ns)
+{
+    if (job->work != NULL && trp_latch_is_set(&job->work->latch) &&
+        trp_clock_now() > trp_clock_add(job->work->ended_ns, job->keep_ns)) {
+        trp_detached_job_fini(job);
+    }
+    troupe_err_t err = job->work == NULL ? job_start(job, work, context, size) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = job_wait(job, deadline_ns);
+    }
+    if (err == TROUPE_OK) {
+        err = job->work->result;
+        memcpy(context, job->work->context, size);
+        trp_detached_job_fini(job);
+    }
+    return err;
+}
+
+void trp_detached_job_fini(trp_detached_job_t *job)
+{
+    if (job->work != NULL && work_leave(job->work)) {
+        /* A thread that has left opens the latch at once. */
+        (void)trp_latch_wait(&job->work->latch, TRP_CLOCK_NEVER);
+        trp_free(job->work);
+    }
+    job->work = NULL;
 }
 
 troupe_err_t trp_detached_job_run(troupe_work_fn work, void *context, size_t size,
                                   const _Atomic bool *is_over)
 {
-    pthread_t thread;
-    job_t *job = trp_calloc(1, sizeof(*job) + size);
-    if (job == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    atomic_init(&job->is_left, false);
-    trp_latch_init(&job->latch);
-    job->work = work;
-    memcpy(job->context, context, size);
-    if (pthread_create(&thread, NULL, job_main, job) != 0) {
-        trp_free(job);
-        return TROUPE_ESYSTEM;
-    }
-    (void)pthread_detach(thread);
-    if (!job_wait(job, is_over)) {
-        return TROUPE_ECANCELED;
-    }
-    troupe_err_t result = job->result;
-    memcpy(context, job->context, size);
-    trp_free(job);
-    return result;
+    trp_detached_job_t job = {.is_over = is_over};
+    troupe_err_t err = trp_detached_job_ask(&job, work, context, size, TRP_CLOCK_NEVER);
+    trp_detached_job_fini(&job);
+    return err;
 }

@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/thread.h"
 
 /* A job and, inside it, the message that brings its result back: so that a result is never lost for
  * want of memory. */
@@ -124,7 +125,7 @@ troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32
     for (; offload->workers_len < threads; offload->workers_len++) {
         offload_worker_t *worker = &offload->workers[offload->workers_len];
         worker->offload = offload;
-        if (pthread_create(&worker->thread, NULL, offload_run, worker) != 0) {
+        if (trp_thread_start("troupe-offload", offload_run, worker, &worker->thread) != TROUPE_OK) {
             trp_offload_destroy(&offload);
             return TROUPE_ESYSTEM;
         }

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/thread.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/receive/deliver.h"
@@ -304,8 +305,7 @@ troupe_err_t trp_link_start(trp_link_t *link)
     troupe_err_t err = link_open(link);
     if (err == TROUPE_OK) {
         atomic_store(&link->is_running, true);
-        err = pthread_create(&link->thread, NULL, trp_loop_main, link) == 0 ? TROUPE_OK
-                                                                            : TROUPE_ESYSTEM;
+        err = trp_thread_start("troupe-link", trp_loop_main, link, &link->thread);
     }
     link->has_thread = err == TROUPE_OK;
     if (err != TROUPE_OK) {

@@ -417,7 +417,6 @@ void trp_link_end(trp_link_t *link)
 void *trp_loop_main(void *argument)
 {
     trp_link_t *link = argument;
-    (void)pthread_setname_np(pthread_self(), "troupe-link");
     uint32_t busy = 0;
     trp_thread_lock_begin(&link->turn);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {

@@ -9,7 +9,6 @@
 #include <fcntl.h>
 #include <poll.h>
 #include <pthread.h>
-#include <signal.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <string.h>
@@ -24,13 +23,13 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/thread.h"
 #include "node/admin/admin_frame.h"
 #include "node/admin/admin_wire.h"
 #include "node/admin/ops/admin_ops.h"
 #include "node/node_private.h"
 
 #define ADMIN_BACKLOG 16
-#define ADMIN_STACK_SIZE ((size_t)512 * 1024)
 #define ADMIN_BUSY_MS 1000u /* Time to tell a client that there are too many. */
 
 /* A place for a client; the accepting thread joins the client's as soon as that has ended. */
@@ -108,25 +107,6 @@ static admin_seat_t *admin_find_seat(trp_admin_t *admin)
     return NULL;
 }
 
-/* Threads of a library take no signals of the program. */
-static int admin_start_thread(pthread_t *thread, void *(*main)(void *), void *user)
-{
-    sigset_t all;
-    sigset_t old;
-    pthread_attr_t attributes;
-    int result = pthread_attr_init(&attributes);
-    if (result != 0) {
-        return result;
-    }
-    sigfillset(&all);
-    pthread_attr_setstacksize(&attributes, ADMIN_STACK_SIZE);
-    pthread_sigmask(SIG_SETMASK, &all, &old);
-    result = pthread_create(thread, &attributes, main, user);
-    pthread_sigmask(SIG_SETMASK, &old, NULL);
-    pthread_attr_destroy(&attributes);
-    return result;
-}
-
 static void admin_turn_away(int fd)
 {
     static const char text[] = "{\"ok\":false,\"error\":\"TROUPE_EFULL\",\"text\":\"too many "
@@ -145,7 +125,8 @@ static void admin_seat_client(trp_admin_t *admin, int fd)
     }
     seat->admin = admin;
     seat->fd = fd;
-    seat->is_taken = admin_start_thread(&seat->thread, admin_seat_main, seat) == 0;
+    seat->is_taken =
+        trp_thread_start("troupe-admin", admin_seat_main, seat, &seat->thread) == TROUPE_OK;
     if (!seat->is_taken) {
         admin_turn_away(fd);
     }
@@ -288,7 +269,8 @@ static troupe_err_t admin_start(trp_admin_t *admin)
     if (err != TROUPE_OK) {
         return err;
     }
-    admin->has_thread = admin_start_thread(&admin->thread, admin_main, admin) == 0;
+    admin->has_thread =
+        trp_thread_start("troupe-admin", admin_main, admin, &admin->thread) == TROUPE_OK;
     return admin->has_thread ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 

@@ -5,6 +5,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/thread.h"
 
 static void *lazy_thread_run(void *context)
 {
@@ -45,8 +46,8 @@ troupe_err_t trp_lazy_thread_rouse(trp_lazy_thread_t *lazy_thread)
     }
     (void)pthread_mutex_lock(&lazy_thread->mutex);
     if (!lazy_thread->is_started && !atomic_load(&lazy_thread->must_end)) {
-        lazy_thread->is_started =
-            pthread_create(&lazy_thread->thread, NULL, lazy_thread_run, lazy_thread) == 0;
+        lazy_thread->is_started = trp_thread_start("troupe-rpc", lazy_thread_run, lazy_thread,
+                                                   &lazy_thread->thread) == TROUPE_OK;
     }
     bool is_there = lazy_thread->is_started;
     (void)pthread_mutex_unlock(&lazy_thread->mutex);

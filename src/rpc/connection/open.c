@@ -78,8 +78,8 @@ static void connection_init(trp_rpc_connection_t *connection,
     connection->connect_ns = trp_clock_from_ms(connect_ms);
     trp_leader_init(&connection->lead);
     trp_rpc_socket_init(&connection->wire, &connection->is_closed);
-    connection->resolver.is_closed = &connection->is_closed;
-    connection->resolver.keep_ns = CONNECTION_NAME_KEEP_NS;
+    connection->lookup.is_over = &connection->is_closed;
+    connection->lookup.keep_ns = CONNECTION_NAME_KEEP_NS;
     trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_do_duty, connection);
     connection->answer_size_max = service_answer_size(options->service);
     trp_buf_init(&connection->in.buf, 2 * connection->answer_size_max);
@@ -156,7 +156,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
     trp_farewells_fini(connection);
     trp_lazy_thread_fini(&connection->lazy_thread);
     trp_rpc_socket_fini(&connection->wire);
-    trp_resolver_fini(&connection->resolver);
+    trp_detached_job_fini(&connection->lookup);
     trp_tls_client_destroy(&connection->tls);
     trp_pending_table_destroy(&connection->pending);
     trp_buf_fini(&connection->in.buf);

@@ -14,6 +14,7 @@
 #ifndef TROUPE_RPC_CONNECTION_STATE_H
 #define TROUPE_RPC_CONNECTION_STATE_H
 
+#include "actor/threads/detached_job.h"
 #include "base/backoff.h"
 #include "base/buf.h"
 #include "net/gateway/connector/resolve.h"
@@ -22,7 +23,6 @@
 #include "rpc/connection/leader_follower.h"
 #include "rpc/connection/socket.h"
 #include "rpc/frame.h"
-#include "rpc/resolver.h"
 
 #define TRP_FRAME_HEAD_SIZE 4u /* The size before each frame. */
 #define TRP_RPC_CONNECTION_OUT_MAX ((size_t)256 * 1024)
@@ -71,8 +71,8 @@ struct trp_rpc_connection {
     trp_leader_t lead;
     /* Of who leads. */
     trp_resolve_t target;
-    trp_resolver_t resolver;
-    uint32_t place; /* Of the target: where to try first. */
+    trp_detached_job_t lookup; /* Of the target's name. */
+    uint32_t place;            /* Of the target: where to try first. */
     trp_intake_t in;
     uint64_t refused;     /* The first version that we refused, since we began to ask; 0: none, */
     uint32_t refused_len; /* and how many. */

@@ -6,12 +6,14 @@
 #include <troupe/troupe.h>
 
 #include <netdb.h>
+#include <signal.h>
 #include <stdatomic.h>
 #include <string.h>
 
+#include "actor/threads/detached_job.h"
 #include "base/clock.h"
 #include "calc.h"
-#include "rpc/resolver.h"
+#include "net/gateway/connector/resolve.h"
 #include "support/check.h"
 
 #define HANG_MS 30000 /* At most, so that a call that waits for it fails rather than hangs. */
@@ -19,6 +21,7 @@
 static _Atomic uint32_t lookups_begun;
 static _Atomic uint32_t lookups_ended;
 static _Atomic bool is_answering;
+static _Atomic bool blocks_signals;
 
 /* In the place of the system's resolver, whose servers no test can silence: it hangs until the case lets it go. */
 int getaddrinfo(const char *restrict name, const char *restrict service,
@@ -28,6 +31,9 @@ int getaddrinfo(const char *restrict name, const char *restrict service,
     (void)service;
     (void)hints;
     (void)ret_first;
+    sigset_t mask;
+    (void)pthread_sigmask(SIG_BLOCK, NULL, &mask);
+    atomic_store(&blocks_signals, sigismember(&mask, SIGTERM) == 1);
     atomic_fetch_add(&lookups_begun, 1);
     (void)CHECK_WAIT(atomic_load(&is_answering), HANG_MS);
     atomic_fetch_add(&lookups_ended, 1);
@@ -84,23 +90,40 @@ static void a_proxy_is_closed_though_its_name_is_looked_up(void)
     CHECK_EVENTUALLY(atomic_load(&lookups_ended) == 1, HANG_MS);
 }
 
+static void the_thread_of_a_lookup_takes_no_signals(void)
+{
+    troupe_proxy_t *proxy = named_proxy();
+    const calc_pair_t pair = {1, 2};
+    const troupe_request_t add = calc_request(proxy, CALC_ADD, &pair);
+    CHECK(troupe_proxy_call(&add, NULL) != TROUPE_OK);
+    CHECK_EVENTUALLY(atomic_load(&lookups_begun) == 1, HANG_MS);
+    CHECK(atomic_load(&blocks_signals));
+    troupe_proxy_close(&proxy);
+    atomic_store(&is_answering, true);
+    CHECK_EVENTUALLY(atomic_load(&lookups_ended) == 1, HANG_MS);
+}
+
 /* Asks again when the answer is there that nobody has waited for. Returns whether the name was looked up again. */
 static bool is_asked_again(uint64_t keep_ns)
 {
     const _Atomic bool is_closed = false;
-    trp_resolver_t resolver = {.is_closed = &is_closed, .keep_ns = keep_ns};
+    trp_detached_job_t job = {.is_over = &is_closed, .keep_ns = keep_ns};
     trp_resolve_t target;
     REQUIRE_OK(trp_resolve_parse("silent.example:4000", &target));
     atomic_store(&lookups_begun, 0);
     atomic_store(&lookups_ended, 0);
     atomic_store(&is_answering, false);
-    CHECK_ERR(trp_resolver_ask(&resolver, &target, trp_clock_now()), TROUPE_ETIMEOUT);
+    CHECK_ERR(
+        trp_detached_job_ask(&job, trp_resolve_resolve, &target, sizeof(target), trp_clock_now()),
+        TROUPE_ETIMEOUT);
     atomic_store(&is_answering, true);
     CHECK_EVENTUALLY(atomic_load(&lookups_ended) == 1, HANG_MS);
-    CHECK_ERR(trp_resolver_ask(&resolver, &target, TRP_CLOCK_NEVER), TROUPE_ENOENT);
+    CHECK_ERR(
+        trp_detached_job_ask(&job, trp_resolve_resolve, &target, sizeof(target), TRP_CLOCK_NEVER),
+        TROUPE_ENOENT);
     uint32_t begun = atomic_load(&lookups_begun);
     CHECK_EVENTUALLY(atomic_load(&lookups_ended) == begun, HANG_MS);
-    trp_resolver_fini(&resolver);
+    trp_detached_job_fini(&job);
     return begun == 2;
 }
 
@@ -114,6 +137,7 @@ static void an_old_answer_is_not_taken(void)
 static const check_case_t cases[] = {
     CHECK_CASE(a_call_does_not_outlast_its_time_for_a_name),
     CHECK_CASE(a_proxy_is_closed_though_its_name_is_looked_up),
+    CHECK_CASE(the_thread_of_a_lookup_takes_no_signals),
     CHECK_CASE(an_old_answer_is_not_taken),
 };
 
