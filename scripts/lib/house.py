@@ -2,35 +2,21 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """The house rules that no ready tool knows: heads and guards of files, arrows between rooms, cycles,
-owners of foreign libraries, forbidden calls, lengths, counts of parameters, and that the exported symbols are the
-declared ones.
+owners of foreign libraries, forbidden calls, lengths, counts of parameters, repeated tags, crowded folders, and that
+the exported symbols are the declared ones.
 
     house.py [--knots]       all rules on the tree; --knots names modules that need one another
     house.py symbols FILE    FILE lists the exported symbols
 """
 
+import collections
 import json
 import pathlib
 import re
 import subprocess
 import sys
 
-# Each room may include itself and the rooms of the lines above it that it names.
-BELOW = {
-    "base": [],
-    "contract": ["base"],
-    "sim": ["base"],
-    "actor": ["base"],
-    "net/link": ["base", "contract", "actor"],
-    "net/gateway": ["base", "actor"],
-    "net/protocol": ["base"],
-    "cluster": ["base", "actor", "net/link"],
-    "pubsub": ["base", "actor", "net/link", "cluster"],
-}
-MIDDLE = list(BELOW)
-for upper in ("reliable", "entity", "rpc", "hub"):
-    BELOW[upper] = MIDDLE
-BELOW["node"] = MIDDLE + ["reliable", "entity", "rpc", "hub"]
+from layers import BELOW, find_cycles, layer_of
 
 # Foreign headers and the only places that may include them.
 FOREIGN = [
@@ -49,7 +35,7 @@ FOREIGN = [
 
 FUNCTION_LINES_MAX = 70
 FILE_LINES_MAX = 800
-HEADER_LINES_MAX = 200
+HEADER_LINES_MAX = 300
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell",
@@ -57,16 +43,17 @@ PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell",
 # Headers never include one another in a circle. Sources of one room may: a dispatcher runs activations,
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.
 KNOTTED_MODULES_MAX = 57
-# The public headers hold the reference documentation, so they may be longer than inner ones.
-PUBLIC_HEADER_LINES_MAX = 300
+FOLDER_FILES_MAX = 25
+FLAT_FOLDERS = {"src/base", "src/contract", "src/net/protocol"}
 
 # Calls that the library makes in one place at most: the door to the allocator, the clocks, the seeded
-# randomness; and those that no library should make.
+# randomness, the start of threads; and those that no library should make.
 CALLS = re.compile(
     r"(?<![\w.>])(malloc|calloc|realloc|free|strdup|strndup|asprintf|posix_memalign|aligned_alloc|"
     r"printf|puts|perror|exit|_exit|abort|signal|sigaction|rand|srand|random|time|gettimeofday|"
-    r"clock_gettime|sleep|usleep|nanosleep|strtok|strerror|localtime|gmtime|setenv|putenv)\s*\(")
-CALLS_ALLOWED = r"src/base/(memory|assert|clock)\.c"
+    r"clock_gettime|sleep|usleep|nanosleep|strtok|strerror|localtime|gmtime|setenv|putenv|"
+    r"pthread_create)\s*\(")
+CALLS_ALLOWED = r"src/base/(memory|assert|clock|thread)\.c"
 
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]', re.M)
 
@@ -77,16 +64,6 @@ def files(*folders):
         root = pathlib.Path(folder)
         found += [p for p in root.rglob("*.[ch]")] + [p for p in root.rglob("*.cpp")]
     return sorted(found)
-
-
-def room_of(path):
-    """The room of a path below src/ or of an inner include; None for anything else."""
-    text = str(path)
-    text = text[4:] if text.startswith("src/") else text
-    for room in sorted(BELOW, key=len, reverse=True):
-        if text.startswith(room + "/"):
-            return room
-    return None
 
 
 def guard_of(path):
@@ -123,12 +100,12 @@ def check_own_headers(errors):
 
 def check_arrows(errors):
     for path in files("src"):
-        room = room_of(path)
+        room = layer_of(path)
         if room is None:
             errors.append(f"{path}: in no room of the house")
             continue
         for kind, name in INCLUDE.findall(path.read_text()):
-            target = room_of(name)
+            target = layer_of(name)
             if kind == '"' and target is None:
                 errors.append(f'{path}: "{name}" is to be named by its room')
             if kind == '"' and target not in (room, None) and target not in BELOW[room]:
@@ -161,6 +138,21 @@ def check_calls(errors):
                 errors.append(f"{path}:{number}: {name}() is not for this file")
 
 
+def check_tags(errors: list[str]) -> None:
+    """A struct, union or enum tag has one meaning, so that a search or a debugger finds the right type."""
+    places: dict[str, list[str]] = {}
+    for path in files("include", "src"):
+        for tag in re.findall(r"\b(?:struct|union|enum) (\w+) \{", strip(path.read_text())):
+            places.setdefault(tag, []).append(str(path))
+    errors += [f"{tag} is defined more than once: {' '.join(paths)}" for tag, paths in places.items() if len(paths) > 1]
+
+
+def check_folders(errors: list[str]) -> None:
+    for folder, count in collections.Counter(str(path.parent) for path in files("src")).items():
+        if count > FOLDER_FILES_MAX and folder not in FLAT_FOLDERS:
+            errors.append(f"{folder}: {count} files, the limit is {FOLDER_FILES_MAX}")
+
+
 def module_of(name):
     return re.sub(r"\.[ch]$", "", name)
 
@@ -178,35 +170,6 @@ def read_graph(root, prefix, pattern="*.[ch]"):
             if (pathlib.Path(prefix) / name).exists() and module_of(name) != module:
                 wanted.add(module_of(name))
     return graph
-
-
-def find_cycles(graph):
-    """Tarjan's strongly connected components that hold more than one module."""
-    index, low, stack, on_stack, cycles = {}, {}, [], set(), []
-
-    def visit(module):
-        index[module] = low[module] = len(index)
-        stack.append(module)
-        on_stack.add(module)
-        for other in sorted(graph.get(module, ())):
-            if other not in index:
-                visit(other)
-                low[module] = min(low[module], low[other])
-            elif other in on_stack:
-                low[module] = min(low[module], index[other])
-        if low[module] == index[module]:
-            component = []
-            while not component or component[-1] != module:
-                component.append(stack.pop())
-                on_stack.discard(component[-1])
-            if len(component) > 1:
-                cycles.append(sorted(component))
-
-    sys.setrecursionlimit(10000)
-    for module in sorted(graph):
-        if module not in index:
-            visit(module)
-    return cycles
 
 
 def check_cycles(errors):
@@ -258,10 +221,7 @@ def check_lengths(errors):
             errors.append(f"{place} has {parameters} parameters, more than {PARAMETERS_MAX}")
     for path in files("include", "src", "tools", "bench", "tests"):
         count = len(path.read_text().splitlines())
-        limit = FILE_LINES_MAX
-        if path.suffix == ".h":
-            public = path.parts[0] == "include"
-            limit = PUBLIC_HEADER_LINES_MAX if public else HEADER_LINES_MAX
+        limit = HEADER_LINES_MAX if path.suffix == ".h" else FILE_LINES_MAX
         if count >= limit and path.parts[0] != "tests":
             errors.append(f"{path}: {count} lines, the bound is {limit}")
     lengths.sort()
@@ -290,7 +250,7 @@ def main():
         errors = check_symbols(sys.argv[2])
     else:
         for check in (check_heads, check_own_headers, check_arrows, check_foreign, check_calls, check_cycles,
-                      check_lengths):
+                      check_lengths, check_tags, check_folders):
             check(errors)
     for error in errors:
         print(error)

@@ -1,0 +1,76 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Checks which source file calls which, from the symbols of the library's object files.
+
+    calls.py OBJECT_FOLDER [--cycles]
+
+A call must follow the layers, even if it is declared in a public header, where the check of includes cannot see it.
+No more than CYCLE_FILES_MAX files may call one another in a cycle. --cycles lists all cycles.
+"""
+
+import argparse
+import pathlib
+import subprocess
+import sys
+
+from layers import BELOW, find_cycles, layer_of
+
+CYCLE_FILES_MAX = 8
+
+# For each file: the files that it calls, each with one of the symbols that it uses there.
+Calls = dict[str, dict[str, str]]
+
+
+def read_calls(folder: pathlib.Path) -> Calls:
+    sources = {f"{folder / source}.o": str(source) for source in sorted(pathlib.Path("src").rglob("*.c"))}
+    table = subprocess.run(["nm", "--portability", "--print-file-name", "--extern-only", *sources],
+                           check=True, stdout=subprocess.PIPE, text=True).stdout
+    owners: dict[str, str] = {}
+    uses: list[tuple[str, str]] = []
+    for line in table.splitlines():
+        path, entry = line.rsplit(": ", 1)
+        symbol, kind = entry.split()[:2]
+        if kind == "U":
+            uses.append((sources[path], symbol))
+        else:
+            owners[symbol] = sources[path]
+    calls: Calls = {source: {} for source in sources.values()}
+    for source, symbol in uses:
+        if symbol in owners:
+            calls[source].setdefault(owners[symbol], symbol)
+    return calls
+
+
+def layer_errors(calls: Calls) -> list[str]:
+    errors = []
+    for source, targets in calls.items():
+        layer = layer_of(source) or ""
+        for target, symbol in targets.items():
+            if layer_of(target) not in (layer, *BELOW.get(layer, [])):
+                errors.append(f"{source}: {layer} must not call {layer_of(target)} ({symbol})")
+    return errors
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("folder", type=pathlib.Path)
+    parser.add_argument("--cycles", action="store_true")
+    arguments = parser.parse_args()
+    calls = read_calls(arguments.folder)
+    errors = layer_errors(calls)
+    cycles = find_cycles({source: set(targets) for source, targets in calls.items()})
+    print(f"house: {sum(map(len, cycles))} of {len(calls)} files in call cycles, "
+          f"the largest of {max(map(len, cycles), default=0)}")
+    for cycle in cycles:
+        if len(cycle) > CYCLE_FILES_MAX:
+            errors.append(f"{len(cycle)} files call one another, the limit is {CYCLE_FILES_MAX}: {' '.join(cycle)}")
+        elif arguments.cycles:
+            print(" ".join(cycle))
+    for error in errors:
+        print(error)
+    return 1 if errors else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())

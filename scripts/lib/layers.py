@@ -1,0 +1,40 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The layers of src/, and a search for cycles. house.py applies them to includes, calls.py to calls."""
+
+# Each module of src/ may use itself and the modules listed for it.
+BELOW: dict[str, list[str]] = {
+    "base": [],
+    "contract": ["base"],
+    "sim": ["base"],
+    "actor": ["base"],
+    "net/link": ["base", "contract", "actor"],
+    "net/gateway": ["base", "actor"],
+    "net/protocol": ["base"],
+    "cluster": ["base", "actor", "net/link"],
+    "pubsub": ["base", "actor", "net/link", "cluster"],
+    "rpc": ["base", "contract", "actor", "net/link", "net/gateway"],
+    "hub": ["base", "contract", "actor", "net/gateway", "pubsub"],
+}
+BELOW["node"] = [module for module in BELOW if module != "sim"]
+
+
+def layer_of(path: object) -> str | None:
+    """The module that a path under src/, or an include relative to src/, belongs to."""
+    text = str(path).removeprefix("src/")
+    return next((module for module in BELOW if text.startswith(module + "/")), None)
+
+
+def find_cycles(graph: dict[str, set[str]]) -> list[list[str]]:
+    """The groups of nodes in which each node reaches every other, largest first."""
+    reached: dict[str, set[str]] = {}
+    for start in graph:
+        reached[start] = set()
+        stack = [start]
+        while stack:
+            new = graph.get(stack.pop(), set()) - reached[start]
+            reached[start] |= new
+            stack += new
+    groups = {frozenset(other for other in reached[node] if node in reached.get(other, ())) for node in graph}
+    return sorted((sorted(group) for group in groups if len(group) > 1), key=lambda group: (-len(group), group))
