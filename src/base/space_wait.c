@@ -35,8 +35,8 @@ void trp_space_wait_fini(trp_space_wait_t *room)
     (void)pthread_mutex_destroy(&room->mutex);
 }
 
-troupe_err_t trp_space_wait_wait(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
-                                 void *context, uint64_t deadline_ns)
+troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
+                                  void *context, uint64_t deadline_ns)
 {
     const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
                                       (long)(deadline_ns % TRP_NS_PER_S)};

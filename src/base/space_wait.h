@@ -3,7 +3,7 @@
 
 /* Room: threads sleep until there is room in something that others fill and empty without a lock.
  *
- *     who sends:   trp_space_wait_wait(&room, is_full, what, deadline)
+ *     who sends:   trp_space_wait_block(&room, is_full, what, deadline)
  *     who empties: take some out; trp_space_wait_tell(&room)
  *
  * Both sides change and read what `is_full` looks at sequentially consistently: either the sleeper sees the room, or
@@ -22,7 +22,7 @@
 #include <troupe/error.h>
 
 typedef struct trp_space_wait {
-    _Atomic uint32_t waiting; /* Threads in trp_space_wait_wait. */
+    _Atomic uint32_t waiting; /* Threads in trp_space_wait_block. */
     pthread_mutex_t mutex;
     pthread_cond_t changed;
 } trp_space_wait_t;
@@ -35,8 +35,8 @@ troupe_err_t trp_space_wait_init(trp_space_wait_t *room);
 void trp_space_wait_fini(trp_space_wait_t *room);
 
 /* ETIMEOUT: it was still full when the deadline had passed. */
-troupe_err_t trp_space_wait_wait(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
-                                 void *context, uint64_t deadline_ns);
+troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
+                                  void *context, uint64_t deadline_ns);
 /* There may be room for those who wait. */
 void trp_space_wait_tell(trp_space_wait_t *room);
 

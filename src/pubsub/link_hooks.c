@@ -24,7 +24,7 @@ static uint32_t pubsub_hooks_define(void *context, uint64_t uid, uint8_t space, 
     (void)uid;
     if (space == TRP_SPACE_GROUP) {
         const trp_atom_t *atom = NULL;
-        troupe_err_t err = trp_intern_intern(&pubsub->names, TRP_SPACE_GROUP, name, &atom);
+        troupe_err_t err = trp_intern_add(&pubsub->names, TRP_SPACE_GROUP, name, &atom);
         return err == TROUPE_OK ? atom->id : 0;
     }
     if (space != TRP_SPACE_TOPIC && space != TRP_SPACE_PATH) {

@@ -215,9 +215,9 @@ static void node_set(node_t *node, uint32_t key, uint32_t weight)
     const trp_atom_t *name_atom = NULL;
     const trp_atom_t *group_atom = NULL;
     key_name(node->world, key, bytes, sizeof(bytes), &name, &group);
-    REQUIRE_OK(trp_intern_intern(&node->names, TRP_SPACE_TOPIC, name, &name_atom));
+    REQUIRE_OK(trp_intern_add(&node->names, TRP_SPACE_TOPIC, name, &name_atom));
     if (group.size > 0) {
-        REQUIRE_OK(trp_intern_intern(&node->names, TRP_SPACE_GROUP, group, &group_atom));
+        REQUIRE_OK(trp_intern_add(&node->names, TRP_SPACE_GROUP, group, &group_atom));
     }
     CHECK_OK(trp_registry_set(&node->registry, name_atom, group_atom, weight, node->world->now));
     trp_intern_unref(&node->names, &name_atom);

@@ -113,5 +113,5 @@ static bool injector_is_full(void *context)
 troupe_err_t trp_injector_wait(trp_injector_t *injector, uint32_t way, uint64_t deadline_ns)
 {
     injector_wish_t wish = {injector, way};
-    return trp_space_wait_wait(&injector->room, injector_is_full, &wish, deadline_ns);
+    return trp_space_wait_block(&injector->room, injector_is_full, &wish, deadline_ns);
 }

@@ -103,7 +103,7 @@ static void core_init(trp_cluster_core_t *core, const trp_cluster_options_t *opt
     trp_members_init(&core->members,
                      options->members_max == 0 ? TRP_MEMBERS_MAX : options->members_max);
     trp_detector_init(core);
-    trp_propose_init(core);
+    trp_voters_init(core);
     trp_split_brain_init(core);
 }
 
@@ -252,7 +252,7 @@ static void core_member_tick(trp_cluster_core_t *core)
             trp_anti_entropy_begin(core, uid);
         }
     }
-    trp_gossip_send_tick(core);
+    trp_gossip_tick(core);
     trp_tombstones_expire(&core->tombstones, core->time.now);
 }
 
@@ -420,7 +420,7 @@ troupe_err_t trp_cluster_core_down(trp_cluster_core_t *core, uint64_t now, uint6
     /* The operator says that it is gone; so it is on nobody's side. */
     trp_view_set_flags(core, member, TRP_FLAG_GONE);
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
-    (void)trp_gossip_send_send_plain(core, uid, TRP_WIRE_FENCED);
+    (void)trp_gossip_send_plain(core, uid, TRP_WIRE_FENCED);
     core_end(core);
     return TROUPE_OK;
 }

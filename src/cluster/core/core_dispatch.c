@@ -33,7 +33,7 @@ bool trp_core_fence(trp_cluster_core_t *core, uint64_t uid)
         return false;
     }
     core->stats.fenced++;
-    bool sent = trp_gossip_send_send_plain(core, uid, TRP_WIRE_FENCED);
+    bool sent = trp_gossip_send_plain(core, uid, TRP_WIRE_FENCED);
     const trp_tombstone_t *tombstone = trp_tombstones_find(&core->tombstones, uid);
     if (!sent && tombstone != NULL && tombstone->identity != NULL) {
         trp_view_connect(core, tombstone->identity->address, 0); /* To tell it then. */
@@ -74,7 +74,7 @@ static void dispatch_accept(trp_cluster_core_t *core, uint64_t from, const trp_w
 {
     trp_member_change_t change = {
         .epoch = wire->epoch, .ballot = wire->seq, .proposer = wire->uid, .result = wire->digest};
-    trp_propose_on_accepted(core, from, &change, false);
+    trp_voters_on_accepted(core, from, &change, false);
 }
 
 /* What only members of the same cluster say. */
@@ -107,7 +107,7 @@ static void dispatch_member(trp_cluster_core_t *core, uint64_t from, const trp_w
         trp_anti_entropy_on_wants(core, from, items);
         break;
     case TRP_WIRE_SET:
-        trp_propose_on_set(core, wire, items);
+        trp_voters_on_set(core, wire, items);
         break;
     case TRP_WIRE_FENCED:
         trp_core_given_up(core, from);

@@ -13,8 +13,8 @@
 
 /* ---- sending ---------------------------------------------------------------------------------- */
 
-bool trp_gossip_send_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                          const trp_items_t *items)
+bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                     const trp_items_t *items)
 {
     TRP_ASSERT(to != core->self->uid);
     if (!trp_view_is_connected(core, to)) {
@@ -40,29 +40,29 @@ bool trp_gossip_send_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_
     return true;
 }
 
-bool trp_gossip_send_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire)
+bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire)
 {
     trp_item_t item;
-    trp_gossip_send_member_item(core->self, &item);
+    trp_gossip_member_item(core->self, &item);
     trp_items_clear(&core->items);
     bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
     TRP_ASSERT(fits);
-    return trp_gossip_send_send(core, to, wire, &core->items);
+    return trp_gossip_send(core, to, wire, &core->items);
 }
 
-bool trp_gossip_send_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type)
+bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type)
 {
     trp_wire_t wire = {.type = type};
-    return trp_gossip_send_send(core, to, &wire, NULL);
+    return trp_gossip_send(core, to, &wire, NULL);
 }
 
-void trp_gossip_send_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
+void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && member->state < TROUPE_MEMBER_DOWN &&
             trp_view_is_connected(core, member->uid)) {
-            (void)trp_gossip_send_send_plain(core, member->uid, type);
+            (void)trp_gossip_send_plain(core, member->uid, type);
         }
     }
 }
@@ -70,14 +70,14 @@ void trp_gossip_send_send_all(trp_cluster_core_t *core, trp_wire_type_t type)
 void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
 {
     if (core->phase == TRP_PHASE_MEMBER) {
-        trp_gossip_send_send_all(core, TRP_WIRE_BYE);
+        trp_gossip_send_all(core, TRP_WIRE_BYE);
     }
     trp_view_stop(core, reason);
 }
 
 /* ---- items ------------------------------------------------------------------------------------ */
 
-void trp_gossip_send_status_item(const trp_member_t *member, trp_item_t *ret_item)
+void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item)
 {
     memset(ret_item, 0, sizeof(*ret_item));
     ret_item->kind = TRP_ITEM_STATUS;
@@ -91,14 +91,14 @@ void trp_gossip_send_status_item(const trp_member_t *member, trp_item_t *ret_ite
     }
 }
 
-void trp_gossip_send_member_item(const trp_member_t *member, trp_item_t *ret_item)
+void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item)
 {
-    trp_gossip_send_status_item(member, ret_item);
+    trp_gossip_status_item(member, ret_item);
     ret_item->kind = TRP_ITEM_MEMBER;
     trp_identity_view(member->identity, &ret_item->identity);
 }
 
-void trp_gossip_send_removed_item(uint64_t uid, trp_item_t *ret_item)
+void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item)
 {
     memset(ret_item, 0, sizeof(*ret_item));
     ret_item->kind = TRP_ITEM_STATUS;
@@ -144,11 +144,11 @@ static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rum
     case TRP_RUMOR_STATUS:
     case TRP_RUMOR_MEMBER:
         if (member == NULL) {
-            trp_gossip_send_removed_item(rumor->uid, item);
+            trp_gossip_removed_item(rumor->uid, item);
         } else if (rumor->kind == TRP_RUMOR_MEMBER) {
-            trp_gossip_send_member_item(member, item);
+            trp_gossip_member_item(member, item);
         } else {
-            trp_gossip_send_status_item(member, item);
+            trp_gossip_status_item(member, item);
         }
         return true;
     case TRP_RUMOR_SUSPECT:
@@ -185,8 +185,8 @@ static void gossip_send_fill(trp_cluster_core_t *core, trp_items_t *items, size_
     }
 }
 
-bool trp_gossip_send_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                               size_t news_size)
+bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                          size_t news_size)
 {
     trp_wire_t full = *wire;
     full.digest = trp_view_digest(core);
@@ -195,7 +195,7 @@ bool trp_gossip_send_send_news(trp_cluster_core_t *core, uint64_t to, const trp_
     if (trp_view_is_connected(core, to)) {
         gossip_send_fill(core, &core->items, news_size);
     }
-    return trp_gossip_send_send(core, to, &full, &core->items);
+    return trp_gossip_send(core, to, &full, &core->items);
 }
 
 /* ---- gossip ----------------------------------------------------------------------------------- */
@@ -207,8 +207,7 @@ static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_membe
            member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid);
 }
 
-size_t trp_gossip_send_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids,
-                              size_t len)
+size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len)
 {
     size_t seen = 0;
     for (size_t i = 0; i < core->members.len; i++) {
@@ -226,16 +225,16 @@ size_t trp_gossip_send_choose(trp_cluster_core_t *core, uint64_t except, uint64_
     return seen < len ? seen : len;
 }
 
-void trp_gossip_send_tick(trp_cluster_core_t *core)
+void trp_gossip_tick(trp_cluster_core_t *core)
 {
     if (core->time.now < core->gossip_at) {
         return;
     }
     uint64_t targets[TRP_GOSSIP_FANOUT];
     trp_wire_t wire = {.type = TRP_WIRE_GOSSIP};
-    size_t len = trp_gossip_send_choose(core, 0, targets, TRP_GOSSIP_FANOUT);
+    size_t len = trp_gossip_choose(core, 0, targets, TRP_GOSSIP_FANOUT);
     for (size_t i = 0; i < len && core->rumors.len > 0; i++) {
-        (void)trp_gossip_send_send_news(core, targets[i], &wire, TRP_GOSSIP_SIZE);
+        (void)trp_gossip_send_news(core, targets[i], &wire, TRP_GOSSIP_SIZE);
     }
     if (core->members.len == 1) { /* Nobody to tell; whoever joins gets the whole picture. */
         core->rumors.len = 0;

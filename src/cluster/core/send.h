@@ -12,37 +12,36 @@
 
 /* Sends a message if there is a connection to `to`; else asks for one if `to` is a member. True when
  * it was sent. The cluster's id is filled in; `items` may be NULL. */
-bool trp_gossip_send_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                          const trp_items_t *items);
+bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                     const trp_items_t *items);
 
 /* The same with the digest, the epoch and as much news as fits `news_size`. */
-bool trp_gossip_send_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
-                               size_t news_size);
+bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
+                          size_t news_size);
 
 /* A message with this node's own record as its item. */
-bool trp_gossip_send_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);
+bool trp_gossip_send_self(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire);
 
 /* A message of nothing but its type. */
-bool trp_gossip_send_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type);
+bool trp_gossip_send_plain(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t type);
 
 /* A plain message to every connected member but those that are down. */
-void trp_gossip_send_send_all(trp_cluster_core_t *core, trp_wire_type_t type);
+void trp_gossip_send_all(trp_cluster_core_t *core, trp_wire_type_t type);
 
 /* Says good-bye to all and ends this incarnation. */
 void trp_gossip_send_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 
 /* Sends news to some members at random, when it is time. */
-void trp_gossip_send_tick(trp_cluster_core_t *core);
+void trp_gossip_tick(trp_cluster_core_t *core);
 
 /* Items about a member. */
-void trp_gossip_send_status_item(const trp_member_t *member, trp_item_t *ret_item);
-void trp_gossip_send_member_item(const trp_member_t *member, trp_item_t *ret_item);
+void trp_gossip_status_item(const trp_member_t *member, trp_item_t *ret_item);
+void trp_gossip_member_item(const trp_member_t *member, trp_item_t *ret_item);
 /* An item that says that `uid` is removed. */
-void trp_gossip_send_removed_item(uint64_t uid, trp_item_t *ret_item);
+void trp_gossip_removed_item(uint64_t uid, trp_item_t *ret_item);
 
 /* Chooses up to `len` connected members at random, without self, `except` and who is unreachable or
  * no longer live. Returns how many. */
-size_t trp_gossip_send_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids,
-                              size_t len);
+size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len);
 
 #endif

@@ -75,15 +75,15 @@ typedef struct trp_detector {
     uint64_t suspicion_at; /* The earliest suspect_until of all; NEVER when nobody is suspected. */
 } trp_detector_t;
 
-typedef struct trp_propose {
+typedef struct trp_voters {
     trp_uids_t settled;
-    uint64_t epoch;    /* 0: no settled set yet. */
+    uint64_t epoch;           /* 0: no settled set yet. */
     trp_member_change_t last; /* The change that made it, for passing on; epoch 0: it came whole. */
     bool has_proposal;
-    trp_member_change_t change;  /* The proposal, */
-    trp_uids_t proposed;  /* and the set it leads to. */
-    uint64_t ballot_seen; /* Highest of the epoch. */
-    uint64_t proposed_at; /* When it was taken up here. */
+    trp_member_change_t change; /* The proposal, */
+    trp_uids_t proposed;        /* and the set it leads to. */
+    uint64_t ballot_seen;       /* Highest of the epoch. */
+    uint64_t proposed_at;       /* When it was taken up here. */
     uint64_t resend_at;
     uint64_t checked_at;
     bool accept_came; /* A member has accepted since the last check. */
@@ -94,7 +94,7 @@ typedef struct trp_propose {
     trp_uids_t partial;   /* A whole set that arrives in parts, */
     uint64_t partial_epoch;
     uint64_t partial_hash;
-} trp_propose_t;
+} trp_voters_t;
 
 /* How a node has heard of an address. */
 typedef enum trp_contact_origin {
@@ -174,7 +174,7 @@ struct trp_cluster_core {
     trp_items_t items; /* Scratch of the message being made. */
 
     trp_detector_t detector;
-    trp_propose_t settle;
+    trp_voters_t settle;
     trp_join_t join;
     trp_split_t split;
 

@@ -26,7 +26,7 @@ void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
     }
     core->sync_at = core->time.now + trp_clock_from_ms(ANTI_ENTROPY_INTERVAL_MS);
     core->stats.syncs++;
-    (void)trp_gossip_send_send(core, with, &wire, &core->items);
+    (void)trp_gossip_send(core, with, &wire, &core->items);
 }
 
 void trp_anti_entropy_compare(trp_cluster_core_t *core, uint64_t with, uint64_t digest,
@@ -80,7 +80,7 @@ static uint64_t anti_entropy_send_vector(trp_cluster_core_t *core, uint64_t to, 
         bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
         TRP_ASSERT(fits);
     }
-    (void)trp_gossip_send_send(core, to, &wire, &core->items);
+    (void)trp_gossip_send(core, to, &wire, &core->items);
     return next;
 }
 
@@ -99,7 +99,7 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
     trp_item_t item;
     (void)trp_view_digest(core); /* Brings the ranges up to date. */
     if (wire->epoch < core->settle.epoch) {
-        trp_propose_send_set(core, from);
+        trp_voters_send_set(core, from);
     }
     bool differs[TRP_RANGES] = {false};
     while (trp_wire_next(&items, &item) == TROUPE_OK) {
@@ -126,7 +126,7 @@ static void anti_entropy_put(trp_cluster_core_t *core, uint64_t to, const trp_it
         return;
     }
     trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
-    (void)trp_gossip_send_send(core, to, &wire, &core->items);
+    (void)trp_gossip_send(core, to, &wire, &core->items);
     trp_items_clear(&core->items);
     bool fits = trp_items_add(&core->items, item, TRP_ITEMS_SIZE_MAX);
     TRP_ASSERT(fits);
@@ -136,7 +136,7 @@ static void anti_entropy_flush(trp_cluster_core_t *core, uint64_t to)
 {
     trp_wire_t wire = {.type = TRP_WIRE_RECORDS};
     if (core->items.len > 0) {
-        (void)trp_gossip_send_send(core, to, &wire, &core->items);
+        (void)trp_gossip_send(core, to, &wire, &core->items);
     }
     trp_items_clear(&core->items);
 }
@@ -145,7 +145,7 @@ static void anti_entropy_put_record(trp_cluster_core_t *core, uint64_t to,
                                     const trp_member_t *member)
 {
     trp_item_t item;
-    trp_gossip_send_member_item(member, &item);
+    trp_gossip_member_item(member, &item);
     anti_entropy_put(core, to, &item);
 }
 
@@ -156,7 +156,7 @@ static void anti_entropy_answer_version(trp_cluster_core_t *core, uint64_t to,
     const trp_member_t *member = trp_members_find(&core->members, version->uid);
     trp_item_t item = {.kind = TRP_ITEM_UID, .uid = version->uid};
     if (member == NULL && trp_tombstones_find(&core->tombstones, version->uid) != NULL) {
-        trp_gossip_send_removed_item(version->uid, &item);
+        trp_gossip_removed_item(version->uid, &item);
         anti_entropy_put(core, to, &item);
         return;
     }
@@ -176,7 +176,7 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
     trp_item_t item;
     troupe_err_t err = TROUPE_OK;
     if (wire->epoch < core->settle.epoch) {
-        trp_propose_send_set(core, from);
+        trp_voters_send_set(core, from);
     }
     trp_items_clear(&core->items);
     while (err == TROUPE_OK && trp_wire_next(&items, &item) == TROUPE_OK) {
@@ -215,7 +215,7 @@ void trp_anti_entropy_on_wants(trp_cluster_core_t *core, uint64_t from, trp_unpa
         if (member != NULL) {
             anti_entropy_put_record(core, from, member);
         } else if (trp_tombstones_find(&core->tombstones, item.uid) != NULL) {
-            trp_gossip_send_removed_item(item.uid, &item);
+            trp_gossip_removed_item(item.uid, &item);
             anti_entropy_put(core, from, &item);
         }
     }

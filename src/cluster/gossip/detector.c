@@ -137,7 +137,7 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
     if (member->reach != TRP_REACHABLE) {
         wire.incarnation = member->incarnation;
     }
-    return trp_gossip_send_send_news(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
+    return trp_gossip_send_news(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
 }
 
 /* Unreachable members are no longer probed but knocked at, one after the other: an answer refutes. */
@@ -191,9 +191,9 @@ static void detector_ask(trp_cluster_core_t *core, const trp_member_t *member)
         wire.incarnation = member->incarnation;
     }
     probe->asked = true;
-    size_t len = trp_gossip_send_choose(core, member->uid, helpers, TRP_INDIRECT_LEN);
+    size_t len = trp_gossip_choose(core, member->uid, helpers, TRP_INDIRECT_LEN);
     for (size_t i = 0; i < len; i++) {
-        probe->nacks_due += trp_gossip_send_send(core, helpers[i], &wire, NULL) ? 1 : 0;
+        probe->nacks_due += trp_gossip_send(core, helpers[i], &wire, NULL) ? 1 : 0;
     }
     /* And once more ourselves: the first ping may just have been lost. */
     probe->sent = detector_ping(core, member, probe->seq) || probe->sent;
@@ -308,7 +308,7 @@ void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wir
     }
     trp_wire_t ack = {
         .type = TRP_WIRE_ACK, .seq = wire->seq, .incarnation = core->self->incarnation};
-    (void)trp_gossip_send_send_news(core, from, &ack, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_news(core, from, &ack, TRP_PIGGYBACK_SIZE);
 }
 
 void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
@@ -382,7 +382,7 @@ static void relay_reply(trp_cluster_core_t *core, uint64_t to, trp_wire_type_t t
                         uint32_t incarnation)
 {
     trp_wire_t wire = {.type = type, .seq = seq, .incarnation = incarnation};
-    (void)trp_gossip_send_send(core, to, &wire, NULL);
+    (void)trp_gossip_send(core, to, &wire, NULL);
 }
 
 static trp_relay_t *relay_take(trp_cluster_core_t *core)
@@ -427,7 +427,7 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
                        .seq = relay->seq,
                        .uid = wire->uid,
                        .incarnation = wire->incarnation};
-    (void)trp_gossip_send_send_news(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
+    (void)trp_gossip_send_news(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
 }
 
 void trp_detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)

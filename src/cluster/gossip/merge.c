@@ -55,7 +55,7 @@ static void merge_unknown(trp_cluster_core_t *core, uint64_t from, const trp_ite
     if (item->kind != TRP_ITEM_MEMBER) {
         return; /* Digests differ now, so the record will be asked for. */
     }
-    if (trp_propose_is_out(core, item->uid, item->up_number)) {
+    if (trp_voters_is_out(core, item->uid, item->up_number)) {
         trp_view_bury(core, item->uid); /* A memory of somebody who was settled out. */
         return;
     }
@@ -107,13 +107,13 @@ static void merge_item(trp_cluster_core_t *core, uint64_t from, const trp_item_t
         merge_suspect(core, item);
         break;
     case TRP_ITEM_PROPOSED:
-        trp_propose_on_proposed(core, from, &item->change);
+        trp_voters_on_proposed(core, from, &item->change);
         break;
     case TRP_ITEM_SETTLED:
-        trp_propose_on_settled(core, from, &item->change);
+        trp_voters_on_settled(core, from, &item->change);
         break;
     case TRP_ITEM_ACKED:
-        trp_propose_on_accepted(core, item->uid, &item->change, true);
+        trp_voters_on_accepted(core, item->uid, &item->change, true);
         break;
     case TRP_ITEM_VERSION:
     case TRP_ITEM_UID:

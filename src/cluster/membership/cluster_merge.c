@@ -26,7 +26,7 @@ static uint64_t cluster_merge_strength(const trp_cluster_core_t *core)
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)
 {
     trp_wire_t wire = {.type = TRP_WIRE_ANNOUNCE, .to = cluster_merge_strength(core)};
-    (void)trp_gossip_send_send_self(core, to, &wire);
+    (void)trp_gossip_send_self(core, to, &wire);
 }
 
 void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64_t cluster)
@@ -42,7 +42,7 @@ void trp_cluster_merge_note_other(trp_cluster_core_t *core, uint64_t uid, uint64
 
 static void cluster_merge_yield(trp_cluster_core_t *core)
 {
-    trp_gossip_send_send_all(core, TRP_WIRE_YIELD);
+    trp_gossip_send_all(core, TRP_WIRE_YIELD);
     trp_gossip_send_stop(core, TRP_STOP_YIELDED);
 }
 

@@ -127,7 +127,7 @@ static void join_enter(trp_cluster_core_t *core, uint64_t cluster)
 
 static void join_form(trp_cluster_core_t *core)
 {
-    if (trp_propose_form(core) != TROUPE_OK) {
+    if (trp_voters_form(core) != TROUPE_OK) {
         core->stats.out_of_memory++;
         core->join.seek_at = core->time.now + core->timings.seek_interval;
         return;
@@ -144,7 +144,7 @@ static void join_call(trp_cluster_core_t *core, uint64_t uid)
     trp_wire_t wire = {.type = TRP_WIRE_SEEK,
                        .seq = core->time.raw,
                        .code = trp_contacts_is_candidate(core) && !join_is_promised(core) ? 1 : 0};
-    (void)trp_gossip_send_send_self(core, uid, &wire);
+    (void)trp_gossip_send_self(core, uid, &wire);
 }
 
 static void join_note_waiting(trp_cluster_core_t *core)
@@ -323,7 +323,7 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
         return;
     }
     if (core->phase == TRP_PHASE_MEMBER) {
-        if (core->self->state < TROUPE_MEMBER_LEAVING && trp_propose_leader(core) != NULL) {
+        if (core->self->state < TROUPE_MEMBER_LEAVING && trp_voters_leader(core) != NULL) {
             trp_join_admit(core, &seeker);
         }
         return;
@@ -331,7 +331,7 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     trp_wire_t answer = {.type = TRP_WIRE_ANSWER,
                          .seq = wire->seq,
                          .code = join_promise(core, &seeker, wire->code == 1) ? 1 : 0};
-    if (!trp_gossip_send_send(core, from, &answer, NULL)) {
+    if (!trp_gossip_send(core, from, &answer, NULL)) {
         char address[TROUPE_MEMBER_ADDRESS_SIZE];
         trp_item_copy_address(&seeker, address);
         trp_view_connect(core, address, 0); /* The answer goes out when it calls again. */
@@ -410,7 +410,7 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 static void admit_welcome(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_wire_t wire = {.type = TRP_WIRE_WELCOME, .epoch = core->settle.epoch};
-    member->owes_welcome = !trp_gossip_send_send_self(core, member->uid, &wire);
+    member->owes_welcome = !trp_gossip_send_self(core, member->uid, &wire);
 }
 
 void trp_join_welcome_late(trp_cluster_core_t *core, uint64_t uid)

@@ -96,7 +96,7 @@ static troupe_err_t split_brain_wins_in(const trp_cluster_core_t *core, const tr
 static troupe_err_t split_brain_wins(const trp_cluster_core_t *core, split_brain_side_t side,
                                      bool *ret_wins)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     troupe_err_t err = split_brain_wins_in(core, &settle->settled, side, ret_wins);
     if (err == TROUPE_OK && *ret_wins && settle->has_proposal && settle->proposed.len > 0) {
         err = split_brain_wins_in(core, &settle->proposed, side, ret_wins);
@@ -197,7 +197,7 @@ static void split_brain_down_targets(trp_cluster_core_t *core)
         trp_outputs_push(&core->outputs, &output);
         trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
         /* If it is only stopped, this is the first thing that it hears when it wakes up. */
-        (void)trp_gossip_send_send_plain(core, member->uid, TRP_WIRE_FENCED);
+        (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_FENCED);
     }
 }
 
@@ -232,7 +232,7 @@ static troupe_err_t split_brain_fill_poll(trp_cluster_core_t *core)
         if (split_brain_is_target(member)) {
             err = trp_uids_add(&split->targets, member->uid);
         } else if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED) &&
-                   trp_propose_has(core, member->uid)) {
+                   trp_voters_has(core, member->uid)) {
             err = trp_uids_add(&split->asked, member->uid);
         }
     }
@@ -257,7 +257,7 @@ static void split_brain_fill_targets(trp_cluster_core_t *core)
 static void split_brain_ask(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     if (split_brain_fill_poll(core) != TROUPE_OK) {
         core->stats.out_of_memory++;
         split->retry_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_RETRY_MS);
@@ -275,7 +275,7 @@ static void split_brain_ask(trp_cluster_core_t *core)
                        .to = settle->change.proposer};
     split_brain_fill_targets(core);
     for (size_t i = 0; i < split->asked.len; i++) {
-        (void)trp_gossip_send_send(core, split->asked.items[i], &wire, &core->items);
+        (void)trp_gossip_send(core, split->asked.items[i], &wire, &core->items);
     }
     split_brain_count(core);
 }
@@ -325,7 +325,7 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     /* Looked at in every step, so who is settled itself doesn't go through all the others. */
-    if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_propose_leader(core) != NULL ||
+    if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_voters_leader(core) != NULL ||
         core->settle.settled.len == 0) {
         split->orphan_since = TRP_CLOCK_NEVER;
         return false;
@@ -379,19 +379,19 @@ uint64_t trp_split_brain_wakeup(const trp_cluster_core_t *core)
 /* The asker judges by the sets that this node holds, and is one of them. */
 static bool split_brain_is_same(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     if (wire->epoch != settle->epoch || wire->digest != trp_uids_hash(&settle->settled)) {
         if (wire->epoch < settle->epoch) {
-            trp_propose_send_set(core, from);
+            trp_voters_send_set(core, from);
         } else if (wire->epoch > settle->epoch) {
-            trp_propose_note_behind(core, from);
+            trp_voters_note_behind(core, from);
         }
         return false;
     }
     if (wire->from == settle->change.ballot && wire->to == settle->change.proposer) {
         return trp_uids_has(&settle->settled, from);
     }
-    trp_propose_send_proposal(core, from); /* The higher one wins, here or there. */
+    trp_voters_send_proposal(core, from); /* The higher one wins, here or there. */
     return false;
 }
 
@@ -434,7 +434,7 @@ void trp_split_brain_on_poll(trp_cluster_core_t *core, uint64_t from, const trp_
         split_brain_vote_for(core, from);
     }
     trp_wire_t vote = {.type = TRP_WIRE_VOTE, .seq = wire->seq, .code = grants ? 1 : 0};
-    (void)trp_gossip_send_send(core, from, &vote, NULL);
+    (void)trp_gossip_send(core, from, &vote, NULL);
 }
 
 void trp_split_brain_on_vote(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)

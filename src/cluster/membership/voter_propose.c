@@ -23,7 +23,7 @@ static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *
     if (member->state == TROUPE_MEMBER_EXITING) {
         return core->time.now >= member->exit_at;
     }
-    return member->state == TROUPE_MEMBER_DOWN && !trp_propose_has(core, member->uid);
+    return member->state == TROUPE_MEMBER_DOWN && !trp_voters_has(core, member->uid);
 }
 
 static void propose_clear_gone(trp_cluster_core_t *core)
@@ -106,18 +106,18 @@ static void propose_send_open(trp_cluster_core_t *core)
         trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
         if (member != NULL && member != core->self && !member->acked &&
             member->state < TROUPE_MEMBER_DOWN) {
-            trp_propose_send_proposal(core, member->uid);
+            trp_voters_send_proposal(core, member->uid);
         }
     }
 }
 
-static void propose_propose(trp_cluster_core_t *core, trp_member_change_t *change)
+static void propose_change(trp_cluster_core_t *core, trp_member_change_t *change)
 {
     change->epoch = core->settle.epoch + 1;
     change->ballot = core->settle.ballot_seen + 1;
     change->proposer = core->self->uid;
     if (propose_fill_hashes(core, change) != TROUPE_OK ||
-        trp_propose_hold(core, change, false) != TROUPE_OK) {
+        trp_voters_hold(core, change, false) != TROUPE_OK) {
         core->stats.out_of_memory++;
         return;
     }
@@ -154,7 +154,7 @@ static void propose_fill_reasons(const trp_cluster_core_t *core, trp_items_t *it
     for (size_t i = 0; i < change->removed_len; i++) {
         const trp_member_t *member = trp_members_find(&core->members, change->removed[i]);
         if (member != NULL) {
-            trp_gossip_send_status_item(member, &item);
+            trp_gossip_status_item(member, &item);
             (void)trp_items_add(items, &item, TRP_ITEMS_SIZE_MAX);
         }
     }
@@ -170,7 +170,7 @@ static void propose_announce(trp_cluster_core_t *core, trp_items_t *items)
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && member->state < TROUPE_MEMBER_DOWN) {
-            (void)trp_gossip_send_send(core, member->uid, &wire, items);
+            (void)trp_gossip_send(core, member->uid, &wire, items);
         }
     }
     trp_view_tell(core, TRP_RUMOR_SETTLED, 0, 0, 0);
@@ -180,7 +180,7 @@ static void propose_finish(trp_cluster_core_t *core)
 {
     trp_items_t items;
     propose_fill_reasons(core, &items);
-    if (trp_propose_apply(core, &core->settle.change) == TROUPE_OK) {
+    if (trp_voters_apply(core, &core->settle.change) == TROUPE_OK) {
         propose_announce(core, &items);
     } else {
         core->settle.resend_at = core->time.now + core->timings.settle_resend;
@@ -194,11 +194,11 @@ static bool propose_is_mine(const trp_cluster_core_t *core)
 
 static void propose_push_on(trp_cluster_core_t *core)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     if (!propose_is_mine(core)) {
         if (propose_is_down(core, settle->change.proposer)) {
             trp_member_change_t change = settle->change; /* Go on with what it has begun. */
-            propose_propose(core, &change);
+            propose_change(core, &change);
         }
         return;
     }
@@ -241,8 +241,8 @@ static void propose_ask_about_ghosts(trp_cluster_core_t *core, bool is_over)
             break;
         }
     }
-    if (core->items.len > 0 && trp_gossip_send_choose(core, 0, &helper, 1) == 1) {
-        (void)trp_gossip_send_send(core, helper, &wire, &core->items);
+    if (core->items.len > 0 && trp_gossip_choose(core, 0, &helper, 1) == 1) {
+        (void)trp_gossip_send(core, helper, &wire, &core->items);
     }
 }
 
@@ -258,7 +258,7 @@ static bool propose_has_ghosts(const trp_cluster_core_t *core)
 
 static void propose_see_to_ghosts(trp_cluster_core_t *core)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     if (!propose_has_ghosts(core)) {
         settle->ghost_since = TRP_CLOCK_NEVER;
         settle->ghost_at = TRP_CLOCK_NEVER;
@@ -325,7 +325,7 @@ static void propose_let_go(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (member->state == TROUPE_MEMBER_LEAVING && !trp_propose_has(core, member->uid)) {
+        if (member->state == TROUPE_MEMBER_LEAVING && !trp_voters_has(core, member->uid)) {
             trp_view_set_state(core, member, TROUPE_MEMBER_EXITING);
         }
     }
@@ -364,7 +364,7 @@ static void propose_lead(trp_cluster_core_t *core)
         return;
     }
     if (change.added_len + change.removed_len > 0) {
-        propose_propose(core, &change);
+        propose_change(core, &change);
     }
 }
 
@@ -384,7 +384,7 @@ void trp_propose_tick(trp_cluster_core_t *core)
     for (size_t i = 0; i < PROPOSE_ROUNDS_MAX && core->phase == TRP_PHASE_MEMBER; i++) {
         uint64_t epoch = core->settle.epoch;
         uint64_t ballot = core->settle.change.ballot;
-        if (trp_propose_leader(core) == core->self) {
+        if (trp_voters_leader(core) == core->self) {
             propose_lead(core);
         } else {
             propose_follow(core);
@@ -410,7 +410,7 @@ static uint64_t propose_exit_wakeup(const trp_cluster_core_t *core)
 
 uint64_t trp_propose_wakeup(const trp_cluster_core_t *core)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     uint64_t delay = trp_clock_from_ms(PROPOSE_CHECK_DELAY_MS);
     if (settle->epoch == 0) {
         return TRP_CLOCK_NEVER;

@@ -15,26 +15,26 @@
 #define VOTERS_SLOW_MS                                                                             \
     400 /* A proposal open for so long is passed on by all, and so are answers. */
 
-void trp_propose_init(trp_cluster_core_t *core)
+void trp_voters_init(trp_cluster_core_t *core)
 {
     core->settle.ghost_since = TRP_CLOCK_NEVER;
     core->settle.ghost_at = TRP_CLOCK_NEVER;
 }
 
-bool trp_propose_has(const trp_cluster_core_t *core, uint64_t uid)
+bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     return trp_uids_has(&settle->settled, uid) ||
            (settle->has_proposal && trp_uids_has(&settle->proposed, uid));
 }
 
-bool trp_propose_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number)
+bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number)
 {
     uint64_t epoch = trp_member_up_epoch(up_number);
-    return epoch != 0 && epoch <= core->settle.epoch && !trp_propose_has(core, uid);
+    return epoch != 0 && epoch <= core->settle.epoch && !trp_voters_has(core, uid);
 }
 
-trp_member_t *trp_propose_leader(const trp_cluster_core_t *core)
+trp_member_t *trp_voters_leader(const trp_cluster_core_t *core)
 {
     trp_member_t *leader = NULL;
     for (size_t i = 0; i < core->settle.settled.len; i++) {
@@ -49,16 +49,16 @@ trp_member_t *trp_propose_leader(const trp_cluster_core_t *core)
     return leader;
 }
 
-troupe_err_t trp_propose_form(trp_cluster_core_t *core)
+troupe_err_t trp_voters_form(trp_cluster_core_t *core)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     TRP_ASSERT(settle->epoch == 0);
     troupe_err_t err = trp_uids_add(&settle->settled, core->self->uid);
     if (err != TROUPE_OK) {
         return err;
     }
     settle->epoch = 1;
-    trp_view_set_up_number(core, core->self, trp_propose_up_number(1, 0));
+    trp_view_set_up_number(core, core->self, trp_voters_up_number(1, 0));
     trp_view_changed(core);
     return TROUPE_OK;
 }
@@ -80,7 +80,7 @@ static void voters_sweep(trp_cluster_core_t *core)
 {
     for (size_t i = core->members.len; i > 0; i--) {
         trp_member_t *member = core->members.items[i - 1];
-        if (!trp_propose_is_out(core, member->uid, member->up_number)) {
+        if (!trp_voters_is_out(core, member->uid, member->up_number)) {
             continue;
         }
         if (member == core->self) {
@@ -93,9 +93,9 @@ static void voters_sweep(trp_cluster_core_t *core)
     }
 }
 
-void trp_propose_drop_proposal(trp_cluster_core_t *core)
+void trp_voters_drop_proposal(trp_cluster_core_t *core)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     settle->has_proposal = false;
     memset(&settle->change, 0, sizeof(settle->change));
     for (size_t i = 0; i < core->members.len; i++) {
@@ -108,18 +108,18 @@ void trp_propose_drop_proposal(trp_cluster_core_t *core)
 /* Makes `next` the settled set; its old contents end up in `next`. */
 static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t epoch)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     TRP_ASSERT(epoch > settle->epoch);
     trp_uids_swap(&settle->settled, next);
     settle->epoch = epoch;
     settle->ballot_seen = 0;
-    trp_propose_drop_proposal(core);
+    trp_voters_drop_proposal(core);
     trp_view_changed(core);
 }
 
 /* The set that `change` leads to from the settled one. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-static troupe_err_t voters_compute(const trp_cluster_core_t *core, const trp_member_change_t *change,
-                                   trp_uids_t *ret_set)
+static troupe_err_t voters_compute(const trp_cluster_core_t *core,
+                                   const trp_member_change_t *change, trp_uids_t *ret_set)
 {
     troupe_err_t err = trp_uids_copy(ret_set, &core->settle.settled);
     for (size_t i = 0; i < change->added_len && err == TROUPE_OK; i++) {
@@ -139,7 +139,7 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
     for (size_t i = 0; i < change->added_len; i++) {
         trp_member_t *member = trp_members_find(&core->members, change->added[i]);
         if (member != NULL) {
-            trp_view_set_up_number(core, member, trp_propose_up_number(change->epoch, i));
+            trp_view_set_up_number(core, member, trp_voters_up_number(change->epoch, i));
         }
     }
     for (size_t i = 0; i < core->members.len; i++) {
@@ -151,7 +151,7 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
     }
 }
 
-troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_member_change_t *change)
+troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_t *change)
 {
     trp_uids_t next = {0};
     trp_member_change_t kept = *change; /* May be the proposal, which adopting drops. */
@@ -166,7 +166,7 @@ troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_member_change
     return err;
 }
 
-void trp_propose_note_behind(trp_cluster_core_t *core, uint64_t uid)
+void trp_voters_note_behind(trp_cluster_core_t *core, uint64_t uid)
 {
     core->settle.behind_of = uid;
 }
@@ -174,24 +174,25 @@ void trp_propose_note_behind(trp_cluster_core_t *core, uint64_t uid)
 /* True when the change follows on the set that this node has. */
 static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     if (change->epoch > TRP_EPOCH_MAX) {
         core->stats.malformed++;
         return false;
     }
     if (settle->epoch == 0 || change->epoch > settle->epoch + 1) {
-        trp_propose_note_behind(core, from);
+        trp_voters_note_behind(core, from);
         return false;
     }
     return change->epoch == settle->epoch + 1 && change->base == trp_uids_hash(&settle->settled);
 }
 
-void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
+void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
+                           const trp_member_change_t *change)
 {
     if (!voters_fits(core, from, change)) {
         return;
     }
-    if (trp_propose_apply(core, change) != TROUPE_OK) {
+    if (trp_voters_apply(core, change) != TROUPE_OK) {
         core->stats.malformed++;
         return;
     }
@@ -232,19 +233,20 @@ static void voters_accept(trp_cluster_core_t *core, bool passed_on)
                        .seq = change->ballot,
                        .uid = change->proposer,
                        .digest = change->result};
-    bool sent = trp_gossip_send_send(core, change->proposer, &wire, NULL);
+    bool sent = trp_gossip_send(core, change->proposer, &wire, NULL);
     if (!sent || passed_on || voters_is_slow(core)) {
         trp_view_tell(core, TRP_RUMOR_ACKED, core->self->uid, 0, 0);
     }
 }
 
-troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool passed_on)
+troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
+                             bool passed_on)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     trp_uids_t next = {0};
     troupe_err_t err = voters_compute(core, change, &next);
     if (err == TROUPE_OK) {
-        trp_propose_drop_proposal(core);
+        trp_voters_drop_proposal(core);
         trp_uids_swap(&settle->proposed, &next);
         settle->change = *change;
         settle->has_proposal = true;
@@ -269,18 +271,19 @@ static void voters_hear_again(trp_cluster_core_t *core, bool passed_on)
     }
 }
 
-void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change)
+void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
+                            const trp_member_change_t *change)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     if (!voters_fits(core, from, change)) {
         if (change->epoch <= settle->epoch && from == change->proposer) {
-            trp_propose_send_set(core, from); /* The proposer has missed that it is settled. */
+            trp_voters_send_set(core, from); /* The proposer has missed that it is settled. */
         }
         return;
     }
     int order = settle->has_proposal ? voters_compare(change, &settle->change) : 1;
     if (order < 0) {
-        trp_propose_send_proposal(core, from);
+        trp_voters_send_proposal(core, from);
         return;
     }
     bool passed_on = from != change->proposer;
@@ -288,7 +291,7 @@ void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_
         voters_hear_again(core, passed_on);
         return;
     }
-    if (trp_propose_hold(core, change, passed_on) != TROUPE_OK) {
+    if (trp_voters_hold(core, change, passed_on) != TROUPE_OK) {
         core->stats.malformed++;
         return;
     }
@@ -297,10 +300,10 @@ void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_
     }
 }
 
-void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
-                             bool tell)
+void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
+                            const trp_member_change_t *change, bool tell)
 {
-    const trp_propose_t *settle = &core->settle;
+    const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
     if (member == NULL || member->acked || !settle->has_proposal ||
         change->epoch != settle->change.epoch || voters_compare(change, &settle->change) != 0 ||
@@ -314,7 +317,7 @@ void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_m
     }
 }
 
-void trp_propose_send_proposal(trp_cluster_core_t *core, uint64_t to)
+void trp_voters_send_proposal(trp_cluster_core_t *core, uint64_t to)
 {
     if (!core->settle.has_proposal) {
         return;
@@ -323,12 +326,12 @@ void trp_propose_send_proposal(trp_cluster_core_t *core, uint64_t to)
     trp_item_t item = {.kind = TRP_ITEM_PROPOSED, .change = core->settle.change};
     trp_items_clear(&core->items);
     (void)trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
-    (void)trp_gossip_send_send(core, to, &wire, &core->items);
+    (void)trp_gossip_send(core, to, &wire, &core->items);
 }
 
 /* ---- whole sets ------------------------------------------------------------------------------- */
 
-void trp_propose_send_set(trp_cluster_core_t *core, uint64_t to)
+void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
 {
     const trp_uids_t *settled = &core->settle.settled;
     trp_wire_t wire = {.type = TRP_WIRE_SET,
@@ -343,15 +346,15 @@ void trp_propose_send_set(trp_cluster_core_t *core, uint64_t to)
             TRP_ASSERT(fits);
         }
         wire.from = start;
-        (void)trp_gossip_send_send(core, to, &wire, &core->items);
+        (void)trp_gossip_send(core, to, &wire, &core->items);
     }
     core->stats.full_sets++;
-    trp_propose_send_proposal(core, to);
+    trp_voters_send_proposal(core, to);
 }
 
 static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     if (wire->epoch <= settle->epoch || wire->to > core->members.len_max) {
         return false;
     }
@@ -364,9 +367,9 @@ static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
            wire->digest == settle->partial_hash;
 }
 
-void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items)
+void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items)
 {
-    trp_propose_t *settle = &core->settle;
+    trp_voters_t *settle = &core->settle;
     trp_item_t item;
     if (wire->epoch > TRP_EPOCH_MAX) {
         core->stats.malformed++;

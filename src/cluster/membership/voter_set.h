@@ -23,57 +23,60 @@
 
 #include "cluster/core/state.h"
 
-void trp_propose_init(trp_cluster_core_t *core);
+void trp_voters_init(trp_cluster_core_t *core);
 
 /* The first set of a new cluster: self alone. ENOMEM. */
-troupe_err_t trp_propose_form(trp_cluster_core_t *core);
+troupe_err_t trp_voters_form(trp_cluster_core_t *core);
 
 /* News of a change, from its proposer or passed on by `from`. */
-void trp_propose_on_proposed(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
-void trp_propose_on_settled(trp_cluster_core_t *core, uint64_t from, const trp_member_change_t *change);
+void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
+                            const trp_member_change_t *change);
+void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
+                           const trp_member_change_t *change);
 
 /* `uid` holds the proposal that `change` names. */
-void trp_propose_on_accepted(trp_cluster_core_t *core, uint64_t uid, const trp_member_change_t *change,
-                             bool tell);
+void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
+                            const trp_member_change_t *change, bool tell);
 
 /* Sends the whole settled set to a member that is behind. */
-void trp_propose_send_set(trp_cluster_core_t *core, uint64_t to);
+void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to);
 
 /* Sends the proposal that is held, if there is one. */
-void trp_propose_send_proposal(trp_cluster_core_t *core, uint64_t to);
+void trp_voters_send_proposal(trp_cluster_core_t *core, uint64_t to);
 
 /* `uid` knows a later settled set than this node does: it is asked at the end of the step. */
-void trp_propose_note_behind(trp_cluster_core_t *core, uint64_t uid);
+void trp_voters_note_behind(trp_cluster_core_t *core, uint64_t uid);
 
 /* One part of a whole set. */
-void trp_propose_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items);
+void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items);
 
 /* The settled member with the lowest address that isn't down; NULL when none is known. */
-trp_member_t *trp_propose_leader(const trp_cluster_core_t *core);
+trp_member_t *trp_voters_leader(const trp_cluster_core_t *core);
 
 /* True when the uid is in the settled set or in the proposal. */
-bool trp_propose_has(const trp_cluster_core_t *core, uint64_t uid);
+bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid);
 
 /* True when a member that became up as `up_number` says was settled out again. */
-bool trp_propose_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number);
+bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number);
 
 /* ---- for the proposer -------------------------------------------------------------------------- */
 
 /* The number that a member gets with its place in the change that adds it; every node computes the
  * same. */
-static inline uint64_t trp_propose_up_number(uint64_t epoch, size_t place)
+static inline uint64_t trp_voters_up_number(uint64_t epoch, size_t place)
 {
     return epoch << 16 | (uint64_t)place;
 }
 
 /* Adopts a change that is settled. ENOMEM; EPROTOCOL: its hash doesn't fit. */
-troupe_err_t trp_propose_apply(trp_cluster_core_t *core, const trp_member_change_t *change);
+troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_t *change);
 
 /* Takes up a proposal that is higher than the one held, and accepts it; `passed_on` when it didn't come
  * from its proposer. Errors as above. */
-troupe_err_t trp_propose_hold(trp_cluster_core_t *core, const trp_member_change_t *change, bool passed_on);
+troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
+                             bool passed_on);
 
 /* Forgets the proposal that is held. */
-void trp_propose_drop_proposal(trp_cluster_core_t *core);
+void trp_voters_drop_proposal(trp_cluster_core_t *core);
 
 #endif

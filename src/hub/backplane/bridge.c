@@ -34,7 +34,7 @@ static troupe_err_t bridge_init(trp_bridge_t *bridge, troupe_hub_t *hub)
     bridge->policy = policy_complete(bridge->backplane->policy);
     bridge->head = trp_bridge_head_of(origin);
     trp_latch_init(&bridge->tried);
-    trp_bridge_host_init(bridge);
+    trp_bridge_in_init(bridge);
     return err == TROUPE_OK ? trp_bridge_queue_init(&bridge->queue, hub, &bridge->policy) : err;
 }
 

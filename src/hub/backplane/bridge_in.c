@@ -149,7 +149,7 @@ static void host_on_lost(troupe_backplane_host_t *host, uint64_t count, const ch
     atomic_fetch_add(&bridge->lost, count);
 }
 
-void trp_bridge_host_init(trp_bridge_t *bridge)
+void trp_bridge_in_init(trp_bridge_t *bridge)
 {
     bridge->host = (troupe_backplane_host_t){
         .envelope_size_max = bridge->policy.envelope_size_max,

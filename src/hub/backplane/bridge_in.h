@@ -12,6 +12,6 @@
 #include "hub/backplane/bridge_state.h"
 
 /* Fills `host` of a bridge that has its hub and policy. */
-void trp_bridge_host_init(trp_bridge_t *bridge);
+void trp_bridge_in_init(trp_bridge_t *bridge);
 
 #endif

@@ -66,7 +66,7 @@ static void queue_wait(trp_bridge_queue_t *queue)
     queue->has_waited = true;
     atomic_store(&queue->is_crowded, true);
     (void)pthread_mutex_unlock(&queue->mutex);
-    (void)!trp_space_wait_wait(&queue->room, queue_is_crowded, queue, deadline_ns);
+    (void)!trp_space_wait_block(&queue->room, queue_is_crowded, queue, deadline_ns);
     (void)pthread_mutex_lock(&queue->mutex);
 }
 

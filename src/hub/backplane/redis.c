@@ -53,7 +53,7 @@ static bool redis_resolve(redis_t *redis)
         return true;
     }
     troupe_err_t err =
-        trp_detached_job_run(trp_resolve_resolve, target, sizeof(*target), &client->is_stopping);
+        trp_detached_job_run(trp_resolve_lookup, target, sizeof(*target), &client->is_stopping);
     if (err != TROUPE_OK) {
         (void)trp_text_copy(client->why, sizeof(client->why),
                             err == TROUPE_ENOENT ? target->text : troupe_err_text(err));

@@ -50,7 +50,7 @@ static troupe_err_t supervisor_init(troupe_actor_t *self, void *state, const voi
 }
 
 static troupe_err_t supervisor_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+                                       const troupe_message_t *message)
 {
     (void)self;
     (void)state;
@@ -58,7 +58,8 @@ static troupe_err_t supervisor_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-static troupe_err_t supervisor_signal(troupe_actor_t *self, void *state, const troupe_signal_t *signal)
+static troupe_err_t supervisor_signal(troupe_actor_t *self, void *state,
+                                      const troupe_signal_t *signal)
 {
     (void)self;
     troupe_hub_client_t *client = ((supervisor_t *)state)->client;
@@ -285,8 +286,8 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
     do {
         troupe_hub_client_dispose(client);
     } while (may_wait &&
-             trp_space_wait_wait(&client->room, client_is_in_use, client,
-                                 trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
+             trp_space_wait_block(&client->room, client_is_in_use, client,
+                                  trp_clock_now() + CLIENT_DISPOSE_AGAIN_NS) != TROUPE_OK);
     trp_hubc_unref(client);
     *client_p = NULL;
 }

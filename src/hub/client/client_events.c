@@ -153,7 +153,7 @@ troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeou
     }
     taking_t taking = {trp_hubc_ref(client), ret_event, TROUPE_OK};
     uint64_t deadline_ns = timeout_ms > 0 ? trp_clock_now() + trp_clock_from_ms(timeout_ms) : 0;
-    troupe_err_t err = trp_space_wait_wait(&client->room, taking_must_wait, &taking, deadline_ns);
+    troupe_err_t err = trp_space_wait_block(&client->room, taking_must_wait, &taking, deadline_ns);
     trp_hubc_unref(client);
     return err == TROUPE_OK ? taking.err : err;
 }

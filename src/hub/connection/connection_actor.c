@@ -24,7 +24,7 @@ static void connection_open_socket(trp_hub_connection_t *connection)
     connection->form =
         (is_packed ? TRP_HUB_FORM_MSGPACK : 0) | (terms->deflates ? TRP_HUB_FORM_DEFLATED : 0);
     trp_hub_auth_upgrade(connection);
-    trp_hub_intake_look(connection);
+    trp_hub_request_queue_look(connection);
 }
 
 /* A sink is of one life of the actor: should its supervisor restart it, it ends, as a socket's
@@ -79,7 +79,7 @@ static void connection_on_binary(trp_hub_connection_t *connection, trp_view_t pa
     if (json->size > connection->hub->options.limits.message_size_max) {
         trp_hub_output_close(connection, TROUPE_CLOSE_TOO_BIG, "too large as JSON");
     } else if (err == TROUPE_OK) {
-        trp_hub_intake_take(connection, trp_hub_text(trp_buf_view(json)));
+        trp_hub_request_queue_take(connection, trp_hub_text(trp_buf_view(json)));
     } else if (err == TROUPE_EBODY) { /* Its id may be in what came before the fault. */
         trp_hub_count(connection->shard, TRP_HUB_REQUESTS, 1);
         trp_hub_pipeline_refuse(connection, trp_hub_text(trp_buf_view(json)),
@@ -110,13 +110,13 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
         connection_on_binary(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_WAKE)) {
         connection->is_woken = false;
-        trp_hub_intake_look(connection);
+        trp_hub_request_queue_look(connection);
     } else if (trp_hub_is_resume(hub, message)) {
         trp_hub_resume_end(connection, message->body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_REFRESH)) {
         connection_on_refresh(connection, body);
     } else if (trp_hub_is_mail(hub, message, TRP_HUB_MAIL_TEXT) && connection->sink != NULL) {
-        trp_hub_intake_take(connection, trp_hub_text(body));
+        trp_hub_request_queue_take(connection, trp_hub_text(body));
     } else if (hub->options.hooks.message != NULL) {
         (void)trp_hub_connection_check(
             connection, "message",
@@ -132,7 +132,7 @@ static troupe_err_t connection_receive(troupe_actor_t *self, void *state,
 {
     trp_hub_connection_of(self)->is_outdated = false;
     if (TRP_LIKELY(message->is_frame && message->type.id == TROUPE_TYPE_TEXT.id)) {
-        trp_hub_intake_take(state, (troupe_text_t){message->body, message->size});
+        trp_hub_request_queue_take(state, (troupe_text_t){message->body, message->size});
     } else {
         connection_on_other(state, message);
     }
@@ -148,7 +148,7 @@ static void connection_stop(troupe_actor_t *self, void *state, troupe_err_t reas
     const troupe_hub_options_t *options = &connection->hub->options;
     const bool was_open = connection->is_open;
     connection->is_open = false;
-    trp_hub_intake_abandon(connection);
+    trp_hub_request_queue_abandon(connection);
     if (was_open && options->hooks.disconnected != NULL) {
         options->hooks.disconnected(self, options->context);
     }

@@ -163,7 +163,7 @@ static void request_queue_tell_socket(const trp_hub_connection_t *connection,
     socket->is_owing = connection->running_len > 0 || !trp_list_is_empty(&connection->waiting);
 }
 
-void trp_hub_intake_look(trp_hub_connection_t *connection)
+void trp_hub_request_queue_look(trp_hub_connection_t *connection)
 {
     const uint64_t now = trp_dispatcher_now(connection->shard->d);
     uint64_t waiter_due = line_advance(connection, now);
@@ -184,11 +184,11 @@ static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, wo
         connection->commands_len == connection->hub->options.limits.commands_max) {
         request_queue_flood(connection, "too many commands");
     } else if (trp_hub_connection_check(connection, "intake", line_enter(connection, word, text))) {
-        trp_hub_intake_look(connection);
+        trp_hub_request_queue_look(connection);
     }
 }
 
-void trp_hub_intake_take(trp_hub_connection_t *connection, troupe_text_t text)
+void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text)
 {
     const word_t word = word_of(text);
     trp_hub_count(connection->shard, TRP_HUB_REQUESTS, word == WORD_REQUEST);
@@ -200,12 +200,12 @@ void trp_hub_intake_take(trp_hub_connection_t *connection, troupe_text_t text)
     } else {
         word_begin(connection, word, text);
         if (TRP_UNLIKELY(!trp_list_is_empty(&connection->calls))) {
-            trp_hub_intake_look(connection);
+            trp_hub_request_queue_look(connection);
         }
     }
 }
 
-void trp_hub_intake_abandon(trp_hub_connection_t *connection)
+void trp_hub_request_queue_abandon(trp_hub_connection_t *connection)
 {
     trp_hub_count(connection->shard, TRP_HUB_ABANDONED, connection->requests_len);
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {

@@ -12,12 +12,12 @@
 #include "hub/connection/connection.h"
 
 /* A command or a request, as UTF-8. */
-void trp_hub_intake_take(trp_hub_connection_t *connection, troupe_text_t text);
+void trp_hub_request_queue_take(trp_hub_connection_t *connection, troupe_text_t text);
 
 /* Begins what can, ends what is overdue, and sets the timer for the rest. */
-void trp_hub_intake_look(trp_hub_connection_t *connection);
+void trp_hub_request_queue_look(trp_hub_connection_t *connection);
 
 /* The connection ends. */
-void trp_hub_intake_abandon(trp_hub_connection_t *connection);
+void trp_hub_request_queue_abandon(trp_hub_connection_t *connection);
 
 #endif

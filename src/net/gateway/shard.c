@@ -261,7 +261,7 @@ void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void
     }
 }
 
-trp_datagram_buffers_t *trp_gateway_shard_kit(trp_gateway_shard_t *shard)
+trp_datagram_buffers_t *trp_gateway_shard_buffers(trp_gateway_shard_t *shard)
 {
     if (shard->buffers == NULL) {
         shard->buffers = trp_datagram_buffers_create();

@@ -105,6 +105,6 @@ void trp_gateway_shard_gather(trp_gateway_shard_t *shard, trp_gateway_outbox_t *
 void trp_gateway_shard_visit(trp_gateway_shard_t *shard, trp_session_fn fn, void *context);
 
 /* What datagrams are received and sent with; NULL: no memory. */
-trp_datagram_buffers_t *trp_gateway_shard_kit(trp_gateway_shard_t *shard);
+trp_datagram_buffers_t *trp_gateway_shard_buffers(trp_gateway_shard_t *shard);
 
 #endif

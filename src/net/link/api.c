@@ -101,7 +101,7 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
     }
     trp_thread_lock_begin(&link->turn); /* Dispatchers may look for theirs. */
     (void)trp_loop_take(link);
-    trp_in_flight_in_flight(link, ret_user, ret_system);
+    trp_in_flight_count(link, ret_user, ret_system);
     trp_thread_lock_end(&link->turn);
     return TROUPE_OK;
 }

@@ -48,7 +48,7 @@ static void loop_answer(trp_link_t *link, trp_command_t *command)
 {
     uint64_t user = 0;
     uint64_t system = 0;
-    trp_in_flight_in_flight(link, &user, &system);
+    trp_in_flight_count(link, &user, &system);
     (void)pthread_mutex_lock(&link->wait_mutex);
     command->user = user;
     command->system = system;
@@ -115,7 +115,7 @@ static void loop_item(trp_link_t *link, trp_work_item_t *item)
     case TRP_WORK_ITEM_COMMAND:
         loop_command(link, TRP_CONTAINER_OF(item, trp_command_t, item));
         break;
-    case TRP_WORK_ITEM_DOOR:
+    case TRP_WORK_ITEM_EXTERNAL:
         link->externals.take(link->externals.externals, item);
         break;
     case TRP_WORK_ITEM_ROOM:
@@ -135,7 +135,7 @@ static bool loop_take_once(trp_link_t *link, bool *has_done)
     *has_done = *has_done || item != NULL;
     while (item != NULL) {
         trp_work_item_t *next = item->next;
-        has_external = has_external || item->kind == TRP_WORK_ITEM_DOOR;
+        has_external = has_external || item->kind == TRP_WORK_ITEM_EXTERNAL;
         loop_item(link, item);
         item = next;
     }
@@ -216,7 +216,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 
 static int loop_timeout_ms(trp_link_t *link)
 {
-    int max_ms = link->owed.len > 0 ? TRP_TASK_RETRY_RETRY_MS : LOOP_SLEEP_MS_MAX;
+    int max_ms = link->owed.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
     uint64_t next = trp_wheel_next(&link->wheel);
     uint64_t now = trp_clock_now();
     if (next == TRP_CLOCK_NEVER) {
@@ -448,12 +448,12 @@ void trp_link_forget(trp_link_t *link, uint64_t uid)
 
 /* Counting what is in flight, by walking all places where it can be. */
 
-typedef struct in_flight_flight {
+typedef struct in_flight {
     uint64_t user;
     uint64_t system;
-} in_flight_flight_t;
+} in_flight_t;
 
-static void in_flight_frames(const trp_retransmit_t *stream, in_flight_flight_t *flight)
+static void in_flight_frames(const trp_retransmit_t *stream, in_flight_t *flight)
 {
     for (const trp_frame_t *frame = stream->first; frame != NULL; frame = frame->next) {
         flight->user += frame->user_len;
@@ -462,7 +462,7 @@ static void in_flight_frames(const trp_retransmit_t *stream, in_flight_flight_t 
 }
 
 /* What lies in the open frames of dispatchers and external outboxes for a peer. */
-static void in_flight_open(trp_peer_t *peer, in_flight_flight_t *flight)
+static void in_flight_open(trp_peer_t *peer, in_flight_t *flight)
 {
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(peer->outs); i++) {
         /* Acquire: pairs with the release in outbox_add. It can't go while the mutex is held. */
@@ -476,15 +476,15 @@ static void in_flight_open(trp_peer_t *peer, in_flight_flight_t *flight)
 
 static void in_flight_peer(trp_peer_t *peer, void *context)
 {
-    in_flight_flight_t *flight = context;
+    in_flight_t *flight = context;
     in_flight_frames(&peer->ordinary, flight);
     in_flight_frames(&peer->control, flight);
     in_flight_open(peer, flight);
 }
 
-void trp_in_flight_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system)
+void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system)
 {
-    in_flight_flight_t flight = {0, 0};
+    in_flight_t flight = {0, 0};
     trp_link_peer_table_visit(&link->registry, in_flight_peer, &flight);
     *ret_user = flight.user;
     *ret_system = flight.system;

@@ -23,6 +23,6 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
                                 uint64_t *ret_system);
 
 /* Counts what waits for peers, in all places but the hand-over: after trp_loop_take. The link thread, or while there is none. */
-void trp_in_flight_in_flight(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
+void trp_in_flight_count(trp_link_t *link, uint64_t *ret_user, uint64_t *ret_system);
 
 #endif

@@ -22,7 +22,7 @@
 #include "net/link/topic_hooks.h"
 
 #define TRP_TASK_RETRY_LEN_MAX 256u
-#define TRP_TASK_RETRY_RETRY_MS 10
+#define TRP_TASK_RETRY_MS 10
 #define TRP_TASK_RETRY_SIZE_MAX 32u /* Of a payload. */
 
 typedef struct trp_task_retry_task {
@@ -45,7 +45,7 @@ void trp_task_retry_init(trp_task_retry_t *owed, trp_channel_set_t *endpoint);
 troupe_err_t trp_task_retry_post(trp_task_retry_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
                                  const trp_task_t *task);
 
-/* Gives what there is memory for by now; true when all is given. To be called every TRP_TASK_RETRY_RETRY_MS. */
+/* Gives what there is memory for by now; true when all is given. To be called every TRP_TASK_RETRY_MS. */
 bool trp_task_retry_run(trp_task_retry_t *owed);
 
 /* The dispatchers have ended: abandons what they have not got. */

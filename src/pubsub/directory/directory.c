@@ -178,7 +178,7 @@ troupe_err_t trp_directory_open(trp_directory_t *directory, trp_space_t space, t
 {
     const trp_atom_t *name = NULL;
     trp_topic_t *topic = NULL;
-    troupe_err_t err = trp_intern_intern(directory->names, space, bytes, &name);
+    troupe_err_t err = trp_intern_add(directory->names, space, bytes, &name);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -234,7 +234,7 @@ troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, tr
 {
     const trp_atom_t *name = NULL;
     trp_topic_t *topic = NULL;
-    troupe_err_t err = trp_intern_intern(directory->names, space, bytes, &name);
+    troupe_err_t err = trp_intern_add(directory->names, space, bytes, &name);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -44,7 +44,7 @@ typedef struct trp_resolved {
     trp_snapshot_t *targets;
 } trp_resolved_t;
 
-/* By name: interns it when it is new. Errors of trp_intern_intern. */
+/* By name: interns it when it is new. Errors of trp_intern_add. */
 troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, trp_space_t space,
                                    trp_view_t bytes, trp_resolved_t *ret_resolved);
 /* By id; generation 0: whichever has the id now. TROUPE_ENOENT when it is gone. */

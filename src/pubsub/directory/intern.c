@@ -188,8 +188,8 @@ static troupe_err_t intern_locked_intern(trp_intern_t *atoms, trp_space_t space,
     return TROUPE_OK;
 }
 
-troupe_err_t trp_intern_intern(trp_intern_t *atoms, trp_space_t space, trp_view_t bytes,
-                               const trp_atom_t **ret_name)
+troupe_err_t trp_intern_add(trp_intern_t *atoms, trp_space_t space, trp_view_t bytes,
+                            const trp_atom_t **ret_name)
 {
     TRP_ASSERT(space < TRP_SPACE_COUNT);
     if (bytes.size == 0 || bytes.size > TRP_ATOM_SIZE_MAX) {

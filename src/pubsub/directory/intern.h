@@ -78,8 +78,8 @@ uint64_t trp_intern_hash(const trp_intern_t *names, trp_space_t space, trp_view_
 
 /* The name of these bytes with one more reference, made when there is none.
  * TROUPE_EINVAL: 0 or more than TRP_ATOM_SIZE_MAX bytes; TROUPE_EFULL; TROUPE_ENOMEM. */
-troupe_err_t trp_intern_intern(trp_intern_t *names, trp_space_t space, trp_view_t bytes,
-                               const trp_atom_t **ret_name);
+troupe_err_t trp_intern_add(trp_intern_t *names, trp_space_t space, trp_view_t bytes,
+                            const trp_atom_t **ret_name);
 
 /* As above, but TROUPE_ENOENT when there is none. */
 troupe_err_t trp_intern_find(trp_intern_t *names, trp_space_t space, trp_view_t bytes,

@@ -9,7 +9,7 @@
 #include "pubsub/history/owner_state.h"
 #include "pubsub/publish/incoming.h"
 
-static const trp_history_owner_t *history_history_owner(const troupe_actor_t *self)
+static const trp_history_owner_t *history_owner(const troupe_actor_t *self)
 {
     return trp_pubsub_shard_of(self->dispatcher)->pubsub->history_owner;
 }
@@ -51,7 +51,7 @@ troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note
         trp_events_overload(d);
         return TROUPE_EOVERLOAD;
     }
-    body->type = history_history_owner(self)->type.id;
+    body->type = history_owner(self)->type.id;
     trp_note_write(&whole, body->data);
     if (excerpt != NULL) {
         trp_excerpt_write(excerpt, troupe_now(self), history_tail(body, excerpt->size));
@@ -63,7 +63,7 @@ troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note
 troupe_err_t trp_history_unpack(const troupe_actor_t *self, const troupe_message_t *message,
                                 trp_history_note_t *ret_note)
 {
-    if (message->type.id != history_history_owner(self)->type.id) {
+    if (message->type.id != history_owner(self)->type.id) {
         return TROUPE_ETYPE;
     }
     return trp_note_read(trp_view_make(message->body, message->size), ret_note);
@@ -88,7 +88,7 @@ troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
         .origin = troupe_self(self),
         .topic = topic,
     };
-    return trp_history_tell(self, history_history_owner(self)->ref, &ask, NULL);
+    return trp_history_tell(self, history_owner(self)->ref, &ask, NULL);
 }
 
 /* ---- appending ------------------------------------------------------------------------------- */
@@ -126,7 +126,7 @@ static troupe_err_t history_send_entry(troupe_actor_t *self, troupe_text_t topic
         return err;
     }
     (void)trp_history_entry_write(entry, history_tail(body, append.entries.size));
-    return troupe_tell_shared(self, history_history_owner(self)->ref, body);
+    return troupe_tell_shared(self, history_owner(self)->ref, body);
 }
 
 troupe_err_t troupe_history_append(troupe_actor_t *self, troupe_text_t topic,

@@ -185,7 +185,7 @@ static troupe_err_t delta_intern(trp_registry_t *registry, const trp_gossip_elem
 {
     /* A tombstone needs no new names: what was never heard of can't be taken away. */
     troupe_err_t (*intern)(trp_intern_t *, trp_space_t, trp_view_t, const trp_atom_t **) =
-        element->weight == 0 ? trp_intern_find : trp_intern_intern;
+        element->weight == 0 ? trp_intern_find : trp_intern_add;
     troupe_err_t err = intern(registry->names, element->space, element->name, ret_name);
     if (err == TROUPE_OK && element->group.size > 0) {
         err = intern(registry->names, TRP_SPACE_GROUP, element->group, ret_group);

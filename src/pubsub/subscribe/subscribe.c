@@ -301,8 +301,8 @@ static troupe_err_t subscribe_run(subscribe_call_t *call)
     trp_intern_t *names = &call->shard->pubsub->names;
     if (options->group != NULL) {
         troupe_err_t err =
-            trp_intern_intern(names, TRP_SPACE_GROUP,
-                              trp_view_make(options->group, options->group_size), &call->group);
+            trp_intern_add(names, TRP_SPACE_GROUP,
+                           trp_view_make(options->group, options->group_size), &call->group);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -376,7 +376,7 @@ static troupe_err_t subscribe_pattern(const troupe_actor_t *self, trp_view_t pat
                                                                   : trp_pattern_check(pattern);
     }
     if (err == TROUPE_OK) {
-        err = trp_intern_intern(&call.shard->pubsub->names, TRP_SPACE_PATTERN, pattern, &call.name);
+        err = trp_intern_add(&call.shard->pubsub->names, TRP_SPACE_PATTERN, pattern, &call.name);
     }
     if (err != TROUPE_OK) {
         return err;

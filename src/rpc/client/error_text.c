@@ -23,7 +23,7 @@ static const char *error_text_of_loss(const troupe_proxy_t *proxy)
                : "the servant's node has gone; nobody knows whether the call was done";
 }
 
-const char *trp_error_text_text(const troupe_proxy_t *proxy, troupe_err_t error)
+const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error)
 {
     switch (error) {
     case TROUPE_ENOENT:

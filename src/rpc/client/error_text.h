@@ -11,7 +11,7 @@
 #include "rpc/client/proxy.h"
 
 /* Of an error without an answer; `proxy` may be NULL. Static, and never empty. */
-const char *trp_error_text_text(const troupe_proxy_t *proxy, troupe_err_t error);
+const char *trp_error_text_of(const troupe_proxy_t *proxy, troupe_err_t error);
 /* What is wrong with a request that could not be written; "": nothing is with its message. */
 void trp_error_text_unwritten(const troupe_request_t *request, troupe_problem_t *ret_problem);
 /* What is wrong with a reply, or with the data of a declared error (`layout`; NULL: with neither), that could not be read. */

@@ -121,7 +121,7 @@ static troupe_err_t proxy_bind_endpoint(troupe_proxy_t *proxy,
     };
     troupe_err_t err = trp_rpc_connection_open(&connection, &proxy->connection);
     if (err == TROUPE_OK) {
-        proxy->pending = trp_rpc_connection_desk(proxy->connection);
+        proxy->pending = trp_rpc_connection_pending(proxy->connection);
     }
     return err;
 }

@@ -374,7 +374,7 @@ troupe_err_t trp_result_read(troupe_result_t *result, trp_underway_t *underway,
         result_refuse_frame(result, underway, outcome, err);
     }
     result_explain(result, outcome->error != TROUPE_OK
-                               ? trp_error_text_text(underway->proxy, outcome->error)
+                               ? trp_error_text_of(underway->proxy, outcome->error)
                                : troupe_err_text(result->error));
     underway_end(underway, result->error, result);
     return result->error;
@@ -429,7 +429,7 @@ troupe_err_t trp_result_fail(troupe_result_t *result, const troupe_request_t *re
     } else if (proxy != NULL) {
         result_explain_proxy(result, proxy);
     }
-    result_explain(result, trp_error_text_text(proxy, error));
+    result_explain(result, trp_error_text_of(proxy, error));
     return error;
 }
 

@@ -185,7 +185,7 @@ static troupe_err_t line_open(trp_rpc_connection_t *connection, uint64_t deadlin
     trp_resolve_t *target = &connection->target;
     troupe_err_t err = target->is_known
                            ? TROUPE_OK
-                           : trp_detached_job_ask(&connection->lookup, trp_resolve_resolve, target,
+                           : trp_detached_job_ask(&connection->lookup, trp_resolve_lookup, target,
                                                   sizeof(*target), deadline_ns);
     if (err != TROUPE_OK) {
         trp_text_format(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE, "%s: %s", target->host,

@@ -42,7 +42,7 @@ void trp_rpc_connection_close(trp_rpc_connection_t *connection);
 void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p);
 
 /* Whose calls its answers end. */
-trp_pending_table_t *trp_rpc_connection_desk(const trp_rpc_connection_t *connection);
+trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection);
 
 /* Sends a request (docs/wire-rpc.md). Waits for a connection and for room until the deadline. 0: not at all; a call whose slot has
  * its request is sent once there is a connection. EFULL; EUNREACHABLE and what connecting has failed with: it certainly wasn't

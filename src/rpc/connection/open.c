@@ -168,7 +168,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
 
 /* ---- being asked ----------------------------------------------------------------------------- */
 
-trp_pending_table_t *trp_rpc_connection_desk(const trp_rpc_connection_t *connection)
+trp_pending_table_t *trp_rpc_connection_pending(const trp_rpc_connection_t *connection)
 {
     return connection->pending;
 }

@@ -103,7 +103,7 @@ static troupe_err_t forward_refuse(troupe_actor_t *self, void *state, const trp_
                                    uint64_t id, troupe_err_t error)
 {
     const char *text = error == TROUPE_EVERSION ? "nobody serves that version of the contract"
-                                                : trp_error_text_text(NULL, error);
+                                                : trp_error_text_of(NULL, error);
     trp_passed_t passed = {.rest = trp_view_from_string(text)};
     const trp_answer_t head = {.status = (uint16_t)error, .id = id};
     trp_answer_put(passed.head, &head);

@@ -24,13 +24,13 @@ static void waiting_ends_at_the_deadline(void)
     vessel_t vessel = {.level = 1};
     REQUIRE_OK(trp_space_wait_init(&vessel.room));
     uint64_t begin = trp_clock_now();
-    CHECK_ERR(trp_space_wait_wait(&vessel.room, vessel_is_full, &vessel, 0), TROUPE_ETIMEOUT);
+    CHECK_ERR(trp_space_wait_block(&vessel.room, vessel_is_full, &vessel, 0), TROUPE_ETIMEOUT);
     CHECK_ERR(
-        trp_space_wait_wait(&vessel.room, vessel_is_full, &vessel, begin + 20 * TRP_NS_PER_MS),
+        trp_space_wait_block(&vessel.room, vessel_is_full, &vessel, begin + 20 * TRP_NS_PER_MS),
         TROUPE_ETIMEOUT);
     CHECK_GE_U64(trp_clock_now() - begin, 20 * TRP_NS_PER_MS);
     atomic_store(&vessel.level, 0);
-    CHECK_OK(trp_space_wait_wait(&vessel.room, vessel_is_full, &vessel, 0));
+    CHECK_OK(trp_space_wait_block(&vessel.room, vessel_is_full, &vessel, 0));
     trp_space_wait_fini(&vessel.room);
 }
 
@@ -58,8 +58,8 @@ static void nobody_sleeps_through_it(void)
     REQUIRE(pthread_create(&thread, NULL, empty_run, &vessel) == 0);
     for (uint32_t i = 0; i < FILLINGS; i++) {
         atomic_store(&vessel.level, 1);
-        CHECK_OK(trp_space_wait_wait(&vessel.room, vessel_is_full, &vessel,
-                                     trp_clock_now() + 3600 * TRP_NS_PER_S));
+        CHECK_OK(trp_space_wait_block(&vessel.room, vessel_is_full, &vessel,
+                                      trp_clock_now() + 3600 * TRP_NS_PER_S));
     }
     (void)pthread_join(thread, NULL);
     trp_space_wait_fini(&vessel.room);

@@ -169,15 +169,15 @@ static void the_slowest_of_the_node_is_found(void)
     trp_slow_clients_init(&there, &board, 5);
     CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));
     uint8_t small = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_SESSION, &links[0], 0, 1);
-    uint8_t large = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_DOOR, &links[1], 0, 1 << 20);
-    CHECK_EQ_PTR(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_DOOR), &links[1]);
+    uint8_t large = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_UDP, &links[1], 0, 1 << 20);
+    CHECK_EQ_PTR(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_UDP), &links[1]);
     CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION));
     uint8_t other = trp_slow_clients_place(&there, TRP_SLOW_CLIENT_SESSION, &links[2], 0, 1 << 22);
     CHECK_EQ_U64(trp_slow_clients_find(&here), 5);
     CHECK_EQ_U64(trp_slow_clients_place(&there, TRP_SLOW_CLIENT_SESSION, &links[2], other, 0), 0);
     CHECK_EQ_U64(trp_slow_clients_find(&there), 0);
-    CHECK_EQ_U64(trp_slow_clients_place(&here, TRP_SLOW_CLIENT_DOOR, &links[1], large, 0), 0);
-    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_DOOR));
+    CHECK_EQ_U64(trp_slow_clients_place(&here, TRP_SLOW_CLIENT_UDP, &links[1], large, 0), 0);
+    CHECK_NULL(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_UDP));
     CHECK_EQ_PTR(trp_slow_clients_slowest(&here, TRP_SLOW_CLIENT_SESSION), &links[0]);
     /* There is no higher rank. */
     small = trp_slow_clients_place(&here, TRP_SLOW_CLIENT_SESSION, &links[0], small, SIZE_MAX);

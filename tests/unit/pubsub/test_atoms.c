@@ -22,9 +22,9 @@ static void a_name_is_interned_once_in_its_space(void)
     const trp_atom_t *b = NULL;
     const trp_atom_t *group = NULL;
     REQUIRE_OK(trp_intern_init(&atoms, 0, 1));
-    CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("news"), &a));
-    CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("news"), &b));
-    CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_GROUP, text("news"), &group));
+    CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("news"), &a));
+    CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("news"), &b));
+    CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_GROUP, text("news"), &group));
     CHECK_EQ_PTR(a, b);
     CHECK(a->id != group->id);
     CHECK_EQ_U64(trp_intern_len(&atoms), 2);
@@ -47,13 +47,12 @@ static void names_have_1_to_2048_bytes_of_any_value(void)
     const trp_atom_t *a = NULL;
     memset(bytes, 0, sizeof(bytes));
     REQUIRE_OK(trp_intern_init(&atoms, 0, 1));
-    CHECK_ERR(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, 0), &a),
-              TROUPE_EINVAL);
+    CHECK_ERR(trp_intern_add(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, 0), &a), TROUPE_EINVAL);
     CHECK_ERR(
-        trp_intern_intern(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, TRP_ATOM_SIZE_MAX + 1), &a),
+        trp_intern_add(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, TRP_ATOM_SIZE_MAX + 1), &a),
         TROUPE_EINVAL);
     for (size_t size = 1; size <= TRP_ATOM_SIZE_MAX; size++) {
-        CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, size), &a));
+        CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, trp_view_make(bytes, size), &a));
         CHECK_EQ_U64(a->size, size);
     }
     CHECK_EQ_U64(trp_intern_len(&atoms), TRP_ATOM_SIZE_MAX);
@@ -66,14 +65,14 @@ static void an_id_comes_back_late_and_with_another_generation(void)
     const trp_atom_t *a = NULL;
     char name[32];
     REQUIRE_OK(trp_intern_init(&atoms, 0, 1));
-    REQUIRE_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("first"), &a));
+    REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("first"), &a));
     uint32_t id = a->id;
     uint32_t generation = a->generation;
     trp_intern_unref(&atoms, &a);
     uint32_t turns = 0;
     do {
         (void)snprintf(name, sizeof(name), "n%u", (unsigned)turns++);
-        REQUIRE_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text(name), &a));
+        REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text(name), &a));
         bool is_back = a->id == id;
         CHECK(!is_back || a->generation != generation);
         CHECK_ERR(trp_intern_get(&atoms, id, generation, &(const trp_atom_t *){NULL}),
@@ -96,13 +95,13 @@ static void a_full_table_is_a_typed_error(void)
     REQUIRE_OK(trp_intern_init(&atoms, 100, 1));
     for (uint32_t i = 0; i < 100; i++) {
         (void)snprintf(name, sizeof(name), "n%u", (unsigned)i);
-        CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text(name), &a));
+        CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text(name), &a));
     }
     const trp_atom_t *last = a;
-    CHECK_ERR(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("more"), &a), TROUPE_EFULL);
-    CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("n5"), &a));
+    CHECK_ERR(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("more"), &a), TROUPE_EFULL);
+    CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("n5"), &a));
     trp_intern_unref(&atoms, &last);
-    CHECK_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text("more"), &a));
+    CHECK_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text("more"), &a));
     CHECK_LE_U64(atoms.entry_len, 101);
     trp_intern_fini(&atoms);
 }
@@ -128,7 +127,7 @@ static void names_that_come_and_go_are_all_found(void)
             trp_intern_unref(&atoms, &found);
             trp_intern_unref(&atoms, &held[at]);
         } else {
-            REQUIRE_OK(trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text(name), &held[at]));
+            REQUIRE_OK(trp_intern_add(&atoms, TRP_SPACE_TOPIC, text(name), &held[at]));
         }
     }
     for (uint32_t at = 0; at < CHURN_LEN; at++) {
@@ -147,7 +146,7 @@ static troupe_err_t step_intern(void *user)
     troupe_err_t err = trp_intern_init(&atoms, 0, 1);
     for (uint32_t i = 0; i < 200 && err == TROUPE_OK; i++) {
         (void)snprintf(name, sizeof(name), "n%u", (unsigned)i);
-        err = trp_intern_intern(&atoms, TRP_SPACE_TOPIC, text(name), &a);
+        err = trp_intern_add(&atoms, TRP_SPACE_TOPIC, text(name), &a);
     }
     trp_intern_fini(&atoms);
     return err;

@@ -69,10 +69,10 @@ static void subscribe(trp_registry_t *registry, trp_intern_t *names, trp_space_t
 {
     const trp_atom_t *atom = NULL;
     const trp_atom_t *group_atom = NULL;
-    REQUIRE_OK(trp_intern_intern(names, space, trp_view_from_string(name), &atom));
+    REQUIRE_OK(trp_intern_add(names, space, trp_view_from_string(name), &atom));
     if (group != NULL) {
         trp_view_t bytes = trp_view_from_string(group);
-        REQUIRE_OK(trp_intern_intern(names, TRP_SPACE_GROUP, bytes, &group_atom));
+        REQUIRE_OK(trp_intern_add(names, TRP_SPACE_GROUP, bytes, &group_atom));
     }
     REQUIRE_OK(trp_registry_set(registry, atom, group_atom, weight, 1));
     trp_intern_unref(names, &atom);

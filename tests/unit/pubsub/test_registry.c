@@ -264,7 +264,7 @@ static void tombstones_go_once_every_member_has_them(void)
 {
     const trp_atom_t *name = NULL;
     start();
-    REQUIRE_OK(trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
+    REQUIRE_OK(trp_intern_add(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1)); /* No change, no version. */
     CHECK_EQ_U64(trp_registry_version(&registry), 1);
@@ -294,7 +294,7 @@ static void tombstones_go_after_their_time_too(void)
 {
     const trp_atom_t *name = NULL;
     start();
-    REQUIRE_OK(trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
+    REQUIRE_OK(trp_intern_add(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 1, 1));
     CHECK_OK(trp_registry_set(&registry, name, NULL, 0, 1));
     trp_intern_unref(&names, &name);
@@ -314,7 +314,7 @@ static troupe_err_t step_registry(void *user)
         err = trp_registry_add_node(&registry, PEER, 1);
     }
     if (err == TROUPE_OK) {
-        err = trp_intern_intern(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name);
+        err = trp_intern_add(&names, TRP_SPACE_TOPIC, trp_view_from_string("t"), &name);
     }
     if (err == TROUPE_OK) {
         err = trp_registry_set(&registry, name, NULL, 1, 1);

@@ -79,10 +79,10 @@ static troupe_err_t place(trp_space_t space, const char *name, const char *group
     const trp_atom_t *atom = NULL;
     const trp_atom_t *group_atom = NULL;
     trp_topic_change_t change = {.targets = NULL};
-    troupe_err_t err = trp_intern_intern(&world.names, space, trp_view_from_string(name), &atom);
+    troupe_err_t err = trp_intern_add(&world.names, space, trp_view_from_string(name), &atom);
     if (err == TROUPE_OK && group != NULL) {
-        err = trp_intern_intern(&world.names, TRP_SPACE_GROUP, trp_view_from_string(group),
-                                &group_atom);
+        err =
+            trp_intern_add(&world.names, TRP_SPACE_GROUP, trp_view_from_string(group), &group_atom);
     }
     if (err == TROUPE_OK) {
         /* Nodes below 2 are dispatchers of this one. */

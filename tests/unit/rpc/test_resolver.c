@@ -114,12 +114,12 @@ static bool is_asked_again(uint64_t keep_ns)
     atomic_store(&lookups_ended, 0);
     atomic_store(&is_answering, false);
     CHECK_ERR(
-        trp_detached_job_ask(&job, trp_resolve_resolve, &target, sizeof(target), trp_clock_now()),
+        trp_detached_job_ask(&job, trp_resolve_lookup, &target, sizeof(target), trp_clock_now()),
         TROUPE_ETIMEOUT);
     atomic_store(&is_answering, true);
     CHECK_EVENTUALLY(atomic_load(&lookups_ended) == 1, HANG_MS);
     CHECK_ERR(
-        trp_detached_job_ask(&job, trp_resolve_resolve, &target, sizeof(target), TRP_CLOCK_NEVER),
+        trp_detached_job_ask(&job, trp_resolve_lookup, &target, sizeof(target), TRP_CLOCK_NEVER),
         TROUPE_ENOENT);
     uint32_t begun = atomic_load(&lookups_begun);
     CHECK_EVENTUALLY(atomic_load(&lookups_ended) == begun, HANG_MS);

@@ -252,7 +252,7 @@ static void connector_resolve(connector_t *own)
     troupe_err_t err = TROUPE_ENOMEM;
     if (target != NULL) {
         *target = own->shared->config.target;
-        err = trp_offload_job(own->self, trp_resolve_resolve, connector_on_resolved, target,
+        err = trp_offload_job(own->self, trp_resolve_lookup, connector_on_resolved, target,
                               sizeof(*target));
     }
     if (err != TROUPE_OK) {
@@ -469,7 +469,7 @@ static void connector_stop(troupe_actor_t *self, void *state, troupe_err_t reaso
     trp_alarm_cancel(self->dispatcher, &own->wait);
     trp_list_remove(&own->entrance.link);
     shared->actor = NULL;
-    trp_greetings_end(trp_gateway_shard_of(self->dispatcher), &shared->source);
+    trp_gateway_handshakes_end(trp_gateway_shard_of(self->dispatcher), &shared->source);
     (void)pthread_mutex_lock(&gateway->mutex);
     trp_list_remove(&shared->link);
     (void)pthread_mutex_unlock(&gateway->mutex);

@@ -56,7 +56,7 @@ static troupe_err_t resolve_find_zone(trp_resolve_t *target)
     return err;
 }
 
-troupe_err_t trp_resolve_resolve(void *context)
+troupe_err_t trp_resolve_lookup(void *context)
 {
     trp_resolve_t *target = context;
     if (resolve_has_zone(target)) {

@@ -26,7 +26,7 @@ typedef struct trp_resolve {
 /* EINVAL: the address is none. */
 troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target);
 /* A troupe_work_fn: fills `places` of a name that was parsed. */
-troupe_err_t trp_resolve_resolve(void *target);
+troupe_err_t trp_resolve_lookup(void *target);
 
 /* Turns the places so that this one is the first, if it is there: names are looked up again, and name services answer
  * in another order each time. */

@@ -395,7 +395,7 @@ static void acceptor_stop(troupe_actor_t *self, void *state, troupe_err_t reason
     acceptor_t *acceptor = state;
     acceptor_stop_listening(self->dispatcher, acceptor);
     trp_list_remove(&acceptor->entrance.link);
-    trp_greetings_end(acceptor->shard, &acceptor->listener->source);
+    trp_gateway_handshakes_end(acceptor->shard, &acceptor->listener->source);
     trp_gateway_handshake_queue_fini(&acceptor->greetings);
     trp_gateway_listener_unref(&acceptor->listener);
 }

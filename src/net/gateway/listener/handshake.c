@@ -222,7 +222,7 @@ troupe_err_t trp_gateway_handshake_begin(trp_gateway_session_t *session,
 
 /* ---- ending ---------------------------------------------------------------------------------- */
 
-void trp_greetings_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source)
+void trp_gateway_handshakes_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source)
 {
     TRP_LIST_FOREACH_SAFE (at, &shard->sessions) {
         trp_gateway_session_t *session = TRP_CONTAINER_OF(at, trp_gateway_session_t, link);

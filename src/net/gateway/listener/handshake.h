@@ -25,7 +25,7 @@ typedef struct trp_gateway_handshake_queue {
 /* The shared rate lives as long. */
 void trp_gateway_handshake_queue_init(trp_gateway_handshake_queue_t *queue, trp_dispatcher_t *d,
                                       trp_shared_rate_t *shared_rate);
-/* Nobody waits any more: see trp_greetings_end. */
+/* Nobody waits any more: see trp_gateway_handshakes_end. */
 void trp_gateway_handshake_queue_fini(trp_gateway_handshake_queue_t *queue);
 
 /* Begins it, by way of the queue unless that is NULL; when it is through the session starts. EOVERLOAD: no
@@ -38,6 +38,6 @@ void trp_gateway_handshake_wait(trp_gateway_session_t *session);
 void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_behavior_t *behavior);
 
 /* The source ends: nobody who still greets gets in. */
-void trp_greetings_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source);
+void trp_gateway_handshakes_end(trp_gateway_shard_t *shard, const trp_session_origin_t *source);
 
 #endif

@@ -54,7 +54,7 @@ static size_t udp_socket_pay(trp_datagram_socket_t *udp_socket)
 static bool shard_let_one_pay(trp_gateway_shard_t *shard, size_t *size)
 {
     trp_node_link_t *udp_socket =
-        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_DOOR);
+        trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
     trp_node_link_t *session =
         trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
     if (udp_socket != NULL) {
@@ -113,7 +113,7 @@ static bool shard_find_payer(trp_gateway_shard_t *shard)
     return true;
 }
 
-void trp_writer_judge_crowd(trp_gateway_shard_t *shard)
+void trp_memory_pressure_check(trp_gateway_shard_t *shard)
 {
     if (TRP_UNLIKELY(trp_gateway_shard_is_crowded(shard))) {
         (void)shard_find_payer(shard);
@@ -153,7 +153,7 @@ static void shard_hold(trp_gateway_shard_t *shard)
     }
 }
 
-void trp_writer_relieve(trp_gateway_shard_t *shard)
+void trp_memory_pressure_relieve(trp_gateway_shard_t *shard)
 {
     shard->memory.is_crowded = false;
     shard_push(shard);

@@ -32,7 +32,7 @@ static uint8_t rank_of(size_t size)
 
 static bool slow_clients_have(const trp_slow_clients_t *slow_clients, uint32_t rank)
 {
-    return !trp_list_is_empty(&slow_clients->ranks[TRP_SLOW_CLIENT_DOOR][rank]) ||
+    return !trp_list_is_empty(&slow_clients->ranks[TRP_SLOW_CLIENT_UDP][rank]) ||
            !trp_list_is_empty(&slow_clients->ranks[TRP_SLOW_CLIENT_SESSION][rank]);
 }
 

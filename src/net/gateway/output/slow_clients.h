@@ -29,8 +29,8 @@
 #define TRP_SLOW_CLIENT_RANKS 24u /* From the last one on, all sizes. */
 
 typedef enum trp_slow_client_kind {
-    TRP_SLOW_CLIENT_DOOR = 0, /* Of datagrams. */
-    TRP_SLOW_CLIENT_SESSION,  /* Of a stream. */
+    TRP_SLOW_CLIENT_UDP = 0, /* Of datagrams. */
+    TRP_SLOW_CLIENT_SESSION, /* Of a stream. */
     TRP_SLOW_CLIENT_KINDS
 } trp_slow_client_kind_t;
 

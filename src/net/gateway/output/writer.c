@@ -300,7 +300,7 @@ static void writer_send_all(trp_gateway_session_t *session)
 {
     trp_writer_push(session);
     if (TRP_UNLIKELY(session->output.size > 0)) {
-        trp_writer_judge_crowd(session->shard);
+        trp_memory_pressure_check(session->shard);
     }
     if (TRP_UNLIKELY(session->company != NULL)) {
         session->company->sent(session);

@@ -83,13 +83,13 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
 /* Too much waits for all clients of the node together, as taking memory has shown: the kernel gets what it takes,
  * and if that is not enough, somebody pays. That may be any session of the shard, which is broken then, and
  * stays. (memory_pressure.c) */
-void trp_writer_relieve(trp_gateway_shard_t *shard);
+void trp_memory_pressure_relieve(trp_gateway_shard_t *shard);
 
 /* After something was put: what waits for all clients stays within its bound also during a turn. */
 static inline void trp_writer_keep_bound(trp_gateway_shard_t *shard)
 {
     if (TRP_UNLIKELY(shard->memory.is_crowded)) {
-        trp_writer_relieve(shard);
+        trp_memory_pressure_relieve(shard);
     }
 }
 
@@ -114,7 +114,7 @@ void trp_writer_send_some(trp_gateway_session_t *session);
 
 /* A kernel has not taken all: it is looked at whether too much waits for all clients, and somebody pays for
  * it. That may be any session of the shard, which is broken then. (memory_pressure.c) */
-void trp_writer_judge_crowd(trp_gateway_shard_t *shard);
+void trp_memory_pressure_check(trp_gateway_shard_t *shard);
 
 /* Gives the kernel what it takes, and waits for the socket when it doesn't take all; goes on with
  * closing when the session is. The session may be gone then. */

@@ -114,7 +114,7 @@ static trp_gateway_session_t *session_new(trp_gateway_shard_t *shard, trp_sessio
     }
     memset(session, 0, sizeof(*session));
     session->poll = (trp_poll_t){session_on_event, fd};
-    session->transport = &trp_transport_stream;
+    session->transport = &trp_transport_tcp;
     session->shard = shard;
     session->source = trp_session_origin_ref(source);
     session->deadline.fn = session_on_deadline;
@@ -169,7 +169,7 @@ troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_ac
     session_take_over(session);
     troupe_err_t err = trp_gateway_session_spawn(session, acceptor, behavior);
     if (err == TROUPE_OK) {
-        trp_gateway_session_begin_patience(session);
+        trp_gateway_session_start_timeouts(session);
         trp_gateway_session_watch(session);
         if (session->source->ops->opened != NULL) {
             session->source->ops->opened(session->source, session);
@@ -508,7 +508,7 @@ static void session_on_patience(trp_dispatcher_t *d, trp_alarm_t *alarm)
     session_judge_patience(session, d->now);
 }
 
-void trp_gateway_session_begin_patience(trp_gateway_session_t *session)
+void trp_gateway_session_start_timeouts(trp_gateway_session_t *session)
 {
     session->deadline.fn = session_on_patience;
     session->alarm_ns = TRP_CLOCK_NEVER;

@@ -153,7 +153,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session);
 void trp_gateway_session_free(trp_gateway_session_t *session);
 
 /* The client's silence is judged from now on. Bytes have come from it, and none has: see timeouts.h. */
-void trp_gateway_session_begin_patience(trp_gateway_session_t *session);
+void trp_gateway_session_start_timeouts(trp_gateway_session_t *session);
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial);
 void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
 /* Nothing is read for so long; it is read again. */

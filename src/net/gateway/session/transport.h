@@ -52,6 +52,6 @@ typedef struct trp_transport {
 } trp_transport_t;
 
 /* TCP and unix sockets. */
-extern const trp_transport_t trp_transport_stream;
+extern const trp_transport_t trp_transport_tcp;
 
 #endif

@@ -28,7 +28,7 @@ static bool tcp_shut(trp_gateway_session_t *session)
     return shutdown(session->poll.fd, SHUT_WR) == 0;
 }
 
-const trp_transport_t trp_transport_stream = {
+const trp_transport_t trp_transport_tcp = {
     .read = tcp_read,
     .write = tcp_write,
     .shut = tcp_shut,

@@ -336,7 +336,7 @@ static bool udp_socket_receive_batch(trp_datagram_socket_t *udp_socket,
  * the kernel's buffer rather than in mailboxes that may be full soon. */
 void trp_datagram_read(trp_datagram_socket_t *udp_socket)
 {
-    trp_datagram_buffers_t *buffers = trp_gateway_shard_kit(udp_socket->shard);
+    trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
     if (buffers == NULL) {
         trp_datagram_socket_rest(udp_socket);
         return;

@@ -43,7 +43,7 @@ bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket)
         return false;
     }
     trp_datagram_flush(udp_socket);
-    trp_writer_relieve(udp_socket->shard);
+    trp_memory_pressure_relieve(udp_socket->shard);
     return true;
 }
 
@@ -59,7 +59,7 @@ void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size)
 void trp_datagram_lag(trp_datagram_socket_t *udp_socket)
 {
     udp_socket->slow_client_rank = trp_slow_clients_place(
-        &udp_socket->shard->slow_clients, TRP_SLOW_CLIENT_DOOR, &udp_socket->slow_client_link,
+        &udp_socket->shard->slow_clients, TRP_SLOW_CLIENT_UDP, &udp_socket->slow_client_link,
         udp_socket->slow_client_rank, udp_socket->is_full ? trp_datagram_waiting(udp_socket) : 0);
 }
 
@@ -616,7 +616,7 @@ static inline bool udp_socket_has_more(trp_datagram_socket_t *udp_socket)
 
 static void udp_socket_send(trp_datagram_socket_t *udp_socket)
 {
-    trp_datagram_buffers_t *buffers = trp_gateway_shard_kit(udp_socket->shard);
+    trp_datagram_buffers_t *buffers = trp_gateway_shard_buffers(udp_socket->shard);
     if (buffers == NULL) {
         udp_socket->is_full = true;
         trp_datagram_socket_rest(udp_socket);
@@ -634,7 +634,7 @@ void trp_datagram_flush(trp_datagram_socket_t *udp_socket)
     }
     if (TRP_UNLIKELY(udp_socket->is_full || udp_socket->slow_client_rank > 0)) {
         trp_datagram_lag(udp_socket);
-        trp_writer_judge_crowd(udp_socket->shard);
+        trp_memory_pressure_check(udp_socket->shard);
     }
 }
 

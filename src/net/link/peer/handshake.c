@@ -526,8 +526,8 @@ static void unverified_dismiss(trp_link_t *link, const trp_peer_t *peer)
 static void unverified_forget(trp_link_t *link, uint64_t until_ns)
 {
     trp_peer_t *peer = NULL;
-    while ((peer = trp_link_peer_table_stranger(&link->registry, until_ns, link->unverified_max)) !=
-           NULL) {
+    while ((peer = trp_link_peer_table_unverified(&link->registry, until_ns,
+                                                  link->unverified_max)) != NULL) {
         unverified_dismiss(link, peer);
         (void)trp_session_let_go(link, peer);
         trp_peer_unref(&peer);
@@ -539,7 +539,7 @@ static void unverified_on_timer(trp_link_t *link, void *owner)
     const uint64_t patience = link->unverified_peer_ns;
     (void)owner;
     unverified_forget(link, link->now > patience ? link->now - patience : 0);
-    trp_peer_t *next = trp_link_peer_table_stranger(&link->registry, UINT64_MAX, 0);
+    trp_peer_t *next = trp_link_peer_table_unverified(&link->registry, UINT64_MAX, 0);
     if (next != NULL) {
         trp_timer_set(link, &link->unverified_timer, next->greeted_ns + patience - link->now);
     }

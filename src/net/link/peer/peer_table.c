@@ -146,8 +146,8 @@ void trp_link_peer_table_admit(trp_link_peer_table_t *registry, trp_peer_t *peer
     (void)pthread_mutex_unlock(&registry->mutex);
 }
 
-trp_peer_t *trp_link_peer_table_stranger(trp_link_peer_table_t *registry, uint64_t until_ns,
-                                         uint32_t len_max)
+trp_peer_t *trp_link_peer_table_unverified(trp_link_peer_table_t *registry, uint64_t until_ns,
+                                           uint32_t len_max)
 {
     (void)pthread_mutex_lock(&registry->mutex);
     trp_node_link_t *first = trp_list_first(&registry->unverified);

@@ -44,8 +44,8 @@ troupe_err_t trp_link_peer_table_greet(trp_link_peer_table_t *registry, trp_link
 /* The peer has proved to be who it says. */
 void trp_link_peer_table_admit(trp_link_peer_table_t *registry, trp_peer_t *peer);
 /* A reference to the oldest unverified peer, if it came up to that time or there are more than so many; else NULL. */
-trp_peer_t *trp_link_peer_table_stranger(trp_link_peer_table_t *registry, uint64_t until_ns,
-                                         uint32_t len_max);
+trp_peer_t *trp_link_peer_table_unverified(trp_link_peer_table_t *registry, uint64_t until_ns,
+                                           uint32_t len_max);
 /* Takes a peer out that may come again, and drops the registry's reference. False: it is wanted, or has gone. */
 bool trp_link_peer_table_drop(trp_link_peer_table_t *registry, trp_peer_t *peer);
 

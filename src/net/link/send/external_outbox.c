@@ -176,7 +176,7 @@ static void externals_init(trp_external_outboxes_t *externals, trp_link_t *link)
     for (uint32_t i = 0; i < TRP_LINK_EXTERNALS; i++) {
         trp_external_outbox_t *external = &externals->externals[i];
         trp_mutex_init_brief(&external->mutex);
-        external->item.kind = TRP_WORK_ITEM_DOOR;
+        external->item.kind = TRP_WORK_ITEM_EXTERNAL;
         trp_outbox_init(&external->outbox, link, TRP_DISPATCHERS_MAX + i);
     }
 }

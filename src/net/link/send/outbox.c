@@ -306,7 +306,7 @@ static bool outbox_must_wait(void *context)
 TRP_NOINLINE troupe_err_t trp_outbox_wait(trp_link_t *link, trp_peer_t *peer, uint64_t deadline_ns)
 {
     outbox_wish_t wish = outbox_wish(peer, 0);
-    troupe_err_t err = trp_space_wait_wait(&link->room, outbox_must_wait, &wish, deadline_ns);
+    troupe_err_t err = trp_space_wait_block(&link->room, outbox_must_wait, &wish, deadline_ns);
     return err == TROUPE_OK ? TROUPE_OK : TROUPE_EFULL;
 }
 
@@ -322,7 +322,7 @@ troupe_err_t trp_outbox_reserve(void *context, uint64_t uid, size_t size, uint64
     outbox_wish_t wish = outbox_wish(peer, size);
     if (TRP_UNLIKELY(outbox_is_full(&wish))) {
         if (!trp_external_is_inside(link->runtime)) {
-            (void)trp_space_wait_wait(&link->room, outbox_must_wait, &wish, deadline_ns);
+            (void)trp_space_wait_block(&link->room, outbox_must_wait, &wish, deadline_ns);
         }
         if (outbox_is_full(&wish)) { /* Of a stalled peer at once. */
             trp_peer_unref(&peer);
