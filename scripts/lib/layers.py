@@ -11,11 +11,11 @@ BELOW: dict[str, list[str]] = {
     "actor": ["base"],
     "net/link": ["base", "contract", "actor"],
     "net/gateway": ["base", "actor"],
-    "net/protocol": ["base"],
+    "net/protocol": ["base", "contract", "actor", "net/gateway"],
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway"],
-    "hub": ["base", "contract", "actor", "net/gateway", "pubsub"],
+    "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
 BELOW["node"] = [module for module in BELOW if module != "sim"]
 
