@@ -106,11 +106,10 @@ void trp_arena_fini(trp_arena_t *arena)
 void *trp_arena_take(trp_arena_t *arena, size_t len, size_t size)
 {
     void *data = NULL;
-    if ((size > 0 && len > SIZE_MAX / size) ||
-        troupe_memory_take(arena, len * size, &data) != TROUPE_OK) {
-        return NULL;
+    if (size == 0 || len <= SIZE_MAX / size) {
+        (void)troupe_memory_take(arena, len * size, &data); /* An error leaves `data` NULL. */
     }
-    return memset(data, 0, len * size);
+    return data != NULL ? memset(data, 0, len * size) : NULL;
 }
 
 char *trp_arena_keep(trp_arena_t *arena, const char *text, size_t size)

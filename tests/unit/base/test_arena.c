@@ -19,7 +19,11 @@ static void pieces_are_zeroed_aligned_and_apart(void)
     trp_arena_t arena = TRP_ARENA_INIT;
     for (size_t i = 0; i < TRP_ARRAY_LEN(pieces); i++) {
         pieces[i] = trp_arena_take(&arena, i, 29);
-        REQUIRE_NOT_NULL(pieces[i]);
+        if (pieces[i] == NULL) {
+            CHECK_FAIL("no memory for piece %zu", i);
+            trp_arena_fini(&arena);
+            return;
+        }
         CHECK_EQ_U64((uintptr_t)pieces[i] % alignof(max_align_t), 0);
         CHECK_EQ_BYTES(pieces[i], i * 29, zeros, i * 29);
         memset(pieces[i], (int)i, i * 29);
