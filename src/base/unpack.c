@@ -164,6 +164,12 @@ static trp_unpack_zone_t *unpack_zone_create(size_t kept_size)
     return zone;
 }
 
+troupe_err_t trp_unpack_zone_create(trp_unpack_zone_t **ret_zone)
+{
+    *ret_zone = unpack_zone_create(UNPACK_ZONE_SIZE);
+    return *ret_zone != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
 void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p)
 {
     if (*zone_p != NULL) {

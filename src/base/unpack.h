@@ -21,6 +21,8 @@ struct msgpack_object;
 /* The memory of one tree. It starts as a NULL pointer, and can be used again for the next tree. */
 typedef struct trp_unpack_zone trp_unpack_zone_t;
 
+/* Makes a zone ahead of time, so that reading a small control message needs no memory. ENOMEM. */
+troupe_err_t trp_unpack_zone_create(trp_unpack_zone_t **ret_zone);
 void trp_unpack_zone_destroy(trp_unpack_zone_t **zone_p);
 
 /* Takes one complete value off the front. Returns NULL, or a static text that says what is wrong. */

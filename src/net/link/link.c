@@ -167,6 +167,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
 
 static void link_free(trp_link_t *link)
 {
+    trp_unpack_zone_destroy(&link->zone);
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
@@ -234,6 +235,9 @@ troupe_err_t trp_link_create(const trp_link_options_t *options, trp_link_t **ret
         return err;
     }
     err = link_copy_keys(link, options);
+    if (err == TROUPE_OK) {
+        err = trp_unpack_zone_create(&link->zone);
+    }
     if (err == TROUPE_OK) {
         err = link_join_runtime(link);
     }

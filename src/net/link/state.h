@@ -18,6 +18,7 @@
 #include "base/log.h"
 #include "base/random.h"
 #include "base/space_wait.h"
+#include "base/unpack.h"
 #include "base/wheel.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/internal_types.h"
@@ -152,6 +153,8 @@ struct trp_link {
     uint32_t unverified_max;
     trp_timer_t unverified_timer;
     trp_buf_t scratch; /* For handshakes. */
+    /* For reading them. A WELCOME is sent once, so it must be readable when memory is short. */
+    trp_unpack_zone_t *zone;
 };
 
 /* ---- small helpers --------------------------------------------------------------------------- */

@@ -167,10 +167,10 @@ static inline puppet_frame_t puppet_read(zmq_msg_t *part)
     frame.sequence = header.sequence;
     frame.count = header.count;
     frame.size = view.size;
-    if (header.kind == TRP_FRAME_HELLO && trp_hello_get(body, &hello) == TROUPE_OK) {
+    if (header.kind == TRP_FRAME_HELLO && trp_hello_get(NULL, body, &hello) == TROUPE_OK) {
         frame.pair = hello.pair;
     } else if (header.kind == TRP_FRAME_WELCOME) {
-        CHECK_OK(trp_hello_get_pair(body, &frame.pair));
+        CHECK_OK(trp_hello_get_pair(NULL, body, &frame.pair));
     }
     return frame;
 }

@@ -173,7 +173,7 @@ static void a_hello_is_read_as_written(void)
     trp_hello_t hello = hello_sample();
     CHECK_OK(trp_hello_put(&hello, &buf));
     trp_hello_t read;
-    CHECK_OK(trp_hello_get(trp_buf_view(&buf), &read));
+    CHECK_OK(trp_hello_get(NULL, trp_buf_view(&buf), &read));
     CHECK_EQ_U64(read.version, 3);
     CHECK_EQ_U64(read.uid, UINT64_MAX);
     CHECK_EQ_U64(read.expect, 5);
@@ -184,7 +184,7 @@ static void a_hello_is_read_as_written(void)
     CHECK_EQ_U64(read.section_len, 1);
     CHECK_TRUE(trp_view_equal(read.sections[0].data, hello.sections[0].data));
     for (size_t cut = 0; cut < buf.size; cut++) {
-        CHECK_ERR(trp_hello_get(trp_view_make(buf.data, cut), &read), TROUPE_EPROTOCOL);
+        CHECK_ERR(trp_hello_get(NULL, trp_view_make(buf.data, cut), &read), TROUPE_EPROTOCOL);
     }
     trp_buf_fini(&buf);
 }
@@ -200,7 +200,7 @@ static void the_documented_hello_is_understood(void)
     CHECK_EQ_U64(header.kind, TRP_FRAME_HELLO);
     CHECK_EQ_U64(header.lane, TRP_LANE_CONTROL);
     trp_view_t body = trp_view_make(frame + TRP_WIRE_FRAME_SIZE, size - TRP_WIRE_FRAME_SIZE);
-    REQUIRE_OK(trp_hello_get(body, &hello));
+    REQUIRE_OK(trp_hello_get(NULL, body, &hello));
     CHECK_EQ_U64(hello.version, TRP_LINK_VERSION);
     CHECK_EQ_U64(hello.version_min, TRP_LINK_VERSION_MIN);
     CHECK_EQ_U64(hello.uid, UINT64_C(0x99aabbccddeeff00));
@@ -239,7 +239,7 @@ static void a_hello_lacking_what_it_must_say_is_refused(void)
         hello.pair.nonce = i == 2 ? 0 : hello.pair.nonce;
         hello.address.size = i == 3 ? 0 : hello.address.size;
         CHECK_OK(trp_hello_put(&hello, &buf));
-        CHECK_ERR(trp_hello_get(trp_buf_view(&buf), &hello), TROUPE_EPROTOCOL);
+        CHECK_ERR(trp_hello_get(NULL, trp_buf_view(&buf), &hello), TROUPE_EPROTOCOL);
         trp_buf_fini(&buf);
     }
 }
@@ -253,7 +253,7 @@ static void texts_over_their_limit_are_refused(void)
     trp_hello_t hello = hello_sample();
     hello.address = trp_view_from_string(text);
     CHECK_OK(trp_hello_put(&hello, &buf));
-    CHECK_ERR(trp_hello_get(trp_buf_view(&buf), &hello), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_hello_get(NULL, trp_buf_view(&buf), &hello), TROUPE_EPROTOCOL);
     trp_buf_fini(&buf);
 }
 
@@ -264,23 +264,23 @@ static void pairs_and_refusals_are_read_as_written(void)
     const trp_hello_pair_t pair = {1, 2, 3, 4, 5, 6, 7};
     trp_hello_pair_t read_pair;
     CHECK_OK(trp_hello_put_pair(&pair, &buf));
-    CHECK_OK(trp_hello_get_pair(trp_buf_view(&buf), &read_pair));
+    CHECK_OK(trp_hello_get_pair(NULL, trp_buf_view(&buf), &read_pair));
     CHECK_EQ_BYTES(&read_pair, sizeof(read_pair), &pair, sizeof(pair));
     trp_buf_clear(&buf);
     const trp_hello_pair_t first = {1, 0, 3, 4, 5, 6, 7};
     CHECK_OK(trp_hello_put_pair(&first, &buf));
-    CHECK_ERR(trp_hello_get_pair(trp_buf_view(&buf), &read_pair), TROUPE_EPROTOCOL);
+    CHECK_ERR(trp_hello_get_pair(NULL, trp_buf_view(&buf), &read_pair), TROUPE_EPROTOCOL);
     trp_buf_clear(&buf);
     const trp_refusal_t refusal = {TROUPE_ECLUSTER, 9, trp_view_from_string("no")};
     trp_refusal_t read;
     CHECK_OK(trp_hello_put_refusal(&refusal, &buf));
-    CHECK_OK(trp_hello_get_refusal(trp_buf_view(&buf), &read));
+    CHECK_OK(trp_hello_get_refusal(NULL, trp_buf_view(&buf), &read));
     CHECK_EQ_U64(read.reason, TROUPE_ECLUSTER);
     CHECK_EQ_U64(read.uid, 9);
     trp_buf_clear(&buf);
     const trp_refusal_t odd = {TROUPE_ENOMEM, 9, trp_view_from_string("?")};
     CHECK_OK(trp_hello_put_refusal(&odd, &buf));
-    CHECK_OK(trp_hello_get_refusal(trp_buf_view(&buf), &read));
+    CHECK_OK(trp_hello_get_refusal(NULL, trp_buf_view(&buf), &read));
     CHECK_EQ_U64(read.reason, TROUPE_EREFUSED);
     trp_buf_fini(&buf);
 }
@@ -326,7 +326,7 @@ static void unknown_keys_and_trailing_bytes_are_skipped(void)
     msgpack_pack_int(&packer, 42);
     msgpack_pack_nil(&packer);
     trp_hello_pair_t pair = {0};
-    CHECK_OK(trp_hello_get_pair(trp_view_make(buffer.data, buffer.size), &pair));
+    CHECK_OK(trp_hello_get_pair(NULL, trp_view_make(buffer.data, buffer.size), &pair));
     CHECK_EQ_U64(pair.nonce, 41);
     CHECK_EQ_U64(pair.echo, 42);
     msgpack_sbuffer_destroy(&buffer);

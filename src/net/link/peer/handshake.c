@@ -367,7 +367,7 @@ void trp_handshake_on_hello(trp_link_t *link, const trp_sender_t *sender, trp_vi
 {
     trp_hello_t hello;
     if (trp_inbound_find(link, sender->routing_id) != NULL ||
-        trp_hello_get(body, &hello) != TROUPE_OK || hello.pair.nonce == 0 ||
+        trp_hello_get(link->zone, body, &hello) != TROUPE_OK || hello.pair.nonce == 0 ||
         trp_inbound_find_nonce(link, hello.pair.nonce) != NULL) {
         return;
     }
@@ -415,7 +415,7 @@ void trp_handshake_on_welcome(trp_link_t *link, const trp_sender_t *sender, uint
                               trp_view_t body)
 {
     trp_hello_pair_t pair;
-    if (link->is_ending || trp_hello_get_pair(body, &pair) != TROUPE_OK) {
+    if (link->is_ending || trp_hello_get_pair(link->zone, body, &pair) != TROUPE_OK) {
         return;
     }
     trp_in_t *control = trp_inbound_find_nonce(link, pair.nonce);
@@ -477,6 +477,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
     trp_refusal_t refusal;
     if (trp_wire_get_frame(frame, &header) != TROUPE_OK || header.kind != TRP_FRAME_REFUSE ||
         trp_hello_get_refusal(
+            link->zone,
             trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE),
             &refusal) != TROUPE_OK) {
         return;

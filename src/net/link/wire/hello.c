@@ -131,12 +131,12 @@ static void hello_get_sections(trp_unpack_t *map, trp_hello_t *hello)
 
 /* Reads a map into the slots; with `hello`, its sections too. Other keys are skipped, and so is
  * what follows the map. */
-static troupe_err_t hello_get_map(trp_view_t view, const hello_slot_t *slots, size_t slot_len,
-                                  trp_hello_t *hello)
+static troupe_err_t hello_get_map(trp_unpack_zone_t *zone, trp_view_t view,
+                                  const hello_slot_t *slots, size_t slot_len, trp_hello_t *hello)
 {
-    trp_unpack_zone_t *zone = NULL;
+    trp_unpack_zone_t *own = NULL;
     trp_unpack_t outer = {0};
-    troupe_err_t err = trp_unpack_open(&zone, &view, &outer);
+    troupe_err_t err = trp_unpack_open(zone != NULL ? &zone : &own, &view, &outer);
     trp_unpack_t map = trp_unpack_map(&outer);
     while (trp_unpack_has_more(&map)) {
         trp_view_t key = hello_get_string(&map, SIZE_MAX);
@@ -151,7 +151,7 @@ static troupe_err_t hello_get_map(trp_view_t view, const hello_slot_t *slots, si
             map.at += 1;
         }
     }
-    trp_unpack_zone_destroy(&zone);
+    trp_unpack_zone_destroy(&own);
     return err == TROUPE_OK && map.is_bad ? TROUPE_EPROTOCOL : err;
 }
 
@@ -163,7 +163,7 @@ static troupe_err_t hello_get_map(trp_view_t view, const hello_slot_t *slots, si
         "win", &(pair)->window, NULL, 0                                                            \
     }
 
-troupe_err_t trp_hello_get(trp_view_t body, trp_hello_t *ret_hello)
+troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t *ret_hello)
 {
     trp_hello_t hello;
     memset(&hello, 0, sizeof(hello));
@@ -178,7 +178,7 @@ troupe_err_t trp_hello_get(trp_view_t body, trp_hello_t *ret_hello)
         {"addr", NULL, &hello.address, TRP_LINK_ADDRESS_SIZE_MAX},
         HELLO_PAIR_SLOTS(&hello.pair),
     };
-    troupe_err_t err = hello_get_map(body, slots, TRP_ARRAY_LEN(slots), &hello);
+    troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), &hello);
     if (err == TROUPE_OK && (hello.uid == 0 || hello.pair.nonce == 0 || hello.version == 0 ||
                              hello.address.size == 0)) {
         err = TROUPE_EPROTOCOL;
@@ -189,11 +189,12 @@ troupe_err_t trp_hello_get(trp_view_t body, trp_hello_t *ret_hello)
     return err;
 }
 
-troupe_err_t trp_hello_get_pair(trp_view_t body, trp_hello_pair_t *ret_pair)
+troupe_err_t trp_hello_get_pair(trp_unpack_zone_t *zone, trp_view_t body,
+                                trp_hello_pair_t *ret_pair)
 {
     trp_hello_pair_t pair = {0, 0, 0, 0, 0, 0, 0};
     const hello_slot_t slots[] = {HELLO_PAIR_SLOTS(&pair)};
-    troupe_err_t err = hello_get_map(body, slots, TRP_ARRAY_LEN(slots), NULL);
+    troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL);
     if (err == TROUPE_OK && (pair.nonce == 0 || pair.echo == 0)) {
         err = TROUPE_EPROTOCOL;
     }
@@ -203,7 +204,8 @@ troupe_err_t trp_hello_get_pair(trp_view_t body, trp_hello_pair_t *ret_pair)
     return err;
 }
 
-troupe_err_t trp_hello_get_refusal(trp_view_t body, trp_refusal_t *ret_refusal)
+troupe_err_t trp_hello_get_refusal(trp_unpack_zone_t *zone, trp_view_t body,
+                                   trp_refusal_t *ret_refusal)
 {
     uint64_t reason = 0;
     trp_refusal_t refusal = {TROUPE_EREFUSED, 0, {NULL, 0}};
@@ -212,7 +214,7 @@ troupe_err_t trp_hello_get_refusal(trp_view_t body, trp_refusal_t *ret_refusal)
         {"uid", &refusal.uid, NULL, 0},
         {"text", NULL, &refusal.text, TRP_LINK_TEXT_SIZE_MAX},
     };
-    troupe_err_t err = hello_get_map(body, slots, TRP_ARRAY_LEN(slots), NULL);
+    troupe_err_t err = hello_get_map(zone, body, slots, TRP_ARRAY_LEN(slots), NULL);
     if (err != TROUPE_OK) {
         return err;
     }

@@ -14,6 +14,7 @@
 #include <troupe/error.h>
 
 #include "base/buf.h"
+#include "base/unpack.h"
 #include "base/view.h"
 #include "net/link/limits.h"
 
@@ -72,9 +73,11 @@ troupe_err_t trp_hello_put_pair(const trp_hello_pair_t *pair, trp_buf_t *out);
 troupe_err_t trp_hello_put_refusal(const trp_refusal_t *refusal, trp_buf_t *out);
 
 /* Read one; the views point into the body. EPROTOCOL when it is malformed, over a limit, or lacks what
- * it must say; ENOMEM. */
-troupe_err_t trp_hello_get(trp_view_t body, trp_hello_t *ret_hello);
-troupe_err_t trp_hello_get_pair(trp_view_t body, trp_hello_pair_t *ret_pair);
-troupe_err_t trp_hello_get_refusal(trp_view_t body, trp_refusal_t *ret_refusal);
+ * it must say; ENOMEM. If `zone` is NULL, the call allocates one. */
+troupe_err_t trp_hello_get(trp_unpack_zone_t *zone, trp_view_t body, trp_hello_t *ret_hello);
+troupe_err_t trp_hello_get_pair(trp_unpack_zone_t *zone, trp_view_t body,
+                                trp_hello_pair_t *ret_pair);
+troupe_err_t trp_hello_get_refusal(trp_unpack_zone_t *zone, trp_view_t body,
+                                   trp_refusal_t *ret_refusal);
 
 #endif
