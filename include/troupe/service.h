@@ -103,7 +103,9 @@ typedef enum troupe_instances {
     TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
     TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
     TROUPE_INSTANCE_CALLER,     /* One for each proxy, for as long as it calls. */
-    TROUPE_INSTANCE_KEY, /* One for each key, in the whole cluster, on one of the nodes that serve it. */
+    /* One for each key, on one of the nodes that serve it. A key can have two instances while the set of
+     * those nodes changes, or while a link between them is down. */
+    TROUPE_INSTANCE_KEY,
 } troupe_instances_t;
 
 /* Whether the principal may call a method with that permission. On the servant's dispatcher. */

@@ -24,6 +24,9 @@ Calls = dict[str, dict[str, str]]
 
 def read_calls(folder: pathlib.Path) -> Calls:
     sources = {f"{folder / source}.o": str(source) for source in sorted(pathlib.Path("src").rglob("*.c"))}
+    missing = [path for path in sources if not pathlib.Path(path).exists()]
+    if missing:
+        sys.exit(f"{missing[0]} is missing: build the whole library first")
     table = subprocess.run(["nm", "--portability", "--print-file-name", "--extern-only", *sources],
                            check=True, stdout=subprocess.PIPE, text=True).stdout
     owners: dict[str, str] = {}
