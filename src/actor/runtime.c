@@ -36,6 +36,8 @@
 #define OFFLOAD_THREADS_DEFAULT 4u
 #define OFFLOAD_QUEUE_DEFAULT 4096u
 
+static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id);
+
 /* ---- options and groups ---------------------------------------------------------------------- */
 
 static void options_fill(trp_runtime_options_t *options)
@@ -99,7 +101,7 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     }
     if (err == TROUPE_OK) {
         err = trp_names_init(&runtime->names, seed);
-        runtime->names.has_unnamed = trp_runtime_has_unnamed;
+        runtime->names.has_unnamed = runtime_has_unnamed;
         runtime->names.context = runtime;
     }
     if (err == TROUPE_OK) {
@@ -108,7 +110,7 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     if (err == TROUPE_OK) {
         err = trp_events_create(&runtime->events);
     }
-    if (err == TROUPE_OK && pthread_mutex_init(&runtime->endpoints_mutex, NULL) != 0) {
+    if (err == TROUPE_OK && pthread_mutex_init(&runtime->channel_sets_mutex, NULL) != 0) {
         err = TROUPE_ESYSTEM;
     }
     return err;
@@ -132,14 +134,14 @@ static troupe_err_t dispatchers_create(trp_runtime_t *runtime)
     for (uint32_t i = 0; i < runtime->len; i++) {
         troupe_err_t err = trp_dispatcher_create(runtime, i, &runtime->dispatchers[i]);
         if (err == TROUPE_OK) {
-            runtime->endpoints[i] = &runtime->dispatchers[i]->channel_set;
-            err = trp_channel_set_connect(runtime->endpoints[i]);
+            runtime->channel_sets[i] = &runtime->dispatchers[i]->channel_set;
+            err = trp_channel_set_connect(runtime->channel_sets[i]);
         }
         if (err != TROUPE_OK) {
             return err;
         }
     }
-    atomic_store_explicit(&runtime->endpoints_len, runtime->len, memory_order_relaxed);
+    atomic_store_explicit(&runtime->channel_sets_len, runtime->len, memory_order_relaxed);
     return TROUPE_OK;
 }
 
@@ -304,7 +306,7 @@ static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
     for (uint32_t way = 0; way < runtime->len; way++) {
         trp_injector_open_way(&d->injector, way); /* Who waits there is to see that it has ended. */
     }
-    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
@@ -379,12 +381,12 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
     }
     *runtime_p = NULL;
     trp_runtime_stop(runtime);
-    leftovers_free_all(runtime, TRP_ENDPOINTS_MAX);
+    leftovers_free_all(runtime, TRP_CHANNEL_SETS_MAX);
     trp_offload_destroy(&runtime->offload);
     for (uint32_t i = 0; i < runtime->len; i++) {
         trp_dispatcher_destroy(&runtime->dispatchers[i]);
     }
-    for (uint32_t from = 0; from < TRP_ENDPOINTS_MAX; from++) {
+    for (uint32_t from = 0; from < TRP_CHANNEL_SETS_MAX; from++) {
         for (uint32_t to = 0; to < runtime->len; to++) {
             trp_free(runtime->channels[from][to]);
         }
@@ -394,7 +396,7 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
     trp_events_destroy(&runtime->events);
     trp_types_fini(&runtime->types);
     trp_names_fini(&runtime->names);
-    (void)pthread_mutex_destroy(&runtime->endpoints_mutex);
+    (void)pthread_mutex_destroy(&runtime->channel_sets_mutex);
     (void)pthread_cond_destroy(&runtime->life_changed);
     (void)pthread_mutex_destroy(&runtime->life_mutex);
     trp_runtime_unref(runtime);
@@ -406,16 +408,16 @@ void trp_runtime_destroy(trp_runtime_t **runtime_p)
 
 /* ---- spawning ---------------------------------------------------------------------------- */
 
-typedef struct outside_spawn {
+typedef struct external_spawn {
     uint64_t guardian;
     const troupe_behavior_t *behavior;
     const troupe_spawn_options_t *options;
     trp_spawn_waiter_t *waiter;
-} outside_spawn_t;
+} external_spawn_t;
 
-static void outside_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
+static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    outside_spawn_t order;
+    external_spawn_t order;
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
     troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
@@ -428,9 +430,9 @@ static void outside_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
     }
 }
 
-static void outside_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+static void external_spawn_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    outside_spawn_t order;
+    external_spawn_t order;
     (void)d;
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
@@ -446,8 +448,8 @@ troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
     }
     trp_spawn_waiter_t waiter;
     trp_spawn_waiter_init(&waiter);
-    outside_spawn_t order = {guardian, behavior, options, &waiter};
-    trp_task_t task = {outside_spawn_task, outside_spawn_abandon, &order, sizeof(order)};
+    external_spawn_t order = {guardian, behavior, options, &waiter};
+    trp_task_t task = {external_spawn_task, external_spawn_abandon, &order, sizeof(order)};
     troupe_err_t err = trp_runtime_post_task(runtime, trp_runtime_system_index(runtime), &task);
     if (err == TROUPE_OK) {
         err = trp_spawn_waiter_wait(&waiter);
@@ -480,7 +482,9 @@ troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *beh
     return trp_runtime_spawn(runtime, runtime->guardian_user, behavior, options, ret_ref);
 }
 
-bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
+/* For the directory, which doesn't keep actors without a name: whether that one is a living child of that
+ * parent. The context is the runtime. Any thread. */
+static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
 {
     trp_runtime_t *runtime = context;
     uint32_t index = trp_id_dispatcher(id);

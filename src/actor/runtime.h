@@ -89,10 +89,10 @@ struct trp_runtime {
     uint32_t groups_len;
     trp_group_t groups[TRP_GROUPS_MAX];
     trp_dispatcher_t *dispatchers[TRP_DISPATCHERS_MAX];
-    trp_channel_t *channels[TRP_ENDPOINTS_MAX][TRP_DISPATCHERS_MAX];
-    trp_channel_set_t *endpoints[TRP_ENDPOINTS_MAX]; /* Of other threads at len and above. */
-    _Atomic uint32_t endpoints_len;                  /* Channels below may exist. */
-    pthread_mutex_t endpoints_mutex;
+    trp_channel_t *channels[TRP_CHANNEL_SETS_MAX][TRP_DISPATCHERS_MAX];
+    trp_channel_set_t *channel_sets[TRP_CHANNEL_SETS_MAX]; /* Of other threads at len and above. */
+    _Atomic uint32_t channel_sets_len;                     /* Channels below may exist. */
+    pthread_mutex_t channel_sets_mutex;
     trp_runtime_options_t options;
     trp_depot_t depot;
     trp_types_t types;
@@ -123,10 +123,10 @@ struct trp_runtime {
     bool is_user_ended;
     bool is_system_ended;
     /* Messages that threads without a dispatcher made. */
-    _Atomic uint64_t outside_made;
-    _Atomic uint64_t outside_made_system;
-    _Atomic uint64_t outside_refused; /* By the ceiling. */
-    _Atomic uint32_t refs;            /* The node's, and one for each letter that a thread has. */
+    _Atomic uint64_t external_made;
+    _Atomic uint64_t external_made_system;
+    _Atomic uint64_t external_refused; /* By the ceiling. */
+    _Atomic uint32_t refs;             /* The node's, and one for each letter that a thread has. */
     trp_node_cleanups_t cleanups;
 };
 
@@ -177,10 +177,6 @@ troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behav
 troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
                                const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
-
-/* For the directory, which doesn't keep actors without a name: whether that one is a living child of that
- * parent. The context is the runtime. Any thread. */
-bool trp_runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id);
 
 /* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
 void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);

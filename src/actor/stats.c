@@ -75,7 +75,7 @@ static void count_cells(troupe_stats_t *stats, trp_dispatcher_t *d)
 static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
     trp_runtime_t *runtime = d->channel_set.runtime;
-    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
@@ -126,13 +126,15 @@ static void stats_visit(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 }
 
 /* What belongs to no dispatcher. */
-static troupe_err_t add_outside(trp_runtime_t *runtime, uint64_t deadline_ns, troupe_stats_t *stats)
+static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
+                                 troupe_stats_t *stats)
 {
-    uint64_t refused = atomic_load_explicit(&runtime->outside_refused, memory_order_relaxed);
+    uint64_t refused = atomic_load_explicit(&runtime->external_refused, memory_order_relaxed);
     stats->user.made += refused;
     stats->user.dropped[TROUPE_DROP_OVERLOAD] += refused;
-    stats->user.made += atomic_load_explicit(&runtime->outside_made, memory_order_relaxed);
-    stats->system.made += atomic_load_explicit(&runtime->outside_made_system, memory_order_relaxed);
+    stats->user.made += atomic_load_explicit(&runtime->external_made, memory_order_relaxed);
+    stats->system.made +=
+        atomic_load_explicit(&runtime->external_made_system, memory_order_relaxed);
     stats->pool_bytes = atomic_load_explicit(&runtime->depot.used, memory_order_relaxed);
     stats->pool_kept_bytes = trp_depot_kept(&runtime->depot);
     stats->dispatchers = runtime->len;
@@ -158,7 +160,7 @@ troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_
     uint64_t deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
     troupe_err_t err = trp_scatter_gather_take(&gather->base, runtime, deadline_ns);
     if (err == TROUPE_OK) {
-        err = add_outside(runtime, deadline_ns, &gather->sum);
+        err = add_external(runtime, deadline_ns, &gather->sum);
     }
     if (err == TROUPE_OK) {
         *ret_stats = gather->sum;

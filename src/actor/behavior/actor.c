@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What an actor can ask about itself, and how it ends others. */
+/* What an actor can ask about itself, how it ends others, and how it changes its behavior. */
 
 #include <troupe/actor.h>
 

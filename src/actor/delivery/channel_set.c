@@ -268,20 +268,20 @@ static troupe_err_t channel_set_register(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;
     troupe_err_t err = TROUPE_EFULL;
-    pthread_mutex_lock(&runtime->endpoints_mutex);
-    for (uint32_t i = runtime->len; i < TRP_ENDPOINTS_MAX && err == TROUPE_EFULL; i++) {
-        if (runtime->endpoints[i] == NULL) {
-            runtime->endpoints[i] = channel_set;
+    pthread_mutex_lock(&runtime->channel_sets_mutex);
+    for (uint32_t i = runtime->len; i < TRP_CHANNEL_SETS_MAX && err == TROUPE_EFULL; i++) {
+        if (runtime->channel_sets[i] == NULL) {
+            runtime->channel_sets[i] = channel_set;
             channel_set->index = i;
             err = trp_channel_set_connect(channel_set);
-            uint32_t seen = atomic_load_explicit(&runtime->endpoints_len, memory_order_relaxed);
+            uint32_t seen = atomic_load_explicit(&runtime->channel_sets_len, memory_order_relaxed);
             if (i >= seen) {
                 /* Release: pairs with the acquire in the dispatcher's drain. */
-                atomic_store_explicit(&runtime->endpoints_len, i + 1, memory_order_release);
+                atomic_store_explicit(&runtime->channel_sets_len, i + 1, memory_order_release);
             }
         }
     }
-    pthread_mutex_unlock(&runtime->endpoints_mutex);
+    pthread_mutex_unlock(&runtime->channel_sets_mutex);
     return err;
 }
 
@@ -329,9 +329,9 @@ void trp_channel_set_close(trp_channel_set_t *channel_set)
          i++) {
         channel_set_wait_for_room(channel_set);
     }
-    pthread_mutex_lock(&runtime->endpoints_mutex);
-    runtime->endpoints[channel_set->index] = NULL;
-    pthread_mutex_unlock(&runtime->endpoints_mutex);
+    pthread_mutex_lock(&runtime->channel_sets_mutex);
+    runtime->channel_sets[channel_set->index] = NULL;
+    pthread_mutex_unlock(&runtime->channel_sets_mutex);
     trp_pool_close(&channel_set->pool);
     trp_waker_fini(&channel_set->waker);
 }

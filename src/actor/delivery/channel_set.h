@@ -21,7 +21,8 @@ typedef struct trp_runtime trp_runtime_t;
 typedef struct trp_dispatcher trp_dispatcher_t;
 
 #define TRP_DISPATCHERS_MAX 128u
-#define TRP_ENDPOINTS_MAX (TRP_DISPATCHERS_MAX + 4u) /* Dispatchers, the link thread, spare ones. */
+#define TRP_CHANNEL_SETS_MAX                                                                       \
+    (TRP_DISPATCHERS_MAX + 4u) /* Dispatchers, the link thread, spare ones. */
 
 typedef void (*trp_task_fn)(trp_dispatcher_t *d, void *payload, size_t size);
 #define TRP_TASK_SIZE_MAX 208u

@@ -20,9 +20,13 @@
 #include "base/assert.h"
 #include "base/memory.h"
 
+static void restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell);
+static void restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
+
 /* ---- the extra part -------------------------------------------------------------------------- */
 
-void trp_extra_end(troupe_actor_t *cell)
+/* Ends the extra part of a cell that ends; does nothing without one. */
+static void lifecycle_end_extra(troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
     if (extra == NULL) {
@@ -85,7 +89,8 @@ void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
-void trp_lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
+/* What an actor's earlier life has running: timers, asks, a hold. */
+static void lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if (cell->extra == NULL) {
         return;
@@ -102,7 +107,7 @@ void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reas
     }
     cell->flags |= TRP_CELL_STOPPING;
     d->attention = true;
-    trp_lifecycle_cancel(d, cell);
+    lifecycle_cancel(d, cell);
     if (reason != TROUPE_OK && trp_extra_get(cell) != NULL) {
         cell->extra->failure = (uint32_t)reason;
     } else if (cell->extra != NULL) {
@@ -139,7 +144,7 @@ static void end_run_stop(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t
     d->must_stop = false;
     d->attention = false;
     d->park_on = NULL;
-    trp_lifecycle_cancel(d, cell);
+    lifecycle_cancel(d, cell);
 }
 
 static void end_tell(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
@@ -219,7 +224,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
         d->channel_set.runtime->attach.ended(d, trp_cell_attachment(cell));
     }
     end_tell(d, cell, reason);
-    trp_extra_end(cell);
+    lifecycle_end_extra(cell);
     d->found = d->found == cell ? NULL : d->found;
     trp_slot_table_free(&d->slots, trp_id_slot(cell->id));
     d->actors--;
@@ -266,8 +271,8 @@ void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell)
         bool waits;
         void (*take)(trp_dispatcher_t *d, troupe_actor_t *cell);
     } steps[] = {
-        {TRP_PENDING_CHILDREN_ENDED, false, trp_restart_children_ended},
-        {TRP_PENDING_BACKOFF_OVER, false, trp_restart_finish},
+        {TRP_PENDING_CHILDREN_ENDED, false, restart_children_ended},
+        {TRP_PENDING_BACKOFF_OVER, false, restart_finish},
         {TRP_PENDING_HOLD_EXPIRED, true, trp_hold_expired},
         {TRP_PENDING_IDLE, true, trp_idle_expired},
     };
@@ -321,12 +326,12 @@ void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay
     cell->flags &= ~(uint32_t)TRP_CELL_SUSPENDED;
     extra->restart_delay_ns = delay_ns;
     extra->incarnation++;
-    trp_lifecycle_cancel(d, cell);
+    lifecycle_cancel(d, cell);
     if (extra->children.alive > 0) {
         trp_children_tell(d, cell, TRP_SYSTEM_KILL, NULL, 0);
         return;
     }
-    trp_restart_children_ended(d, cell);
+    restart_children_ended(d, cell);
 }
 
 static void backoff_over(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -336,7 +341,7 @@ static void backoff_over(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_extra_pend(extra->cell, TRP_PENDING_BACKOFF_OVER);
 }
 
-void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
+static void restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_extra_t *extra = cell->extra;
     if ((cell->flags & TRP_CELL_RESTARTING) == 0 || extra->children.alive > 0) {
@@ -349,7 +354,7 @@ void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
         d->must_stop = false; /* It has stopped; what is to come is another life. */
     }
     cell->flags |= TRP_CELL_NO_INIT;
-    trp_lifecycle_cancel(d, cell); /* Also what `stop` may have begun. */
+    lifecycle_cancel(d, cell); /* Also what `stop` may have begun. */
     trp_stash_unstash(d, cell);
     cell->receive = cell->behavior->receive;
     if (extra->becomes != NULL) {
@@ -360,10 +365,10 @@ void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
         trp_alarm_set(d, &extra->backoff, trp_dispatcher_now(d) + extra->restart_delay_ns);
         return;
     }
-    trp_restart_finish(d, cell);
+    restart_finish(d, cell);
 }
 
-void trp_restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
+static void restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if ((cell->flags & TRP_CELL_RESTARTING) == 0) {
         return;

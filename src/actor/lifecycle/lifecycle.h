@@ -30,12 +30,7 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* Ends whatever still lives as the dispatcher itself ends, parents and children in no order. */
 void trp_lifecycle_end_all(trp_dispatcher_t *d);
 
-/* lifecycle.c */
 void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay_ns);
-void trp_restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell);
-void trp_restart_finish(trp_dispatcher_t *d, troupe_actor_t *cell);
-/* What an actor's earlier life has running: timers, asks, a hold. */
-void trp_lifecycle_cancel(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Takes the steps that are pending. Those that call the user's code wait while it is suspended. */
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell);

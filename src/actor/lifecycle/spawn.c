@@ -263,7 +263,8 @@ static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- on the spawner's dispatcher ------------------------------------------------------------- */
 
-troupe_err_t trp_spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *ret_id)
+/* An id on another (or this) dispatcher. */
+static troupe_err_t spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *ret_id)
 {
     trp_lease_t *lease = &d->leases[index];
     if (lease->len == 0) {
@@ -420,7 +421,7 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
     memset(&order, 0, offsetof(spawn_order_t, args));
     order.parent = parent->id;
     order.behavior = behavior;
-    err = trp_spawn_lease(d, index, &order.id);
+    err = spawn_lease(d, index, &order.id);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -452,7 +453,7 @@ troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *be
     memset(&order, 0, offsetof(spawn_order_t, args));
     order.behavior = behavior;
     order.is_named = true;
-    troupe_err_t err = trp_spawn_lease(d, d->index, &order.id);
+    troupe_err_t err = spawn_lease(d, d->index, &order.id);
     if (err != TROUPE_OK) {
         return err;
     }

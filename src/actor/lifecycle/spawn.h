@@ -52,7 +52,4 @@ bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
 
 /* ---- ids ------------------------------------------------------------------------------------- */
 
-/* An id on another (or this) dispatcher. */
-troupe_err_t trp_spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *ret_id);
-
 #endif

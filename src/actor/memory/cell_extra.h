@@ -121,8 +121,6 @@ static TRP_ALWAYS_INLINE bool trp_extra_has_room(const trp_extra_t *extra,
 /* The cell's extra part, made if need be; NULL without memory. */
 trp_extra_t *trp_extra_get(troupe_actor_t *cell);
 
-/* Ends the extra part of a cell that ends; does nothing without one. */
-void trp_extra_end(troupe_actor_t *cell);
 /* Leaves a step for the next activation. The extra part must be there. */
 void trp_extra_pend(troupe_actor_t *cell, uint32_t pending);
 

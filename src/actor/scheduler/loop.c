@@ -107,14 +107,14 @@ static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
 static void producer_wake(trp_runtime_t *runtime, uint32_t from)
 {
     if (from < runtime->len) {
-        trp_waker_wake(&runtime->endpoints[from]->waker);
+        trp_waker_wake(&runtime->channel_sets[from]->waker);
         return;
     }
-    pthread_mutex_lock(&runtime->endpoints_mutex);
-    if (runtime->endpoints[from] != NULL) {
-        trp_waker_wake(&runtime->endpoints[from]->waker);
+    pthread_mutex_lock(&runtime->channel_sets_mutex);
+    if (runtime->channel_sets[from] != NULL) {
+        trp_waker_wake(&runtime->channel_sets[from]->waker);
     }
-    pthread_mutex_unlock(&runtime->endpoints_mutex);
+    pthread_mutex_unlock(&runtime->channel_sets_mutex);
 }
 
 /* Publishes are as common here as tells, and need no look for an actor. */
@@ -174,7 +174,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
 static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
 {
     trp_runtime_t *runtime = d->channel_set.runtime;
-    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
     uint32_t from = d->drain_next;
     bool worked = false;
     for (uint32_t i = 0; i < len && !(worked && dispatcher_is_behind(d)); i++) {
@@ -334,7 +334,7 @@ static bool dispatcher_has_work(trp_dispatcher_t *d)
         atomic_load_explicit(&d->must_end, memory_order_acquire)) {
         return true;
     }
-    uint32_t len = atomic_load_explicit(&runtime->endpoints_len, memory_order_acquire);
+    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
             __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The prefetcher goes ahead in the run queue and fetches into the caches what activations will need. It changes nothing.
+/* The prefetcher goes ahead in the run queue and fetches into the caches what activations will need. It changes
+ * nothing.
  *
  * Run queue and mailboxes are chains: each miss has to end before the next can begin. But the chains of several
  * mailboxes can be walked side by side (Chen et al.: "Improving Hash Join Performance through Prefetching", 2004).

@@ -4,7 +4,7 @@
 /* Blocking work that can't be interrupted, and that nobody must wait for: the system's resolver takes half a
  * minute when no name server answers.
  *
- *     who waits --> work: a copy of the context <-- thread of its own, detached
+ *     who waits -->  job: a copy of the context <-- thread of its own, detached
  *         |                                                 |
  *         +-- has the result, or it is over --+-- ends -----+--> the second one frees it
  *

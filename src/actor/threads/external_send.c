@@ -161,7 +161,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, const trp_extern
     } else if (letter->size > 0) {
         memcpy(trp_message_payload(message), letter->body, letter->size);
     }
-    atomic_fetch_add_explicit(&runtime->outside_made, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&runtime->external_made, 1, memory_order_relaxed);
     external_inject(runtime, external_way(runtime, letter), message);
     return TROUPE_OK;
 }
@@ -247,7 +247,7 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
     }
     err = is_local ? external_send_local(runtime, letter) : external_send_remote(runtime, letter);
     if (err == TROUPE_EOVERLOAD) {
-        atomic_fetch_add_explicit(&runtime->outside_refused, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&runtime->external_refused, 1, memory_order_relaxed);
     }
     return err;
 }

@@ -4,18 +4,20 @@
 /* Inboxes: an actor that hands what it gets to a queue that plain threads read. The queue has a mutex,
  * and an eventfd that is readable while it is not empty. */
 
-#include "actor/threads/inbox.h"
-
 #include <poll.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
+#include <troupe/events.h>
+#include <troupe/inbox.h>
+
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/send.h"
 #include "actor/lifecycle/spawn.h"
+#include "actor/scheduler/dispatcher.h"
 #include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -52,7 +54,8 @@ typedef struct inbox_state {
 
 /* ---- letters --------------------------------------------------------------------------------- */
 
-troupe_letter_t *trp_letter_take(trp_dispatcher_t *d, const troupe_message_t *view)
+/* Takes over the message that is being handled, which counts as taken. NULL without memory. Owner dispatcher. */
+static troupe_letter_t *letter_take(trp_dispatcher_t *d, const troupe_message_t *view)
 {
     troupe_letter_t *letter = trp_alloc(sizeof(*letter));
     if (letter == NULL) {
@@ -63,8 +66,9 @@ troupe_letter_t *trp_letter_take(trp_dispatcher_t *d, const troupe_message_t *vi
     return letter;
 }
 
-void trp_letter_refuse(trp_dispatcher_t *d, troupe_letter_t *letter, troupe_ref_t receiver,
-                       const troupe_message_t *view, troupe_drop_t reason)
+/* In the same callback: it is dropped after all. `letter` may be NULL. */
+static void letter_refuse(trp_dispatcher_t *d, troupe_letter_t *letter, troupe_ref_t receiver,
+                          const troupe_message_t *view, troupe_drop_t reason)
 {
     if (letter != NULL) { /* There was memory for it. */
         trp_runtime_unref(letter->runtime);
@@ -125,7 +129,7 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
 {
     troupe_inbox_t *inbox = ((inbox_state_t *)state)->inbox;
     trp_dispatcher_t *d = self->dispatcher;
-    troupe_letter_t *letter = trp_letter_take(d, message);
+    troupe_letter_t *letter = letter_take(d, message);
     bool is_full = letter == NULL;
     if (!is_full) {
         pthread_mutex_lock(&inbox->mutex);
@@ -136,7 +140,7 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
         pthread_mutex_unlock(&inbox->mutex);
     }
     if (is_full) {
-        trp_letter_refuse(d, letter, troupe_self(self), message, TROUPE_DROP_MAILBOX_FULL);
+        letter_refuse(d, letter, troupe_self(self), message, TROUPE_DROP_MAILBOX_FULL);
     }
     return TROUPE_OK;
 }
@@ -249,7 +253,8 @@ troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox)
     return inbox->ref;
 }
 
-trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
+/* Any thread. */
+static trp_runtime_t *inbox_runtime(const troupe_inbox_t *inbox)
 {
     return inbox->runtime;
 }
@@ -387,9 +392,9 @@ static troupe_err_t ask_replied(troupe_actor_t *self, void *state, const troupe_
         return TROUPE_OK;
     }
     trp_dispatcher_t *d = self->dispatcher;
-    troupe_letter_t *letter = trp_letter_take(d, &reply->message);
+    troupe_letter_t *letter = letter_take(d, &reply->message);
     if (!ask_settle(context, letter == NULL ? TROUPE_ENOMEM : TROUPE_OK, letter)) {
-        trp_letter_refuse(d, letter, troupe_self(self), &reply->message, TROUPE_DROP_LATE_REPLY);
+        letter_refuse(d, letter, troupe_self(self), &reply->message, TROUPE_DROP_LATE_REPLY);
     }
     return TROUPE_OK;
 }
@@ -510,7 +515,7 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
         (body == NULL && size > 0) || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
         return TROUPE_EINVAL;
     }
-    trp_runtime_t *runtime = trp_inbox_runtime(inbox);
+    trp_runtime_t *runtime = inbox_runtime(inbox);
     if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }

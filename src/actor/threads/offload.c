@@ -95,7 +95,7 @@ static void *offload_run(void *argument)
         if (job->result == TROUPE_OK) {
             job->result = job_work(offload, job);
         }
-        atomic_fetch_add_explicit(&offload->runtime->outside_made_system, 1, memory_order_relaxed);
+        atomic_fetch_add_explicit(&offload->runtime->external_made_system, 1, memory_order_relaxed);
         trp_runtime_inject(offload->runtime, job->message);
     }
     return NULL;

@@ -379,7 +379,7 @@ static void an_endpoint_that_waits_for_room_is_woken(void)
 
 static void there_is_a_greatest_number_of_endpoints(void)
 {
-    static trp_channel_set_t endpoints[TRP_ENDPOINTS_MAX];
+    static trp_channel_set_t endpoints[TRP_CHANNEL_SETS_MAX];
     uint32_t len = 0;
     trp_channel_set_t one_more;
     trp_runtime_options_t options = {.dispatchers = 125};
