@@ -132,9 +132,9 @@ static void fuzz_open(void)
     must(trp_link_service_register(fuzzed, TRP_SERVICE_TEST, 0, fuzz_on_service, NULL) ==
          TROUPE_OK);
     must(trp_runtime_start(runtime) == TROUPE_OK);
-    must(trp_channel_set_open(&fuzzed->endpoint, runtime) == TROUPE_OK);
-    fuzzed->has_endpoint = true;
-    fuzzed->work_queue.waker = &fuzzed->endpoint.waker;
+    must(trp_channel_set_open(&fuzzed->channel_set, runtime) == TROUPE_OK);
+    fuzzed->has_channel_set = true;
+    fuzzed->work_queue.waker = &fuzzed->channel_set.waker;
     fuzz_open_router();
     troupe_ref_t actor;
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
@@ -270,10 +270,10 @@ static void fuzz_round(void)
     (void)trp_loop_take(fuzzed);
     (void)trp_receive_run(fuzzed, SIZE_MAX);
     (void)trp_transmit_run(fuzzed);
-    (void)trp_task_retry_run(&fuzzed->owed);
-    trp_thread_lock_end(&fuzzed->turn);
-    (void)trp_channel_set_flush(&fuzzed->endpoint);
-    trp_thread_lock_begin(&fuzzed->turn);
+    (void)trp_task_retry_run(&fuzzed->task_retry);
+    trp_thread_lock_end(&fuzzed->thread_lock);
+    (void)trp_channel_set_flush(&fuzzed->channel_set);
+    trp_thread_lock_begin(&fuzzed->thread_lock);
     trp_outbound_bury(fuzzed);
     uint8_t refusal[TRP_LINK_HELLO_SIZE_MAX];
     while (zmq_recv(feed, refusal, sizeof(refusal), ZMQ_DONTWAIT) >= 0) {
@@ -316,7 +316,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     if (fuzzed == NULL) {
         fuzz_open();
     }
-    trp_thread_lock_begin(&fuzzed->turn);
+    trp_thread_lock_begin(&fuzzed->thread_lock);
     must(trp_link_peer_table_want(&fuzzed->registry, fuzzed, ++last_uid, &peer) == TROUPE_OK);
     trp_session_prepare(fuzzed, peer);
     fuzz_begin_session(trp_view_make(NULL, 0));
@@ -328,6 +328,6 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         size -= 3 + len;
     }
     fuzz_end();
-    trp_thread_lock_end(&fuzzed->turn);
+    trp_thread_lock_end(&fuzzed->thread_lock);
     return 0;
 }

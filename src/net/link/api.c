@@ -99,10 +99,10 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
     if (atomic_load(&link->is_running)) {
         return api_count(link, deadline_ns, ret_user, ret_system);
     }
-    trp_thread_lock_begin(&link->turn); /* Dispatchers may look for theirs. */
+    trp_thread_lock_begin(&link->thread_lock); /* Dispatchers may look for theirs. */
     (void)trp_loop_take(link);
     trp_in_flight_count(link, ret_user, ret_system);
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     return TROUPE_OK;
 }
 

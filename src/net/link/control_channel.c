@@ -145,13 +145,13 @@ static troupe_err_t control_post(trp_link_t *link, const trp_service_t *service,
         return TROUPE_ENOMEM;
     }
     const trp_task_t task = {control_run, control_abandon, &copy, sizeof(copy)};
-    trp_message_t *message = trp_task_make(&link->endpoint.pool, &task);
+    trp_message_t *message = trp_task_make(&link->channel_set.pool, &task);
     if (message == NULL) {
         control_free(copy);
         return TROUPE_ENOMEM;
     }
     message->target = trp_id_make(service->dispatcher_index, TRP_SLOT_DISPATCHER, 0);
-    (void)trp_channel_set_put(&link->endpoint, service->dispatcher_index, message);
+    (void)trp_channel_set_put(&link->channel_set, service->dispatcher_index, message);
     return TROUPE_OK;
 }
 
@@ -165,7 +165,7 @@ troupe_err_t trp_control_dispatch(trp_link_t *link, trp_peer_t *peer, uint64_t s
         return TROUPE_OK;
     }
     const trp_service_t *handler = &link->services[service];
-    if (handler->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_endpoint) {
+    if (handler->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_channel_set) {
         handler->fn(handler->context, NULL, peer->uid, data);
         return TROUPE_OK;
     }

@@ -93,7 +93,7 @@ static bool event_post(trp_link_t *link, const trp_listener_t *listener,
     uint64_t mask[TRP_LINK_MASK_WORDS] = {0};
     mask[listener->dispatcher_index / 64u] = UINT64_C(1) << (listener->dispatcher_index % 64u);
     const trp_task_t what = {event_run, event_abandon, &task, sizeof(task)};
-    if (trp_task_retry_post(&link->owed, mask, &what) != TROUPE_OK) {
+    if (trp_task_retry_post(&link->task_retry, mask, &what) != TROUPE_OK) {
         event_free(task);
         return false;
     }
@@ -123,7 +123,7 @@ static void event_emit(trp_link_t *link, const trp_link_event_t *event)
     event_log(link, event);
     for (uint32_t i = 0; i < link->listeners_len; i++) {
         trp_listener_t *listener = &link->listeners[i];
-        if (listener->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_endpoint) {
+        if (listener->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_channel_set) {
             listener->fn(listener->context, NULL, event);
         } else {
             listener->missed = event_post(link, listener, event) ? 0 : listener->missed + 1;

@@ -48,8 +48,8 @@
 
 /* Outboxes that plain threads share: as many as may write at once on a small machine. */
 #define TRP_LINK_EXTERNALS 4u
-/* An external outbox is flooded that has so many messages at once, or some again within this time; it is then visited once in
- * that time, to which the kernel's timer slack adds as much again. */
+/* An external outbox is flooded that has so many messages at once, or some again within this time; it is then visited
+ * once in that time, to which the kernel's timer slack adds as much again. */
 #define TRP_LINK_FLOOD_LEN 8u
 #define TRP_LINK_FLOOD_NS 50000u
 

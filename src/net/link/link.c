@@ -132,7 +132,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_buf_init(&link->scratch, TRP_LINK_HELLO_SIZE_MAX);
     trp_work_queue_init(&link->work_queue, &link->own_waker);
     trp_listener_init(&link->listener_fd);
-    trp_task_retry_init(&link->owed, &link->endpoint);
+    trp_task_retry_init(&link->task_retry, &link->channel_set);
     trp_router_init(link);
     trp_unverified_init(link);
     link->epoll_fd = -1;
@@ -154,7 +154,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
         trp_space_wait_fini(&link->room);
         return err;
     }
-    trp_thread_lock_init(&link->turn);
+    trp_thread_lock_init(&link->thread_lock);
     trp_objects_init(&link->objects, link->runtime != NULL ? &link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);
     pthread_condattr_t monotonic;
@@ -172,7 +172,7 @@ static void link_free(trp_link_t *link)
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
     trp_buf_fini(&link->scratch);
-    trp_thread_lock_fini(&link->turn);
+    trp_thread_lock_fini(&link->thread_lock);
     trp_objects_fini(&link->objects);
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
@@ -258,10 +258,10 @@ static troupe_err_t link_open_waker(trp_link_t *link)
         link->work_queue.waker = &link->own_waker;
         return err;
     }
-    troupe_err_t err = trp_channel_set_open(&link->endpoint, link->runtime);
-    link->has_endpoint = err == TROUPE_OK;
+    troupe_err_t err = trp_channel_set_open(&link->channel_set, link->runtime);
+    link->has_channel_set = err == TROUPE_OK;
     if (err == TROUPE_OK) {
-        link->work_queue.waker = &link->endpoint.waker;
+        link->work_queue.waker = &link->channel_set.waker;
     }
     return err;
 }
@@ -315,9 +315,9 @@ troupe_err_t trp_link_start(trp_link_t *link)
     if (err != TROUPE_OK) {
         atomic_store(&link->is_running, false);
         link_close(link);
-        if (link->has_endpoint) {
-            trp_channel_set_close(&link->endpoint);
-            link->has_endpoint = false;
+        if (link->has_channel_set) {
+            trp_channel_set_close(&link->channel_set);
+            link->has_channel_set = false;
         }
     }
     return err;
@@ -347,8 +347,8 @@ void trp_link_destroy(trp_link_t **link_p)
     }
     trp_link_stop(link);
     trp_link_end(link);
-    if (link->has_endpoint) {
-        trp_channel_set_close(&link->endpoint);
+    if (link->has_channel_set) {
+        trp_channel_set_close(&link->channel_set);
     }
     link_free(link);
 }

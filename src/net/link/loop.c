@@ -188,15 +188,15 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
     }
 }
 
-/* Who only looks keeps its turn. */
+/* Who only looks keeps the thread lock. */
 static int loop_wait(trp_link_t *link, struct epoll_event *events, int timeout_ms)
 {
     if (timeout_ms == 0) {
         return epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, 0);
     }
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     int len = epoll_wait(link->epoll_fd, events, TRP_LINK_POLL_MAX, timeout_ms);
-    trp_thread_lock_begin(&link->turn);
+    trp_thread_lock_begin(&link->thread_lock);
     return len;
 }
 
@@ -216,7 +216,7 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 
 static int loop_timeout_ms(trp_link_t *link)
 {
-    int max_ms = link->owed.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
+    int max_ms = link->task_retry.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
     uint64_t next = trp_wheel_next(&link->wheel);
     uint64_t now = trp_clock_now();
     if (next == TRP_CLOCK_NEVER) {
@@ -234,9 +234,9 @@ static void loop_nap(trp_link_t *link)
 {
     const struct timespec nap = {0, TRP_LINK_FLOOD_NS};
     struct pollfd any = {.fd = link->epoll_fd, .events = POLLIN};
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     (void)ppoll(&any, 1, &nap, NULL);
-    trp_thread_lock_begin(&link->turn);
+    trp_thread_lock_begin(&link->thread_lock);
 }
 
 static void loop_sleep(trp_link_t *link)
@@ -247,7 +247,7 @@ static void loop_sleep(trp_link_t *link)
     bool has_work = !trp_work_queue_is_empty(&link->work_queue) ||
                     !trp_list_is_empty(&link->transmit) ||
                     atomic_load_explicit(&link->must_stop, memory_order_relaxed) ||
-                    (link->has_endpoint && trp_channel_set_wants_room(&link->endpoint));
+                    (link->has_channel_set && trp_channel_set_wants_room(&link->channel_set));
     const bool naps = !has_work && link->externals.flooded_len > 0;
     if (naps) {
         loop_nap(link);
@@ -258,14 +258,14 @@ static void loop_sleep(trp_link_t *link)
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
 /* Gives dispatchers what is for them. Who is woken may run before this thread goes on, and have an answer:
- * so it finds the turn free. */
+ * so it finds the thread lock free. */
 static void loop_tell(trp_link_t *link)
 {
-    (void)trp_task_retry_run(&link->owed);
-    if (link->endpoint.dirty_len > 0) {
-        trp_thread_lock_end(&link->turn);
-        (void)trp_channel_set_flush(&link->endpoint);
-        trp_thread_lock_begin(&link->turn);
+    (void)trp_task_retry_run(&link->task_retry);
+    if (link->channel_set.dirty_len > 0) {
+        trp_thread_lock_end(&link->thread_lock);
+        (void)trp_channel_set_flush(&link->channel_set);
+        trp_thread_lock_begin(&link->thread_lock);
     }
 }
 
@@ -279,7 +279,7 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) || has_done;
     has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
-    if (link->has_endpoint) {
+    if (link->has_channel_set) {
         loop_tell(link);
     }
     trp_outbound_bury(link);
@@ -380,8 +380,8 @@ static void loop_say_bye(trp_link_t *link)
 /* Whether dispatchers still have to get something, once there is room and memory. */
 static bool loop_owes(trp_link_t *link)
 {
-    bool has_given = trp_task_retry_run(&link->owed);
-    return trp_channel_set_flush(&link->endpoint) || !has_given;
+    bool has_given = trp_task_retry_run(&link->task_retry);
+    return trp_channel_set_flush(&link->channel_set) || !has_given;
 }
 
 static void loop_finish(trp_link_t *link)
@@ -396,7 +396,7 @@ static void loop_finish(trp_link_t *link)
     loop_bury_peers(link);
     trp_outbound_close_peer(link, NULL);
     trp_outbound_bury(link);
-    while (link->has_endpoint && loop_owes(link) && trp_clock_now() < end) {
+    while (link->has_channel_set && loop_owes(link) && trp_clock_now() < end) {
         loop_poll(link, 1);
     }
 }
@@ -406,9 +406,9 @@ void trp_link_end(trp_link_t *link)
     (void)trp_loop_take(link);
     loop_bury_peers(link);
     trp_outbound_bury(link);
-    trp_task_retry_fini(&link->owed);
-    if (link->has_endpoint) {
-        trp_channel_set_abandon(&link->endpoint);
+    trp_task_retry_fini(&link->task_retry);
+    if (link->has_channel_set) {
+        trp_channel_set_abandon(&link->channel_set);
         (void)trp_loop_take(link); /* Frames that dispatchers had not come to. */
     }
     trp_deliver_fini(link);
@@ -418,7 +418,7 @@ void *trp_loop_main(void *argument)
 {
     trp_link_t *link = argument;
     uint32_t busy = 0;
-    trp_thread_lock_begin(&link->turn);
+    trp_thread_lock_begin(&link->thread_lock);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {
         if (!loop_round(link)) {
             loop_sleep(link);
@@ -429,7 +429,7 @@ void *trp_loop_main(void *argument)
         }
     }
     loop_finish(link);
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     return NULL;
 }
 

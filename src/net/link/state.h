@@ -4,7 +4,7 @@
 /* The inside of a link: what the files of this room share. Private to the room.
  *
  * Thread rule: the link thread, unless a field or function says otherwise; while it waits, who has its
- * turn (thread_lock.h). */
+ * lock (thread_lock.h). */
 
 #ifndef TROUPE_LINK_STATE_H
 #define TROUPE_LINK_STATE_H
@@ -96,7 +96,7 @@ struct trp_link {
     trp_link_section_t sections[TRP_LINK_SECTIONS_MAX];
     uint32_t sections_len;
     trp_link_topic_hooks_t topics;
-    trp_deadline_hook_t timed;
+    trp_deadline_hook_t deadline_hook;
     /* ---- any thread ---- */
     trp_work_queue_t work_queue;
     trp_frame_pool_t frames;
@@ -116,11 +116,11 @@ struct trp_link {
     pthread_cond_t wait_cond;
     pthread_t thread;
     bool has_thread;
-    trp_thread_lock_t turn; /* Who has it may touch what follows (thread_lock.h). */
+    trp_thread_lock_t thread_lock; /* Who has it may touch what follows (thread_lock.h). */
     /* ---- the link thread's own ---- */
     trp_waker_t own_waker; /* Without a runtime. */
-    trp_channel_set_t endpoint;
-    bool has_endpoint;
+    trp_channel_set_t channel_set;
+    bool has_channel_set;
     void *context;
     void *router;
     void *listener; /* The ROUTER's monitor. */
@@ -132,7 +132,7 @@ struct trp_link {
     uint64_t monitor_next; /* For monitors' names. */
     uint64_t now;
     trp_wheel_t wheel;
-    trp_task_retry_t owed; /* To dispatchers. */
+    trp_task_retry_t task_retry; /* To dispatchers. */
     trp_event_task_t spare_events[TRP_LINK_SPARE_EVENTS];
     trp_random_t random;
     trp_list_t conns;

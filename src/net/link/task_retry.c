@@ -9,56 +9,57 @@
 
 #include "base/assert.h"
 
-void trp_task_retry_init(trp_task_retry_t *owed, trp_channel_set_t *endpoint)
+void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channel_set)
 {
-    owed->endpoint = endpoint;
-    owed->first = 0;
-    owed->len = 0;
+    task_retry->channel_set = channel_set;
+    task_retry->first = 0;
+    task_retry->len = 0;
 }
 
 /* Gives the task to those in the mask that there is memory for, and takes them out of it. */
-static bool task_retry_give(trp_channel_set_t *endpoint, uint64_t mask[TRP_LINK_MASK_WORDS],
+static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LINK_MASK_WORDS],
                             const trp_task_t *task)
 {
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         for (; mask[word] != 0; mask[word] &= mask[word] - 1) {
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(mask[word]);
-            trp_message_t *message = trp_task_make(&endpoint->pool, task);
+            trp_message_t *message = trp_task_make(&channel_set->pool, task);
             if (message == NULL) {
                 return false;
             }
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
-            (void)trp_channel_set_put(endpoint, index, message);
+            (void)trp_channel_set_put(channel_set, index, message);
         }
     }
     return true;
 }
 
-static trp_task_retry_task_t *task_retry_first(trp_task_retry_t *owed)
+static trp_task_retry_task_t *task_retry_first(trp_task_retry_t *task_retry)
 {
-    return &owed->ring[owed->first];
+    return &task_retry->ring[task_retry->first];
 }
 
-static void task_retry_pop(trp_task_retry_t *owed)
+static void task_retry_pop(trp_task_retry_t *task_retry)
 {
-    owed->first = (owed->first + 1) % TRP_TASK_RETRY_LEN_MAX;
-    owed->len--;
+    task_retry->first = (task_retry->first + 1) % TRP_TASK_RETRY_LEN_MAX;
+    task_retry->len--;
 }
 
-troupe_err_t trp_task_retry_post(trp_task_retry_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
-                                 const trp_task_t *task)
+troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
+                                 const uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task)
 {
     uint64_t left[TRP_LINK_MASK_WORDS];
     TRP_ASSERT(task->size <= TRP_TASK_RETRY_SIZE_MAX);
     memcpy(left, mask, sizeof(left));
-    if (owed->len == 0 && task_retry_give(owed->endpoint, left, task)) {
+    if (task_retry->len == 0 && task_retry_give(task_retry->channel_set, left, task)) {
         return TROUPE_OK;
     }
-    if (owed->len == TRP_TASK_RETRY_LEN_MAX) {
+    if (task_retry->len == TRP_TASK_RETRY_LEN_MAX) {
         return TROUPE_EFULL;
     }
-    trp_task_retry_task_t *last = &owed->ring[(owed->first + owed->len) % TRP_TASK_RETRY_LEN_MAX];
-    owed->len++;
+    trp_task_retry_task_t *last =
+        &task_retry->ring[(task_retry->first + task_retry->len) % TRP_TASK_RETRY_LEN_MAX];
+    task_retry->len++;
     last->task = *task;
     last->task.payload = last->payload;
     memcpy(last->mask, left, sizeof(left));
@@ -66,19 +67,20 @@ troupe_err_t trp_task_retry_post(trp_task_retry_t *owed, const uint64_t mask[TRP
     return TROUPE_OK;
 }
 
-bool trp_task_retry_run(trp_task_retry_t *owed)
+bool trp_task_retry_run(trp_task_retry_t *task_retry)
 {
-    while (owed->len > 0 && task_retry_give(owed->endpoint, task_retry_first(owed)->mask,
-                                            &task_retry_first(owed)->task)) {
-        task_retry_pop(owed);
+    while (task_retry->len > 0 &&
+           task_retry_give(task_retry->channel_set, task_retry_first(task_retry)->mask,
+                           &task_retry_first(task_retry)->task)) {
+        task_retry_pop(task_retry);
     }
-    return owed->len == 0;
+    return task_retry->len == 0;
 }
 
-void trp_task_retry_fini(trp_task_retry_t *owed)
+void trp_task_retry_fini(trp_task_retry_t *task_retry)
 {
-    for (; owed->len > 0; task_retry_pop(owed)) {
-        trp_task_retry_task_t *first = task_retry_first(owed);
+    for (; task_retry->len > 0; task_retry_pop(task_retry)) {
+        trp_task_retry_task_t *first = task_retry_first(task_retry);
         for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
             for (; first->mask[word] != 0; first->mask[word] &= first->mask[word] - 1) {
                 if (first->task.abandon != NULL) {

@@ -32,23 +32,23 @@ typedef struct trp_task_retry_task {
 } trp_task_retry_task_t;
 
 typedef struct trp_task_retry {
-    trp_channel_set_t *endpoint; /* Borrowed. */
+    trp_channel_set_t *channel_set; /* Borrowed. */
     trp_task_retry_task_t ring[TRP_TASK_RETRY_LEN_MAX];
     uint32_t first;
     uint32_t len;
 } trp_task_retry_t;
 
-void trp_task_retry_init(trp_task_retry_t *owed, trp_channel_set_t *endpoint);
+void trp_task_retry_init(trp_task_retry_t *task_retry, trp_channel_set_t *channel_set);
 
 /* Gives the task to each dispatcher in the mask, now or later, behind those that are owed already. EFULL:
  * to none; too many are owed. */
-troupe_err_t trp_task_retry_post(trp_task_retry_t *owed, const uint64_t mask[TRP_LINK_MASK_WORDS],
-                                 const trp_task_t *task);
+troupe_err_t trp_task_retry_post(trp_task_retry_t *task_retry,
+                                 const uint64_t mask[TRP_LINK_MASK_WORDS], const trp_task_t *task);
 
 /* Gives what there is memory for by now; true when all is given. To be called every TRP_TASK_RETRY_MS. */
-bool trp_task_retry_run(trp_task_retry_t *owed);
+bool trp_task_retry_run(trp_task_retry_t *task_retry);
 
 /* The dispatchers have ended: abandons what they have not got. */
-void trp_task_retry_fini(trp_task_retry_t *owed);
+void trp_task_retry_fini(trp_task_retry_t *task_retry);
 
 #endif

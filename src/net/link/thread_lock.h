@@ -1,16 +1,16 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The turn: the right to touch what is the link thread's own. The link thread has it while it works, and
+/* The thread lock: the right to touch what is the link thread's own. The link thread has it while it works, and
  * gives it up while it waits or wakes dispatchers. Then a dispatcher may take it for a moment and send a
  * small frame itself: waking the link thread would take longer than all that is done here.
  *
  *     link thread   works [-------]    waits    [----- works
  *     dispatcher                    [-]
- *                                    ^ takes the turn, sends one frame, gives the turn back
+ *                                    ^ takes the lock, sends one frame, gives the lock back
  *
  * So may a plain thread at an external outbox, by the same rules. What keeps that simple:
- * - A dispatcher never waits for the turn, and does only what leaves the link thread nothing to do: no
+ * - A dispatcher never waits for the lock, and does only what leaves the link thread nothing to do: no
  *   timer is set, no socket opened, no session ended, nobody told. All else goes through the hand-over.
  * - It touches the socket of the ordinary lane alone. The link thread does not watch that one's descriptor,
  *   so no signal that it waits for is swallowed when another thread lets ZeroMQ look at the socket.
@@ -29,32 +29,32 @@ typedef struct trp_thread_lock {
     pthread_mutex_t mutex;
 } trp_thread_lock_t;
 
-static inline void trp_thread_lock_init(trp_thread_lock_t *turn)
+static inline void trp_thread_lock_init(trp_thread_lock_t *lock)
 {
-    (void)pthread_mutex_init(&turn->mutex, NULL);
+    (void)pthread_mutex_init(&lock->mutex, NULL);
 }
 
-static inline void trp_thread_lock_fini(trp_thread_lock_t *turn)
+static inline void trp_thread_lock_fini(trp_thread_lock_t *lock)
 {
-    (void)pthread_mutex_destroy(&turn->mutex);
+    (void)pthread_mutex_destroy(&lock->mutex);
 }
 
-/* Waits for the turn. The link thread when it goes on working; another only while there is none. */
-static inline void trp_thread_lock_begin(trp_thread_lock_t *turn)
+/* Waits for the lock. The link thread when it goes on working; another only while there is none. */
+static inline void trp_thread_lock_begin(trp_thread_lock_t *lock)
 {
-    (void)pthread_mutex_lock(&turn->mutex);
+    (void)pthread_mutex_lock(&lock->mutex);
 }
 
-/* Takes the turn if it is free. Dispatchers and external outboxes. */
-static inline bool trp_thread_lock_try(trp_thread_lock_t *turn)
+/* Takes the lock if it is free. Dispatchers and external outboxes. */
+static inline bool trp_thread_lock_try(trp_thread_lock_t *lock)
 {
-    return pthread_mutex_trylock(&turn->mutex) == 0;
+    return pthread_mutex_trylock(&lock->mutex) == 0;
 }
 
-/* Gives the turn back. Who has it. */
-static inline void trp_thread_lock_end(trp_thread_lock_t *turn)
+/* Gives the lock back. Who has it. */
+static inline void trp_thread_lock_end(trp_thread_lock_t *lock)
 {
-    (void)pthread_mutex_unlock(&turn->mutex);
+    (void)pthread_mutex_unlock(&lock->mutex);
 }
 
 #endif

@@ -9,7 +9,7 @@
  * Items are embedded in what they carry, so nothing is allocated. What one producer pushes is taken in
  * its order. A batch is 32 KiB, so producers meet here about once in 20 us.
  *
- * Thread rule: push on any thread; take and peek on the link thread, or with its turn (thread_lock.h). */
+ * Thread rule: push on any thread; take and peek on the link thread, or with its lock (thread_lock.h). */
 
 #ifndef TROUPE_LINK_WORK_QUEUE_H
 #define TROUPE_LINK_WORK_QUEUE_H

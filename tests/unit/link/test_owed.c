@@ -56,9 +56,9 @@ static void post_dry(pair_end_t *end)
     static const uint64_t mask[TRP_LINK_MASK_WORDS] = {3};
     atomic_fetch_add(&depot()->used, DRY);
     uint64_t number = 0;
-    for (; end->link->owed.len < OWED; number++) {
+    for (; end->link->task_retry.len < OWED; number++) {
         const trp_task_t task = {task_run, task_abandon, &number, sizeof(number)};
-        CHECK_OK(trp_task_retry_post(&end->link->owed, mask, &task));
+        CHECK_OK(trp_task_retry_post(&end->link->task_retry, mask, &task));
     }
     atomic_store(&posted, number);
 }

@@ -113,7 +113,7 @@ static void a_peer_that_is_behind_gets_everything_in_few_frames(void)
     plan = scene_plan((troupe_ref_t){UID_B, trp_id_make(0, TRP_SLOT_DISPATCHER, 1)}, 0, 1, 32);
     CHECK_OK(stage_do(&court.a.stage, from, scene_send_burst, &plan)); /* Opens the lane. */
     CHECK_EVENTUALLY(stage_stats(&court.b.stage).user.received == 1, PAIR_WAIT_MS);
-    trp_thread_lock_begin(&court.b.end.link->turn);
+    trp_thread_lock_begin(&court.b.end.link->thread_lock);
     const uint64_t began_ms = check_now_ms();
     while (++plan.len <= len) {
         CHECK_OK(stage_do(&court.a.stage, from, scene_send_burst, &plan));
@@ -121,7 +121,7 @@ static void a_peer_that_is_behind_gets_everything_in_few_frames(void)
     CHECK_EVENTUALLY(atomic_load(&peer->messages_out) >= len, PAIR_WAIT_MS);
     const uint64_t periods = (check_now_ms() - began_ms) / TRP_LINK_GATHER_MS + 1;
     CHECK_LE_U64(atomic_load(&peer->frames_out), 2 * TRP_LINK_GATHER_FRAMES + periods);
-    trp_thread_lock_end(&court.b.end.link->turn);
+    trp_thread_lock_end(&court.b.end.link->thread_lock);
     trp_peer_unref(&peer);
     CHECK_EVENTUALLY(stage_stats(&court.b.stage).user.received == len, PAIR_WAIT_MS);
     court_close(&court);

@@ -176,9 +176,9 @@ static void answers_beyond_the_window_leave_the_session_standing(void)
 static uint32_t node_flooded_doors(troupe_node_t *node)
 {
     trp_link_t *link = trp_node_of(node)->link;
-    trp_thread_lock_begin(&link->turn);
+    trp_thread_lock_begin(&link->thread_lock);
     const uint32_t len = link->externals.flooded_len;
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     return len;
 }
 
@@ -230,11 +230,11 @@ static void counting_what_is_in_flight_leaves_the_order(void)
     REQUIRE_OK(troupe_proxy_wait(proxy, patience_ms));
     atomic_store(&nodes_noted, 0);
     atomic_store(&nodes_misplaced, 0);
-    trp_thread_lock_begin(&link->turn);
+    trp_thread_lock_begin(&link->thread_lock);
     send_numbered(proxy, 1, 1);
     CHECK_ERR(trp_link_in_flight(link, 1, &user, &system), TROUPE_ETIMEOUT);
     send_numbered(proxy, 2, 3000);
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     CHECK_EVENTUALLY(atomic_load(&nodes_noted) == 3000, patience_ms);
     CHECK_EQ_U64(atomic_load(&nodes_misplaced), 0);
     atomic_store(&nodes_noted, 0);

@@ -32,7 +32,7 @@ static void credit_ack(trp_link_t *link, trp_peer_t *peer)
     trp_session_t *session = &peer->session;
     trp_timer_cancel(link, &peer->ack_timer);
     trp_link_ack_t ack = {peer->next_ordinary, peer->next_control, session->frame_bytes,
-                     session->chunk_bytes, peer->late.kept > 0};
+                          session->chunk_bytes, peer->late.kept > 0};
     uint8_t frame[TRP_WIRE_ACK_SIZE];
     trp_wire_put_ack(frame, &ack);
     session->frame_bytes_told = session->frame_bytes;
@@ -382,7 +382,7 @@ static void credit_release(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 
 void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
 {
-    if (!link->has_endpoint) {
+    if (!link->has_channel_set) {
         return;
     }
     /* Sequentially consistent, as are the changes of what is looked at: either the dispatcher that has

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The handshake's frames, written and judged. */
+/* The handshake's frames, written and judged; and peers that are not verified yet. */
 
 #include "net/link/peer/handshake.h"
 
@@ -15,6 +15,8 @@
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
+
+static troupe_err_t unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer);
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -329,7 +331,7 @@ static void handshake_answered(trp_link_t *link, trp_in_t *in, const trp_hello_t
 static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const trp_hello_t *hello)
 {
     trp_peer_t *peer = NULL;
-    if (trp_unverified_greet(link, hello->uid, &peer) != TROUPE_OK) {
+    if (unverified_greet(link, hello->uid, &peer) != TROUPE_OK) {
         handshake_refuse(link, sender->routing_id, TROUPE_EFULL, "no room for another peer");
         return;
     }
@@ -508,7 +510,8 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 
 /* Greeting unverified peers, and forgetting them. */
 
-/* Of the connections that a node may have: an unverified peer is dialled back, which takes more descriptors than one. */
+/* Of the connections that a node may have: an unverified peer is dialled back, which takes more descriptors than
+ * one. */
 #define UNVERIFIED_SHARE 16u
 
 /* Who waits for an answer is told, so that it tries again soon. */
@@ -554,7 +557,9 @@ void trp_unverified_init(trp_link_t *link)
     trp_timer_init(&link->unverified_timer, unverified_on_timer, NULL);
 }
 
-troupe_err_t trp_unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer)
+/* The peer of that uid, for a HELLO. When there are too many unverified peers the oldest is forgotten. ESTOPPED;
+ * EFULL: too many peers are known; ENOMEM. */
+static troupe_err_t unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer)
 {
     troupe_err_t err = trp_link_peer_table_greet(&link->registry, link, uid, link->now, ret_peer);
     if (err == TROUPE_OK) {

@@ -63,8 +63,4 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
 
 void trp_unverified_init(trp_link_t *link);
 
-/* The peer of that uid, for a HELLO. When there are too many unverified peers the oldest is forgotten. ESTOPPED;
- * EFULL: too many peers are known; ENOMEM. */
-troupe_err_t trp_unverified_greet(trp_link_t *link, uint64_t uid, trp_peer_t **ret_peer);
-
 #endif

@@ -4,7 +4,7 @@
 /* The registry of peers: who is known, who has said HELLO and proved nothing yet, and who is gone for good.
  *
  *     HELLO --> unverified peer --proof, or a room above asks for it--> peer --> dead
- *                  +--time, or too many--> forgotten
+ *                      +--time, or too many--> forgotten
  *
  * Thread rule: any thread, unless a function says otherwise. */
 

@@ -83,14 +83,14 @@ static void session_clear(trp_link_t *link, trp_peer_t *peer, troupe_drop_t reas
  * False: there are none, or they end. */
 static bool session_post(trp_link_t *link, const trp_peer_t *peer, const trp_task_t *task)
 {
-    if (!link->has_endpoint || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
+    if (!link->has_channel_set || atomic_load_explicit(&link->must_stop, memory_order_relaxed)) {
         return false;
     }
     uint64_t all[TRP_LINK_MASK_WORDS] = {0};
     for (uint32_t i = 0; i < link->runtime->len; i++) {
         all[i / 64u] |= UINT64_C(1) << (i % 64u);
     }
-    if (trp_task_retry_post(&link->owed, all, task) != TROUPE_OK) {
+    if (trp_task_retry_post(&link->task_retry, all, task) != TROUPE_OK) {
         TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_ERROR, "link.watchers.lost", "uid=%016llx",
                 (unsigned long long)peer->uid);
     }

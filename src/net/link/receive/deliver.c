@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Giving frames to dispatchers, and delivering what is in them. */
+/* Giving frames and bulk bodies to dispatchers, and delivering what is in them. */
 
 #include "net/link/receive/deliver.h"
 
@@ -22,6 +22,10 @@
 /* Envelopes delivered between two runs of their receivers, and how long these may take a frame. */
 #define DELIVER_GROUP 32u
 #define DELIVER_SLICE_NS (UINT64_C(100) * TRP_NS_PER_US)
+
+static void deliver_bulk_fini(trp_deliver_bulk_t *bulk);
+static bool received_done(trp_received_t *received);
+static void received_give_back(trp_received_t *received);
 
 /* ---- what needs a closer look ---------------------------------------------------------------- */
 
@@ -243,7 +247,8 @@ static void deliver_unseen(trp_outbox_t *outbox, const trp_received_t *received)
     }
 }
 
-void trp_deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
+/* Tasks. The payloads: a pointer to a trp_received_t; a trp_deliver_bulk_t. */
+static void deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)size;
     trp_received_t *received = NULL;
@@ -252,17 +257,17 @@ void trp_deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size)
     if (TRP_LIKELY(outbox != NULL)) {
         deliver_frame(outbox, received);
     }
-    if (trp_received_done(received)) {
+    if (received_done(received)) {
         if (outbox != NULL) {
             deliver_unseen(outbox, received);
         }
-        trp_received_give_back(received);
+        received_give_back(received);
     }
 }
 
 /* ---- bulk bodies on a dispatcher ------------------------------------------------------------- */
 
-void trp_deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
+static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 {
     (void)size;
     trp_deliver_bulk_t bulk;
@@ -276,7 +281,7 @@ void trp_deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
             trp_reorder_arrive(&outbox->holds, bulk.peer->uid, bulk.bulk_id, bulk.body);
         }
     }
-    trp_deliver_bulk_fini(&bulk);
+    deliver_bulk_fini(&bulk);
 }
 
 /* ---- from the link thread to dispatchers ----------------------------------------------------- */
@@ -290,13 +295,14 @@ void trp_deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 
 /* ---- received frames ------------------------------------------------------------------------- */
 
-bool trp_received_done(trp_received_t *received)
+/* A dispatcher is done with a frame. True: all are, and the caller gives it back. Any thread. */
+static bool received_done(trp_received_t *received)
 {
     /* Acquire and release: whoever is last sees that all others are done with it. */
     return atomic_fetch_sub_explicit(&received->refs, 1, memory_order_acq_rel) == 1;
 }
 
-void trp_received_give_back(trp_received_t *received)
+static void received_give_back(trp_received_t *received)
 {
     trp_link_t *link = received->link;
     if (TRP_UNLIKELY(received->objects.items != NULL)) {
@@ -375,7 +381,7 @@ static void dispatch_free(trp_link_t *link, trp_message_t *first)
 {
     while (first != NULL) {
         trp_message_t *next = first->next;
-        trp_message_free(&link->endpoint.pool, first);
+        trp_message_free(&link->channel_set.pool, first);
         first = next;
     }
 }
@@ -386,7 +392,7 @@ static trp_message_t *dispatch_make(trp_link_t *link, const uint64_t mask[TRP_LI
 {
     trp_message_t *first = NULL;
     for (uint32_t left = mask_len(mask); left > 0; left--) {
-        trp_message_t *message = trp_task_make(&link->endpoint.pool, task);
+        trp_message_t *message = trp_task_make(&link->channel_set.pool, task);
         if (message == NULL) {
             dispatch_free(link, first);
             return NULL;
@@ -406,7 +412,7 @@ static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WOR
             first = message->next;
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(bits);
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
-            (void)trp_channel_set_put(&link->endpoint, index, message);
+            (void)trp_channel_set_put(&link->channel_set, index, message);
         }
     }
     TRP_ASSERT(first == NULL);
@@ -419,8 +425,8 @@ static void dispatch_abandon_frame(trp_dispatcher_t *d, void *payload, size_t si
     (void)d;
     (void)size;
     memcpy(&received, payload, sizeof(received));
-    if (trp_received_done(received)) {
-        trp_received_give_back(received);
+    if (received_done(received)) {
+        received_give_back(received);
     }
 }
 
@@ -450,16 +456,15 @@ static void received_lend(trp_received_t *received, zmq_msg_t *message)
 }
 
 troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
-                                    zmq_msg_t *message, const trp_frame_scan_t *walk)
+                                    zmq_msg_t *message, const trp_frame_scan_t *scan)
 {
-    const uint64_t *mask = walk->mask;
+    const uint64_t *mask = scan->mask;
     TRP_ASSERT(mask_len(mask) > 0);
     trp_received_t *received = received_take(link);
     if (received == NULL) {
         return TROUPE_ENOMEM;
     }
-    const trp_task_t task = {trp_deliver_on_frame, dispatch_abandon_frame, &received,
-                             sizeof(received)};
+    const trp_task_t task = {deliver_on_frame, dispatch_abandon_frame, &received, sizeof(received)};
     trp_message_t *tasks = dispatch_make(link, mask, &task);
     if (tasks == NULL) {
         received_put(link, received);
@@ -471,7 +476,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     received->peer = trp_peer_ref(peer);
     received->session_id = peer->session.id;
     received->first = trp_frame_scan_first(mask);
-    trp_seen_init(&received->seen, walk->topics);
+    trp_seen_init(&received->seen, scan->topics);
     received->objects = (trp_object_row_t){NULL, received->seen.len};
     if (TRP_LIKELY(lane == TRP_LANE_ORDINARY)) {
         received_lend(received, message);
@@ -486,7 +491,8 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
 
 /* ---- bulk bodies ----------------------------------------------------------------------------- */
 
-void trp_deliver_bulk_fini(trp_deliver_bulk_t *bulk)
+/* A dispatcher has taken it, or never will. Any thread. */
+static void deliver_bulk_fini(trp_deliver_bulk_t *bulk)
 {
     if (bulk->body != NULL) {
         trp_body_unref(bulk->body);
@@ -501,7 +507,7 @@ static void dispatch_abandon_bulk(trp_dispatcher_t *d, void *payload, size_t siz
     (void)d;
     (void)size;
     memcpy(&bulk, payload, sizeof(bulk));
-    trp_deliver_bulk_fini(&bulk);
+    deliver_bulk_fini(&bulk);
 }
 
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
@@ -510,19 +516,19 @@ void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id,
     uint32_t len = mask_len(mask);
     uint64_t share = body != NULL && len > 0 ? body->size / len : 0;
     const trp_deliver_bulk_t bulk = {peer, bulk_id, body, share};
-    const trp_task_t task = {trp_deliver_on_bulk, dispatch_abandon_bulk, &bulk, sizeof(bulk)};
+    const trp_task_t task = {deliver_on_bulk, dispatch_abandon_bulk, &bulk, sizeof(bulk)};
     for (uint32_t i = 0; i < len; i++) {
         (void)trp_peer_ref(peer);
         (void)(body != NULL ? trp_body_ref(body) : NULL);
     }
     trp_credit_bulk_waits(peer, share * len);
-    if (trp_task_retry_post(&link->owed, mask, &task) == TROUPE_OK) {
+    if (trp_task_retry_post(&link->task_retry, mask, &task) == TROUPE_OK) {
         return;
     }
     TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_ERROR,
                     "link.bulk.lost", "bulk=%llu", (unsigned long long)bulk_id);
     for (uint32_t i = 0; i < len; i++) {
         trp_deliver_bulk_t lost = bulk;
-        trp_deliver_bulk_fini(&lost);
+        deliver_bulk_fini(&lost);
     }
 }

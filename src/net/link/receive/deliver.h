@@ -17,7 +17,7 @@
 /* Takes over the message, which holds a frame that the walk has checked, and gives it to the dispatchers
  * in its mask. ENOMEM: nothing was given, and the message is still the caller's. */
 troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane_t lane,
-                                    zmq_msg_t *message, const trp_frame_scan_t *walk);
+                                    zmq_msg_t *message, const trp_frame_scan_t *scan);
 
 /* Gives a bulk body (NULL: it will not come) to the dispatchers that wait for it. */
 void trp_deliver_post_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t bulk_id, trp_body_t *body,
@@ -37,16 +37,5 @@ typedef struct trp_deliver_bulk {
     trp_body_t *body; /* Reference; NULL: it will not come. */
     uint64_t share;   /* Of what waits (trp_credit_bulk_waits): the same for each dispatcher. */
 } trp_deliver_bulk_t;
-
-/* A dispatcher has taken it, or never will. Any thread. */
-void trp_deliver_bulk_fini(trp_deliver_bulk_t *bulk);
-
-/* Tasks. The payloads: a pointer to a trp_received_t; a trp_deliver_bulk_t. */
-void trp_deliver_on_frame(trp_dispatcher_t *d, void *payload, size_t size);
-void trp_deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size);
-
-/* A dispatcher is done with a frame. True: all are, and the caller gives it back. Any thread. */
-bool trp_received_done(trp_received_t *received);
-void trp_received_give_back(trp_received_t *received);
 
 #endif

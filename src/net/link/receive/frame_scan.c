@@ -30,78 +30,78 @@ static void frame_scan_set(uint64_t mask[TRP_LINK_MASK_WORDS], uint32_t index)
 
 /* What was left when it was sent is left now: the end of that time is noted. Unknown types come here, too, where there
  * is no timed one. */
-static TRP_NOINLINE void frame_scan_note_time(const trp_frame_scan_t *walk, uint8_t *at)
+static TRP_NOINLINE void frame_scan_note_time(const trp_frame_scan_t *scan, uint8_t *at)
 {
     uint8_t *body = at + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(at[5]);
-    if (walk->timed_type == 0 ||
+    if (scan->timed_type == 0 ||
         trp_load_le32(at) < TRP_FRAME_SCAN_TIME_OFFSET + sizeof(uint64_t) ||
         (at[5] & TRP_ENVELOPE_STANDIN) != 0) {
         return;
     }
     uint64_t left = trp_load_le64(body + TRP_FRAME_SCAN_TIME_OFFSET);
-    uint64_t end = left != 0 ? trp_clock_add(walk->now_ns, left) : 0;
+    uint64_t end = left != 0 ? trp_clock_add(scan->now_ns, left) : 0;
     trp_store_le64(body + TRP_FRAME_SCAN_TIME_OFFSET, end);
-    if (TRP_UNLIKELY(body[0] == walk->timed->early)) {
+    if (TRP_UNLIKELY(body[0] == scan->deadline_hook->early)) {
         bool is_foreign = (at[5] & TRP_ENVELOPE_FOREIGN) != 0;
-        uint64_t node = is_foreign ? trp_load_le64(at + TRP_WIRE_ENVELOPE_SIZE) : walk->peer;
+        uint64_t node = is_foreign ? trp_load_le64(at + TRP_WIRE_ENVELOPE_SIZE) : scan->peer;
         const troupe_ref_t sender = {node, trp_load_le64(at + TRP_FRAME_SCAN_SENDER_OFFSET)};
-        walk->timed->on_early(walk->timed->context, sender, end);
+        scan->deadline_hook->on_early(scan->deadline_hook->context, sender, end);
     }
 }
 
-static inline void frame_scan_type(trp_frame_scan_t *walk, uint8_t *at)
+static inline void frame_scan_type(trp_frame_scan_t *scan, uint8_t *at)
 {
-    uint16_t type = trp_ids_in_type(walk->numbers, trp_load_le16(at + 6));
+    uint16_t type = trp_ids_in_type(scan->numbers, trp_load_le16(at + 6));
     trp_store_le16(at + 6, type);
-    walk->unknown_types += type == 0;
-    if (TRP_UNLIKELY(type == walk->timed_type)) {
-        frame_scan_note_time(walk, at);
+    scan->unknown_types += type == 0;
+    if (TRP_UNLIKELY(type == scan->timed_type)) {
+        frame_scan_note_time(scan, at);
     }
 }
 
 /* A message for no dispatcher: an answer for a caller, or nobody's. Who watches nobody is answered. */
-static TRP_NOINLINE void frame_scan_stranger(trp_frame_scan_t *walk, uint8_t *at, bool is_user)
+static TRP_NOINLINE void frame_scan_unverified(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
 {
     if (trp_frame_scan_is_answer(at[4], at[5], trp_load_le16(at + 6), trp_load_le64(at + 8))) {
-        walk->callers++;
+        scan->callers++;
         if (is_user) {
-            frame_scan_type(walk, at);
+            frame_scan_type(scan, at);
         }
         return;
     }
     if (is_user) {
         frame_scan_void(at, TROUPE_DROP_NO_ACTOR);
     }
-    frame_scan_set(walk->mask, 0);
+    frame_scan_set(scan->mask, 0);
 }
 
 /* A message to an actor: its type becomes ours, its dispatcher is noted. */
-static inline void frame_scan_message(trp_frame_scan_t *walk, uint8_t *at, bool is_user)
+static inline void frame_scan_message(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
 {
     uint64_t target = trp_load_le64(at + 8);
     uint32_t index = trp_id_dispatcher(target);
-    walk->numbered++;
-    if (TRP_UNLIKELY(index >= walk->dispatchers || trp_id_slot(target) == TRP_SLOT_DISPATCHER)) {
-        frame_scan_stranger(walk, at, is_user);
+    scan->numbered++;
+    if (TRP_UNLIKELY(index >= scan->dispatchers || trp_id_slot(target) == TRP_SLOT_DISPATCHER)) {
+        frame_scan_unverified(scan, at, is_user);
         return;
     }
-    frame_scan_set(walk->mask, index);
+    frame_scan_set(scan->mask, index);
     if (is_user) {
-        frame_scan_type(walk, at);
+        frame_scan_type(scan, at);
     }
 }
 
 /* The dispatchers that a publish is for; the first, when there is none. Returns their number. */
-static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *walk, uint64_t target, uint8_t flags,
+static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *scan, uint64_t target, uint8_t flags,
                                       uint64_t found[TRP_LINK_MASK_WORDS])
 {
-    const trp_link_topic_hooks_t *hooks = walk->numbers->hooks;
+    const trp_link_topic_hooks_t *hooks = scan->numbers->hooks;
     memset(found, 0, TRP_LINK_MASK_WORDS * sizeof(*found));
     if (hooks->mask != NULL) {
         hooks->mask(hooks->context, (uint32_t)target, (uint32_t)(target >> 32),
                     (uint8_t)(flags >> TRP_ENVELOPE_ROUTE_SHIFT), found);
     } else {
-        for (uint32_t i = 0; i < walk->dispatchers; i++) {
+        for (uint32_t i = 0; i < scan->dispatchers; i++) {
             frame_scan_set(found, i);
         }
     }
@@ -117,56 +117,56 @@ static uint32_t frame_scan_topic_mask(const trp_frame_scan_t *walk, uint64_t tar
 }
 
 /* A publish of the same topic as the last one that was placed. */
-static inline void frame_scan_placed(trp_frame_scan_t *walk, uint8_t *at)
+static inline void frame_scan_placed(trp_frame_scan_t *scan, uint8_t *at)
 {
-    walk->numbered++;
+    scan->numbered++;
     at[4] = TRP_ENVELOPE_PLACED;
-    trp_store_le64(at + 8, walk->placed_to);
-    frame_scan_type(walk, at);
+    trp_store_le64(at + 8, scan->placed_to);
+    frame_scan_type(scan, at);
 }
 
 /* A publish: its names become ours. */
-static void frame_scan_topic(trp_frame_scan_t *walk, uint8_t *at)
+static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
 {
     uint64_t target = trp_load_le64(at + 8);
-    uint32_t topic = trp_ids_in_name(walk->numbers, (uint32_t)target);
+    uint32_t topic = trp_ids_in_name(scan->numbers, (uint32_t)target);
     uint32_t group = (uint32_t)(target >> 32);
-    uint32_t our_group = group != 0 ? trp_ids_in_name(walk->numbers, group) : 0;
-    if (topic == 0 || (group != 0 && our_group == 0) || walk->numbers->hooks->deliver == NULL) {
-        walk->numbered++;
+    uint32_t our_group = group != 0 ? trp_ids_in_name(scan->numbers, group) : 0;
+    if (topic == 0 || (group != 0 && our_group == 0) || scan->numbers->hooks->deliver == NULL) {
+        scan->numbered++;
         frame_scan_void(at, TROUPE_DROP_NO_SUBSCRIBER);
-        frame_scan_set(walk->mask, 0);
+        frame_scan_set(scan->mask, 0);
         return;
     }
     uint64_t found[TRP_LINK_MASK_WORDS];
     uint64_t our_target = topic | (uint64_t)our_group << 32;
-    uint32_t len = frame_scan_topic_mask(walk, our_target, at[5], found);
+    uint32_t len = frame_scan_topic_mask(scan, our_target, at[5], found);
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        walk->mask[word] |= found[word];
+        scan->mask[word] |= found[word];
     }
     if (len == 1 && group == 0 && at[5] == 0) {
-        walk->placed_from = target;
-        walk->placed_to = trp_frame_scan_place(topic, trp_frame_scan_first(found));
-        frame_scan_placed(walk, at);
+        scan->placed_from = target;
+        scan->placed_to = trp_frame_scan_place(topic, trp_frame_scan_first(found));
+        frame_scan_placed(scan, at);
         return;
     }
-    walk->numbered++;
-    walk->topics++;
+    scan->numbered++;
+    scan->topics++;
     trp_store_le64(at + 8, our_target);
-    frame_scan_type(walk, at);
+    frame_scan_type(scan, at);
 }
 
 /* An envelope of a newer node's. All kinds that come after NAME are numbered. */
-static void frame_scan_newer(trp_frame_scan_t *walk, uint8_t *at)
+static void frame_scan_newer(trp_frame_scan_t *scan, uint8_t *at)
 {
-    walk->numbered++;
-    walk->unknown_types++;
+    scan->numbered++;
+    scan->unknown_types++;
     frame_scan_void(at, TROUPE_DROP_UNKNOWN_TYPE);
-    frame_scan_set(walk->mask, 0);
+    frame_scan_set(scan->mask, 0);
 }
 
 /* Everything but a plain message. */
-static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *walk, uint8_t *at, size_t size)
+static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *scan, uint8_t *at, size_t size)
 {
     uint8_t flags = at[5];
     if ((flags & TRP_ENVELOPE_STANDIN) != 0) {
@@ -175,33 +175,33 @@ static TRP_NOINLINE troupe_err_t frame_scan_other(trp_frame_scan_t *walk, uint8_
         if (size != TRP_WIRE_STANDIN_SIZE || !has_body) {
             return TROUPE_EPROTOCOL;
         }
-        walk->has_standins = true;
+        scan->has_standins = true;
     }
     const uint8_t *body = at + TRP_WIRE_ENVELOPE_SIZE + trp_wire_extra(flags);
     switch (at[4]) {
     case TRP_ENVELOPE_USER:
     case TRP_ENVELOPE_SYSTEM:
-        frame_scan_message(walk, at, at[4] == TRP_ENVELOPE_USER);
+        frame_scan_message(scan, at, at[4] == TRP_ENVELOPE_USER);
         return TROUPE_OK;
     case TRP_ENVELOPE_TOPIC:
-        frame_scan_topic(walk, at);
+        frame_scan_topic(scan, at);
         return TROUPE_OK;
     case TRP_ENVELOPE_TYPE:
-        return trp_ids_in_define_type(walk->numbers, trp_load_le16(at + 6),
+        return trp_ids_in_define_type(scan->numbers, trp_load_le16(at + 6),
                                       trp_view_make(body, size));
     case TRP_ENVELOPE_NAME:
-        walk->placed_to = 0; /* The number may mean another topic now. */
-        return trp_ids_in_define_name(walk->numbers, trp_load_le64(at + 8),
+        scan->placed_to = 0; /* The number may mean another topic now. */
+        return trp_ids_in_define_name(scan->numbers, trp_load_le64(at + 8),
                                       trp_view_make(body, size));
     case 0:
         return TROUPE_EPROTOCOL;
     default:
-        frame_scan_newer(walk, at);
+        frame_scan_newer(scan, at);
         return TROUPE_OK;
     }
 }
 
-troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *walk, uint8_t *data, size_t size)
+troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t size)
 {
     uint8_t *at = data;
     uint8_t *end = data + size;
@@ -216,12 +216,12 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *walk, uint8_t *data, size_t 
             return TROUPE_EPROTOCOL;
         }
         if (TRP_LIKELY(at[4] == TRP_ENVELOPE_USER && at[5] == 0)) {
-            frame_scan_message(walk, at, true);
-        } else if (TRP_LIKELY(at[4] == TRP_ENVELOPE_TOPIC && at[5] == 0 && walk->placed_to != 0 &&
-                              trp_load_le64(at + 8) == walk->placed_from)) {
-            frame_scan_placed(walk, at);
+            frame_scan_message(scan, at, true);
+        } else if (TRP_LIKELY(at[4] == TRP_ENVELOPE_TOPIC && at[5] == 0 && scan->placed_to != 0 &&
+                              trp_load_le64(at + 8) == scan->placed_from)) {
+            frame_scan_placed(scan, at);
         } else {
-            troupe_err_t err = frame_scan_other(walk, at, body_size);
+            troupe_err_t err = frame_scan_other(scan, at, body_size);
             if (err != TROUPE_OK) {
                 return err;
             }
@@ -231,16 +231,16 @@ troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *walk, uint8_t *data, size_t 
     return TROUPE_OK;
 }
 
-void trp_frame_scan_mask(const trp_frame_scan_t *walk, const trp_envelope_t *envelope,
+void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                          uint64_t ret_mask[TRP_LINK_MASK_WORDS])
 {
     bool is_topic = envelope->kind == TRP_ENVELOPE_TOPIC;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        ret_mask[word] = is_topic ? walk->mask[word] : 0;
+        ret_mask[word] = is_topic ? scan->mask[word] : 0;
     }
     if (envelope->kind == TRP_ENVELOPE_PLACED) {
         frame_scan_set(ret_mask, trp_id_dispatcher(envelope->target));
     } else if (!is_topic) {
-        frame_scan_set(ret_mask, trp_frame_scan_index(envelope->target, walk->dispatchers));
+        frame_scan_set(ret_mask, trp_frame_scan_index(envelope->target, scan->dispatchers));
     }
 }

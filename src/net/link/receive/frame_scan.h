@@ -24,8 +24,8 @@
 typedef struct trp_frame_scan {
     trp_ids_in_t *numbers;
     uint32_t dispatchers; /* Of this node. */
-    uint16_t timed_type;  /* That of `timed`; 0: there is none. */
-    const trp_deadline_hook_t *timed;
+    uint16_t timed_type;  /* That of `deadline_hook`; 0: there is none. */
+    const trp_deadline_hook_t *deadline_hook;
     uint64_t peer; /* Its uid. */
     uint64_t now_ns;
     /* Results. */
@@ -60,8 +60,8 @@ static inline uint32_t trp_frame_scan_placed_topic(uint64_t target)
     return (uint32_t)target;
 }
 
-/* Whether a message is an answer for a caller (actor/threads/blocking_caller.h): a reply, or the news that there is none. The link thread
- * gives it to who waits, and no dispatcher takes it. */
+/* Whether a message is an answer for a caller (actor/threads/blocking_caller.h): a reply, or the news that there is
+ * none. The link thread gives it to who waits, and no dispatcher takes it. */
 static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
                                             uint64_t target)
 {
@@ -76,11 +76,11 @@ static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_
 /* Walks over the envelopes in `data`, which is the frame after its header, and patches them. One of a kind that
  * isn't known is dropped alone. EPROTOCOL when they are malformed: then nothing of the frame may be used. ENOMEM
  * for definitions. */
-troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *walk, uint8_t *data, size_t size);
+troupe_err_t trp_frame_scan_frame(trp_frame_scan_t *scan, uint8_t *data, size_t size);
 
 /* The dispatchers that wait for the body of a stand-in: its target's. A publish is looked at by all that
  * see the frame, whoever has subscribers, and each of them holds its sender's mail back. */
-void trp_frame_scan_mask(const trp_frame_scan_t *walk, const trp_envelope_t *envelope,
+void trp_frame_scan_mask(const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                          uint64_t ret_mask[TRP_LINK_MASK_WORDS]);
 
 /* The first dispatcher of a mask: it counts what belongs to no one else. */

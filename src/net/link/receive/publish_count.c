@@ -36,7 +36,7 @@ bool trp_seen_has_all(const trp_seen_t *seen)
 static void publish_count_tell(trp_publish_count_t *tally, uint32_t word)
 {
     if (tally->bits != 0) {
-        /* Relaxed: read by whoever is last with the frame, after the acquire in trp_received_done. */
+        /* Relaxed: read by whoever is last with the frame, after the acquire in received_done. */
         atomic_fetch_or_explicit(&tally->seen->words[word], tally->bits, memory_order_relaxed);
         tally->bits = 0;
     }

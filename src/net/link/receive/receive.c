@@ -84,21 +84,21 @@ static void callers_take(trp_link_t *link, const trp_peer_t *peer, trp_view_t en
 
 /* Tells the bulk lane of a stand-in in a frame that was given to the dispatchers. */
 static troupe_err_t receive_standin(trp_link_t *link, trp_peer_t *peer,
-                                    const trp_frame_scan_t *walk, const trp_envelope_t *envelope,
+                                    const trp_frame_scan_t *scan, const trp_envelope_t *envelope,
                                     const trp_standin_t *standin)
 {
     uint64_t mask[TRP_LINK_MASK_WORDS] = {0}; /* Nobody waits for what is void. */
     if (envelope->kind != TRP_ENVELOPE_VOID) {
-        trp_frame_scan_mask(walk, envelope, mask);
+        trp_frame_scan_mask(scan, envelope, mask);
     }
     return trp_bulk_lane_on_standin(link, peer, standin, envelope->type, mask);
 }
 
 /* Goes over the stand-ins of a frame: before it is taken, when that may still fail, and after it. */
 static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
-                                     const trp_frame_scan_t *walk, trp_view_t frame, bool is_taken)
+                                     const trp_frame_scan_t *scan, trp_view_t frame, bool is_taken)
 {
-    if (!walk->has_standins) {
+    if (!scan->has_standins) {
         return TROUPE_OK;
     }
     trp_bulk_set_look(&peer->bulk_in);
@@ -111,7 +111,7 @@ static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
         err = trp_wire_take_envelope(&envelopes, &envelope, &body);
         if (err == TROUPE_OK && (envelope.flags & TRP_ENVELOPE_STANDIN) != 0) {
             trp_standin_t standin = trp_wire_get_standin(body.data);
-            err = is_taken ? receive_standin(link, peer, walk, &envelope, &standin)
+            err = is_taken ? receive_standin(link, peer, scan, &envelope, &standin)
                            : trp_bulk_set_expect(&peer->bulk_in, &standin);
         }
     }
@@ -119,68 +119,68 @@ static troupe_err_t receive_standins(trp_link_t *link, trp_peer_t *peer,
 }
 
 /* A frame that has only answers for callers is for none. */
-static bool receive_is_for_dispatchers(const trp_frame_scan_t *walk)
+static bool receive_is_for_dispatchers(const trp_frame_scan_t *scan)
 {
     uint64_t any = 0;
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
-        any |= walk->mask[word];
+        any |= scan->mask[word];
     }
     return any != 0;
 }
 
 /* What the link thread itself takes out of a frame that was given. */
-static troupe_err_t receive_own(trp_link_t *link, trp_peer_t *peer, const trp_frame_scan_t *walk,
+static troupe_err_t receive_own(trp_link_t *link, trp_peer_t *peer, const trp_frame_scan_t *scan,
                                 trp_view_t frame)
 {
-    if (walk->callers > 0) {
+    if (scan->callers > 0) {
         callers_take(
             link, peer,
             trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE));
     }
-    return receive_standins(link, peer, walk, frame, true);
+    return receive_standins(link, peer, scan, frame, true);
 }
 
 /* A frame that is next in its lane. */
 static troupe_err_t receive_new(trp_link_t *link, trp_peer_t *peer, zmq_msg_t *message,
                                 const trp_frame_header_t *header, uint64_t *next)
 {
-    if (!link->has_endpoint) {
+    if (!link->has_channel_set) {
         return TROUPE_EPROTOCOL; /* There are no actors here. */
     }
     uint8_t *data = (uint8_t *)zmq_msg_data(message) + TRP_WIRE_FRAME_SIZE;
     size_t size = zmq_msg_size(message) - TRP_WIRE_FRAME_SIZE;
-    trp_frame_scan_t walk = {.numbers = &peer->numbers,
+    trp_frame_scan_t scan = {.numbers = &peer->numbers,
                              .dispatchers = link->runtime->len,
-                             .timed_type = link->timed.type,
-                             .timed = &link->timed,
+                             .timed_type = link->deadline_hook.type,
+                             .deadline_hook = &link->deadline_hook,
                              .peer = peer->uid,
                              .now_ns = link->now};
-    troupe_err_t err = trp_frame_scan_frame(&walk, data, size);
-    if (err != TROUPE_OK || walk.numbered != header->count || walk.numbered == 0) {
+    troupe_err_t err = trp_frame_scan_frame(&scan, data, size);
+    if (err != TROUPE_OK || scan.numbered != header->count || scan.numbered == 0) {
         return err != TROUPE_OK ? err : TROUPE_EPROTOCOL;
     }
     /* Once it is given away a dispatcher may be done with the frame at any time: this thread keeps a share in its bytes
      * for what is its own. */
     zmq_msg_t kept;
     (void)zmq_msg_init(&kept);
-    if (walk.has_standins || walk.callers > 0) {
+    if (scan.has_standins || scan.callers > 0) {
         (void)zmq_msg_copy(&kept, message);
     }
-    err = receive_standins(link, peer, &walk, receive_view(message), false);
-    const bool is_posted = receive_is_for_dispatchers(&walk);
+    err = receive_standins(link, peer, &scan, receive_view(message), false);
+    const bool is_posted = receive_is_for_dispatchers(&scan);
     if (err == TROUPE_OK && is_posted) {
-        err = trp_deliver_post_frame(link, peer, (trp_lane_t)header->lane, message, &walk);
+        err = trp_deliver_post_frame(link, peer, (trp_lane_t)header->lane, message, &scan);
     }
     if (err == TROUPE_OK) {
         *next += header->count;
         trp_counter_add(&peer->messages_in, header->count);
-        trp_counter_add(&peer->unknown_types, walk.unknown_types);
+        trp_counter_add(&peer->unknown_types, scan.unknown_types);
         /* Only now that it counts as taken: an ack may go at once, and one that releases more breaks the protocol. */
         if (!is_posted && header->lane == TRP_LANE_ORDINARY) {
             trp_credit_released(link, peer, peer->session.id, (uint32_t)zmq_msg_size(message));
         }
         trp_credit_took(link, peer);
-        err = receive_own(link, peer, &walk, receive_view(&kept));
+        err = receive_own(link, peer, &scan, receive_view(&kept));
     }
     (void)zmq_msg_close(&kept);
     return err;

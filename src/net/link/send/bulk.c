@@ -161,7 +161,7 @@ void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget)
     trp_table_fini(&set->table);
 }
 
-trp_bulk_in_t *trp_bulk_set_find(const trp_bulk_set_t *set, uint64_t id)
+static trp_bulk_in_t *bulk_set_find(const trp_bulk_set_t *set, uint64_t id)
 {
     trp_table_entry_t *entry = trp_table_find(&set->table, &id, sizeof(id));
     return entry != NULL ? TRP_CONTAINER_OF(entry, trp_bulk_in_t, entry) : NULL;
@@ -170,7 +170,7 @@ trp_bulk_in_t *trp_bulk_set_find(const trp_bulk_set_t *set, uint64_t id)
 static troupe_err_t bulk_set_get(trp_bulk_set_t *set, uint64_t id, uint64_t size,
                                  trp_bulk_in_t **ret_bulk)
 {
-    trp_bulk_in_t *bulk = trp_bulk_set_find(set, id);
+    trp_bulk_in_t *bulk = bulk_set_find(set, id);
     if (bulk != NULL) {
         *ret_bulk = bulk;
         return bulk->size == size ? TROUPE_OK : TROUPE_EPROTOCOL;

@@ -108,8 +108,6 @@ typedef struct trp_bulk_budget {
 void trp_bulk_set_init(trp_bulk_set_t *set, uint64_t seed);
 void trp_bulk_set_fini(trp_bulk_set_t *set, trp_bulk_budget_t *budget);
 
-trp_bulk_in_t *trp_bulk_set_find(const trp_bulk_set_t *set, uint64_t id);
-
 /* Takes the bytes of a chunk. When a body becomes whole or fails by it, or the chunk is of one that is
  * done, ret_bulk is set. EPROTOCOL: it contradicts itself or what came before; EFULL: too many. */
 troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,

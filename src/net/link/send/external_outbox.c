@@ -162,9 +162,9 @@ static uint64_t externals_count_made(const trp_external_outboxes_t *externals)
     return made;
 }
 
-void trp_link_set_timed(trp_link_t *link, const trp_deadline_hook_t *timed)
+void trp_link_set_deadline_hook(trp_link_t *link, const trp_deadline_hook_t *deadline_hook)
 {
-    link->timed = *timed;
+    link->deadline_hook = *deadline_hook;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */

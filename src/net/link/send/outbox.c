@@ -230,7 +230,7 @@ troupe_err_t trp_outbox_post_release(trp_link_t *link, const trp_peer_t *peer, t
 {
     const outbox_release_t release = {peer->uid, wait};
     const trp_task_t task = {outbox_on_release, NULL, &release, sizeof(release)};
-    return trp_task_retry_post(&link->owed, mask, &task);
+    return trp_task_retry_post(&link->task_retry, mask, &task);
 }
 
 /* ---- the peer has missed something ----------------------------------------------------------- */

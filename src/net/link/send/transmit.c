@@ -137,7 +137,7 @@ static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
 /* ---- in the link thread's place -------------------------------------------------------------- */
 
 /* Whether nothing was handed over before that has to be done first: frames that came back can wait. Only
- * who has the turn takes items, so they stay while they are looked at. */
+ * who has the thread lock takes items, so they stay while they are looked at. */
 static bool transmit_is_next(trp_link_t *link)
 {
     uint32_t len = 0;
@@ -176,7 +176,7 @@ static void transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *fr
 
 bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame)
 {
-    if (frame->size > TRP_LINK_TURN_SIZE_MAX || !trp_thread_lock_try(&link->turn)) {
+    if (frame->size > TRP_LINK_TURN_SIZE_MAX || !trp_thread_lock_try(&link->thread_lock)) {
         return false;
     }
     bool is_sent = transmit_is_next(link) && transmit_is_clear(peer, frame);
@@ -184,7 +184,7 @@ bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
         link->now = trp_clock_now(); /* It was set when the link thread began to wait. */
         transmit_at_once(link, peer, frame);
     }
-    trp_thread_lock_end(&link->turn);
+    trp_thread_lock_end(&link->thread_lock);
     return is_sent;
 }
 

@@ -20,7 +20,7 @@ bool trp_transmit_run(trp_link_t *link);
 /* Takes over a batch of a dispatcher. */
 void trp_transmit_frame(trp_link_t *link, trp_frame_t *frame);
 
-/* Sends a small frame in the link thread's place, if its turn is free and nothing is in the way. True: it
+/* Sends a small frame in the link thread's place, if its lock is free and nothing is in the way. True: it
  * was taken over. False: it is still the caller's, to be handed over. A dispatcher, or an external outbox. */
 bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame);
 

@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The connection slots for connections of others, by their descriptors: who has one, and who has to leave. A connection
- * keeps its connection slot while it belongs to a session. Without one it may sit for a short time, and only as long as no
- * newcomer needs the connection slot.
+ * keeps its connection slot while it belongs to a session. Without one it may sit for a short time, and only as long as
+ * no newcomer needs the connection slot.
  *
  * Thread rule: connection slots belong to their thread. */
 

@@ -57,7 +57,7 @@ void trp_inbound_join(trp_link_t *link, trp_in_t *in, uint64_t session_id)
     trp_router_hold(link, in);
 }
 
-void trp_inbound_drop(trp_link_t *link, trp_in_t *in)
+static void inbound_drop(trp_link_t *link, trp_in_t *in)
 {
     trp_router_release(link, in);
     trp_table_remove(&link->ins, &in->entry);
@@ -77,7 +77,7 @@ static void inbounds_sweep(trp_link_t *link)
             return;
         }
         if (in->session == 0) {
-            trp_inbound_drop(link, in);
+            inbound_drop(link, in);
         }
     }
 }
@@ -120,7 +120,7 @@ void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer)
     TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
         trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
         if (peer == NULL || in->peer == peer) {
-            trp_inbound_drop(link, in);
+            inbound_drop(link, in);
         }
     }
 }
@@ -131,7 +131,7 @@ void trp_inbound_drop_session(trp_link_t *link, uint64_t session_id)
     TRP_LIST_FOREACH_SAFE (at, &link->ins_order) {
         trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
         if (in->session == session_id) {
-            trp_inbound_drop(link, in);
+            inbound_drop(link, in);
         }
     }
 }

@@ -30,7 +30,6 @@ bool trp_inbound_is_same_user(const trp_in_t *in, const trp_sender_t *sender);
 /* The connection belongs to that session from now on. */
 void trp_inbound_join(trp_link_t *link, trp_in_t *in, uint64_t session_id);
 
-void trp_inbound_drop(trp_link_t *link, trp_in_t *in);
 /* Drops all of a peer, or (peer NULL) of everyone. */
 void trp_inbound_drop_peer(trp_link_t *link, const trp_peer_t *peer);
 /* Drops those of a session. */

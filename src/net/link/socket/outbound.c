@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connections that this node makes. */
+/* Connections that this node makes, and dialling them. */
 
 #include "net/link/socket/outbound.h"
 

@@ -36,7 +36,7 @@ troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch)
     return trp_watch_add_fd(link, socket_fd(socket), watch);
 }
 
-void trp_watch_remove(trp_link_t *link, void *socket)
+static void watch_remove(trp_link_t *link, void *socket)
 {
     (void)epoll_ctl(link->epoll_fd, EPOLL_CTL_DEL, socket_fd(socket), NULL);
 }
@@ -165,14 +165,14 @@ troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket, const char 
 void trp_socket_close(trp_link_t *link, trp_socket_t *socket)
 {
     if (socket->monitor != NULL) {
-        trp_watch_remove(link, socket->monitor);
+        watch_remove(link, socket->monitor);
         (void)zmq_socket_monitor(socket->dealer, NULL, 0);
         (void)zmq_close(socket->monitor);
         socket->monitor = NULL;
     }
     if (socket->dealer != NULL) {
         if (socket->lane == TRP_LANE_CONTROL) {
-            trp_watch_remove(link, socket->dealer);
+            watch_remove(link, socket->dealer);
         }
         (void)zmq_close(socket->dealer);
         socket->dealer = NULL;

@@ -16,7 +16,6 @@
 troupe_err_t trp_watch_add_fd(trp_link_t *link, int fd, trp_watch_t *watch);
 /* Watches a ZeroMQ socket's descriptor. */
 troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch);
-void trp_watch_remove(trp_link_t *link, void *socket);
 
 /* ---- sending sockets ------------------------------------------------------------------------- */
 
