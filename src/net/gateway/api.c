@@ -224,7 +224,7 @@ troupe_err_t troupe_session_close(troupe_actor_t *self)
     return TROUPE_OK;
 }
 
-/* Of datagrams the acceptor's socket may be bound to all addresses: the client's last one said which it uses. */
+/* Of datagrams the UDP socket may be bound to all addresses: the client's last one said which it uses. */
 static void session_format_local(trp_gateway_session_t *session, char *ret_text, size_t capacity)
 {
     if (session->transport != &trp_transport_datagram) {

@@ -112,12 +112,12 @@ static void rules_set_heartbeat(const troupe_heartbeat_t *heartbeat, trp_session
         heartbeat->answer_ms != 0 ? heartbeat->answer_ms : heartbeat->after_ms;
     const bool is_awaited =
         heartbeat->answer_ms != 0 || rules->transport != TROUPE_TRANSPORT_DATAGRAM;
-    rules->patience.beat_ns = TRP_CLOCK_NEVER;
+    rules->timeouts.beat_ns = TRP_CLOCK_NEVER;
     if (heartbeat->after_ms == 0) {
         return;
     }
-    rules->patience.beat_ns = trp_clock_from_ms(heartbeat->after_ms);
-    rules->patience.answer_ns = is_awaited ? trp_clock_from_ms(answer_ms) : TRP_CLOCK_NEVER;
+    rules->timeouts.beat_ns = trp_clock_from_ms(heartbeat->after_ms);
+    rules->timeouts.answer_ns = is_awaited ? trp_clock_from_ms(answer_ms) : TRP_CLOCK_NEVER;
     rules->heartbeat_size = (uint32_t)heartbeat->size;
     if (heartbeat->size > 0) {
         memcpy(rules->heartbeat, heartbeat->body, heartbeat->size);
@@ -147,9 +147,9 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->half_closed_ms = options->half_closed_ms;
     rules->frames =
         (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
-    rules->patience.idle_ns = wish_ns(options->idle_ms);
-    rules->patience.frame_ns = wish_ns(wish_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
-    rules->patience.first_ns = wish_ns(options->first_frame_ms);
+    rules->timeouts.idle_ns = wish_ns(options->idle_ms);
+    rules->timeouts.frame_ns = wish_ns(wish_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
+    rules->timeouts.first_ns = wish_ns(options->first_frame_ms);
 }
 
 troupe_err_t trp_session_rules_init(const troupe_session_options_t *options,

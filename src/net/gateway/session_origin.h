@@ -41,7 +41,7 @@ typedef struct trp_session_rules {
     size_t mail_size_max;
     trp_mail_mark_t mail;           /* From which on the client waits. */
     uint32_t socket_buffer_size;    /* 0: nobody's wish. */
-    trp_timeouts_limits_t patience; /* DATAGRAM: its idle_ns. */
+    trp_timeouts_limits_t timeouts; /* DATAGRAM: its idle_ns. */
     uint32_t stall_ms;
     uint32_t keepalive_ms; /* Less than stall_ms, or TROUPE_KEEPALIVE_NEVER. */
     troupe_slow_client_t slow_client;

@@ -22,7 +22,7 @@ typedef void (*trp_session_fn)(trp_gateway_session_t *session, void *context);
 
 /* What leaves for many sessions together: embedded in its owner. */
 typedef struct trp_gateway_outbox {
-    trp_node_link_t link; /* In the front's list. */
+    trp_node_link_t link; /* In the shard's list. */
     void (*send)(struct trp_gateway_outbox *outbox);
     void (*drop)(struct trp_gateway_outbox
                      *outbox); /* The shard ends before that. NULL: nothing is to be done. */
@@ -30,7 +30,7 @@ typedef struct trp_gateway_outbox {
 
 /* Where sessions come in on this dispatcher: embedded in an acceptor or a connector. */
 typedef struct trp_entrance {
-    trp_node_link_t link; /* In the front's list. */
+    trp_node_link_t link; /* In the shard's list. */
     trp_session_origin_t *source;
     /* Lets nobody in any more. Twice is once. */
     void (*close)(struct trp_entrance *entrance);

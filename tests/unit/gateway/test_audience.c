@@ -701,8 +701,8 @@ static void a_runtime_that_ends_amid_it_leaves_nothing(void)
 static void shorten_the_first_silence(uint32_t ms)
 {
     trp_gateway_listener_t *listener = trp_gateway_find(lobby.gateway, lobby.listener.id);
-    REQUIRE(listener != NULL && listener->source.rules.patience.lets_listen);
-    listener->source.rules.patience.first_ns = trp_clock_from_ms(ms);
+    REQUIRE(listener != NULL && listener->source.rules.timeouts.lets_listen);
+    listener->source.rules.timeouts.first_ns = trp_clock_from_ms(ms);
     trp_gateway_listener_unref(&listener);
     (void)lobby_traffic(&lobby); /* Each dispatcher was asked, and sees it. */
 }

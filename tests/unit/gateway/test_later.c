@@ -355,7 +355,7 @@ static void who_waits_for_an_answer_is_not_sent_away_as_silent(void)
     atomic_store(&oracle_probe.on_message, oracle_waits);
     trp_gateway_listener_t *listener = trp_gateway_find(lobby.gateway, lobby.listener.id);
     REQUIRE(listener != NULL);
-    listener->source.rules.patience.idle_ns = idle_ms * TRP_NS_PER_MS;
+    listener->source.rules.timeouts.idle_ns = idle_ms * TRP_NS_PER_MS;
     trp_gateway_listener_unref(&listener);
     int client = client_connect(&lobby);
     CHECK_TRUE(client_send(client, "a1", 2));

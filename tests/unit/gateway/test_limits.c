@@ -179,7 +179,7 @@ static void who_neither_speaks_nor_listens_any_more_is_sent_away(void)
     lobby_start(&lobby);
     trp_gateway_listener_t *listener = trp_gateway_find(lobby.gateway, lobby.listener.id);
     REQUIRE(listener != NULL);
-    listener->source.rules.patience.idle_ns = 1500 * TRP_NS_PER_MS;
+    listener->source.rules.timeouts.idle_ns = 1500 * TRP_NS_PER_MS;
     trp_gateway_listener_unref(&listener);
     int client = client_connect(&lobby);
     check_echo(client);

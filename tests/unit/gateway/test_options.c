@@ -90,22 +90,22 @@ static void listeners_and_connectors_make_the_same_of_a_session_s_options(void)
     CHECK_EQ_U64(rules->send_size_max, 1);
     CHECK_EQ_I64(rules->slow_client, TROUPE_SLOW_CLIENT_CLOSE);
     CHECK_EQ_U64(rules->frames.per_s, 2);
-    CHECK_EQ_U64(rules->patience.idle_ns, 3 * TRP_NS_PER_MS);
-    CHECK_EQ_U64(rules->patience.frame_ns, 4 * TRP_NS_PER_MS);
+    CHECK_EQ_U64(rules->timeouts.idle_ns, 3 * TRP_NS_PER_MS);
+    CHECK_EQ_U64(rules->timeouts.frame_ns, 4 * TRP_NS_PER_MS);
     CHECK_EQ_U64(rules->keepalive_ms, 5);
     CHECK_EQ_U64(rules->stall_ms, 6);
     CHECK_EQ_U64(rules->handshake_ms, 7);
     CHECK_EQ_U64(rules->half_closed_ms, 8);
-    CHECK_EQ_U64(rules->patience.beat_ns, 9 * TRP_NS_PER_MS);
-    CHECK_EQ_U64(rules->patience.answer_ns, 10 * TRP_NS_PER_MS);
+    CHECK_EQ_U64(rules->timeouts.beat_ns, 9 * TRP_NS_PER_MS);
+    CHECK_EQ_U64(rules->timeouts.answer_ns, 10 * TRP_NS_PER_MS);
     CHECK_EQ_BYTES(rules->heartbeat, rules->heartbeat_size, "beat", 4);
     CHECK_EQ_U64(rules->mail_len_max, 11);
     CHECK_EQ_U64(rules->mail.len, 6);
     CHECK_EQ_U64(rules->mail_size_max, 13);
     CHECK_EQ_U64(rules->mail.size, 7);
     CHECK_EQ_U64(rules->socket_buffer_size, 14);
-    CHECK_EQ_U64(rules->patience.first_ns, 15 * TRP_NS_PER_MS);
-    CHECK_FALSE(rules->patience.lets_listen);
+    CHECK_EQ_U64(rules->timeouts.first_ns, 15 * TRP_NS_PER_MS);
+    CHECK_FALSE(rules->timeouts.lets_listen);
 }
 
 static void check_complaint(const troupe_session_options_t *session)
@@ -159,10 +159,10 @@ static void without_a_wish_a_stream_s_session_has_the_documented_bounds(void)
     CHECK_EQ_U64(rules->mail_len_max, 0);
     CHECK_EQ_U64(rules->mail.len, 1024);
     CHECK_EQ_U64(rules->mail.size, 1024 * 1024);
-    CHECK_EQ_U64(rules->patience.idle_ns, 600 * TRP_NS_PER_S);
-    CHECK_TRUE(rules->patience.is_mutual);
-    CHECK_EQ_U64(rules->patience.frame_ns, 30 * TRP_NS_PER_S);
-    CHECK_EQ_U64(rules->patience.beat_ns, TRP_CLOCK_NEVER);
+    CHECK_EQ_U64(rules->timeouts.idle_ns, 600 * TRP_NS_PER_S);
+    CHECK_TRUE(rules->timeouts.is_mutual);
+    CHECK_EQ_U64(rules->timeouts.frame_ns, 30 * TRP_NS_PER_S);
+    CHECK_EQ_U64(rules->timeouts.beat_ns, TRP_CLOCK_NEVER);
     CHECK_EQ_U64(rules->stall_ms, 30000);
     CHECK_EQ_U64(rules->keepalive_ms, 15000);
     CHECK_EQ_U64(rules->handshake_ms, 10000);
@@ -174,13 +174,13 @@ static void without_a_wish_a_stream_s_session_has_the_documented_bounds(void)
 static void a_listener_s_clients_may_not_be_silent_for_ever_from_the_beginning(void)
 {
     troupe_session_options_t options = session_options(TROUPE_TRANSPORT_STREAM);
-    const trp_timeouts_limits_t *patience = &listener.config.rules.patience;
+    const trp_timeouts_limits_t *patience = &listener.config.rules.timeouts;
     configure_listener(&options);
     configure_connector(&options, 0, 0);
     CHECK_EQ_U64(patience->first_ns, 60 * TRP_NS_PER_S);
     CHECK_TRUE(patience->lets_listen);
-    CHECK_EQ_U64(connector.config.rules.patience.first_ns, TRP_CLOCK_NEVER);
-    CHECK_EQ_U64(connector.config.rules.patience.idle_ns, TRP_CLOCK_NEVER);
+    CHECK_EQ_U64(connector.config.rules.timeouts.first_ns, TRP_CLOCK_NEVER);
+    CHECK_EQ_U64(connector.config.rules.timeouts.idle_ns, TRP_CLOCK_NEVER);
     options.idle_ms = 100000; /* Who says how long silence may be means this one, too. */
     configure_listener(&options);
     CHECK_EQ_U64(patience->first_ns, TRP_CLOCK_NEVER);
@@ -206,8 +206,8 @@ static void without_a_wish_only_a_listener_s_datagrams_have_an_idle_time(void)
     const troupe_session_options_t options = session_options(TROUPE_TRANSPORT_DATAGRAM);
     configure_listener(&options);
     configure_connector(&options, 0, 0);
-    CHECK_EQ_U64(listener.config.rules.patience.idle_ns, 60 * TRP_NS_PER_S);
-    CHECK_EQ_U64(connector.config.rules.patience.idle_ns, TRP_CLOCK_NEVER);
+    CHECK_EQ_U64(listener.config.rules.timeouts.idle_ns, 60 * TRP_NS_PER_S);
+    CHECK_EQ_U64(connector.config.rules.timeouts.idle_ns, TRP_CLOCK_NEVER);
 }
 
 static void check_backoff(uint32_t min_ms, uint32_t max_ms, uint32_t then_min, uint32_t then_max)

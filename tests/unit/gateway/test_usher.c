@@ -57,8 +57,8 @@ static bool doors_are_open(void)
 {
     trp_gateway_listener_t *listener = trp_gateway_find(lobby.gateway, lobby.listener.id);
     bool are_open = listener != NULL;
-    for (uint32_t i = 0; are_open && i < listener->doors_len; i++) {
-        are_open = atomic_load(&listener->doors[i]) != 0;
+    for (uint32_t i = 0; are_open && i < listener->acceptors_len; i++) {
+        are_open = atomic_load(&listener->acceptors[i]) != 0;
     }
     trp_gateway_listener_unref(&listener);
     return are_open;

@@ -52,7 +52,7 @@ typedef struct trp_connector {
     trp_connector_config_t config;
     trp_tls_client_t *tls; /* NULL: not encrypted. */
     uint64_t id;           /* Of the actor. */
-    int line_error;        /* Of datagrams: see udp/client.h. The actor's dispatcher. */
+    int udp_error;         /* Of datagrams: see udp/client.h. The actor's dispatcher. */
     _Atomic uint64_t accepted;
     _Atomic uint64_t errors;
     trp_gateway_drops_t drops;

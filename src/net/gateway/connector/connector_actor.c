@@ -187,11 +187,11 @@ static void connector_try_stream(connector_t *own)
 }
 
 /* The same with datagrams: its session is there at once, and whether anybody else is shows later. */
-static void connector_try_line(connector_t *own)
+static void connector_try_udp(connector_t *own)
 {
     own->since_ns = TRP_CLOCK_NEVER;
     troupe_err_t err =
-        trp_datagram_line_begin(own->shared, own->self, &own->target.places[own->next++]);
+        trp_udp_client_begin(own->shared, own->self, &own->target.places[own->next++]);
     if (err != TROUPE_OK) {
         connector_fail(own, TRP_CONNECT_OTHER, troupe_err_name(err));
     }
@@ -200,7 +200,7 @@ static void connector_try_line(connector_t *own)
 static void connector_try(connector_t *own)
 {
     if (own->shared->config.rules.transport == TROUPE_TRANSPORT_DATAGRAM) {
-        connector_try_line(own);
+        connector_try_udp(own);
     } else {
         connector_try_stream(own);
     }
@@ -439,13 +439,13 @@ static troupe_err_t connector_receive(troupe_actor_t *self, void *state,
     return TROUPE_OK;
 }
 
-/* Streams' sessions tell of their end when their socket is closed; lines end as a whole. */
+/* Streams' sessions tell of their end when their socket is closed; UDP clients end as a whole. */
 static troupe_err_t connector_signal(troupe_actor_t *self, void *state,
                                      const troupe_signal_t *signal)
 {
     (void)self;
     connector_t *own = state;
-    int error = own->shared->line_error;
+    int error = own->shared->udp_error;
     if (signal->kind != TROUPE_SIGNAL_CHILD_ENDED ||
         own->shared->config.rules.transport != TROUPE_TRANSPORT_DATAGRAM) {
         return TROUPE_OK;

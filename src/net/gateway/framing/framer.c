@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Cutting a stream into frames. */
+/* Framing: its options, cutting a stream into frames, and encoding outgoing frames. */
 
 #include "net/gateway/framing/framer.h"
 
@@ -514,7 +514,9 @@ static bool check_ends_early(const trp_framer_t *framer, trp_view_t body)
     return check_holds(trp_view_make(seam, kept + size - 1), framer);
 }
 
-troupe_err_t trp_framer_check(const trp_framer_t *framer, trp_view_t body)
+/* Whether a body comes out at the other end as it went in. EINVAL: a delimiter would be found in it or
+ * across its end, or its last byte would be taken for a part of the line's end. */
+static troupe_err_t framer_check(const trp_framer_t *framer, trp_view_t body)
 {
     if (framer->opcode == TRP_WS_TEXT) {
         return trp_utf8_check(body.data, body.size) ? TROUPE_OK : TROUPE_EINVAL;
@@ -535,7 +537,7 @@ troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
     size_t size = 0;
     troupe_err_t err = trp_framer_head(framer, body.size, ret_head, &size);
     if (err == TROUPE_OK) {
-        err = trp_framer_check(framer, body);
+        err = framer_check(framer, body);
     }
     if (err == TROUPE_OK) {
         *ret_head_size = size;

@@ -58,7 +58,7 @@ typedef struct trp_framer_state {
 
 typedef struct trp_framed {
     trp_view_t body; /* Lies in the bytes that were looked at. */
-    size_t consumed; /* Bytes off their shard that the frame takes; never 0. */
+    size_t consumed; /* Bytes off their front that the frame takes; never 0. */
 } trp_framed_t;
 
 typedef enum trp_framer_result {
@@ -146,10 +146,6 @@ static inline trp_view_t trp_framer_tail(const trp_framer_t *framer)
 {
     return trp_view_make(framer->delimiter, framer->delimiter_size);
 }
-
-/* Whether a body comes out at the other end as it went in. EINVAL: a delimiter would be found in it or
- * across its end, or its last byte would be taken for a part of the line's end. */
-troupe_err_t trp_framer_check(const trp_framer_t *framer, trp_view_t body);
 
 troupe_err_t trp_framer_wrap_other(const trp_framer_t *framer, trp_view_t body,
                                    uint8_t ret_head[TRP_FRAMER_HEAD_MAX], size_t *ret_head_size,

@@ -17,6 +17,8 @@
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/shard.h"
 
+#define ACCEPT_FILTER_NOWHERE UINT32_MAX
+
 #define PEEK_SIZE 1024u /* Bytes of a client that are looked at. */
 
 typedef struct acceptor {
@@ -29,7 +31,7 @@ typedef struct acceptor {
     uint32_t index;
     uint32_t next; /* Acceptor that gets the next connection, when this one hands out. */
     trp_alarm_t pause;
-    trp_gateway_handshake_queue_t greetings;
+    trp_gateway_handshake_queue_t handshakes;
     bool is_polled;
 } acceptor_t;
 
@@ -45,6 +47,10 @@ typedef struct acceptor_gift {
 /* ---- on the way to another acceptor ---------------------------------------------------------------- */
 
 static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size);
+
+static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
+                                   const trp_gateway_client_t *client, uint32_t own,
+                                   uint32_t *next);
 
 /* The node ends, or has no memory for the task. */
 static void gift_abandon(trp_dispatcher_t *d, void *payload, size_t size)
@@ -95,8 +101,8 @@ static void peek_give(trp_gateway_session_t *session, uint32_t index, uint32_t d
 static bool peek_pass_on(trp_gateway_session_t *session, uint32_t dispatcher)
 {
     const trp_gateway_listener_t *listener = trp_gateway_listener_of(session->source);
-    for (uint32_t i = 0; i < listener->doors_len; i++) {
-        uint64_t id = atomic_load_explicit(&listener->doors[i], memory_order_acquire);
+    for (uint32_t i = 0; i < listener->acceptors_len; i++) {
+        uint64_t id = atomic_load_explicit(&listener->acceptors[i], memory_order_acquire);
         if (id != 0 && trp_id_dispatcher(id) == dispatcher) {
             peek_give(session, i, dispatcher);
             return true;
@@ -172,7 +178,7 @@ static bool acceptor_hears(const acceptor_gift_t *gift)
 {
     const trp_gateway_listener_t *listener = gift->listener;
     const trp_peek_t *peek = &listener->config.peek;
-    return peek->place != NULL && !gift->is_heard && listener->doors_len > 1 &&
+    return peek->place != NULL && !gift->is_heard && listener->acceptors_len > 1 &&
            atomic_load_explicit(&listener->source.connections, memory_order_relaxed) <=
                peek->connections_max &&
            !trp_session_origin_is_draining(&listener->source);
@@ -188,7 +194,8 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                 &gift->client, &session);
     if (err != TROUPE_OK) {
         trp_session_origin_note_refusal(&gift->listener->source, err);
-        trp_address_limit_leave(&gift->listener->crowd, (const void *)&gift->client.address);
+        trp_address_limit_leave(&gift->listener->address_limit,
+                                (const void *)&gift->client.address);
         return err;
     }
     session->is_counted = true;
@@ -197,7 +204,7 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
         return TROUPE_OK;
     }
     err = trp_session_origin_greets(&gift->listener->source)
-              ? trp_gateway_handshake_begin(session, &acceptor->greetings)
+              ? trp_gateway_handshake_begin(session, &acceptor->handshakes)
               : trp_gateway_session_start(session, cell, NULL);
     if (err != TROUPE_OK) {
         trp_session_origin_note_refusal(&gift->listener->source, err);
@@ -220,7 +227,7 @@ static bool acceptor_admits(const acceptor_gift_t *gift)
         trp_session_origin_count(&listener->source.refused_full);
         return false;
     }
-    if (!trp_address_limit_enter(&listener->crowd, (const void *)&gift->client.address)) {
+    if (!trp_address_limit_enter(&listener->address_limit, (const void *)&gift->client.address)) {
         trp_session_origin_count(&listener->refused_address);
         return false;
     }
@@ -231,7 +238,7 @@ static bool acceptor_admits(const acceptor_gift_t *gift)
 static void acceptor_let_in(trp_dispatcher_t *d, const acceptor_gift_t *gift)
 {
     trp_gateway_listener_t *listener = gift->listener;
-    uint64_t id = atomic_load_explicit(&listener->doors[gift->index], memory_order_relaxed);
+    uint64_t id = atomic_load_explicit(&listener->acceptors[gift->index], memory_order_relaxed);
     troupe_actor_t *acceptor = trp_cell_find(d, id);
     if (acceptor != NULL && acceptor_admits(gift) &&
         acceptor_open(d, acceptor, gift) == TROUPE_OK) {
@@ -257,7 +264,7 @@ static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
                                acceptor_gift_t *gift)
 {
     uint64_t id =
-        atomic_load_explicit(&acceptor->listener->doors[gift->index], memory_order_acquire);
+        atomic_load_explicit(&acceptor->listener->acceptors[gift->index], memory_order_acquire);
     if (id == 0 || trp_id_dispatcher(id) == d->index) {
         gift->index = id == 0 ? acceptor->index : gift->index;
         acceptor_let_in(d, gift);
@@ -270,8 +277,8 @@ static void acceptor_take(trp_dispatcher_t *d, acceptor_t *acceptor, acceptor_gi
 {
     gift->listener = acceptor->listener;
     gift->index =
-        trp_accept_filter_show(acceptor->listener, &gift->client, acceptor->index, &acceptor->next);
-    if (gift->index == TRP_ACCEPT_FILTER_NOWHERE) {
+        accept_filter_show(acceptor->listener, &gift->client, acceptor->index, &acceptor->next);
+    if (gift->index == ACCEPT_FILTER_NOWHERE) {
         atomic_fetch_add_explicit(&acceptor->listener->source.refused, 1, memory_order_relaxed);
         (void)close(gift->client.fd);
     } else if (gift->index == acceptor->index) {
@@ -372,7 +379,8 @@ static troupe_err_t acceptor_init(troupe_actor_t *self, void *state, const void 
     acceptor->entrance = (trp_entrance_t){.source = &listener->source, .close = acceptor_close};
     trp_list_push_back(&acceptor->shard->entrances, &acceptor->entrance.link);
     acceptor->pause.fn = acceptor_on_pause;
-    trp_gateway_handshake_queue_init(&acceptor->greetings, self->dispatcher, &listener->handshakes);
+    trp_gateway_handshake_queue_init(&acceptor->handshakes, self->dispatcher,
+                                     &listener->handshakes);
     if (fd >= 0) {
         acceptor_poll(self->dispatcher, acceptor);
     }
@@ -396,7 +404,7 @@ static void acceptor_stop(troupe_actor_t *self, void *state, troupe_err_t reason
     acceptor_stop_listening(self->dispatcher, acceptor);
     trp_list_remove(&acceptor->entrance.link);
     trp_gateway_handshakes_end(acceptor->shard, &acceptor->listener->source);
-    trp_gateway_handshake_queue_fini(&acceptor->greetings);
+    trp_gateway_handshake_queue_fini(&acceptor->handshakes);
     trp_gateway_listener_unref(&acceptor->listener);
 }
 
@@ -411,20 +419,27 @@ const troupe_behavior_t trp_acceptor_behavior = {
 
 /* ---- the accept filter ----------------------------------------------------------------------- */
 
+/* The usher: whether a client may come in, and by which acceptor. It is asked before anything is spent on the
+ * client but its descriptor.
+ *
+ * Thread rule: the dispatcher of the acceptor that accepted. */
+
 /* Without a socket an acceptor each, the one that has it gives the others their turn. */
 static uint32_t accept_filter_show_any(const trp_gateway_listener_t *listener, uint32_t own,
                                        uint32_t *next)
 {
-    if (listener->sockets_len == listener->doors_len) {
+    if (listener->sockets_len == listener->acceptors_len) {
         return own;
     }
     uint32_t index = *next;
-    *next = (index + 1) % listener->doors_len;
+    *next = (index + 1) % listener->acceptors_len;
     return index;
 }
 
-uint32_t trp_accept_filter_show(const trp_gateway_listener_t *listener,
-                                const trp_gateway_client_t *client, uint32_t own, uint32_t *next)
+/* Index of the acceptor for a client that has come to the acceptor `own`, or ACCEPT_FILTER_NOWHERE. `next` is that
+ * acceptor's turn, when it hands out in turn. */
+static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
+                                   const trp_gateway_client_t *client, uint32_t own, uint32_t *next)
 {
     const trp_gateway_listener_config_t *config = &listener->config;
     uint32_t place = TROUPE_PLACE_DEFAULT;
@@ -438,6 +453,6 @@ uint32_t trp_accept_filter_show(const trp_gateway_listener_t *listener,
     if (place == TROUPE_PLACE_SAME) {
         return own;
     }
-    return place == TROUPE_PLACE_NOWHERE ? TRP_ACCEPT_FILTER_NOWHERE
-                                         : (place - TROUPE_PLACE(0)) % listener->doors_len;
+    return place == TROUPE_PLACE_NOWHERE ? ACCEPT_FILTER_NOWHERE
+                                         : (place - TROUPE_PLACE(0)) % listener->acceptors_len;
 }

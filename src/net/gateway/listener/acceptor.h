@@ -25,7 +25,7 @@ typedef struct trp_acceptor_args {
 static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint32_t index,
                                          uint64_t id, trp_entrance_t *entrance)
 {
-    atomic_store_explicit(&listener->doors[index], id, memory_order_release);
+    atomic_store_explicit(&listener->acceptors[index], id, memory_order_release);
     if (trp_session_origin_is_draining(&listener->source)) {
         entrance->close(entrance);
     }
@@ -34,19 +34,5 @@ static inline void trp_acceptor_announce(trp_gateway_listener_t *listener, uint3
 extern const troupe_behavior_t trp_acceptor_behavior;
 /* Of datagrams; see udp/udp.h. */
 extern const troupe_behavior_t trp_datagram_socket_behavior;
-
-/* ---- the accept filter ----------------------------------------------------------------------- */
-
-/* The usher: whether a client may come in, and by which acceptor. It is asked before anything is spent on the
- * client but its descriptor.
- *
- * Thread rule: the dispatcher of the acceptor that accepted. */
-
-#define TRP_ACCEPT_FILTER_NOWHERE UINT32_MAX
-
-/* Index of the acceptor for a client that has come to the acceptor `own`, or TRP_ACCEPT_FILTER_NOWHERE. `next` is that acceptor's
- * turn, when it hands out in turn. */
-uint32_t trp_accept_filter_show(const trp_gateway_listener_t *listener,
-                                const trp_gateway_client_t *client, uint32_t own, uint32_t *next);
 
 #endif

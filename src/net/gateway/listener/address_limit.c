@@ -53,9 +53,10 @@ static bool address_limit_key_of(const struct sockaddr *address, address_limit_k
     return true;
 }
 
-static uint64_t address_limit_hash(const trp_address_limit_t *crowd, const address_limit_key_t *key)
+static uint64_t address_limit_hash(const trp_address_limit_t *address_limit,
+                                   const address_limit_key_t *key)
 {
-    return trp_hash_bytes(key->bytes, sizeof(key->bytes), crowd->seed ^ key->family);
+    return trp_hash_bytes(key->bytes, sizeof(key->bytes), address_limit->seed ^ key->family);
 }
 
 static bool address_limit_is(const void *peer, const void *key)
@@ -69,12 +70,12 @@ static bool address_limit_is(const void *peer, const void *key)
 /* ---- counting -------------------------------------------------------------------------------- */
 
 /* Addresses come and go with their connections: their entries are used again. */
-static address_limit_entry_t *address_limit_entry_new(trp_address_limit_t *crowd,
+static address_limit_entry_t *address_limit_entry_new(trp_address_limit_t *address_limit,
                                                       const address_limit_key_t *key)
 {
-    address_limit_entry_t *entry = crowd->spare;
+    address_limit_entry_t *entry = address_limit->spare;
     if (entry != NULL) {
-        crowd->spare = entry->next;
+        address_limit->spare = entry->next;
     } else {
         entry = trp_alloc(sizeof(*entry));
     }
@@ -84,85 +85,88 @@ static address_limit_entry_t *address_limit_entry_new(trp_address_limit_t *crowd
     return entry;
 }
 
-static void address_limit_entry_put(trp_address_limit_t *crowd, address_limit_entry_t *entry)
+static void address_limit_entry_put(trp_address_limit_t *address_limit,
+                                    address_limit_entry_t *entry)
 {
-    entry->next = crowd->spare;
-    crowd->spare = entry;
+    entry->next = address_limit->spare;
+    address_limit->spare = entry;
 }
 
-static address_limit_entry_t *address_limit_add(trp_address_limit_t *crowd,
+static address_limit_entry_t *address_limit_add(trp_address_limit_t *address_limit,
                                                 const address_limit_key_t *key, uint64_t hash)
 {
-    if (trp_peer_table_reserve(&crowd->table) != TROUPE_OK) {
+    if (trp_peer_table_reserve(&address_limit->table) != TROUPE_OK) {
         return NULL;
     }
-    address_limit_entry_t *entry = address_limit_entry_new(crowd, key);
+    address_limit_entry_t *entry = address_limit_entry_new(address_limit, key);
     if (entry != NULL) {
-        trp_peer_table_add(&crowd->table, hash, entry);
+        trp_peer_table_add(&address_limit->table, hash, entry);
     }
     return entry;
 }
 
-static bool address_limit_count(trp_address_limit_t *crowd, const address_limit_key_t *key)
+static bool address_limit_count(trp_address_limit_t *address_limit, const address_limit_key_t *key)
 {
-    uint64_t hash = address_limit_hash(crowd, key);
-    address_limit_entry_t *entry = trp_peer_table_find(&crowd->table, hash, address_limit_is, key);
-    entry = entry != NULL ? entry : address_limit_add(crowd, key, hash);
-    if (entry == NULL || entry->count >= crowd->max) {
+    uint64_t hash = address_limit_hash(address_limit, key);
+    address_limit_entry_t *entry =
+        trp_peer_table_find(&address_limit->table, hash, address_limit_is, key);
+    entry = entry != NULL ? entry : address_limit_add(address_limit, key, hash);
+    if (entry == NULL || entry->count >= address_limit->max) {
         return false;
     }
     entry->count++;
     return true;
 }
 
-bool trp_address_limit_enter(trp_address_limit_t *crowd, const struct sockaddr *address)
+bool trp_address_limit_enter(trp_address_limit_t *address_limit, const struct sockaddr *address)
 {
     address_limit_key_t key;
-    if (crowd->max == 0 || !address_limit_key_of(address, &key)) {
+    if (address_limit->max == 0 || !address_limit_key_of(address, &key)) {
         return true;
     }
-    pthread_mutex_lock(&crowd->mutex);
-    bool is_in = address_limit_count(crowd, &key);
-    pthread_mutex_unlock(&crowd->mutex);
+    pthread_mutex_lock(&address_limit->mutex);
+    bool is_in = address_limit_count(address_limit, &key);
+    pthread_mutex_unlock(&address_limit->mutex);
     return is_in;
 }
 
-void trp_address_limit_leave(trp_address_limit_t *crowd, const struct sockaddr *address)
+void trp_address_limit_leave(trp_address_limit_t *address_limit, const struct sockaddr *address)
 {
     address_limit_key_t key;
-    if (crowd->max == 0 || !address_limit_key_of(address, &key)) {
+    if (address_limit->max == 0 || !address_limit_key_of(address, &key)) {
         return;
     }
-    uint64_t hash = address_limit_hash(crowd, &key);
-    pthread_mutex_lock(&crowd->mutex);
-    address_limit_entry_t *entry = trp_peer_table_find(&crowd->table, hash, address_limit_is, &key);
+    uint64_t hash = address_limit_hash(address_limit, &key);
+    pthread_mutex_lock(&address_limit->mutex);
+    address_limit_entry_t *entry =
+        trp_peer_table_find(&address_limit->table, hash, address_limit_is, &key);
     TRP_ASSERT(entry != NULL && entry->count > 0);
     if (--entry->count == 0) {
-        trp_peer_table_remove(&crowd->table, hash, entry);
-        address_limit_entry_put(crowd, entry);
+        trp_peer_table_remove(&address_limit->table, hash, entry);
+        address_limit_entry_put(address_limit, entry);
     }
-    pthread_mutex_unlock(&crowd->mutex);
+    pthread_mutex_unlock(&address_limit->mutex);
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_address_limit_init(trp_address_limit_t *crowd, uint32_t max)
+void trp_address_limit_init(trp_address_limit_t *address_limit, uint32_t max)
 {
-    memset(crowd, 0, sizeof(*crowd));
-    (void)pthread_mutex_init(&crowd->mutex, NULL);
-    (void)trp_random_system(&crowd->seed, sizeof(crowd->seed));
-    crowd->max = max;
+    memset(address_limit, 0, sizeof(*address_limit));
+    (void)pthread_mutex_init(&address_limit->mutex, NULL);
+    (void)trp_random_system(&address_limit->seed, sizeof(address_limit->seed));
+    address_limit->max = max;
 }
 
 /* Whoever entered has left. */
-void trp_address_limit_fini(trp_address_limit_t *crowd)
+void trp_address_limit_fini(trp_address_limit_t *address_limit)
 {
-    TRP_ASSERT(crowd->table.len == 0);
-    while (crowd->spare != NULL) {
-        address_limit_entry_t *entry = crowd->spare;
-        crowd->spare = entry->next;
+    TRP_ASSERT(address_limit->table.len == 0);
+    while (address_limit->spare != NULL) {
+        address_limit_entry_t *entry = address_limit->spare;
+        address_limit->spare = entry->next;
         trp_free(entry);
     }
-    trp_hash_table_fini(&crowd->table);
-    (void)pthread_mutex_destroy(&crowd->mutex);
+    trp_hash_table_fini(&address_limit->table);
+    (void)pthread_mutex_destroy(&address_limit->mutex);
 }

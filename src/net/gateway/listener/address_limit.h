@@ -5,7 +5,7 @@
  * that counts, since whoever has one address of it has them all; an IPv4 address in IPv6 clothes is the
  * IPv4 address. Unix sockets come from nowhere, and are not counted.
  *
- * Thread rule: any; the crowd has a mutex, taken once for a connection that comes and one that goes. */
+ * Thread rule: any; it has a mutex, taken once for a connection that comes and one that goes. */
 
 #ifndef TROUPE_GATEWAY_LISTENER_ADDRESS_LIMIT_H
 #define TROUPE_GATEWAY_LISTENER_ADDRESS_LIMIT_H
@@ -26,12 +26,12 @@ typedef struct trp_address_limit {
     uint32_t max; /* Connections from an address; 0: any number, and nothing is counted. */
 } trp_address_limit_t;
 
-void trp_address_limit_init(trp_address_limit_t *crowd, uint32_t max);
-void trp_address_limit_fini(trp_address_limit_t *crowd);
+void trp_address_limit_init(trp_address_limit_t *address_limit, uint32_t max);
+void trp_address_limit_fini(trp_address_limit_t *address_limit);
 
 /* False: the address has as many as it may, or there is no memory to count it. */
-bool trp_address_limit_enter(trp_address_limit_t *crowd, const struct sockaddr *address);
+bool trp_address_limit_enter(trp_address_limit_t *address_limit, const struct sockaddr *address);
 /* One that had entered. */
-void trp_address_limit_leave(trp_address_limit_t *crowd, const struct sockaddr *address);
+void trp_address_limit_leave(trp_address_limit_t *address_limit, const struct sockaddr *address);
 
 #endif

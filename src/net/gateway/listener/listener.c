@@ -77,20 +77,20 @@ static const char *options_complain(const troupe_listener_options_t *options)
 
 /* A listener's clients come unasked: by default those who are there for nothing have to go. Where there is a
  * heartbeat, it finds out. */
-static void config_set_patience(const troupe_session_options_t *options,
-                                trp_timeouts_limits_t *patience)
+static void config_set_timeouts(const troupe_session_options_t *options,
+                                trp_timeouts_limits_t *timeouts)
 {
     if (options->idle_ms != 0) {
         return;
     }
     if (options->transport == TROUPE_TRANSPORT_DATAGRAM) {
-        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_IDLE_MS);
+        timeouts->idle_ns = trp_clock_from_ms(TRP_GATEWAY_IDLE_MS);
     } else if (options->heartbeat.after_ms == 0) {
-        patience->idle_ns = trp_clock_from_ms(TRP_GATEWAY_SILENCE_MS);
-        patience->is_mutual = true;
+        timeouts->idle_ns = trp_clock_from_ms(TRP_GATEWAY_SILENCE_MS);
+        timeouts->is_mutual = true;
         if (options->first_frame_ms == 0) {
-            patience->first_ns = trp_clock_from_ms(TRP_GATEWAY_FIRST_MS);
-            patience->lets_listen = true;
+            timeouts->first_ns = trp_clock_from_ms(TRP_GATEWAY_FIRST_MS);
+            timeouts->lets_listen = true;
         }
     }
 }
@@ -115,7 +115,7 @@ static void config_set(const troupe_listener_options_t *options,
     config->unconfirmed_max = options->unconfirmed_max;
     config->protocol = options->protocol;
     config->rules.has_tls = options->tls != NULL;
-    config_set_patience(&options->session, &config->rules.patience);
+    config_set_timeouts(&options->session, &config->rules.timeouts);
 }
 
 troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *options,
@@ -143,8 +143,8 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
 static troupe_actor_t *listener_parent(trp_session_origin_t *source, trp_dispatcher_t *d)
 {
     const trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
-    for (uint32_t i = 0; i < listener->doors_len; i++) {
-        uint64_t id = atomic_load_explicit(&listener->doors[i], memory_order_acquire);
+    for (uint32_t i = 0; i < listener->acceptors_len; i++) {
+        uint64_t id = atomic_load_explicit(&listener->acceptors[i], memory_order_acquire);
         if (id != 0 && trp_id_dispatcher(id) == d->index) {
             return trp_cell_find(d, id);
         }
@@ -185,14 +185,15 @@ static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t 
 static void listener_left(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
     if (session->is_counted) {
-        trp_address_limit_leave(&trp_gateway_listener_of(source)->crowd, &session->client.any);
+        trp_address_limit_leave(&trp_gateway_listener_of(source)->address_limit,
+                                &session->client.any);
     }
 }
 
 static void listener_free(trp_session_origin_t *source)
 {
     trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
-    trp_address_limit_fini(&listener->crowd);
+    trp_address_limit_fini(&listener->address_limit);
     trp_tls_context_unref(&listener->tls);
     (void)pthread_mutex_destroy(&listener->tls_mutex);
     trp_free(listener);
@@ -221,7 +222,7 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
     trp_session_origin_init(&listener->source, args->config.drain_gate, &listener_ops,
                             &args->config.rules);
     (void)pthread_mutex_init(&listener->tls_mutex, NULL);
-    trp_address_limit_init(&listener->crowd, args->config.connections_per_address_max);
+    trp_address_limit_init(&listener->address_limit, args->config.connections_per_address_max);
     listener->accepts.per_s = args->config.accepts_per_second_max;
     listener->handshakes.per_s = args->config.handshakes_per_second_max;
     if (args->config.rules.has_tls) {

@@ -60,15 +60,15 @@ typedef struct trp_gateway_listener {
     trp_session_origin_t source;
     trp_gateway_listener_config_t config;
     char path[TROUPE_CLIENT_ADDRESS_SIZE]; /* Of its unix socket; "": it has none. */
-    uint32_t doors_len;
+    uint32_t acceptors_len;
     uint32_t sockets_len; /* One an acceptor, or one for all: then the first acceptor hands out. */
-    _Atomic int sockets[TRP_DISPATCHERS_MAX];    /* -1: an acceptor has taken it over. */
-    _Atomic uint64_t doors[TRP_DISPATCHERS_MAX]; /* Ids; 0: not there (yet). */
-    uint64_t id;                                 /* Of the actor. */
-    trp_node_link_t link;                        /* In the gateway's list, under its mutex. */
+    _Atomic int sockets[TRP_DISPATCHERS_MAX];        /* -1: an acceptor has taken it over. */
+    _Atomic uint64_t acceptors[TRP_DISPATCHERS_MAX]; /* Ids; 0: not there (yet). */
+    uint64_t id;                                     /* Of the actor. */
+    trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
     trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
-    trp_address_limit_t crowd;
+    trp_address_limit_t address_limit;
     trp_shared_rate_t accepts; /* Of its acceptors together, as the next one. */
     trp_shared_rate_t handshakes;
     _Atomic uint64_t accepted;

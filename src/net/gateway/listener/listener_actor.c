@@ -35,7 +35,7 @@ static troupe_err_t listener_listen(trp_gateway_listener_t *listener)
     trp_sockaddr_t place;
     troupe_err_t err = trp_sockaddr_parse(listener->config.address, &place);
     bool is_one = trp_sockaddr_is_unix(&place) || listener->config.spread == TROUPE_SPREAD_IN_TURN;
-    uint32_t len = is_one ? 1 : listener->doors_len;
+    uint32_t len = is_one ? 1 : listener->acceptors_len;
     const trp_session_rules_t *rules = &listener->config.rules;
     const trp_gateway_listening_t how = {listener->config.backlog, rules->stall_ms,
                                          rules->keepalive_ms, rules->socket_buffer_size, len > 1};
@@ -68,12 +68,12 @@ typedef struct listener_state {
     trp_tls_watch_t files; /* With TLS. */
 } listener_state_t;
 
-static troupe_err_t listener_spawn_doors(troupe_actor_t *self, trp_gateway_listener_t *listener)
+static troupe_err_t listener_spawn_acceptors(troupe_actor_t *self, trp_gateway_listener_t *listener)
 {
     const troupe_behavior_t *behavior =
         listener_is_datagram(listener) ? &trp_datagram_socket_behavior : &trp_acceptor_behavior;
     troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0; i < listener->doors_len && err == TROUPE_OK; i++) {
+    for (uint32_t i = 0; i < listener->acceptors_len && err == TROUPE_OK; i++) {
         char name[16];
         troupe_ref_t acceptor;
         trp_acceptor_args_t args = {listener->config.gateway, listener->id, i};
@@ -110,14 +110,14 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
         return err;
     }
     listener->id = troupe_self(self).id;
-    listener->doors_len = config->gateway->runtime->groups[0].len;
+    listener->acceptors_len = config->gateway->runtime->groups[0].len;
     err = listener_listen(listener);
     if (err != TROUPE_OK) {
         trp_gateway_listener_unref(&listener);
         return err;
     }
     trp_gateway_enter(config->gateway, listener); /* Where its acceptors look for it. */
-    err = listener_spawn_doors(self, listener);
+    err = listener_spawn_acceptors(self, listener);
     if (err != TROUPE_OK) {
         trp_gateway_leave(config->gateway, listener);
         listener_end(listener);
@@ -142,8 +142,8 @@ static troupe_err_t listener_receive(troupe_actor_t *self, void *state,
 
 static bool listener_had_acceptor(const trp_gateway_listener_t *listener, uint64_t id)
 {
-    for (uint32_t i = 0; i < listener->doors_len; i++) {
-        if (atomic_load_explicit(&listener->doors[i], memory_order_relaxed) == id) {
+    for (uint32_t i = 0; i < listener->acceptors_len; i++) {
+        if (atomic_load_explicit(&listener->acceptors[i], memory_order_relaxed) == id) {
             return true;
         }
     }

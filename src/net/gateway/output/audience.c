@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Audiences: their life, and who is in them. */
+/* Audiences: their life cycle, their members, back-pressure, and sending batches of frames. */
 
 #include "net/gateway/output/audience.h"
 
@@ -21,6 +21,12 @@
 #include "net/gateway/websocket/websocket.h"
 
 #define MEMBERSHIP_CLASS (trp_pool_class(sizeof(trp_membership_t)))
+
+static void audience_forget(trp_membership_t *member);
+static void audience_measure(trp_membership_t *member);
+static void audience_pace(trp_audience_part_t *part);
+static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body);
+static void audience_settle(trp_audience_part_t *part);
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -72,7 +78,8 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
     return audience_create(runtime, &framer, options, ret_audience);
 }
 
-void trp_audience_unref(troupe_audience_t *audience)
+/* Any thread. */
+static void audience_unref(troupe_audience_t *audience)
 {
     /* Release and acquire: what was done with it comes before its end. */
     if (atomic_fetch_sub_explicit(&audience->refs, 1, memory_order_acq_rel) == 1) {
@@ -83,7 +90,7 @@ void trp_audience_unref(troupe_audience_t *audience)
 void troupe_audience_close(troupe_audience_t **audience)
 {
     if (audience != NULL && *audience != NULL) {
-        trp_audience_unref(*audience);
+        audience_unref(*audience);
         *audience = NULL;
     }
 }
@@ -144,9 +151,9 @@ static void membership_end(trp_membership_t **at)
     }
     trp_list_remove(&member->link);
     atomic_fetch_sub_explicit(&part->members_len, 1, memory_order_relaxed);
-    trp_audience_forget(member);
+    audience_forget(member);
     trp_pool_put(&part->shard->d->channel_set.pool, MEMBERSHIP_CLASS, member);
-    trp_audience_unref(part->audience);
+    audience_unref(part->audience);
 }
 
 /* ---- company --------------------------------------------------------------------------------- */
@@ -154,14 +161,14 @@ static void membership_end(trp_membership_t **at)
 static void memberships_settle(trp_gateway_session_t *session)
 {
     for (trp_membership_t *at = session->memberships; at != NULL; at = at->next) {
-        trp_audience_settle(at->part);
+        audience_settle(at->part);
     }
 }
 
 static void memberships_measure(trp_gateway_session_t *session)
 {
     for (trp_membership_t *at = session->memberships; at != NULL; at = at->next) {
-        trp_audience_measure(at);
+        audience_measure(at);
     }
 }
 
@@ -169,7 +176,7 @@ static void memberships_end(trp_gateway_session_t *session)
 {
     while (session->memberships != NULL) {
         if (!session->is_broken) {
-            trp_audience_settle(session->memberships->part);
+            audience_settle(session->memberships->part);
         }
         membership_end(&session->memberships);
     }
@@ -224,7 +231,7 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
     if (session->transport->put_round != NULL) {
         atomic_store_explicit(&audience->has_datagrams, true, memory_order_relaxed);
     }
-    trp_audience_settle(part); /* That was sent before. */
+    audience_settle(part); /* That was sent before. */
     *member = (trp_membership_t){.next = session->memberships, .part = part, .session = session};
     session->memberships = member;
     session->company = &audience_company;
@@ -248,7 +255,7 @@ troupe_err_t troupe_audience_leave(troupe_actor_t *self, troupe_audience_t *audi
     if (*at == NULL) {
         return TROUPE_ENOENT;
     }
-    trp_audience_settle((*at)->part);
+    audience_settle((*at)->part);
     membership_end(at);
     return TROUPE_OK;
 }
@@ -270,8 +277,8 @@ static troupe_err_t audience_send(troupe_actor_t *self, troupe_audience_t *audie
         return TROUPE_EINVAL;
     }
     trp_audience_part_t *part = trp_audience_part(audience, d);
-    troupe_err_t err = trp_audience_put(part, key, trp_view_make(body, size));
-    trp_audience_pace(part);
+    troupe_err_t err = audience_put(part, key, trp_view_make(body, size));
+    audience_pace(part);
     return err;
 }
 
@@ -305,7 +312,7 @@ static void release_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     if (trp_gateway_shard_of(d) != NULL) {
         part_release(trp_audience_part(*audience, d));
     }
-    trp_audience_unref(*audience);
+    audience_unref(*audience);
 }
 
 static void release_abandon(trp_dispatcher_t *d, void *payload, size_t size)
@@ -313,7 +320,7 @@ static void release_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     troupe_audience_t **audience = payload;
     (void)d;
     (void)size;
-    trp_audience_unref(*audience);
+    audience_unref(*audience);
 }
 
 /* Without memory now, whoever catches up next tries again. */
@@ -332,7 +339,7 @@ static void audience_release(troupe_audience_t *audience, trp_dispatcher_t *d)
         (void)trp_audience_ref(audience);
         if (trp_dispatcher_post_task(d, i, &task) != TROUPE_OK) {
             atomic_store(&part->is_parking, true);
-            trp_audience_unref(audience);
+            audience_unref(audience);
         }
     }
 }
@@ -438,7 +445,8 @@ static void member_catch_up(trp_membership_t *member)
     member_weigh(member);
 }
 
-void trp_audience_measure(trp_membership_t *member)
+/* What waits for a member has become more, or less. */
+static void audience_measure(trp_membership_t *member)
 {
     size_t size = member->session->output.size;
     size_t mark = member_mark(member);
@@ -451,7 +459,8 @@ void trp_audience_measure(trp_membership_t *member)
     }
 }
 
-void trp_audience_forget(trp_membership_t *member)
+/* It leaves: it isn't waited for any more. */
+static void audience_forget(trp_membership_t *member)
 {
     atomic_fetch_sub(&member->part->audience->members_len, 1);
     if (member->is_behind) {
@@ -468,7 +477,8 @@ static bool audience_is_behind(const troupe_audience_t *audience)
            atomic_load(&audience->underway_size) > TRP_GATEWAY_BEHIND_SIZE;
 }
 
-void trp_audience_pace(trp_audience_part_t *part)
+/* The actor that has just sent is parked after its activation, if members are behind, or their dispatchers. */
+static void audience_pace(trp_audience_part_t *part)
 {
     trp_dispatcher_t *d = part->shard->d;
     const troupe_audience_t *audience = part->audience;
@@ -484,7 +494,8 @@ void trp_audience_pace(trp_audience_part_t *part)
     }
 }
 
-void trp_audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size)
+/* So much of what was under way has come to that dispatcher. */
+static void audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size)
 {
     size_t before = atomic_fetch_sub(&audience->underway_size, size);
     if (audience->is_paced && before - size <= TRP_GATEWAY_BEHIND_SIZE / 2 &&
@@ -540,7 +551,7 @@ static void member_leave(trp_membership_t *member, bool is_last)
 {
     trp_gateway_session_t *session = member->session;
     if (session->transport->put_round != NULL) {
-        trp_audience_measure(member);
+        audience_measure(member);
     } else if (is_last && session->shard->current != session) {
         trp_writer_flush(session);
     } else { /* Whose input is being handled sends at the end of that. */
@@ -578,7 +589,7 @@ static void part_deliver(trp_audience_part_t *part, const trp_batch_t *round, bo
 static void batch_release(batch_task_t *task)
 {
     trp_body_unref(task->round.body);
-    trp_audience_unref(task->audience);
+    audience_unref(task->audience);
 }
 
 static void batch_arrive(trp_dispatcher_t *d, void *payload, size_t size)
@@ -590,7 +601,7 @@ static void batch_arrive(trp_dispatcher_t *d, void *payload, size_t size)
         part_deliver(trp_audience_part(task->audience, d), &task->round, true);
         atomic_store_explicit(&task->audience->write_ns, trp_clock_now() - began,
                               memory_order_relaxed);
-        trp_audience_arrived(task->audience, d, task->round.body->size);
+        audience_arrived(task->audience, d, task->round.body->size);
     }
     batch_release(task);
 }
@@ -620,7 +631,7 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
         atomic_fetch_add(&audience->underway_size, size);
         if (trp_dispatcher_post_task(d, i, &post) != TROUPE_OK) {
             trp_audience_count(&from->dropped, (uint64_t)round->frames * members);
-            trp_audience_arrived(audience, d, size); /* It is no longer under way. */
+            audience_arrived(audience, d, size); /* It is no longer under way. */
             batch_release(&task);
         }
     }
@@ -651,7 +662,7 @@ static void batch_on_turn(trp_gateway_outbox_t *outbox)
 {
     trp_audience_part_t *part = TRP_CONTAINER_OF(outbox, trp_audience_part_t, outbox);
     batch_seal(part, true);
-    trp_audience_unref(part->audience);
+    audience_unref(part->audience);
 }
 
 /* The shard ends before the turn. */
@@ -662,10 +673,12 @@ static void batch_on_drop(trp_gateway_outbox_t *outbox)
         trp_body_unref(part->round.body);
         part->round.body = NULL;
     }
-    trp_audience_unref(part->audience);
+    audience_unref(part->audience);
 }
 
-void trp_audience_settle(trp_audience_part_t *part)
+/* What the round holds is in its members' output when this returns: who joins or leaves does not get it,
+ * and what a member sends itself comes behind it. */
+static void audience_settle(trp_audience_part_t *part)
 {
     batch_seal(part, false);
 }
@@ -741,7 +754,8 @@ static void batch_begin(trp_audience_part_t *part, const uint64_t *key)
     }
 }
 
-troupe_err_t trp_audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body)
+/* Adds a frame to the round. As troupe_audience_send and, with a key, _send_latest. */
+static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body)
 {
     uint8_t head[TRP_FRAMER_HEAD_MAX];
     size_t head_size = 0;

@@ -27,7 +27,7 @@
 #include "net/gateway/shard.h"
 
 typedef struct trp_audience_part {
-    trp_gateway_outbox_t outbox; /* In the front's list while there is a round. */
+    trp_gateway_outbox_t outbox; /* In the shard's list while there is a round. */
     troupe_audience_t *audience;
     trp_gateway_shard_t *shard; /* Since it was used first. */
     trp_list_t members;
@@ -77,8 +77,6 @@ static inline troupe_audience_t *trp_audience_ref(troupe_audience_t *audience)
     atomic_fetch_add_explicit(&audience->refs, 1, memory_order_relaxed);
     return audience;
 }
-/* Any thread. */
-void trp_audience_unref(troupe_audience_t *audience);
 
 /* Relaxed: who is told that somebody has joined was told by a message. */
 static inline bool trp_audience_has_datagrams(const troupe_audience_t *audience)
@@ -97,21 +95,6 @@ static inline void trp_audience_count(_Atomic uint64_t *counter, uint64_t more)
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 
-/* Adds a frame to the round. As troupe_audience_send and, with a key, _send_latest. */
-troupe_err_t trp_audience_put(trp_audience_part_t *part, const uint64_t *key, trp_view_t body);
-/* What the round holds is in its members' output when this returns: who joins or leaves does not get it,
- * and what a member sends itself comes behind it. */
-void trp_audience_settle(trp_audience_part_t *part);
-
 /* ---- pace ------------------------------------------------------------------------------------ */
-
-/* The actor that has just sent is parked after its activation, if members are behind, or their dispatchers. */
-void trp_audience_pace(trp_audience_part_t *part);
-/* So much of what was under way has come to that dispatcher. */
-void trp_audience_arrived(troupe_audience_t *audience, trp_dispatcher_t *d, size_t size);
-/* What waits for a member has become more, or less. */
-void trp_audience_measure(trp_membership_t *member);
-/* It leaves: it isn't waited for any more. */
-void trp_audience_forget(trp_membership_t *member);
 
 #endif

@@ -9,9 +9,9 @@
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-static uint64_t conflation_hash(const trp_conflation_t *latest, uint64_t key)
+static uint64_t conflation_hash(const trp_conflation_t *conflation, uint64_t key)
 {
-    return trp_hash_bytes(&key, sizeof(key), latest->seed);
+    return trp_hash_bytes(&key, sizeof(key), conflation->seed);
 }
 
 static bool piece_is_of(const void *piece, const void *key)
@@ -19,39 +19,40 @@ static bool piece_is_of(const void *piece, const void *key)
     return ((const trp_piece_t *)piece)->key == *(const uint64_t *)key;
 }
 
-static trp_piece_t *conflation_find(const trp_conflation_t *latest, uint64_t key)
+static trp_piece_t *conflation_find(const trp_conflation_t *conflation, uint64_t key)
 {
-    return latest == NULL ? NULL
-                          : trp_peer_table_find(&latest->keys, conflation_hash(latest, key),
-                                                piece_is_of, &key);
+    return conflation == NULL
+               ? NULL
+               : trp_peer_table_find(&conflation->keys, conflation_hash(conflation, key),
+                                     piece_is_of, &key);
 }
 
-size_t trp_conflation_size(const trp_conflation_t *latest, uint64_t key)
+size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key)
 {
-    const trp_piece_t *piece = conflation_find(latest, key);
+    const trp_piece_t *piece = conflation_find(conflation, key);
     return piece == NULL ? 0 : piece->end;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-static troupe_err_t conflation_reserve(trp_conflation_t **latest, trp_random_t *random)
+static troupe_err_t conflation_reserve(trp_conflation_t **conflation, trp_random_t *random)
 {
-    if (*latest == NULL) {
-        *latest = trp_calloc(1, sizeof(**latest));
-        if (*latest == NULL) {
+    if (*conflation == NULL) {
+        *conflation = trp_calloc(1, sizeof(**conflation));
+        if (*conflation == NULL) {
             return TROUPE_ENOMEM;
         }
-        (*latest)->seed = trp_random_next(random);
+        (*conflation)->seed = trp_random_next(random);
     }
-    return trp_peer_table_reserve(&(*latest)->keys);
+    return trp_peer_table_reserve(&(*conflation)->keys);
 }
 
-static void conflation_free_if_empty(trp_conflation_t **latest)
+static void conflation_free_if_empty(trp_conflation_t **conflation)
 {
-    if (*latest != NULL && (*latest)->first == NULL) {
-        trp_hash_table_fini(&(*latest)->keys);
-        trp_free(*latest);
-        *latest = NULL;
+    if (*conflation != NULL && (*conflation)->first == NULL) {
+        trp_hash_table_fini(&(*conflation)->keys);
+        trp_free(*conflation);
+        *conflation = NULL;
     }
 }
 
@@ -73,10 +74,10 @@ static trp_piece_t *frame_copy(trp_output_memory_t *memory, const trp_parts_t *p
     return piece;
 }
 
-static void conflation_replace(trp_conflation_t *latest, trp_piece_t *old, trp_piece_t *piece)
+static void conflation_replace(trp_conflation_t *conflation, trp_piece_t *old, trp_piece_t *piece)
 {
     trp_body_t *body = old->body;
-    latest->size = latest->size - old->end + piece->end;
+    conflation->size = conflation->size - old->end + piece->end;
     old->body = piece->body;
     old->bytes = piece->bytes;
     old->end = piece->end;
@@ -84,21 +85,21 @@ static void conflation_replace(trp_conflation_t *latest, trp_piece_t *old, trp_p
     piece->body = body;
 }
 
-static void conflation_append(trp_conflation_t *latest, trp_piece_t *piece)
+static void conflation_append(trp_conflation_t *conflation, trp_piece_t *piece)
 {
-    if (latest->last == NULL) {
-        latest->first = piece;
+    if (conflation->last == NULL) {
+        conflation->first = piece;
     } else {
-        latest->last->next = piece;
+        conflation->last->next = piece;
     }
-    latest->last = piece;
-    latest->size += piece->end;
-    trp_peer_table_add(&latest->keys, conflation_hash(latest, piece->key), piece);
+    conflation->last = piece;
+    conflation->size += piece->end;
+    trp_peer_table_add(&conflation->keys, conflation_hash(conflation, piece->key), piece);
 }
 
-trp_piece_t *trp_conflation_take(trp_conflation_t **latest)
+trp_piece_t *trp_conflation_take(trp_conflation_t **conflation)
 {
-    trp_conflation_t *own = *latest;
+    trp_conflation_t *own = *conflation;
     trp_piece_t *piece = own->first;
     own->first = piece->next;
     if (own->first == NULL) {
@@ -107,50 +108,50 @@ trp_piece_t *trp_conflation_take(trp_conflation_t **latest)
     piece->next = NULL;
     own->size -= piece->end;
     trp_peer_table_remove(&own->keys, conflation_hash(own, piece->key), piece);
-    conflation_free_if_empty(latest);
+    conflation_free_if_empty(conflation);
     return piece;
 }
 
-troupe_err_t trp_conflation_put(trp_conflation_t **latest, trp_output_memory_t *memory,
+troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory,
                                 trp_random_t *random, uint64_t key, const trp_parts_t *parts)
 {
-    trp_piece_t *old = conflation_find(*latest, key);
+    trp_piece_t *old = conflation_find(*conflation, key);
     trp_piece_t *piece = NULL;
-    if (old != NULL || conflation_reserve(latest, random) == TROUPE_OK) {
+    if (old != NULL || conflation_reserve(conflation, random) == TROUPE_OK) {
         piece = frame_copy(memory, parts);
     }
     if (piece == NULL) {
-        conflation_free_if_empty(latest);
+        conflation_free_if_empty(conflation);
         return TROUPE_EOVERLOAD;
     }
     if (old != NULL) {
-        conflation_replace(*latest, old, piece);
+        conflation_replace(*conflation, old, piece);
         trp_output_release(memory, piece);
         return TROUPE_OK;
     }
     piece->key = key;
     piece->frames = 1;
-    conflation_append(*latest, piece);
+    conflation_append(*conflation, piece);
     return TROUPE_OK;
 }
 
-void trp_conflation_join(trp_conflation_t **latest, trp_output_queue_t *output,
+void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output,
                          trp_output_memory_t *memory, size_t size)
 {
-    while (*latest != NULL && output->size < size) {
-        trp_output_join(output, memory, trp_conflation_take(latest));
+    while (*conflation != NULL && output->size < size) {
+        trp_output_join(output, memory, trp_conflation_take(conflation));
     }
 }
 
-uint64_t trp_conflation_clear(trp_conflation_t **latest, trp_output_memory_t *memory)
+uint64_t trp_conflation_clear(trp_conflation_t **conflation, trp_output_memory_t *memory)
 {
     uint64_t frames = 0;
-    while (*latest != NULL && (*latest)->first != NULL) {
-        trp_piece_t *piece = (*latest)->first;
-        (*latest)->first = piece->next;
+    while (*conflation != NULL && (*conflation)->first != NULL) {
+        trp_piece_t *piece = (*conflation)->first;
+        (*conflation)->first = piece->next;
         trp_output_release(memory, piece);
         frames++;
     }
-    conflation_free_if_empty(latest);
+    conflation_free_if_empty(conflation);
     return frames;
 }

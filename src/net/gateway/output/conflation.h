@@ -38,21 +38,21 @@ typedef struct trp_conflation {
 /* NULL is one in which nothing waits; whatever puts and takes keeps to that. */
 
 /* Frames. */
-static inline size_t trp_conflation_len(const trp_conflation_t *latest)
+static inline size_t trp_conflation_len(const trp_conflation_t *conflation)
 {
-    return latest == NULL ? 0 : latest->keys.len;
+    return conflation == NULL ? 0 : conflation->keys.len;
 }
 /* Bytes that wait aside with that key; 0: none. */
-size_t trp_conflation_size(const trp_conflation_t *latest, uint64_t key);
+size_t trp_conflation_size(const trp_conflation_t *conflation, uint64_t key);
 /* Puts a copy of the frame aside, in the place of one with the same key. EOVERLOAD: all is as it was. */
-troupe_err_t trp_conflation_put(trp_conflation_t **latest, trp_output_memory_t *memory,
+troupe_err_t trp_conflation_put(trp_conflation_t **conflation, trp_output_memory_t *memory,
                                 trp_random_t *random, uint64_t key, const trp_parts_t *parts);
 /* Takes the oldest out; there is one. */
-trp_piece_t *trp_conflation_take(trp_conflation_t **latest);
+trp_piece_t *trp_conflation_take(trp_conflation_t **conflation);
 /* Frames join the output, the oldest first, until it has that size. */
-void trp_conflation_join(trp_conflation_t **latest, trp_output_queue_t *output,
+void trp_conflation_join(trp_conflation_t **conflation, trp_output_queue_t *output,
                          trp_output_memory_t *memory, size_t size);
 /* Throws them all away; returns how many. */
-uint64_t trp_conflation_clear(trp_conflation_t **latest, trp_output_memory_t *memory);
+uint64_t trp_conflation_clear(trp_conflation_t **conflation, trp_output_memory_t *memory);
 
 #endif

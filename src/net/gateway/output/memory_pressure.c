@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* When too much waits for all clients of the node together: who has the most pays. */
+/* When too much waits for all clients of the node together: who has the most is evicted. */
 
 #include "actor/delivery/deliver.h"
 #include "base/assert.h"
@@ -9,10 +9,10 @@
 #include "net/gateway/session_origin.h"
 #include "net/gateway/udp/write.h"
 
-static void crowd_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
-                       bool is_sent_away)
+static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
+                          bool is_sent_away)
 {
-    trp_output_memory_tell(&shard->memory); /* So that nobody pays for what is free by now. */
+    trp_output_memory_tell(&shard->memory); /* So that nobody is evicted for what is free by now. */
     trp_session_origin_count(&source->crowded);
     TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
                     trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
@@ -22,7 +22,7 @@ static void crowd_note(trp_gateway_shard_t *shard, trp_session_origin_t *source,
 
 /* Half of what waits is dropped where frames may be; if none can be, or may be, the client is sent away. Returns
  * how much less waits. */
-static size_t session_pay(trp_gateway_session_t *session)
+static size_t pressure_evict_session(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;
     size_t size = trp_gateway_session_waiting(session);
@@ -36,44 +36,45 @@ static size_t session_pay(trp_gateway_session_t *session)
         trp_gateway_session_send_away(session);
         trp_gateway_shard_flush_soon(session);
     }
-    crowd_note(shard, session->source, size, frames == 0);
+    pressure_note(shard, session->source, size, frames == 0);
     return size - trp_gateway_session_waiting(session);
 }
 
 /* Half of what waits for the socket: no client is to blame for it, and none is sent away. */
-static size_t udp_socket_pay(trp_datagram_socket_t *udp_socket)
+static size_t pressure_evict_udp(trp_datagram_socket_t *udp_socket)
 {
     size_t size = trp_datagram_waiting(udp_socket);
     udp_socket->shed(udp_socket, size / 2);
-    crowd_note(udp_socket->shard, udp_socket->plan.source, size, false);
+    pressure_note(udp_socket->shard, udp_socket->plan.source, size, false);
     return size - trp_datagram_waiting(udp_socket);
 }
 
 /* One of those with the most; of two alike, the one that loses datagrams and no client. Adds how much less waits; false:
  * nobody lags. */
-static bool shard_let_one_pay(trp_gateway_shard_t *shard, size_t *size)
+static bool pressure_evict_one(trp_gateway_shard_t *shard, size_t *size)
 {
     trp_node_link_t *udp_socket =
         trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_UDP);
     trp_node_link_t *session =
         trp_slow_clients_slowest(&shard->slow_clients, TRP_SLOW_CLIENT_SESSION);
     if (udp_socket != NULL) {
-        *size +=
-            udp_socket_pay(TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
+        *size += pressure_evict_udp(
+            TRP_CONTAINER_OF(udp_socket, trp_datagram_socket_t, slow_client_link));
     } else if (session != NULL) {
-        *size += session_pay(TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
+        *size += pressure_evict_session(
+            TRP_CONTAINER_OF(session, trp_gateway_session_t, slow_client_link));
     }
     return udp_socket != NULL || session != NULL;
 }
 
 /* One after the other, as long as nobody elsewhere has more. */
-static void shard_let_pay(trp_gateway_shard_t *shard)
+static void pressure_evict(trp_gateway_shard_t *shard)
 {
     const trp_slow_clients_t *slow_clients = &shard->slow_clients;
     size_t size = 0;
     while (trp_gateway_shard_is_crowded(shard) &&
            trp_slow_clients_find(slow_clients) == slow_clients->index &&
-           shard_let_one_pay(shard, &size)) {
+           pressure_evict_one(shard, &size)) {
     }
 }
 
@@ -82,12 +83,12 @@ static void call_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     trp_slow_clients_board_t *const *board = payload;
     TRP_ASSERT(size == sizeof(*board));
     if (trp_gateway_shard_of(d) != NULL) {
-        shard_let_pay(trp_gateway_shard_of(d));
+        pressure_evict(trp_gateway_shard_of(d));
     }
     atomic_store_explicit(&(*board)->is_called, false, memory_order_relaxed);
 }
 
-/* One call at a time: who has the most may change with each that pays. False: the last one waits for its answer. */
+/* One call at a time: who has the most may change with each eviction. False: the last one waits for its answer. */
 static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
 {
     trp_slow_clients_board_t *board = shard->slow_clients.board;
@@ -103,20 +104,20 @@ static bool shard_call(trp_gateway_shard_t *shard, uint32_t index)
 }
 
 /* False: somebody elsewhere has more, and does not answer yet. */
-static bool shard_find_payer(trp_gateway_shard_t *shard)
+static bool pressure_find_victim(trp_gateway_shard_t *shard)
 {
     uint32_t index = trp_slow_clients_find(&shard->slow_clients);
     if (index != shard->slow_clients.index) {
         return shard_call(shard, index);
     }
-    shard_let_pay(shard);
+    pressure_evict(shard);
     return true;
 }
 
 void trp_memory_pressure_check(trp_gateway_shard_t *shard)
 {
     if (TRP_UNLIKELY(trp_gateway_shard_is_crowded(shard))) {
-        (void)shard_find_payer(shard);
+        (void)pressure_find_victim(shard);
     }
 }
 
@@ -132,7 +133,8 @@ static void session_push(trp_gateway_session_t *session)
     }
 }
 
-/* What sessions were sent since the turn began has been shown to no kernel, and none of them is a slow client for it. */
+/* What sessions were sent since the turn began has been shown to no kernel, and none of them is a slow client for
+ * it. */
 static void shard_push(trp_gateway_shard_t *shard)
 {
     if (shard->current != NULL) {
@@ -149,7 +151,7 @@ static void shard_hold(trp_gateway_shard_t *shard)
 {
     size_t size = 0;
     while (size < (size_t)TRP_OUTPUT_STEP_SIZE && trp_gateway_shard_is_crowded(shard) &&
-           shard_let_one_pay(shard, &size)) {
+           pressure_evict_one(shard, &size)) {
     }
 }
 
@@ -157,7 +159,7 @@ void trp_memory_pressure_relieve(trp_gateway_shard_t *shard)
 {
     shard->memory.is_crowded = false;
     shard_push(shard);
-    if (trp_gateway_shard_is_crowded(shard) && !shard_find_payer(shard)) {
+    if (trp_gateway_shard_is_crowded(shard) && !pressure_find_victim(shard)) {
         shard_hold(shard);
     }
 }

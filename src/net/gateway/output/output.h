@@ -115,7 +115,7 @@ void trp_output_join(trp_output_queue_t *output, trp_output_memory_t *memory, tr
 
 /* Describes the first bytes for writev; returns the number of entries. */
 size_t trp_output_peek(const trp_output_queue_t *output, struct iovec *ret_pieces, size_t capacity);
-/* `size` bytes off the shard are written. */
+/* `size` bytes off the front are written. */
 void trp_output_consume(trp_output_queue_t *output, trp_output_memory_t *memory, size_t size);
 
 /* The rest are told how many frames are affected. */

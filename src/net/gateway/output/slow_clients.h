@@ -6,7 +6,7 @@
  *
  *     ranks[session][1]  -> session -> session          less than 32 KiB
  *     ranks[session][2]  -> session                     less than 64 KiB
- *     ranks[acceptor][2]     -> acceptor
+ *     ranks[socket][2]   -> UDP socket
  *     ...
  *     ranks[session][n]  -> session                     the top: published on the node's board
  *

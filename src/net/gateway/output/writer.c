@@ -16,7 +16,7 @@
 /* What waits aside joins the output, until that has `size` bytes. */
 static void writer_join(trp_gateway_session_t *session, size_t size)
 {
-    trp_conflation_join(&session->latest, &session->output, &session->shard->memory, size);
+    trp_conflation_join(&session->conflation, &session->output, &session->shard->memory, size);
 }
 
 /* There is no room for `size` bytes more. Whether that is the client's fault is known only once the kernel was asked:
@@ -34,7 +34,7 @@ static TRP_NOINLINE troupe_err_t writer_judge_slow(trp_gateway_session_t *sessio
     }
     switch (rules->slow_client) {
     case TROUPE_SLOW_CLIENT_DROP_OLDEST:
-        if (session->latest != NULL) { /* They are the newest, but not for ever. */
+        if (session->conflation != NULL) { /* They are the newest, but not for ever. */
             writer_join(session, SIZE_MAX);
         }
         session->frames_overtaken +=
@@ -70,7 +70,7 @@ static inline void writer_settle(trp_gateway_session_t *session)
     if (TRP_UNLIKELY(session->company != NULL)) {
         session->company->settle(session);
     }
-    if (TRP_UNLIKELY(session->latest != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != NULL)) {
         writer_join(session, SIZE_MAX);
     }
 }
@@ -186,7 +186,7 @@ troupe_err_t trp_writer_put_body(trp_gateway_session_t *session, trp_body_t *bod
     trp_output_memory_t *memory = &session->shard->memory;
     const trp_parts_t parts = {.body = trp_view_make(trp_body_bytes(body), body->size),
                                .frames = frames};
-    if (TRP_UNLIKELY(session->latest != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != NULL)) {
         writer_join(session, SIZE_MAX);
     }
     troupe_err_t err = writer_check(session, body->size);
@@ -205,7 +205,7 @@ static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t ke
                                      const trp_parts_t *parts)
 {
     size_t size = trp_parts_size(parts);
-    size_t before = trp_conflation_size(session->latest, key);
+    size_t before = trp_conflation_size(session->conflation, key);
     size_t more = size > before ? size - before : 0;
     troupe_err_t err = session->is_mute ? TROUPE_ESTOPPED : TROUPE_OK;
     if (err == TROUPE_OK && size == 0) { /* Without framing there is nothing to be kept. */
@@ -222,8 +222,8 @@ static troupe_err_t writer_put_aside(trp_gateway_session_t *session, uint64_t ke
                    : TROUPE_EOVERLOAD;
     }
     if (err == TROUPE_OK) { /* The one before may have joined the output to make room. */
-        before = trp_conflation_size(session->latest, key);
-        err = trp_conflation_put(&session->latest, &session->shard->memory,
+        before = trp_conflation_size(session->conflation, key);
+        err = trp_conflation_put(&session->conflation, &session->shard->memory,
                                  &session->shard->d->random, key, parts);
         session->frames_replaced += err == TROUPE_OK && before > 0 ? 1 : 0;
     }
@@ -274,7 +274,7 @@ static bool writer_send(trp_gateway_session_t *session)
 /* What waits aside follows when all else has left. */
 static bool writer_has_more(trp_gateway_session_t *session)
 {
-    if (TRP_UNLIKELY(session->output.size == 0 && session->latest != NULL)) {
+    if (TRP_UNLIKELY(session->output.size == 0 && session->conflation != NULL)) {
         writer_join(session, TRP_GATEWAY_LATEST_SIZE);
     }
     return session->output.size > 0;

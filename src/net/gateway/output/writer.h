@@ -21,7 +21,8 @@ troupe_err_t trp_writer_put_as(trp_gateway_session_t *session, trp_ws_opcode_t o
 static TRP_ALWAYS_INLINE bool trp_writer_has_room(const trp_gateway_session_t *session, size_t size)
 {
     const trp_piece_t *piece = session->output.last;
-    return !TRP_UNLIKELY(session->company != NULL || session->latest != NULL || session->is_mute ||
+    return !TRP_UNLIKELY(session->company != NULL || session->conflation != NULL ||
+                         session->is_mute ||
                          session->output.size + size > session->source->rules.send_size_max ||
                          piece == NULL || piece->capacity - piece->end < size);
 }

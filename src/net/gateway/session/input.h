@@ -26,7 +26,7 @@ typedef struct trp_input {
 bool trp_input_reserve(trp_input_t *input, trp_pool_t *pool, size_t room);
 /* Appends a copy. False as above; `is_pressing`: it may take what is kept for system messages. */
 bool trp_input_append(trp_input_t *input, trp_pool_t *pool, trp_view_t bytes, bool is_pressing);
-/* Takes bytes off the shard; an empty input gives its block back. */
+/* Takes bytes off the front; an empty input gives its block back. */
 void trp_input_consume(trp_input_t *input, trp_pool_t *pool, size_t size);
 void trp_input_clear(trp_input_t *input, trp_pool_t *pool);
 

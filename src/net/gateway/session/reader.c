@@ -23,6 +23,8 @@ typedef enum reader_verdict {
     READER_OVER,  /* Nothing of this session is handled any more. */
 } reader_verdict_t;
 
+static void reader_discard(trp_gateway_session_t *session);
+
 /* ---- frames ---------------------------------------------------------------------------------- */
 
 static bool reader_is_over(const trp_gateway_session_t *session)
@@ -442,7 +444,7 @@ void trp_reader_run(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;
     if (session->cell == NULL) {
-        trp_reader_discard(session);
+        reader_discard(session);
         return;
     }
     /* Another read would give the client's end once more, and the second one ends an actor that goes on. */
@@ -457,7 +459,9 @@ void trp_reader_run(trp_gateway_session_t *session)
     trp_writer_flush(session);
 }
 
-void trp_reader_discard(trp_gateway_session_t *session)
+/* Reads what a client still sends though nobody wants it: an unread byte would make the kernel break the
+ * connection off, and the client lose what is under way to it. The session may be gone then. */
+static void reader_discard(trp_gateway_session_t *session)
 {
     trp_gateway_shard_t *shard = session->shard;
     ssize_t got = read(session->poll.fd, shard->buffer, TRP_GATEWAY_READ_SIZE);

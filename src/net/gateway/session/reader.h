@@ -12,10 +12,6 @@
  * Outside callbacks. */
 void trp_reader_run(trp_gateway_session_t *session);
 
-/* Reads what a client still sends though nobody wants it: an unread byte would make the kernel break the
- * connection off, and the client lose what is under way to it. The session may be gone then. */
-void trp_reader_discard(trp_gateway_session_t *session);
-
 /* The actor room's hook: it may have less mail than when its client had to wait. */
 void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 

@@ -25,6 +25,8 @@
 _Static_assert(sizeof(trp_gateway_session_t) <= 1u << (TRP_POOL_BLOCK_MIN_BITS + SESSION_CLASS),
                "a session fits its block");
 
+static void session_start_timeouts(trp_gateway_session_t *session);
+
 /* ---- what is waited for ---------------------------------------------------------------------- */
 
 static uint32_t session_wants(const trp_gateway_session_t *session)
@@ -169,7 +171,7 @@ troupe_err_t trp_gateway_session_start(trp_gateway_session_t *session, troupe_ac
     session_take_over(session);
     troupe_err_t err = trp_gateway_session_spawn(session, acceptor, behavior);
     if (err == TROUPE_OK) {
-        trp_gateway_session_start_timeouts(session);
+        session_start_timeouts(session);
         trp_gateway_session_watch(session);
         if (session->source->ops->opened != NULL) {
             session->source->ops->opened(session->source, session);
@@ -407,7 +409,7 @@ trp_gateway_session_t *trp_gateway_session_of(const troupe_actor_t *self)
 /* Once the client was told that nothing more comes it can't be asked whether it is there. */
 static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session)
 {
-    trp_timeouts_limits_t limits = session->source->rules.patience;
+    trp_timeouts_limits_t limits = session->source->rules.timeouts;
     limits.beat_ns = session->is_mute ? TRP_CLOCK_NEVER : limits.beat_ns;
     const bool is_told = session->frames_out > 0 || session->company != NULL;
     limits.idle_ns = trp_timeouts_silence(&limits, session->frames_in > 0, is_told);
@@ -418,7 +420,7 @@ static trp_timeouts_limits_t session_limits(const trp_gateway_session_t *session
 static void session_arm(trp_gateway_session_t *session)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
-    uint64_t due = trp_timeouts_due(&session->patience, &limits);
+    uint64_t due = trp_timeouts_due(&session->timeouts, &limits);
     due = session->resume_ns < due ? session->resume_ns : due;
     if (due < session->alarm_ns) {
         session->alarm_ns = due;
@@ -430,7 +432,7 @@ static void session_arm(trp_gateway_session_t *session)
 static void session_beat(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_session_rules_t *rules = &session->source->rules;
-    session->patience.asked_ns = now;
+    session->timeouts.asked_ns = now;
     (void)trp_writer_put_as(session, TRP_WS_PING,
                             trp_view_make(rules->heartbeat, rules->heartbeat_size));
     trp_gateway_shard_flush_soon(session);
@@ -440,26 +442,26 @@ static void session_beat(trp_gateway_session_t *session, uint64_t now)
 static void session_hear_unread(trp_gateway_session_t *session, const trp_timeouts_limits_t *limits,
                                 uint64_t now)
 {
-    if (trp_timeouts_silence_due(&session->patience, limits) <= now &&
+    if (trp_timeouts_silence_due(&session->timeouts, limits) <= now &&
         trp_bytes_readable(session->poll.fd) > 0) {
-        session->patience.heard_ns = now;
+        session->timeouts.heard_ns = now;
     }
 }
 
-static void session_judge_patience(trp_gateway_session_t *session, uint64_t now)
+static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
     const bool is_kept = session->company != NULL || trp_is_awaiting(session->cell);
-    trp_timeouts_excuse(&session->patience, &limits, now, is_kept, (uint32_t)session->frames_out,
+    trp_timeouts_excuse(&session->timeouts, &limits, now, is_kept, (uint32_t)session->frames_out,
                         &session->output.seen);
     session_hear_unread(session, &limits, now);
-    troupe_session_end_t end = trp_timeouts_judge(&session->patience, &limits, now);
+    troupe_session_end_t end = trp_timeouts_judge(&session->timeouts, &limits, now);
     if (end != TROUPE_SESSION_OPEN) {
         trp_gateway_session_end(session, end);
         trp_gateway_session_watch(session);
         return;
     }
-    if (trp_timeouts_beat_due(&session->patience, &limits) <= now) {
+    if (trp_timeouts_beat_due(&session->timeouts, &limits) <= now) {
         session_beat(session, now);
     }
     session_arm(session);
@@ -492,7 +494,7 @@ void trp_gateway_session_rest(trp_gateway_session_t *session, uint64_t wait_ns)
     session_arm(session);
 }
 
-static void session_on_patience(trp_dispatcher_t *d, trp_alarm_t *alarm)
+static void session_on_timeout(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
     session->alarm_ns = TRP_CLOCK_NEVER;
@@ -500,33 +502,34 @@ static void session_on_patience(trp_dispatcher_t *d, trp_alarm_t *alarm)
         return; /* Its actor is about to end. */
     }
     if (session->is_paused) { /* Nothing was read, for the actor's sake. */
-        trp_timeouts_forgive(&session->patience, d->now);
+        trp_timeouts_forgive(&session->timeouts, d->now);
     }
     if (session->resume_ns <= d->now) {
         trp_gateway_session_resume(session);
     }
-    session_judge_patience(session, d->now);
+    session_check_timeouts(session, d->now);
 }
 
-void trp_gateway_session_start_timeouts(trp_gateway_session_t *session)
+/* The client's silence is judged from now on. */
+static void session_start_timeouts(trp_gateway_session_t *session)
 {
-    session->deadline.fn = session_on_patience;
+    session->deadline.fn = session_on_timeout;
     session->alarm_ns = TRP_CLOCK_NEVER;
     session->resume_ns = TRP_CLOCK_NEVER;
-    trp_timeouts_forgive(&session->patience, session->shard->d->now);
+    trp_timeouts_forgive(&session->timeouts, session->shard->d->now);
     session_arm(session);
 }
 
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial)
 {
-    if (trp_timeouts_heard(&session->patience, session->shard->d->now, has_frame, is_partial)) {
+    if (trp_timeouts_heard(&session->timeouts, session->shard->d->now, has_frame, is_partial)) {
         session_arm(session);
     }
 }
 
 void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial)
 {
-    if (trp_timeouts_note(&session->patience, session->shard->d->now, is_partial)) {
+    if (trp_timeouts_note(&session->timeouts, session->shard->d->now, is_partial)) {
         session_arm(session);
     }
 }
@@ -538,7 +541,7 @@ void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial)
 void trp_gateway_session_discard(trp_gateway_session_t *session, troupe_unsent_t reason)
 {
     uint64_t frames = trp_output_clear(&session->output, &session->shard->memory);
-    frames += trp_conflation_clear(&session->latest, &session->shard->memory);
+    frames += trp_conflation_clear(&session->conflation, &session->shard->memory);
     trp_gateway_session_lag(session);
     if (frames > 0) { /* Once at most. */
         session->frames_discarded += frames;
@@ -550,7 +553,7 @@ static uint64_t session_frames(const trp_gateway_session_t *session)
 {
     return session->transport->frames != NULL
                ? session->transport->frames(session)
-               : trp_output_frames(&session->output) + trp_conflation_len(session->latest);
+               : trp_output_frames(&session->output) + trp_conflation_len(session->conflation);
 }
 
 troupe_traffic_t trp_gateway_session_traffic(const trp_gateway_session_t *session)

@@ -66,7 +66,7 @@ struct trp_gateway_session {
     bool is_ended;                /* Nothing is read for the actor any more. */
     bool is_half_closed;          /* The client has ended its side, and the actor goes on. */
     bool is_mute;                 /* Nothing more is taken from the actor. */
-    bool is_counted;              /* In a listener's crowd. */
+    bool is_counted;              /* In a listener's address limit. */
     bool is_broken;               /* Nothing can be sent any more. */
     bool is_shut;                 /* The client was told that all was sent. */
     bool is_leaving;              /* drain.c ends it, in order, */
@@ -78,15 +78,15 @@ struct trp_gateway_session {
     troupe_session_end_t end;
     trp_framer_state_t framing;
     trp_output_queue_t output;
-    trp_conflation_t *latest;      /* Waits aside; NULL: nothing does. */
+    trp_conflation_t *conflation;  /* Waits aside; NULL: nothing does. */
     const trp_company_t *company;  /* NULL: none. */
     trp_membership_t *memberships; /* In audiences: its company. */
     trp_attribute_value_t *attributes;
-    trp_node_link_t link; /* In the front's list of all. */
+    trp_node_link_t link; /* In the shard's list of all. */
     union {
         struct { /* Of streams. */
             trp_input_t input;
-            size_t metered_size; /* Bytes at its shard whose frames were counted by `frame_rate`. */
+            size_t metered_size; /* Bytes at its front whose frames were counted by `frame_rate`. */
             trp_node_link_t dirty_link;  /* Has output that nobody flushes yet. */
             trp_node_link_t resume_link; /* Has input to be looked at without an event. */
             trp_node_link_t
@@ -94,7 +94,7 @@ struct trp_gateway_session {
             uint64_t alarm_ns; /* When `deadline` fires while there is an actor; TRP_CLOCK_NEVER. */
             /* Nothing is read until then; TRP_CLOCK_NEVER: that has another reason. */
             uint64_t resume_ns;
-            trp_timeouts_t patience;
+            trp_timeouts_t timeouts;
         };
         trp_peer_facts_t peer; /* Of datagrams, which have nothing of that. */
     };
@@ -152,8 +152,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session);
 /* Closes the connection at once. Its actor has ended. */
 void trp_gateway_session_free(trp_gateway_session_t *session);
 
-/* The client's silence is judged from now on. Bytes have come from it, and none has: see timeouts.h. */
-void trp_gateway_session_start_timeouts(trp_gateway_session_t *session);
+/* Bytes have come from the client, and none has: see timeouts.h. */
 void trp_gateway_session_heard(trp_gateway_session_t *session, bool has_frame, bool is_partial);
 void trp_gateway_session_note(trp_gateway_session_t *session, bool is_partial);
 /* Nothing is read for so long; it is read again. */
@@ -166,7 +165,7 @@ void trp_gateway_session_hold(trp_gateway_session_t *session, bool is_held);
 /* Bytes that wait for the client. */
 static inline size_t trp_gateway_session_waiting(const trp_gateway_session_t *session)
 {
-    return session->output.size + (session->latest == NULL ? 0 : session->latest->size);
+    return session->output.size + (session->conflation == NULL ? 0 : session->conflation->size);
 }
 /* Whether the client had not taken all of what it was sent when it was asked last. */
 static inline bool trp_gateway_session_lags(const trp_gateway_session_t *session)

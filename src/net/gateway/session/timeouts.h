@@ -37,40 +37,40 @@ typedef struct trp_timeouts {
 
 /* Bytes have come; `has_frame`: the rest of a frame was among them; `is_partial`: they end in the midst of
  * one. True: a frame has begun, and trp_timeouts_due may be earlier than it was. */
-static inline bool trp_timeouts_heard(trp_timeouts_t *patience, uint64_t now, bool has_frame,
+static inline bool trp_timeouts_heard(trp_timeouts_t *timeouts, uint64_t now, bool has_frame,
                                       bool is_partial)
 {
-    patience->heard_ns = now;
+    timeouts->heard_ns = now;
     if (!is_partial) {
-        patience->partial_ns = 0;
+        timeouts->partial_ns = 0;
         return false;
     }
-    if (patience->partial_ns != 0 && !has_frame) {
+    if (timeouts->partial_ns != 0 && !has_frame) {
         return false;
     }
-    patience->partial_ns = now;
+    timeouts->partial_ns = now;
     return true;
 }
 
 /* Nothing has come that can be read; `is_partial`: but a part of it. True as above. */
-static inline bool trp_timeouts_note(trp_timeouts_t *patience, uint64_t now, bool is_partial)
+static inline bool trp_timeouts_note(trp_timeouts_t *timeouts, uint64_t now, bool is_partial)
 {
     if (!is_partial) {
-        patience->partial_ns = 0;
+        timeouts->partial_ns = 0;
         return false;
     }
-    if (patience->partial_ns != 0) {
+    if (timeouts->partial_ns != 0) {
         return false;
     }
-    patience->partial_ns = now;
+    timeouts->partial_ns = now;
     return true;
 }
 
 /* Since the client could not be heard it is not to blame. */
-static inline void trp_timeouts_forgive(trp_timeouts_t *patience, uint64_t now)
+static inline void trp_timeouts_forgive(trp_timeouts_t *timeouts, uint64_t now)
 {
-    patience->heard_ns = now;
-    patience->partial_ns = 0;
+    timeouts->heard_ns = now;
+    timeouts->partial_ns = 0;
 }
 
 /* How long a client may be silent that has sent a frame before, or not, and is told something, or not: it was sent a
@@ -83,48 +83,48 @@ static inline uint64_t trp_timeouts_silence(const trp_timeouts_limits_t *limits,
                                                                               : limits->idle_ns;
 }
 
-static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_frame_due(const trp_timeouts_t *timeouts,
                                               const trp_timeouts_limits_t *limits)
 {
-    return patience->partial_ns != 0 ? trp_clock_add(patience->partial_ns, limits->frame_ns)
+    return timeouts->partial_ns != 0 ? trp_clock_add(timeouts->partial_ns, limits->frame_ns)
                                      : TRP_CLOCK_NEVER;
 }
 
 /* TRP_CLOCK_NEVER: it was not asked, or has answered. */
-static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_answer_due(const trp_timeouts_t *timeouts,
                                                const trp_timeouts_limits_t *limits)
 {
-    return patience->asked_ns > patience->heard_ns
-               ? trp_clock_add(patience->asked_ns, limits->answer_ns)
+    return timeouts->asked_ns > timeouts->heard_ns
+               ? trp_clock_add(timeouts->asked_ns, limits->answer_ns)
                : TRP_CLOCK_NEVER;
 }
 
 /* When it is to be asked; TRP_CLOCK_NEVER: it was. */
-static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_beat_due(const trp_timeouts_t *timeouts,
                                              const trp_timeouts_limits_t *limits)
 {
-    return patience->asked_ns > patience->heard_ns
+    return timeouts->asked_ns > timeouts->heard_ns
                ? TRP_CLOCK_NEVER
-               : trp_clock_add(patience->heard_ns, limits->beat_ns);
+               : trp_clock_add(timeouts->heard_ns, limits->beat_ns);
 }
 
-static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_idle_due(const trp_timeouts_t *timeouts,
                                              const trp_timeouts_limits_t *limits)
 {
-    return trp_clock_add(patience->heard_ns, limits->idle_ns);
+    return trp_clock_add(timeouts->heard_ns, limits->idle_ns);
 }
 
 /* When the alarm fires. By a mutual silence a client has its time again if there is a reason to keep it, or it was sent a
  * frame since it had it last: `frames` were sent by now, and *seen by then. What is sent is not looked at in between: so it may
  * be silent for twice as long. */
-static inline void trp_timeouts_excuse(trp_timeouts_t *patience,
+static inline void trp_timeouts_excuse(trp_timeouts_t *timeouts,
                                        const trp_timeouts_limits_t *limits, uint64_t now,
                                        bool is_kept, uint32_t frames, uint32_t *seen)
 {
-    if (limits->is_mutual && trp_timeouts_idle_due(patience, limits) <= now &&
+    if (limits->is_mutual && trp_timeouts_idle_due(timeouts, limits) <= now &&
         (is_kept || frames != *seen)) {
         *seen = frames;
-        patience->heard_ns = now;
+        timeouts->heard_ns = now;
     }
 }
 
@@ -134,36 +134,36 @@ static inline uint64_t trp_timeouts_earlier(uint64_t a, uint64_t b)
 }
 
 /* When it has said nothing for too long, be it asked or not. */
-static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
                                                 const trp_timeouts_limits_t *limits)
 {
-    return trp_timeouts_earlier(trp_timeouts_answer_due(patience, limits),
-                                trp_timeouts_idle_due(patience, limits));
+    return trp_timeouts_earlier(trp_timeouts_answer_due(timeouts, limits),
+                                trp_timeouts_idle_due(timeouts, limits));
 }
 
 /* Why the session ends for the client's silence; TROUPE_SESSION_OPEN: it does not. */
-static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *patience,
+static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *timeouts,
                                                       const trp_timeouts_limits_t *limits,
                                                       uint64_t now)
 {
-    if (trp_timeouts_frame_due(patience, limits) <= now) {
+    if (trp_timeouts_frame_due(timeouts, limits) <= now) {
         return TROUPE_SESSION_FRAME_SLOW;
     }
-    if (trp_timeouts_answer_due(patience, limits) <= now) {
+    if (trp_timeouts_answer_due(timeouts, limits) <= now) {
         return TROUPE_SESSION_UNANSWERED;
     }
-    return trp_timeouts_idle_due(patience, limits) <= now ? TROUPE_SESSION_IDLE
+    return trp_timeouts_idle_due(timeouts, limits) <= now ? TROUPE_SESSION_IDLE
                                                           : TROUPE_SESSION_OPEN;
 }
 
 /* When something is to be done if nothing more comes. */
-static inline uint64_t trp_timeouts_due(const trp_timeouts_t *patience,
+static inline uint64_t trp_timeouts_due(const trp_timeouts_t *timeouts,
                                         const trp_timeouts_limits_t *limits)
 {
-    uint64_t beat = trp_timeouts_earlier(trp_timeouts_beat_due(patience, limits),
-                                         trp_timeouts_answer_due(patience, limits));
-    uint64_t end = trp_timeouts_earlier(trp_timeouts_idle_due(patience, limits),
-                                        trp_timeouts_frame_due(patience, limits));
+    uint64_t beat = trp_timeouts_earlier(trp_timeouts_beat_due(timeouts, limits),
+                                         trp_timeouts_answer_due(timeouts, limits));
+    uint64_t end = trp_timeouts_earlier(trp_timeouts_idle_due(timeouts, limits),
+                                        trp_timeouts_frame_due(timeouts, limits));
     return trp_timeouts_earlier(beat, end);
 }
 

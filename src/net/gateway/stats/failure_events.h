@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Single failures as events: a client's handshake, an attempt to connect. (The monitor tells of crowds.) Each kind has
- * its own bound, so that a flood of one does not hide the others. Thread rule: the dispatcher that has them. */
+/* Single failures as events: a client's handshake, an attempt to connect. (The monitor tells of many at once.) Each
+ * kind has its own bound, so that a flood of one does not hide the others. Thread rule: the dispatcher that has
+ * them. */
 
 #ifndef TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H
 #define TROUPE_GATEWAY_STATS_FAILURE_EVENTS_H

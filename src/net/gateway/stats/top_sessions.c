@@ -22,12 +22,12 @@
 #include "net/gateway/sockaddr.h"
 
 /* The rows are a heap: the least busy is the first, and the next to make room. */
-typedef struct top_sessions_census {
+typedef struct top_sessions_gather {
     trp_scatter_gather_t base;
     char source[TROUPE_CLIENT_ADDRESS_SIZE]; /* "": all. */
-    trp_top_sessions_t roll;
+    trp_top_sessions_t top;
     size_t len_max;
-} top_sessions_census_t;
+} top_sessions_gather_t;
 
 static uint64_t row_frames(const trp_top_sessions_row_t *row)
 {
@@ -85,19 +85,19 @@ static void row_write(const trp_gateway_session_t *session, trp_top_sessions_row
 
 static void top_sessions_add(trp_gateway_session_t *session, void *context)
 {
-    top_sessions_census_t *census = context;
-    trp_top_sessions_t *roll = &census->roll;
-    if (census->source[0] != '\0' && strcmp(census->source, session->source->address) != 0) {
+    top_sessions_gather_t *gather = context;
+    trp_top_sessions_t *top = &gather->top;
+    if (gather->source[0] != '\0' && strcmp(gather->source, session->source->address) != 0) {
         return;
     }
-    roll->total++;
-    if (roll->len < census->len_max) {
-        row_write(session, &roll->rows[roll->len]);
-        heap_rise(roll->rows, roll->len);
-        roll->len++;
-    } else if (session->frames_in + session->frames_out > row_frames(&roll->rows[0])) {
-        row_write(session, &roll->rows[0]);
-        heap_sink(roll->rows, roll->len);
+    top->total++;
+    if (top->len < gather->len_max) {
+        row_write(session, &top->rows[top->len]);
+        heap_rise(top->rows, top->len);
+        top->len++;
+    } else if (session->frames_in + session->frames_out > row_frames(&top->rows[0])) {
+        row_write(session, &top->rows[0]);
+        heap_sink(top->rows, top->len);
     }
 }
 
@@ -108,7 +108,7 @@ static void top_sessions_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 
 static void top_sessions_free(trp_scatter_gather_t *base)
 {
-    trp_top_sessions_fini(&((top_sessions_census_t *)base)->roll);
+    trp_top_sessions_fini(&((top_sessions_gather_t *)base)->top);
 }
 
 /* ---- who asks -------------------------------------------------------------------------------- */
@@ -121,34 +121,33 @@ static int top_sessions_compare(const void *a, const void *b)
 }
 
 troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max,
-                                   uint64_t deadline_ns, trp_top_sessions_t *ret_roll)
+                                   uint64_t deadline_ns, trp_top_sessions_t *ret_top)
 {
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TOP_SESSIONS_LEN_MAX);
-    top_sessions_census_t *census =
-        trp_scatter_gather_new(sizeof(*census), top_sessions_visit, top_sessions_free);
-    if (census == NULL) {
+    top_sessions_gather_t *gather =
+        trp_scatter_gather_new(sizeof(*gather), top_sessions_visit, top_sessions_free);
+    if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
-    (void)trp_text_copy(census->source, sizeof(census->source), source != NULL ? source : "");
-    census->len_max = len_max;
-    census->roll.rows = trp_calloc(len_max, sizeof(*census->roll.rows));
-    troupe_err_t err = census->roll.rows != NULL
-                           ? trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns)
+    (void)trp_text_copy(gather->source, sizeof(gather->source), source != NULL ? source : "");
+    gather->len_max = len_max;
+    gather->top.rows = trp_calloc(len_max, sizeof(*gather->top.rows));
+    troupe_err_t err = gather->top.rows != NULL
+                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
                            : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
-        qsort(census->roll.rows, census->roll.len, sizeof(*census->roll.rows),
-              top_sessions_compare);
-        *ret_roll = census->roll;
-        census->roll = (trp_top_sessions_t){.rows = NULL};
+        qsort(gather->top.rows, gather->top.len, sizeof(*gather->top.rows), top_sessions_compare);
+        *ret_top = gather->top;
+        gather->top = (trp_top_sessions_t){.rows = NULL};
     }
-    trp_scatter_gather_unref(&census->base);
+    trp_scatter_gather_unref(&gather->base);
     return err;
 }
 
-void trp_top_sessions_fini(trp_top_sessions_t *roll)
+void trp_top_sessions_fini(trp_top_sessions_t *top)
 {
-    trp_free(roll->rows);
-    *roll = (trp_top_sessions_t){.rows = NULL};
+    trp_free(top->rows);
+    *top = (trp_top_sessions_t){.rows = NULL};
 }
 
 /* ---- two looks --------------------------------------------------------------------------------- */
@@ -160,9 +159,9 @@ static int top_sessions_compare_ids(const void *a, const void *b)
     return first->id > second->id ? 1 : first->id < second->id ? -1 : 0;
 }
 
-void trp_top_sessions_index(trp_top_sessions_t *roll)
+void trp_top_sessions_index(trp_top_sessions_t *top)
 {
-    qsort(roll->rows, roll->len, sizeof(*roll->rows), top_sessions_compare_ids);
+    qsort(top->rows, top->len, sizeof(*top->rows), top_sessions_compare_ids);
 }
 
 const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *earlier,
@@ -187,28 +186,28 @@ typedef struct sessions_row {
     troupe_session_info_t info;
 } sessions_row_t;
 
-typedef struct sessions_census {
+typedef struct sessions_gather {
     trp_scatter_gather_t base;
     const trp_session_origin_t *source; /* Only compared: the asker may have given it up. */
     sessions_row_t *rows;
     size_t len;
     size_t capacity;
     bool is_full; /* There were more. */
-} sessions_census_t;
+} sessions_gather_t;
 
-/* ---- on the dispatchers ---------------------------------------------------------------------- */
+/* ---- a visit: on the dispatchers ------------------------------------------------------------- */
 
 static void sessions_add(trp_gateway_session_t *session, void *context)
 {
-    sessions_census_t *census = context;
-    if (session->source != census->source || session->cell == NULL) {
+    sessions_gather_t *gather = context;
+    if (session->source != gather->source || session->cell == NULL) {
         return;
     }
-    if (census->len == census->capacity) {
-        census->is_full = true;
+    if (gather->len == gather->capacity) {
+        gather->is_full = true;
         return;
     }
-    sessions_row_t *row = &census->rows[census->len++];
+    sessions_row_t *row = &gather->rows[gather->len++];
     row->who = trp_dispatcher_ref(session->shard->d, session->cell->id);
     row->client = session->client;
     row->client_size = session->client_size;
@@ -222,54 +221,54 @@ static void sessions_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 
 static void sessions_free(trp_scatter_gather_t *base)
 {
-    trp_free(((sessions_census_t *)base)->rows);
+    trp_free(((sessions_gather_t *)base)->rows);
 }
 
-/* ---- who asks -------------------------------------------------------------------------------- */
+/* ---- a visit: who asks ----------------------------------------------------------------------- */
 
 static troupe_err_t sessions_take(trp_gateway_t *gateway, const trp_session_origin_t *source,
-                                  uint64_t deadline_ns, sessions_census_t **ret_census)
+                                  uint64_t deadline_ns, sessions_gather_t **ret_gather)
 {
-    sessions_census_t *census =
-        trp_scatter_gather_new(sizeof(*census), sessions_visit, sessions_free);
-    if (census == NULL) {
+    sessions_gather_t *gather =
+        trp_scatter_gather_new(sizeof(*gather), sessions_visit, sessions_free);
+    if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
     const uint64_t now = atomic_load_explicit(&source->connections, memory_order_relaxed);
-    census->source = source;
-    census->capacity = now + now / 8 + SESSIONS_MORE;
-    census->rows = trp_calloc(census->capacity, sizeof(*census->rows));
-    troupe_err_t err = census->rows != NULL
-                           ? trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns)
+    gather->source = source;
+    gather->capacity = now + now / 8 + SESSIONS_MORE;
+    gather->rows = trp_calloc(gather->capacity, sizeof(*gather->rows));
+    troupe_err_t err = gather->rows != NULL
+                           ? trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns)
                            : TROUPE_ENOMEM;
     if (err != TROUPE_OK) {
-        trp_scatter_gather_unref(&census->base);
+        trp_scatter_gather_unref(&gather->base);
         return err;
     }
-    *ret_census = census;
+    *ret_gather = gather;
     return TROUPE_OK;
 }
 
 /* Again, if more have come than there was room for. */
 static troupe_err_t sessions_take_all(trp_gateway_t *gateway, const trp_session_origin_t *source,
-                                      uint64_t deadline_ns, sessions_census_t **ret_census)
+                                      uint64_t deadline_ns, sessions_gather_t **ret_gather)
 {
     for (;;) {
-        troupe_err_t err = sessions_take(gateway, source, deadline_ns, ret_census);
-        if (err != TROUPE_OK || !(*ret_census)->is_full) {
+        troupe_err_t err = sessions_take(gateway, source, deadline_ns, ret_gather);
+        if (err != TROUPE_OK || !(*ret_gather)->is_full) {
             return err;
         }
-        trp_scatter_gather_unref(&(*ret_census)->base);
+        trp_scatter_gather_unref(&(*ret_gather)->base);
         if (trp_clock_now() >= deadline_ns) {
             return TROUPE_ETIMEOUT;
         }
     }
 }
 
-static void sessions_show(sessions_census_t *census, troupe_session_visit_fn visit, void *context)
+static void sessions_show(sessions_gather_t *gather, troupe_session_visit_fn visit, void *context)
 {
-    for (size_t i = 0; i < census->len; i++) {
-        sessions_row_t *row = &census->rows[i];
+    for (size_t i = 0; i < gather->len; i++) {
+        sessions_row_t *row = &gather->rows[i];
         trp_sockaddr_format(&row->client.any, row->client_size, row->info.client,
                             sizeof(row->info.client));
         if (!visit(row->who, &row->info, context)) {
@@ -281,7 +280,7 @@ static void sessions_show(sessions_census_t *census, troupe_session_visit_fn vis
 troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32_t timeout_ms,
                                    troupe_session_visit_fn visit, void *context)
 {
-    sessions_census_t *census = NULL;
+    sessions_gather_t *gather = NULL;
     if (node == NULL || visit == NULL) {
         return TROUPE_EINVAL;
     }
@@ -294,11 +293,11 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
         return TROUPE_ENOENT;
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
-    troupe_err_t err = sessions_take_all(gateway, &listener->source, deadline, &census);
+    troupe_err_t err = sessions_take_all(gateway, &listener->source, deadline, &gather);
     trp_gateway_listener_unref(&listener);
     if (err == TROUPE_OK) {
-        sessions_show(census, visit, context);
-        trp_scatter_gather_unref(&census->base);
+        sessions_show(gather, visit, context);
+        trp_scatter_gather_unref(&gather->base);
     }
     return err;
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The roll: a node's sessions, the busiest first, for the tools. Each dispatcher looks through its own.
+/* Top sessions: a node's sessions, the busiest first, for the tools. Each dispatcher looks through its own.
  * Thread rule: any thread but a dispatcher's. */
 
 #ifndef TROUPE_GATEWAY_STATS_TOP_SESSIONS_H
@@ -36,12 +36,12 @@ typedef struct trp_top_sessions {
 /* At most `len_max` of those whose source has that address; NULL: of all. ETIMEOUT: a dispatcher does not
  * answer; ENOMEM; ESTOPPED. */
 troupe_err_t trp_top_sessions_take(trp_gateway_t *gateway, const char *source, size_t len_max,
-                                   uint64_t deadline_ns, trp_top_sessions_t *ret_roll);
-void trp_top_sessions_fini(trp_top_sessions_t *roll);
+                                   uint64_t deadline_ns, trp_top_sessions_t *ret_top);
+void trp_top_sessions_fini(trp_top_sessions_t *top);
 
 /* Puts the rows into the order in which trp_top_sessions_find looks for them. */
-void trp_top_sessions_index(trp_top_sessions_t *roll);
-/* The row of the same session in an earlier roll, which has its index; NULL: it is not there. */
+void trp_top_sessions_index(trp_top_sessions_t *top);
+/* The row of the same session in an earlier list, which has its index; NULL: it is not there. */
 const trp_top_sessions_row_t *trp_top_sessions_find(const trp_top_sessions_t *earlier,
                                                     const trp_top_sessions_row_t *row);
 

@@ -13,28 +13,28 @@
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/shard.h"
 
-typedef struct traffic_census {
+typedef struct traffic_gather {
     trp_scatter_gather_t base;
     trp_traffic_table_t table;
     size_t last; /* Row of the last session: the next one's is mostly the same. */
-} traffic_census_t;
+} traffic_gather_t;
 
 /* ---- on the dispatchers ---------------------------------------------------------------------- */
 
-static trp_traffic_row_t *census_find(traffic_census_t *census, const trp_session_origin_t *source)
+static trp_traffic_row_t *gather_find(traffic_gather_t *gather, const trp_session_origin_t *source)
 {
-    const trp_traffic_table_t *table = &census->table;
+    const trp_traffic_table_t *table = &gather->table;
     for (size_t i = 0; i < table->len; i++) {
-        size_t at = (census->last + i) % table->len;
+        size_t at = (gather->last + i) % table->len;
         if (table->rows[at].source == source) {
-            census->last = at;
+            gather->last = at;
             return &table->rows[at];
         }
     }
     return NULL; /* It began after the question. */
 }
 
-static void census_add_sent(troupe_frames_sent_t *all, const troupe_frames_sent_t *own)
+static void gather_add_sent(troupe_frames_sent_t *all, const troupe_frames_sent_t *own)
 {
     all->written += own->written;
     all->waiting += own->waiting;
@@ -43,9 +43,9 @@ static void census_add_sent(troupe_frames_sent_t *all, const troupe_frames_sent_
     }
 }
 
-static void census_add(trp_gateway_session_t *session, void *context)
+static void gather_add(trp_gateway_session_t *session, void *context)
 {
-    trp_traffic_row_t *row = census_find(context, session->source);
+    trp_traffic_row_t *row = gather_find(context, session->source);
     if (row == NULL) {
         return;
     }
@@ -57,17 +57,17 @@ static void census_add(trp_gateway_session_t *session, void *context)
     row->traffic.bytes_in += own.bytes_in;
     row->traffic.bytes_out += own.bytes_out;
     row->traffic.waiting_size += own.waiting_size;
-    census_add_sent(&row->traffic.sent, &own.sent);
+    gather_add_sent(&row->traffic.sent, &own.sent);
 }
 
 static void traffic_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
-    trp_gateway_shard_visit(trp_gateway_shard_of(d), census_add, base);
+    trp_gateway_shard_visit(trp_gateway_shard_of(d), gather_add, base);
 }
 
 static void traffic_free(trp_scatter_gather_t *base)
 {
-    trp_traffic_fini(&((traffic_census_t *)base)->table);
+    trp_traffic_fini(&((traffic_gather_t *)base)->table);
 }
 
 /* ---- who asks -------------------------------------------------------------------------------- */
@@ -113,11 +113,11 @@ static void table_add_all(trp_traffic_table_t *table, trp_gateway_t *gateway)
 troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_session_origin_t *only,
                               uint64_t deadline_ns, trp_traffic_table_t *ret_table)
 {
-    traffic_census_t *census = trp_scatter_gather_new(sizeof(*census), traffic_visit, traffic_free);
-    if (census == NULL) {
+    traffic_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), traffic_visit, traffic_free);
+    if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_traffic_table_t *table = &census->table;
+    trp_traffic_table_t *table = &gather->table;
     table->rows = trp_calloc(only != NULL ? 1 : TRP_TRAFFIC_LEN_MAX, sizeof(*table->rows));
     troupe_err_t err = table->rows != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     if (err == TROUPE_OK && only != NULL) {
@@ -126,13 +126,13 @@ troupe_err_t trp_traffic_take(trp_gateway_t *gateway, trp_session_origin_t *only
         table_add_all(table, gateway);
     }
     if (err == TROUPE_OK && table->len > 0) {
-        err = trp_scatter_gather_take(&census->base, gateway->runtime, deadline_ns);
+        err = trp_scatter_gather_take(&gather->base, gateway->runtime, deadline_ns);
     }
     if (err == TROUPE_OK) {
         *ret_table = *table;
         *table = (trp_traffic_table_t){.rows = NULL};
     }
-    trp_scatter_gather_unref(&census->base);
+    trp_scatter_gather_unref(&gather->base);
     return err;
 }
 

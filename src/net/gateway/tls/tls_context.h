@@ -31,7 +31,7 @@ typedef struct trp_tls_context {
 
 /* Reads the files. ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong), ENOMEM;
  * `ret_text` says what and where. `before`, or NULL, is the one whose place it takes: clients' tickets
- * stay good if they may. Without one, a list of revoked certificates that has expired is no error: an acceptor that
+ * stay good if they may. Without one, a list of revoked certificates that has expired is no error: a listener that
  * lets nobody in can be given a new list, and one that isn't there can't. */
 troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tls_context_t *before,
                                     char ret_text[TRP_TLS_TEXT_SIZE],

@@ -2,8 +2,8 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What may be sent to an address before it is known that the client is there (RFC 9000, 8.1). Whoever forges addresses
- * would have a socket send more to its victim than it sends itself. So what comes from an address earns credit, and what
- * is sent there takes of it; a peer that was confirmed has any amount.
+ * would have a socket send more to its victim than it sends itself. So what comes from an address earns credit, and
+ * what is sent there takes of it; a peer that was confirmed has any amount.
  *
  * Headers count, since small datagrams are mostly headers: so each that comes may have three answers of its size.
  *

@@ -60,7 +60,7 @@ static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *a
         .drops = &connector->drops,
         .refused = client_on_refused};
     if (plan.fd < 0) {
-        connector->line_error = errno;
+        connector->udp_error = errno;
         return TROUPE_ESYSTEM;
     }
     troupe_err_t err = trp_datagram_socket_create(udp_socket, self, &plan);
@@ -109,16 +109,16 @@ static const troupe_behavior_t client_behavior = {
     .stop = client_stop,
 };
 
-troupe_err_t trp_datagram_line_begin(trp_connector_t *connector, troupe_actor_t *parent,
-                                     const trp_sockaddr_t *place)
+troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *parent,
+                                  const trp_sockaddr_t *place)
 {
     const client_args_t args = {connector, *place};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
-    troupe_ref_t line;
+    troupe_ref_t client;
     options.place = TROUPE_PLACE_SAME;
     options.args = &args;
     options.args_size = sizeof(args);
     options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
-    connector->line_error = 0;
-    return trp_spawn(parent, &client_behavior, &options, NULL, &line);
+    connector->udp_error = 0;
+    return trp_spawn(parent, &client_behavior, &options, NULL, &client);
 }

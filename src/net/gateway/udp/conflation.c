@@ -11,14 +11,14 @@
 /* Bytes that wait aside for the peer. */
 static size_t aside_size(const trp_datagram_peer_t *peer)
 {
-    return peer->session.latest != NULL ? peer->session.latest->size : 0;
+    return peer->session.conflation != NULL ? peer->session.conflation->size : 0;
 }
 
 /* Something has gone; the peer had `before` bytes aside. */
 static void aside_shrink(trp_datagram_peer_t *peer, size_t before)
 {
     peer->udp_socket->aside_size -= before - aside_size(peer);
-    if (peer->session.latest == NULL && trp_list_is_linked(&peer->session.peer.aside_link)) {
+    if (peer->session.conflation == NULL && trp_list_is_linked(&peer->session.peer.aside_link)) {
         trp_list_remove(&peer->session.peer.aside_link);
     }
 }
@@ -30,16 +30,16 @@ troupe_err_t trp_datagram_join(trp_datagram_peer_t *peer, size_t size)
     trp_gateway_session_t *session = &peer->session;
     const size_t before = aside_size(peer);
     troupe_err_t err = TROUPE_OK;
-    if (session->latest == NULL) { /* The socket may have gone. */
+    if (session->conflation == NULL) { /* The socket may have gone. */
         return TROUPE_OK;
     }
-    while (session->latest != NULL && before - aside_size(peer) < size) {
-        const trp_piece_t *next = session->latest->first;
+    while (session->conflation != NULL && before - aside_size(peer) < size) {
+        const trp_piece_t *next = session->conflation->first;
         if (!trp_datagram_run_share(peer, next->body, next->bytes, next->end, 1)) {
             err = TROUPE_EOVERLOAD;
             break;
         }
-        trp_output_release(&session->shard->memory, trp_conflation_take(&session->latest));
+        trp_output_release(&session->shard->memory, trp_conflation_take(&session->conflation));
     }
     aside_shrink(peer, before);
     return err;
@@ -68,7 +68,7 @@ void trp_datagram_forget(trp_datagram_peer_t *peer)
 {
     trp_gateway_session_t *session = &peer->session;
     const size_t before = aside_size(peer);
-    uint64_t frames = trp_conflation_clear(&session->latest, &session->shard->memory);
+    uint64_t frames = trp_conflation_clear(&session->conflation, &session->shard->memory);
     if (frames > 0) {
         session->frames_discarded += frames;
         session->discarded_for = TROUPE_UNSENT_LOST;
@@ -86,7 +86,8 @@ void trp_datagram_thin_aside(trp_datagram_socket_t *udp_socket, size_t size)
         trp_datagram_peer_t *peer =
             TRP_CONTAINER_OF(link, trp_datagram_peer_t, session.peer.aside_link);
         const size_t before = aside_size(peer);
-        trp_output_release(&udp_socket->shard->memory, trp_conflation_take(&peer->session.latest));
+        trp_output_release(&udp_socket->shard->memory,
+                           trp_conflation_take(&peer->session.conflation));
         peer->session.frames_overtaken++;
         aside_shrink(peer, before);
     }
@@ -115,7 +116,7 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
     trp_gateway_session_t *session = &peer->session;
     trp_gateway_shard_t *shard = session->shard;
     size_t size = parts->head.size + parts->body.size + parts->tail.size;
-    size_t before = trp_conflation_size(session->latest, key);
+    size_t before = trp_conflation_size(session->conflation, key);
     TRP_ASSERT(size > 0);
     if (size > TRP_DATAGRAM_SIZE_MAX) {
         return TROUPE_ETOOBIG;
@@ -131,9 +132,9 @@ troupe_err_t trp_datagram_put_aside(trp_datagram_peer_t *peer, uint64_t key,
     if (err != TROUPE_OK) {
         return err;
     }
-    before = trp_conflation_size(session->latest, key); /* It may have joined the queue. */
+    before = trp_conflation_size(session->conflation, key); /* It may have joined the queue. */
     const size_t waiting = aside_size(peer);
-    err = trp_conflation_put(&session->latest, &shard->memory, &shard->d->random, key, parts);
+    err = trp_conflation_put(&session->conflation, &shard->memory, &shard->d->random, key, parts);
     peer->udp_socket->aside_size += aside_size(peer) - waiting; /* Wraps to the right sum. */
     if (err == TROUPE_OK && !trp_list_is_linked(&session->peer.aside_link)) {
         trp_list_push_back(&peer->udp_socket->aside, &session->peer.aside_link);

@@ -8,7 +8,7 @@
 #include "net/gateway/udp/udp.h"
 
 /* The actor's state. */
-typedef struct reception {
+typedef struct udp_listener {
     trp_datagram_socket_t udp_socket;
     uint32_t unconfirmed_max; /* The socket's part; 0: no bound. */
 } udp_listener_t;
@@ -21,9 +21,9 @@ static trp_gateway_listener_t *listener_of(const trp_datagram_socket_t *udp_sock
 /* ---- who comes in ---------------------------------------------------------------------------- */
 
 /* Its part of what all sockets together may have, one at least; 0: there is no bound. */
-static uint32_t udp_socket_share(uint32_t max, uint32_t doors)
+static uint32_t udp_socket_share(uint32_t max, uint32_t sockets_len)
 {
-    return max == 0 || doors == 0 ? max : max / doors > 0 ? max / doors : 1;
+    return max == 0 || sockets_len == 0 ? max : max / sockets_len > 0 ? max / sockets_len : 1;
 }
 
 static void peer_replace(trp_datagram_peer_t *peer)
@@ -76,7 +76,7 @@ static bool udp_socket_has_token(trp_datagram_socket_t *udp_socket)
 
 static void udp_socket_dismiss(trp_datagram_socket_t *udp_socket, const struct sockaddr *address)
 {
-    trp_address_limit_leave(&listener_of(udp_socket)->crowd, address);
+    trp_address_limit_leave(&listener_of(udp_socket)->address_limit, address);
 }
 
 static bool udp_socket_admits(trp_datagram_socket_t *udp_socket, const struct sockaddr *address,
@@ -89,7 +89,7 @@ static bool udp_socket_admits(trp_datagram_socket_t *udp_socket, const struct so
          config->usher(address, size, config->usher_context) == TROUPE_PLACE_NOWHERE)) {
         return false;
     }
-    if (!trp_address_limit_enter(&listener->crowd, address)) {
+    if (!trp_address_limit_enter(&listener->address_limit, address)) {
         udp_socket->tally.refused_address++;
         return false;
     }

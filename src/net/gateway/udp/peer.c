@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Peers: from their first datagram to their last. */
+/* Peers: from their first datagram to their last, and their heartbeats. */
 
 #include <string.h>
 
@@ -20,6 +20,8 @@ typedef struct peer_key {
     const trp_gateway_address_t *address;
     socklen_t size;
 } peer_key_t;
+
+static void peer_heartbeat(trp_datagram_peer_t *peer);
 
 /* ---- finding --------------------------------------------------------------------------------- */
 
@@ -97,7 +99,7 @@ static void peer_enter(trp_datagram_socket_t *udp_socket, trp_datagram_peer_t *p
     trp_list_remove(&peer->session.link);
     trp_list_push_back(&udp_socket->open, &peer->session.link);
     trp_datagram_socket_arm(udp_socket);
-    trp_datagram_peer_beat(peer);
+    peer_heartbeat(peer);
     atomic_fetch_add_explicit(udp_socket->plan.accepted, 1, memory_order_relaxed);
 }
 
@@ -253,7 +255,7 @@ const trp_transport_t trp_transport_datagram = {
 
 static uint64_t heartbeat_step(const trp_datagram_peer_t *peer)
 {
-    return peer->session.source->rules.patience.beat_ns / 2 + 1;
+    return peer->session.source->rules.timeouts.beat_ns / 2 + 1;
 }
 
 /* All that came from it, whatever became of it; wraps. */
@@ -265,7 +267,7 @@ static uint32_t peer_heard(const trp_datagram_peer_t *peer)
 
 static bool peer_has_gone(const trp_datagram_peer_t *peer, uint64_t now)
 {
-    const trp_timeouts_limits_t *limits = &peer->session.source->rules.patience;
+    const trp_timeouts_limits_t *limits = &peer->session.source->rules.timeouts;
     uint64_t asked = peer->session.peer.asked_ns;
     return asked != 0 && trp_clock_add(asked, limits->answer_ns) <= now;
 }
@@ -299,10 +301,11 @@ static void heartbeat_on_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_alarm_set(d, alarm, d->now + heartbeat_step(peer));
 }
 
-void trp_datagram_peer_beat(trp_datagram_peer_t *peer)
+/* Its heartbeat begins, if it has one, and ends when it is closed. (peer.c) */
+static void peer_heartbeat(trp_datagram_peer_t *peer)
 {
     trp_dispatcher_t *d = peer->session.shard->d;
-    if (peer->session.source->rules.patience.beat_ns == TRP_CLOCK_NEVER) {
+    if (peer->session.source->rules.timeouts.beat_ns == TRP_CLOCK_NEVER) {
         return;
     }
     peer->was_asked = true; /* It has just begun. */

@@ -64,17 +64,11 @@ typedef struct trp_datagram_queue {
 
 /* ---- runs (write.c) -------------------------------------------------------------------- */
 
-/* A run of the peer at the end of the queue, with room for a datagram of that size behind what it has; in its
- * piece there is, too. NULL: no memory, or too much waits for all clients. */
-trp_datagram_run_t *trp_datagram_run_for(trp_datagram_peer_t *peer, size_t size);
 /* A run of `len` datagrams of `cut` bytes each that lie at `data` in the body. False: as above. */
 bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const uint8_t *data,
                             size_t cut, uint32_t len);
 
 /* The queue's first `len` datagrams of its first run have left, or are lost. The peer may be gone then. */
 void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool is_sent);
-/* Drops the oldest datagram that waits for the peer, which may be gone then if its actor is: newer ones take its
- * room. */
-void trp_datagram_overtake(trp_datagram_peer_t *peer);
 
 #endif

@@ -19,7 +19,7 @@ typedef struct trp_peer_facts {
     trp_node_link_t unconfirmed_link;       /* Of its socket, until it is confirmed. */
     struct trp_datagram_run *run_first;     /* What it sends: see queue.h. */
     struct trp_datagram_run *run_last;
-    trp_node_link_t aside_link; /* Something waits in `latest`. */
+    trp_node_link_t aside_link; /* Something waits in `conflation`. */
     uint32_t heard;             /* These are of peer.c: what had come and gone at the last look. */
     uint32_t said;
     uint64_t asked_ns; /* When it was asked first whether it is still there; 0: it has answered. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The sockets of datagram sockets. Thread rule: any. */
+/* Opens and configures UDP sockets. Thread rule: any. */
 
 #ifndef TROUPE_GATEWAY_UDP_SOCKET_OPEN_H
 #define TROUPE_GATEWAY_UDP_SOCKET_OPEN_H

@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Datagrams: a socket with one UDP socket, and the peers whose addresses are its sessions.
+/* Datagrams: an actor with one UDP socket, and the peers whose addresses are its sessions.
  *
  *     socket -> buffer set (a batch) -> peers: address -> peer -> its actor
  *     socket <- runs: [peer a: 64 datagrams of 32 B] -> [peer b: 1] -> [peer a: 3] ...
  *
- * What sessions send waits in one queue of the socket, as the socket is one, too; a run becomes one entry
+ * What sessions send waits in one queue, as there is one socket; a run becomes one entry
  * of sendmmsg(2), cut by the kernel where it can. A peer is in the table while its session is open. It
  * stays until its actor has ended and its last run has left; its address may have a new session by then.
  *
@@ -151,8 +151,6 @@ void trp_datagram_peer_confirm(trp_datagram_peer_t *peer);
 void trp_datagram_peer_close(trp_datagram_peer_t *peer);
 /* Frees it unless its actor lives, or something of it is still to be sent. */
 void trp_datagram_peer_release(trp_datagram_peer_t *peer);
-/* Its heartbeat begins, if it has one, and ends when it is closed. (peer.c) */
-void trp_datagram_peer_beat(trp_datagram_peer_t *peer);
 /* The socket goes: open or not, it can send and receive no more. */
 void trp_datagram_peer_leave(trp_datagram_peer_t *peer);
 

@@ -221,7 +221,7 @@ static void udp_socket_prepare(trp_datagram_socket_t *udp_socket, troupe_actor_t
     udp_socket->outbox.send = trp_datagram_flush_late;
     udp_socket->rest.fn = udp_socket_on_rest;
     udp_socket->idle.fn = udp_socket_on_idle;
-    udp_socket->idle_ns = plan->source->rules.patience.idle_ns;
+    udp_socket->idle_ns = plan->source->rules.timeouts.idle_ns;
     udp_socket->slack_ns = plan->is_exact ? 0 : udp_socket->idle_ns / TRP_GATEWAY_IDLE_SLACK;
     trp_list_init(&udp_socket->open);
     trp_list_init(&udp_socket->leaving);

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What sessions send becomes datagrams in the queue of their socket. */
+/* What sessions send becomes runs of datagrams in the queue of their socket, which is flushed in batches. */
 
 #include "net/gateway/udp/write.h"
 
@@ -15,6 +15,9 @@
 #include "net/gateway/output/writer.h"
 #include "net/gateway/udp/amplification.h"
 #include "net/gateway/udp/udp.h"
+
+static void datagram_overtake(trp_datagram_peer_t *peer);
+static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size);
 
 /* ---- room ------------------------------------------------------------------------------------ */
 
@@ -32,7 +35,7 @@ TRP_NOINLINE troupe_err_t trp_datagram_make_room(trp_datagram_peer_t *peer, size
         return TROUPE_EFULL;
     }
     while (!peer_has_room(peer, size)) {
-        trp_datagram_overtake(peer);
+        datagram_overtake(peer);
     }
     return TROUPE_OK;
 }
@@ -50,7 +53,7 @@ bool trp_datagram_relieve(trp_datagram_socket_t *udp_socket)
 void trp_datagram_thin(trp_datagram_socket_t *udp_socket, size_t size)
 {
     while (trp_datagram_waiting(udp_socket) > size && udp_socket->queue.run_first != NULL) {
-        trp_datagram_overtake(udp_socket->queue.run_first->peer);
+        datagram_overtake(udp_socket->queue.run_first->peer);
     }
     trp_datagram_thin_aside(udp_socket, size);
     trp_datagram_lag(udp_socket);
@@ -88,7 +91,7 @@ static inline bool peer_append(trp_datagram_peer_t *peer, const trp_parts_t *par
 {
     trp_datagram_run_t *run = peer->udp_socket->queue.run_last;
     if (TRP_UNLIKELY(!run_takes(run, peer, size))) {
-        run = trp_datagram_run_for(peer, size);
+        run = datagram_run_for(peer, size);
     }
     if (TRP_UNLIKELY(run == NULL)) {
         return false;
@@ -170,7 +173,7 @@ static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session,
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
     troupe_err_t err = TROUPE_OK;
-    if (TRP_UNLIKELY(session->latest != NULL || session->company != NULL)) {
+    if (TRP_UNLIKELY(session->conflation != NULL || session->company != NULL)) {
         err = peer_settle(peer);
     }
     if (TRP_LIKELY(err == TROUPE_OK)) {
@@ -189,7 +192,7 @@ static TRP_NOINLINE troupe_err_t session_put_any(trp_gateway_session_t *session,
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
 {
     trp_datagram_peer_t *peer = trp_datagram_peer_of(session);
-    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || session->latest != NULL ||
+    if (TRP_UNLIKELY(body.size > TRP_COPY_SHORT_MAX || session->conflation != NULL ||
                      session->company != NULL || peer->udp_socket == NULL ||
                      !peer->udp_socket->is_reading)) {
         return session_put_any(session, body);
@@ -211,7 +214,7 @@ troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body)
 
 uint64_t trp_datagram_frames(const trp_gateway_session_t *session)
 {
-    uint64_t frames = trp_conflation_len(session->latest);
+    uint64_t frames = trp_conflation_len(session->conflation);
     for (const trp_datagram_run_t *run = session->peer.run_first; run != NULL;
          run = run->own_next) {
         frames += run->len;
@@ -356,7 +359,9 @@ static void run_end(trp_datagram_run_t *run)
 
 /* ---- adding ---------------------------------------------------------------------------------- */
 
-TRP_NOINLINE trp_datagram_run_t *trp_datagram_run_for(trp_datagram_peer_t *peer, size_t size)
+/* A run of the peer at the end of the queue, with room for a datagram of that size behind what it has; in its
+ * piece there is, too. NULL: no memory, or too much waits for all clients. */
+static TRP_NOINLINE trp_datagram_run_t *datagram_run_for(trp_datagram_peer_t *peer, size_t size)
 {
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
     trp_datagram_run_t *last = udp_socket->queue.run_last;
@@ -405,7 +410,7 @@ bool trp_datagram_run_share(trp_datagram_peer_t *peer, trp_body_t *body, const u
 
 /* ---- taking off ------------------------------------------------------------------------------ */
 
-/* Datagrams off its shard; returns their bytes. */
+/* Datagrams off its front; returns their bytes. */
 static uint32_t run_take(trp_datagram_run_t *run, uint32_t len)
 {
     TRP_ASSERT(len <= run->len);
@@ -436,7 +441,9 @@ void trp_datagram_consume(trp_datagram_socket_t *udp_socket, uint32_t len, bool 
     }
 }
 
-void trp_datagram_overtake(trp_datagram_peer_t *peer)
+/* Drops the oldest datagram that waits for the peer, which may be gone then if its actor is: newer ones take its
+ * room. */
+static void datagram_overtake(trp_datagram_peer_t *peer)
 {
     trp_datagram_run_t *run = peer->session.peer.run_first;
     (void)run_take(run, 1);

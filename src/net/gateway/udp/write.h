@@ -11,7 +11,7 @@
 
 #include "net/gateway/udp/udp.h"
 
-/* ---- a transport's (write.c, conflation.c, udp/broadcast.c) ---------------------- */
+/* ---- a transport's (write.c, conflation.c, broadcast.c) -------------------------------------- */
 
 troupe_err_t trp_datagram_put(trp_gateway_session_t *session, trp_view_t body);
 troupe_err_t trp_datagram_put_latest(trp_gateway_session_t *session, uint64_t key, trp_view_t body);
@@ -31,12 +31,12 @@ static inline troupe_err_t trp_datagram_check_room(trp_datagram_peer_t *peer, si
     return TRP_UNLIKELY(is_full) ? trp_datagram_make_room(peer, size) : TROUPE_OK;
 }
 
-/* Bytes that wait for the socket's socket. */
+/* Bytes that wait for the socket. */
 static inline size_t trp_datagram_waiting(const trp_datagram_socket_t *udp_socket)
 {
     return udp_socket->queue.size + udp_socket->aside_size;
 }
-/* Puts the socket among the slow clients while its socket is full, by what waits, or takes it out. */
+/* Puts the socket among the slow clients while it is full, by what waits, or takes it out. */
 void trp_datagram_lag(trp_datagram_socket_t *udp_socket);
 /* Before something is refused, as there was no memory for it: if too much waits for all clients the kernel gets what
  * it takes, and somebody pays. False: that is not the reason. */

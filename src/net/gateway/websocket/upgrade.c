@@ -145,13 +145,14 @@ static void server_respond(trp_gateway_session_t *session, uint32_t status,
     upgrade_end(session, TRP_WS_REFUSED);
 }
 
-void trp_upgrade_refuse(trp_gateway_session_t *session, uint32_t status, const char *text)
+static void upgrade_refuse(trp_gateway_session_t *session, uint32_t status, const char *text)
 {
     const troupe_http_file_t body = {NULL, "text/plain", text, strlen(text)};
     server_respond(session, status, &body);
 }
 
-troupe_err_t trp_upgrade_accept(trp_gateway_session_t *session)
+/* The answer of a guard that accepts; it leaves with the next flush. EOVERLOAD. */
+static troupe_err_t upgrade_accept(trp_gateway_session_t *session)
 {
     const trp_websocket_t *ws = trp_websocket_of(session);
     char head[TRP_WS_ANSWER_SIZE];
@@ -166,7 +167,7 @@ troupe_err_t trp_upgrade_accept(trp_gateway_session_t *session)
 static trp_upgrade_step_t server_refuse(trp_gateway_session_t *session, uint32_t status,
                                         const char *text)
 {
-    trp_upgrade_refuse(session, status, text);
+    upgrade_refuse(session, status, text);
     return failure(text);
 }
 
@@ -206,7 +207,7 @@ static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
     ws->terms = verdict.terms;
     if (verdict.route->is_guarded) {
         guard_begin(session);
-    } else if (trp_upgrade_accept(session) != TROUPE_OK) {
+    } else if (upgrade_accept(session) != TROUPE_OK) {
         return failure("there is no memory");
     }
     return (trp_upgrade_step_t){.result = TRP_UPGRADE_DONE, .behavior = verdict.route->behavior};
@@ -352,7 +353,7 @@ troupe_err_t troupe_websocket_accept(troupe_actor_t *self)
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_writer_leave(session, trp_upgrade_accept(session));
+    err = trp_writer_leave(session, upgrade_accept(session));
     if (trp_websocket_of(session)->is_behind) {
         trp_gateway_shard_resume_soon(session);
     }
@@ -364,7 +365,7 @@ troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t status)
     trp_gateway_session_t *session = NULL;
     troupe_err_t err = status >= 400 && status <= 599 ? guard_find(self, &session) : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
-        trp_upgrade_refuse(session, status, "");
+        upgrade_refuse(session, status, "");
         troupe_stop(self);
     }
     return err;

@@ -28,8 +28,4 @@ troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session);
 
 trp_upgrade_step_t trp_upgrade_run(trp_gateway_session_t *session);
 
-/* The answers of a guard; they leave with the next flush. EOVERLOAD. */
-troupe_err_t trp_upgrade_accept(trp_gateway_session_t *session);
-void trp_upgrade_refuse(trp_gateway_session_t *session, uint32_t status, const char *text);
-
 #endif

@@ -15,6 +15,8 @@
 /* A read, and the beginning of a control frame before it. */
 #define RAW_SIZE (TRP_GATEWAY_READ_SIZE + TRP_WS_CONTROL_SIZE_MAX)
 
+static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body);
+
 static trp_pool_t *pool_of(const trp_gateway_session_t *session)
 {
     return &session->shard->d->channel_set.pool;
@@ -141,7 +143,7 @@ static troupe_err_t ws_take(trp_gateway_session_t *session, const trp_ws_message
         ws_on_close(session, message->body);
         return TROUPE_EEND;
     case TRP_WS_PING:
-        trp_ws_pong(session, message->body);
+        ws_pong(session, message->body);
         return TROUPE_OK;
     case TRP_WS_PONG:
         return TROUPE_OK; /* That something has come is all that a heartbeat asks. */
@@ -374,7 +376,7 @@ static size_t control_write(trp_gateway_session_t *session, trp_ws_opcode_t opco
     return (size_t)(trp_output_copy(out + parts.head.size, parts.body) - out);
 }
 
-TRP_NOINLINE void trp_ws_pong(trp_gateway_session_t *session, trp_view_t body)
+static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body)
 {
     uint8_t frame[TRP_WS_CONTROL_SIZE_MAX];
     const size_t size = control_write(session, TRP_WS_PONG, body, frame);

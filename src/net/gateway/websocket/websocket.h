@@ -5,7 +5,7 @@
  *
  *     socket -> [TLS] -> frames -> websocket.c -> [size, kind][message]... -> session/reader.c
  *
- * The reader gets whole messages behind a plain head, which it can cut, put back and frame rate limiter as any
+ * The reader gets whole messages behind a plain head, which it can cut, put back and rate-limit as any
  * others: masks, fragments, control frames and compression end here. What is sent is wrapped before
  * it enters the output, and passes unchanged.
  *
@@ -95,8 +95,6 @@ troupe_err_t trp_ws_send_views(trp_gateway_session_t *session, trp_ws_opcode_t o
 /* As trp_ws_wrap, of what is known to be good, and without a mask. */
 void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, uint8_t *head,
                   trp_parts_t *parts);
-
-void trp_ws_pong(trp_gateway_session_t *session, trp_view_t body);
 
 /* Says what the close frame will be, unless that was said before. It leaves behind all else. */
 void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);

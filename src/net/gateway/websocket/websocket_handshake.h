@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* What the two sides say to each other before the first frame (RFC 6455, 4), and what they agree
- * on. Options are complete: websocket_handshake.h.
+ * on. Options have their defaults in place.
  *
  * Thread rule: pure. */
 
