@@ -242,7 +242,8 @@ static troupe_log_level_t act_note_level(trp_cluster_note_t note)
     return TROUPE_LOG_WARN;
 }
 
-void trp_driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
+/* Writes a note of the core into the log. */
+static void driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
 {
     TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, act_note_level(output->note), "cluster.note",
             "note=%s member=%s uid=%016llx count=%llu", trp_note_name(output->note),
@@ -282,7 +283,7 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
         act_stop_self(cluster, d, output);
         break;
     case TRP_OUTPUT_NOTE:
-        trp_driver_log_note(cluster, output);
+        driver_log_note(cluster, output);
         break;
     case TRP_OUTPUT_LOST:
         TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_ERROR, "cluster.events_lost",

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The driver: life and inputs. What is done with outputs is in driver_act.c, questions are answered in
- * driver_api.c. */
+/* The driver: life cycle, inputs and queries. What is done with outputs is in driver_act.c. */
 
 #include <string.h>
 
@@ -15,9 +14,13 @@
 
 #define DRIVER_PEERS_MARGIN 16u /* Peers that may come between counting and copying. */
 
+static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d);
+
 /* ---- inputs ----------------------------------------------------------------------------------- */
 
-trp_cluster_core_t *trp_driver_enter(trp_cluster_t *cluster)
+/* Takes the core, and its mutex, for one input or question; NULL when there is none (any more): then the
+ * mutex isn't held. Any thread. */
+static trp_cluster_core_t *driver_enter(trp_cluster_t *cluster)
 {
     pthread_mutex_lock(&cluster->mutex);
     if (cluster->core != NULL && !cluster->is_stopped) {
@@ -27,7 +30,7 @@ trp_cluster_core_t *trp_driver_enter(trp_cluster_t *cluster)
     return NULL;
 }
 
-void trp_driver_leave(trp_cluster_t *cluster)
+static void driver_leave(trp_cluster_t *cluster)
 {
     pthread_mutex_unlock(&cluster->mutex);
 }
@@ -35,22 +38,22 @@ void trp_driver_leave(trp_cluster_t *cluster)
 static void driver_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_cluster_t *cluster = TRP_CONTAINER_OF(alarm, trp_cluster_t, alarm);
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core != NULL) {
         trp_cluster_core_tick(core, trp_clock_now());
-        trp_driver_leave(cluster);
-        trp_driver_drain(cluster, d);
+        driver_leave(cluster);
+        driver_drain(cluster, d);
     }
 }
 
 static void driver_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, trp_view_t data)
 {
     trp_cluster_t *cluster = context;
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core != NULL) {
         trp_cluster_core_message(core, trp_clock_now(), uid, data.data, data.size);
-        trp_driver_leave(cluster);
-        trp_driver_drain(cluster, d);
+        driver_leave(cluster);
+        driver_drain(cluster, d);
     }
 }
 
@@ -91,12 +94,12 @@ static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_l
 {
     trp_cluster_t *cluster = context;
     const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return;
     }
     driver_take_event(cluster, core, event);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     bool is_refusal = event->reason == TROUPE_ECLUSTER || event->reason == TROUPE_EVERSION ||
                       event->reason == TROUPE_EAUTH;
     /* A wrong key ends a connection before there is a handshake to refuse. */
@@ -105,7 +108,7 @@ static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_l
     if (is_theirs && is_refusal && hooks->on_refused != NULL) {
         hooks->on_refused(hooks->context, d, event->reason, event->address, event->text);
     }
-    trp_driver_drain(cluster, d);
+    driver_drain(cluster, d);
 }
 
 /* ---- draining --------------------------------------------------------------------------------- */
@@ -122,7 +125,8 @@ static bool driver_next(trp_cluster_t *cluster, trp_output_t *output, uint64_t *
     return is_there;
 }
 
-void trp_driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d)
+/* Does what the core wants, and sets the alarm. On the system dispatcher. */
+static void driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d)
 {
     trp_output_t output;
     uint64_t wakeup = TRP_CLOCK_NEVER;
@@ -149,7 +153,7 @@ static void driver_drain_task(trp_dispatcher_t *d, void *payload, size_t size)
     cluster->is_polled = false;
     pthread_mutex_unlock(&cluster->mutex);
     if (cluster->d == d) {
-        trp_driver_drain(cluster, d);
+        driver_drain(cluster, d);
     }
 }
 
@@ -307,12 +311,12 @@ void trp_cluster_stop(trp_cluster_t *cluster)
     if (cluster == NULL) {
         return;
     }
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return;
     }
     trp_cluster_core_stop(core, trp_clock_now());
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     while (driver_next(cluster, &output, &wakeup)) {
         if (output.kind == TRP_OUTPUT_SEND) {
             (void)!trp_link_control_send(cluster->link, output.uid, TRP_SERVICE_CLUSTER,
@@ -345,24 +349,24 @@ typedef void (*driver_seek_fn)(trp_cluster_core_t *core, uint64_t now, const cha
 
 static troupe_err_t driver_wish(trp_cluster_t *cluster, driver_wish_fn wish)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
     wish(core, trp_clock_now());
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return driver_poll(cluster);
 }
 
 static troupe_err_t driver_seek(trp_cluster_t *cluster, const char *const *addresses, size_t len,
                                 driver_seek_fn seek)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
     seek(core, trp_clock_now(), addresses, len);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return driver_poll(cluster);
 }
 
@@ -391,12 +395,12 @@ typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, u
 /* An operator's word about a member. */
 static troupe_err_t driver_say(trp_cluster_t *cluster, uint64_t uid, driver_word_fn word)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
     troupe_err_t err = word(core, trp_clock_now(), uid);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     if (err != TROUPE_OK) {
         return err == TROUPE_ENOENT ? TROUPE_ENODE : err;
     }
@@ -419,19 +423,19 @@ troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid)
 
 bool trp_cluster_knows_settled(trp_cluster_t *cluster)
 {
-    const trp_cluster_core_t *core = trp_driver_enter(cluster);
+    const trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return false;
     }
     const bool knows = trp_cluster_core_knows_settled(core);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return knows;
 }
 
 troupe_err_t trp_cluster_members(trp_cluster_t *cluster, troupe_member_t *ret_members,
                                  size_t capacity, size_t *ret_len)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
@@ -439,14 +443,14 @@ troupe_err_t trp_cluster_members(trp_cluster_t *cluster, troupe_member_t *ret_me
     for (size_t i = 0; i < len && i < capacity; i++) {
         trp_cluster_core_view(core, trp_cluster_core_at(core, i), &ret_members[i]);
     }
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     *ret_len = len;
     return TROUPE_OK;
 }
 
 troupe_err_t trp_cluster_member(trp_cluster_t *cluster, uint64_t uid, troupe_member_t *ret_member)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return TROUPE_ENOTREADY;
     }
@@ -454,50 +458,50 @@ troupe_err_t trp_cluster_member(trp_cluster_t *cluster, uint64_t uid, troupe_mem
     if (member != NULL) {
         trp_cluster_core_view(core, member, ret_member);
     }
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return member == NULL ? TROUPE_ENODE : TROUPE_OK;
 }
 
 uint64_t trp_cluster_leader(trp_cluster_t *cluster)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return 0;
     }
     uint64_t uid = trp_cluster_core_leader(core);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return uid;
 }
 
 uint64_t trp_cluster_oldest(trp_cluster_t *cluster)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return 0;
     }
     uint64_t uid = trp_cluster_core_oldest(core);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return uid;
 }
 
 uint32_t trp_cluster_health(trp_cluster_t *cluster)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     if (core == NULL) {
         return 0;
     }
     uint32_t health = trp_cluster_core_health(core);
-    trp_driver_leave(cluster);
+    driver_leave(cluster);
     return health;
 }
 
 void trp_cluster_stats(trp_cluster_t *cluster, trp_cluster_stats_t *ret_stats)
 {
-    trp_cluster_core_t *core = trp_driver_enter(cluster);
+    trp_cluster_core_t *core = driver_enter(cluster);
     memset(ret_stats, 0, sizeof(*ret_stats));
     if (core != NULL) {
         *ret_stats = *trp_cluster_core_stats(core);
-        trp_driver_leave(cluster);
+        driver_leave(cluster);
     }
 }
 

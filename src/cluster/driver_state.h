@@ -60,14 +60,6 @@ struct trp_cluster {
     struct subscribers *subscribers; /* The state of the actor; NULL while it isn't there. */
 };
 
-/* Takes the core, and its mutex, for one input or question; NULL when there is none (any more): then the
- * mutex isn't held. Any thread. */
-trp_cluster_core_t *trp_driver_enter(trp_cluster_t *cluster);
-void trp_driver_leave(trp_cluster_t *cluster);
-
-/* Does what the core wants, and sets the alarm. On the system dispatcher. */
-void trp_driver_drain(trp_cluster_t *cluster, trp_dispatcher_t *d);
-
 /* Acts on one output. On the system dispatcher. */
 void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output);
 
@@ -77,9 +69,6 @@ uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now);
 /* Tells the core of the names under which an address was dialled. On the system dispatcher, with the
  * core entered. */
 void trp_driver_tell_names(trp_cluster_t *cluster, uint64_t now, uint64_t uid, const char *target);
-
-/* Writes a note of the core into the log. */
-void trp_driver_log_note(trp_cluster_t *cluster, const trp_output_t *output);
 
 /* Sends an event to the subscribers. On the system dispatcher. */
 void trp_subscribers_tell(trp_cluster_t *cluster, trp_dispatcher_t *d,

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Changes of the view, and what follows from each. Digest, leader and oldest are in view.c. */
+/* Changes of the view, and what follows from each; its digest, leader and oldest member. */
 
 #include "cluster/core/view.h"
 
@@ -13,7 +13,8 @@
 #define VIEW_RUMOR_FACTOR 4       /* Sendings per power of ten of the members. */
 #define VIEW_DIAL_INTERVAL_MS 500 /* Between two requests to connect to one member. */
 
-uint32_t trp_view_rumor_count(const trp_cluster_core_t *core)
+/* How often a rumor is sent before it is taken for known: grows with the logarithm of the members. */
+static uint32_t view_rumor_count(const trp_cluster_core_t *core)
 {
     uint32_t powers = 1;
     for (size_t len = core->members.len; len >= 10; len /= 10) {
@@ -92,13 +93,14 @@ void trp_view_changed(trp_cluster_core_t *core)
 void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
                    uint32_t incarnation)
 {
-    trp_rumors_add(&core->rumors, kind, uid, by, incarnation, trp_view_rumor_count(core));
+    trp_rumors_add(&core->rumors, kind, uid, by, incarnation, view_rumor_count(core));
     if (core->gossip_at == TRP_CLOCK_NEVER) {
         core->gossip_at = core->time.now + core->timings.gossip_interval / 4;
     }
 }
 
-void trp_view_tell_status(trp_cluster_core_t *core, const trp_member_t *member)
+/* Passes the member's state and incarnation on. */
+static void view_tell_status(trp_cluster_core_t *core, const trp_member_t *member)
 {
     /* A full record on its way carries the status; it only has to be sent some times more. */
     bool is_new = trp_rumors_has(&core->rumors, TRP_RUMOR_MEMBER, member->uid);
@@ -168,7 +170,7 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
             core->time.now + core->timings.exit_linger; /* It is to hear of it first. */
     }
     trp_view_changed(core);
-    trp_view_tell_status(core, member);
+    view_tell_status(core, member);
     view_event(core, view_state_event(state), member);
 }
 
@@ -201,7 +203,7 @@ void trp_view_set_incarnation(trp_cluster_core_t *core, trp_member_t *member, ui
     }
     member->incarnation = incarnation;
     trp_view_changed(core);
-    trp_view_tell_status(core, member);
+    view_tell_status(core, member);
     trp_view_set_reach(core, member, TRP_REACHABLE);
 }
 
@@ -233,7 +235,7 @@ void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t
     }
     member->flags |= flags;
     trp_view_changed(core);
-    trp_view_tell_status(core, member);
+    view_tell_status(core, member);
 }
 
 void trp_view_bury(trp_cluster_core_t *core, uint64_t uid)
@@ -288,7 +290,8 @@ void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
 
 /* What is computed from the whole view: its digest, and who is leader and oldest. */
 
-size_t trp_view_range(uint64_t uid)
+/* The range of the uid space that a uid lies in. */
+static size_t view_range(uint64_t uid)
 {
     /* Uids are random: their top bits spread them evenly. */
     return (size_t)(uid / (UINT64_MAX / TRP_RANGES + 1));
@@ -310,7 +313,7 @@ uint64_t trp_view_digest(trp_cluster_core_t *core)
     memset(core->ranges, 0, sizeof(core->ranges));
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
-        core->ranges[trp_view_range(member->uid)] += trp_view_hash(member);
+        core->ranges[view_range(member->uid)] += trp_view_hash(member);
     }
     uint64_t digest = trp_mix64(core->settle.epoch) ^ trp_uids_hash(&core->settle.settled);
     for (size_t i = 0; i < TRP_RANGES; i++) {

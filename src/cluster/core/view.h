@@ -11,9 +11,6 @@
 
 #include "cluster/core/state.h"
 
-/* How often a rumor is sent before it is taken for known: grows with the logarithm of the members. */
-uint32_t trp_view_rumor_count(const trp_cluster_core_t *core);
-
 /* Members from joining to leaving that aren't known to be unreachable, self among them. */
 size_t trp_view_live_len(const trp_cluster_core_t *core);
 
@@ -30,9 +27,6 @@ void trp_view_note(trp_cluster_core_t *core, trp_cluster_note_t note, uint64_t u
 /* Adds a rumor. */
 void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
                    uint32_t incarnation);
-
-/* Passes the member's state and incarnation on. */
-void trp_view_tell_status(trp_cluster_core_t *core, const trp_member_t *member);
 
 /* This node is a member now: tells of itself. */
 void trp_view_enter(trp_cluster_core_t *core);
@@ -76,8 +70,7 @@ void trp_view_update_roles(trp_cluster_core_t *core);
 /* Brings digest and ranges up to date and returns the digest. */
 uint64_t trp_view_digest(trp_cluster_core_t *core);
 
-/* The range of the uid space that a uid lies in, and a member's hash as vectors have it. */
-size_t trp_view_range(uint64_t uid);
+/* A member's hash as vectors have it. */
 uint64_t trp_view_hash(const trp_member_t *member);
 
 #endif

@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Probing: choosing whom, sending, judging. What is done for others' probes is in
- * detector.c. */
+/* Probing: choosing whom, sending, judging; and indirect probes for other members. */
 
 #include "cluster/gossip/detector.h"
 
@@ -17,6 +16,10 @@
 #define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without a word from anybody. */
 #define DETECTOR_WARY_NS_MAX                                                                       \
     TRP_NS_PER_S /* After a gap health stays bad for as long, up to this. */
+
+static void detector_expire_relays(trp_cluster_core_t *core);
+static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
+static uint64_t detector_relay_wakeup(const trp_cluster_core_t *core);
 
 void trp_detector_init(trp_cluster_core_t *core)
 {
@@ -272,7 +275,7 @@ static void detector_watch(trp_cluster_core_t *core)
 void trp_detector_tick(trp_cluster_core_t *core)
 {
     trp_detector_t *detector = &core->detector;
-    trp_detector_expire_relays(core);
+    detector_expire_relays(core);
     if (detector->probe.active) {
         detector_watch(core);
     }
@@ -284,7 +287,7 @@ void trp_detector_tick(trp_cluster_core_t *core)
 uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
 {
     const trp_detector_t *detector = &core->detector;
-    uint64_t next = trp_detector_relay_wakeup(core);
+    uint64_t next = detector_relay_wakeup(core);
     next = detector->suspicion_at < next ? detector->suspicion_at : next;
     if (core->members.len < 2) {
         return next;
@@ -322,7 +325,7 @@ void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire
         detector_succeed(core, true);
         return;
     }
-    trp_detector_relay_answer(core, from, wire);
+    detector_relay_answer(core, from, wire);
 }
 
 void trp_detector_on_relayed(trp_cluster_core_t *core, const trp_wire_t *wire)
@@ -430,7 +433,8 @@ void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp
     (void)trp_gossip_send_news(core, wire->uid, &ping, TRP_PIGGYBACK_SIZE);
 }
 
-void trp_detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
+/* Passes an answer on to the member for which `from` was probed, if it was. */
+static void detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
         trp_relay_t *relay = &core->detector.relays[i];
@@ -443,7 +447,8 @@ void trp_detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const tr
     }
 }
 
-void trp_detector_expire_relays(trp_cluster_core_t *core)
+/* Says of those that didn't answer in time that we, at least, are there. */
+static void detector_expire_relays(trp_cluster_core_t *core)
 {
     for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {
         trp_relay_t *relay = &core->detector.relays[i];
@@ -454,7 +459,7 @@ void trp_detector_expire_relays(trp_cluster_core_t *core)
     }
 }
 
-uint64_t trp_detector_relay_wakeup(const trp_cluster_core_t *core)
+static uint64_t detector_relay_wakeup(const trp_cluster_core_t *core)
 {
     uint64_t next = TRP_CLOCK_NEVER;
     for (size_t i = 0; core->detector.relays_len > 0 && i < TRP_RELAYS_MAX; i++) {

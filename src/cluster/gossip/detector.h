@@ -41,12 +41,4 @@ void trp_detector_on_starved(trp_cluster_core_t *core, uint64_t now, uint64_t ga
 /* `from` asks for a probe. */
 void trp_detector_on_ping_req(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 
-/* Passes an answer on to the member for which `from` was probed, if it was. */
-void trp_detector_relay_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
-
-/* Says of those that didn't answer in time that we, at least, are there. */
-void trp_detector_expire_relays(trp_cluster_core_t *core);
-
-uint64_t trp_detector_relay_wakeup(const trp_cluster_core_t *core);
-
 #endif

@@ -67,7 +67,8 @@ static void merge_unknown(trp_cluster_core_t *core, uint64_t from, const trp_ite
     merge_known(core, from, member, item);
 }
 
-void trp_merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item)
+/* Merges one record or status. */
+static void merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item)
 {
     TRP_ASSERT(item->kind == TRP_ITEM_STATUS || item->kind == TRP_ITEM_MEMBER);
     if (item->uid == core->self->uid) {
@@ -101,7 +102,7 @@ static void merge_item(trp_cluster_core_t *core, uint64_t from, const trp_item_t
     switch (item->kind) {
     case TRP_ITEM_STATUS:
     case TRP_ITEM_MEMBER:
-        trp_merge_status(core, from, item);
+        merge_status(core, from, item);
         break;
     case TRP_ITEM_SUSPECT:
         merge_suspect(core, item);

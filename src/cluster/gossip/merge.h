@@ -14,7 +14,4 @@
 /* Merges all items that `from` sent; a malformed one ends it and is counted. */
 void trp_merge_items(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items);
 
-/* Merges one record or status. */
-void trp_merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item);
-
 #endif

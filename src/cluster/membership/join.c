@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Seeking and forming. */
+/* Seeking a cluster or forming one, and admitting the nodes that seek this one. */
 
 #include "cluster/membership/join.h"
 
@@ -19,6 +19,9 @@
 #define JOIN_PROMISE_FACTOR 10 /* and binds the promiser for so many from the answer. */
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
 #define JOIN_NOTE_INTERVAL_MS 10000
+
+static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
+static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
 
 void trp_join_on_self(trp_cluster_core_t *core, const char *address)
 {
@@ -284,7 +287,7 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
     } else if (trp_members_find(&core->members, uid) == NULL) {
         trp_cluster_merge_announce(core, uid);
     } else {
-        trp_join_welcome_late(core, uid);
+        join_welcome_late(core, uid);
     }
 }
 
@@ -324,7 +327,7 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     }
     if (core->phase == TRP_PHASE_MEMBER) {
         if (core->self->state < TROUPE_MEMBER_LEAVING && trp_voters_leader(core) != NULL) {
-            trp_join_admit(core, &seeker);
+            join_admit(core, &seeker);
         }
         return;
     }
@@ -413,7 +416,8 @@ static void admit_welcome(trp_cluster_core_t *core, trp_member_t *member)
     member->owes_welcome = !trp_gossip_send_self(core, member->uid, &wire);
 }
 
-void trp_join_welcome_late(trp_cluster_core_t *core, uint64_t uid)
+/* Welcomes a member that could not be answered when it called. */
+static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid)
 {
     trp_member_t *member = trp_members_find(&core->members, uid);
     if (member != NULL && member->owes_welcome) {
@@ -436,7 +440,9 @@ static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
     }
 }
 
-void trp_join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
+/* A seeker called at this member: it becomes a joining member and is welcomed. Who had its address
+ * before is down: an address has one process. */
+static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 {
     trp_member_t *member = trp_members_find(&core->members, seeker->uid);
     if (member == NULL) {

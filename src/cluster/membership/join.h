@@ -46,11 +46,4 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
  *
  * Thread rule: the core's thread. */
 
-/* A seeker called at this member: it becomes a joining member and is welcomed. Who had its address
- * before is down: an address has one process. */
-void trp_join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
-
-/* Welcomes a member that could not be answered when it called. */
-void trp_join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
-
 #endif

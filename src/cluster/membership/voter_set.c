@@ -93,7 +93,8 @@ static void voters_sweep(trp_cluster_core_t *core)
     }
 }
 
-void trp_voters_drop_proposal(trp_cluster_core_t *core)
+/* Forgets the proposal that is held. */
+static void voters_drop_proposal(trp_cluster_core_t *core)
 {
     trp_voters_t *settle = &core->settle;
     settle->has_proposal = false;
@@ -113,7 +114,7 @@ static void voters_adopt(trp_cluster_core_t *core, trp_uids_t *next, uint64_t ep
     trp_uids_swap(&settle->settled, next);
     settle->epoch = epoch;
     settle->ballot_seen = 0;
-    trp_voters_drop_proposal(core);
+    voters_drop_proposal(core);
     trp_view_changed(core);
 }
 
@@ -246,7 +247,7 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
     trp_uids_t next = {0};
     troupe_err_t err = voters_compute(core, change, &next);
     if (err == TROUPE_OK) {
-        trp_voters_drop_proposal(core);
+        voters_drop_proposal(core);
         trp_uids_swap(&settle->proposed, &next);
         settle->change = *change;
         settle->has_proposal = true;

@@ -76,7 +76,4 @@ troupe_err_t trp_voters_apply(trp_cluster_core_t *core, const trp_member_change_
 troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t *change,
                              bool passed_on);
 
-/* Forgets the proposal that is held. */
-void trp_voters_drop_proposal(trp_cluster_core_t *core);
-
 #endif
