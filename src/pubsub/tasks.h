@@ -67,7 +67,7 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_mediator_applied(trp_dispatcher_t *d, void *payload, size_t size);
 void trp_mediator_node(trp_dispatcher_t *d, void *payload, size_t size);
 
-/* ---- to shards (subscribe/subscribe.c, confirm/confirm.c) --------------------------------------------------------- */
+/* ---- to shards (subscribe/subscribe.c, confirm/confirm.c) ------------------------------------ */
 
 /* The answer to a part of a confirmed publish. */
 typedef struct trp_confirm_answer {

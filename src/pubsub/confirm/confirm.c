@@ -30,12 +30,20 @@
 #define CONFIRM_TIMEOUT_MS 5000u
 #define CONFIRMS_MAX 65536u /* Open on one dispatcher. */
 
+static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
+static void confirm_leave(trp_confirm_t *confirm);
+static bool confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
+static void confirm_pause(trp_confirm_t *confirm);
+static void confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
+static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
+static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
+
 /* ---- ends ------------------------------------------------------------------------------------- */
 
 static void confirm_free(trp_confirm_t *confirm)
 {
     trp_pubsub_shard_t *shard = confirm->shard;
-    trp_confirm_leave(confirm);
+    confirm_leave(confirm);
     trp_alarm_cancel(shard->d, &confirm->alarm);
     (void)trp_map_remove(&shard->confirms, confirm->key, NULL);
     shard->confirm_len--;
@@ -92,15 +100,15 @@ static bool confirm_try_again(trp_confirm_t *confirm)
     trp_route_cache_topic_t *topic =
         trp_route_cache_at(&shard->cache, confirm->topic_id, confirm->topic_generation);
     if (topic == NULL || shard->d->now >= confirm->wait_until ||
-        !(confirm->may_wait || trp_confirm_follows(confirm, topic))) {
+        !(confirm->may_wait || confirm_follows(confirm, topic))) {
         return false;
     }
-    trp_confirm_leave(confirm);
-    trp_confirm_pause(confirm);
-    if (!trp_confirm_may_go(confirm, topic)) {
-        return trp_confirm_wait(confirm, topic) == TROUPE_OK;
+    confirm_leave(confirm);
+    confirm_pause(confirm);
+    if (!confirm_may_go(confirm, topic)) {
+        return confirm_wait(confirm, topic) == TROUPE_OK;
     }
-    if (trp_confirm_send(confirm, topic) != TROUPE_OK) {
+    if (confirm_send(confirm, topic) != TROUPE_OK) {
         confirm->is_lost = true;
         return false;
     }
@@ -130,7 +138,7 @@ static void confirm_add(trp_pubsub_shard_t *shard, const trp_confirm_answer_t *a
     }
     trp_pending_acks_add(&confirm->awaited, answer);
     if (!trp_confirm_found_nobody(confirm)) {
-        trp_confirm_leave(confirm);
+        confirm_leave(confirm);
     }
     if (confirm_is_complete(confirm)) {
         confirm_complete(confirm);
@@ -160,11 +168,11 @@ static void confirm_go_on(trp_route_cache_topic_t *topic, uint64_t actor)
     waiting->held_len++; /* Kept from being freed while it is walked. */
     TRP_LIST_FOREACH_SAFE (link, &waiting->confirms) {
         trp_confirm_t *confirm = TRP_CONTAINER_OF(link, trp_confirm_t, link);
-        if ((actor != 0 && confirm->actor != actor) || !trp_confirm_may_go(confirm, topic)) {
+        if ((actor != 0 && confirm->actor != actor) || !confirm_may_go(confirm, topic)) {
             continue;
         }
-        trp_confirm_leave(confirm);
-        if (trp_confirm_send(confirm, topic) != TROUPE_OK) {
+        confirm_leave(confirm);
+        if (confirm_send(confirm, topic) != TROUPE_OK) {
             confirm->is_lost = true;
         }
         if (confirm_is_complete(confirm)) {
@@ -197,7 +205,7 @@ static void confirm_expired(trp_dispatcher_t *d, trp_alarm_t *alarm)
         trp_route_cache_at(&confirm->shard->cache, confirm->topic_id, confirm->topic_generation);
     uint64_t actor = confirm->actor;
     if (confirm->is_waiting && d->now < confirm->wait_until) {
-        trp_confirm_rest(confirm, topic);
+        confirm_rest(confirm, topic);
     } else {
         if (confirm->is_waiting) {
             confirm_dropped(confirm);
@@ -271,10 +279,10 @@ static troupe_err_t confirm_create(trp_pubsub_shard_t *shard, const troupe_actor
 /* In order behind those that wait already. One that finds nobody and is not to wait ends at once. */
 static troupe_err_t confirm_begin(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
-    if (!trp_confirm_may_go(confirm, topic)) {
-        return trp_confirm_wait(confirm, topic);
+    if (!confirm_may_go(confirm, topic)) {
+        return confirm_wait(confirm, topic);
     }
-    troupe_err_t err = trp_confirm_send(confirm, topic);
+    troupe_err_t err = confirm_send(confirm, topic);
     if (err == TROUPE_OK && confirm_is_complete(confirm)) {
         confirm_complete(confirm);
     }
@@ -344,7 +352,8 @@ static bool order_is_open(const trp_confirm_t *confirm, const trp_route_cache_to
     return confirm->retry_ns != 0 || confirm->version != topic->targets->version;
 }
 
-bool trp_confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+/* Whether an earlier one of its publisher, to the same kind of subscribers, has to go first. */
+static bool confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = topic->waiting;
     if (waiting == NULL) {
@@ -369,7 +378,8 @@ bool trp_confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_t
     return false;
 }
 
-bool trp_confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+/* Whether there is an earlier one at all that waits, or may yet come back to do so. */
+static bool confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = topic->waiting;
     if (waiting == NULL) {
@@ -380,7 +390,7 @@ bool trp_confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_top
             return true;
         }
     }
-    return trp_confirm_is_behind(confirm, topic);
+    return confirm_is_behind(confirm, topic);
 }
 
 static bool order_has_targets(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
@@ -395,20 +405,23 @@ static bool order_is_pausing(const trp_confirm_t *confirm, const trp_route_cache
            confirm->shard->d->now < confirm->retry_at;
 }
 
-bool trp_confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+/* Whether one that waits can be sent now. */
+static bool confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     return (order_has_targets(confirm, topic) || !confirm->may_wait) &&
-           !order_is_pausing(confirm, topic) && !trp_confirm_is_behind(confirm, topic);
+           !order_is_pausing(confirm, topic) && !confirm_is_behind(confirm, topic);
 }
 
-void trp_confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
+/* Sets its alarm for the next moment at which time alone changes something for it. */
+static void confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic)
 {
     bool is_pausing = order_is_pausing(confirm, topic) && confirm->retry_at < confirm->wait_until;
     trp_alarm_set(confirm->shard->d, &confirm->alarm,
                   is_pausing ? confirm->retry_at : confirm->wait_until);
 }
 
-void trp_confirm_pause(trp_confirm_t *confirm)
+/* Nobody took it: it pauses before it is sent to the same targets again. */
+static void confirm_pause(trp_confirm_t *confirm)
 {
     uint64_t max_ns = trp_clock_from_ms(RETRY_MAX_MS);
     uint64_t next_ns = confirm->retry_ns * 2;
@@ -417,7 +430,8 @@ void trp_confirm_pause(trp_confirm_t *confirm)
     confirm->retry_at = trp_clock_add(confirm->shard->d->now, confirm->retry_ns);
 }
 
-troupe_err_t trp_confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+/* Puts it among those that wait. TROUPE_ENOMEM; TROUPE_EFULL. */
+static troupe_err_t confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = trp_waiting_get(topic);
     if (waiting == NULL) {
@@ -434,11 +448,12 @@ troupe_err_t trp_confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *t
     trp_list_insert_before(place, &confirm->link);
     waiting->len++;
     confirm->is_waiting = true;
-    trp_confirm_rest(confirm, topic);
+    confirm_rest(confirm, topic);
     return TROUPE_OK;
 }
 
-troupe_err_t trp_confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+/* Puts it among those that are under way and may come back. TROUPE_ENOMEM. */
+static troupe_err_t confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_waiting_t *waiting = trp_waiting_get(topic);
     if (waiting == NULL) {
@@ -463,7 +478,9 @@ static void order_pass(const trp_confirm_t *confirm, trp_waiting_t *waiting)
     }
 }
 
-void trp_confirm_leave(trp_confirm_t *confirm)
+/* Takes it out of the topic's lists. Who was behind one that was under way is woken; for one that waited the caller
+ * looks after them. */
+static void confirm_leave(trp_confirm_t *confirm)
 {
     if (!trp_list_is_linked(&confirm->link)) {
         return;
@@ -537,7 +554,8 @@ static void confirm_send_groups(trp_confirm_t *confirm, trp_route_cache_topic_t 
     }
 }
 
-troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
+/* Sends it; TROUPE_ENOMEM when what is awaited can't be kept. */
+static troupe_err_t confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic)
 {
     trp_pubsub_shard_t *shard = confirm->shard;
     trp_body_t *body = confirm->body;
@@ -546,7 +564,7 @@ troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *t
     trp_routing_words_t words;
     troupe_err_t err = trp_pending_acks_begin(&confirm->awaited, len);
     if (err == TROUPE_OK && confirm->may_wait) {
-        err = trp_confirm_depart(confirm, topic);
+        err = confirm_depart(confirm, topic);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -563,7 +581,7 @@ troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *t
     }
     confirm->is_sending = false;
     if (!trp_confirm_found_nobody(confirm)) {
-        trp_confirm_leave(confirm);
+        confirm_leave(confirm);
     }
     return TROUPE_OK;
 }

@@ -51,27 +51,6 @@ static inline bool trp_confirm_found_nobody(const trp_confirm_t *confirm)
 
 /* ---- sending (confirm.c) ------------------------------------------------------------------ */
 
-/* Sends it; TROUPE_ENOMEM when what is awaited can't be kept. */
-troupe_err_t trp_confirm_send(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
-
 /* ---- turns (confirm.c) -------------------------------------------------------------------- */
-
-/* Whether an earlier one of its publisher, to the same kind of subscribers, has to go first. */
-bool trp_confirm_is_behind(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
-/* Whether there is an earlier one at all that waits, or may yet come back to do so. */
-bool trp_confirm_follows(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
-/* Whether one that waits can be sent now. */
-bool trp_confirm_may_go(const trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
-/* Sets its alarm for the next moment at which time alone changes something for it. */
-void trp_confirm_rest(trp_confirm_t *confirm, const trp_route_cache_topic_t *topic);
-/* Nobody took it: it pauses before it is sent to the same targets again. */
-void trp_confirm_pause(trp_confirm_t *confirm);
-/* Puts it among those that wait. TROUPE_ENOMEM; TROUPE_EFULL. */
-troupe_err_t trp_confirm_wait(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
-/* Puts it among those that are under way and may come back. TROUPE_ENOMEM. */
-troupe_err_t trp_confirm_depart(trp_confirm_t *confirm, trp_route_cache_topic_t *topic);
-/* Takes it out of the topic's lists. Who was behind one that was under way is woken; for one that waited the caller
- * looks after them. */
-void trp_confirm_leave(trp_confirm_t *confirm);
 
 #endif

@@ -68,8 +68,9 @@ static void destinations_remove(trp_places_t *places, trp_intern_t *names, trp_p
     }
 }
 
-troupe_err_t trp_destinations_set(trp_places_t *places, trp_intern_t *names,
-                                  const trp_placing_t *placing, uint32_t *ret_old)
+/* Sets a weight; 0 takes the place out. The old weight goes to ret_old. */
+static troupe_err_t destinations_set(trp_places_t *places, trp_intern_t *names,
+                                     const trp_placing_t *placing, uint32_t *ret_old)
 {
     trp_place_t *place = destinations_find(places, placing);
     *ret_old = place != NULL ? place->weight : 0;
@@ -108,7 +109,7 @@ troupe_err_t trp_topic_add_pattern(trp_topic_t *topic, trp_pattern_t *pattern)
     return TROUPE_OK;
 }
 
-void trp_topic_remove_pattern(trp_topic_t *topic, const trp_pattern_t *pattern)
+static void topic_remove_pattern(trp_topic_t *topic, const trp_pattern_t *pattern)
 {
     for (uint32_t i = 0; i < topic->pattern_len; i++) {
         if (topic->patterns[i] == pattern) {
@@ -189,7 +190,7 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_destinations_set(&topic->places, directory->names, placing, &old);
+    err = destinations_set(&topic->places, directory->names, placing, &old);
     if (err != TROUPE_OK || !destinations_matters(placing, old)) {
         return err;
     }
@@ -197,7 +198,7 @@ static troupe_err_t destinations_locked_place(trp_directory_t *directory,
     if (err != TROUPE_OK && placing->weight > old) {
         trp_placing_t undo = *placing;
         undo.weight = old;
-        troupe_err_t undone = trp_destinations_set(&topic->places, directory->names, &undo, &old);
+        troupe_err_t undone = destinations_set(&topic->places, directory->names, &undo, &old);
         TRP_ASSERT(undone == TROUPE_OK);
         topic->is_dirty = false;
         trp_topic_mask(directory, topic);
@@ -279,7 +280,7 @@ static troupe_err_t destinations_touch_new(trp_topic_t *topic, void *context, bo
         !trp_pattern_matches(trp_atom_view(pattern->name), trp_atom_view(topic->name))) {
         return TROUPE_OK;
     }
-    trp_topic_remove_pattern(topic, pattern);
+    topic_remove_pattern(topic, pattern);
     troupe_err_t err = trp_topic_add_pattern(topic, pattern);
     *ret_changed = err == TROUPE_OK;
     return err;
@@ -288,7 +289,7 @@ static troupe_err_t destinations_touch_new(trp_topic_t *topic, void *context, bo
 static troupe_err_t destinations_touch_gone(trp_topic_t *topic, void *context, bool *ret_changed)
 {
     uint32_t len = topic->pattern_len;
-    trp_topic_remove_pattern(topic, context);
+    topic_remove_pattern(topic, context);
     *ret_changed = topic->pattern_len != len;
     return TROUPE_OK;
 }
@@ -337,7 +338,7 @@ static troupe_err_t destinations_locked_pattern(trp_directory_t *directory,
             return err;
         }
     }
-    troupe_err_t err = trp_destinations_set(&pattern->places, directory->names, placing, &old);
+    troupe_err_t err = destinations_set(&pattern->places, directory->names, placing, &old);
     *ret_pattern = pattern;
     if (pattern->places.len == 0) {
         (void)trp_trie_remove(&directory->trie, trp_atom_view(pattern->name));

@@ -13,6 +13,8 @@
 
 #define DIRECTORY_CAPACITY_MIN 64u
 
+static void directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic);
+
 troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names, uint64_t seed)
 {
     memset(directory, 0, sizeof(*directory));
@@ -51,7 +53,7 @@ void trp_directory_fini(trp_directory_t *directory)
     }
     for (uint32_t id = 0; id < directory->topic_capacity; id++) {
         if (directory->topics[id] != NULL) {
-            trp_directory_drop_topic(directory, directory->topics[id]);
+            directory_drop_topic(directory, directory->topics[id]);
         }
     }
     trp_trie_visit(&directory->trie, directory_free_pattern, directory);
@@ -152,7 +154,7 @@ trp_topic_t *trp_directory_find_topic(const trp_directory_t *directory, uint32_t
     return is_meant ? topic : NULL;
 }
 
-void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
+static void directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 {
     TRP_ASSERT(directory->topics[topic->name->id] == topic);
     directory->topics[topic->name->id] = NULL;
@@ -313,7 +315,7 @@ static bool directory_sweep_topic(trp_directory_t *directory, trp_topic_t *topic
         return false;
     }
     if (!trp_topic_has_interest(topic)) {
-        trp_directory_drop_topic(directory, topic);
+        directory_drop_topic(directory, topic);
         return false;
     }
     directory_change(topic, NULL, ret_change);

@@ -89,7 +89,7 @@ static bool snapshot_builder_is_reachable(const trp_directory_t *directory, uint
 
 /* ---- plain ----------------------------------------------------------------------------------- */
 
-static void snapshot_builder_add_replica(trp_builder_t *builder, uint8_t cache)
+static void snapshot_builder_add_route_cache(trp_builder_t *builder, uint8_t cache)
 {
     trp_snapshot_parts_t *parts = &builder->parts;
     if (memchr(builder->caches, cache, parts->cache_len) == NULL) {
@@ -116,7 +116,7 @@ static void snapshot_builder_add_plain(trp_builder_t *builder, const trp_places_
             continue;
         }
         if (place->node == 0) {
-            snapshot_builder_add_replica(builder, place->cache);
+            snapshot_builder_add_route_cache(builder, place->cache);
         } else {
             snapshot_builder_add_node(builder, place->node);
         }

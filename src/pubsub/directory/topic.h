@@ -93,13 +93,9 @@ struct trp_topic {
     uint64_t unused_since; /* 0: in use when last looked at. */
 };
 
-/* Sets a weight; 0 takes the place out. The old weight goes to ret_old. */
-troupe_err_t trp_destinations_set(trp_places_t *places, trp_intern_t *names,
-                                  const trp_placing_t *placing, uint32_t *ret_old);
 void trp_destinations_fini(trp_places_t *places, trp_intern_t *names);
 
 troupe_err_t trp_topic_add_pattern(trp_topic_t *topic, trp_pattern_t *pattern);
-void trp_topic_remove_pattern(trp_topic_t *topic, const trp_pattern_t *pattern);
 
 /* Writes the topic's masks from its places and patterns. */
 void trp_topic_mask(trp_directory_t *directory, const trp_topic_t *topic);
@@ -110,7 +106,6 @@ troupe_err_t trp_directory_topic(trp_directory_t *directory, const trp_atom_t *n
 /* Generation 0: whichever has the id. */
 trp_topic_t *trp_directory_find_topic(const trp_directory_t *directory, uint32_t id,
                                       uint32_t generation);
-void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic);
 
 static inline bool trp_topic_has_interest(const trp_topic_t *topic)
 {

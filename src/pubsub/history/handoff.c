@@ -13,22 +13,22 @@
 #define HANDOFF_PAUSE_NS (10 * TRP_NS_PER_S) /* Renewed while the transfers last. */
 
 /* A node of the map that is not among the first `len` history owners; 0: there is none. */
-static uint64_t handoff_find_gone(const trp_map_t *nodes, const trp_snapshot_t *keepers,
+static uint64_t handoff_find_gone(const trp_map_t *nodes, const trp_snapshot_t *owners,
                                   uint32_t len)
 {
     TRP_MAP_FOREACH(entry, nodes)
     {
-        if (!trp_ownership_has_node(keepers, len, entry->key)) {
+        if (!trp_ownership_has_node(owners, len, entry->key)) {
             return entry->key;
         }
     }
     return 0;
 }
 
-static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *keepers, uint32_t len)
+static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *owners, uint32_t len)
 {
     uint64_t gone = 0;
-    while ((gone = handoff_find_gone(nodes, keepers, len)) != 0) {
+    while ((gone = handoff_find_gone(nodes, owners, len)) != 0) {
         (void)trp_map_remove(nodes, gone, NULL);
     }
 }
@@ -36,24 +36,24 @@ static void handoff_forget_gone(trp_map_t *nodes, const trp_snapshot_t *keepers,
 /* ---- who leaves ------------------------------------------------------------------------------ */
 
 /* The phase is the tag, so that a late answer to the first round is none to the second. */
-static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers,
+static void handoff_begin_round(trp_history_owner_t *history_owner, const trp_snapshot_t *owners,
                                 trp_history_owner_phase_t phase)
 {
     const trp_history_note_t pause = {.kind = TRP_NOTE_PAUSE, .tag = phase};
     history_owner->phase = phase;
     history_owner->awaited_until = troupe_now(history_owner->self) + HANDOFF_ANSWER_NS;
-    for (uint32_t i = 0; i < keepers->reachable_len; i++) {
-        troupe_err_t err = trp_ownership_send(history_owner, keepers->nodes[i], &pause, NULL);
+    for (uint32_t i = 0; i < owners->reachable_len; i++) {
+        troupe_err_t err = trp_ownership_send(history_owner, owners->nodes[i], &pause, NULL);
         if (err == TROUPE_OK) {
-            err = trp_map_put(&history_owner->awaited, keepers->nodes[i], 0);
+            err = trp_map_put(&history_owner->awaited, owners->nodes[i], 0);
         }
         trp_history_owner_report(history_owner, "pause", err);
     }
 }
 
-static bool handoff_is_round_over(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+static bool handoff_is_round_over(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
 {
-    handoff_forget_gone(&history_owner->awaited, keepers, keepers->reachable_len);
+    handoff_forget_gone(&history_owner->awaited, owners, owners->reachable_len);
     return history_owner->awaited.len == 0 ||
            troupe_now(history_owner->self) >= history_owner->awaited_until;
 }
@@ -78,18 +78,18 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
 
 /* One history a receive, so that a link that is full can park the history owner in between. */
 static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
-                                     const trp_snapshot_t *keepers)
+                                     const trp_snapshot_t *owners)
 {
     trp_history_t *history = trp_history_store_any(&history_owner->store);
     trp_candidate_t heir = {0};
     troupe_err_t err =
         history != NULL ? trp_ownership_best(history_owner, history->topic, &heir) : TROUPE_OK;
     if (heir.node == 0) {
-        handoff_begin_round(history_owner, keepers, TRP_HISTORY_OWNER_CONFIRMING);
+        handoff_begin_round(history_owner, owners, TRP_HISTORY_OWNER_CONFIRMING);
         return err;
     }
     if (troupe_now(history_owner->self) >= history_owner->awaited_until) {
-        handoff_begin_round(history_owner, keepers,
+        handoff_begin_round(history_owner, owners,
                             TRP_HISTORY_OWNER_TRANSFERRING); /* Renews the pause. */
     }
     trp_history_owner_report(history_owner, "transfer",
@@ -99,11 +99,11 @@ static troupe_err_t handoff_transfer(trp_history_owner_t *history_owner,
                        NULL, 0);
 }
 
-static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+static void handoff_resume(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
 {
     const trp_history_note_t resume = {.kind = TRP_NOTE_RESUME};
-    for (uint32_t i = 0; i < keepers->reachable_len; i++) {
-        troupe_err_t err = trp_ownership_send(history_owner, keepers->nodes[i], &resume, NULL);
+    for (uint32_t i = 0; i < owners->reachable_len; i++) {
+        troupe_err_t err = trp_ownership_send(history_owner, owners->nodes[i], &resume, NULL);
         trp_history_owner_report(history_owner, "resume", err);
     }
 }
@@ -131,26 +131,26 @@ static bool handoff_is_leaving(trp_history_owner_t *history_owner)
            atomic_load_explicit(&history_owner->must_leave, memory_order_relaxed);
 }
 
-static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+static troupe_err_t handoff_leave(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
 {
     troupe_err_t err = TROUPE_OK;
     if (!atomic_load_explicit(&history_owner->is_used, memory_order_relaxed)) {
         return handoff_withdraw(history_owner);
     }
     if (history_owner->phase < TRP_HISTORY_OWNER_PAUSING) {
-        handoff_begin_round(history_owner, keepers, TRP_HISTORY_OWNER_PAUSING);
+        handoff_begin_round(history_owner, owners, TRP_HISTORY_OWNER_PAUSING);
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_PAUSING &&
-        handoff_is_round_over(history_owner, keepers)) {
+        handoff_is_round_over(history_owner, owners)) {
         history_owner->phase = TRP_HISTORY_OWNER_TRANSFERRING;
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_TRANSFERRING) {
-        err = handoff_transfer(history_owner, keepers);
+        err = handoff_transfer(history_owner, owners);
     }
     if (history_owner->phase == TRP_HISTORY_OWNER_CONFIRMING &&
-        handoff_is_round_over(history_owner, keepers)) {
+        handoff_is_round_over(history_owner, owners)) {
         /* It stays in the registry until its node goes, and passes on what still comes. */
-        handoff_resume(history_owner, keepers);
+        handoff_resume(history_owner, owners);
         handoff_retire(history_owner);
     }
     return err;
@@ -181,9 +181,9 @@ static troupe_err_t handoff_pause(trp_history_owner_t *history_owner, troupe_ref
     return err == TROUPE_OK ? trp_history_tell(history_owner->self, leaver, &paused, NULL) : err;
 }
 
-static void handoff_expire(trp_history_owner_t *history_owner, const trp_snapshot_t *keepers)
+static void handoff_expire(trp_history_owner_t *history_owner, const trp_snapshot_t *owners)
 {
-    handoff_forget_gone(&history_owner->leavers, keepers, keepers->node_len);
+    handoff_forget_gone(&history_owner->leavers, owners, owners->node_len);
     TRP_MAP_FOREACH(leaver, &history_owner->leavers)
     {
         if (leaver->value <= troupe_now(history_owner->self)) {
@@ -216,13 +216,13 @@ troupe_err_t trp_handoff_receive(trp_history_owner_t *history_owner, troupe_ref_
 
 troupe_err_t trp_handoff_advance(trp_history_owner_t *history_owner)
 {
-    const trp_snapshot_t *keepers = NULL;
-    troupe_err_t err = trp_ownership_keepers(history_owner, &keepers);
+    const trp_snapshot_t *owners = NULL;
+    troupe_err_t err = trp_ownership_owners(history_owner, &owners);
     if (err != TROUPE_OK) {
         return err;
     }
-    handoff_expire(history_owner, keepers);
-    return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, keepers) : TROUPE_OK;
+    handoff_expire(history_owner, owners);
+    return handoff_is_leaving(history_owner) ? handoff_leave(history_owner, owners) : TROUPE_OK;
 }
 
 bool trp_handoff_is_under_way(trp_history_owner_t *history_owner)

@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The history owner's life, and its mailbox. A message that is no note only wakes it. */
+/* The history owner: its life cycle, its mailbox, and the requests that it serves. A message that is no note only
+ * wakes it. */
 
 #include "pubsub/history/owner.h"
 
@@ -17,6 +18,12 @@
 #define HISTORY_OWNER_LOOK_MS 100u /* Between two looks at what it waits for. */
 /* The stash counts as mail, and must leave room for the notes that end the wait. */
 #define HISTORY_OWNER_STASH_SIZE_MAX (TRP_MAILBOX_SIZE_MAX / 2)
+
+static troupe_err_t history_owner_inherit(trp_history_owner_t *history_owner,
+                                          const trp_history_note_t *transfer);
+static troupe_err_t history_owner_serve_note(trp_history_owner_t *history_owner,
+                                             const trp_history_note_t *request);
+static void history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic);
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
@@ -45,11 +52,11 @@ static troupe_err_t history_owner_dispatch(trp_history_owner_t *history_owner, t
         if (note->hops == 0 && history_owner_is_holding(history_owner)) {
             return history_owner_hold(history_owner, note);
         }
-        return trp_history_owner_serve(history_owner, note);
+        return history_owner_serve_note(history_owner, note);
     case TRP_NOTE_TRANSFER:
-        return trp_history_owner_inherit(history_owner, note);
+        return history_owner_inherit(history_owner, note);
     case TRP_NOTE_YIELD:
-        trp_history_owner_yield(history_owner, note->topic);
+        history_owner_yield(history_owner, note->topic);
         return TROUPE_OK;
     case TRP_NOTE_PAUSE:
     case TRP_NOTE_PAUSED:
@@ -333,7 +340,7 @@ static void serve_oust(trp_history_owner_t *history_owner, trp_history_t *histor
     }
 }
 
-/* ---- requests -------------------------------------------------------------------------------- */
+/* ---- serving notes --------------------------------------------------------------------------- */
 
 /* An entry that nobody is subscribed to is no dead letter: it is kept. */
 static troupe_err_t serve_publish(trp_history_owner_t *history_owner,
@@ -399,8 +406,9 @@ static bool serve_is_own(const trp_history_owner_t *history_owner, trp_view_t to
            trp_candidate_beats(&own, other);
 }
 
-troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner,
-                                     const trp_history_note_t *request)
+/* APPEND, ASK: serves it, or passes it on to the node that keeps the history. */
+static troupe_err_t history_owner_serve_note(trp_history_owner_t *history_owner,
+                                             const trp_history_note_t *request)
 {
     trp_history_t *history = trp_history_store_find(&history_owner->store, request->topic);
     trp_candidate_t other;
@@ -430,8 +438,9 @@ static void serve_note_leaver(trp_history_owner_t *history_owner, uint64_t node)
     }
 }
 
-troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
-                                       const trp_history_note_t *transfer)
+/* TRANSFER: goes on with another node's history. */
+static troupe_err_t history_owner_inherit(trp_history_owner_t *history_owner,
+                                          const trp_history_note_t *transfer)
 {
     trp_history_t *history = trp_history_store_find(&history_owner->store, transfer->topic);
     serve_note_leaver(history_owner, troupe_sender(history_owner->self).node);
@@ -448,7 +457,8 @@ troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
     return err;
 }
 
-void trp_history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic)
+/* YIELD: gives up a history that another node keeps too. */
+static void history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic)
 {
     trp_history_t *history = trp_history_store_find(&history_owner->store, topic);
     if (history != NULL) {

@@ -41,13 +41,4 @@ troupe_err_t trp_history_owner_leave_and_wait(trp_history_owner_t *history_owner
  *
  * Thread rule: the history owner's actor. */
 
-/* APPEND, ASK: serves it, or passes it on to the node that keeps the history. */
-troupe_err_t trp_history_owner_serve(trp_history_owner_t *history_owner,
-                                     const trp_history_note_t *request);
-/* TRANSFER: goes on with another node's history. */
-troupe_err_t trp_history_owner_inherit(trp_history_owner_t *history_owner,
-                                       const trp_history_note_t *transfer);
-/* YIELD: gives up a history that another node keeps too. */
-void trp_history_owner_yield(trp_history_owner_t *history_owner, trp_view_t topic);
-
 #endif

@@ -11,18 +11,18 @@
 #include "pubsub/publish/outgoing.h"
 #include "pubsub/tasks.h"
 
-#define OWNERSHIP_KEEPERS "/system/" TRP_HISTORY_OWNER_NAME
-#define OWNERSHIP_PREFIX OWNERSHIP_KEEPERS "/"
+#define OWNERSHIP_OWNERS "/system/" TRP_HISTORY_OWNER_NAME
+#define OWNERSHIP_PREFIX OWNERSHIP_OWNERS "/"
 #define OWNERSHIP_PREFIX_SIZE (sizeof(OWNERSHIP_PREFIX) - 1)
 
 _Static_assert(OWNERSHIP_PREFIX_SIZE + TROUPE_HISTORY_NAME_SIZE_MAX <= TROUPE_TOPIC_SIZE_MAX,
                "a claim is a name");
 
-static troupe_err_t ownership_resolve_keepers(trp_history_owner_t *history_owner,
-                                              trp_route_cache_topic_t **ret_path)
+static troupe_err_t ownership_resolve_owners(trp_history_owner_t *history_owner,
+                                             trp_route_cache_topic_t **ret_path)
 {
     return trp_route_cache_resolve(&history_owner->shard->cache, TRP_SPACE_PATH,
-                                   trp_view_from_string(OWNERSHIP_KEEPERS), ret_path);
+                                   trp_view_from_string(OWNERSHIP_OWNERS), ret_path);
 }
 
 static troupe_err_t ownership_resolve(trp_history_owner_t *history_owner, trp_view_t topic,
@@ -69,13 +69,13 @@ troupe_err_t trp_ownership_set(trp_history_owner_t *history_owner, trp_view_t to
     return err;
 }
 
-troupe_err_t trp_ownership_keepers(trp_history_owner_t *history_owner,
-                                   const trp_snapshot_t **ret_keepers)
+troupe_err_t trp_ownership_owners(trp_history_owner_t *history_owner,
+                                  const trp_snapshot_t **ret_owners)
 {
     trp_route_cache_topic_t *path = NULL;
-    troupe_err_t err = ownership_resolve_keepers(history_owner, &path);
+    troupe_err_t err = ownership_resolve_owners(history_owner, &path);
     if (err == TROUPE_OK) {
-        *ret_keepers = path->targets;
+        *ret_owners = path->targets;
     }
     return err;
 }
@@ -99,17 +99,17 @@ trp_candidate_t trp_ownership_own(const trp_history_owner_t *history_owner, trp_
 }
 
 static trp_candidate_t ownership_choose(const trp_history_owner_t *history_owner,
-                                        const trp_snapshot_t *keepers,
+                                        const trp_snapshot_t *owners,
                                         const trp_snapshot_t *claimants, uint32_t hash)
 {
     trp_candidate_t best = {0};
-    for (uint32_t i = 0; i < keepers->node_len; i++) {
-        uint64_t node = keepers->nodes[i];
+    for (uint32_t i = 0; i < owners->node_len; i++) {
+        uint64_t node = owners->nodes[i];
         const trp_candidate_t next = {
             .node = node,
             .score = trp_choose_score(hash, node, 1),
             .has_claim = trp_ownership_has_node(claimants, claimants->node_len, node),
-            .is_reachable = i < keepers->reachable_len,
+            .is_reachable = i < owners->reachable_len,
         };
         if (trp_candidate_beats(&next, &best) &&
             trp_map_find(&history_owner->leavers, node) == NULL) {
@@ -122,14 +122,14 @@ static trp_candidate_t ownership_choose(const trp_history_owner_t *history_owner
 troupe_err_t trp_ownership_best(trp_history_owner_t *history_owner, trp_view_t topic,
                                 trp_candidate_t *ret_best)
 {
-    const trp_snapshot_t *keepers = NULL;
+    const trp_snapshot_t *owners = NULL;
     trp_route_cache_topic_t *claim = NULL;
-    troupe_err_t err = trp_ownership_keepers(history_owner, &keepers);
+    troupe_err_t err = trp_ownership_owners(history_owner, &owners);
     if (err == TROUPE_OK) {
         err = ownership_resolve(history_owner, topic, &claim);
     }
     if (err == TROUPE_OK) {
-        *ret_best = ownership_choose(history_owner, keepers, claim->targets, ownership_hash(topic));
+        *ret_best = ownership_choose(history_owner, owners, claim->targets, ownership_hash(topic));
     }
     return err;
 }
@@ -151,7 +151,7 @@ troupe_err_t trp_ownership_send(trp_history_owner_t *history_owner, uint64_t nod
 {
     TRP_CLEANUP(troupe_body_unref) troupe_body_t *body = NULL;
     trp_route_cache_topic_t *path = NULL;
-    troupe_err_t err = ownership_resolve_keepers(history_owner, &path);
+    troupe_err_t err = ownership_resolve_owners(history_owner, &path);
     if (err == TROUPE_OK) {
         err = trp_history_pack(history_owner->self, note, excerpt, &body);
     }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The registry's members, messages and time. */
+/* The registry's members, messages, time and version vectors. */
 
 #include "pubsub/registry/registry.h"
 
@@ -17,6 +17,13 @@
 #define REGISTRY_ENTRIES_MAX (1u << 22)
 #define REGISTRY_GOSSIP_NS TRP_NS_PER_S
 #define REGISTRY_TOMBSTONE_NS (120 * TRP_NS_PER_S)
+
+static void registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *digest);
+static void registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *ranges);
+static void registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *vector, uint64_t now);
 
 static void registry_default_u64(uint64_t *option, uint64_t value)
 {
@@ -269,13 +276,13 @@ static troupe_err_t registry_take(trp_registry_t *registry, trp_registry_peer_t 
 {
     switch (gossip->kind) {
     case TRP_GOSSIP_DIGEST:
-        trp_registry_on_digest(registry, peer, gossip);
+        registry_on_digest(registry, peer, gossip);
         return TROUPE_OK;
     case TRP_GOSSIP_RANGE_HASHES:
-        trp_registry_on_ranges(registry, peer, gossip);
+        registry_on_ranges(registry, peer, gossip);
         return TROUPE_OK;
     case TRP_GOSSIP_VECTOR:
-        trp_registry_on_vector(registry, peer, gossip, now);
+        registry_on_vector(registry, peer, gossip, now);
         return TROUPE_OK;
     case TRP_GOSSIP_WANT:
         trp_registry_on_want(registry, peer, gossip);
@@ -476,8 +483,8 @@ static void vector_send(trp_registry_t *registry, const trp_registry_peer_t *to,
     }
 }
 
-void trp_registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *digest)
+static void registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *digest)
 {
     uint64_t hashes[TRP_GOSSIP_RANGES];
     uint64_t hash = 0;
@@ -498,8 +505,8 @@ void trp_registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
     }
 }
 
-void trp_registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *ranges)
+static void registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *ranges)
 {
     uint64_t hashes[TRP_GOSSIP_RANGES];
     uint64_t mask = 0;
@@ -537,8 +544,8 @@ static bool vector_hint(trp_registry_t *registry, trp_registry_peer_t *from, uin
     return version < peer->bucket.version;
 }
 
-void trp_registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *vector, uint64_t now)
+static void registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
+                               const trp_gossip_t *vector, uint64_t now)
 {
     bool is_news = vector->len < vector_len(registry, vector->mask);
     for (uint32_t i = 0; i < vector->len; i++) {

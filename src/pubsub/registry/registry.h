@@ -85,11 +85,5 @@ uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now);
  * Thread rule: a registry belongs to its thread. */
 
 void trp_registry_send_digest(trp_registry_t *registry, const trp_registry_peer_t *peer);
-void trp_registry_on_digest(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *digest);
-void trp_registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *ranges);
-void trp_registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
-                            const trp_gossip_t *vector, uint64_t now);
 
 #endif
