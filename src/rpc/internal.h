@@ -102,12 +102,12 @@ struct trp_rpc {
     _Atomic bool is_stopped;
     _Atomic uint32_t
         far_asks; /* Calls of actors that other threads have: see client/actor_call.c. */
-    _Atomic uint32_t far_dues;       /* Calls of other nodes that servants answer later. */
-    trp_cancelled_t withdrawn;       /* Calls that nobody waits for. */
-    trp_service_directory_t known;   /* Who serves what. */
-    trp_client_stats_table_t usages; /* What proxies have called. */
-    trp_announce_t tell;             /* What others are told of this node. */
-    trp_quiet_t quiet;               /* Other nodes that stop. */
+    _Atomic uint32_t far_dues;     /* Calls of other nodes that servants answer later. */
+    trp_cancelled_t withdrawn;     /* Calls that nobody waits for. */
+    trp_service_directory_t known; /* Who serves what. */
+    trp_client_stats_table_t client_stats_table; /* What proxies have called. */
+    trp_announce_t tell;                         /* What others are told of this node. */
+    trp_quiet_t quiet;                           /* Other nodes that stop. */
     trp_alarm_t sweep; /* The system dispatcher's: the next deadline that no thread waits for, */
     _Atomic uint64_t sweep_ns; /* and when that is; TRP_CLOCK_NEVER: none. */
     pthread_mutex_t mutex;

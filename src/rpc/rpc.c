@@ -155,7 +155,7 @@ static troupe_err_t rpc_hook_link(trp_rpc_t *rpc)
     }
     const trp_deadline_hook_t timed = {rpc->request_type.id, TRP_REQUEST_CANCEL, rpc_on_cancel,
                                        rpc};
-    trp_link_set_timed(rpc->link, &timed);
+    trp_link_set_deadline_hook(rpc->link, &timed);
     return err;
 }
 
@@ -208,7 +208,7 @@ troupe_err_t trp_rpc_create(const trp_rpc_options_t *options, trp_rpc_t **ret_rp
     atomic_init(&rpc->sweep_ns, TRP_CLOCK_NEVER);
     trp_service_directory_init(&rpc->known);
     trp_cancelled_init(&rpc->withdrawn);
-    trp_client_stats_table_init(&rpc->usages);
+    trp_client_stats_table_init(&rpc->client_stats_table);
     (void)pthread_mutex_init(&rpc->mutex, NULL);
     troupe_err_t err = rpc_hook(rpc);
     if (err != TROUPE_OK) {
@@ -252,7 +252,7 @@ void trp_rpc_destroy(trp_rpc_t **rpc_p)
     trp_pending_table_destroy(&rpc->pending);
     trp_service_directory_fini(&rpc->known);
     trp_cancelled_fini(&rpc->withdrawn);
-    trp_client_stats_table_fini(&rpc->usages);
+    trp_client_stats_table_fini(&rpc->client_stats_table);
     trp_announce_fini(&rpc->tell);
     (void)pthread_mutex_destroy(&rpc->mutex);
     trp_free(rpc);
@@ -272,6 +272,6 @@ void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn, void *use
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc != NULL && fn != NULL) {
-        trp_client_stats_table_visit(&rpc->usages, fn, user);
+        trp_client_stats_table_visit(&rpc->client_stats_table, fn, user);
     }
 }

@@ -30,7 +30,7 @@ typedef struct client {
     troupe_proxy_t proxy;
     trp_rpc_connection_t *connection;
     int endpoint_fd;
-    trp_intake_t farewell; /* What is read after a good-bye. */
+    trp_rpc_input_t farewell; /* What is read after a good-bye. */
     troupe_slot_t *calls[CALLS_MAX];
     uint32_t len;
 } client_t;
@@ -69,7 +69,7 @@ static void client_open(client_t *client)
     must(trp_rpc_connection_open(&options, &client->connection) == TROUPE_OK);
     must(socketpair(AF_UNIX, SOCK_STREAM | SOCK_NONBLOCK, 0, fds) == 0);
     trp_rpc_connection_t *connection = client->connection;
-    connection->wire.fd = fds[0];
+    connection->sock.fd = fds[0];
     client->endpoint_fd = fds[1];
     connection->terms =
         (trp_rpc_connection_terms_t){.contract = service->hash, .request_size = SIZE_MAX};
@@ -87,7 +87,7 @@ static bool client_hear(client_t *client, const uint8_t *data, size_t size)
     uint8_t sent[4096];
     trp_rpc_connection_t *connection = client->connection;
     bool was_parted = connection->is_parted;
-    trp_intake_t *in = was_parted ? &client->farewell : &connection->in;
+    trp_rpc_input_t *in = was_parted ? &client->farewell : &connection->in;
     must(trp_buf_append(&in->buf, data, size) == TROUPE_OK);
     troupe_err_t err = trp_rpc_connection_take(connection, in);
     must(err == TROUPE_OK || err == TROUPE_EPROTOCOL);

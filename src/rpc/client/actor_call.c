@@ -14,6 +14,10 @@
 #include "rpc/cancel.h"
 #include "rpc/pending/table.h"
 
+static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame,
+                                    uint32_t timeout_ms, troupe_reply_fn on_reply);
+static void ask_forget(trp_asked_t *asked);
+
 /* ---- records --------------------------------------------------------------------------------- */
 
 static trp_asked_t *asked_take(trp_rpc_shard_t *shard)
@@ -105,7 +109,7 @@ static void asked_abandon(trp_dispatcher_t *d, void *context)
     trp_asked_t *asked = context;
     troupe_proxy_t *proxy = asked->underway.proxy;
     if (asked->slot != NULL) {
-        trp_ask_forget(asked);
+        ask_forget(asked);
     } else {
         asked_send_cancel(d, asked);
     }
@@ -126,7 +130,7 @@ static troupe_err_t asked_send(troupe_actor_t *self, trp_asked_t *asked, trp_vie
                                   frame.size};
     uint32_t left_ms = asked_left_ms(self->dispatcher, asked);
     troupe_err_t err = asked->underway.proxy->connection != NULL
-                           ? trp_ask_far(self, asked, frame, left_ms, asked_on_reply)
+                           ? ask_by_endpoint(self, asked, frame, left_ms, asked_on_reply)
                            : trp_ask(self, &question, left_ms, asked_on_reply, asked);
     if (err == TROUPE_OK) {
         asked->ask = trp_ask_on_abandon(self, asked_abandon);
@@ -247,7 +251,7 @@ static troupe_err_t asked_on_reply(troupe_actor_t *self, void *state, const trou
 {
     trp_asked_t *asked = context;
     if (asked->slot != NULL) {
-        trp_ask_forget(asked);
+        ask_forget(asked);
     }
     troupe_err_t loss = asked_loss(asked, reply);
     if (loss != TROUPE_OK && asked_again(self, asked, loss)) {
@@ -341,8 +345,8 @@ troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *requ
 
 /* ---- through an endpoint --------------------------------------------------------------------- */
 
-/* Calls that actors make by endpoints. A slot of the connection's pending table has the call, as any other by that connection; whichever
- * thread gives it its answer sends that on to the actor's ask:
+/* Calls that actors make by endpoints. A slot of the connection's pending table has the call, as any other by that
+ * connection; whichever thread gives it its answer sends that on to the actor's ask:
  *
  *     actor: ask, slot --frame--> endpoint --answer--> slot --task--> dispatcher --> ask --> on_reply
  *
@@ -456,8 +460,9 @@ static troupe_err_t far_send(trp_asked_t *asked, trp_view_t frame, troupe_slot_t
     return TROUPE_OK;
 }
 
-troupe_err_t trp_ask_far(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame,
-                         uint32_t timeout_ms, troupe_reply_fn on_reply)
+/* Sends a request by the connection of its proxy; the answer comes to `on_reply`. */
+static troupe_err_t ask_by_endpoint(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame,
+                                    uint32_t timeout_ms, troupe_reply_fn on_reply)
 {
     trp_rpc_t *rpc = asked->shard->rpc;
     troupe_slot_t *slot = NULL;
@@ -478,7 +483,8 @@ troupe_err_t trp_ask_far(troupe_actor_t *self, trp_asked_t *asked, trp_view_t fr
     return TROUPE_OK;
 }
 
-void trp_ask_forget(trp_asked_t *asked)
+/* Its answer is there, or isn't wanted any more. */
+static void ask_forget(trp_asked_t *asked)
 {
     uint64_t id = 0;
     troupe_slot_t *slot = asked->slot;

@@ -26,11 +26,6 @@ struct trp_asked {
 
 /* Whether an actor of the proxy's node calls. */
 bool trp_ask_is_actor(const troupe_proxy_t *proxy);
-/* Sends a request by the connection of its proxy; the answer comes to `on_reply`. */
-troupe_err_t trp_ask_far(troupe_actor_t *self, trp_asked_t *asked, trp_view_t frame,
-                         uint32_t timeout_ms, troupe_reply_fn on_reply);
-/* Its answer is there, or isn't wanted any more. */
-void trp_ask_forget(trp_asked_t *asked);
 /* Sends a one-way request in the calling actor's name. */
 troupe_err_t trp_ask_send(const trp_draft_t *draft);
 /* Whether a call of an actor of this dispatcher is under way to that node. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of proxies. */
+/* The life cycle of proxies, and finding the servant that an address names. */
 
 #include "rpc/client/proxy.h"
 
@@ -21,6 +21,9 @@
 
 #define PROXY_CALLS_MAX 65536u
 #define PROXY_DISPATCH_MS 1000u
+
+static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
+                                 troupe_ref_t *ret_ref);
 
 /* ---- references ------------------------------------------------------------------------------ */
 
@@ -131,7 +134,8 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
                                const troupe_proxy_options_t *options)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
-    proxy->usage = rpc != NULL ? trp_client_stats_open(&rpc->usages, options->service) : NULL;
+    proxy->client_stats =
+        rpc != NULL ? trp_client_stats_open(&rpc->client_stats_table, options->service) : NULL;
     proxy->log = rpc != NULL ? rpc->log : NULL;
     if (proxy->dispatch_timeout_ms == 0) {
         proxy->dispatch_timeout_ms = rpc != NULL ? rpc->dispatch_timeout_ms : PROXY_DISPATCH_MS;
@@ -147,8 +151,8 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
     proxy->fixed.servant = options->servant;
     troupe_err_t err = TROUPE_OK;
     if (options->address != NULL) {
-        err =
-            trp_locate(node, options->address, options->connect_timeout_ms, &proxy->fixed.servant);
+        err = proxy_locate(node, options->address, options->connect_timeout_ms,
+                           &proxy->fixed.servant);
     } else if (troupe_ref_is_none(options->servant)) {
         return trp_service_directory_open(&proxy->rpc->known, proxy->service, &proxy->entry);
     }
@@ -327,8 +331,10 @@ static troupe_err_t locate_far(trp_rpc_t *rpc, troupe_ref_t lookup, const char *
     return err;
 }
 
-troupe_err_t trp_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
-                        troupe_ref_t *ret_ref)
+/* "/user/x" of this node, or "troupe://host:port/user/x" of another member, which is asked for `timeout_ms` at most.
+ * ENOENT: no such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher can't wait for another node; EINVAL. */
+static troupe_err_t proxy_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
+                                 troupe_ref_t *ret_ref)
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     troupe_ref_t lookup;

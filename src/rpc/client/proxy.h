@@ -4,7 +4,7 @@
 /* Proxies, and the way of a request from them: drafts. A draft lies on the caller's stack until it is sent; then a slot
  * or an ask keeps what the result needs.
  *
- *     troupe_request_t --trp_rpc_request_write--> draft: head | headers | body --trp_draft_aim, _send--> servant
+ *     troupe_request_t --trp_rpc_request_write--> draft: head | headers | body --> servant
  *
  * Thread rule: any. */
 
@@ -33,10 +33,10 @@ struct troupe_proxy {
     trp_rpc_connection_t *connection;
     trp_pending_table_t *pending;
     const troupe_service_t *service;
-    trp_client_stats_t *usage;   /* Where its calls are counted; NULL: they aren't. */
-    trp_log_t *log;              /* Where they are shown; its node's. */
-    trp_entry_t *entry;          /* NULL: there is one servant. */
-    trp_balancer_choice_t fixed; /* That one. */
+    trp_client_stats_t *client_stats; /* Where its calls are counted; NULL: they aren't. */
+    trp_log_t *log;                   /* Where they are shown; its node's. */
+    trp_entry_t *entry;               /* NULL: there is one servant. */
+    trp_balancer_choice_t fixed;      /* That one. */
     trp_entry_t *judge; /* Knows whether its other version goes with ours; NULL: it has ours. */
     uint32_t timeout_ms;
     uint32_t dispatch_timeout_ms;
@@ -170,8 +170,8 @@ static inline void trp_underway_begin(trp_underway_t *underway, const troupe_req
     underway->tally = fresh;
     underway->memos.len = 0;
     underway->memos.headers = trp_view_make(NULL, 0);
-    if (request->proxy->usage != NULL &&
-        TRP_UNLIKELY(trp_client_stats_is_dumped(request->proxy->usage))) {
+    if (request->proxy->client_stats != NULL &&
+        TRP_UNLIKELY(trp_client_stats_is_dumped(request->proxy->client_stats))) {
         trp_underway_show(underway, request->message);
     }
 }
@@ -187,10 +187,5 @@ bool trp_slot_again(void *context, troupe_slot_t *slot, troupe_err_t error);
 /* Finds the servant that a proxy's address names.
  *
  * Thread rule: any thread but a dispatcher's. */
-
-/* "/user/x" of this node, or "troupe://host:port/user/x" of another member, which is asked for `timeout_ms` at most. ENOENT: no
- * such actor; ENODE: no such member; ETIMEOUT; ETHREAD: a dispatcher can't wait for another node; EINVAL. */
-troupe_err_t trp_locate(troupe_node_t *node, const char *address, uint32_t timeout_ms,
-                        troupe_ref_t *ret_ref);
 
 #endif

@@ -265,7 +265,7 @@ static void underway_count(const trp_underway_t *underway, troupe_err_t error)
     const troupe_service_t *service = proxy->service;
     if (trp_proxy_has_method(proxy, underway->method)) {
         bool is_oneway = (underway->method->flags & TROUPE_METHOD_ONEWAY) != 0;
-        trp_client_stats_count(proxy->usage, (uint32_t)(underway->method - service->methods),
+        trp_client_stats_count(proxy->client_stats, (uint32_t)(underway->method - service->methods),
                                &underway->tally, is_oneway ? 0 : underway->begun_ns, error);
     }
 }
@@ -297,7 +297,7 @@ static TRP_NOINLINE void underway_end_interceptors(trp_underway_t *underway, tro
 static void underway_end(trp_underway_t *underway, troupe_err_t error,
                          const troupe_result_t *result)
 {
-    if (underway->tally.is_open && underway->proxy->usage != NULL) {
+    if (underway->tally.is_open && underway->proxy->client_stats != NULL) {
         underway_count(underway, error);
     }
     underway->tally.is_open = false;

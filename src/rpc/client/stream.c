@@ -15,7 +15,7 @@
 /* ---- what came ------------------------------------------------------------------------------- */
 
 /* Takes the first reply of a row. False: there is no whole one. */
-static bool feed_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)
+static bool stream_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_item)
 {
     trp_answer_body_t item = {.is_kept = false};
     uint32_t size = 0;
@@ -34,11 +34,11 @@ static bool feed_cut(trp_view_t *rest, bool is_local, trp_answer_body_t *ret_ite
 }
 
 /* Else a reply that is cut off would look like the end of the row. */
-static bool feed_is_whole(trp_view_t row, bool is_local)
+static bool stream_is_whole(trp_view_t row, bool is_local)
 {
     trp_answer_body_t item;
     while (row.size > 0) {
-        if (!feed_cut(&row, is_local, &item)) {
+        if (!stream_cut(&row, is_local, &item)) {
             return false;
         }
     }
@@ -64,7 +64,7 @@ troupe_err_t trp_reply_stream_take(trp_reply_stream_in_t *stream, trp_outcome_t 
         return (troupe_err_t)answer.status;
     }
     /* With an error of its own the outcome isn't read as the answer of a whole call. */
-    if (!feed_is_whole(body, outcome->is_local)) {
+    if (!stream_is_whole(body, outcome->is_local)) {
         outcome->error = TROUPE_EPROTOCOL;
         return TROUPE_EPROTOCOL;
     }
@@ -86,7 +86,7 @@ bool trp_reply_stream_next(trp_reply_stream_in_t *stream, trp_answer_body_t *ret
     }
     trp_view_t rest =
         trp_view_make(stream->items.data + stream->at, stream->items.size - stream->at);
-    if (!feed_cut(&rest, stream->is_local, ret_item)) {
+    if (!stream_cut(&rest, stream->is_local, ret_item)) {
         return false;
     }
     stream->at = stream->items.size - rest.size;

@@ -6,7 +6,8 @@
  *
  *     call --> replies, id | pull id --> replies | pull id --> replies, end
  *
- * This is the caller's side; the servant's is in server/servant.h. Thread rule: it belongs to who has the slot or the ask. */
+ * This is the caller's side; the servant's is in server/servant.h. Thread rule: it belongs to who has the slot or the
+ * ask. */
 
 #ifndef TROUPE_RPC_CLIENT_STREAM_H
 #define TROUPE_RPC_CLIENT_STREAM_H

@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a connection's lazy thread does: sends what the kernel didn't take at once and one-way calls that come in floods, reads for
- * calls that nobody waits for, and connects for those who must not wait. A program that only makes blocking calls has none. */
+/* What a connection's lazy thread does: sends what the kernel didn't take at once and one-way calls that come in
+ * floods, reads for calls that nobody waits for, and connects for those who must not wait. A program that only makes
+ * blocking calls has none. */
 
 #include <poll.h>
 
@@ -21,7 +22,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     bool has_work = line != 0 && connection->out.size > 0;
     troupe_err_t err = has_work ? trp_rpc_connection_flush(connection) : TROUPE_OK;
     bool is_full = connection->out.size > 0;
-    int fd = has_work ? connection->wire.fd : -1; /* Else who connects may just open it. */
+    int fd = has_work ? connection->sock.fd : -1; /* Else who connects may just open it. */
     (void)pthread_mutex_unlock(&connection->mutex);
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, line, err);
@@ -61,18 +62,18 @@ static void background_lead(trp_rpc_connection_t *connection)
         uint64_t next = trp_pending_table_sweep(connection->pending, now);
         connection->sweep_ns = next < now + BACKGROUND_SLICE_NS ? next : now + BACKGROUND_SLICE_NS;
     }
-    if (trp_leader_await(&connection->lead, &latch, false, connection->sweep_ns)) {
+    if (trp_leader_await(&connection->leader, &latch, false, connection->sweep_ns)) {
         bool is_connected = atomic_load(&connection->line) != 0;
         trp_rpc_connection_step(connection, &latch,
                                 is_connected ? connection->sweep_ns : now + connection->connect_ns);
-        trp_leader_pass(&connection->lead);
+        trp_leader_pass(&connection->leader);
     }
 }
 
 /* Closes the connection unless somebody uses it. Who has a call has a slot; who sends one-way calls leaves a trace. */
 static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
 {
-    if (!trp_leader_try(&connection->lead)) {
+    if (!trp_leader_try(&connection->leader)) {
         return false;
     }
     bool is_unused = trp_pending_table_is_unused(connection->pending);
@@ -85,7 +86,7 @@ static bool background_close(trp_rpc_connection_t *connection, uint64_t used_ns)
     if (is_unused) {
         trp_rpc_connection_hang_up(connection);
     }
-    trp_leader_pass(&connection->lead);
+    trp_leader_pass(&connection->leader);
     return is_unused;
 }
 

@@ -7,8 +7,8 @@
 #include "base/text.h"
 #include "rpc/connection/state.h"
 
-#define LINE_PAUSE_NS (50 * TRP_NS_PER_MS) /* After so long it is looked whether it is over, */
-#define LINE_LOOK_NS (5 * TRP_NS_PER_MS)   /* or whether anybody wants a connection again. */
+#define CONNECT_PAUSE_NS (50 * TRP_NS_PER_MS) /* After so long it is looked whether it is over, */
+#define CONNECT_LOOK_NS (5 * TRP_NS_PER_MS)   /* or whether anybody wants a connection again. */
 
 /* ---- the end --------------------------------------------------------------------------------- */
 
@@ -24,7 +24,7 @@ void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, tr
     if (is_first) {
         atomic_store(&connection->line, 0);
         trp_buf_clear(&connection->out);
-        trp_rpc_socket_cut(&connection->wire);
+        trp_rpc_socket_cut(&connection->sock);
         trp_text_copy(connection->text, sizeof(connection->text), "the connection has ended");
     }
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -38,7 +38,7 @@ void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, tr
 }
 
 /* Whether our version and the servant's both call it idempotent. */
-static bool line_is_idempotent(trp_rpc_connection_t *connection, const troupe_slot_t *slot)
+static bool connect_is_idempotent(trp_rpc_connection_t *connection, const troupe_slot_t *slot)
 {
     (void)pthread_mutex_lock(&connection->mutex);
     bool is_once = connection->terms.is_once;
@@ -47,18 +47,18 @@ static bool line_is_idempotent(trp_rpc_connection_t *connection, const troupe_sl
 }
 
 /* What an endpoint has refused, or not taken before it stopped, was certainly not begun; of what was lost nobody knows. */
-static bool line_may_repeat(trp_rpc_connection_t *connection, const troupe_slot_t *slot,
-                            troupe_err_t error)
+static bool connect_may_repeat(trp_rpc_connection_t *connection, const troupe_slot_t *slot,
+                               troupe_err_t error)
 {
     return error == TROUPE_EVERSION || error == TROUPE_ESTOPPED ||
-           (error == TROUPE_EUNREACHABLE && line_is_idempotent(connection, slot));
+           (error == TROUPE_EUNREACHABLE && connect_is_idempotent(connection, slot));
 }
 
 bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t error)
 {
     trp_rpc_connection_t *connection = context;
     trp_attempt_t *attempt = &slot->attempt;
-    if (attempt->request.size == 0 || !line_may_repeat(connection, slot, error) ||
+    if (attempt->request.size == 0 || !connect_may_repeat(connection, slot, error) ||
         atomic_load(&connection->is_closed)) {
         return false;
     }
@@ -77,24 +77,24 @@ bool trp_rpc_connection_again(void *context, troupe_slot_t *slot, troupe_err_t e
 /* ---- greeting -------------------------------------------------------------------------------- */
 
 /* Reads on; when nothing has come for a while, that is no error before the deadline. */
-static troupe_err_t line_read_on(trp_rpc_connection_t *connection, uint64_t deadline_ns)
+static troupe_err_t connect_read_on(trp_rpc_connection_t *connection, uint64_t deadline_ns)
 {
-    troupe_err_t err = trp_intake_fill(&connection->in, &connection->wire, deadline_ns);
+    troupe_err_t err = trp_rpc_input_fill(&connection->in, &connection->sock, deadline_ns);
     bool may_go_on = !atomic_load(&connection->is_closed) && trp_clock_now() < deadline_ns;
     return err == TROUPE_ETIMEOUT && may_go_on ? TROUPE_OK : err;
 }
 
 /* The answer to the question, whole. On a connection that was in use others may come before it. */
-static troupe_err_t line_hear(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                              size_t *ret_end, trp_view_t *ret_frame)
+static troupe_err_t connect_hear(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                 size_t *ret_end, trp_view_t *ret_frame)
 {
-    trp_intake_t *in = &connection->in;
+    trp_rpc_input_t *in = &connection->in;
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
         size_t at = 0;
-        err = trp_intake_next(in, connection->answer_size_max, &at, ret_frame);
+        err = trp_rpc_input_next(in, connection->answer_size_max, &at, ret_frame);
         if (err == TROUPE_EAGAIN) {
-            err = line_read_on(connection, deadline_ns);
+            err = connect_read_on(connection, deadline_ns);
             continue;
         }
         if (err != TROUPE_OK) {
@@ -120,8 +120,8 @@ static troupe_err_t line_hear(trp_rpc_connection_t *connection, uint64_t deadlin
 }
 
 /* What has come together with the answer is heard before anything is sent: maybe the endpoint stops. */
-static troupe_err_t line_hear_rest(trp_rpc_connection_t *connection,
-                                   char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+static troupe_err_t connect_hear_rest(trp_rpc_connection_t *connection,
+                                      char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     troupe_err_t err = trp_rpc_connection_take(connection, &connection->in);
     if (connection->is_parted) {
@@ -136,9 +136,9 @@ static troupe_err_t line_hear_rest(trp_rpc_connection_t *connection,
 }
 
 /* Asks who serves us, until there is one whom we understand, or no version is left. */
-static troupe_err_t line_greet(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                               trp_rpc_connection_terms_t *ret_terms,
-                               char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+static troupe_err_t connect_greet(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                  trp_rpc_connection_terms_t *ret_terms,
+                                  char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     trp_view_t frame = {NULL, 0};
     size_t end = 0;
@@ -146,7 +146,7 @@ static troupe_err_t line_greet(trp_rpc_connection_t *connection, uint64_t deadli
     troupe_err_t err = trp_rpc_connection_ask(connection);
     do {
         if (err == TROUPE_OK) {
-            err = line_hear(connection, deadline_ns, &end, &frame);
+            err = connect_hear(connection, deadline_ns, &end, &frame);
         }
         if (err != TROUPE_OK) {
             trp_text_copy(ret_text, TRP_RPC_CONNECTION_TEXT_SIZE,
@@ -161,7 +161,7 @@ static troupe_err_t line_greet(trp_rpc_connection_t *connection, uint64_t deadli
             err == TROUPE_EVERSION && trp_rpc_connection_ask_next(connection, ret_terms->contract);
         err = is_other ? TROUPE_OK : err;
     } while (is_other);
-    return err == TROUPE_OK ? line_hear_rest(connection, ret_text) : err;
+    return err == TROUPE_OK ? connect_hear_rest(connection, ret_text) : err;
 }
 
 /* ---- connecting ------------------------------------------------------------------------------ */
@@ -170,7 +170,7 @@ void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
     atomic_store(&connection->is_resting, false);
-    trp_rpc_socket_close(&connection->wire);
+    trp_rpc_socket_close(&connection->sock);
     trp_buf_clear(&connection->out);
     (void)pthread_mutex_unlock(&connection->mutex);
     trp_buf_clear(&connection->in.buf);
@@ -179,8 +179,8 @@ void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection)
 }
 
 /* Tries the addresses that the name has, until somebody answers. */
-static troupe_err_t line_open(trp_rpc_connection_t *connection, uint64_t deadline_ns,
-                              char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
+static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t deadline_ns,
+                                 char ret_text[TRP_RPC_CONNECTION_TEXT_SIZE])
 {
     trp_resolve_t *target = &connection->target;
     troupe_err_t err = target->is_known
@@ -194,7 +194,7 @@ static troupe_err_t line_open(trp_rpc_connection_t *connection, uint64_t deadlin
     }
     for (uint32_t i = 0; i < target->len; i++) {
         const trp_sockaddr_t *place = &target->places[connection->place % target->len];
-        err = trp_rpc_socket_open(&connection->wire, place, connection->tls, deadline_ns, ret_text);
+        err = trp_rpc_socket_open(&connection->sock, place, connection->tls, deadline_ns, ret_text);
         if (err == TROUPE_OK) {
             return TROUPE_OK;
         }
@@ -204,7 +204,8 @@ static troupe_err_t line_open(trp_rpc_connection_t *connection, uint64_t deadlin
 }
 
 /* From now on everybody sends by it. */
-static void line_publish(trp_rpc_connection_t *connection, const trp_rpc_connection_terms_t *terms)
+static void connect_publish(trp_rpc_connection_t *connection,
+                            const trp_rpc_connection_terms_t *terms)
 {
     trp_backoff_reset(&connection->backoff);
     atomic_store_explicit(&connection->heard_ns, trp_clock_coarse(), memory_order_relaxed);
@@ -216,7 +217,7 @@ static void line_publish(trp_rpc_connection_t *connection, const trp_rpc_connect
     atomic_store(&connection->must_connect, false);
     (void)pthread_mutex_unlock(&connection->mutex);
     trp_rpc_connection_resume(connection);
-    trp_leader_release(&connection->lead);
+    trp_leader_release(&connection->leader);
     if (connection->idle_ns != 0) {
         (void)!trp_lazy_thread_rouse(&connection->lazy_thread); /* Else it stays open. */
     }
@@ -224,7 +225,7 @@ static void line_publish(trp_rpc_connection_t *connection, const trp_rpc_connect
 
 /* Notes why, and when it may be tried again. Where only a servant is missing the connection stays, and the next one who
  * calls asks again. */
-static void line_fail(trp_rpc_connection_t *connection, troupe_err_t error, const char *text)
+static void connect_fail(trp_rpc_connection_t *connection, troupe_err_t error, const char *text)
 {
     bool is_unserved = trp_rpc_connection_is_unserved(error);
     connection->error = error;
@@ -245,12 +246,12 @@ static void line_fail(trp_rpc_connection_t *connection, troupe_err_t error, cons
 }
 
 /* Until then it is too early, unless it is over before. */
-static void line_pause(const trp_rpc_connection_t *connection, trp_latch_t *latch,
-                       uint64_t until_ns)
+static void connect_pause(const trp_rpc_connection_t *connection, trp_latch_t *latch,
+                          uint64_t until_ns)
 {
     uint64_t now = trp_clock_now();
     while (now < until_ns && !atomic_load(&connection->is_closed)) {
-        uint64_t slice = now + LINE_PAUSE_NS;
+        uint64_t slice = now + CONNECT_PAUSE_NS;
         if (trp_latch_wait(latch, slice < until_ns ? slice : until_ns)) {
             return;
         }
@@ -259,8 +260,8 @@ static void line_pause(const trp_rpc_connection_t *connection, trp_latch_t *latc
 }
 
 /* Waits until another attempt may be made. Not OK: there is none. */
-static troupe_err_t line_await_turn(trp_rpc_connection_t *connection, trp_latch_t *latch,
-                                    uint64_t deadline_ns)
+static troupe_err_t connect_await_turn(trp_rpc_connection_t *connection, trp_latch_t *latch,
+                                       uint64_t deadline_ns)
 {
     uint64_t next = connection->next_ns;
     if (trp_clock_now() >= next) {
@@ -269,7 +270,7 @@ static troupe_err_t line_await_turn(trp_rpc_connection_t *connection, trp_latch_
     if (trp_rpc_connection_is_refusal(connection->error)) {
         return connection->error; /* Nothing has changed so soon. */
     }
-    line_pause(connection, latch, next < deadline_ns ? next : deadline_ns);
+    connect_pause(connection, latch, next < deadline_ns ? next : deadline_ns);
     uint64_t now = trp_clock_now();
     bool is_over = now < next || now >= deadline_ns || atomic_load(&connection->is_closed);
     return is_over ? TROUPE_EUNREACHABLE : TROUPE_OK;
@@ -280,7 +281,7 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
 {
     char text[TRP_RPC_CONNECTION_TEXT_SIZE] = "";
     trp_rpc_connection_terms_t terms = {0, 0, false};
-    troupe_err_t err = line_await_turn(connection, latch, deadline_ns);
+    troupe_err_t err = connect_await_turn(connection, latch, deadline_ns);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -288,20 +289,20 @@ troupe_err_t trp_rpc_connection_connect(trp_rpc_connection_t *connection, trp_la
     end = end < deadline_ns ? end : deadline_ns;
     bool is_there = atomic_load(&connection->is_resting);
     if (is_there) {
-        err = line_greet(connection, end, &terms, text);
+        err = connect_greet(connection, end, &terms, text);
     }
     if (!is_there || (err != TROUPE_OK && !trp_rpc_connection_is_unserved(err))) {
         trp_rpc_connection_hang_up(connection);
-        err = line_open(connection, end, text);
+        err = connect_open(connection, end, text);
         if (err == TROUPE_OK) {
-            err = line_greet(connection, end, &terms, text);
+            err = connect_greet(connection, end, &terms, text);
         }
     }
     if (err == TROUPE_OK) {
-        line_publish(connection, &terms);
+        connect_publish(connection, &terms);
     } else {
         err = err == TROUPE_ETIMEOUT ? TROUPE_EUNREACHABLE : err; /* Not the call's own deadline. */
-        line_fail(connection, err, text);
+        connect_fail(connection, err, text);
     }
     return err;
 }
@@ -315,7 +316,7 @@ void trp_rpc_connection_step(trp_rpc_connection_t *connection, trp_latch_t *latc
     if (line != 0) {
         trp_rpc_connection_read(connection, line, deadline_ns);
     } else if (trp_rpc_connection_is_at_rest(connection)) {
-        uint64_t next = trp_clock_now() + LINE_LOOK_NS;
+        uint64_t next = trp_clock_now() + CONNECT_LOOK_NS;
         (void)trp_latch_wait(latch, next < deadline_ns ? next : deadline_ns);
     } else if (!atomic_load(&connection->is_closed)) {
         (void)!trp_rpc_connection_connect(connection, latch, deadline_ns);
@@ -326,11 +327,11 @@ void trp_rpc_connection_await(void *context, trp_latch_t *latch, uint64_t deadli
 {
     trp_rpc_connection_t *connection = context;
     trp_rpc_connection_hurry(connection);
-    if (!trp_leader_await(&connection->lead, latch, false, deadline_ns)) {
+    if (!trp_leader_await(&connection->leader, latch, false, deadline_ns)) {
         return;
     }
     do {
         trp_rpc_connection_step(connection, latch, deadline_ns);
     } while (!trp_latch_is_set(latch) && trp_clock_now() < deadline_ns);
-    trp_leader_pass(&connection->lead);
+    trp_leader_pass(&connection->leader);
 }

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Connections: how a proxy's requests reach an endpoint, and the answers its pending table, without a node. Connects when it is first
- * needed, and again when a connection is lost.
+/* Connections: how a proxy's requests reach an endpoint, and the answers its pending table, without a node. Connects
+ * when it is first needed, and again when a connection is lost.
  *
  * Thread rule: any; several threads send and wait at once. */
 

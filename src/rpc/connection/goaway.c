@@ -4,7 +4,7 @@
 /* Endpoints that stop. Such a one says good-bye, with the ids of the calls that it has begun and will answer. All others
  * that were sent by that connection it has never seen: they are made again by the next one, whichever methods they call.
  *
- *     line 7 --good-bye: a, b--> calls a, b: line 8, read by a farewell until they are answered
+ *     line 7 --good-bye: a, b--> calls a, b: line 8, read by a goaway thread until they are answered
  *                                all others: parked, until there is line 9 */
 
 #include "base/clock.h"
@@ -14,62 +14,62 @@
 
 #define PART_SLICE_NS (50 * TRP_NS_PER_MS)
 
-/* ---- farewells ------------------------------------------------------------------------------- */
+/* ---- draining connections -------------------------------------------------------------------- */
 
-static void farewell_end(trp_farewell_t *farewell, uint64_t line)
+static void goaway_end(trp_goaway_t *goaway, uint64_t line)
 {
-    trp_rpc_socket_close(&farewell->wire);
-    trp_buf_fini(&farewell->in.buf);
-    trp_pending_table_end_all(farewell->connection->pending, trp_slot_is_on_line, &line,
+    trp_rpc_socket_close(&goaway->sock);
+    trp_buf_fini(&goaway->in.buf);
+    trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_on_line, &line,
                               TROUPE_EUNREACHABLE);
-    atomic_store(&farewell->line, 0);
+    atomic_store(&goaway->line, 0);
 }
 
 /* Reads until nobody waits for anything any more. */
-static bool farewell_work(void *context)
+static bool goaway_work(void *context)
 {
-    trp_farewell_t *farewell = context;
-    trp_rpc_connection_t *connection = farewell->connection;
-    uint64_t line = atomic_load(&farewell->line);
+    trp_goaway_t *goaway = context;
+    trp_rpc_connection_t *connection = goaway->connection;
+    uint64_t line = atomic_load(&goaway->line);
     if (line == 0) {
         return false;
     }
-    troupe_err_t err = trp_rpc_connection_take(connection, &farewell->in);
+    troupe_err_t err = trp_rpc_connection_take(connection, &goaway->in);
     if (err == TROUPE_OK &&
         trp_pending_table_has(connection->pending, trp_slot_is_on_line, &line)) {
-        err = trp_intake_fill(&farewell->in, &farewell->wire, trp_clock_now() + PART_SLICE_NS);
+        err = trp_rpc_input_fill(&goaway->in, &goaway->sock, trp_clock_now() + PART_SLICE_NS);
         if (err == TROUPE_OK || err == TROUPE_ETIMEOUT) {
             return true;
         }
     }
-    farewell_end(farewell, line);
+    goaway_end(goaway, line);
     return true;
 }
 
-void trp_farewells_init(trp_rpc_connection_t *connection)
+void trp_goaways_init(trp_rpc_connection_t *connection)
 {
-    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
-        trp_farewell_t *farewell = &connection->farewells[i];
-        farewell->connection = connection;
-        trp_lazy_thread_init(&farewell->lazy_thread, farewell_work, farewell);
-        trp_rpc_socket_init(&farewell->wire, &connection->is_closed);
+    for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
+        trp_goaway_t *goaway = &connection->goaways[i];
+        goaway->connection = connection;
+        trp_lazy_thread_init(&goaway->lazy_thread, goaway_work, goaway);
+        trp_rpc_socket_init(&goaway->sock, &connection->is_closed);
     }
 }
 
-void trp_farewells_stop(trp_rpc_connection_t *connection)
+void trp_goaways_stop(trp_rpc_connection_t *connection)
 {
-    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
-        trp_lazy_thread_stop(&connection->farewells[i].lazy_thread);
+    for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
+        trp_lazy_thread_stop(&connection->goaways[i].lazy_thread);
     }
 }
 
-void trp_farewells_fini(trp_rpc_connection_t *connection)
+void trp_goaways_fini(trp_rpc_connection_t *connection)
 {
-    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
-        trp_farewell_t *farewell = &connection->farewells[i];
-        trp_lazy_thread_fini(&farewell->lazy_thread);
-        trp_rpc_socket_fini(&farewell->wire);
-        trp_buf_fini(&farewell->in.buf);
+    for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
+        trp_goaway_t *goaway = &connection->goaways[i];
+        trp_lazy_thread_fini(&goaway->lazy_thread);
+        trp_rpc_socket_fini(&goaway->sock);
+        trp_buf_fini(&goaway->in.buf);
     }
 }
 
@@ -82,8 +82,8 @@ static bool slot_wants_line(const troupe_slot_t *slot, const void *context)
 bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection)
 {
     bool is_on = false;
-    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
-        is_on = is_on || atomic_load(&connection->farewells[i].line) != 0;
+    for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
+        is_on = is_on || atomic_load(&connection->goaways[i].line) != 0;
     }
     return is_on && !atomic_load(&connection->must_connect) &&
            !trp_pending_table_has(connection->pending, slot_wants_line, NULL);
@@ -119,11 +119,11 @@ void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame)
     }
 }
 
-static trp_farewell_t *connection_free_farewell(trp_rpc_connection_t *connection)
+static trp_goaway_t *connection_free_goaway(trp_rpc_connection_t *connection)
 {
-    for (uint32_t i = 0; i < TRP_FAREWELLS_MAX; i++) {
-        if (atomic_load(&connection->farewells[i].line) == 0) {
-            return &connection->farewells[i];
+    for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
+        if (atomic_load(&connection->goaways[i].line) == 0) {
+            return &connection->goaways[i];
         }
     }
     return NULL;
@@ -132,23 +132,22 @@ static trp_farewell_t *connection_free_farewell(trp_rpc_connection_t *connection
 void trp_rpc_connection_see_off(trp_rpc_connection_t *connection)
 {
     uint64_t line = connection->parting;
-    trp_farewell_t *farewell = line != 0 ? connection_free_farewell(connection) : NULL;
+    trp_goaway_t *goaway = line != 0 ? connection_free_goaway(connection) : NULL;
     connection->is_parted = false;
     connection->parting = 0;
-    if (farewell != NULL) {
+    if (goaway != NULL) {
         (void)pthread_mutex_lock(&connection->mutex);
-        trp_rpc_socket_move(&farewell->wire, &connection->wire);
+        trp_rpc_socket_move(&goaway->sock, &connection->sock);
         (void)pthread_mutex_unlock(&connection->mutex);
-        farewell->in = connection->in;
-        trp_buf_init(&connection->in.buf, farewell->in.buf.limit);
-        atomic_store(&farewell->line, line);
+        goaway->in = connection->in;
+        trp_buf_init(&connection->in.buf, goaway->in.buf.limit);
+        atomic_store(&goaway->line, line);
     }
     trp_rpc_connection_hang_up(connection);
-    if (line != 0 &&
-        (farewell == NULL || trp_lazy_thread_rouse(&farewell->lazy_thread) != TROUPE_OK)) {
+    if (line != 0 && (goaway == NULL || trp_lazy_thread_rouse(&goaway->lazy_thread) != TROUPE_OK)) {
         /* Too many endpoints stop at a time, or there is no thread: as if the connection had broken. */
-        if (farewell != NULL) {
-            farewell_end(farewell, line);
+        if (goaway != NULL) {
+            goaway_end(goaway, line);
         } else {
             trp_pending_table_end_all(connection->pending, trp_slot_is_on_line, &line,
                                       TROUPE_EUNREACHABLE);

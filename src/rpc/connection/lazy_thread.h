@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A lazy thread: a thread for work that nobody else does. There is none before it is needed; it sleeps while there is nothing
- * to be done.
+/* A lazy thread: a thread for work that nobody else does. There is none before it is needed; it sleeps while there is
+ * nothing to be done.
  *
  * Thread rule: any. */
 

@@ -14,89 +14,89 @@ typedef struct leader_follower {
     bool leads;
 } leader_follower_t;
 
-void trp_leader_init(trp_leader_t *lead)
+void trp_leader_init(trp_leader_t *leader)
 {
-    (void)pthread_mutex_init(&lead->mutex, NULL);
-    lead->is_taken = false;
-    trp_list_init(&lead->followers);
+    (void)pthread_mutex_init(&leader->mutex, NULL);
+    leader->is_taken = false;
+    trp_list_init(&leader->followers);
 }
 
-void trp_leader_fini(trp_leader_t *lead)
+void trp_leader_fini(trp_leader_t *leader)
 {
-    TRP_ASSERT(!lead->is_taken);
-    (void)pthread_mutex_destroy(&lead->mutex);
+    TRP_ASSERT(!leader->is_taken);
+    (void)pthread_mutex_destroy(&leader->mutex);
 }
 
-bool trp_leader_try(trp_leader_t *lead)
+bool trp_leader_try(trp_leader_t *leader)
 {
-    (void)pthread_mutex_lock(&lead->mutex);
-    bool leads = !lead->is_taken;
-    lead->is_taken = true;
-    (void)pthread_mutex_unlock(&lead->mutex);
+    (void)pthread_mutex_lock(&leader->mutex);
+    bool leads = !leader->is_taken;
+    leader->is_taken = true;
+    (void)pthread_mutex_unlock(&leader->mutex);
     return leads;
 }
 
 /* Whether it is over, as seen under the lock: later nobody touches the follower any more. */
-static bool follower_is_done(trp_leader_t *lead, leader_follower_t *self, uint64_t deadline_ns)
+static bool follower_is_done(trp_leader_t *leader, leader_follower_t *self, uint64_t deadline_ns)
 {
     bool has_ended = trp_latch_is_set(self->latch) || trp_clock_now() >= deadline_ns;
-    (void)pthread_mutex_lock(&lead->mutex);
+    (void)pthread_mutex_lock(&leader->mutex);
     if (has_ended && !self->leads) {
         trp_list_remove(&self->link);
     }
     bool is_done = has_ended || self->leads;
-    (void)pthread_mutex_unlock(&lead->mutex);
+    (void)pthread_mutex_unlock(&leader->mutex);
     return is_done;
 }
 
-bool trp_leader_await(trp_leader_t *lead, trp_latch_t *latch, bool may_be_released,
+bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released,
                       uint64_t deadline_ns)
 {
     leader_follower_t self = {.latch = latch, .may_be_released = may_be_released};
-    (void)pthread_mutex_lock(&lead->mutex);
-    bool is_free = !lead->is_taken;
-    lead->is_taken = true;
+    (void)pthread_mutex_lock(&leader->mutex);
+    bool is_free = !leader->is_taken;
+    leader->is_taken = true;
     if (!is_free) {
-        trp_list_push_back(&lead->followers, &self.link);
+        trp_list_push_back(&leader->followers, &self.link);
     }
-    (void)pthread_mutex_unlock(&lead->mutex);
+    (void)pthread_mutex_unlock(&leader->mutex);
     if (is_free) {
         return true;
     }
     do {
         trp_latch_doze(latch, deadline_ns);
-    } while (!follower_is_done(lead, &self, deadline_ns));
+    } while (!follower_is_done(leader, &self, deadline_ns));
     return self.leads;
 }
 
-void trp_leader_pass(trp_leader_t *lead)
+void trp_leader_pass(trp_leader_t *leader)
 {
     const trp_latch_t *asleep = NULL;
-    (void)pthread_mutex_lock(&lead->mutex);
-    TRP_ASSERT(lead->is_taken);
-    trp_node_link_t *first = trp_list_pop_front(&lead->followers);
+    (void)pthread_mutex_lock(&leader->mutex);
+    TRP_ASSERT(leader->is_taken);
+    trp_node_link_t *first = trp_list_pop_front(&leader->followers);
     if (first != NULL) {
         leader_follower_t *next = TRP_CONTAINER_OF(first, leader_follower_t, link);
         next->leads = true;
         asleep = trp_latch_rouse(next->latch) ? next->latch : NULL;
     } else {
-        lead->is_taken = false;
+        leader->is_taken = false;
     }
-    (void)pthread_mutex_unlock(&lead->mutex);
+    (void)pthread_mutex_unlock(&leader->mutex);
     if (asleep != NULL) {
         trp_latch_wake(asleep);
     }
 }
 
-void trp_leader_release(trp_leader_t *lead)
+void trp_leader_release(trp_leader_t *leader)
 {
-    (void)pthread_mutex_lock(&lead->mutex);
-    TRP_LIST_FOREACH (link, &lead->followers) {
+    (void)pthread_mutex_lock(&leader->mutex);
+    TRP_LIST_FOREACH (link, &leader->followers) {
         const leader_follower_t *follower = TRP_CONTAINER_OF(link, leader_follower_t, link);
         /* Woken with the lock held, as there may be any number of them; they need it next, but this is rare. */
         if (follower->may_be_released && trp_latch_set(follower->latch)) {
             trp_latch_wake(follower->latch);
         }
     }
-    (void)pthread_mutex_unlock(&lead->mutex);
+    (void)pthread_mutex_unlock(&leader->mutex);
 }

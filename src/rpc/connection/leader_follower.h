@@ -26,18 +26,18 @@ typedef struct trp_leader {
     trp_list_t followers;
 } trp_leader_t;
 
-void trp_leader_init(trp_leader_t *lead);
-void trp_leader_fini(trp_leader_t *lead);
+void trp_leader_init(trp_leader_t *leader);
+void trp_leader_fini(trp_leader_t *leader);
 
 /* Takes the lead if nobody has it. */
-bool trp_leader_try(trp_leader_t *lead);
+bool trp_leader_try(trp_leader_t *leader);
 /* Waits until the latch is set, the deadline has passed, or there is the lead to be had. True: the caller has it, and
  * must pass it on. Who `may_be_released` doesn't insist on it: trp_leader_release sets its latch. */
-bool trp_leader_await(trp_leader_t *lead, trp_latch_t *latch, bool may_be_released,
+bool trp_leader_await(trp_leader_t *leader, trp_latch_t *latch, bool may_be_released,
                       uint64_t deadline_ns);
 /* Gives the lead to who has waited for it longest. */
-void trp_leader_pass(trp_leader_t *lead);
+void trp_leader_pass(trp_leader_t *leader);
 /* Whoever waits for what the leader has just done need not wait any longer. */
-void trp_leader_release(trp_leader_t *lead);
+void trp_leader_release(trp_leader_t *leader);
 
 #endif

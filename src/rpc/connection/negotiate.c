@@ -1,7 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Who serves a connection's calls behind the endpoint, in which version; and the calls that are parked until that is known.
+/* Who serves a connection's calls behind the endpoint, in which version; and the calls that are parked until that is
+ * known.
  *
  * It is asked as a connection is made, and again when a call finds that its version isn't served any more: servants come
  * and go while the connection stays. */

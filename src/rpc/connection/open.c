@@ -76,8 +76,8 @@ static void connection_init(trp_rpc_connection_t *connection,
     connection->service = options->service;
     connection->description = options->description;
     connection->connect_ns = trp_clock_from_ms(connect_ms);
-    trp_leader_init(&connection->lead);
-    trp_rpc_socket_init(&connection->wire, &connection->is_closed);
+    trp_leader_init(&connection->leader);
+    trp_rpc_socket_init(&connection->sock, &connection->is_closed);
     connection->lookup.is_over = &connection->is_closed;
     connection->lookup.keep_ns = CONNECTION_NAME_KEEP_NS;
     trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_do_duty, connection);
@@ -91,7 +91,7 @@ static void connection_init(trp_rpc_connection_t *connection,
     trp_random_seed(&connection->random, seed);
     (void)pthread_mutex_init(&connection->mutex, NULL);
     connection->idle_ns = trp_clock_from_ms(options->idle_ms);
-    trp_farewells_init(connection);
+    trp_goaways_init(connection);
 }
 
 troupe_err_t trp_rpc_connection_open(const trp_rpc_connection_options_t *options,
@@ -130,7 +130,7 @@ static void connection_drain(trp_rpc_connection_t *connection)
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&connection->mutex);
     while (err == TROUPE_OK && atomic_load(&connection->line) != 0 && connection->out.size > 0 &&
-           trp_rpc_socket_poll(connection->wire.fd, POLLOUT, deadline)) {
+           trp_rpc_socket_poll(connection->sock.fd, POLLOUT, deadline)) {
         err = trp_rpc_connection_flush(connection);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -143,7 +143,7 @@ void trp_rpc_connection_close(trp_rpc_connection_t *connection)
     trp_pending_table_close(connection->pending);
     trp_rpc_connection_lose(connection, atomic_load(&connection->line), TROUPE_ESTOPPED);
     trp_lazy_thread_stop(&connection->lazy_thread);
-    trp_farewells_stop(connection);
+    trp_goaways_stop(connection);
 }
 
 void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
@@ -153,15 +153,15 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
     if (connection == NULL) {
         return;
     }
-    trp_farewells_fini(connection);
+    trp_goaways_fini(connection);
     trp_lazy_thread_fini(&connection->lazy_thread);
-    trp_rpc_socket_fini(&connection->wire);
+    trp_rpc_socket_fini(&connection->sock);
     trp_detached_job_fini(&connection->lookup);
     trp_tls_client_destroy(&connection->tls);
     trp_pending_table_destroy(&connection->pending);
     trp_buf_fini(&connection->in.buf);
     trp_buf_fini(&connection->out);
-    trp_leader_fini(&connection->lead);
+    trp_leader_fini(&connection->leader);
     (void)pthread_mutex_destroy(&connection->mutex);
     trp_free(connection);
 }

@@ -12,20 +12,21 @@
 #define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024) /* No answer has more. */
 
 /* Behind what is there already: memory grows with what has come, not with what is announced. */
-troupe_err_t trp_intake_fill(trp_intake_t *in, trp_rpc_socket_t *wire, uint64_t deadline_ns)
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_rpc_socket_t *sock, uint64_t deadline_ns)
 {
     trp_buf_t *buf = &in->buf;
     size_t got = 0;
     troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_ROOM_SIZE : READ_SIZE);
     if (err == TROUPE_OK) {
-        err = trp_rpc_socket_read(wire, buf->data + buf->size, buf->capacity - buf->size,
+        err = trp_rpc_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size,
                                   deadline_ns, &got);
     }
     buf->size += got;
     return err;
 }
 
-troupe_err_t trp_intake_next(trp_intake_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame)
+troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,
+                                trp_view_t *ret_frame)
 {
     size_t left = in->buf.size - *at;
     size_t skipped = in->skip < left ? in->skip : left;
@@ -62,13 +63,13 @@ void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t 
     (void)trp_pending_table_answer(connection->pending, &answer); /* Else it is late. */
 }
 
-troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_intake_t *in)
+troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_input_t *in)
 {
     bool is_current = in == &connection->in;
     trp_view_t frame;
     size_t at = 0;
     troupe_err_t err = TROUPE_OK;
-    while ((err = trp_intake_next(in, connection->answer_size_max, &at, &frame)) == TROUPE_OK ||
+    while ((err = trp_rpc_input_next(in, connection->answer_size_max, &at, &frame)) == TROUPE_OK ||
            err == TROUPE_ETOOBIG) {
         uint64_t id = trp_load_le64(frame.data + TRP_ANSWER_ID_OFFSET);
         uint16_t status = trp_load_le16(frame.data + TRP_ANSWER_STATUS_OFFSET);
@@ -89,7 +90,7 @@ troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_intak
 
 void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns)
 {
-    troupe_err_t err = trp_intake_fill(&connection->in, &connection->wire, deadline_ns);
+    troupe_err_t err = trp_rpc_input_fill(&connection->in, &connection->sock, deadline_ns);
     if (err == TROUPE_ETIMEOUT) {
         return;
     }

@@ -49,7 +49,7 @@ troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection)
     const trp_view_t none = {NULL, 0};
     size_t sent = 1;
     while (out->size > 0 && sent > 0) {
-        troupe_err_t err = trp_rpc_socket_write(&connection->wire, trp_buf_view(out), none, &sent);
+        troupe_err_t err = trp_rpc_socket_write(&connection->sock, trp_buf_view(out), none, &sent);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -87,7 +87,7 @@ static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint6
         if (err != TROUPE_OK || out->size == 0 || out->size + size <= TRP_RPC_CONNECTION_OUT_MAX) {
             return err;
         }
-        int fd = connection->wire.fd;
+        int fd = connection->sock.fd;
         (void)pthread_mutex_unlock(&connection->mutex);
         /* Should it be closed now, this waits for nothing or for somebody else's, and the look below finds out. */
         bool has_room = trp_rpc_socket_poll(fd, POLLOUT, deadline_ns);
@@ -104,7 +104,7 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
                                      trp_view_t rest)
 {
     size_t sent = 0;
-    troupe_err_t err = trp_rpc_socket_write(&connection->wire, head, rest, &sent);
+    troupe_err_t err = trp_rpc_socket_write(&connection->sock, head, rest, &sent);
     if (err == TROUPE_OK && sent < head.size + rest.size) {
         err = trp_rpc_connection_keep(connection, head, rest, sent);
         /* Half a frame can't be taken back. */
@@ -165,7 +165,7 @@ static troupe_err_t connection_put_locked(trp_rpc_connection_t *connection, uint
     trp_view_t head = trp_view_make(bytes, sizeof(bytes));
     trp_view_t rest = trp_view_make(frame.data + TRP_REQUEST_SIZE, frame.size - TRP_REQUEST_SIZE);
     bool may_wait = connection_is_flooded(connection);
-    if (!may_wait && connection->out.size == 0 && connection->wire.ssl == NULL) {
+    if (!may_wait && connection->out.size == 0 && connection->sock.ssl == NULL) {
         return connection_write(connection, head, rest);
     }
     troupe_err_t err =
@@ -192,7 +192,7 @@ static void connection_look(trp_rpc_connection_t *connection)
 {
     uint64_t now = trp_clock_coarse();
     uint64_t heard = atomic_load_explicit(&connection->heard_ns, memory_order_relaxed);
-    if (now - heard < CONNECTION_QUIET_NS || !trp_leader_try(&connection->lead)) {
+    if (now - heard < CONNECTION_QUIET_NS || !trp_leader_try(&connection->leader)) {
         return;
     }
     uint64_t line = atomic_load(&connection->line);
@@ -200,7 +200,7 @@ static void connection_look(trp_rpc_connection_t *connection)
     if (line != 0) {
         trp_rpc_connection_read(connection, line, 0);
     }
-    trp_leader_pass(&connection->lead);
+    trp_leader_pass(&connection->leader);
 }
 
 /* The present connection's number; if need be one is made. */
@@ -218,11 +218,11 @@ static troupe_err_t connection_line(trp_rpc_connection_t *connection, uint64_t d
         }
         if (atomic_load(&connection->is_closed)) {
             err = TROUPE_ESTOPPED;
-        } else if (trp_leader_await(&connection->lead, &latch, true, deadline_ns)) {
+        } else if (trp_leader_await(&connection->leader, &latch, true, deadline_ns)) {
             if (atomic_load(&connection->line) == 0) {
                 err = trp_rpc_connection_connect(connection, &latch, deadline_ns);
             }
-            trp_leader_pass(&connection->lead);
+            trp_leader_pass(&connection->leader);
         } else if (!trp_latch_is_set(&latch)) {
             err = TROUPE_EUNREACHABLE;
         }
@@ -242,13 +242,13 @@ static void connection_hear_out(trp_rpc_connection_t *connection, uint64_t line,
         trp_latch_t latch;
         uint64_t until = may_wait ? trp_clock_now() + CONNECTION_HEAR_NS : 0;
         trp_latch_init(&latch);
-        bool leads = may_wait ? trp_leader_await(&connection->lead, &latch, false, until)
-                              : trp_leader_try(&connection->lead);
+        bool leads = may_wait ? trp_leader_await(&connection->leader, &latch, false, until)
+                              : trp_leader_try(&connection->leader);
         if (leads && atomic_load(&connection->line) == line) {
             trp_rpc_connection_read(connection, line, until);
         }
         if (leads) {
-            trp_leader_pass(&connection->lead);
+            trp_leader_pass(&connection->leader);
         }
     }
     trp_rpc_connection_lose(connection, line, TROUPE_EUNREACHABLE);

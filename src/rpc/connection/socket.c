@@ -39,12 +39,12 @@ bool trp_rpc_socket_poll(int fd, short events, uint64_t deadline_ns)
 }
 
 /* The same for one that is being opened, which may be given up. */
-static bool rpc_socket_wait(const trp_rpc_socket_t *wire, short events, uint64_t deadline_ns)
+static bool rpc_socket_wait(const trp_rpc_socket_t *sock, short events, uint64_t deadline_ns)
 {
     uint64_t now = trp_clock_now();
-    while (now < deadline_ns && !atomic_load(wire->is_over)) {
+    while (now < deadline_ns && !atomic_load(sock->is_over)) {
         uint64_t slice = now + trp_clock_from_ms(RPC_SOCKET_SLICE_MS);
-        if (trp_rpc_socket_poll(wire->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+        if (trp_rpc_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
             return true;
         }
         now = trp_clock_now();
@@ -75,39 +75,39 @@ static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_RPC_SOCKET_TEX
                                 : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t tls_shake(const trp_rpc_socket_t *wire, uint64_t deadline_ns,
+static troupe_err_t tls_shake(const trp_rpc_socket_t *sock, uint64_t deadline_ns,
                               char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
 {
     for (;;) {
         short events = 0;
         ERR_clear_error();
-        int result = SSL_do_handshake(wire->ssl);
+        int result = SSL_do_handshake(sock->ssl);
         if (result == 1) {
             return TROUPE_OK;
         }
-        if (!tls_waits(wire->ssl, result, &events)) {
-            return tls_explain(wire->ssl, ret_text);
+        if (!tls_waits(sock->ssl, result, &events)) {
+            return tls_explain(sock->ssl, ret_text);
         }
-        if (!rpc_socket_wait(wire, events, deadline_ns)) {
+        if (!rpc_socket_wait(sock, events, deadline_ns)) {
             trp_text_copy(ret_text, TRP_RPC_SOCKET_TEXT_SIZE, "TLS: no answer to the handshake");
             return TROUPE_ETIMEOUT;
         }
     }
 }
 
-static troupe_err_t tls_greet(trp_rpc_socket_t *wire, trp_tls_client_t *tls, uint64_t deadline_ns,
+static troupe_err_t tls_greet(trp_rpc_socket_t *sock, trp_tls_client_t *tls, uint64_t deadline_ns,
                               char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
 {
     char files[TRP_TLS_TEXT_SIZE] = "";
     troupe_err_t stale = trp_tls_client_renew(tls, files);
-    BIO *bio = trp_tls_socket_new(wire->fd);
-    wire->ssl = bio != NULL ? trp_tls_client_connect(tls) : NULL;
-    if (wire->ssl == NULL) {
+    BIO *bio = trp_tls_socket_new(sock->fd);
+    sock->ssl = bio != NULL ? trp_tls_client_connect(tls) : NULL;
+    if (sock->ssl == NULL) {
         BIO_free(bio);
         return TROUPE_ENOMEM;
     }
-    SSL_set_bio(wire->ssl, bio, bio);
-    troupe_err_t err = tls_shake(wire, deadline_ns, ret_text);
+    SSL_set_bio(sock->ssl, bio, bio);
+    troupe_err_t err = tls_shake(sock, deadline_ns, ret_text);
     if (err != TROUPE_OK && stale != TROUPE_OK) {
         size_t size = strlen(ret_text);
         trp_text_format(ret_text + size, TRP_RPC_SOCKET_TEXT_SIZE - size, "; changed files: %s",
@@ -117,44 +117,44 @@ static troupe_err_t tls_greet(trp_rpc_socket_t *wire, trp_tls_client_t *tls, uin
 }
 
 /* One look at what OpenSSL and the socket have. EAGAIN: nothing yet; `ret_events` is what to wait for. */
-static troupe_err_t tls_read(trp_rpc_socket_t *wire, void *data, size_t capacity, size_t *ret_size,
+static troupe_err_t tls_read(trp_rpc_socket_t *sock, void *data, size_t capacity, size_t *ret_size,
                              short *ret_events)
 {
-    (void)pthread_mutex_lock(&wire->mutex);
+    (void)pthread_mutex_lock(&sock->mutex);
     ERR_clear_error();
-    int result = SSL_read_ex(wire->ssl, data, capacity, ret_size);
-    bool waits = result != 1 && tls_waits(wire->ssl, result, ret_events);
-    (void)pthread_mutex_unlock(&wire->mutex);
+    int result = SSL_read_ex(sock->ssl, data, capacity, ret_size);
+    bool waits = result != 1 && tls_waits(sock->ssl, result, ret_events);
+    (void)pthread_mutex_unlock(&sock->mutex);
     return result == 1 ? TROUPE_OK : waits ? TROUPE_EAGAIN : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t tls_write(trp_rpc_socket_t *wire, trp_view_t bytes, size_t *ret_size)
+static troupe_err_t tls_write(trp_rpc_socket_t *sock, trp_view_t bytes, size_t *ret_size)
 {
     short events = 0;
     size_t size = 0;
-    (void)pthread_mutex_lock(&wire->mutex);
+    (void)pthread_mutex_lock(&sock->mutex);
     ERR_clear_error();
-    int result = SSL_write_ex(wire->ssl, bytes.data, bytes.size, &size);
-    bool waits = result != 1 && tls_waits(wire->ssl, result, &events);
-    (void)pthread_mutex_unlock(&wire->mutex);
+    int result = SSL_write_ex(sock->ssl, bytes.data, bytes.size, &size);
+    bool waits = result != 1 && tls_waits(sock->ssl, result, &events);
+    (void)pthread_mutex_unlock(&sock->mutex);
     *ret_size = result == 1 ? size : 0;
     return result == 1 || waits ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_rpc_socket_init(trp_rpc_socket_t *wire, const _Atomic bool *is_over)
+void trp_rpc_socket_init(trp_rpc_socket_t *sock, const _Atomic bool *is_over)
 {
-    wire->is_over = is_over;
-    wire->fd = -1;
-    wire->ssl = NULL;
-    (void)pthread_mutex_init(&wire->mutex, NULL);
+    sock->is_over = is_over;
+    sock->fd = -1;
+    sock->ssl = NULL;
+    (void)pthread_mutex_init(&sock->mutex, NULL);
 }
 
-void trp_rpc_socket_fini(trp_rpc_socket_t *wire)
+void trp_rpc_socket_fini(trp_rpc_socket_t *sock)
 {
-    trp_rpc_socket_close(wire);
-    (void)pthread_mutex_destroy(&wire->mutex);
+    trp_rpc_socket_close(sock);
+    (void)pthread_mutex_destroy(&sock->mutex);
 }
 
 /* From now on reads block, for a slice of time: a call that is answered soon costs no other system call. */
@@ -166,19 +166,19 @@ static bool rpc_socket_set_blocking(int fd)
            setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice)) == 0;
 }
 
-static troupe_err_t rpc_socket_connect(trp_rpc_socket_t *wire, const trp_sockaddr_t *place,
+static troupe_err_t rpc_socket_connect(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
                                        uint64_t deadline_ns,
                                        char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
-    wire->fd = trp_sockaddr_connect(place, RPC_SOCKET_STALL_MS, RPC_SOCKET_KEEPALIVE_MS, 0);
-    if (wire->fd < 0) {
+    sock->fd = trp_sockaddr_connect(place, RPC_SOCKET_STALL_MS, RPC_SOCKET_KEEPALIVE_MS, 0);
+    if (sock->fd < 0) {
         error = errno;
-    } else if (!rpc_socket_wait(wire, POLLOUT, deadline_ns)) {
+    } else if (!rpc_socket_wait(sock, POLLOUT, deadline_ns)) {
         error = ETIMEDOUT;
-    } else if (getsockopt(wire->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 ||
-               (error == 0 && !rpc_socket_set_blocking(wire->fd))) {
+    } else if (getsockopt(sock->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 ||
+               (error == 0 && !rpc_socket_set_blocking(sock->fd))) {
         error = errno;
     }
     if (error == 0) {
@@ -188,33 +188,33 @@ static troupe_err_t rpc_socket_connect(trp_rpc_socket_t *wire, const trp_sockadd
     return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *wire, const trp_sockaddr_t *place,
+troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
                                  trp_tls_client_t *tls, uint64_t deadline_ns,
                                  char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
 {
-    TRP_ASSERT(wire->fd < 0);
+    TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
-    troupe_err_t err = rpc_socket_connect(wire, place, deadline_ns, ret_text);
+    troupe_err_t err = rpc_socket_connect(sock, place, deadline_ns, ret_text);
     if (err == TROUPE_OK && tls != NULL) {
-        err = tls_greet(wire, tls, deadline_ns, ret_text);
+        err = tls_greet(sock, tls, deadline_ns, ret_text);
     }
     if (err != TROUPE_OK) {
-        trp_rpc_socket_close(wire);
+        trp_rpc_socket_close(sock);
     }
     return err;
 }
 
-void trp_rpc_socket_close(trp_rpc_socket_t *wire)
+void trp_rpc_socket_close(trp_rpc_socket_t *sock)
 {
-    if (wire->ssl != NULL) {
+    if (sock->ssl != NULL) {
         ERR_clear_error();
-        (void)SSL_shutdown(wire->ssl); /* The good-bye, if the socket takes it at once. */
-        SSL_free(wire->ssl);
-        wire->ssl = NULL;
+        (void)SSL_shutdown(sock->ssl); /* The good-bye, if the socket takes it at once. */
+        SSL_free(sock->ssl);
+        sock->ssl = NULL;
     }
-    if (wire->fd >= 0) {
-        (void)close(wire->fd);
-        wire->fd = -1;
+    if (sock->fd >= 0) {
+        (void)close(sock->fd);
+        sock->fd = -1;
     }
 }
 
@@ -227,22 +227,22 @@ void trp_rpc_socket_move(trp_rpc_socket_t *to, trp_rpc_socket_t *from)
     from->ssl = NULL;
 }
 
-void trp_rpc_socket_cut(const trp_rpc_socket_t *wire)
+void trp_rpc_socket_cut(const trp_rpc_socket_t *sock)
 {
-    (void)shutdown(wire->fd, SHUT_RDWR);
+    (void)shutdown(sock->fd, SHUT_RDWR);
 }
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
-static troupe_err_t rpc_socket_read_plain(const trp_rpc_socket_t *wire, void *data, size_t capacity,
+static troupe_err_t rpc_socket_read_plain(const trp_rpc_socket_t *sock, void *data, size_t capacity,
                                           uint64_t deadline_ns, size_t *ret_size)
 {
     /* The socket gives up by itself after a slice; only when less time is left it is looked at. */
     bool is_soon = deadline_ns < trp_clock_coarse() + 2 * RPC_SOCKET_SLICE_MS * TRP_NS_PER_MS;
-    if (is_soon && !trp_rpc_socket_poll(wire->fd, POLLIN, deadline_ns)) {
+    if (is_soon && !trp_rpc_socket_poll(sock->fd, POLLIN, deadline_ns)) {
         return TROUPE_ETIMEOUT;
     }
-    ssize_t got = recv(wire->fd, data, capacity, is_soon ? MSG_DONTWAIT : 0);
+    ssize_t got = recv(sock->fd, data, capacity, is_soon ? MSG_DONTWAIT : 0);
     if (got > 0) {
         *ret_size = (size_t)got;
         return TROUPE_OK;
@@ -250,47 +250,47 @@ static troupe_err_t rpc_socket_read_plain(const trp_rpc_socket_t *wire, void *da
     return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t rpc_socket_read_tls(trp_rpc_socket_t *wire, void *data, size_t capacity,
+static troupe_err_t rpc_socket_read_tls(trp_rpc_socket_t *sock, void *data, size_t capacity,
                                         uint64_t deadline_ns, size_t *ret_size)
 {
     short events = 0;
-    troupe_err_t err = tls_read(wire, data, capacity, ret_size, &events);
+    troupe_err_t err = tls_read(sock, data, capacity, ret_size, &events);
     if (err != TROUPE_EAGAIN) {
         return err;
     }
     uint64_t slice = trp_clock_now() + trp_clock_from_ms(RPC_SOCKET_SLICE_MS);
-    if (!trp_rpc_socket_poll(wire->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+    if (!trp_rpc_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
         return TROUPE_ETIMEOUT;
     }
-    err = tls_read(wire, data, capacity, ret_size, &events);
+    err = tls_read(sock, data, capacity, ret_size, &events);
     return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* A part of a record. */
 }
 
-troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *wire, void *data, size_t capacity,
+troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *sock, void *data, size_t capacity,
                                  uint64_t deadline_ns, size_t *ret_size)
 {
-    return wire->ssl != NULL ? rpc_socket_read_tls(wire, data, capacity, deadline_ns, ret_size)
-                             : rpc_socket_read_plain(wire, data, capacity, deadline_ns, ret_size);
+    return sock->ssl != NULL ? rpc_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
+                             : rpc_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
 }
 
-static troupe_err_t rpc_socket_write_plain(const trp_rpc_socket_t *wire, trp_view_t head,
+static troupe_err_t rpc_socket_write_plain(const trp_rpc_socket_t *sock, trp_view_t head,
                                            trp_view_t rest, size_t *ret_size)
 {
     struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size},
                               {(void *)(uintptr_t)rest.data, rest.size}};
     const struct msghdr message = {.msg_iov = pieces, .msg_iovlen = rest.size > 0 ? 2 : 1};
-    ssize_t sent = sendmsg(wire->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
+    ssize_t sent = sendmsg(sock->fd, &message, MSG_NOSIGNAL | MSG_DONTWAIT);
     *ret_size = sent > 0 ? (size_t)sent : 0;
     bool is_full = sent < 0 && (errno == EAGAIN || errno == EINTR || errno == ENOBUFS);
     return sent >= 0 || is_full ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *wire, trp_view_t head, trp_view_t rest,
+troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *sock, trp_view_t head, trp_view_t rest,
                                   size_t *ret_size)
 {
-    if (wire->ssl == NULL) {
-        return rpc_socket_write_plain(wire, head, rest, ret_size);
+    if (sock->ssl == NULL) {
+        return rpc_socket_write_plain(sock, head, rest, ret_size);
     }
     TRP_ASSERT(rest.size == 0);
-    return tls_write(wire, head, ret_size);
+    return tls_write(sock, head, ret_size);
 }

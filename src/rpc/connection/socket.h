@@ -28,27 +28,27 @@ typedef struct trp_rpc_socket {
 } trp_rpc_socket_t;
 
 /* Opening is given up once `is_over` is true. */
-void trp_rpc_socket_init(trp_rpc_socket_t *wire, const _Atomic bool *is_over);
-void trp_rpc_socket_fini(trp_rpc_socket_t *wire);
+void trp_rpc_socket_init(trp_rpc_socket_t *sock, const _Atomic bool *is_over);
+void trp_rpc_socket_fini(trp_rpc_socket_t *sock);
 
 /* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: it isn't who it should be; EPROTOCOL: the
  * handshake has failed; ENOMEM. `ret_text` says more. */
-troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *wire, const trp_sockaddr_t *place,
+troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
                                  trp_tls_client_t *tls, uint64_t deadline_ns,
                                  char ret_text[TRP_RPC_SOCKET_TEXT_SIZE]);
 /* Nothing is done for one that is closed. */
-void trp_rpc_socket_close(trp_rpc_socket_t *wire);
+void trp_rpc_socket_close(trp_rpc_socket_t *sock);
 /* `to`, which is closed, gets the connection. */
 void trp_rpc_socket_move(trp_rpc_socket_t *to, trp_rpc_socket_t *from);
 /* Who reads finds the end, and who writes an error. Any thread, as long as nobody closes it. */
-void trp_rpc_socket_cut(const trp_rpc_socket_t *wire);
+void trp_rpc_socket_cut(const trp_rpc_socket_t *sock);
 
 /* Waits for bytes. ETIMEOUT: none came until the deadline, or for some ten milliseconds; EUNREACHABLE: it has ended. */
-troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *wire, void *data, size_t capacity,
+troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *sock, void *data, size_t capacity,
                                  uint64_t deadline_ns, size_t *ret_size);
 /* Gives the kernel as much of both views as it takes at once; that may be nothing. With TLS all must be in `head`.
  * EUNREACHABLE: it has ended, and nothing was taken. */
-troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *wire, trp_view_t head, trp_view_t rest,
+troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *sock, trp_view_t head, trp_view_t rest,
                                   size_t *ret_size);
 
 /* Waits until a socket can be read (POLLIN) or written (POLLOUT). False: the deadline has passed. */

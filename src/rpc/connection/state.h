@@ -1,15 +1,15 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the files of connections share.
+/* What the files of this folder share.
  *
- *     callers --carrier.c--> [out] --> wire --connect.c, by who leads--> pending table --> callers
+ *     callers --send.c--> [out] --> socket --read.c, by who leads--> pending table --> callers
  *
- * Each connection has a number, its *line*. A call bears the number of the one that it was sent by, so that the end of a
- * connection ends these calls and no others.
+ * A connection has one socket after another, and each has a number, its *line*. A call bears the number of the one
+ * that it was sent by, so that the end of a socket ends these calls and no others.
  *
- * Thread rule: as the fields say. Locks are taken in this order: a shard of the pending table, `mutex`; never while `lead`'s is
- * held. */
+ * Thread rule: as the fields say. Locks are taken in this order: a shard of the pending table, `mutex`; never
+ * while `leader`'s is held. */
 
 #ifndef TROUPE_RPC_CONNECTION_STATE_H
 #define TROUPE_RPC_CONNECTION_STATE_H
@@ -31,22 +31,22 @@
 #define TRP_RPC_CONNECTION_NOTICE_ID 0u /* Of what an endpoint says unasked. */
 
 /* What comes from an endpoint, until it is given out. */
-typedef struct trp_intake {
+typedef struct trp_rpc_input {
     trp_buf_t buf;
     size_t skip; /* Bytes still to come of an answer that is too large. */
-} trp_intake_t;
+} trp_rpc_input_t;
 
-#define TRP_FAREWELLS_MAX 2u /* Of one connection, at a time. */
+#define TRP_GOAWAYS_MAX 2u /* Of one connection, at a time. */
 
-/* A connection that takes no more calls, as its endpoint stops, until those that it has begun are answered: read by a thread
- * of its own, so that the connection is free for the next connection. */
-typedef struct trp_farewell {
+/* A socket that takes no more calls, as its endpoint stops, until those that it has begun are answered. A thread of
+ * its own reads it, so that the connection is free to open the next socket. */
+typedef struct trp_goaway {
     struct trp_rpc_connection *connection;
     trp_lazy_thread_t lazy_thread;
-    trp_rpc_socket_t wire;
-    trp_intake_t in;
+    trp_rpc_socket_t sock;
+    trp_rpc_input_t in;
     _Atomic uint64_t line; /* That its calls bear; 0: it is free. */
-} trp_farewell_t;
+} trp_goaway_t;
 
 /* What is known of who serves us. */
 typedef struct trp_rpc_connection_terms {
@@ -68,12 +68,12 @@ struct trp_rpc_connection {
     _Atomic bool is_resting;
     _Atomic uint64_t
         heard_ns; /* When something was read last, or looked for; of the coarse clock. */
-    trp_leader_t lead;
+    trp_leader_t leader;
     /* Of who leads. */
     trp_resolve_t target;
     trp_detached_job_t lookup; /* Of the target's name. */
     uint32_t place;            /* Of the target: where to try first. */
-    trp_intake_t in;
+    trp_rpc_input_t in;
     uint64_t refused;     /* The first version that we refused, since we began to ask; 0: none, */
     uint32_t refused_len; /* and how many. */
     bool is_asking;       /* Who serves us now? The answer comes between others. */
@@ -87,7 +87,7 @@ struct trp_rpc_connection {
     /* With the mutex held. */
     pthread_mutex_t mutex;
     trp_rpc_socket_t
-        wire; /* Opened, read and closed by who leads; closed and written with the mutex. */
+        sock; /* Opened, read and closed by who leads; closed and written with the mutex. */
     trp_rpc_connection_terms_t terms;
     trp_buf_t out; /* What the kernel didn't take, or wasn't shown yet. */
     uint64_t burst_ns;
@@ -100,7 +100,7 @@ struct trp_rpc_connection {
     _Atomic bool must_connect;
     uint64_t sweep_ns;
     uint64_t idle_ns; /* A connection that is unused for so long is closed; 0: never. */
-    trp_farewell_t farewells[TRP_FAREWELLS_MAX];
+    trp_goaway_t goaways[TRP_GOAWAYS_MAX];
 };
 
 /* ---- connections: connect.c ------------------------------------------------------------- */
@@ -150,10 +150,10 @@ bool trp_rpc_connection_rest(trp_rpc_connection_t *connection, uint64_t line);
 
 /* ---- endpoints that stop: goaway.c ----------------------------------------------------- */
 
-void trp_farewells_init(trp_rpc_connection_t *connection);
+void trp_goaways_init(trp_rpc_connection_t *connection);
 /* Ends their threads. */
-void trp_farewells_stop(trp_rpc_connection_t *connection);
-void trp_farewells_fini(trp_rpc_connection_t *connection);
+void trp_goaways_stop(trp_rpc_connection_t *connection);
+void trp_goaways_fini(trp_rpc_connection_t *connection);
 /* The endpoint says good-bye, and which calls it answers yet: all others go by the next connection. By who leads. */
 void trp_rpc_connection_part(trp_rpc_connection_t *connection, trp_view_t frame);
 /* Gives up the connection once all that came with the good-bye was given out. By who leads. */
@@ -166,12 +166,13 @@ bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection);
 /* Reads once, and gives out the answers that came. By who leads. */
 void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns);
 /* Waits for bytes behind those that are there. ETIMEOUT, EUNREACHABLE, ENOMEM. */
-troupe_err_t trp_intake_fill(trp_intake_t *in, trp_rpc_socket_t *wire, uint64_t deadline_ns);
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_rpc_socket_t *sock, uint64_t deadline_ns);
 /* The next frame from `*at` on, which it moves. EAGAIN: it isn't there as a whole; EPROTOCOL: it is none; ETOOBIG: it has more
  * than `size_max` bytes, and only its head is given. */
-troupe_err_t trp_intake_next(trp_intake_t *in, size_t size_max, size_t *at, trp_view_t *ret_frame);
+troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,
+                                trp_view_t *ret_frame);
 /* Gives out all answers that are there. EPROTOCOL. */
-troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_intake_t *in);
+troupe_err_t trp_rpc_connection_take(trp_rpc_connection_t *connection, trp_rpc_input_t *in);
 /* Gives an answer to the call that waits for it. */
 void trp_rpc_connection_give(const trp_rpc_connection_t *connection, trp_view_t frame,
                              troupe_err_t error);

@@ -227,7 +227,8 @@ static void announce_set_knows_quiet(trp_announce_t *tell, uint64_t uid, bool kn
     (void)pthread_mutex_unlock(&tell->mutex);
 }
 
-void trp_announce_quiet(trp_announce_t *tell, uint64_t uid)
+/* Nobody waits for a peer to say that it is quiet any more. */
+static void announce_quiet(trp_announce_t *tell, uint64_t uid)
 {
     (void)pthread_mutex_lock(&tell->mutex);
     size_t at = announce_find_peer(tell, uid);
@@ -266,7 +267,7 @@ void trp_announce_on_event(void *context, trp_dispatcher_t *d, const trp_link_ev
         trp_rpc_judge(rpc);
     } else if (event->kind == TRP_LINK_EVENT_LOST) {
         announce_set_knows_quiet(&rpc->tell, event->uid, false); /* It may never come back. */
-        trp_announce_quiet(&rpc->tell, event->uid);
+        announce_quiet(&rpc->tell, event->uid);
         trp_service_directory_set_reachable(&rpc->known, event->uid, false);
     } else if (event->kind == TRP_LINK_EVENT_BYE || event->kind == TRP_LINK_EVENT_REPLACED ||
                event->kind == TRP_LINK_EVENT_GONE) {
@@ -321,7 +322,7 @@ void trp_announce_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, t
     } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_REFUSES) {
         err = told_refuses(rpc, uid, data);
     } else if (data.size > 0 && data.data[0] == TRP_ANNOUNCE_QUIET) {
-        trp_announce_quiet(&rpc->tell, uid);
+        announce_quiet(&rpc->tell, uid);
         err = TROUPE_OK;
     }
     TRP_LOG(err != TROUPE_OK ? rpc->log : NULL, TROUPE_LOG_RPC, TROUPE_LOG_WARN,

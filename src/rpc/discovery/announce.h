@@ -4,7 +4,7 @@
 /* What this node serves, and telling the others: all of it, whenever a session with one begins and whenever it changes
  * (docs/wire-rpc.md has the bytes).
  *
- *     servants of this node --own--> system dispatcher --control service--> peers --> their `known`
+ *     servants of this node --own--> system dispatcher --control service--> peers --> their directory
  *
  * Thread rule: each function says. */
 
@@ -33,8 +33,6 @@ void trp_announce_remove(trp_rpc_t *rpc, troupe_ref_t servant);
 
 /* Tells all of them again; without memory a bit later. Any thread. ESTOPPED. */
 troupe_err_t trp_announce_everybody(trp_rpc_t *rpc);
-/* Nobody waits for a peer to say that it is quiet any more. */
-void trp_announce_quiet(trp_announce_t *tell, uint64_t uid);
 
 /* A node is gone for good. Any thread. */
 void trp_announce_node_down(trp_rpc_t *rpc, uint64_t node);

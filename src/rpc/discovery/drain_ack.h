@@ -5,7 +5,7 @@
  * before, so that none begins.
  *
  *     "it stops" --> each dispatcher: calls of actors there? --> the pending table: calls of threads there? --> "quiet"
- *                        ^---------- a bit later, until there are none ----------'
+ *                        ^---------- a bit later, until there are none -------------------'
  *
  * Thread rule: the system dispatcher. */
 

@@ -22,8 +22,9 @@
 
 /* ---- asking ---------------------------------------------------------------------------------- */
 
-troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
-                                troupe_slot_t **ret_slot)
+/* Asks a servant for its description. The slot has no proxy: it is the caller's to read and to put back. */
+static troupe_err_t describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
+                                   troupe_slot_t **ret_slot)
 {
     uint8_t frame[TRP_REQUEST_SIZE];
     const trp_underway_t underway = {.proxy = NULL};
@@ -144,7 +145,7 @@ static troupe_err_t version_check_begin(trp_rpc_t *rpc, const trp_unjudged_t *un
     }
     *job = (version_check_job_t){rpc, *unjudged};
     uint64_t deadline = trp_clock_now() + trp_clock_from_ms(DESCRIBE_MS);
-    troupe_err_t err = trp_describe_begin(rpc, unjudged->servant, deadline, &slot);
+    troupe_err_t err = describe_begin(rpc, unjudged->servant, deadline, &slot);
     if (err != TROUPE_OK) {
         trp_free(job);
         return err;
@@ -211,7 +212,7 @@ troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t de
         return TROUPE_ETHREAD;
     }
     troupe_slot_t *slot = NULL;
-    troupe_err_t err = trp_describe_begin(rpc, servant, deadline_ns, &slot);
+    troupe_err_t err = describe_begin(rpc, servant, deadline_ns, &slot);
     if (err != TROUPE_OK) {
         return err;
     }

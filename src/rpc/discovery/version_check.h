@@ -16,10 +16,6 @@ typedef struct trp_rpc trp_rpc_t;
 /* Begins to judge whatever nobody has judged yet; the verdicts follow. */
 void trp_rpc_judge(trp_rpc_t *rpc);
 
-/* Asks a servant for its description. The slot has no proxy: it is the caller's to read and to put back. */
-troupe_err_t trp_describe_begin(trp_rpc_t *rpc, troupe_ref_t servant, uint64_t deadline_ns,
-                                troupe_slot_t **ret_slot);
-
 /* As troupe_service_describe, with a deadline. */
 troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t deadline_ns,
                           void *out, size_t capacity, size_t *ret_size);

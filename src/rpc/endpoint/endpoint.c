@@ -3,9 +3,8 @@
 
 /* Endpoints: sessions of a gateway that pass calls on. */
 
-#include "rpc/endpoint/endpoint.h"
-
 #include <inttypes.h>
+#include <stdint.h>
 #include <string.h>
 
 #include <troupe/endpoint.h>
@@ -14,11 +13,15 @@
 
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/view.h"
 #include "net/gateway/listener/peek_placement.h"
 #include "net/gateway/session/session.h"
 #include "rpc/endpoint/forward.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
+
+/* Clients that a dispatcher can serve beside its servants before the others had better help. */
+#define AFFINITY_CLIENTS_MAX 4u
 
 /* What all sessions of an endpoint are given. */
 typedef struct endpoint_rules {
@@ -38,6 +41,8 @@ typedef struct endpoint_session {
     bool is_known;
     uint32_t refusals;
 } endpoint_session_t;
+
+static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own);
 
 /* ---- answers --------------------------------------------------------------------------------- */
 
@@ -254,13 +259,16 @@ troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_opt
     if (listener.session.idle_ms == 0) { /* One of its own sees to that. */
         listener.session.idle_ms = TROUPE_IDLE_FOREVER;
     }
-    const trp_peek_t hearing = {trp_affinity_place, trp_rpc_of(node), TRP_AFFINITY_CLIENTS_MAX};
-    bool is_free = hearing.context != NULL && listener.tls == NULL && listener.usher == NULL &&
+    const trp_peek_t peek = {affinity_place, trp_rpc_of(node), AFFINITY_CLIENTS_MAX};
+    bool is_free = peek.context != NULL && listener.tls == NULL && listener.usher == NULL &&
                    listener.spread == TROUPE_SPREAD_BY_KERNEL;
-    return trp_gateway_listen(node, &listener, is_free ? &hearing : NULL, ret_listener);
+    return trp_gateway_listen(node, &listener, is_free ? &peek : NULL, ret_listener);
 }
 
 /* ---- placing a session ----------------------------------------------------------------------- */
+
+/* A session is placed on the dispatcher of the servant that its client calls. A call between two dispatchers wakes one
+ * more thread for the request and one for the answer; with few clients all of them sleep. */
 
 #define AFFINITY_LENGTH_SIZE 4u /* Before each frame. */
 
@@ -275,7 +283,8 @@ static trp_view_t affinity_frame(trp_view_t first)
     return trp_view_make(data + AFFINITY_LENGTH_SIZE, trp_load_le32(data));
 }
 
-uint32_t trp_affinity_place(void *context, trp_view_t first, uint32_t own)
+/* A trp_peek_t's `place`, with the node's trp_rpc_t: the dispatcher of the servant that the first request is for. */
+static uint32_t affinity_place(void *context, trp_view_t first, uint32_t own)
 {
     trp_rpc_t *rpc = context;
     trp_request_t request;

@@ -26,6 +26,9 @@
 #define FORWARD_REPEAT_MAX 16384u             /* Larger ones are not sent again. */
 #define FORWARD_REPEAT_KEEP 1024u             /* Memory for that stays with a record. */
 
+static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
+                                 uint64_t id);
+
 /* ---- records --------------------------------------------------------------------------------- */
 
 static void forward_put(trp_forward_t *pass)
@@ -468,7 +471,7 @@ troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, 
         return forward_oneway(self, state, guest, &parts);
     }
     if (TRP_UNLIKELY(parts.head.method == TRP_METHOD_DESCRIBE) && parts.body.size == 0) {
-        return trp_forward_list(self, state, guest, parts.head.id);
+        return forward_list(self, state, guest, parts.head.id);
     }
     trp_forward_t *pass = NULL;
     troupe_err_t err = forward_take(trp_rpc_shard_of(self->dispatcher), guest, &pass);
@@ -521,8 +524,9 @@ static void list_visit(void *context, const troupe_service_info_t *info)
     }
 }
 
-troupe_err_t trp_forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                              uint64_t id)
+/* Answers with what is served: forward.c. */
+static troupe_err_t forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
+                                 uint64_t id)
 {
     list_writer_t writer = {.error = TROUPE_OK};
     trp_passed_t passed = {.headers = {NULL, 0}};

@@ -29,8 +29,5 @@ void trp_guest_fini(trp_guest_t *guest, troupe_actor_t *self);
 troupe_err_t trp_forward(troupe_actor_t *self, void *state, trp_guest_t *guest, trp_view_t frame);
 /* Whether a client's call is under way from this dispatcher to that node. */
 bool trp_passes_are_at(trp_dispatcher_t *d, uint64_t node);
-/* Answers with what is served: forward.c. */
-troupe_err_t trp_forward_list(troupe_actor_t *self, void *state, const trp_guest_t *guest,
-                              uint64_t id);
 
 #endif

@@ -16,6 +16,9 @@
  * sent again, and for each part of a stream. */
 #define GENERATION_MAX (UINT32_MAX / 2u)
 
+static bool answer_is_part(const trp_caller_answer_t *answer);
+static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer);
+
 bool trp_attempt_set(trp_attempt_t *attempt, const trp_attempt_t *from)
 {
     trp_rpc_buffer_t request = attempt->request; /* Its memory is used again. */
@@ -33,7 +36,7 @@ static uint32_t pending_own_shard(void)
                       (64u - TRP_PENDING_TABLE_SHARD_BITS));
 }
 
-/* Locked. Release: pairs with the acquire in slot_is_done (table.c); what became of the call was written before. */
+/* Locked. Release: pairs with the acquire in slot_is_done; what became of the call was written before. */
 static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
 {
     atomic_store_explicit(&slot->state, (uint8_t)state, memory_order_release);
@@ -258,8 +261,8 @@ bool trp_pending_table_answer(trp_pending_table_t *pending, const trp_caller_ans
     (void)pthread_mutex_lock(&shard->mutex);
     troupe_slot_t *slot = trp_pending_table_shard_find(shard, answer->id);
     bool must_wait = slot != NULL && slot_goes_on(pending, slot, answer);
-    if (slot != NULL && trp_answer_is_part(answer)) {
-        must_wait = trp_slot_add_part(slot, answer);
+    if (slot != NULL && answer_is_part(answer)) {
+        must_wait = slot_add_part(slot, answer);
     } else if (slot != NULL && !must_wait) {
         slot_fill(slot, answer, &copied);
     }
@@ -404,7 +407,7 @@ void trp_pending_table_destroy(trp_pending_table_t **pending_p)
 
 /* Waiting for slots, and giving them to a callback instead. */
 
-/* Without the lock. Acquire: pairs with the release in slot_set_state (table.c). */
+/* Without the lock. Acquire: pairs with the release in slot_set_state. */
 static bool slot_is_done(const troupe_slot_t *slot)
 {
     return atomic_load_explicit(&slot->state, memory_order_acquire) == TRP_SLOT_DONE;
@@ -638,13 +641,15 @@ bool trp_pending_table_is_unused(trp_pending_table_t *pending)
 
 /* Large answers, which come to plain threads in pieces. */
 
-bool trp_answer_is_part(const trp_caller_answer_t *answer)
+static bool answer_is_part(const trp_caller_answer_t *answer)
 {
     return answer->error == TROUPE_OK && answer->size >= TRP_ANSWER_SIZE &&
            (((const uint8_t *)answer->data)[1] & TRP_ANSWER_PART) != 0;
 }
 
-bool trp_slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer)
+/* Puts a piece behind those that have come; true: there are more to come. Memory is taken for what is there, never for
+ * what is said to follow. */
+static bool slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer)
 {
     const uint8_t *frame = answer->data;
     uint64_t whole = trp_load_le64(frame + TRP_ANSWER_DETAIL_OFFSET);

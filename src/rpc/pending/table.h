@@ -7,7 +7,8 @@
  *
  *     free --take--> waiting --answer, end--> done --put--> free, next generation
  *
- * Chunks stay until the pending table ends, so any id may be looked up at any time. A thread takes its slots from one shard.
+ * Chunks stay until the pending table ends, so any id may be looked up at any time. A thread takes its slots from one
+ * shard.
  * Thread rule: any; a slot that is done belongs to who took it. */
 
 #ifndef TROUPE_RPC_PENDING_TABLE_H
@@ -98,8 +99,8 @@ bool trp_attempt_set(trp_attempt_t *attempt, const trp_attempt_t *from);
 
 /* ---- calls by connection --------------------------------------------------------------------- */
 
-/* Marks on the waiting calls of a pending table whose servants lie behind connections: by which one a call was sent. The mark is the
- * id of the attempt's servant; 0: it was sent by none so far.
+/* Marks on the waiting calls of a pending table whose servants lie behind connections: by which one a call was sent.
+ * The mark is the id of the attempt's servant; 0: it was sent by none so far.
  *
  * Thread rule: any. */
 
@@ -128,10 +129,5 @@ bool trp_pending_table_is_unused(trp_pending_table_t *pending);
 /* Answers that come in pieces (docs/wire-rpc.md).
  *
  * Thread rule: with the lock of the slot's shard held. */
-
-bool trp_answer_is_part(const trp_caller_answer_t *answer);
-/* Puts a piece behind those that have come; true: there are more to come. Memory is taken for what is there, never for
- * what is said to follow. */
-bool trp_slot_add_part(troupe_slot_t *slot, const trp_caller_answer_t *answer);
 
 #endif

@@ -70,8 +70,8 @@ static troupe_err_t instance_router_enter(instance_router_t *instance_router,
 static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_t *instance_router,
                                           trp_view_t key, instance_router_child_t **ret_child)
 {
-    const trp_served_t *front = trp_served_of(self);
-    if (troupe_children_len(self) >= front->instances_max) {
+    const trp_served_t *router = trp_served_of(self);
+    if (troupe_children_len(self) >= router->instances_max) {
         return TROUPE_EFULL;
     }
     instance_router_child_t *child = trp_calloc(1, sizeof(*child) + key.size);
@@ -80,7 +80,7 @@ static troupe_err_t instance_router_spawn(troupe_actor_t *self, instance_router_
     }
     memcpy(child->key, key.data, key.size);
     child->key_size = key.size;
-    troupe_err_t err = troupe_spawn(self, &front->worker->behavior, &front->spawn, &child->ref);
+    troupe_err_t err = troupe_spawn(self, &router->worker->behavior, &router->spawn, &child->ref);
     if (err != TROUPE_OK) {
         trp_free(child);
         return err;
@@ -174,13 +174,13 @@ static troupe_err_t instance_router_copy(const troupe_actor_t *self,
                                          const troupe_message_t *message,
                                          const trp_request_t *request, trp_rpc_buffer_t *out)
 {
-    const trp_served_t *front = trp_served_of(self);
+    const trp_served_t *router = trp_served_of(self);
     trp_view_t frame = trp_view_make(message->body, message->size);
-    bool is_local = message->type.id == front->rpc->local_request_type.id;
+    bool is_local = message->type.id == router->rpc->local_request_type.id;
     if (!is_local || (request->flags & TRP_REQUEST_OBJECT) == 0) {
         return trp_rpc_buffer_set(out, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
     }
-    const troupe_method_t *method = trp_service_method(front->service, request->method);
+    const troupe_method_t *method = trp_service_method(router->service, request->method);
     TRP_ASSERT(method != NULL); /* Its caller has our tables. */
     return trp_request_pack(method->request, frame, out);
 }
@@ -220,10 +220,10 @@ static troupe_err_t instance_router_pass_on(troupe_actor_t *self, const troupe_m
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* What tells instances apart. */
-static trp_view_t instance_router_key(const trp_served_t *front, const troupe_message_t *message,
+static trp_view_t instance_router_key(const trp_served_t *router, const troupe_message_t *message,
                                       trp_view_t headers)
 {
-    if (front->instances == TROUPE_INSTANCE_CALL) {
+    if (router->instances == TROUPE_INSTANCE_CALL) {
         return trp_view_make(&message->sender, sizeof(message->sender));
     }
     troupe_text_t key = trp_headers_find(headers, TRP_HEADER_KEY);
@@ -251,18 +251,19 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
                                       const troupe_message_t *message)
 {
     instance_router_t *instance_router = state;
-    const trp_served_t *front = trp_served_of(self);
+    const trp_served_t *router = trp_served_of(self);
     trp_request_t request;
     trp_view_t headers;
     trp_view_t body;
     troupe_err_t err =
         trp_request_get(trp_view_make(message->body, message->size), &request, &headers, &body);
     bool is_call = err == TROUPE_OK && request.kind == TRP_REQUEST_CALL;
-    bool is_own = request.contract == front->service->hash && request.method != TRP_METHOD_DESCRIBE;
+    bool is_own =
+        request.contract == router->service->hash && request.method != TRP_METHOD_DESCRIBE;
     if (err != TROUPE_OK || (is_call && !is_own)) {
         return trp_servant_take(self, state, message); /* Which describes itself, or refuses. */
     }
-    trp_view_t key = instance_router_key(front, message, headers);
+    trp_view_t key = instance_router_key(router, message, headers);
     if (key.size == 0) {
         if (is_call) {
             trp_servant_refuse(self, message, &request, TROUPE_EINVAL, "the service needs a key");
@@ -292,17 +293,17 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
 static troupe_err_t instance_router_init(troupe_actor_t *self, void *state, const void *args)
 {
     instance_router_t *instance_router = state;
-    const trp_served_t *front = trp_served_of(self);
+    const trp_served_t *router = trp_served_of(self);
     uint64_t seed = trp_random_next(&self->dispatcher->random);
     (void)args;
     trp_table_init(&instance_router->children, seed, SIZE_MAX);
     trp_table_init(&instance_router->children_by_ref, seed, SIZE_MAX);
     instance_router->ref = troupe_self(self);
-    if (front->instances != TROUPE_INSTANCE_KEY || front->is_private) {
+    if (router->instances != TROUPE_INSTANCE_KEY || router->is_private) {
         return TROUPE_OK;
     }
     troupe_err_t err =
-        trp_service_directory_open(&front->rpc->known, front->service, &instance_router->entry);
+        trp_service_directory_open(&router->rpc->known, router->service, &instance_router->entry);
     if (err == TROUPE_OK) {
         instance_router->look.fn = instance_router_look;
         trp_alarm_set(self->dispatcher, &instance_router->look,

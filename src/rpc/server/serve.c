@@ -224,17 +224,17 @@ static troupe_err_t served_set_spawn(trp_served_t *served, const troupe_serve_op
 
 /* A host in front of the program's servant, whose instances are its children. */
 static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_options_t *options,
-                                    trp_served_t **ret_front)
+                                    trp_served_t **ret_router)
 {
     troupe_servant_t servant = worker->servant;
     troupe_serve_options_t plain = *options;
-    trp_served_t *front = NULL;
+    trp_served_t *router = NULL;
     servant.behavior = &trp_instance_router_behavior;
     plain.interceptors = NULL; /* Requests pass: those are the instances'. */
     plain.interceptor_len = 0;
-    troupe_err_t err = served_new(worker->rpc, &servant, &plain, &front);
+    troupe_err_t err = served_new(worker->rpc, &servant, &plain, &router);
     if (err == TROUPE_OK) {
-        err = served_set_spawn(front, options);
+        err = served_set_spawn(router, options);
     }
     if (err != TROUPE_OK) {
         return err;
@@ -243,10 +243,10 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     worker->is_private = true;
     worker->is_once = is_call;
     worker->idle_ms = is_call ? 0 : options->idle_ms != 0 ? options->idle_ms : TRP_SERVANT_IDLE_MS;
-    front->worker = worker;
-    front->instances_max =
+    router->worker = worker;
+    router->instances_max =
         options->instances_max != 0 ? options->instances_max : TRP_SERVANT_INSTANCES_MAX;
-    *ret_front = front;
+    *ret_router = router;
     return TROUPE_OK;
 }
 

@@ -13,10 +13,10 @@
 #include "rpc/payload.h"
 #include "rpc/server/servant.h"
 
-#define FEED_SIZE_MAX                                                                              \
+#define STREAM_SIZE_MAX                                                                            \
     60000u /* Bytes of replies that wait for a pull; with a head in one envelope. */
-#define FEED_SILENT_MS 30000u /* Without a pull for so long the caller is gone. */
-#define ITEMS_ROOM 1024u      /* At first. */
+#define STREAM_SILENT_MS 30000u /* Without a pull for so long the caller is gone. */
+#define ITEMS_ROOM 1024u        /* At first. */
 
 /* What a due has when it is a stream. */
 struct trp_reply_stream_out {
@@ -128,7 +128,7 @@ static void stream_watch(trp_due_t *due)
 {
     trp_dispatcher_t *d = due->call.self->dispatcher;
     uint64_t now = trp_dispatcher_now(d);
-    uint64_t at = now + trp_clock_from_ms(FEED_SILENT_MS);
+    uint64_t at = now + trp_clock_from_ms(STREAM_SILENT_MS);
     if (due->stream->is_wanted && due->call.deadline_ns > now) {
         at = now + (due->call.deadline_ns - now) / 2;
     }
@@ -195,7 +195,7 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
         return err;
     }
     bool is_first = items->size == TRP_ANSWER_SIZE; /* One that is large may always go. */
-    if (!is_first && room.size > FEED_SIZE_MAX) {
+    if (!is_first && room.size > STREAM_SIZE_MAX) {
         return TROUPE_EFULL;
     }
     if (room.size > items->capacity) {

@@ -133,7 +133,7 @@ TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *messag
     char id[16];
     char part[CALL_LOG_PART_SIZE + 1];
     call_log_t call_log;
-    underway->tally.dump = trp_client_stats_dump_number(underway->proxy->usage);
+    underway->tally.dump = trp_client_stats_dump_number(underway->proxy->client_stats);
     call_log_begin(&call_log, underway, id);
     call_log_print(&call_log, method->request, message);
     TRP_LOG(call_log.log, TROUPE_LOG_RPC, TROUPE_LOG_INFO, "called",

@@ -44,102 +44,104 @@ struct trp_client_stats {
 
 /* ---- services -------------------------------------------------------------------------------- */
 
-void trp_client_stats_table_init(trp_client_stats_table_t *usages)
+void trp_client_stats_table_init(trp_client_stats_table_t *client_stats_table)
 {
-    memset(usages, 0, sizeof(*usages));
-    (void)pthread_mutex_init(&usages->mutex, NULL);
+    memset(client_stats_table, 0, sizeof(*client_stats_table));
+    (void)pthread_mutex_init(&client_stats_table->mutex, NULL);
 }
 
-static void client_stats_free(trp_client_stats_t *usage)
+static void client_stats_free(trp_client_stats_t *client_stats)
 {
     for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
-        trp_free(atomic_load_explicit(&usage->places[i].rows, memory_order_relaxed));
+        trp_free(atomic_load_explicit(&client_stats->places[i].rows, memory_order_relaxed));
     }
-    for (uint32_t i = 0; usage->methods != NULL && i < usage->method_len; i++) {
-        trp_free(usage->methods[i]);
+    for (uint32_t i = 0; client_stats->methods != NULL && i < client_stats->method_len; i++) {
+        trp_free(client_stats->methods[i]);
     }
-    trp_free(usage->methods);
-    trp_free(usage->service);
-    trp_free(usage);
+    trp_free(client_stats->methods);
+    trp_free(client_stats->service);
+    trp_free(client_stats);
 }
 
-void trp_client_stats_table_fini(trp_client_stats_table_t *usages)
+void trp_client_stats_table_fini(trp_client_stats_table_t *client_stats_table)
 {
-    while (usages->first != NULL) {
-        trp_client_stats_t *usage = usages->first;
-        usages->first = usage->next;
-        client_stats_free(usage);
+    while (client_stats_table->first != NULL) {
+        trp_client_stats_t *client_stats = client_stats_table->first;
+        client_stats_table->first = client_stats->next;
+        client_stats_free(client_stats);
     }
-    (void)pthread_mutex_destroy(&usages->mutex);
+    (void)pthread_mutex_destroy(&client_stats_table->mutex);
 }
 
 static trp_client_stats_t *client_stats_new(const troupe_service_t *service)
 {
-    trp_client_stats_t *usage = trp_calloc(1, sizeof(*usage));
-    if (usage == NULL) {
+    trp_client_stats_t *client_stats = trp_calloc(1, sizeof(*client_stats));
+    if (client_stats == NULL) {
         return NULL;
     }
-    usage->contract = service->hash;
-    usage->service = trp_strdup(service->name);
-    usage->methods = trp_calloc(service->method_len + 1u, sizeof(*usage->methods));
-    usage->method_len = service->method_len;
-    bool is_whole = usage->service != NULL && usage->methods != NULL;
+    client_stats->contract = service->hash;
+    client_stats->service = trp_strdup(service->name);
+    client_stats->methods = trp_calloc(service->method_len + 1u, sizeof(*client_stats->methods));
+    client_stats->method_len = service->method_len;
+    bool is_whole = client_stats->service != NULL && client_stats->methods != NULL;
     for (uint32_t i = 0; is_whole && i < service->method_len; i++) {
-        usage->methods[i] = trp_strdup(service->methods[i].name);
-        is_whole = usage->methods[i] != NULL;
+        client_stats->methods[i] = trp_strdup(service->methods[i].name);
+        is_whole = client_stats->methods[i] != NULL;
     }
     if (!is_whole) {
-        client_stats_free(usage);
+        client_stats_free(client_stats);
         return NULL;
     }
-    return usage;
+    return client_stats;
 }
 
-trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *usages,
+trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats_table,
                                           const troupe_service_t *service)
 {
-    (void)pthread_mutex_lock(&usages->mutex);
-    trp_client_stats_t *usage = usages->first;
-    while (usage != NULL &&
-           (usage->contract != service->hash || usage->method_len != service->method_len ||
-            strcmp(usage->service, service->name) != 0)) {
-        usage = usage->next;
+    (void)pthread_mutex_lock(&client_stats_table->mutex);
+    trp_client_stats_t *client_stats = client_stats_table->first;
+    while (client_stats != NULL && (client_stats->contract != service->hash ||
+                                    client_stats->method_len != service->method_len ||
+                                    strcmp(client_stats->service, service->name) != 0)) {
+        client_stats = client_stats->next;
     }
-    if (usage == NULL && usages->len < TRP_CLIENT_STATS_TABLE_MAX &&
-        (usage = client_stats_new(service)) != NULL) {
-        usage->next = usages->first;
-        usages->first = usage;
-        usages->len++;
+    if (client_stats == NULL && client_stats_table->len < TRP_CLIENT_STATS_TABLE_MAX &&
+        (client_stats = client_stats_new(service)) != NULL) {
+        client_stats->next = client_stats_table->first;
+        client_stats_table->first = client_stats;
+        client_stats_table->len++;
     }
-    (void)pthread_mutex_unlock(&usages->mutex);
-    return usage;
+    (void)pthread_mutex_unlock(&client_stats_table->mutex);
+    return client_stats;
 }
 
 /* ---- the log ----------------------------------------------------------------------------------- */
 
-bool trp_client_stats_is_dumped(trp_client_stats_t *usage)
+bool trp_client_stats_is_dumped(trp_client_stats_t *client_stats)
 {
     /* Relaxed, as all here: it orders nothing. */
-    return atomic_load_explicit(&usage->is_dumped, memory_order_relaxed);
+    return atomic_load_explicit(&client_stats->is_dumped, memory_order_relaxed);
 }
 
-uint32_t trp_client_stats_dump_number(trp_client_stats_t *usage)
+uint32_t trp_client_stats_dump_number(trp_client_stats_t *client_stats)
 {
-    uint32_t number = atomic_fetch_add_explicit(&usage->dumped, 1, memory_order_relaxed) + 1;
+    uint32_t number = atomic_fetch_add_explicit(&client_stats->dumped, 1, memory_order_relaxed) + 1;
     return number != 0 ? number : 1;
 }
 
-bool trp_client_stats_table_dump(trp_client_stats_table_t *usages, const char *service, bool is_on)
+bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,
+                                 bool is_on)
 {
     bool is_found = false;
-    (void)pthread_mutex_lock(&usages->mutex);
-    for (trp_client_stats_t *usage = usages->first; usage != NULL; usage = usage->next) {
-        if (service == NULL || strcmp(usage->service, service) == 0) {
-            atomic_store_explicit(&usage->is_dumped, is_on, memory_order_relaxed);
+    (void)pthread_mutex_lock(&client_stats_table->mutex);
+    for (trp_client_stats_t *client_stats = client_stats_table->first; client_stats != NULL;
+         client_stats = client_stats->next) {
+        if (service == NULL || strcmp(client_stats->service, service) == 0) {
+            atomic_store_explicit(&client_stats->is_dumped, is_on, memory_order_relaxed);
             is_found = true;
         }
     }
-    (void)pthread_mutex_unlock(&usages->mutex);
+    (void)pthread_mutex_unlock(&client_stats_table->mutex);
     return is_found;
 }
 
@@ -162,19 +164,19 @@ static TRP_NOINLINE client_stats_row_t *place_make_rows(client_stats_place_t *pl
 
 /* This thread's place, or the shared one. A thread that ends leaves its place to the next one that gets its memory, and
  * with that its mark. */
-static client_stats_place_t *client_stats_place(trp_client_stats_t *usage)
+static client_stats_place_t *client_stats_place(trp_client_stats_t *client_stats)
 {
     uintptr_t own = (uintptr_t)&trp_here;
     uint32_t first = (uint32_t)(trp_hash_u64(own) >> (64u - CLIENT_STATS_PLACE_BITS));
     for (uint32_t i = 0; i < CLIENT_STATS_PROBES; i++) {
-        client_stats_place_t *place = &usage->places[(first + i) % CLIENT_STATS_PLACES];
+        client_stats_place_t *place = &client_stats->places[(first + i) % CLIENT_STATS_PLACES];
         uintptr_t owner = atomic_load_explicit(&place->owner, memory_order_relaxed);
         if (TRP_LIKELY(owner == own) ||
             (owner == 0 && atomic_compare_exchange_strong(&place->owner, &owner, own))) {
             return place;
         }
     }
-    return &usage->places[CLIENT_STATS_PLACES];
+    return &client_stats->places[CLIENT_STATS_PLACES];
 }
 
 /* Where this thread counts calls of a method. */
@@ -183,15 +185,15 @@ typedef struct client_stats_spot {
     bool is_shared;
 } client_stats_spot_t;
 
-static client_stats_spot_t client_stats_spot(trp_client_stats_t *usage, uint32_t method)
+static client_stats_spot_t client_stats_spot(trp_client_stats_t *client_stats, uint32_t method)
 {
-    client_stats_place_t *place = client_stats_place(usage);
+    client_stats_place_t *place = client_stats_place(client_stats);
     client_stats_row_t *rows = atomic_load_explicit(&place->rows, memory_order_acquire);
     if (TRP_UNLIKELY(rows == NULL)) {
-        rows = place_make_rows(place, usage->method_len);
+        rows = place_make_rows(place, client_stats->method_len);
     }
     return (client_stats_spot_t){rows != NULL ? rows + method : NULL,
-                                 place == &usage->places[CLIENT_STATS_PLACES]};
+                                 place == &client_stats->places[CLIENT_STATS_PLACES]};
 }
 
 static inline void spot_count(client_stats_spot_t spot, _Atomic uint64_t *counter, uint64_t n)
@@ -214,10 +216,10 @@ static uint32_t error_place(troupe_err_t error)
                      (number - CLIENT_STATS_FAULT_FIRST) % CLIENT_STATS_FAULTS;
 }
 
-void trp_client_stats_count(trp_client_stats_t *usage, uint32_t method,
+void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
                             const trp_service_stats_t *tally, uint64_t begun_ns, troupe_err_t error)
 {
-    client_stats_spot_t spot = client_stats_spot(usage, method);
+    client_stats_spot_t spot = client_stats_spot(client_stats, method);
     client_stats_row_t *row = spot.row;
     if (TRP_UNLIKELY(row == NULL)) {
         return;
@@ -245,14 +247,14 @@ static uint64_t count_read(_Atomic uint64_t *counter)
     return atomic_load_explicit(counter, memory_order_relaxed);
 }
 
-static void client_stats_sum(trp_client_stats_t *usage, uint32_t method,
+static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
                              client_stats_row_t *ret_sum)
 {
     memset(ret_sum, 0, sizeof(*ret_sum));
     for (uint32_t i = 0; i <= CLIENT_STATS_PLACES; i++) {
         /* Acquire: pairs with the release in place_make_rows. */
         client_stats_row_t *rows =
-            atomic_load_explicit(&usage->places[i].rows, memory_order_acquire);
+            atomic_load_explicit(&client_stats->places[i].rows, memory_order_acquire);
         if (rows == NULL) {
             continue;
         }
@@ -264,13 +266,13 @@ static void client_stats_sum(trp_client_stats_t *usage, uint32_t method,
     }
 }
 
-static void client_stats_show(trp_client_stats_t *usage, uint32_t method, troupe_proxy_stats_fn fn,
-                              void *user)
+static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
+                              troupe_proxy_stats_fn fn, void *user)
 {
     client_stats_row_t sum;
     troupe_error_count_t failed[CLIENT_STATS_ERRORS];
     size_t failed_len = 0;
-    client_stats_sum(usage, method, &sum);
+    client_stats_sum(client_stats, method, &sum);
     for (uint32_t i = 0; i < CLIENT_STATS_ERRORS; i++) {
         uint32_t number = i < CLIENT_STATS_CONDITIONS
                               ? i
@@ -281,8 +283,8 @@ static void client_stats_show(trp_client_stats_t *usage, uint32_t method, troupe
         }
     }
     const troupe_proxy_stats_t stats = {
-        .service = usage->service,
-        .method = usage->methods[method],
+        .service = client_stats->service,
+        .method = client_stats->methods[method],
         .calls = count_read(&sum.figures.calls),
         .errors = count_read(&sum.figures.errors),
         .failed = failed,
@@ -298,14 +300,15 @@ static void client_stats_show(trp_client_stats_t *usage, uint32_t method, troupe
     }
 }
 
-void trp_client_stats_table_visit(trp_client_stats_table_t *usages, troupe_proxy_stats_fn fn,
-                                  void *user)
+void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table,
+                                  troupe_proxy_stats_fn fn, void *user)
 {
-    (void)pthread_mutex_lock(&usages->mutex);
-    for (trp_client_stats_t *usage = usages->first; usage != NULL; usage = usage->next) {
-        for (uint32_t method = 0; method < usage->method_len; method++) {
-            client_stats_show(usage, method, fn, user);
+    (void)pthread_mutex_lock(&client_stats_table->mutex);
+    for (trp_client_stats_t *client_stats = client_stats_table->first; client_stats != NULL;
+         client_stats = client_stats->next) {
+        for (uint32_t method = 0; method < client_stats->method_len; method++) {
+            client_stats_show(client_stats, method, fn, user);
         }
     }
-    (void)pthread_mutex_unlock(&usages->mutex);
+    (void)pthread_mutex_unlock(&client_stats_table->mutex);
 }

@@ -38,23 +38,24 @@ typedef struct trp_client_stats_table {
     uint32_t len;
 } trp_client_stats_table_t;
 
-void trp_client_stats_table_init(trp_client_stats_table_t *usages);
-void trp_client_stats_table_fini(trp_client_stats_table_t *usages);
-void trp_client_stats_table_visit(trp_client_stats_table_t *usages, troupe_proxy_stats_fn fn,
-                                  void *user);
+void trp_client_stats_table_init(trp_client_stats_table_t *client_stats_table);
+void trp_client_stats_table_fini(trp_client_stats_table_t *client_stats_table);
+void trp_client_stats_table_visit(trp_client_stats_table_t *client_stats_table,
+                                  troupe_proxy_stats_fn fn, void *user);
 
 /* That of a service in its version. NULL without memory, or when there are too many. */
-trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *usages,
+trp_client_stats_t *trp_client_stats_open(trp_client_stats_table_t *client_stats_table,
                                           const troupe_service_t *service);
 
 /* Whether its calls are written to the log, and the number of one that is. */
-bool trp_client_stats_is_dumped(trp_client_stats_t *usage);
-uint32_t trp_client_stats_dump_number(trp_client_stats_t *usage);
+bool trp_client_stats_is_dumped(trp_client_stats_t *client_stats);
+uint32_t trp_client_stats_dump_number(trp_client_stats_t *client_stats);
 /* From now on, or no longer. NULL: all services. False: none of that name was called. */
-bool trp_client_stats_table_dump(trp_client_stats_table_t *usages, const char *service, bool is_on);
+bool trp_client_stats_table_dump(trp_client_stats_table_t *client_stats_table, const char *service,
+                                 bool is_on);
 
 /* A call of its method with that index has ended. `begun_ns` is 0 for one that nobody has waited for. */
-void trp_client_stats_count(trp_client_stats_t *usage, uint32_t method,
+void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
                             const trp_service_stats_t *tally, uint64_t begun_ns,
                             troupe_err_t error);
 

@@ -94,5 +94,5 @@ troupe_err_t troupe_service_dump(troupe_node_t *node, const char *service, bool 
         }
     }
     (void)pthread_mutex_unlock(&rpc->mutex);
-    return trp_client_stats_table_dump(&rpc->usages, service, is_on) ? TROUPE_OK : err;
+    return trp_client_stats_table_dump(&rpc->client_stats_table, service, is_on) ? TROUPE_OK : err;
 }
