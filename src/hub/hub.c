@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of a hub, and its counters. */
+/* A hub: its life cycle, its counters, its listeners, and looking up its connections. */
 
 #include <inttypes.h>
 

@@ -3,9 +3,9 @@
 
 /* The bridge: all that a hub does for its backplane, whichever that is.
  *
- *     any actor --trp_hub_send--+--> bridge_out ---------------------publish--> backplane
- *                               v                                                   |
- *                           shard actors <-- inbound actor <-- bridge_queue <-- bridge_host <---'
+ *     any actor --trp_hub_send--+--> bridge_out ---------------------------publish--> backplane
+ *                               v                                                         |
+ *                           shard actors <-- inbound actor <-- bridge_queue <-- bridge_in <---'
  *
  * Thread rule: immutable once the backplane is started, but for the queue and the atomics. These
  * are all sequentially consistent: who changes one and then finds `is_woken` set relies on the

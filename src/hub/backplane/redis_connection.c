@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The socket of a line, and all that is asked of hiredis. */
+/* The socket of a connection, and all that is asked of hiredis. */
 
 #include "hub/backplane/redis_connection.h"
 
@@ -54,21 +54,21 @@ troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size
     return err;
 }
 
-bool trp_redis_line_fail(trp_redis_line_t *line, const char *why)
+bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *why)
 {
-    (void)trp_text_copy(line->why, sizeof(line->why), why);
+    (void)trp_text_copy(connection->why, sizeof(connection->why), why);
     return false;
 }
 
 /* After a call on the socket has failed: whether it is only to be made again later. */
-static bool connection_survives(trp_redis_line_t *line)
+static bool connection_survives(trp_redis_connection_t *connection)
 {
-    return errno == EAGAIN || trp_redis_line_fail(line, trp_text_of_errno(errno));
+    return errno == EAGAIN || trp_redis_connection_fail(connection, trp_text_of_errno(errno));
 }
 
-static void connection_set_due(trp_redis_line_t *line)
+static void connection_set_due(trp_redis_connection_t *connection)
 {
-    line->due_ns = trp_clock_now() + trp_clock_from_ms(line->timeout_ms) / 2;
+    connection->due_ns = trp_clock_now() + trp_clock_from_ms(connection->timeout_ms) / 2;
 }
 
 /* hiredis allocates for any length that is announced, and frees by recursion. Our commands are
@@ -80,52 +80,54 @@ static void *connection_make_array(const redisReadTask *task, connection_array_l
     return guard->has_refused ? NULL : guard->plain->createArray(task, len);
 }
 
-static bool connection_create_reader(trp_redis_line_t *line)
+static bool connection_create_reader(trp_redis_connection_t *connection)
 {
     trp_redis_guard_t *guard = trp_alloc(sizeof(*guard));
-    line->reader = guard != NULL ? redisReaderCreate() : NULL;
-    if (line->reader == NULL) {
+    connection->reader = guard != NULL ? redisReaderCreate() : NULL;
+    if (connection->reader == NULL) {
         trp_free(guard);
         return false;
     }
-    *guard = (trp_redis_guard_t){.plain = line->reader->fn, .bounded = *line->reader->fn};
+    *guard =
+        (trp_redis_guard_t){.plain = connection->reader->fn, .bounded = *connection->reader->fn};
     guard->bounded.createArray = connection_make_array;
-    line->reader->fn = &guard->bounded;
-    line->reader->privdata = guard;
-    line->guard = guard;
+    connection->reader->fn = &guard->bounded;
+    connection->reader->privdata = guard;
+    connection->guard = guard;
     return true;
 }
 
-bool trp_redis_line_open(trp_redis_line_t *line, const trp_sockaddr_t *place)
+bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_sockaddr_t *place)
 {
-    trp_buf_init(&line->output, SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
-    connection_set_due(line);
-    if (!connection_create_reader(line)) {
-        return trp_redis_line_fail(line, troupe_err_text(TROUPE_ENOMEM));
+    trp_buf_init(&connection->output,
+                 SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
+    connection_set_due(connection);
+    if (!connection_create_reader(connection)) {
+        return trp_redis_connection_fail(connection, troupe_err_text(TROUPE_ENOMEM));
     }
-    line->fd = trp_sockaddr_connect(place, line->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
-    return line->fd >= 0 || trp_redis_line_fail(line, trp_text_of_errno(errno));
+    connection->fd = trp_sockaddr_connect(place, connection->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
+    return connection->fd >= 0 || trp_redis_connection_fail(connection, trp_text_of_errno(errno));
 }
 
-void trp_redis_line_close(trp_redis_line_t *line)
+void trp_redis_connection_close(trp_redis_connection_t *connection)
 {
-    if (line->reader == NULL) {
+    if (connection->reader == NULL) {
         return;
     }
-    if (line->fd >= 0) {
+    if (connection->fd >= 0) {
         /* A reset: the kernel must not go on sending what was given up, behind what is newer. */
         const struct linger none = {.l_onoff = 1, .l_linger = 0};
-        (void)setsockopt(line->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
-        (void)close(line->fd);
+        (void)setsockopt(connection->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
+        (void)close(connection->fd);
     }
-    redisReaderFree(line->reader);
-    line->reader = NULL;
-    trp_free_p(&line->guard);
-    trp_buf_fini(&line->output);
+    redisReaderFree(connection->reader);
+    connection->reader = NULL;
+    trp_free_p(&connection->guard);
+    trp_buf_fini(&connection->output);
 }
 
-bool trp_redis_line_ask(trp_redis_line_t *line, const char *command, const char *first,
-                        const char *second)
+bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command,
+                              const char *first, const char *second)
 {
     const char *const texts[TRP_REDIS_WORDS_MAX] = {command, first, second};
     trp_view_t words[TRP_REDIS_WORDS_MAX] = {{NULL, 0}};
@@ -135,14 +137,14 @@ bool trp_redis_line_ask(trp_redis_line_t *line, const char *command, const char 
             words[len++] = trp_view_from_string(texts[i]);
         }
     }
-    troupe_err_t err = trp_redis_append(&line->output, words, len);
-    return err == TROUPE_OK || trp_redis_line_fail(line, troupe_err_text(err));
+    troupe_err_t err = trp_redis_append(&connection->output, words, len);
+    return err == TROUPE_OK || trp_redis_connection_fail(connection, troupe_err_text(err));
 }
 
-struct pollfd trp_redis_line_interest(const trp_redis_line_t *line)
+struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connection)
 {
-    return (struct pollfd){.fd = line->fd,
-                           .events = line->output.size > 0 ? POLLIN | POLLOUT : POLLIN};
+    return (struct pollfd){.fd = connection->fd,
+                           .events = connection->output.size > 0 ? POLLIN | POLLOUT : POLLIN};
 }
 
 /* ---- reading --------------------------------------------------------------------------------- */
@@ -178,48 +180,50 @@ static trp_redis_reply_t reply_classify(redisReply *reply)
     return (trp_redis_reply_t){kind, "", 0};
 }
 
-static bool connection_take_replies(trp_redis_line_t *line)
+static bool connection_take_replies(trp_redis_connection_t *connection)
 {
     void *whole = NULL;
-    while (redisReaderGetReply(line->reader, &whole) == REDIS_OK) {
+    while (redisReaderGetReply(connection->reader, &whole) == REDIS_OK) {
         if (whole == NULL) {
-            return line->reply_size <= line->reply_size_max ||
-                   trp_redis_line_fail(line, "a message is too large even to be skipped");
+            return connection->reply_size <= connection->reply_size_max ||
+                   trp_redis_connection_fail(connection,
+                                             "a message is too large even to be skipped");
         }
-        line->reply_size = 0;
+        connection->reply_size = 0;
         const trp_redis_reply_t reply = reply_classify(whole);
-        bool is_well = line->on_reply(line, &reply);
+        bool is_well = connection->on_reply(connection, &reply);
         freeReplyObject(whole);
         if (!is_well) {
             return false;
         }
     }
-    return trp_redis_line_fail(line, line->guard->has_refused ? "an array is nested or too long"
-                                                              : line->reader->errstr);
+    return trp_redis_connection_fail(connection, connection->guard->has_refused
+                                                     ? "an array is nested or too long"
+                                                     : connection->reader->errstr);
 }
 
-static bool connection_feed(trp_redis_line_t *line, const char *bytes, size_t size)
+static bool connection_feed(trp_redis_connection_t *connection, const char *bytes, size_t size)
 {
-    line->is_pinged = false;
-    connection_set_due(line);
-    line->reply_size += size;
-    (void)redisReaderFeed(line->reader, bytes, size); /* The reader keeps its error. */
-    return connection_take_replies(line);
+    connection->is_pinged = false;
+    connection_set_due(connection);
+    connection->reply_size += size;
+    (void)redisReaderFeed(connection->reader, bytes, size); /* The reader keeps its error. */
+    return connection_take_replies(connection);
 }
 
-static bool connection_read(trp_redis_line_t *line)
+static bool connection_read(trp_redis_connection_t *connection)
 {
     char bytes[CONNECTION_READ_SIZE];
     ssize_t size = CONNECTION_READ_SIZE;
     for (uint32_t i = 0; i < CONNECTION_READS_MAX && size == CONNECTION_READ_SIZE; i++) {
-        size = recv(line->fd, bytes, sizeof(bytes), 0);
+        size = recv(connection->fd, bytes, sizeof(bytes), 0);
         if (size < 0) {
-            return connection_survives(line);
+            return connection_survives(connection);
         }
         if (size == 0) {
-            return trp_redis_line_fail(line, "the server has closed the connection");
+            return trp_redis_connection_fail(connection, "the server has closed the connection");
         }
-        if (!connection_feed(line, bytes, (size_t)size)) {
+        if (!connection_feed(connection, bytes, (size_t)size)) {
             return false;
         }
     }
@@ -228,50 +232,50 @@ static bool connection_read(trp_redis_line_t *line)
 
 /* ---- writing --------------------------------------------------------------------------------- */
 
-static void connection_clear_output(trp_redis_line_t *line)
+static void connection_clear_output(trp_redis_connection_t *connection)
 {
-    line->written = 0;
-    trp_buf_clear(&line->output);
-    if (line->output.capacity > CONNECTION_KEEP_SIZE_MAX) {
-        trp_buf_fini(&line->output);
+    connection->written = 0;
+    trp_buf_clear(&connection->output);
+    if (connection->output.capacity > CONNECTION_KEEP_SIZE_MAX) {
+        trp_buf_fini(&connection->output);
     }
 }
 
-static bool connection_write(trp_redis_line_t *line)
+static bool connection_write(trp_redis_connection_t *connection)
 {
-    size_t left = line->output.size - line->written;
+    size_t left = connection->output.size - connection->written;
     ssize_t size =
-        send(line->fd, line->output.data + line->written,
+        send(connection->fd, connection->output.data + connection->written,
              left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX, MSG_NOSIGNAL);
     if (size < 0) {
-        return connection_survives(line);
+        return connection_survives(connection);
     }
-    line->written += (size_t)size;
-    if (line->written == line->output.size) {
-        connection_clear_output(line);
+    connection->written += (size_t)size;
+    if (connection->written == connection->output.size) {
+        connection_clear_output(connection);
     }
     return true;
 }
 
 /* The second half of the time begins with the ping, so that a pause of our own process is not
  * taken for the server's. */
-static bool connection_on_silence(trp_redis_line_t *line)
+static bool connection_on_silence(trp_redis_connection_t *connection)
 {
-    if (line->is_pinged) {
-        return trp_redis_line_fail(line, "the server does not answer");
+    if (connection->is_pinged) {
+        return trp_redis_connection_fail(connection, "the server does not answer");
     }
-    line->is_pinged = true;
-    connection_set_due(line);
-    return trp_redis_line_ask(line, "PING", NULL, NULL);
+    connection->is_pinged = true;
+    connection_set_due(connection);
+    return trp_redis_connection_ask(connection, "PING", NULL, NULL);
 }
 
-bool trp_redis_line_serve(trp_redis_line_t *line, short events, uint64_t now_ns)
+bool trp_redis_connection_serve(trp_redis_connection_t *connection, short events, uint64_t now_ns)
 {
-    if ((events & ~POLLOUT) != 0 && !connection_read(line)) {
+    if ((events & ~POLLOUT) != 0 && !connection_read(connection)) {
         return false;
     }
-    if (now_ns >= line->due_ns && !connection_on_silence(line)) {
+    if (now_ns >= connection->due_ns && !connection_on_silence(connection)) {
         return false;
     }
-    return line->output.size == 0 || connection_write(line);
+    return connection->output.size == 0 || connection_write(connection);
 }

@@ -5,9 +5,9 @@
  * replies. The socket is ours: hiredis's own would wait for the resolver, raise SIGPIPE, and be
  * inherited by the program's children.
  *
- * A function that returns false has ended the line's use, and `why` says why.
+ * A function that returns false has ended the connection's use, and `why` says why.
  *
- * Thread rule: a line belongs to its thread. */
+ * Thread rule: a connection belongs to its thread. */
 
 #ifndef TROUPE_HUB_BACKPLANE_REDIS_CONNECTION_H
 #define TROUPE_HUB_BACKPLANE_REDIS_CONNECTION_H
@@ -35,10 +35,10 @@ typedef struct trp_redis_reply {
     size_t size;
 } trp_redis_reply_t;
 
-typedef struct trp_redis_line trp_redis_line_t;
-struct trp_redis_line {
+typedef struct trp_redis_connection trp_redis_connection_t;
+struct trp_redis_connection {
     /* Set by the owner. */
-    bool (*on_reply)(trp_redis_line_t *line, const trp_redis_reply_t *reply);
+    bool (*on_reply)(trp_redis_connection_t *connection, const trp_redis_reply_t *reply);
     size_t reply_size_max; /* hiredis keeps a reply until it is whole, however large. */
     uint32_t timeout_ms;
 
@@ -57,20 +57,20 @@ struct trp_redis_line {
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len);
 
 /* Begins to connect. It must be closed, whether or not that works. */
-bool trp_redis_line_open(trp_redis_line_t *line, const trp_sockaddr_t *place);
-void trp_redis_line_close(trp_redis_line_t *line);
+bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_sockaddr_t *place);
+void trp_redis_connection_close(trp_redis_connection_t *connection);
 
 /* Queues a command, of which arguments that are NULL are left out. */
-bool trp_redis_line_ask(trp_redis_line_t *line, const char *command, const char *first,
-                        const char *second);
+bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command,
+                              const char *first, const char *second);
 
 /* What to wait for, until `due_ns`. */
-struct pollfd trp_redis_line_interest(const trp_redis_line_t *line);
+struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connection);
 
 /* Reads and writes a share, and watches that the server lives. `events` are poll's at `now_ns`. */
-bool trp_redis_line_serve(trp_redis_line_t *line, short events, uint64_t now_ns);
+bool trp_redis_connection_serve(trp_redis_connection_t *connection, short events, uint64_t now_ns);
 
 /* Notes why, and returns false. */
-bool trp_redis_line_fail(trp_redis_line_t *line, const char *why);
+bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *why);
 
 #endif

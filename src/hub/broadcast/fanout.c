@@ -28,6 +28,8 @@ typedef struct delivery {
     uint64_t missed;
 } delivery_t;
 
+static void deadline_set(trp_hub_connection_t *connection);
+
 /* ---- forms ----------------------------------------------------------------------------------- */
 
 static troupe_err_t frame_reform(const trp_hub_connection_t *model, trp_view_t payload,
@@ -95,7 +97,7 @@ static bool socket_take(const delivery_t *delivery, trp_hub_connection_t *connec
         (void)!trp_writer_leave(socket, TROUPE_OK);
     }
     if (socket->output.size > 0) {
-        trp_hub_deadline_set(connection);
+        deadline_set(connection);
     }
     return true;
 }
@@ -209,7 +211,7 @@ bool trp_hub_fanout_single(trp_hub_connection_t *connection, const trp_hub_cast_
     const bool is_sent = trp_hub_output_send(connection, &pieces);
     trp_hub_count(connection->shard, is_sent ? TRP_HUB_DELIVERIES : TRP_HUB_UNDELIVERED, 1);
     if (is_sent && connection->socket != NULL) {
-        trp_hub_deadline_set(connection);
+        deadline_set(connection);
     }
     return is_sent;
 }
@@ -267,7 +269,8 @@ static void shard_dun(trp_dispatcher_t *d, trp_alarm_t *alarm)
     }
 }
 
-void trp_hub_deadline_set(trp_hub_connection_t *connection)
+/* Its socket has to take all that waits now within `broadcast_ms`. */
+static void deadline_set(trp_hub_connection_t *connection)
 {
     trp_hub_shard_t *shard = connection->shard;
     const trp_gateway_session_t *socket = connection->socket;

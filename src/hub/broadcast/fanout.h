@@ -38,9 +38,6 @@ uint64_t trp_hub_fanout_settle(trp_hub_shard_t *shard);
  *
  * Thread rule: the shard's dispatcher. */
 
-/* Its socket has to take all that waits now within `broadcast_ms`. */
-void trp_hub_deadline_set(trp_hub_connection_t *connection);
-
 /* The connection ends. */
 void trp_hub_deadline_cancel(trp_hub_connection_t *connection);
 

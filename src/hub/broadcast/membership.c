@@ -7,49 +7,51 @@
 #include "hub/broadcast/target_index.h"
 #include "hub/presence/presence_state.h"
 
-static trp_hub_seat_t *seat_of(const trp_hub_connection_t *connection,
-                               troupe_hub_target_kind_t kind, troupe_text_t name)
+static trp_hub_membership_t *membership_of(const trp_hub_connection_t *connection,
+                                           troupe_hub_target_kind_t kind, troupe_text_t name)
 {
-    return trp_hub_seat_find(connection, trp_hub_target_set_find(connection->shard, kind, name));
+    return trp_hub_membership_find(connection,
+                                   trp_hub_target_set_find(connection->shard, kind, name));
 }
 
-static troupe_err_t seat_claim(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
-                               troupe_text_t name, trp_hub_claim_t claim)
+static troupe_err_t membership_claim(trp_hub_connection_t *connection,
+                                     troupe_hub_target_kind_t kind, troupe_text_t name,
+                                     trp_hub_claim_t claim)
 {
-    trp_hub_seat_t *seat = seat_of(connection, kind, name);
-    if (seat == NULL) {
+    trp_hub_membership_t *membership = membership_of(connection, kind, name);
+    if (membership == NULL) {
         (void)trp_hub_fanout_settle(connection->shard); /* That came before it. */
-        seat = trp_hub_seat_add(connection, kind, name);
+        membership = trp_hub_membership_add(connection, kind, name);
     }
-    if (seat == NULL) {
+    if (membership == NULL) {
         return TROUPE_ENOMEM;
     }
-    seat->claims |= claim;
+    membership->claims |= claim;
     return TROUPE_OK;
 }
 
-static void seats_disclaim(trp_hub_connection_t *connection, uint32_t claims)
+static void memberships_disclaim(trp_hub_connection_t *connection, uint32_t claims)
 {
-    for (uint32_t i = 0; i < connection->seats_len; i++) {
-        connection->seats[i].claims &= ~claims;
+    for (uint32_t i = 0; i < connection->memberships_len; i++) {
+        connection->memberships[i].claims &= ~claims;
     }
 }
 
-static void seat_give_up(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
+static void membership_give_up(trp_hub_connection_t *connection, trp_hub_membership_t *membership)
 {
-    if (trp_hub_target_set_kind(seat->target_set) == TROUPE_HUB_GROUP) {
-        trp_presence_exit(connection, trp_hub_target_set_name(seat->target_set));
+    if (trp_hub_target_set_kind(membership->target_set) == TROUPE_HUB_GROUP) {
+        trp_presence_exit(connection, trp_hub_target_set_name(membership->target_set));
     }
     (void)trp_hub_fanout_settle(connection->shard); /* That came while it was there. */
-    trp_hub_seat_remove(connection, seat);
+    trp_hub_membership_remove(connection, membership);
 }
 
 /* Gives up those that nothing claims. */
-static void seats_sweep(trp_hub_connection_t *connection)
+static void memberships_sweep(trp_hub_connection_t *connection)
 {
-    for (uint32_t i = connection->seats_len; i-- > 0;) {
-        if (connection->seats[i].claims == 0) {
-            seat_give_up(connection, &connection->seats[i]);
+    for (uint32_t i = connection->memberships_len; i-- > 0;) {
+        if (connection->memberships[i].claims == 0) {
+            membership_give_up(connection, &connection->memberships[i]);
         }
     }
 }
@@ -60,37 +62,39 @@ troupe_err_t trp_hub_membership_begin(trp_hub_connection_t *connection)
         return TROUPE_ESTOPPED;
     }
     troupe_err_t err =
-        seat_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_NATURE);
-    return err == TROUPE_OK ? seat_claim(connection, TROUPE_HUB_CONNECTION,
-                                         troupe_text_from(connection->id), TRP_HUB_BY_NATURE)
+        membership_claim(connection, TROUPE_HUB_ALL, troupe_text_from(NULL), TRP_HUB_BY_NATURE);
+    return err == TROUPE_OK ? membership_claim(connection, TROUPE_HUB_CONNECTION,
+                                               troupe_text_from(connection->id), TRP_HUB_BY_NATURE)
                             : err;
 }
 
 void trp_hub_membership_end(trp_hub_connection_t *connection)
 {
-    seats_disclaim(connection, UINT32_MAX);
-    seats_sweep(connection);
-    trp_free(connection->seats);
-    connection->seats = NULL;
+    memberships_disclaim(connection, UINT32_MAX);
+    memberships_sweep(connection);
+    trp_free(connection->memberships);
+    connection->memberships = NULL;
     trp_hub_identity_unref(&connection->identity);
 }
 
-static troupe_err_t seats_claim_session(trp_hub_connection_t *connection,
-                                        const troupe_hub_session_t *session)
+static troupe_err_t memberships_claim_session(trp_hub_connection_t *connection,
+                                              const troupe_hub_session_t *session)
 {
-    troupe_err_t err = seat_claim(connection, TROUPE_HUB_SESSION, session->id, TRP_HUB_BY_SESSION);
+    troupe_err_t err =
+        membership_claim(connection, TROUPE_HUB_SESSION, session->id, TRP_HUB_BY_SESSION);
     for (size_t i = 0; err == TROUPE_OK && i < session->group_len; i++) {
-        err = seat_claim(connection, TROUPE_HUB_GROUP, session->groups[i], TRP_HUB_BY_SESSION);
+        err =
+            membership_claim(connection, TROUPE_HUB_GROUP, session->groups[i], TRP_HUB_BY_SESSION);
     }
     return err;
 }
 
 /* In the groups that it has kept, too: its user may be another. */
-static troupe_err_t seats_announce(trp_hub_connection_t *connection)
+static troupe_err_t memberships_announce(trp_hub_connection_t *connection)
 {
     troupe_err_t err = TROUPE_OK;
-    for (uint32_t i = 0; err == TROUPE_OK && i < connection->seats_len; i++) {
-        const trp_hub_target_set_t *target_set = connection->seats[i].target_set;
+    for (uint32_t i = 0; err == TROUPE_OK && i < connection->memberships_len; i++) {
+        const trp_hub_target_set_t *target_set = connection->memberships[i].target_set;
         if (trp_hub_target_set_kind(target_set) == TROUPE_HUB_GROUP) {
             err = trp_presence_enter(connection, trp_hub_target_set_name(target_set));
         }
@@ -104,21 +108,23 @@ troupe_err_t trp_hub_membership_identify(trp_hub_connection_t *connection,
     trp_hub_identity_t *before = connection->identity;
     /* What it was allowed to join as one session it may not be as another. */
     const bool is_another = trp_hub_identity_ends(identity, trp_hub_identity_session(before));
-    seats_disclaim(connection,
-                   is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);
+    memberships_disclaim(connection,
+                         is_another ? TRP_HUB_BY_SESSION | TRP_HUB_BY_JOIN : TRP_HUB_BY_SESSION);
     connection->identity = trp_hub_identity_ref(identity);
     troupe_err_t err =
-        identity != NULL ? seats_claim_session(connection, &identity->session) : TROUPE_OK;
-    seats_sweep(connection);
+        identity != NULL ? memberships_claim_session(connection, &identity->session) : TROUPE_OK;
+    memberships_sweep(connection);
     trp_hub_identity_unref(&before);
-    return err == TROUPE_OK ? seats_announce(connection) : err;
+    return err == TROUPE_OK ? memberships_announce(connection) : err;
 }
 
 static uint32_t groups_len(const trp_hub_connection_t *connection)
 {
     uint32_t len = 0;
-    for (uint32_t i = 0; i < connection->seats_len; i++) {
-        len += trp_hub_target_set_kind(connection->seats[i].target_set) == TROUPE_HUB_GROUP ? 1 : 0;
+    for (uint32_t i = 0; i < connection->memberships_len; i++) {
+        len += trp_hub_target_set_kind(connection->memberships[i].target_set) == TROUPE_HUB_GROUP
+                   ? 1
+                   : 0;
     }
     return len;
 }
@@ -132,7 +138,7 @@ troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_te
         !trp_hub_membership_has(connection, group)) {
         return TROUPE_EFULL;
     }
-    troupe_err_t err = seat_claim(connection, TROUPE_HUB_GROUP, group, TRP_HUB_BY_JOIN);
+    troupe_err_t err = membership_claim(connection, TROUPE_HUB_GROUP, group, TRP_HUB_BY_JOIN);
     if (err == TROUPE_OK) {
         err = trp_presence_enter(connection, group);
     }
@@ -144,16 +150,16 @@ troupe_err_t trp_hub_membership_join(trp_hub_connection_t *connection, troupe_te
 
 troupe_err_t trp_hub_membership_leave(trp_hub_connection_t *connection, troupe_text_t group)
 {
-    trp_hub_seat_t *seat = seat_of(connection, TROUPE_HUB_GROUP, group);
-    if (seat == NULL || (seat->claims & TRP_HUB_BY_JOIN) == 0) {
+    trp_hub_membership_t *membership = membership_of(connection, TROUPE_HUB_GROUP, group);
+    if (membership == NULL || (membership->claims & TRP_HUB_BY_JOIN) == 0) {
         return TROUPE_ENOENT;
     }
-    seat->claims &= ~(uint32_t)TRP_HUB_BY_JOIN;
-    seats_sweep(connection);
+    membership->claims &= ~(uint32_t)TRP_HUB_BY_JOIN;
+    memberships_sweep(connection);
     return TROUPE_OK;
 }
 
 bool trp_hub_membership_has(const trp_hub_connection_t *connection, troupe_text_t group)
 {
-    return seat_of(connection, TROUPE_HUB_GROUP, group) != NULL;
+    return membership_of(connection, TROUPE_HUB_GROUP, group) != NULL;
 }

@@ -4,7 +4,7 @@
 /* Receipts of confirmed broadcasts, which the root actor of the sender's node collects.
  *
  *     sender --expect: so many nodes--> root actor <--report: so many connections-- each shard actor
- *        ^------------receipt--------------'
+ *        ^------------receipt---------------'
  *
  * The sender knows the number of nodes, but not of their shard actors: so each report says which share
  * of its node it is. Reports may come before the expectation.

@@ -92,48 +92,49 @@ static trp_hub_target_set_t *target_set_enter(trp_hub_connection_t *connection,
     return target_set;
 }
 
-/* ---- seats ----------------------------------------------------------------------------------- */
+/* ---- memberships ----------------------------------------------------------------------------- */
 
-trp_hub_seat_t *trp_hub_seat_find(const trp_hub_connection_t *connection,
-                                  const trp_hub_target_set_t *target_set)
+trp_hub_membership_t *trp_hub_membership_find(const trp_hub_connection_t *connection,
+                                              const trp_hub_target_set_t *target_set)
 {
-    for (uint32_t i = 0; i < connection->seats_len; i++) {
-        if (connection->seats[i].target_set == target_set) {
-            return &connection->seats[i];
+    for (uint32_t i = 0; i < connection->memberships_len; i++) {
+        if (connection->memberships[i].target_set == target_set) {
+            return &connection->memberships[i];
         }
     }
     return NULL;
 }
 
-trp_hub_seat_t *trp_hub_seat_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
-                                 troupe_text_t name)
+trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection,
+                                             troupe_hub_target_kind_t kind, troupe_text_t name)
 {
-    trp_hub_seat_t *seats =
-        trp_realloc(connection->seats, (connection->seats_len + 1) * sizeof(*seats));
-    if (seats == NULL) {
+    trp_hub_membership_t *memberships = trp_realloc(
+        connection->memberships, (connection->memberships_len + 1) * sizeof(*memberships));
+    if (memberships == NULL) {
         return NULL;
     }
-    connection->seats = seats;
+    connection->memberships = memberships;
     trp_hub_target_set_t *target_set = target_set_enter(connection, kind, name);
     if (target_set == NULL) {
         return NULL;
     }
-    seats[connection->seats_len] = (trp_hub_seat_t){target_set, target_set->len - 1, 0};
-    return &seats[connection->seats_len++];
+    memberships[connection->memberships_len] =
+        (trp_hub_membership_t){target_set, target_set->len - 1, 0};
+    return &memberships[connection->memberships_len++];
 }
 
-void trp_hub_seat_remove(trp_hub_connection_t *connection, trp_hub_seat_t *seat)
+void trp_hub_membership_remove(trp_hub_connection_t *connection, trp_hub_membership_t *membership)
 {
-    trp_hub_target_set_t *target_set = seat->target_set;
+    trp_hub_target_set_t *target_set = membership->target_set;
     trp_hub_connection_t *last = target_set->members[target_set->len - 1];
-    TRP_ASSERT(target_set->members[seat->index] == connection);
-    trp_hub_seat_find(last, target_set)->index = seat->index;
+    TRP_ASSERT(target_set->members[membership->index] == connection);
+    trp_hub_membership_find(last, target_set)->index = membership->index;
     (void)pthread_mutex_lock(&connection->shard->mutex);
-    target_set->members[seat->index] = last;
+    target_set->members[membership->index] = last;
     target_set->len--;
     target_set_end_if_empty(connection->shard, target_set);
     (void)pthread_mutex_unlock(&connection->shard->mutex);
-    *seat = connection->seats[--connection->seats_len];
+    *membership = connection->memberships[--connection->memberships_len];
 }
 
 /* ---- walks ----------------------------------------------------------------------------------- */

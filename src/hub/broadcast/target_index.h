@@ -4,7 +4,7 @@
 /* Target sets: the connections of one shard that a target names. Everybody, each connection, each
  * session and each group is one, for as long as it has members.
  *
- *     target sets[kind, name] -> members[i] -> connection -> seats[j] = {target set, i}
+ *     target_sets[kind, name] -> members[i] -> connection -> memberships[j] = {target set, i}
  *
  * Members lie in an array, so that a broadcast can fetch them ahead.
  *
@@ -42,16 +42,16 @@ static inline troupe_text_t trp_hub_target_set_name(const trp_hub_target_set_t *
 trp_hub_target_set_t *trp_hub_target_set_find(const trp_hub_shard_t *shard,
                                               troupe_hub_target_kind_t kind, troupe_text_t name);
 
-/* NULL: it is no member, or there is no target set. Valid until its seats change. */
-trp_hub_seat_t *trp_hub_seat_find(const trp_hub_connection_t *connection,
-                                  const trp_hub_target_set_t *target_set);
+/* NULL: it is no member, or there is no target set. Valid until its memberships change. */
+trp_hub_membership_t *trp_hub_membership_find(const trp_hub_connection_t *connection,
+                                              const trp_hub_target_set_t *target_set);
 
-/* For who is no member: a seat without claims. NULL: no memory. */
-trp_hub_seat_t *trp_hub_seat_add(trp_hub_connection_t *connection, troupe_hub_target_kind_t kind,
-                                 troupe_text_t name);
+/* For who is no member: a membership without claims. NULL: no memory. */
+trp_hub_membership_t *trp_hub_membership_add(trp_hub_connection_t *connection,
+                                             troupe_hub_target_kind_t kind, troupe_text_t name);
 
-/* Its last seat takes the place. */
-void trp_hub_seat_remove(trp_hub_connection_t *connection, trp_hub_seat_t *seat);
+/* Its last membership takes the place. */
+void trp_hub_membership_remove(trp_hub_connection_t *connection, trp_hub_membership_t *membership);
 
 /* Must not change target sets. */
 typedef void (*trp_hub_visit_fn)(trp_hub_connection_t *connection, void *context);

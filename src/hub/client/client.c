@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The life of a client: its options, and its supervisor, the actor that is the parent of its connectors
+/* A client: its options, the three ways to call, and its supervisor, the actor that is the parent of its connectors
  * and whose end is the client's. */
 
 #include <string.h>

@@ -30,11 +30,11 @@ typedef enum trp_hub_claim {
     TRP_HUB_BY_JOIN = 4,
 } trp_hub_claim_t;
 
-typedef struct trp_hub_seat {
+typedef struct trp_hub_membership {
     struct trp_hub_target_set *target_set;
     uint32_t index; /* Among its members. */
     uint32_t claims;
-} trp_hub_seat_t;
+} trp_hub_membership_t;
 
 /* By then the socket must have taken so many bytes. */
 typedef struct trp_hub_debt {
@@ -61,8 +61,8 @@ typedef struct trp_hub_connection {
     troupe_hub_t *hub;
     trp_hub_shard_t *shard;
     trp_hub_identity_t *identity; /* NULL: anonymous. */
-    trp_hub_seat_t *seats;
-    uint32_t seats_len;
+    trp_hub_membership_t *memberships;
+    uint32_t memberships_len;
     uint32_t running_len; /* Of `calls`, those that are not answered. */
     trp_list_t calls;     /* Deferred, the oldest first. */
     troupe_hub_ticket_t last_ticket;

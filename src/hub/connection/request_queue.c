@@ -63,19 +63,19 @@ static void request_queue_flood(trp_hub_connection_t *connection, const char *re
     trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, reason);
 }
 
-/* ---- the line -------------------------------------------------------------------------------- */
+/* ---- the queue ------------------------------------------------------------------------------- */
 
 static waiter_t *waiter_of(trp_node_link_t *link)
 {
     return TRP_CONTAINER_OF(link, waiter_t, link);
 }
 
-static uint32_t *line_len(trp_hub_connection_t *connection, word_t word)
+static uint32_t *queue_len(trp_hub_connection_t *connection, word_t word)
 {
     return word == WORD_REQUEST ? &connection->requests_len : &connection->commands_len;
 }
 
-static troupe_err_t line_enter(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
+static troupe_err_t queue_enter(trp_hub_connection_t *connection, word_t word, troupe_text_t text)
 {
     trp_dispatcher_t *d = connection->shard->d;
     waiter_t *waiter = trp_hub_charge(connection->hub, sizeof(*waiter) + text.size);
@@ -89,21 +89,21 @@ static troupe_err_t line_enter(trp_hub_connection_t *connection, word_t word, tr
                                    trp_clock_from_ms(connection->hub->options.limits.wait_ms)};
     waiter->text = trp_hub_text_keep(text, &room);
     trp_list_push_back(&connection->waiting, &waiter->link);
-    *line_len(connection, word) += 1;
+    *queue_len(connection, word) += 1;
     connection->waiting_size += text.size;
     return TROUPE_OK;
 }
 
-static void line_leave(trp_hub_connection_t *connection, waiter_t *waiter)
+static void queue_leave(trp_hub_connection_t *connection, waiter_t *waiter)
 {
     trp_list_remove(&waiter->link);
-    *line_len(connection, waiter->word) -= 1;
+    *queue_len(connection, waiter->word) -= 1;
     connection->waiting_size -= waiter->text.size;
     trp_hub_discharge(connection->hub, waiter, sizeof(*waiter) + waiter->text.size);
 }
 
-/* Whether that part of the intake is taken. */
-static bool line_fills(const trp_hub_connection_t *connection, uint32_t part)
+/* Whether that part of the queue is taken. */
+static bool queue_fills(const trp_hub_connection_t *connection, uint32_t part)
 {
     const troupe_hub_limits_t *limits = &connection->hub->options.limits;
     const bool is_behind = connection->requests_len > limits->actions_max;
@@ -114,7 +114,7 @@ static bool line_fills(const trp_hub_connection_t *connection, uint32_t part)
 
 /* Begins those that can, and refuses requests whose time is over. Returns when that of the next
  * is. */
-static uint64_t line_advance(trp_hub_connection_t *connection, uint64_t now)
+static uint64_t queue_advance(trp_hub_connection_t *connection, uint64_t now)
 {
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
         waiter_t *waiter = waiter_of(at);
@@ -126,12 +126,12 @@ static uint64_t line_advance(trp_hub_connection_t *connection, uint64_t now)
         } else if (waiter->due_ns > now) {
             return waiter->due_ns;
         } else {
-            if (line_fills(connection, 1) && !connection->is_closing) {
+            if (queue_fills(connection, 1) && !connection->is_closing) {
                 request_queue_flood(connection, "too many requests");
             }
             trp_hub_pipeline_refuse(connection, waiter->text, TROUPE_HUB_BUSY);
         }
-        line_leave(connection, waiter);
+        queue_leave(connection, waiter);
     }
     return TRP_CLOCK_NEVER;
 }
@@ -156,7 +156,7 @@ static void request_queue_arm(trp_hub_connection_t *connection, uint64_t due_ns,
 static void request_queue_tell_socket(const trp_hub_connection_t *connection,
                                       trp_gateway_session_t *socket)
 {
-    const bool is_full = line_fills(connection, socket->is_held ? 2 : 1);
+    const bool is_full = queue_fills(connection, socket->is_held ? 2 : 1);
     if (is_full != socket->is_held) {
         trp_gateway_session_hold(socket, is_full);
     }
@@ -166,7 +166,7 @@ static void request_queue_tell_socket(const trp_hub_connection_t *connection,
 void trp_hub_request_queue_look(trp_hub_connection_t *connection)
 {
     const uint64_t now = trp_dispatcher_now(connection->shard->d);
-    uint64_t waiter_due = line_advance(connection, now);
+    uint64_t waiter_due = queue_advance(connection, now);
     if (connection->rested_ns > now && connection->rested_ns < waiter_due) {
         waiter_due = connection->rested_ns;
     }
@@ -183,7 +183,8 @@ static TRP_NOINLINE void request_queue_keep(trp_hub_connection_t *connection, wo
     if (word != WORD_REQUEST &&
         connection->commands_len == connection->hub->options.limits.commands_max) {
         request_queue_flood(connection, "too many commands");
-    } else if (trp_hub_connection_check(connection, "intake", line_enter(connection, word, text))) {
+    } else if (trp_hub_connection_check(connection, "intake",
+                                        queue_enter(connection, word, text))) {
         trp_hub_request_queue_look(connection);
     }
 }
@@ -209,7 +210,7 @@ void trp_hub_request_queue_abandon(trp_hub_connection_t *connection)
 {
     trp_hub_count(connection->shard, TRP_HUB_ABANDONED, connection->requests_len);
     TRP_LIST_FOREACH_SAFE (at, &connection->waiting) {
-        line_leave(connection, waiter_of(at));
+        queue_leave(connection, waiter_of(at));
     }
     trp_hub_calls_abandon(connection);
 }

@@ -14,6 +14,9 @@ typedef struct watcher {
     troupe_hub_name_t prefix;
 } watcher_t;
 
+static troupe_hub_name_t presence_name(troupe_text_t text);
+static troupe_err_t presence_write_event(trp_buf_t *out, bool is_join, const trp_stay_t *stay);
+
 static watcher_t *watcher_of(trp_table_entry_t *entry)
 {
     return TRP_CONTAINER_OF(entry, watcher_t, entry);
@@ -63,7 +66,7 @@ void trp_presence_notify_watch(trp_presence_notify_t *notify, troupe_ref_t who,
                                troupe_text_t prefix)
 {
     troupe_hub_presence_event_t answer = {.kind = TROUPE_HUB_PRESENCE_WATCHING,
-                                          .group = trp_presence_name(prefix)};
+                                          .group = presence_name(prefix)};
     trp_presence_notify_unwatch(notify, who);
     troupe_err_t err = watcher_add(notify, who, &answer.group);
     if (err == TROUPE_OK) {
@@ -101,7 +104,7 @@ static troupe_err_t notify_tell_watchers(const trp_presence_notify_t *notify, bo
 {
     const troupe_hub_presence_event_t event = {
         .kind = is_join ? TROUPE_HUB_PRESENCE_JOIN : TROUPE_HUB_PRESENCE_LEAVE,
-        .group = trp_presence_name(stay->group),
+        .group = presence_name(stay->group),
         .member = trp_presence_member(*stay),
     };
     TRP_TABLE_FOREACH (entry, &notify->watchers) {
@@ -120,7 +123,7 @@ static troupe_err_t event_pack(trp_hub_shard_t *shard, bool is_join, const trp_s
                                trp_buf_t *packed)
 {
     trp_buf_t *data = trp_hub_buffer(shard, TRP_HUB_BUFFER_DATA);
-    troupe_err_t err = trp_presence_write_event(data, is_join, stay);
+    troupe_err_t err = presence_write_event(data, is_join, stay);
     const trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_GROUP, .id = stay->group},
                                  .action = TROUPE_TEXT(TRP_PRESENCE_ACTION),
                                  .data = trp_hub_text(trp_buf_view(data))};
@@ -177,7 +180,8 @@ static troupe_err_t member_write(trp_buf_t *out, const char *head, trp_stay_t st
     return trp_hub_json_append(out, views, TRP_ARRAY_LEN(views));
 }
 
-troupe_err_t trp_presence_write_event(trp_buf_t *out, bool is_join, const trp_stay_t *stay)
+/* Appends the data of an event. Errors of trp_buf_append. */
+static troupe_err_t presence_write_event(trp_buf_t *out, bool is_join, const trp_stay_t *stay)
 {
     char group[TRP_HUB_NAME_ROOM];
     const trp_view_t views[] = {TRP_HUB_VIEW("{\"group\":"),
@@ -189,8 +193,8 @@ troupe_err_t trp_presence_write_event(trp_buf_t *out, bool is_join, const trp_st
 
 static troupe_err_t others_write(trp_buf_t *out, const trp_presence_entry_t *asker, size_t size_max)
 {
-    TRP_LIST_FOREACH (link, &asker->key.venue->attendees) {
-        const trp_presence_entry_t *other = TRP_CONTAINER_OF(link, trp_presence_entry_t, in_venue);
+    TRP_LIST_FOREACH (link, &asker->key.presence_group->attendees) {
+        const trp_presence_entry_t *other = TRP_CONTAINER_OF(link, trp_presence_entry_t, in_group);
         const size_t before = out->size;
         troupe_err_t err =
             other != asker ? member_write(out, ",{", trp_presence_entry_stay(other)) : TROUPE_OK;
@@ -205,7 +209,7 @@ static troupe_err_t others_write(trp_buf_t *out, const trp_presence_entry_t *ask
 troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t *asker,
                                      size_t size_max)
 {
-    troupe_err_t err = trp_buf_append_format(out, "{\"count\":%zu", asker->key.venue->len);
+    troupe_err_t err = trp_buf_append_format(out, "{\"count\":%zu", asker->key.presence_group->len);
     if (err == TROUPE_OK) {
         err = member_write(out, ",\"members\":[{", trp_presence_entry_stay(asker));
     }
@@ -215,7 +219,7 @@ troupe_err_t trp_presence_write_list(trp_buf_t *out, const trp_presence_entry_t 
     return err == TROUPE_OK ? trp_buf_append_string(out, "]}") : err;
 }
 
-troupe_hub_name_t trp_presence_name(troupe_text_t text)
+static troupe_hub_name_t presence_name(troupe_text_t text)
 {
     troupe_hub_name_t name = {.size = (uint32_t)text.size};
     char *room = name.text;
@@ -226,5 +230,5 @@ troupe_hub_name_t trp_presence_name(troupe_text_t text)
 
 troupe_hub_member_t trp_presence_member(trp_stay_t stay)
 {
-    return (troupe_hub_member_t){stay.connection, trp_presence_name(stay.user)};
+    return (troupe_hub_member_t){stay.connection, presence_name(stay.user)};
 }

@@ -10,14 +10,16 @@
 
 #define WATCH_WAIT_MS 5000u
 
-static size_t venue_copy(trp_venue_t *venue, troupe_hub_member_t *members, size_t capacity)
+static size_t presence_group_copy(trp_presence_group_t *presence_group,
+                                  troupe_hub_member_t *members, size_t capacity)
 {
-    trp_node_link_t *link = trp_list_first(&venue->attendees);
-    for (size_t i = 0; link != NULL && i < capacity && i < venue->len; i++, link = link->next) {
+    trp_node_link_t *link = trp_list_first(&presence_group->attendees);
+    for (size_t i = 0; link != NULL && i < capacity && i < presence_group->len;
+         i++, link = link->next) {
         members[i] = trp_presence_member(
-            trp_presence_entry_stay(TRP_CONTAINER_OF(link, trp_presence_entry_t, in_venue)));
+            trp_presence_entry_stay(TRP_CONTAINER_OF(link, trp_presence_entry_t, in_group)));
     }
-    return venue->len;
+    return presence_group->len;
 }
 
 troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
@@ -31,8 +33,10 @@ troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_t group,
     if (!trp_presence_covers(hub, group)) {
         return TROUPE_ENOENT;
     }
-    trp_venue_t *venue = trp_presence_table_venue(&trp_presence_lock(hub)->table, group);
-    *ret_len = venue != NULL ? venue_copy(venue, ret_members, capacity) : 0;
+    trp_presence_group_t *presence_group =
+        trp_presence_table_group(&trp_presence_lock(hub)->table, group);
+    *ret_len =
+        presence_group != NULL ? presence_group_copy(presence_group, ret_members, capacity) : 0;
     trp_presence_unlock(hub);
     return TROUPE_OK;
 }

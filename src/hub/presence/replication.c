@@ -18,7 +18,7 @@ static peer_t *peer_of(trp_table_entry_t *entry)
     return TRP_CONTAINER_OF(entry, peer_t, entry);
 }
 
-static trp_presence_entry_t *attendee_of(trp_node_link_t *link)
+static trp_presence_entry_t *entry_of(trp_node_link_t *link)
 {
     return TRP_CONTAINER_OF(link, trp_presence_entry_t, in_origin);
 }
@@ -42,12 +42,12 @@ static trp_list_t *replication_queue(trp_replication_t *replication, troupe_ref_
 }
 
 /* NULL is nobody. */
-static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *attendee)
+static void replication_remove(trp_replication_t *replication, trp_presence_entry_t *entry)
 {
-    if (attendee != NULL) {
-        trp_list_remove(&attendee->in_origin);
-        trp_presence_table_remove(&replication->table, attendee,
-                                  replication_queue(replication, attendee->key.connection));
+    if (entry != NULL) {
+        trp_list_remove(&entry->in_origin);
+        trp_presence_table_remove(&replication->table, entry,
+                                  replication_queue(replication, entry->key.connection));
         replication->info.leaves++;
     }
 }
@@ -55,21 +55,21 @@ static void replication_remove(trp_replication_t *replication, trp_presence_entr
 static troupe_err_t replication_put(trp_replication_t *replication,
                                     trp_replication_origin_t *origin, const trp_stay_t *stay)
 {
-    trp_presence_entry_t *attendee = trp_presence_table_find(&replication->table, stay);
-    if (attendee != NULL && troupe_text_equal(trp_presence_entry_stay(attendee).user, stay->user)) {
+    trp_presence_entry_t *entry = trp_presence_table_find(&replication->table, stay);
+    if (entry != NULL && troupe_text_equal(trp_presence_entry_stay(entry).user, stay->user)) {
         if (origin != &replication->own) { /* Its own are listed as they are written. */
-            link_move(&attendee->in_origin, &origin->listed);
+            link_move(&entry->in_origin, &origin->listed);
         }
         return TROUPE_OK;
     }
-    replication_remove(replication, attendee);
+    replication_remove(replication, entry);
     troupe_err_t err = trp_presence_table_add(
-        &replication->table, stay, replication_queue(replication, stay->connection), &attendee);
+        &replication->table, stay, replication_queue(replication, stay->connection), &entry);
     if (err != TROUPE_OK) {
         replication->info.refused++;
         return err;
     }
-    trp_list_push_back(&origin->listed, &attendee->in_origin);
+    trp_list_push_back(&origin->listed, &entry->in_origin);
     replication->info.joins++;
     return TROUPE_OK;
 }
@@ -77,7 +77,7 @@ static troupe_err_t replication_put(trp_replication_t *replication,
 static void replication_sweep(trp_replication_t *replication, trp_list_t *attendees)
 {
     TRP_LIST_FOREACH_SAFE (link, attendees) {
-        replication_remove(replication, attendee_of(link));
+        replication_remove(replication, entry_of(link));
     }
 }
 
@@ -296,7 +296,7 @@ static bool write_unlisted(trp_replication_t *replication)
 {
     TRP_LIST_FOREACH_SAFE (link, &replication->own.unlisted) {
         if (replication->allowance == 0 ||
-            !write_stay(replication, true, trp_presence_entry_stay(attendee_of(link)))) {
+            !write_stay(replication, true, trp_presence_entry_stay(entry_of(link)))) {
             return false;
         }
         replication->allowance--;

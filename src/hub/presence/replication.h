@@ -25,7 +25,7 @@
 #define TRP_REPLICATION_PACE 2048u         /* Members of a snapshot in one tick. */
 #define TRP_REPLICATION_PEERS_MAX 1024u
 
-/* The attendees of one node. A snapshot begins by making all unlisted, and moves them back. */
+/* The entries of one node. A snapshot begins by making all unlisted, and moves them back. */
 typedef struct trp_replication_origin {
     uint64_t uid;
     uint64_t seq; /* Of its last sync message. */

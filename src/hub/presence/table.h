@@ -3,9 +3,9 @@
 
 /* Presence table: who is in which group, as far as this node knows.
  *
- *     venues[group] -> attendees, the oldest first        attendees[connection, venue]
+ *     groups[name] -> entries, the oldest first        entries[connection, group]
  *
- * An attendee has its two changes within itself, and is kept until the second was told. So leaving
+ * An entry has its two changes within itself, and is kept until the second was told. So leaving
  * takes no memory and can't fail, and queues of changes need no bound of their own.
  *
  * Thread rule: pure, on the caller's memory. */
@@ -25,14 +25,14 @@ typedef struct trp_stay {
     troupe_text_t user;
 } trp_stay_t;
 
-typedef struct trp_venue {
+typedef struct trp_presence_group {
     trp_table_entry_t entry;
     trp_list_t attendees;
     size_t len;
     size_t refs; /* With those that have left, and are kept. */
     troupe_text_t group;
     char text[];
-} trp_venue_t;
+} trp_presence_group_t;
 
 typedef struct trp_presence_change {
     trp_node_link_t link; /* In a queue of the caller's. */
@@ -41,13 +41,13 @@ typedef struct trp_presence_change {
 
 typedef struct trp_presence_entry_key {
     troupe_ref_t connection;
-    trp_venue_t *venue;
+    trp_presence_group_t *presence_group;
 } trp_presence_entry_key_t;
 
 typedef struct trp_presence_entry {
     trp_table_entry_t entry;
     trp_presence_entry_key_t key;
-    trp_node_link_t in_venue;
+    trp_node_link_t in_group;
     trp_node_link_t in_origin; /* The caller's. */
     trp_presence_change_t join;
     trp_presence_change_t leave;
@@ -56,7 +56,7 @@ typedef struct trp_presence_entry {
 } trp_presence_entry_t;
 
 typedef struct trp_presence_table {
-    trp_table_t venues;
+    trp_table_t groups;
     trp_table_t attendees;
     size_t room; /* For so many more. */
 } trp_presence_table_t;
@@ -65,22 +65,23 @@ typedef struct trp_presence_table {
 void trp_presence_table_init(trp_presence_table_t *table, uint64_t seed, size_t len_max);
 
 /* NULL: there is none. The user does not matter. */
-trp_venue_t *trp_presence_table_venue(const trp_presence_table_t *table, troupe_text_t group);
+trp_presence_group_t *trp_presence_table_group(const trp_presence_table_t *table,
+                                               troupe_text_t group);
 trp_presence_entry_t *trp_presence_table_find(const trp_presence_table_t *table,
                                               const trp_stay_t *stay);
 
 /* Enters one that is not there, and queues its join. EFULL, ENOMEM. */
 troupe_err_t trp_presence_table_add(trp_presence_table_t *table, const trp_stay_t *stay,
-                                    trp_list_t *changes, trp_presence_entry_t **ret_attendee);
+                                    trp_list_t *changes, trp_presence_entry_t **ret_entry);
 
 /* Takes it out, and queues its leave. */
-void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *attendee,
+void trp_presence_table_remove(trp_presence_table_t *table, trp_presence_entry_t *entry,
                                trp_list_t *changes);
 
 /* Ends the oldest change, which was told. */
 void trp_presence_table_retire(trp_presence_table_t *table, trp_list_t *changes);
 
-trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *attendee);
+trp_stay_t trp_presence_entry_stay(const trp_presence_entry_t *entry);
 
 /* NULL: there is none. */
 trp_presence_change_t *trp_presence_change_oldest(trp_list_t *changes);

@@ -331,7 +331,7 @@ static troupe_err_t stammerer_init(troupe_actor_t *self, void *state, const void
 {
     troupe_hub_t *hub = ((const site_t *)args)->hub;
     const troupe_type_t type = hub->types[TRP_HUB_MAIL_PRESENCE];
-    trp_venue_t venue = {.group = room};
+    trp_presence_group_t venue = {.group = room};
     trp_presence_entry_t attendee = {.key = {troupe_self(self), &venue}, .join.is_join = true};
     trp_presence_notify_init(state, self, hub);
     trp_presence_notify_watch(state, hub->root_actor, room);

@@ -357,17 +357,17 @@ static void arrays_of_a_hostile_server_are_refused(void)
     trp_sockaddr_t nowhere;
     REQUIRE_OK(trp_sockaddr_parse("127.0.0.1:1", &nowhere));
     for (size_t i = 0; i < TRP_ARRAY_LEN(replies); i++) {
-        trp_redis_line_t line = {.reply_size_max = 1024, .timeout_ms = PATIENCE_MS};
+        trp_redis_connection_t line = {.reply_size_max = 1024, .timeout_ms = PATIENCE_MS};
         int ends[2];
         REQUIRE(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
-        if (trp_redis_line_open(&line, &nowhere)) {
+        if (trp_redis_connection_open(&line, &nowhere)) {
             (void)close(line.fd);
         }
         line.fd = ends[0];
         CHECK(send(ends[1], replies[i], strlen(replies[i]), 0) > 0);
-        CHECK_FALSE(trp_redis_line_serve(&line, POLLIN, 0));
+        CHECK_FALSE(trp_redis_connection_serve(&line, POLLIN, 0));
         CHECK_STR(line.why, "an array is nested or too long");
-        trp_redis_line_close(&line);
+        trp_redis_connection_close(&line);
         (void)close(ends[1]);
     }
 }
