@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Contracts that are read at run time. */
+/* Contracts that are read at run time, and calls by them. */
 
 #include "node/dynamic.h"
 
@@ -21,8 +21,9 @@
 
 #define DYNAMIC_MEMORY_MAX ((size_t)16 * 1024 * 1024) /* Of a description as a tree. */
 
-troupe_err_t trp_dynamic_service_init(trp_dynamic_service_t *service, trp_view_t description,
-                                      char ret_text[TRP_DYNAMIC_TEXT_SIZE])
+/* Reads a description, which it copies. EBODY, with the reason; ETOOBIG; ENOMEM. For _fini on success only. */
+static troupe_err_t dynamic_service_init(trp_dynamic_service_t *service, trp_view_t description,
+                                         char ret_text[TRP_DYNAMIC_TEXT_SIZE])
 {
     troupe_problem_t problem = {""};
     trp_dynamic_service_t fresh = {.contract = NULL};
@@ -72,7 +73,7 @@ troupe_err_t trp_dynamic_service_ask(trp_dynamic_service_t *service, troupe_node
         }
     }
     if (err == TROUPE_OK) {
-        err = trp_dynamic_service_init(service, trp_view_make(buf.data, size), ret_text);
+        err = dynamic_service_init(service, trp_view_make(buf.data, size), ret_text);
     } else {
         trp_text_format(ret_text, TRP_DYNAMIC_TEXT_SIZE, "the servant doesn't say what it does: %s",
                         troupe_err_text(err));
@@ -105,19 +106,19 @@ static troupe_err_t dynamic_ask(const troupe_proxy_options_t *where, const char 
     _Static_assert(TRP_DYNAMIC_TEXT_SIZE >= TRP_RPC_CONNECTION_TEXT_SIZE,
                    "a carrier explains in it");
     const troupe_service_t wanted = {.name = name};
-    trp_rpc_connection_t *carrier = NULL;
+    trp_rpc_connection_t *connection = NULL;
     const trp_rpc_connection_options_t options = {.address = where->address,
                                                   .service = &wanted,
                                                   .tls = where->tls,
                                                   .description = ret_answer};
     ret_text[0] = '\0';
-    troupe_err_t err = trp_rpc_connection_open(&options, &carrier);
+    troupe_err_t err = trp_rpc_connection_open(&options, &connection);
     if (err == TROUPE_OK) {
-        err = trp_rpc_connection_reach(carrier, trp_clock_now() + trp_clock_from_ms(timeout_ms));
-        trp_rpc_connection_explain(carrier, ret_text);
-        trp_rpc_connection_close(carrier);
+        err = trp_rpc_connection_reach(connection, trp_clock_now() + trp_clock_from_ms(timeout_ms));
+        trp_rpc_connection_explain(connection, ret_text);
+        trp_rpc_connection_close(connection);
     }
-    trp_rpc_connection_destroy(&carrier);
+    trp_rpc_connection_destroy(&connection);
     return err;
 }
 
@@ -129,7 +130,7 @@ troupe_err_t trp_dynamic_service_fetch(trp_dynamic_service_t *service,
     trp_buf_init(&buf, TRP_DESCRIPTION_SIZE_MAX);
     troupe_err_t err = dynamic_ask(where, name, timeout_ms, &buf, ret_text);
     if (err == TROUPE_OK) {
-        err = trp_dynamic_service_init(service, trp_buf_view(&buf), ret_text);
+        err = dynamic_service_init(service, trp_buf_view(&buf), ret_text);
     }
     trp_buf_fini(&buf);
     return err;

@@ -29,9 +29,6 @@ typedef struct trp_dynamic_service {
     troupe_service_t service;    /* Of the contract, and complete: proxies take it. */
 } trp_dynamic_service_t;
 
-/* Reads a description, which it copies. EBODY, with the reason; ETOOBIG; ENOMEM. For _fini on success only. */
-troupe_err_t trp_dynamic_service_init(trp_dynamic_service_t *service, trp_view_t description,
-                                      char ret_text[TRP_DYNAMIC_TEXT_SIZE]);
 void trp_dynamic_service_fini(trp_dynamic_service_t *service);
 
 /* Asks a servant, and reads what it answers. The errors of a call, too. */

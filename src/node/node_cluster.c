@@ -31,7 +31,7 @@
 struct trp_node_cluster {
     trp_node_t *node;
     trp_cluster_t *cluster;
-    trp_arena_t store; /* Seeds and their texts. */
+    trp_arena_t arena; /* Seeds and their texts. */
     troupe_string_list_t seeds;
     const char *
         *late_seed; /* Where the first seed goes that is found later; NULL: not waited for. */
@@ -232,12 +232,12 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 {
     const trp_settings_t *settings = &own->node->settings;
     if (settings->values.node.seeds_dns == NULL) {
-        troupe_err_t err = trp_seeds_gather(settings, NULL, &own->store, &own->seeds);
+        troupe_err_t err = trp_seeds_gather(settings, NULL, &own->arena, &own->seeds);
         if (err != TROUPE_OK || own->seeds.len > 0 || !trp_seeds_may_change(settings)) {
             return err;
         }
     }
-    own->late_seed = trp_arena_take(&own->store, 1, sizeof(*own->late_seed));
+    own->late_seed = trp_arena_take(&own->arena, 1, sizeof(*own->late_seed));
     own->seeds = (troupe_string_list_t){own->late_seed, 1};
     return own->late_seed != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
@@ -250,7 +250,7 @@ static troupe_err_t cluster_take_peers(trp_node_cluster_t *own)
     if (path == NULL) {
         return TROUPE_OK;
     }
-    own->peers = trp_arena_take(&own->store, 1, sizeof(*own->peers));
+    own->peers = trp_arena_take(&own->arena, 1, sizeof(*own->peers));
     if (own->peers == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -262,7 +262,7 @@ static troupe_err_t cluster_take_peers(trp_node_cluster_t *own)
     }
     for (size_t i = 0; i < own->peers->len && err == TROUPE_OK; i++) {
         const char *address = own->peers->addresses[i];
-        own->known[i] = trp_arena_keep(&own->store, address, strlen(address));
+        own->known[i] = trp_arena_keep(&own->arena, address, strlen(address));
         err = own->known[i] != NULL ? TROUPE_OK : TROUPE_ENOMEM;
         own->known_len += 1;
     }
@@ -308,7 +308,7 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_
     }
     own->node = node;
     own->sync.fn = cluster_on_sync_alarm;
-    trp_arena_init(&own->store);
+    trp_arena_init(&own->arena);
     troupe_err_t err = cluster_take_seeds(own);
     if (err == TROUPE_OK) {
         err = cluster_take_peers(own);
@@ -374,7 +374,7 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
     TRP_ASSERT(seeds->len > 0);
     if (!cluster_has_begun(own)) {
         TRP_ASSERT(own->late_seed != NULL);
-        own->late_seed[0] = trp_arena_keep(&own->store, seeds->items[0], strlen(seeds->items[0]));
+        own->late_seed[0] = trp_arena_keep(&own->arena, seeds->items[0], strlen(seeds->items[0]));
         troupe_err_t err = own->late_seed[0] != NULL ? cluster_begin(own) : TROUPE_ENOMEM;
         if (err != TROUPE_OK) {
             return err;
@@ -396,7 +396,8 @@ static troupe_err_t cluster_leave_in_order(trp_node_cluster_t *own)
                             &own, sizeof(trp_node_cluster_t *));
 }
 
-troupe_err_t trp_node_cluster_leave(trp_node_cluster_t *own)
+/* Asks to leave; the node's state tells the rest. Any thread. */
+static troupe_err_t node_cluster_leave(trp_node_cluster_t *own)
 {
     if (cluster_has_begun(own)) {
         return cluster_leave_in_order(own);
@@ -439,7 +440,7 @@ void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p)
     }
     trp_cluster_destroy(&own->cluster);
     trp_resolver_destroy(&own->resolver);
-    trp_arena_fini(&own->store);
+    trp_arena_fini(&own->arena);
     trp_free(own);
 }
 
@@ -539,7 +540,7 @@ troupe_err_t troupe_node_leave(troupe_node_t *node)
     }
     trp_node_t *own = trp_node_of(node);
     if (own->cluster != NULL) {
-        return trp_node_cluster_leave(own->cluster);
+        return node_cluster_leave(own->cluster);
     }
     trp_node_set_state(own, TROUPE_NODE_LEFT, TROUPE_OK);
     return TROUPE_OK;

@@ -62,7 +62,7 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
     }
     node->base.runtime->node = &node->base;
     node->threads =
-        trp_arena_take(&node->settings.store, node->base.runtime->len, sizeof(*node->threads));
+        trp_arena_take(&node->settings.arena, node->base.runtime->len, sizeof(*node->threads));
     const trp_runtime_hook_t hook = {node, node_note_thread, node_forget_thread};
     return node->threads != NULL ? trp_runtime_add_hook(node->base.runtime, &hook) : TROUPE_ENOMEM;
 }
@@ -144,7 +144,8 @@ troupe_err_t trp_node_open_endpoint(trp_node_t *node)
     return troupe_endpoint_open(&node->base, &options, &listener);
 }
 
-bool trp_node_has_pubsub_role(const trp_node_t *node, const char *const *roles, size_t len)
+/* Whether the role that topics are limited to, if any, is among these. */
+static bool node_has_pubsub_role(const trp_node_t *node, const char *const *roles, size_t len)
 {
     const char *role = node->settings.values.node.pubsub_role;
     bool has_role = role == NULL;
@@ -157,7 +158,7 @@ bool trp_node_has_pubsub_role(const trp_node_t *node, const char *const *roles, 
 troupe_err_t trp_node_make_pubsub(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
-    if (!trp_node_has_pubsub_role(node, own->roles.items, own->roles.len)) {
+    if (!node_has_pubsub_role(node, own->roles.items, own->roles.len)) {
         return TROUPE_OK;
     }
     trp_pubsub_options_t options;

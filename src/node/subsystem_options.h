@@ -19,7 +19,4 @@ troupe_err_t trp_node_make_pubsub(trp_node_t *node);
 /* Opens the endpoint that the settings ask for, once the runtime has started. */
 troupe_err_t trp_node_open_endpoint(trp_node_t *node);
 
-/* Whether the role that topics are limited to, if any, is among these. */
-bool trp_node_has_pubsub_role(const trp_node_t *node, const char *const *roles, size_t len);
-
 #endif

@@ -33,13 +33,13 @@
 #define ADMIN_BUSY_MS 1000u /* Time to tell a client that there are too many. */
 
 /* A place for a client; the accepting thread joins the client's as soon as that has ended. */
-typedef struct admin_seat {
+typedef struct admin_slot {
     trp_admin_t *admin;
     pthread_t thread;
     int fd;
     bool is_taken;         /* The thread was started and not yet joined. The accepting thread's. */
     _Atomic bool is_ended; /* The thread has nothing more to do. */
-} admin_seat_t;
+} admin_slot_t;
 
 struct trp_admin {
     trp_node_t *node;
@@ -51,8 +51,8 @@ struct trp_admin {
     pthread_t thread;
     bool has_thread;
     struct sockaddr_un address;
-    uint32_t seats_len;
-    admin_seat_t *seats;
+    uint32_t slots_len;
+    admin_slot_t *slots;
 };
 
 /* ---- clients ------------------------------------------------------------------------------------- */
@@ -65,43 +65,43 @@ static void admin_tell(int fd)
     (void)written;
 }
 
-static void *admin_seat_main(void *user)
+static void *admin_slot_main(void *user)
 {
-    admin_seat_t *seat = user;
-    trp_admin_session_run(seat->admin->node, seat->admin->type, seat->fd, seat->admin->stop_fd);
+    admin_slot_t *slot = user;
+    trp_admin_session_run(slot->admin->node, slot->admin->type, slot->fd, slot->admin->stop_fd);
     /* Release: pairs with the acquire of whoever joins. */
-    atomic_store_explicit(&seat->is_ended, true, memory_order_release);
-    shutdown(seat->fd, SHUT_RDWR);
-    admin_tell(seat->admin->gone_fd);
+    atomic_store_explicit(&slot->is_ended, true, memory_order_release);
+    shutdown(slot->fd, SHUT_RDWR);
+    admin_tell(slot->admin->gone_fd);
     return NULL;
 }
 
-static void admin_seat_join(admin_seat_t *seat)
+static void admin_slot_join(admin_slot_t *slot)
 {
-    if (seat->is_taken) {
-        pthread_join(seat->thread, NULL);
-        close(seat->fd);
-        seat->is_taken = false;
+    if (slot->is_taken) {
+        pthread_join(slot->thread, NULL);
+        close(slot->fd);
+        slot->is_taken = false;
     }
 }
 
-static void admin_clear_seats(trp_admin_t *admin)
+static void admin_clear_slots(trp_admin_t *admin)
 {
-    for (uint32_t i = 0; i < admin->seats_len; i++) {
-        admin_seat_t *seat = &admin->seats[i];
-        if (atomic_load_explicit(&seat->is_ended, memory_order_acquire)) {
-            admin_seat_join(seat);
-            atomic_store_explicit(&seat->is_ended, false, memory_order_relaxed);
+    for (uint32_t i = 0; i < admin->slots_len; i++) {
+        admin_slot_t *slot = &admin->slots[i];
+        if (atomic_load_explicit(&slot->is_ended, memory_order_acquire)) {
+            admin_slot_join(slot);
+            atomic_store_explicit(&slot->is_ended, false, memory_order_relaxed);
         }
     }
 }
 
 /* NULL: all are taken. */
-static admin_seat_t *admin_find_seat(trp_admin_t *admin)
+static admin_slot_t *admin_find_slot(trp_admin_t *admin)
 {
-    for (uint32_t i = 0; i < admin->seats_len; i++) {
-        if (!admin->seats[i].is_taken) {
-            return &admin->seats[i];
+    for (uint32_t i = 0; i < admin->slots_len; i++) {
+        if (!admin->slots[i].is_taken) {
+            return &admin->slots[i];
         }
     }
     return NULL;
@@ -116,18 +116,18 @@ static void admin_turn_away(int fd)
     close(fd);
 }
 
-static void admin_seat_client(trp_admin_t *admin, int fd)
+static void admin_slot_client(trp_admin_t *admin, int fd)
 {
-    admin_seat_t *seat = admin_find_seat(admin);
-    if (seat == NULL) {
+    admin_slot_t *slot = admin_find_slot(admin);
+    if (slot == NULL) {
         admin_turn_away(fd);
         return;
     }
-    seat->admin = admin;
-    seat->fd = fd;
-    seat->is_taken =
-        trp_thread_start("troupe-admin", admin_seat_main, seat, &seat->thread) == TROUPE_OK;
-    if (!seat->is_taken) {
+    slot->admin = admin;
+    slot->fd = fd;
+    slot->is_taken =
+        trp_thread_start("troupe-admin", admin_slot_main, slot, &slot->thread) == TROUPE_OK;
+    if (!slot->is_taken) {
         admin_turn_away(fd);
     }
 }
@@ -146,7 +146,7 @@ static bool admin_accept(trp_admin_t *admin)
 {
     int fd = accept4(admin->listen_fd, NULL, NULL, SOCK_CLOEXEC);
     if (fd >= 0 && admin_is_allowed(fd)) {
-        admin_seat_client(admin, fd);
+        admin_slot_client(admin, fd);
     } else if (fd >= 0) {
         close(fd);
     }
@@ -168,7 +168,7 @@ static void *admin_main(void *user)
         }
         is_resting = false;
         (void)!read(admin->gone_fd, &gone, sizeof(gone));
-        admin_clear_seats(admin);
+        admin_clear_slots(admin);
         if (len > 0 && fds[2].revents != 0) {
             is_resting = !admin_accept(admin);
         }
@@ -254,11 +254,11 @@ static troupe_err_t admin_register_type(trp_admin_t *admin)
 
 static troupe_err_t admin_start(trp_admin_t *admin)
 {
-    admin->seats_len = admin->node->settings.values.node.admin_clients_max;
-    admin->seats = trp_calloc(admin->seats_len, sizeof(*admin->seats));
+    admin->slots_len = admin->node->settings.values.node.admin_clients_max;
+    admin->slots = trp_calloc(admin->slots_len, sizeof(*admin->slots));
     admin->stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     admin->gone_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
-    if (admin->seats == NULL) {
+    if (admin->slots == NULL) {
         return TROUPE_ENOMEM;
     }
     bool has_events = admin->stop_fd >= 0 && admin->gone_fd >= 0;
@@ -305,8 +305,8 @@ static void admin_stop_threads(trp_admin_t *admin)
         admin_tell(admin->stop_fd);
         pthread_join(admin->thread, NULL);
     }
-    for (uint32_t i = 0; admin->seats != NULL && i < admin->seats_len; i++) {
-        admin_seat_join(&admin->seats[i]);
+    for (uint32_t i = 0; admin->slots != NULL && i < admin->slots_len; i++) {
+        admin_slot_join(&admin->slots[i]);
     }
 }
 
@@ -334,7 +334,7 @@ void trp_admin_close(trp_admin_t **admin_p)
     admin_close_fd(admin->lock_fd);
     admin_close_fd(admin->stop_fd);
     admin_close_fd(admin->gone_fd);
-    trp_free(admin->seats);
+    trp_free(admin->slots);
     trp_free(admin);
     *admin_p = NULL;
     errno = saved;

@@ -64,7 +64,7 @@ static const struct {
 
 /* A request on its way. */
 typedef struct admin_parse {
-    trp_arena_t *store;
+    trp_arena_t *arena;
     trp_admin_request_t *request;
     char *problem;
     uint32_t has; /* TRP_ADMIN_HAS_* */
@@ -98,7 +98,7 @@ static troupe_err_t admin_take_hex(admin_parse_t *parse, const admin_field_t *fi
                                    const char *text)
 {
     size_t size = strlen(text);
-    unsigned char *bytes = trp_arena_take(parse->store, size / 2 + 1, 1);
+    unsigned char *bytes = trp_arena_take(parse->arena, size / 2 + 1, 1);
     if (bytes == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -128,7 +128,7 @@ static troupe_err_t admin_take_string(admin_parse_t *parse, const admin_field_t 
         return admin_take_hex(parse, field, item->valuestring);
     }
     size_t size = strlen(item->valuestring);
-    const char *kept = trp_arena_keep(parse->store, item->valuestring, size);
+    const char *kept = trp_arena_keep(parse->arena, item->valuestring, size);
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -145,7 +145,7 @@ static troupe_err_t admin_take_strings(admin_parse_t *parse, const admin_field_t
                                        const cJSON *list)
 {
     size_t room = (size_t)cJSON_GetArraySize(list);
-    const char **items = trp_arena_take(parse->store, room + 1, sizeof(*items));
+    const char **items = trp_arena_take(parse->arena, room + 1, sizeof(*items));
     size_t len = 0;
     if (!cJSON_IsArray(list)) {
         return admin_refuse(parse, field->name, "must be a list of strings");
@@ -154,7 +154,7 @@ static troupe_err_t admin_take_strings(admin_parse_t *parse, const admin_field_t
         if (!cJSON_IsString(item)) {
             return admin_refuse(parse, field->name, "must be a list of strings");
         }
-        items[len] = trp_arena_keep(parse->store, item->valuestring, strlen(item->valuestring));
+        items[len] = trp_arena_keep(parse->arena, item->valuestring, strlen(item->valuestring));
         items = items[len] != NULL ? items : NULL;
         len += 1;
     }
@@ -264,7 +264,7 @@ static troupe_err_t admin_parse_root(admin_parse_t *parse, const cJSON *root)
     return err == TROUPE_OK ? admin_check_needs(parse) : err;
 }
 
-troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *store,
+troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *arena,
                                      trp_admin_request_t *ret_request,
                                      char ret_problem[TRP_ADMIN_PROBLEM_SIZE])
 {
@@ -272,7 +272,7 @@ troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t 
     TRP_ASSERT(ret_request != NULL);
     trp_admin_request_t request;
     memset(&request, 0, sizeof(request));
-    admin_parse_t parse = {store, &request, ret_problem, 0};
+    admin_parse_t parse = {arena, &request, ret_problem, 0};
     ret_problem[0] = '\0';
     cJSON *root = cJSON_ParseWithLength(data, size);
     if (root == NULL) {

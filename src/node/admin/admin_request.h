@@ -91,7 +91,7 @@ typedef struct trp_admin_request {
 const char *trp_admin_op_name(trp_admin_op_t op);
 
 /* EPROTOCOL: `ret_problem` says why; ENOMEM. */
-troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *store,
+troupe_err_t trp_admin_request_parse(const void *data, size_t size, trp_arena_t *arena,
                                      trp_admin_request_t *ret_request,
                                      char ret_problem[TRP_ADMIN_PROBLEM_SIZE]);
 

@@ -58,8 +58,9 @@ troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place
     return TROUPE_ECONFIG;
 }
 
-void trp_config_warn(troupe_config_t *config, const trp_config_place_t *place, const char *format,
-                     ...)
+/* Adds a line to the warnings. */
+static void config_warn(troupe_config_t *config, const trp_config_place_t *place,
+                        const char *format, ...)
 {
     char text[CONFIG_LINE_SIZE];
     va_list args;
@@ -107,7 +108,7 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
     char problem[TRP_OPTION_PROBLEM_SIZE];
     /* A value that is overridden is checked all the same: the slip would come up one day. */
     troupe_err_t err = trp_option_assign(option, is_weaker ? &scratch : &config->values,
-                                         &config->store, items, len, problem);
+                                         &config->arena, items, len, problem);
     if (err == TROUPE_ECONFIG) {
         return trp_config_complain(config, place, "%s: %s", option->about.key, problem);
     }
@@ -182,10 +183,10 @@ troupe_err_t troupe_config_create(troupe_config_t **ret_config)
         return TROUPE_ENOMEM;
     }
     config->values.node.size = sizeof(config->values.node);
-    trp_arena_init(&config->store);
+    trp_arena_init(&config->arena);
     trp_buf_init(&config->errors, TRP_CONFIG_PROBLEMS_SIZE_MAX);
     trp_buf_init(&config->warnings, TRP_CONFIG_PROBLEMS_SIZE_MAX);
-    config->marks = trp_arena_take(&config->store, trp_option_len(), sizeof(*config->marks));
+    config->marks = trp_arena_take(&config->arena, trp_option_len(), sizeof(*config->marks));
     if (config->marks == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -205,7 +206,7 @@ void troupe_config_destroy(troupe_config_t **config)
     }
     trp_buf_fini(&(*config)->errors);
     trp_buf_fini(&(*config)->warnings);
-    trp_arena_fini(&(*config)->store);
+    trp_arena_fini(&(*config)->arena);
     trp_free(*config);
     *config = NULL;
 }
@@ -264,8 +265,7 @@ static void config_warn_variable(troupe_config_t *config, const trp_config_place
     const char *near = trp_option_suggest(key);
     char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
     if (near != NULL && troupe_config_variable(near, variable, sizeof(variable)) == TROUPE_OK) {
-        trp_config_warn(config, place, "%.*s: no option; did you mean %s?", (int)size, name,
-                        variable);
+        config_warn(config, place, "%.*s: no option; did you mean %s?", (int)size, name, variable);
     }
 }
 

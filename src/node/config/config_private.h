@@ -29,7 +29,7 @@ typedef struct trp_config_mark {
 
 struct troupe_config {
     trp_option_values_t values;
-    trp_arena_t store;
+    trp_arena_t arena;
     trp_config_mark_t *marks; /* One an option, in the table's order. In the store. */
     uint32_t reading;         /* File loads so far. */
     size_t problems_len;
@@ -50,10 +50,6 @@ void trp_config_begin(troupe_config_t *config);
 /* Adds a line "origin:line: ...". Returns TROUPE_ECONFIG. */
 troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place_t *place,
                                  const char *format, ...) TRP_PRINTF(3, 4);
-
-/* Adds a line to the warnings. */
-void trp_config_warn(troupe_config_t *config, const trp_config_place_t *place, const char *format,
-                     ...) TRP_PRINTF(3, 4);
 
 /* Complains about a key that is none, with a suggestion. Returns TROUPE_ECONFIG. */
 troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_place_t *place,

@@ -102,7 +102,7 @@ static void config_skip(config_reader_t *reader)
 
 /* The elements of a list while they are read. */
 typedef struct config_elements {
-    trp_arena_t store; /* The texts, for as long as the list is read. */
+    trp_arena_t arena; /* The texts, for as long as the list is read. */
     const char **items;
     size_t len;
 } config_elements_t;
@@ -114,7 +114,7 @@ static troupe_err_t config_add_element(config_reader_t *reader, const trp_option
         return trp_config_complain(reader->config, &reader->place, "%s: more than %u elements",
                                    option->about.key, TROUPE_CONFIG_LIST_LEN_MAX);
     }
-    const char *kept = trp_arena_keep(&elements->store, text, strlen(text));
+    const char *kept = trp_arena_keep(&elements->arena, text, strlen(text));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -169,10 +169,10 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
 {
     trp_config_place_t place = reader->place;
     config_elements_t elements;
-    trp_arena_init(&elements.store);
+    trp_arena_init(&elements.arena);
     elements.len = 0;
     elements.items =
-        trp_arena_take(&elements.store, TROUPE_CONFIG_LIST_LEN_MAX, sizeof(*elements.items));
+        trp_arena_take(&elements.arena, TROUPE_CONFIG_LIST_LEN_MAX, sizeof(*elements.items));
     troupe_err_t err = TROUPE_ENOMEM;
     if (elements.items != NULL) {
         err = config_read_elements(reader, option, &elements);
@@ -180,7 +180,7 @@ static troupe_err_t config_read_list(config_reader_t *reader, const trp_option_t
     if (err == TROUPE_OK && reader->fault == TROUPE_OK) {
         err = trp_config_assign(reader->config, &place, option, elements.items, elements.len);
     }
-    trp_arena_fini(&elements.store);
+    trp_arena_fini(&elements.arena);
     return err;
 }
 
@@ -454,7 +454,7 @@ troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin
     }
     trp_config_begin(config);
     config->reading += 1;
-    const char *kept = trp_arena_keep(&config->store, origin, strlen(origin));
+    const char *kept = trp_arena_keep(&config->arena, origin, strlen(origin));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }

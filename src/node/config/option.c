@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The table of options in memory: finding, suggesting, showing. */
+/* The table of options in memory: finding, suggesting, showing; and parsing their values. */
 
 #include "node/config/option.h"
 
@@ -35,6 +35,9 @@ static const trp_option_t option_table[] = {
     TRP_OPTION_TABLE(OPTION_ROW)
 #undef OPTION_ROW
 };
+
+static void option_choice(const trp_option_t *option, uint32_t number,
+                          char ret_text[TRP_OPTION_KEY_SIZE_MAX]);
 
 size_t trp_option_len(void)
 {
@@ -185,7 +188,7 @@ static troupe_err_t option_show_choice(const trp_option_t *option, uint32_t numb
                                        size_t capacity)
 {
     char text[TRP_OPTION_KEY_SIZE_MAX];
-    trp_option_choice(option, number, text);
+    option_choice(option, number, text);
     return option_copy(out, capacity, text);
 }
 
@@ -231,7 +234,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 /* One assignment on its way. */
 typedef struct option_job {
     const trp_option_t *option;
-    trp_arena_t *store;
+    trp_arena_t *arena;
     void *field;
     char *problem;
 } option_job_t;
@@ -334,8 +337,9 @@ static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
 
 /* ---- choices ---------------------------------------------------------------------------------- */
 
-void trp_option_choice(const trp_option_t *option, uint32_t number,
-                       char ret_text[TRP_OPTION_KEY_SIZE_MAX])
+/* Writes the choice of that number, counted from 1; "" when there is none. */
+static void option_choice(const trp_option_t *option, uint32_t number,
+                          char ret_text[TRP_OPTION_KEY_SIZE_MAX])
 {
     TRP_ASSERT(option->kind == TRP_OPTION_ENUM);
     const char *from = option->about.choices;
@@ -355,7 +359,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
     const char *choices[OPTION_CHOICES_MAX];
     size_t len = 0;
     for (; len < OPTION_CHOICES_MAX; len++) {
-        trp_option_choice(job->option, (uint32_t)len + 1, texts[len]);
+        option_choice(job->option, (uint32_t)len + 1, texts[len]);
         choices[len] = texts[len];
         if (texts[len][0] == '\0') {
             break;
@@ -392,7 +396,7 @@ static troupe_err_t option_set_text(const option_job_t *job, const char *value)
             return err;
         }
     }
-    char *kept = trp_arena_keep(job->store, value, strlen(value));
+    char *kept = trp_arena_keep(job->arena, value, strlen(value));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -429,13 +433,13 @@ static troupe_err_t option_set_list(const option_job_t *job, const char *const *
     }
     const char **kept = NULL;
     if (len > 0) {
-        kept = trp_arena_take(job->store, len, sizeof(*kept));
+        kept = trp_arena_take(job->arena, len, sizeof(*kept));
         if (kept == NULL) {
             return TROUPE_ENOMEM;
         }
     }
     for (size_t i = 0; i < len; i++) {
-        kept[i] = trp_arena_keep(job->store, items[i], strlen(items[i]));
+        kept[i] = trp_arena_keep(job->arena, items[i], strlen(items[i]));
         if (kept[i] == NULL) {
             return TROUPE_ENOMEM;
         }
@@ -471,12 +475,12 @@ static troupe_err_t option_set_scalar(const option_job_t *job, const char *value
 }
 
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
-                               trp_arena_t *store, const char *const *items, size_t len,
+                               trp_arena_t *arena, const char *const *items, size_t len,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);
     TRP_ASSERT(trp_option_is_list(option) || len == 1);
-    option_job_t job = {option, store, (char *)values + option->offset, ret_problem};
+    option_job_t job = {option, arena, (char *)values + option->offset, ret_problem};
     ret_problem[0] = '\0';
     return trp_option_is_list(option) ? option_set_list(&job, items, len)
                                       : option_set_scalar(&job, items[0]);
@@ -508,7 +512,7 @@ static bool option_is_unset(const trp_option_t *option, const trp_option_values_
 
 /* Numbers go through their text, so that the same rules hold as in a file. */
 static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_option_values_t *from,
-                                        trp_option_values_t *to, trp_arena_t *store,
+                                        trp_option_values_t *to, trp_arena_t *arena,
                                         char *ret_problem)
 {
     char shown[TRP_OPTION_KEY_SIZE_MAX];
@@ -519,11 +523,11 @@ static troupe_err_t option_adopt_scalar(const trp_option_t *option, const trp_op
         trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is out of range");
         return TROUPE_ECONFIG;
     }
-    return trp_option_assign(option, to, store, &text, 1, ret_problem);
+    return trp_option_assign(option, to, arena, &text, 1, ret_problem);
 }
 
 troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from,
-                              trp_option_values_t *to, trp_arena_t *store,
+                              trp_option_values_t *to, trp_arena_t *arena,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
     TRP_ASSERT(option != NULL);
@@ -535,10 +539,10 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
             trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "has a length and no elements");
             return TROUPE_ECONFIG;
         }
-        return trp_option_assign(option, to, store, list->items, list->len, ret_problem);
+        return trp_option_assign(option, to, arena, list->items, list->len, ret_problem);
     }
     if (!option_is_unset(option, from)) {
-        return option_adopt_scalar(option, from, to, store, ret_problem);
+        return option_adopt_scalar(option, from, to, arena, ret_problem);
     }
     const char *fallback = option->about.default_text;
     if (fallback[0] == '\0') {
@@ -547,5 +551,5 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
         }
         return TROUPE_OK;
     }
-    return trp_option_assign(option, to, store, &fallback, 1, ret_problem);
+    return trp_option_assign(option, to, arena, &fallback, 1, ret_problem);
 }

@@ -73,7 +73,7 @@ bool trp_option_is_list(const trp_option_t *option);
 /* Sets the option from `len` elements (one, unless it is a list). ECONFIG: `ret_problem` says why, in
  * words for people; ENOMEM. The value is unchanged on error. */
 troupe_err_t trp_option_assign(const trp_option_t *option, trp_option_values_t *values,
-                               trp_arena_t *store, const char *const *items, size_t len,
+                               trp_arena_t *arena, const char *const *items, size_t len,
                                char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* Writes the value as text, elements separated by commas. ETOOBIG. */
@@ -83,7 +83,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 /* Copies the option from `from` to `to`, with the default of the table where it is unset, by the same
  * rules as trp_option_assign. `to` begins zeroed. */
 troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_values_t *from,
-                              trp_option_values_t *to, trp_arena_t *store,
+                              trp_option_values_t *to, trp_arena_t *arena,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 /* A number with an optional unit: 65536, 64KiB, "64 MiB", 1GiB. EINVAL. */
@@ -94,9 +94,5 @@ troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size);
 /* Text into values: what the kinds of options accept.
  *
  * Thread rule: pure functions over the caller's memory. */
-
-/* Writes the choice of that number, counted from 1; "" when there is none. */
-void trp_option_choice(const trp_option_t *option, uint32_t number,
-                       char ret_text[TRP_OPTION_KEY_SIZE_MAX]);
 
 #endif

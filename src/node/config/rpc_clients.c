@@ -76,7 +76,7 @@ static const client_setting_t *setting_find(const char *name)
 /* What the file's functions work at. */
 typedef struct clients_job {
     const troupe_string_list_t *pairs;
-    trp_arena_t *store;
+    trp_arena_t *arena;
     trp_clients_t clients;
     char *problem;
 } clients_job_t;
@@ -128,7 +128,7 @@ static const char *setting_reach_text(client_reach_t reach)
 }
 
 /* The first line of a file that nobody else can read. */
-static troupe_err_t client_read_token(trp_arena_t *store, const char *path, const char **ret_token,
+static troupe_err_t client_read_token(trp_arena_t *arena, const char *path, const char **ret_token,
                                       const char **ret_problem)
 {
     char *text = NULL;
@@ -144,14 +144,14 @@ static troupe_err_t client_read_token(trp_arena_t *store, const char *path, cons
     *ret_problem = "there is no token in the file, or one beyond 3,072 bytes";
     err = TROUPE_ECONFIG;
     if (line != NULL) {
-        *ret_token = trp_arena_keep(store, line, strlen(line));
+        *ret_token = trp_arena_keep(arena, line, strlen(line));
         err = *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     }
     trp_free(text);
     return err;
 }
 
-static troupe_err_t client_set(trp_arena_t *store, const client_setting_t *setting,
+static troupe_err_t client_set(trp_arena_t *arena, const client_setting_t *setting,
                                const char *value, trp_client_t *client, const char **ret_problem)
 {
     char *field = (char *)client + setting->offset;
@@ -166,7 +166,7 @@ static troupe_err_t client_set(trp_arena_t *store, const client_setting_t *setti
         return TROUPE_OK;
     }
     if (setting->kind == CLIENT_TOKEN_FILE) {
-        troupe_err_t err = client_read_token(store, value, &text, ret_problem);
+        troupe_err_t err = client_read_token(arena, value, &text, ret_problem);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -178,12 +178,12 @@ static troupe_err_t client_set(trp_arena_t *store, const client_setting_t *setti
 /* ---- services ---------------------------------------------------------------------------------- */
 
 /* Cuts "name=value"; the name is kept. NULL without memory. */
-static char *clients_name(trp_arena_t *store, const char *pair, const char **ret_value)
+static char *clients_name(trp_arena_t *arena, const char *pair, const char **ret_value)
 {
     const char *equals = strchr(pair, '=');
     TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
     *ret_value = equals + 1;
-    return trp_arena_keep(store, pair, (size_t)(equals - pair));
+    return trp_arena_keep(arena, pair, (size_t)(equals - pair));
 }
 
 /* Whether the map has that name, of `size` bytes. */
@@ -253,7 +253,7 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
     if (!setting_reaches(setting, client)) {
         return clients_complain(job, name, setting_reach_text(setting->reach));
     }
-    troupe_err_t err = client_set(job->store, setting, value, client, &problem);
+    troupe_err_t err = client_set(job->arena, setting, value, client, &problem);
     return err == TROUPE_ECONFIG ? clients_complain(job, name, problem) : err;
 }
 
@@ -264,7 +264,7 @@ static troupe_err_t clients_go(clients_job_t *job, bool wants_settings)
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < pairs->len && err == TROUPE_OK; i++) {
         const char *value = NULL;
-        char *name = clients_name(job->store, pairs->items[i], &value);
+        char *name = clients_name(job->arena, pairs->items[i], &value);
         if (name == NULL) {
             return TROUPE_ENOMEM;
         }
@@ -288,11 +288,11 @@ static troupe_err_t clients_check(const clients_job_t *job)
     return TROUPE_OK;
 }
 
-troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *store,
+troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *arena,
                               trp_clients_t *ret_clients, char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    trp_client_t *items = trp_arena_take(store, pairs->len + 1, sizeof(*items));
-    clients_job_t job = {pairs, store, {items, 0}, ret_problem};
+    trp_client_t *items = trp_arena_take(arena, pairs->len + 1, sizeof(*items));
+    clients_job_t job = {pairs, arena, {items, 0}, ret_problem};
     if (items == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -20,7 +20,7 @@ typedef struct trp_clients {
 } trp_clients_t;
 
 /* Takes the map apart, and reads the files with tokens. ECONFIG: `ret_problem` says why, as "key: ..."; ENOMEM. */
-troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *store,
+troupe_err_t trp_clients_read(const troupe_string_list_t *pairs, trp_arena_t *arena,
                               trp_clients_t *ret_clients,
                               char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Copies options, puts the defaults in place and looks at what goes together. */
+/* Copies options, puts the defaults in place, looks at what goes together, and loads the keys. */
 
 #include "node/config/settings.h"
 
@@ -18,9 +18,12 @@
 /* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
 #define SETTINGS_QUEUE_WINDOWS 4u
 
+static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_problem);
+
 /* ---- one option at a time ---------------------------------------------------------------------- */
 
-troupe_err_t trp_settings_problem(char *out, troupe_err_t err, const char *key, const char *text)
+/* Writes "key: text" to `out` and returns `err`. */
+static troupe_err_t settings_problem(char *out, troupe_err_t err, const char *key, const char *text)
 {
     trp_text_format(out, TRP_OPTION_PROBLEM_SIZE, "%s: %s", key, text);
     return err;
@@ -38,9 +41,9 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
         const trp_option_t *option = trp_option_at(i);
         char problem[TRP_OPTION_PROBLEM_SIZE];
         troupe_err_t err =
-            trp_option_adopt(option, &from, &settings->values, &settings->store, problem);
+            trp_option_adopt(option, &from, &settings->values, &settings->arena, problem);
         if (err == TROUPE_ECONFIG) {
-            return trp_settings_problem(ret_problem, err, option->about.key, problem);
+            return settings_problem(ret_problem, err, option->about.key, problem);
         }
         if (err != TROUPE_OK) {
             return err;
@@ -73,9 +76,9 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
     if (!settings->has_links) {
         bool is_odd = node->advertise != NULL || node->seeds.len > 0 || node->seeds_file != NULL ||
                       node->seeds_dns != NULL || node->peers_file != NULL;
-        return is_odd ? trp_settings_problem(ret_problem, TROUPE_ECONFIG, "node.bind",
-                                             "is needed with seeds or an advertised address; give "
-                                             "host:port")
+        return is_odd ? settings_problem(ret_problem, TROUPE_ECONFIG, "node.bind",
+                                         "is needed with seeds or an advertised address; give "
+                                         "host:port")
                       : TROUPE_OK;
     }
     troupe_err_t err = trp_node_address_parse(node->bind, &settings->bind);
@@ -86,10 +89,9 @@ static troupe_err_t settings_take_addresses(trp_settings_t *settings, char *ret_
         TRP_ASSERT(err == TROUPE_OK);
     }
     if (trp_node_address_is_wildcard(&settings->advertise)) {
-        return trp_settings_problem(
-            ret_problem, TROUPE_ECONFIG, "node.advertise",
-            "is needed when bound to all addresses; give the host:port that "
-            "other nodes dial");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "node.advertise",
+                                "is needed when bound to all addresses; give the host:port that "
+                                "other nodes dial");
     }
     return TROUPE_OK;
 }
@@ -100,10 +102,10 @@ static troupe_err_t settings_check_exposure(const trp_settings_t *settings, char
     if (!is_exposed || settings->has_keys || settings->values.node.insecure) {
         return TROUPE_OK;
     }
-    return trp_settings_problem(ret_problem, TROUPE_EPERM, "node.bind",
-                                "would listen beyond loopback without keys; set "
-                                "security.secret_key_file (`troupe keygen`), or "
-                                "security.insecure: true");
+    return settings_problem(ret_problem, TROUPE_EPERM, "node.bind",
+                            "would listen beyond loopback without keys; set "
+                            "security.secret_key_file (`troupe keygen`), or "
+                            "security.insecure: true");
 }
 
 /* ---- groups and levels ------------------------------------------------------------------------- */
@@ -128,18 +130,18 @@ static troupe_err_t settings_take_group(trp_settings_t *settings, const char *pa
     const char *value = settings_split(pair, name, sizeof(name));
     if (trp_text_parse_u64(value, TRP_SETTINGS_THREADS_MAX, &threads) != TROUPE_OK ||
         threads == 0) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                    "a group has 1 to 120 threads");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                "a group has 1 to 120 threads");
     }
     bool is_taken = strcmp(name, "default") == 0 || strcmp(name, "system") == 0;
     for (size_t i = 0; i < settings->groups_len; i++) {
         is_taken = is_taken || strcmp(settings->groups[i].name, name) == 0;
     }
     if (is_taken) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                    "a group's name is taken; `default` and `system` are there");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                "a group's name is taken; `default` and `system` are there");
     }
-    const char *kept = trp_arena_keep(&settings->store, name, strlen(name));
+    const char *kept = trp_arena_keep(&settings->arena, name, strlen(name));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -153,10 +155,10 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
     const troupe_string_list_t *pairs = &settings->values.node.groups;
     uint32_t threads = settings->values.node.dispatchers;
     if (pairs->len > TRP_SETTINGS_GROUPS_MAX) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                    "more than 14 groups");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                "more than 14 groups");
     }
-    settings->groups = trp_arena_take(&settings->store, pairs->len + 1, sizeof(*settings->groups));
+    settings->groups = trp_arena_take(&settings->arena, pairs->len + 1, sizeof(*settings->groups));
     if (settings->groups == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -169,8 +171,8 @@ static troupe_err_t settings_take_groups(trp_settings_t *settings, char *ret_pro
     }
     return threads <= TRP_SETTINGS_THREADS_MAX
                ? TROUPE_OK
-               : trp_settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
-                                      "more than 120 threads in all groups together");
+               : settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
+                                  "more than 120 threads in all groups together");
 }
 
 static troupe_err_t settings_take_level(trp_settings_t *settings, const char *pair,
@@ -181,13 +183,13 @@ static troupe_err_t settings_take_level(trp_settings_t *settings, const char *pa
     troupe_log_room_t room = TROUPE_LOG_BASE;
     troupe_log_level_t level = TROUPE_LOG_INFO;
     if (troupe_log_room_parse(name, &room) != TROUPE_OK) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                    "no such room; base, actor, link, gateway, cluster, pubsub, "
-                                    "reliable, entity, rpc, hub, node or user");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                "no such room; base, actor, link, gateway, cluster, pubsub, "
+                                "reliable, entity, rpc, hub, node or user");
     }
     if (troupe_log_level_parse(value, &level) != TROUPE_OK) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
-                                    "no such level; trace, debug, info, warn, error or off");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "log.levels",
+                                "no such level; trace, debug, info, warn, error or off");
     }
     settings->log_levels[room] = level;
     return TROUPE_OK;
@@ -212,36 +214,36 @@ static troupe_err_t settings_check_names(const trp_settings_t *settings, char *r
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->name != NULL && strlen(node->name) >= TROUPE_MEMBER_NAME_SIZE) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "node.name",
-                                    "is longer than 63 bytes");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "node.name",
+                                "is longer than 63 bytes");
     }
     if (strlen(node->cluster_name) > TRP_SETTINGS_CLUSTER_SIZE_MAX) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.name",
-                                    "is longer than 63 bytes");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.name",
+                                "is longer than 63 bytes");
     }
     bool is_good = node->roles.len <= TROUPE_MEMBER_ROLES_MAX;
     for (size_t i = 0; is_good && i < node->roles.len; i++) {
         is_good = strlen(node->roles.items[i]) < TROUPE_MEMBER_ROLE_SIZE;
     }
     return is_good ? TROUPE_OK
-                   : trp_settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.roles",
-                                          "at most 16 roles of 63 bytes");
+                   : settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.roles",
+                                      "at most 16 roles of 63 bytes");
 }
 
 static troupe_err_t settings_check_cluster(const trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->split_policy == TROUPE_SPLIT_STATIC_QUORUM && node->quorum_len == 0) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.quorum",
-                                    "is needed with static-quorum; more than half of the members");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.quorum",
+                                "is needed with static-quorum; more than half of the members");
     }
     if (node->seeds.len > TRP_SETTINGS_SEEDS_MAX) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.seeds",
-                                    "more than 64 seeds; a few are enough");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.seeds",
+                                "more than 64 seeds; a few are enough");
     }
     if (node->probe_timeout_ms >= node->probe_interval_ms) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.probe_timeout_ms",
-                                    "must be shorter than cluster.probe_interval_ms");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "cluster.probe_timeout_ms",
+                                "must be shorter than cluster.probe_interval_ms");
     }
     return TROUPE_OK;
 }
@@ -251,8 +253,8 @@ static troupe_err_t settings_check_link(const trp_settings_t *settings, char *re
 {
     const troupe_node_options_t *node = &settings->values.node;
     if (node->link_queue_size_max / SETTINGS_QUEUE_WINDOWS < node->link_window) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "link.queue_size",
-                                    "must be at least four times link.window");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "link.queue_size",
+                                "must be at least four times link.window");
     }
     return TROUPE_OK;
 }
@@ -265,22 +267,22 @@ static troupe_err_t settings_check_endpoint(const trp_settings_t *settings, char
     trp_node_address_t address;
     if (has_certificate != (node->endpoint_key_file != NULL) ||
         (node->endpoint_ca_file != NULL && !has_certificate)) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.certificate_file",
-                                    "is needed with endpoint.key_file, and both with "
-                                    "endpoint.ca_file");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.certificate_file",
+                                "is needed with endpoint.key_file, and both with "
+                                "endpoint.ca_file");
     }
     if (node->endpoint_crl_file != NULL && node->endpoint_ca_file == NULL) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.crl_file",
-                                    "is of clients' certificates: it needs endpoint.ca_file");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.crl_file",
+                                "is of clients' certificates: it needs endpoint.ca_file");
     }
     if (node->endpoint_address == NULL ||
         trp_node_address_parse(node->endpoint_address, &address) != TROUPE_OK ||
         trp_node_address_is_loopback(&address) || has_certificate || node->insecure) {
         return TROUPE_OK;
     }
-    return trp_settings_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
-                                "would listen beyond loopback without TLS; set "
-                                "endpoint.certificate_file, or security.insecure: true");
+    return settings_problem(ret_problem, TROUPE_EPERM, "endpoint.address",
+                            "would listen beyond loopback without TLS; set "
+                            "endpoint.certificate_file, or security.insecure: true");
 }
 
 /* ---- life -------------------------------------------------------------------------------------- */
@@ -293,7 +295,7 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         err = settings_take_addresses(settings, ret_problem);
     }
     if (err == TROUPE_OK) {
-        err = trp_settings_take_keys(settings, ret_problem);
+        err = settings_take_keys(settings, ret_problem);
     }
     if (err == TROUPE_OK) {
         err = settings_check_exposure(settings, ret_problem);
@@ -314,7 +316,7 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
         err = settings_check_endpoint(settings, ret_problem);
     }
     if (err == TROUPE_OK) {
-        err = trp_clients_read(&settings->values.node.service_addresses, &settings->store,
+        err = trp_clients_read(&settings->values.node.service_addresses, &settings->arena,
                                &settings->clients, ret_problem);
     }
     return err == TROUPE_OK ? settings_check_cluster(settings, ret_problem) : err;
@@ -328,10 +330,10 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
     ret_problem[0] = '\0';
     memset(settings, 0, sizeof(*settings));
     if (!settings_size_is_good(options)) {
-        return trp_settings_problem(ret_problem, TROUPE_EINVAL, "options",
-                                    "the size is none that this version knows");
+        return settings_problem(ret_problem, TROUPE_EINVAL, "options",
+                                "the size is none that this version knows");
     }
-    trp_arena_init(&settings->store);
+    trp_arena_init(&settings->arena);
     troupe_err_t err = settings_fill(settings, options, ret_problem);
     if (err != TROUPE_OK) {
         trp_settings_fini(settings);
@@ -342,14 +344,15 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
 void trp_settings_fini(trp_settings_t *settings)
 {
     TRP_ASSERT(settings != NULL);
-    trp_arena_fini(&settings->store);
+    trp_arena_fini(&settings->arena);
 }
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
 /* Reads CURVE keys and allow-lists and refuses what can't work. */
 
-bool trp_settings_key_parse(const char *text, trp_link_key_t *ret_key)
+/* False when the text isn't 40 characters of Z85. */
+static bool settings_key_parse(const char *text, trp_link_key_t *ret_key)
 {
     /* The alphabet of Z85 (ZeroMQ RFC 32). */
     static const char z85[] = "0123456789abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -375,18 +378,18 @@ static troupe_err_t settings_load_own(trp_settings_t *settings, char *ret_proble
         settings->has_keys = true;
         return TROUPE_OK;
     case TROUPE_ENOENT:
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                    "there is no such file; `troupe keygen` makes one");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
+                                "there is no such file; `troupe keygen` makes one");
     case TROUPE_EPERM:
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                    "the file can be read by others; chmod 600 it");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
+                                "the file can be read by others; chmod 600 it");
     case TROUPE_EINVAL:
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                    "there is no key in the file; `troupe keygen` makes one");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
+                                "there is no key in the file; `troupe keygen` makes one");
     case TROUPE_ENOMEM:
         return err;
     default:
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key, "the file can't be read");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key, "the file can't be read");
     }
 }
 
@@ -397,15 +400,15 @@ static troupe_err_t settings_take_own(trp_settings_t *settings, char *ret_proble
     if (node->secret_key_file != NULL) {
         err = settings_load_own(settings, ret_problem);
     } else if (node->secret_key != NULL) {
-        settings->has_keys = trp_settings_key_parse(node->secret_key, &settings->secret_key);
+        settings->has_keys = settings_key_parse(node->secret_key, &settings->secret_key);
     }
     if (err != TROUPE_OK || (node->secret_key_file == NULL && node->secret_key == NULL)) {
         return err;
     }
     if (!settings->has_keys ||
         trp_link_key_public(&settings->secret_key, &settings->public_key) != TROUPE_OK) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "security.secret_key",
-                                    "must be 40 characters of Z85, as `troupe keygen` makes them");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.secret_key",
+                                "must be 40 characters of Z85, as `troupe keygen` makes them");
     }
     return TROUPE_OK;
 }
@@ -416,12 +419,12 @@ static troupe_err_t settings_allow(trp_settings_t *settings, const char *text, c
                                    char *ret_problem)
 {
     trp_link_allow_t allow = {.address = NULL};
-    if (!trp_settings_key_parse(text, &allow.public_key)) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                    "has an entry that isn't 40 characters of Z85");
+    if (!settings_key_parse(text, &allow.public_key)) {
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
+                                "has an entry that isn't 40 characters of Z85");
     }
     if (settings->allowed_len == TRP_SETTINGS_KEYS_MAX) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key, "more than 65,536 keys");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key, "more than 65,536 keys");
     }
     settings->allowed[settings->allowed_len] = allow;
     settings->allowed_len += 1;
@@ -439,7 +442,7 @@ static troupe_err_t settings_read_allowed(trp_settings_t *settings, char *ret_pr
         char problem[160];
         trp_text_format(problem, sizeof(problem), "the file can't be read: %s",
                         trp_text_of_errno(errno));
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, key, problem);
+        return settings_problem(ret_problem, TROUPE_ECONFIG, key, problem);
     }
     char *rest = text;
     for (const char *line = text; err == TROUPE_OK && line != NULL;) {
@@ -450,7 +453,8 @@ static troupe_err_t settings_read_allowed(trp_settings_t *settings, char *ret_pr
     return err;
 }
 
-troupe_err_t trp_settings_take_keys(trp_settings_t *settings, char *ret_problem)
+/* Reads the node's own keys and the allow-list. ECONFIG with a problem; ENOMEM. */
+static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
     troupe_err_t err = settings_take_own(settings, ret_problem);
@@ -459,11 +463,11 @@ troupe_err_t trp_settings_take_keys(trp_settings_t *settings, char *ret_problem)
         return err;
     }
     if (!settings->has_keys) {
-        return trp_settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys",
-                                    "is of no use without a key; set security.secret_key_file");
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys",
+                                "is of no use without a key; set security.secret_key_file");
     }
     settings->allowed =
-        trp_arena_take(&settings->store, TRP_SETTINGS_KEYS_MAX, sizeof(*settings->allowed));
+        trp_arena_take(&settings->arena, TRP_SETTINGS_KEYS_MAX, sizeof(*settings->allowed));
     if (settings->allowed == NULL) {
         return TROUPE_ENOMEM;
     }

@@ -35,7 +35,7 @@ typedef struct trp_settings_group {
 } trp_settings_group_t;
 
 typedef struct trp_settings {
-    trp_arena_t store;
+    trp_arena_t arena;
     trp_option_values_t values;
     bool has_links;
     bool has_keys;
@@ -60,14 +60,5 @@ void trp_settings_fini(trp_settings_t *settings);
 /* ---- keys ------------------------------------------------------------------------------------ */
 
 /* The keys of the settings: from options or from files. */
-
-/* Reads the node's own keys and the allow-list. ECONFIG with a problem; ENOMEM. */
-troupe_err_t trp_settings_take_keys(trp_settings_t *settings, char *ret_problem);
-
-/* False when the text isn't 40 characters of Z85. */
-bool trp_settings_key_parse(const char *text, trp_link_key_t *ret_key);
-
-/* Writes "key: text" to `out` and returns `err`. */
-troupe_err_t trp_settings_problem(char *out, troupe_err_t err, const char *key, const char *text);
 
 #endif

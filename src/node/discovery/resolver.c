@@ -55,7 +55,7 @@ struct trp_resolver {
     size_t looks;
 };
 
-/* One look, an errand: the thread that asks may outlive the node, and uses nothing else. */
+/* One look, a detached job: the thread that asks may outlive the node, and uses nothing else. */
 typedef struct resolver_look {
     trp_resolver_t *resolver;
     size_t index;

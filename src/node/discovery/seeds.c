@@ -30,7 +30,7 @@
 #define SEEDS_SLOW_TICKS 6u /* A look that takes longer, 3 s, is told. */
 
 typedef struct seeds_list {
-    trp_arena_t *store;
+    trp_arena_t *arena;
     const char *items[TRP_SEEDS_MAX];
     size_t len;
 } seeds_list_t;
@@ -48,7 +48,7 @@ static troupe_err_t seeds_add(seeds_list_t *list, const char *text)
             return TROUPE_OK;
         }
     }
-    const char *kept = trp_arena_keep(list->store, text, strlen(text));
+    const char *kept = trp_arena_keep(list->arena, text, strlen(text));
     if (kept == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -75,10 +75,10 @@ static troupe_err_t seeds_add_file(seeds_list_t *list, const char *path)
 }
 
 troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_found_t *found,
-                              trp_arena_t *store, troupe_string_list_t *ret_seeds)
+                              trp_arena_t *arena, troupe_string_list_t *ret_seeds)
 {
     const troupe_node_options_t *options = &settings->values.node;
-    seeds_list_t list = {.store = store, .len = 0};
+    seeds_list_t list = {.arena = arena, .len = 0};
     troupe_err_t err = TROUPE_OK;
     for (size_t i = 0; i < options->seeds.len && err == TROUPE_OK; i++) {
         err = seeds_add(&list, options->seeds.items[i]);
@@ -93,7 +93,7 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_fo
         *ret_seeds = (troupe_string_list_t){NULL, 0};
         return err;
     }
-    const char **items = trp_arena_take(store, list.len, sizeof(*items));
+    const char **items = trp_arena_take(arena, list.len, sizeof(*items));
     if (items == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -109,7 +109,7 @@ bool trp_seeds_may_change(const trp_settings_t *settings)
 
 /* ---- asking the name service ----------------------------------------------------------------------- */
 
-/* One question: an errand, for its thread may outlive the node. */
+/* One question: a detached job, for its thread may outlive the node. */
 typedef struct seeds_question {
     trp_node_address_t address;
     trp_seeds_found_t found;
@@ -163,13 +163,13 @@ typedef struct seeker {
 /* The second half of a look, on a thread of the offload pool. */
 typedef struct seeds_look {
     trp_node_t *node;
-    trp_arena_t store;
+    trp_arena_t arena;
     trp_seeds_found_t found;
 } seeds_look_t;
 
 static void seeds_look_free(seeds_look_t *look)
 {
-    trp_arena_fini(&look->store);
+    trp_arena_fini(&look->arena);
     trp_free(look);
 }
 
@@ -177,7 +177,7 @@ static troupe_err_t seeds_look_run(void *context)
 {
     seeds_look_t *look = context;
     troupe_string_list_t seeds = {NULL, 0};
-    troupe_err_t err = trp_seeds_gather(&look->node->settings, &look->found, &look->store, &seeds);
+    troupe_err_t err = trp_seeds_gather(&look->node->settings, &look->found, &look->arena, &seeds);
     if (err == TROUPE_OK && seeds.len > 0) {
         err = trp_node_cluster_seek(look->node->cluster, &seeds);
     }
@@ -205,7 +205,7 @@ static bool seeker_gather(troupe_actor_t *self, const seeker_t *seeker)
     }
     look->node = seeker->node;
     look->found = seeker->found;
-    trp_arena_init(&look->store);
+    trp_arena_init(&look->arena);
     if (troupe_offload(self, seeds_look_run, seeds_look_done, look) != TROUPE_OK) {
         seeds_look_free(look);
         return false;

@@ -36,7 +36,7 @@ typedef struct trp_seeds_found {
 /* All seeds in order: options, file, and those found by DNS (NULL: none); each once. What can't be read or
  * isn't an address is left out. Blocks on the disk. ENOMEM. */
 troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_found_t *found,
-                              trp_arena_t *store, troupe_string_list_t *ret_seeds);
+                              trp_arena_t *arena, troupe_string_list_t *ret_seeds);
 
 /* True when there is a file or a name to look at. */
 bool trp_seeds_may_change(const trp_settings_t *settings);

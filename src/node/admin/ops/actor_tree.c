@@ -21,28 +21,28 @@
 
 #define TREE_SIZE_MAX ((size_t)512 * 1024 * 1024)
 
-typedef struct tree_census {
+typedef struct tree_gather {
     trp_scatter_gather_t base;
     uint32_t len;
     uint32_t len_max;
     bool is_cut;
     troupe_err_t error;
     trp_buf_t rows;
-} tree_census_t;
+} tree_gather_t;
 
 /* ---- on the dispatchers ------------------------------------------------------------------------- */
 
-static void census_fini(trp_scatter_gather_t *census)
+static void gather_fini(trp_scatter_gather_t *gather)
 {
-    trp_buf_fini(&((tree_census_t *)census)->rows);
+    trp_buf_fini(&((tree_gather_t *)gather)->rows);
 }
 
-static troupe_err_t census_append_text(trp_buf_t *rows, const char *text)
+static troupe_err_t gather_append_text(trp_buf_t *rows, const char *text)
 {
     return trp_buf_append(rows, text, strlen(text) + 1);
 }
 
-static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell)
+static troupe_err_t gather_add(tree_gather_t *gather, const troupe_actor_t *cell)
 {
     char path[TROUPE_PATH_SIZE_MAX];
     troupe_err_t err = troupe_path(cell, path, sizeof(path));
@@ -52,27 +52,27 @@ static troupe_err_t census_add(tree_census_t *census, const troupe_actor_t *cell
     const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len,
                                 cell->extra == NULL ? 0 : cell->extra->children.alive, cell->flags};
     const char *behavior = cell->behavior->name != NULL ? cell->behavior->name : "";
-    err = trp_buf_append(&census->rows, numbers, sizeof(numbers));
+    err = trp_buf_append(&gather->rows, numbers, sizeof(numbers));
     if (err == TROUPE_OK) {
-        err = census_append_text(&census->rows, path);
+        err = gather_append_text(&gather->rows, path);
     }
-    return err == TROUPE_OK ? census_append_text(&census->rows, behavior) : err;
+    return err == TROUPE_OK ? gather_append_text(&gather->rows, behavior) : err;
 }
 
-static void census_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
+static void gather_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
-    tree_census_t *census = (tree_census_t *)base;
+    tree_gather_t *gather = (tree_gather_t *)base;
     trp_slot_t *entry = NULL;
     for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
         if (entry->actor == NULL) {
             continue;
         }
-        if (census->len == census->len_max || census->error != TROUPE_OK) {
-            census->is_cut = true;
+        if (gather->len == gather->len_max || gather->error != TROUPE_OK) {
+            gather->is_cut = true;
             return;
         }
-        census->error = census_add(census, entry->actor);
-        census->len += 1;
+        gather->error = gather_add(gather, entry->actor);
+        gather->len += 1;
     }
 }
 
@@ -113,21 +113,21 @@ troupe_err_t trp_node_tree(trp_node_t *node, uint32_t len_max, uint64_t deadline
     TRP_ASSERT(len_max > 0 && len_max <= TRP_TREE_LEN_MAX);
     trp_tree_t tree = {NULL, 0, false, NULL};
     size_t size = 0;
-    tree_census_t *census = trp_scatter_gather_new(sizeof(*census), census_visit, census_fini);
-    if (census == NULL) {
+    tree_gather_t *gather = trp_scatter_gather_new(sizeof(*gather), gather_visit, gather_fini);
+    if (gather == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_buf_init(&census->rows, TREE_SIZE_MAX);
-    census->error = TROUPE_OK;
-    census->len_max = len_max;
-    troupe_err_t err = trp_scatter_gather_take(&census->base, node->base.runtime, deadline_ns);
-    err = err == TROUPE_OK ? census->error : err;
+    trp_buf_init(&gather->rows, TREE_SIZE_MAX);
+    gather->error = TROUPE_OK;
+    gather->len_max = len_max;
+    troupe_err_t err = trp_scatter_gather_take(&gather->base, node->base.runtime, deadline_ns);
+    err = err == TROUPE_OK ? gather->error : err;
     if (err == TROUPE_OK) {
-        tree.memory = trp_buf_take(&census->rows, &size);
-        tree.len = census->len;
-        tree.is_cut = census->is_cut;
+        tree.memory = trp_buf_take(&gather->rows, &size);
+        tree.len = gather->len;
+        tree.is_cut = gather->is_cut;
     }
-    trp_scatter_gather_unref(&census->base);
+    trp_scatter_gather_unref(&gather->base);
     if (err == TROUPE_OK) {
         err = tree_index(&tree);
     }

@@ -248,11 +248,10 @@ typedef struct rolls {
 
 static troupe_err_t rolls_look(const trp_admin_session_t *session,
                                const trp_admin_request_t *request, uint32_t limit,
-                               trp_top_sessions_t *ret_roll)
+                               trp_top_sessions_t *ret_top)
 {
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(request->timeout_ms));
-    return trp_top_sessions_take(session->node->gateway, request->target, limit, deadline,
-                                 ret_roll);
+    return trp_top_sessions_take(session->node->gateway, request->target, limit, deadline, ret_top);
 }
 
 /* Who is among the busiest then may not have been before. */

@@ -36,7 +36,7 @@ static troupe_err_t ops_run(trp_admin_session_t *session, const trp_admin_reques
 
 static troupe_err_t ops_serve_one(trp_admin_session_t *session)
 {
-    trp_arena_t store;
+    trp_arena_t arena;
     trp_admin_request_t request;
     char problem[TRP_ADMIN_PROBLEM_SIZE];
     uint64_t deadline_ns = trp_clock_add(trp_clock_now(), trp_clock_from_ms(TRP_ADMIN_IDLE_MS));
@@ -45,8 +45,8 @@ static troupe_err_t ops_serve_one(trp_admin_session_t *session)
     if (err != TROUPE_OK) {
         return err;
     }
-    trp_arena_init(&store);
-    err = trp_admin_request_parse(session->in.data, session->in.size, &store, &request, problem);
+    trp_arena_init(&arena);
+    err = trp_admin_request_parse(session->in.data, session->in.size, &arena, &request, problem);
     if (err == TROUPE_OK) {
         TRP_LOG(&session->node->log, TROUPE_LOG_NODE, TROUPE_LOG_DEBUG, "admin.request", "op=%s",
                 trp_admin_op_name(request.op));
@@ -54,7 +54,7 @@ static troupe_err_t ops_serve_one(trp_admin_session_t *session)
     } else {
         err = trp_admin_refuse(session, err, problem[0] != '\0' ? problem : NULL);
     }
-    trp_arena_fini(&store);
+    trp_arena_fini(&arena);
     return err;
 }
 
