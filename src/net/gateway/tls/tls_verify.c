@@ -139,19 +139,23 @@ static int judge_on_verify(X509_STORE_CTX *store, void *argument)
 
 /* ---- revoked certificates -------------------------------------------------------------------- */
 
-/* False for a time that cannot be read. */
-static bool time_has_passed(const ASN1_TIME *when)
+/* OpenSSL 4 still accepts a list in the second of its next update; OpenSSL 3 does not. */
+#define LIST_GRACE_S (OPENSSL_VERSION_MAJOR >= 4 ? 1 : 0)
+
+/* Whether the time is at least `ago_s` seconds ago. False for a time that cannot be read. */
+static bool time_has_passed(const ASN1_TIME *when, int ago_s)
 {
     int days = 0;
     int seconds = 0;
-    return ASN1_TIME_diff(&days, &seconds, NULL, when) == 1 && days <= 0 && seconds <= 0;
+    return ASN1_TIME_diff(&days, &seconds, when, NULL) == 1 &&
+           (days > 0 || (days == 0 && seconds >= ago_s));
 }
 
 static troupe_err_t list_check_time(const X509_CRL *list, const char *path, char *ret_text)
 {
     const ASN1_TIME *next = X509_CRL_get0_nextUpdate(list);
-    bool has_expired = next != NULL && time_has_passed(next);
-    if (!has_expired && time_has_passed(X509_CRL_get0_lastUpdate(list))) {
+    bool has_expired = next != NULL && time_has_passed(next, LIST_GRACE_S);
+    if (!has_expired && time_has_passed(X509_CRL_get0_lastUpdate(list), 0)) {
         return TROUPE_OK;
     }
     char issuer[TROUPE_TLS_SUBJECT_SIZE];
