@@ -9,8 +9,8 @@
 #include "actor/delivery/send.h"
 #include "actor/events.h"
 #include "base/assert.h"
-#include "pubsub/publish/choose.h"
 #include "pubsub/publish/fanout.h"
+#include "pubsub/publish/group.h"
 #include "pubsub/publish/publish.h"
 
 /* A call, whatever it is. */

@@ -6,8 +6,15 @@
 #ifndef TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
 #define TROUPE_ACTOR_LIFECYCLE_SUPERVISE_H
 
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/actor.h>
+
 #include "actor/delivery/system_message.h"
 #include "actor/memory/cell_extra.h"
+#include "base/backoff.h"
+#include "base/table.h"
 
 #define TRP_RESTARTS_MAX_DEFAULT 10u
 #define TRP_WINDOW_MS_DEFAULT 60000u
@@ -23,5 +30,42 @@ void trp_supervise_suspended(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t
 void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
 void trp_supervise_fini(trp_extra_t *extra);
+
+/* ---- the window of restarts ------------------------------------------------------------------ */
+
+/* The restarts of a child, or of all children as one: how many there were within the window that slides
+ * with the time, and how long the next one has to wait. The time is an argument.
+ *
+ *     times:  | t0 | t1 | ... | t9 |      one a restart, oldest first; what has left the window goes
+ *
+ * No more than TRP_RESTART_WINDOW_TIMES_MAX times are kept. Where more restarts are allowed than that, several
+ * share one, the latest's, so that there are never too many within a window.
+ *
+ * Thread rule: the supervisor's dispatcher. */
+
+#define TRP_RESTART_WINDOW_TIMES_MAX 1024u
+
+/* Zeroed memory is the history of a child that never failed. */
+typedef struct trp_restart_window {
+    trp_table_entry_t entry;
+    uint64_t child; /* Key; 0: all children as one. */
+    uint64_t *times;
+    uint32_t len;
+    uint32_t capacity;
+    uint32_t last_len; /* Restarts that share the last time. */
+    trp_backoff_t backoff;
+    uint64_t due_ns; /* When the last restart's wait was over. */
+} trp_restart_window_t;
+
+/* `wish` has its defaults filled in, here and below. */
+uint32_t trp_restart_window_count(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
+                                  uint64_t now);
+/* Books a restart; false when there are too many within the window, or no memory to remember it. */
+bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
+                            uint64_t now);
+/* How long the restart that was booked has to wait. */
+uint64_t trp_restart_window_delay(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
+                                  uint64_t now, trp_random_t *random);
+void trp_restart_window_fini(trp_restart_window_t *restarts);
 
 #endif

@@ -73,7 +73,7 @@ struct trp_extra {
     struct trp_spawn_waiter *waiter; /* A plain thread that waits for init; NULL: none. */
     /* lifecycle/children.c, lifecycle/supervise.c, lifecycle/lifecycle.c */
     trp_children_t children;
-    trp_table_t restarts; /* trp_restart_window_t by child, see lifecycle/restart_window.h. */
+    trp_table_t restarts; /* trp_restart_window_t by child, see lifecycle/supervise.h. */
     bool has_restarts;
     trp_verdict_t verdict;
     uint32_t token_next;

@@ -13,7 +13,6 @@
 #include "actor/lifecycle/supervise.h"
 #include "actor/lifecycle/watch.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/prefetch.h"
 #include "actor/threads/offload.h"
 #include "base/assert.h"
 
@@ -430,4 +429,27 @@ void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell)
         trp_idle_touch(d, cell);
     }
     activation_leave(d, cell);
+}
+
+/* ---- prefetching ----------------------------------------------------------------------------- */
+
+#define PREFETCH_WIDTH 12u /* Mailboxes: about the misses that a core can have under way. */
+#define PREFETCH_DEPTH 16u /* Messages of each. */
+
+uint32_t trp_prefetch_mail(const troupe_actor_t *first)
+{
+    const trp_message_t *lanes[PREFETCH_WIDTH];
+    uint32_t len = 0;
+    for (const troupe_actor_t *cell = first; cell != NULL && len < PREFETCH_WIDTH;
+         cell = cell->run_next) {
+        trp_prefetch_some(cell->head);
+        lanes[len++] = cell->head;
+    }
+    for (uint32_t depth = 1; depth < PREFETCH_DEPTH; depth++) {
+        for (uint32_t i = 0; i < len; i++) {
+            lanes[i] = lanes[i] != NULL ? lanes[i]->next : NULL;
+            trp_prefetch_some(lanes[i]);
+        }
+    }
+    return len;
 }

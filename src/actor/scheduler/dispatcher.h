@@ -81,7 +81,7 @@ struct trp_dispatcher {
     troupe_actor_t *current; /* Whose callback runs; NULL between activations. */
     trp_message_t *message;  /* The message it handles; NULL in other callbacks. */
     troupe_actor_t *found;   /* Who was looked up last, and lives; or NULL. */
-    uint32_t scouted;        /* Actors in the run queue whose mail is fetched: see prefetch.h. */
+    uint32_t scouted;        /* Actors in the run queue whose mail is fetched: see activation.h. */
     trp_message_fate_t fate;
     bool must_stop; /* troupe_stop was called in this callback. */
     bool is_ending; /* The callback is `stop`: it can't spawn. */

@@ -11,7 +11,6 @@
 #include "cluster/gossip/anti_entropy.h"
 #include "cluster/gossip/detector.h"
 #include "cluster/gossip/merge.h"
-#include "cluster/membership/cluster_merge.h"
 #include "cluster/membership/join.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_set.h"

@@ -47,7 +47,7 @@ typedef enum trp_wire_type {
     TRP_WIRE_ANSWER =
         12, /* From one without a cluster. code: 1 when it promises not to form one. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
-                               to: its strength, see membership/cluster_merge.h. */
+                               to: its strength, see membership/join.h. */
     TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. */
     TRP_WIRE_FENCED = 15,   /* The receiver is no member any more. */
     TRP_WIRE_BYE = 16,      /* The sender stops now. */
@@ -113,7 +113,7 @@ typedef struct trp_item {
     uint64_t by;                  /* SUSPECT */
     uint64_t hash;                /* VERSION, RANGE; the index of a RANGE is in `uid`. */
     trp_identity_view_t identity; /* MEMBER; borrows from the message. */
-    trp_member_change_t change;          /* PROPOSED, SETTLED; ACKED uses all but base and the lists. */
+    trp_member_change_t change;   /* PROPOSED, SETTLED; ACKED uses all but base and the lists. */
 } trp_item_t;
 
 /* Items on their way into a message. */

@@ -17,7 +17,7 @@
 
 #include "net/link/link.h"
 #include "net/link/peer/peer.h"
-#include "net/link/receive/publish_count.h"
+#include "net/link/receive/frame_scan.h"
 #include "net/link/socket/key.h"
 #include "net/link/wire/object_codec.h"
 #include "net/link/work_queue.h"

@@ -24,6 +24,7 @@
 #include <troupe/pubsub.h>
 
 #include "base/attr.h"
+#include "pubsub/directory/intern.h"
 
 /* A dispatcher (or another thread with a route cache) of this node, by number. */
 #define TRP_ROUTE_CACHES_MAX 128u
@@ -98,5 +99,43 @@ const trp_target_group_t *trp_snapshot_group(const trp_snapshot_t *targets, uint
 /* The member of the group that the number `at`, below the group's weight, falls on. */
 const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
                                                const trp_target_group_t *group, uint32_t at);
+
+/* ---- masks of dispatchers -------------------------------------------------------------------- */
+
+/* Which dispatchers of this node have subscribers of a topic, for the one thread that has no route cache:
+ * the link's, which must know where a publish of another node goes before it can hand it over.
+ *
+ *     chunks[id / 4096][id % 4096] -> a bit for each dispatcher with plain or pattern subscribers
+ *
+ * Thread rule: the directory writes, under its lock; any thread reads. A mask is set before the
+ * subscriber is told, so a publish that comes after its acknowledgement finds it. */
+
+#define TRP_DISPATCHER_MASKS_CHUNK_BITS 12u
+#define TRP_DISPATCHER_MASKS_CHUNK_LEN (1u << TRP_DISPATCHER_MASKS_CHUNK_BITS)
+#define TRP_DISPATCHER_MASKS_CHUNKS ((TRP_INTERN_LEN_MAX >> TRP_DISPATCHER_MASKS_CHUNK_BITS) + 1)
+
+typedef struct trp_mask {
+    _Atomic uint64_t words[TRP_ROUTE_CACHE_WORDS];
+} trp_mask_t;
+
+typedef struct trp_dispatcher_masks {
+    trp_mask_t *_Atomic chunks[TRP_DISPATCHER_MASKS_CHUNKS];
+} trp_dispatcher_masks_t;
+
+/* Makes sure that the id has a mask. TROUPE_ENOMEM. Under the directory's lock. */
+troupe_err_t trp_dispatcher_masks_reserve(trp_dispatcher_masks_t *masks, uint32_t id);
+void trp_dispatcher_masks_fini(trp_dispatcher_masks_t *masks);
+
+/* The mask of that id; NULL when it never had one. */
+static inline trp_mask_t *trp_dispatcher_masks_at(trp_dispatcher_masks_t *masks, uint32_t id)
+{
+    if (TRP_UNLIKELY(id >> TRP_DISPATCHER_MASKS_CHUNK_BITS >= TRP_DISPATCHER_MASKS_CHUNKS)) {
+        return NULL;
+    }
+    /* Acquire: pairs with the release in reserve; the chunk is zeroed before it is seen. */
+    trp_mask_t *chunk = atomic_load_explicit(&masks->chunks[id >> TRP_DISPATCHER_MASKS_CHUNK_BITS],
+                                             memory_order_acquire);
+    return chunk != NULL ? &chunk[id & (TRP_DISPATCHER_MASKS_CHUNK_LEN - 1)] : NULL;
+}
 
 #endif

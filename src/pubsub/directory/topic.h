@@ -19,7 +19,6 @@
 #include "base/map.h"
 #include "pubsub/directory/intern.h"
 #include "pubsub/directory/snapshot.h"
-#include "pubsub/publish/dispatcher_masks.h"
 #include "pubsub/subscribe/pattern.h"
 
 typedef struct trp_topic trp_topic_t;

@@ -7,7 +7,7 @@
 
 #include "base/hash.h"
 #include "pubsub/history/history.h"
-#include "pubsub/publish/choose.h"
+#include "pubsub/publish/group.h"
 #include "pubsub/publish/outgoing.h"
 #include "pubsub/tasks.h"
 

@@ -8,8 +8,38 @@
 #ifndef TROUPE_PUBSUB_PUBLISH_GROUP_H
 #define TROUPE_PUBSUB_PUBLISH_GROUP_H
 
-#include "pubsub/publish/choose.h"
 #include "pubsub/publish/outgoing.h"
+#include "pubsub/shard.h"
+
+/* ---- choosing a member ----------------------------------------------------------------------- */
+
+/* Choosing one of many: at random, in rotation, or by a key.
+ *
+ * By a key it is rendezvous hashing: each candidate has a score for the key, and the highest wins. The
+ * score depends on nothing but the key's hash, who the candidate is and its weight, so that all nodes
+ * choose alike, and only the keys of a candidate that goes move. docs/wire-pubsub.md specifies it.
+ *
+ * Thread rule: the shard's dispatcher. */
+
+typedef struct trp_choice {
+    troupe_routing_t routing;
+    uint64_t key;
+} trp_choice_t;
+
+bool trp_choice_is_hashed(const trp_pubsub_shard_t *shard, const trp_choice_t *choice);
+/* The key as it is compared, and as it crosses links. */
+uint32_t trp_choice_hash(const trp_choice_t *choice);
+
+/* A number below `len`, at random or in rotation; `which` tells apart what is rotated over. */
+uint32_t trp_choose(trp_pubsub_shard_t *shard, const trp_choice_t *choice, uint64_t which,
+                    uint32_t len);
+/* The same in rotation, whatever the routing. */
+uint32_t trp_choose_next(trp_pubsub_shard_t *shard, uint64_t which, uint32_t len);
+
+/* The candidate's score for the key. It wins in proportion to its weight, up to 64. */
+uint64_t trp_choose_score(uint32_t hash, uint64_t who, uint32_t weight);
+
+/* ---- group ----------------------------------------------------------------------------------- */
 
 /* Gives it to a member of a group on this dispatcher, or to another that is there. */
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,

@@ -13,7 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "rpc/cancel.h"
-#include "rpc/client/error_text.h"
+#include "rpc/client/result.h"
 #include "rpc/endpoint/forward_select.h"
 #include "rpc/internal.h"
 #include "rpc/server/servant.h"

@@ -4,7 +4,7 @@
 /* The history of a child's restarts: never too many within any window, and a back-off that grows until
  * the child has been calm. The time is made up. */
 
-#include "actor/lifecycle/restart_window.h"
+#include "actor/lifecycle/supervise.h"
 
 #include "base/clock.h"
 #include "support/check.h"

@@ -13,7 +13,6 @@
 #include "contract/description.h"
 #include "net/link/wire/ids_in.h"
 #include "net/link/wire/ids_out.h"
-#include "net/link/wire/type_version.h"
 #include "support/check.h"
 
 #define HEAD_SIZE (TRP_WIRE_TYPE_DEFINITION_SIZE + sizeof("shop.order"))

@@ -8,6 +8,47 @@
 
 #include <troupe/actor.h>
 
+#include "actor/scheduler/alarm.h"
+#include "actor/scheduler/dispatcher.h"
+#include "net/gateway/session_origin.h"
+#include "net/gateway/sockaddr.h"
+
 extern const troupe_behavior_t trp_connector_behavior;
+
+/* ---- one attempt to connect ------------------------------------------------------------------ */
+
+/* A stream's socket on its way to a server, one address after the other. They share the time of an attempt: each has
+ * half of what is left, and the last one all of it. So one that swallows what it is sent does not use up the time of
+ * the others, and what a quick refusal leaves is theirs. Thread rule: owner dispatcher. */
+
+typedef struct trp_connect_attempt trp_connect_attempt_t;
+
+/* It is connected: `fd` is the callee's. Or it is not: -1, and `error` is an errno. */
+typedef void (*trp_connect_attempt_fn)(trp_connect_attempt_t *outbound, int fd, int error);
+
+struct trp_connect_attempt {
+    trp_dispatcher_t *d;
+    trp_connect_attempt_fn done;
+    trp_poll_t poll; /* Its descriptor is -1 while nothing is under way. */
+    trp_alarm_t deadline;
+    uint64_t left_ns; /* For the addresses to come. */
+    uint64_t due_ns;  /* Of this one. */
+};
+
+void trp_connect_attempt_init(trp_connect_attempt_t *outbound, trp_dispatcher_t *d,
+                              trp_connect_attempt_fn done);
+
+/* The time for all addresses of an attempt; before the first. */
+static inline void trp_connect_attempt_set_time(trp_connect_attempt_t *outbound, uint64_t ns)
+{
+    outbound->left_ns = ns;
+}
+
+/* 0: `done` will be called. Else it is an errno, and it won't. Nothing else is under way. */
+int trp_connect_attempt_begin(trp_connect_attempt_t *outbound, const trp_sockaddr_t *place,
+                              bool is_last, const trp_session_rules_t *rules);
+
+/* `done` won't be called. Nothing may be under way. */
+void trp_connect_attempt_cancel(trp_connect_attempt_t *outbound);
 
 #endif

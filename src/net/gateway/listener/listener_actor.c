@@ -11,7 +11,7 @@
 #include "net/gateway/sockaddr.h"
 #include "net/gateway/stats/listener_monitor.h"
 #include "net/gateway/tls/tls_reload.h"
-#include "net/gateway/udp/socket_open.h"
+#include "net/gateway/udp/udp_socket.h"
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 

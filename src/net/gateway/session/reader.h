@@ -7,6 +7,7 @@
 #define TROUPE_GATEWAY_SESSION_READER_H
 
 #include "net/gateway/session/session.h"
+#include "net/gateway/session_origin.h"
 
 /* Handles what has been read and reads on, up to the session's share. The session may be gone then.
  * Outside callbacks. */
@@ -17,5 +18,27 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment);
 
 /* The actor has ended: frames that were read and that it has not taken become dead letters. */
 void trp_reader_write_off(trp_gateway_session_t *session);
+
+/* ---- the limit on frames per second ---------------------------------------------------------- */
+
+/* The rate of a stream's frames. Thread rule: the session's dispatcher. */
+
+/* What is metered of one stream. */
+typedef struct trp_frame_rate {
+    const trp_session_origin_t *source;
+    trp_token_bucket_fill_t *tokens;
+    size_t *metered_size;
+    trp_framer_state_t framing; /* At the front of its bytes. */
+} trp_frame_rate_t;
+
+/* Only sessions with such a bound come here: the path of a frame knows nothing of it.
+ *
+ *     bytes:  [frame][frame][frame][frame][fra
+ *             metered------>|                     these have their tokens, and may be handled
+ *
+ * Returns the bytes that may be looked at now; `ret_wait_ns` is the time until there are more of
+ * them, or 0 when nothing is held back. */
+trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t bytes, uint64_t now,
+                               uint64_t *ret_wait_ns);
 
 #endif

@@ -8,6 +8,8 @@
 
 #include <stdint.h>
 
+#include <openssl/ssl.h>
+
 #include <troupe/tls.h>
 
 typedef struct trp_tls_config_identity {
@@ -50,5 +52,25 @@ const char *trp_tls_config_judge(const char *crl_file, troupe_tls_verify_fn fn, 
 
 /* Whether the identity's name is, or covers, that of a client's wish. */
 bool trp_tls_name_matches(const char *pattern, const char *name);
+
+/* ---- the files ------------------------------------------------------------------------------- */
+
+/* Files of certificates and keys, and what is wrong with them. Thread rule: any. */
+
+#define TRP_TLS_TEXT_SIZE 1024 /* Room for what is wrong, with the file and OpenSSL's words. */
+
+/* Says what is wrong with what is in a file, in OpenSSL's words: EINVAL. */
+troupe_err_t trp_tls_complain(char ret_text[TRP_TLS_TEXT_SIZE], const char *what, const char *path);
+/* Whether a file can be read. */
+troupe_err_t trp_tls_check_file(char ret_text[TRP_TLS_TEXT_SIZE], const char *path);
+/* A number for how files are, to which this one is added: another one when any has changed, came or went. No path
+ * ("") adds nothing. */
+uint64_t trp_tls_stamp_add(uint64_t stamp, const char *path);
+
+/* ENOENT, EPERM (a file can't be read), EINVAL (what is in it is wrong); `ret_text` says what and where. */
+troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t *identity,
+                                   char ret_text[TRP_TLS_TEXT_SIZE]);
+troupe_err_t trp_tls_load_authorities(SSL_CTX *ssl, const char *ca_file,
+                                      char ret_text[TRP_TLS_TEXT_SIZE]);
 
 #endif

@@ -8,7 +8,7 @@
 
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/gateway/tls/tls_files.h"
+#include "net/gateway/tls/tls_config.h"
 #include "net/gateway/tls/tls_verify.h"
 
 /* ---- callbacks ------------------------------------------------------------------------------- */

@@ -14,7 +14,6 @@
 #include <openssl/ssl.h>
 
 #include "net/gateway/tls/tls_config.h"
-#include "net/gateway/tls/tls_files.h"
 #include "net/gateway/tls/tls_tickets.h"
 
 typedef struct trp_tls_context {

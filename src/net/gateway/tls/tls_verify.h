@@ -9,10 +9,10 @@
 
 #include <openssl/ssl.h>
 
-#include "net/gateway/tls/tls_files.h"
+#include "net/gateway/tls/tls_config.h"
 
 /* Makes connections of `ssl`, which has its authorities, look at the judge's list and ask its function. The judge
- * lives as long as they do. Errors and text as of tls_files.h. */
+ * lives as long as they do. Errors and text as of tls_config.h. */
 troupe_err_t trp_tls_peer_attach(const trp_tls_judge_t *judge, SSL_CTX *ssl,
                                  char ret_text[TRP_TLS_TEXT_SIZE]);
 /* EINVAL: one of the lists that it has is not valid now: OpenSSL refuses everybody whom it would have to look for in

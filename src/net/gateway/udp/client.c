@@ -7,8 +7,8 @@
 
 #include "actor/delivery/deliver.h"
 #include "actor/lifecycle/spawn.h"
-#include "net/gateway/udp/socket_open.h"
 #include "net/gateway/udp/udp.h"
+#include "net/gateway/udp/udp_socket.h"
 
 typedef struct client_args {
     trp_connector_t *connector; /* Its parent's, who outlives it. */

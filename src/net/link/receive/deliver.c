@@ -17,7 +17,6 @@
 #include "net/link/peer/credit.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/receive/frame_scan.h"
-#include "net/link/receive/publish_count.h"
 
 /* Envelopes delivered between two runs of their receivers, and how long these may take a frame. */
 #define DELIVER_GROUP 32u

@@ -9,7 +9,7 @@
 
 #include "actor/memory/types.h"
 #include "base/memory.h"
-#include "net/link/wire/type_version.h"
+#include "net/link/wire/ids_in.h"
 
 /* Writes a definition envelope and returns its size. `head_size` bytes of head, then the name. */
 static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const uint8_t *head,

@@ -3,8 +3,8 @@
 
 /* Opens and configures UDP sockets. Thread rule: any. */
 
-#ifndef TROUPE_GATEWAY_UDP_SOCKET_OPEN_H
-#define TROUPE_GATEWAY_UDP_SOCKET_OPEN_H
+#ifndef TROUPE_GATEWAY_UDP_UDP_SOCKET_H
+#define TROUPE_GATEWAY_UDP_UDP_SOCKET_H
 
 #include <stdbool.h>
 

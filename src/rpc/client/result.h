@@ -5,8 +5,8 @@
  *
  * Thread rule: any thread. */
 
-#ifndef TROUPE_RPC_CLIENT_ERROR_TEXT_H
-#define TROUPE_RPC_CLIENT_ERROR_TEXT_H
+#ifndef TROUPE_RPC_CLIENT_RESULT_H
+#define TROUPE_RPC_CLIENT_RESULT_H
 
 #include "rpc/client/proxy.h"
 
