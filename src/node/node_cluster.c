@@ -8,7 +8,6 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -17,7 +16,6 @@
 #include "node/discovery/resolver.h"
 #include "node/discovery/seeds.h"
 #include "node/node_private.h"
-#include "node/subsystem_options.h"
 
 /* A joining node becomes up when it has the others' subscriptions; it looks so often whether it has,
  * and doesn't wait for longer than this. */

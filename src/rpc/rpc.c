@@ -10,7 +10,6 @@
 
 #include <troupe/services.h>
 
-#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/hash.h"

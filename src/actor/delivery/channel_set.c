@@ -8,10 +8,8 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/system_message.h"
 #include "actor/memory/body.h"
-#include "actor/runtime.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/memory.h"

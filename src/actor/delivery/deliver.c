@@ -8,7 +8,6 @@
 #include "actor/behavior/ask_reply.h"
 #include "actor/behavior/ask_table.h"
 #include "actor/delivery/early_mail.h"
-#include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
 #include "base/assert.h"
 

@@ -6,8 +6,6 @@
 #include <string.h>
 
 #include "actor/delivery/deliver.h"
-#include "actor/delivery/mailbox.h"
-#include "actor/lifecycle/supervise.h"
 #include "base/assert.h"
 
 #define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */

@@ -16,7 +16,6 @@
 #include "actor/lifecycle/supervise.h"
 #include "actor/lifecycle/watch.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/memory.h"
 

@@ -44,8 +44,6 @@ typedef struct trp_message {
 
 _Static_assert(sizeof(trp_message_t) == 32, "the header of a message cell is half a cache line");
 
-#define TRP_MESSAGE_WORDS_MAX 15u
-
 static inline uint32_t trp_message_words(const trp_message_t *message)
 {
     return (uint32_t)message->shape >> 4;

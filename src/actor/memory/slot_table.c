@@ -111,15 +111,6 @@ static void slot_table_append(trp_slot_table_t *slots, uint32_t slot)
     slots->free_last = slot;
 }
 
-void trp_slot_table_unlease(trp_slot_table_t *slots, trp_lease_t *lease)
-{
-    pthread_mutex_lock(&slots->mutex);
-    while (lease->len > 0) {
-        slot_table_append(slots, trp_id_slot(lease->ids[--lease->len]));
-    }
-    pthread_mutex_unlock(&slots->mutex);
-}
-
 static void slot_table_flush_freed(trp_slot_table_t *slots)
 {
     pthread_mutex_lock(&slots->mutex);

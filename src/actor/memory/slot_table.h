@@ -66,9 +66,6 @@ void trp_slot_table_fini(trp_slot_table_t *slots);
 
 /* Fills an empty lease. EFULL when no slot is left, ENOMEM. Any thread. */
 troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease);
-/* Puts a lease's ids back unused (their generations were never known to anybody). Any thread. */
-void trp_slot_table_unlease(trp_slot_table_t *slots, trp_lease_t *lease);
-
 /* The entry of a slot; NULL when no such slot was ever leased. Owner. */
 static inline trp_slot_t *trp_slot_table_entry(trp_slot_table_t *slots, uint32_t slot)
 {

@@ -7,13 +7,8 @@
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/delivery/selection.h"
 #include "actor/delivery/send.h"
 #include "actor/lifecycle/lifecycle.h"
-#include "actor/lifecycle/supervise.h"
-#include "actor/lifecycle/watch.h"
-#include "actor/memory/cell_extra.h"
-#include "actor/threads/offload.h"
 #include "base/assert.h"
 
 #define LOOK_LEN 16u /* Messages between two looks at the clock. */

@@ -16,7 +16,6 @@
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/send.h"
-#include "actor/lifecycle/spawn.h"
 #include "actor/scheduler/dispatcher.h"
 #include "actor/threads/external_send.h"
 #include "base/assert.h"

@@ -119,13 +119,3 @@ int trp_identity_compare(const trp_identity_t *a, const trp_identity_t *b)
     }
     return (a->uid > b->uid) - (a->uid < b->uid);
 }
-
-bool trp_identity_has_role(const trp_identity_t *identity, const char *role)
-{
-    for (size_t i = 0; i < identity->roles_len; i++) {
-        if (strcmp(identity->roles[i], role) == 0) {
-            return true;
-        }
-    }
-    return false;
-}

@@ -55,6 +55,4 @@ void trp_identity_unref(trp_identity_t **identity_p);
 /* The order by which leaders are chosen: by address, then by uid. Negative, 0 or positive. */
 int trp_identity_compare(const trp_identity_t *a, const trp_identity_t *b);
 
-bool trp_identity_has_role(const trp_identity_t *identity, const char *role);
-
 #endif

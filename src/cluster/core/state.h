@@ -190,7 +190,6 @@ struct trp_cluster_core {
     bool roles_are_stale; /* Leader and oldest are to be looked up anew. */
     uint64_t digest;
     uint64_t ranges[TRP_RANGES];
-    uint64_t spoof_noted_at;
     uint64_t other_noted_at;
     trp_cluster_stats_t stats;
 };

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Seeking a cluster or forming one, and admitting the nodes that seek this one. */
+/* Seeking a cluster or forming one, admitting the nodes that seek this one, and merging two clusters. */
 
 #include "cluster/membership/join.h"
 

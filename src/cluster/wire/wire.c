@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The codec of messages' heads; items have a file of their own. */
+/* The codec of messages: their heads, then their items. */
 
 #include "cluster/wire/wire.h"
 

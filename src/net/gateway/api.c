@@ -8,8 +8,6 @@
 #include <troupe/node.h>
 
 #include "actor/delivery/system_message.h"
-#include "actor/scheduler/activation.h"
-#include "actor/scheduler/dispatcher.h"
 #include "actor/scheduler/thread_check.h"
 #include "actor/threads/external_send.h"
 #include "base/clock.h"

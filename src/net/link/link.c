@@ -17,10 +17,8 @@
 #include "base/thread.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
-#include "net/link/receive/deliver.h"
 #include "net/link/send/outbox.h"
 #include "net/link/socket/inbound.h"
-#include "net/link/socket/outbound.h"
 #include "net/link/socket/router_socket.h"
 #include "net/link/socket/socket.h"
 

@@ -7,7 +7,6 @@
 
 #include <troupe/contract.h>
 
-#include "actor/scheduler/thread_check.h"
 #include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/clock.h"

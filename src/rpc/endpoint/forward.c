@@ -16,7 +16,6 @@
 #include "rpc/client/result.h"
 #include "rpc/endpoint/forward_select.h"
 #include "rpc/internal.h"
-#include "rpc/server/servant.h"
 
 #define FORWARD_TIMEOUT_NS (UINT64_C(60) * TRP_NS_PER_S) /* Of a client that names none. */
 #define FORWARD_IDLE_NS                                                                            \

@@ -98,19 +98,6 @@ static void a_slot_whose_generations_are_used_up_is_retired(void)
     trp_slot_table_fini(&slots);
 }
 
-static void what_was_leased_and_not_used_can_be_given_back(void)
-{
-    trp_lease_t lease = {0};
-    open_slots();
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
-    uint64_t last = lease.ids[TRP_LEASE_LEN - 1];
-    trp_slot_table_unlease(&slots, &lease);
-    CHECK_EQ_U64(lease.len, 0);
-    REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
-    CHECK_EQ_U64(lease.ids[0], last); /* Unused, so the generation stays. */
-    trp_slot_table_fini(&slots);
-}
-
 /* The whole life of many slots at random: no id is ever given out twice. */
 static void no_id_is_ever_given_out_twice(void)
 {
@@ -232,7 +219,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(slots_of_asks_and_beyond_are_no_actors),
     CHECK_CASE(freed_slots_come_back_first_in_first_out_with_the_next_generation),
     CHECK_CASE(a_slot_whose_generations_are_used_up_is_retired),
-    CHECK_CASE(what_was_leased_and_not_used_can_be_given_back),
     CHECK_CASE(no_id_is_ever_given_out_twice),
     CHECK_CASE(a_child_without_a_name_is_its_parents_until_its_slot_is_freed),
     CHECK_CASE(who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent),

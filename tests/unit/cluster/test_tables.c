@@ -41,8 +41,6 @@ static void an_identity_keeps_its_texts(void)
     CHECK_EQ_U64(view.uid, 7);
     CHECK(trp_view_equal_string(view.address, "host:1"));
     CHECK(trp_view_equal_string(view.roles[0], "role"));
-    CHECK(trp_identity_has_role(identity, "role"));
-    CHECK_FALSE(trp_identity_has_role(identity, "rol"));
     trp_identity_t *other = trp_identity_ref(identity);
     trp_identity_unref(&identity);
     CHECK_NULL(identity);

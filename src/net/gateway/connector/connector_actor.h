@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The actor that connects. Its args are trp_connector_args_t. */
+/* The actor that connects. Its args are trp_connector_args_t. It makes one attempt at a time. */
 
 #ifndef TROUPE_GATEWAY_CONNECTOR_CONNECTOR_ACTOR_H
 #define TROUPE_GATEWAY_CONNECTOR_CONNECTOR_ACTOR_H

@@ -7,7 +7,6 @@
 #include <unistd.h>
 
 #include "actor/delivery/deliver.h"
-#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

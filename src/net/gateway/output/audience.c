@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/scheduler/dispatcher.h"
 #include "actor/scheduler/thread_check.h"
 #include "base/assert.h"

@@ -3,7 +3,6 @@
 
 /* When too much waits for all clients of the node together: who has the most is evicted. */
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session_origin.h"

@@ -18,7 +18,6 @@
 #include "net/gateway/session/reader.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
-#include "net/gateway/udp/udp.h"
 
 #define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The options of TLS, checked and copied. Pure. */
+/* The options of TLS, checked and copied, and the files that they name. */
 
 #ifndef TROUPE_GATEWAY_TLS_TLS_CONFIG_H
 #define TROUPE_GATEWAY_TLS_TLS_CONFIG_H

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A datagram socket: its descriptor, its counters, and the time that silent sessions have. */
+/* A datagram socket: opening it, its counters, and the timeout of silent sessions. */
 
 #include "net/gateway/udp/udp_socket.h"
 

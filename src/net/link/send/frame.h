@@ -74,10 +74,4 @@ static inline uint32_t trp_frame_len(const trp_frame_t *frame)
     return frame->user_len + frame->system_len;
 }
 
-/* Bytes that still go in. */
-static inline size_t trp_frame_room(const trp_frame_t *frame)
-{
-    return TRP_LINK_FRAME_SIZE_MAX - frame->size;
-}
-
 #endif

@@ -14,7 +14,6 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
-#include "net/link/socket/curve.h"
 #include "net/link/socket/socket.h"
 
 /* ---- life ------------------------------------------------------------------------------------ */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The tables of a peer's numbers. */
+/* The tables of a peer's numbers, and the check of its types' versions. */
 
 #include "net/link/wire/ids_in.h"
 
@@ -15,7 +15,6 @@
 #include "base/text.h"
 #include "contract/compatible.h"
 #include "net/link/limits.h"
-#include "net/link/wire/wire.h"
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
                      const trp_link_topic_hooks_t *hooks)

@@ -124,13 +124,6 @@ void trp_wire_put_frame(uint8_t *out, const trp_frame_header_t *header);
  * lane; EVERSION when its layout is of another version. */
 troupe_err_t trp_wire_get_frame(trp_view_t view, trp_frame_header_t *ret_header);
 
-/* Writes count and first sequence into a header that was put before. */
-static inline void trp_wire_patch_frame(uint8_t *frame, uint64_t sequence, uint32_t count)
-{
-    trp_store_le64(frame + 8, sequence);
-    trp_store_le32(frame + 16, count);
-}
-
 /* ---- envelopes ------------------------------------------------------------------------------- */
 
 /* Bytes of the optional words that follow the fixed header. */
