@@ -683,6 +683,12 @@ static void what_the_kernel_had_no_room_for_is_counted(void)
     uint64_t sent = 0;
     begin();
     int client = udp_open();
+    if (setsockopt(client, SOL_SOCKET, SO_RXQ_OVFL, &(int){0}, sizeof(int)) != 0) {
+        (void)printf("(skipped: no SO_RXQ_OVFL here, as under qemu-user) ");
+        (void)close(client);
+        end();
+        return;
+    }
     check_echo(client, "e");
     atomic_store(&record.gate, true);
     CHECK_TRUE(udp_send(client, "b", 1));

@@ -110,8 +110,9 @@ static void the_sessions_of_an_address_are_bounded(void)
     CHECK_EQ_U64(lobby_info(&lobby).refused, 1);
     check_count_of(other, 1);
     check_count_of(own[0], 2);
-    CHECK_TRUE(udp_send(own[0], "q", 1)); /* There is room again. */
-    CHECK_EVENTUALLY(atomic_load(&record.closed) == 1, STAGE_PATIENCE_MS);
+    CHECK_TRUE(udp_send(own[0], "q", 1));
+    /* The listener frees the address's slot only after the session's actor has stopped. */
+    CHECK_EVENTUALLY(lobby_info(&lobby).connections == 2, STAGE_PATIENCE_MS);
     check_count_of(own[2], 1);
     for (size_t i = 0; i < 3; i++) {
         (void)close(own[i]);
