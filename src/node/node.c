@@ -315,7 +315,8 @@ static troupe_err_t node_hand_over(trp_node_t *node, uint64_t end_ns)
     if (state != TROUPE_NODE_JOINING && state != TROUPE_NODE_UP && state != TROUPE_NODE_LEAVING) {
         return TROUPE_OK;
     }
-    return trp_history_owner_leave_and_wait(node->history_owner, node_share(end_ns, NODE_DRAIN_SHARE));
+    return trp_history_owner_leave_and_wait(node->history_owner,
+                                            node_share(end_ns, NODE_DRAIN_SHARE));
 }
 
 static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)

@@ -41,7 +41,7 @@ typedef struct trp_node {
     trp_link_t *link;    /* NULL: no links. */
     trp_refusals_t refusals;
     trp_gateway_t *gateway;
-    trp_pubsub_t *pubsub;        /* NULL: this node takes no part in topics. */
+    trp_pubsub_t *pubsub;               /* NULL: this node takes no part in topics. */
     trp_history_owner_t *history_owner; /* Of their histories; NULL likewise. */
     trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */

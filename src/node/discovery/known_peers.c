@@ -187,7 +187,7 @@ static troupe_err_t saver_init(troupe_actor_t *self, void *state, const void *ar
 }
 
 static troupe_err_t saver_receive(troupe_actor_t *self, void *state,
-                                   const troupe_message_t *message)
+                                  const troupe_message_t *message)
 {
     saver_t *saver = state;
     bool is_due = saver->peers->is_changed && !saver->is_writing;

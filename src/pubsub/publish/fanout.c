@@ -79,7 +79,8 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
 }
 
 trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                           const trp_subscriber_t *subscriber, const trp_publication_t *what)
+                                   const trp_subscriber_t *subscriber,
+                                   const trp_publication_t *what)
 {
     fanout_outcome_t outcome = fanout_one(shard, topic, subscriber, what);
     return (trp_publish_reach_t){outcome != FANOUT_ABSENT, outcome == FANOUT_TAKEN};
@@ -87,8 +88,9 @@ trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_ca
 
 /* ---- all of a dispatcher --------------------------------------------------------------------- */
 
-static trp_publish_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                               trp_subscribers_t *list, const trp_publication_t *what)
+static trp_publish_reach_t fanout_list(trp_pubsub_shard_t *shard,
+                                       const trp_route_cache_topic_t *topic,
+                                       trp_subscribers_t *list, const trp_publication_t *what)
 {
     const trp_subscriber_t *items = trp_subscribers_items(list);
     trp_publish_reach_t reach = {list->len, list->len};
@@ -103,8 +105,9 @@ static trp_publish_reach_t fanout_list(trp_pubsub_shard_t *shard, const trp_rout
 }
 
 static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shard,
-                                                const trp_route_cache_topic_t *topic,
-                                                const trp_publication_t *what, trp_publish_reach_t reach)
+                                                        const trp_route_cache_topic_t *topic,
+                                                        const trp_publication_t *what,
+                                                        trp_publish_reach_t reach)
 {
     for (uint32_t i = 0; i < topic->targets->pattern_len; i++) {
         const uint64_t *value = trp_map_find(&shard->cache.patterns, topic->targets->patterns[i]);
@@ -119,7 +122,7 @@ static TRP_NOINLINE trp_publish_reach_t fanout_patterns(trp_pubsub_shard_t *shar
 }
 
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                             const trp_publication_t *what)
+                                     const trp_publication_t *what)
 {
     trp_publish_reach_t reach = fanout_list(shard, topic, &topic->subscribers, what);
     if (TRP_UNLIKELY((topic->flags & TRP_ROUTE_CACHE_PATTERNS) != 0)) {

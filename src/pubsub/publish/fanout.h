@@ -12,7 +12,7 @@
 
 /* To the plain and pattern subscribers of this dispatcher. */
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
-                             const trp_publication_t *what);
+                                     const trp_publication_t *what);
 /* Into a mailbox that isn't plain. False: it was dropped, with a dead letter that names the topic. */
 bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                       troupe_actor_t *cell, trp_message_t *message);
@@ -35,7 +35,8 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
 
 /* To one subscriber of a list, whatever its state. */
 trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                           const trp_subscriber_t *subscriber, const trp_publication_t *what);
+                                   const trp_subscriber_t *subscriber,
+                                   const trp_publication_t *what);
 /* Whether a subscription of the topic (in the group, if one is given) is pending here. */
 bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                            uint32_t group);

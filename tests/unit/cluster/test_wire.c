@@ -32,14 +32,14 @@ static trp_item_t change_item(trp_item_kind_t kind)
 {
     trp_item_t item = {.kind = kind};
     item.change = (trp_member_change_t){.epoch = 9,
-                                 .ballot = 2,
-                                 .proposer = 11,
-                                 .base = 12,
-                                 .result = UINT64_MAX,
-                                 .added = {1, 2, 3},
-                                 .removed = {4},
-                                 .added_len = 3,
-                                 .removed_len = 1};
+                                        .ballot = 2,
+                                        .proposer = 11,
+                                        .base = 12,
+                                        .result = UINT64_MAX,
+                                        .added = {1, 2, 3},
+                                        .removed = {4},
+                                        .added_len = 3,
+                                        .removed_len = 1};
     return item;
 }
 

@@ -140,7 +140,7 @@ troupe_err_t trp_wire_get_ack(trp_view_t frame, trp_link_ack_t *ret_ack)
     const uint8_t *in = frame.data + TRP_WIRE_FRAME_SIZE;
     uint16_t flags = trp_load_le16(frame.data + 6);
     *ret_ack = (trp_link_ack_t){trp_load_le64(in), trp_load_le64(in + 8), trp_load_le64(in + 16),
-                           trp_load_le64(in + 24), (flags & WIRE_ACK_KEEPS_BULK) != 0};
+                                trp_load_le64(in + 24), (flags & WIRE_ACK_KEEPS_BULK) != 0};
     return TROUPE_OK;
 }
 
