@@ -5,6 +5,8 @@
 # their packages.
 
 find_package(PkgConfig REQUIRED)
+# From its cache, CMake 3.25 gives libzmq's -isystem flags in another form, and a second configure would rebuild all.
+unset(ZMQ_FOUND CACHE)
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq>=4.3)
 # The C library of MessagePack goes by three names.
 pkg_search_module(MSGPACK REQUIRED IMPORTED_TARGET msgpack-c msgpackc msgpack)
