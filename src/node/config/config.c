@@ -59,8 +59,8 @@ troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place
 }
 
 /* Adds a line to the warnings. */
-static void config_warn(troupe_config_t *config, const trp_config_place_t *place,
-                        const char *format, ...)
+static TRP_PRINTF(3, 4) void config_warn(troupe_config_t *config, const trp_config_place_t *place,
+                                         const char *format, ...)
 {
     char text[CONFIG_LINE_SIZE];
     va_list args;

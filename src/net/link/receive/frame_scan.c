@@ -60,7 +60,7 @@ static inline void frame_scan_type(trp_frame_scan_t *scan, uint8_t *at)
 }
 
 /* A message for no dispatcher: an answer for a caller, or nobody's. Who watches nobody is answered. */
-static TRP_NOINLINE void frame_scan_unverified(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
+static TRP_NOINLINE void frame_scan_no_dispatcher(trp_frame_scan_t *scan, uint8_t *at, bool is_user)
 {
     if (trp_frame_scan_is_answer(at[4], at[5], trp_load_le16(at + 6), trp_load_le64(at + 8))) {
         scan->callers++;
@@ -82,7 +82,7 @@ static inline void frame_scan_message(trp_frame_scan_t *scan, uint8_t *at, bool 
     uint32_t index = trp_id_dispatcher(target);
     scan->numbered++;
     if (TRP_UNLIKELY(index >= scan->dispatchers || trp_id_slot(target) == TRP_SLOT_DISPATCHER)) {
-        frame_scan_unverified(scan, at, is_user);
+        frame_scan_no_dispatcher(scan, at, is_user);
         return;
     }
     frame_scan_set(scan->mask, index);
