@@ -75,8 +75,8 @@ done
 # ci CODE FAILING SCRIPT [STAGE...]: the calls that match the pattern FAILING fail. CALLS has all calls.
 ci() {
     : >"$WORK/log"
-    run "$1" env TROUPE_TEST_FULL=1 TROUPE_TEST_SEED=42 CI_LOG="$WORK/log" CI_FAILING="$2" PATH="$WORK/fakes:$PATH" \
-        bash "$WORK/tree/.ci/$3" "${@:4}"
+    run "$1" env -u TROUPE_TEST_SLOW -u LD_LIBRARY_PATH TROUPE_TEST_FULL=1 TROUPE_TEST_SEED=42 \
+        CI_LOG="$WORK/log" CI_FAILING="$2" PATH="$WORK/fakes:$PATH" bash "$WORK/tree/.ci/$3" "${@:4}"
     CALLS=$(cat "$WORK/log")
 }
 

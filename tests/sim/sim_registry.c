@@ -467,11 +467,12 @@ static void long_names_stay_below_a_control_frame(void)
     world_run(&world, 20 * TRP_NS_PER_S);
     CHECK(world_is_true(&world));
     CHECK_LE_U64(world.largest, TRP_GOSSIP_SIZE_MAX);
-    /* What one subscription more costs does not depend on how many there are. */
+    /* What one subscription more costs does not depend on how many there are. Each of the two peers gets
+     * the name once, and once more if an exchange of digests crosses the push. */
     world.sent_bytes = 0;
     node_set(&world.nodes[0], 2001, 1);
     world_run(&world, 100 * MS);
-    CHECK_LE_U64(world.sent_bytes, 3 * TRP_ATOM_SIZE_MAX);
+    CHECK_LE_U64(world.sent_bytes, 5 * TRP_ATOM_SIZE_MAX);
     world_fini(&world);
 }
 
