@@ -22,6 +22,7 @@ typedef struct puppet_frame {
     uint32_t count;
     uint64_t size;         /* Bytes with the header. */
     trp_hello_pair_t pair; /* Of a HELLO or WELCOME. */
+    uint32_t padding_set;  /* Of DATA: bytes of padding that are not zero. */
 } puppet_frame_t;
 
 typedef struct puppet {
@@ -154,6 +155,19 @@ static inline void puppet_welcome(puppet_t *puppet, uint32_t conn, uint64_t nonc
 
 /* ---- hearing --------------------------------------------------------------------------------- */
 
+static inline uint32_t puppet_count_padding(trp_view_t envelopes)
+{
+    uint32_t count = 0;
+    trp_envelope_t envelope;
+    trp_view_t body;
+    while (trp_wire_take_envelope(&envelopes, &envelope, &body) == TROUPE_OK) {
+        for (size_t i = body.size; i < trp_wire_pad(body.size); i++) {
+            count += body.data[i] != 0 ? 1 : 0;
+        }
+    }
+    return count;
+}
+
 static inline puppet_frame_t puppet_read(zmq_msg_t *part)
 {
     puppet_frame_t frame = {.kind = 0};
@@ -171,6 +185,8 @@ static inline puppet_frame_t puppet_read(zmq_msg_t *part)
         frame.pair = hello.pair;
     } else if (header.kind == TRP_FRAME_WELCOME) {
         CHECK_OK(trp_hello_get_pair(NULL, body, &frame.pair));
+    } else if (header.kind == TRP_FRAME_DATA) {
+        frame.padding_set = puppet_count_padding(body);
     }
     return frame;
 }

@@ -87,6 +87,34 @@ static void others_get_the_description(void)
     finish();
 }
 
+static troupe_err_t act_fill(troupe_actor_t *self, probe_t *own, void *argument)
+{
+    uint8_t ones[512];
+    (void)own;
+    (void)argument;
+    memset(ones, 0xff, sizeof(ones));
+    return troupe_tell(self, (troupe_ref_t){PEER, NOBODY}, TROUPE_TYPE_BYTES, ones, sizeof(ones));
+}
+
+/* The definition is written into a frame that has carried other bytes before. */
+static void the_padding_of_a_definition_is_zero(void)
+{
+    uint64_t nonce = 0;
+    uint8_t ack[TRP_WIRE_ACK_SIZE];
+    begin(TRP_LINK_CAP_DESCRIPTIONS);
+    uint32_t conn = puppet_meet(&puppet, &node.end, NONCE, &nonce);
+    CHECK_OK(stage_do(&node.stage, actor, act_fill, NULL));
+    const trp_link_ack_t all = {1, 0, puppet_hear(&puppet, TRP_FRAME_DATA).size, 0, false};
+    trp_wire_put_ack(ack, &all);
+    CHECK_EQ_I64(zmq_send(puppet.conns[conn], ack, sizeof(ack), 0), sizeof(ack));
+    CHECK_EVENTUALLY(stage_stats(&node.stage).user.in_flight == 0, PAIR_WAIT_MS);
+    CHECK_OK(stage_do(&node.stage, actor, act_order, NULL));
+    puppet_frame_t frame = puppet_hear(&puppet, TRP_FRAME_DATA);
+    CHECK_EQ_U64(frame.size, frame_size(0));
+    CHECK_EQ_U64(frame.padding_set, 0);
+    finish();
+}
+
 /* What was written before anybody knew is counted as lost, and the session lives. */
 static void an_older_peer_is_not_sent_what_was_described_before_it_came(void)
 {
@@ -127,6 +155,7 @@ static void a_watch_that_was_lost_with_it_is_said_again(void)
 static const check_case_t cases[] = {
     CHECK_CASE(an_older_peer_gets_the_version_alone),
     CHECK_CASE(others_get_the_description),
+    CHECK_CASE(the_padding_of_a_definition_is_zero),
     CHECK_CASE(an_older_peer_is_not_sent_what_was_described_before_it_came),
     CHECK_CASE(a_watch_that_was_lost_with_it_is_said_again),
 };

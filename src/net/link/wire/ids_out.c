@@ -18,6 +18,8 @@ static size_t ids_out_write(uint8_t *at, const trp_envelope_t *envelope, const u
     uint8_t *body = trp_wire_put_envelope(at, envelope);
     memcpy(body, head, head_size);
     memcpy(body + head_size, name.data, name.size);
+    /* Frames are reused, so the padding would carry old bytes. */
+    memset(body + envelope->size, 0, trp_wire_pad(envelope->size) - envelope->size);
     return trp_wire_envelope_size(0, head_size + name.size);
 }
 
