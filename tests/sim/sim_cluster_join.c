@@ -469,6 +469,7 @@ static void a_held_member_waits_until_it_is_ready(void)
     trp_cluster_core_t *core = NULL;
     world_process_t *process = &world.processes[1];
     process->uid = 77;
+    REQUIRE_OK(trp_map_put(&world.indexes, 77, 1));
     trp_cluster_options_t options = {.uid = 77,
                                      .random_seed = 5,
                                      .address = process->address,

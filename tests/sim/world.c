@@ -63,26 +63,29 @@ static void world_reset(world_t *world, size_t from, uint64_t gone_uid, size_t t
     world_must(trp_sim_send(world->sim, from, to, frame, sizeof(frame)) == TROUPE_OK, "no memory");
 }
 
+/* An address holds its process's index. SIZE_MAX: there is no such process. */
 static size_t world_index_of_address(const world_t *world, const char *address)
 {
-    for (size_t i = 0; i < world->options.len; i++) {
-        if (strcmp(world->processes[i].address, address) == 0) {
-            return i;
-        }
-    }
-    return SIZE_MAX;
+    size_t index = strtoul(address + strcspn(address, "0123456789"), NULL, 10);
+    bool exists =
+        index < world->options.len && strcmp(world->processes[index].address, address) == 0;
+    return exists ? index : SIZE_MAX;
+}
+
+static size_t world_index_of_uid(const world_t *world, uint64_t uid)
+{
+    const uint64_t *index = trp_map_find(&world->indexes, uid);
+    return index == NULL ? SIZE_MAX : (size_t)*index;
 }
 
 /* ---- what cores ask for ----------------------------------------------------------------------- */
 
 static void world_send(world_t *world, size_t index, const trp_output_t *output)
 {
-    for (size_t to = 0; to < world->options.len; to++) {
-        if (*world_session(world, index, to) == output->uid) {
-            world_frame(world, index, to, FRAME_DATA, output->uid,
-                        trp_view_make(output->data, output->size));
-            return;
-        }
+    size_t to = world_index_of_uid(world, output->uid);
+    if (to != SIZE_MAX && *world_session(world, index, to) == output->uid) {
+        world_frame(world, index, to, FRAME_DATA, output->uid,
+                    trp_view_make(output->data, output->size));
     }
 }
 
@@ -92,16 +95,6 @@ static void world_connect(world_t *world, size_t index, const char *address)
     if (to != SIZE_MAX && to != index) {
         world_frame(world, index, to, FRAME_HELLO, 0, trp_view_make(NULL, 0));
     }
-}
-
-static size_t world_index_of_uid(const world_t *world, uint64_t uid)
-{
-    for (size_t i = 0; i < world->options.len; i++) {
-        if (world->processes[i].uid == uid || world->processes[i].last_uid == uid) {
-            return i;
-        }
-    }
-    return SIZE_MAX;
 }
 
 static void world_count_event(world_t *world, const trp_output_t *output)
@@ -407,6 +400,7 @@ void world_fini(world_t *world)
     }
     trp_free(world->processes);
     trp_free(world->sessions);
+    trp_map_fini(&world->indexes);
     trp_sim_destroy(&world->sim);
 }
 
@@ -434,6 +428,7 @@ void world_start(world_t *world, size_t index)
         peers[i] = process->peers[i];
     }
     process->uid = trp_random_next(trp_sim_random(world->sim)) | 1;
+    world_must(trp_map_put(&world->indexes, process->uid, index) == TROUPE_OK, "no memory");
     process->started_at = trp_sim_now(world->sim);
     process->up_at = 0;
     process->has_left = false;
@@ -503,26 +498,28 @@ bool world_is_whole(void *user)
 {
     world_t *world = user;
     const world_process_t *first = NULL;
-    size_t running = 0;
     for (size_t i = 0; i < world->options.len; i++) {
         world_process_t *process = &world->processes[i];
         if (process->core == NULL) {
             continue;
         }
-        running++;
-        if (!trp_cluster_core_is_member(process->core) ||
-            trp_cluster_core_len(process->core) != world->expected || !world_sees_all_up(process)) {
-            return false;
-        }
         first = first == NULL ? process : first;
-        if (trp_cluster_core_cluster(process->core) != trp_cluster_core_cluster(first->core) ||
+        if (!trp_cluster_core_is_member(process->core) ||
+            trp_cluster_core_len(process->core) != world->expected ||
+            trp_cluster_core_cluster(process->core) != trp_cluster_core_cluster(first->core) ||
             trp_cluster_core_digest(process->core) != trp_cluster_core_digest(first->core) ||
             trp_cluster_core_leader(process->core) != trp_cluster_core_leader(first->core) ||
             trp_cluster_core_oldest(process->core) != trp_cluster_core_oldest(first->core)) {
             return false;
         }
     }
-    return running == world->expected;
+    /* This comes last, because it looks at every member of every process. */
+    for (size_t i = 0; i < world->options.len; i++) {
+        if (world->processes[i].core != NULL && !world_sees_all_up(&world->processes[i])) {
+            return false;
+        }
+    }
+    return world_running(world) == world->expected;
 }
 
 bool world_settle(world_t *world, size_t expected, uint64_t limit)

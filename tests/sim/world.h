@@ -12,6 +12,7 @@
 #include <stdint.h>
 
 #include "base/clock.h"
+#include "base/map.h"
 #include "cluster/core/core.h"
 #include "sim/sim.h"
 
@@ -73,6 +74,7 @@ typedef struct world {
     trp_sim_t *sim;
     world_process_t *processes;
     uint64_t *sessions; /* from * len + to: the uid that `from` has a session with. */
+    trp_map_t indexes;  /* The uid of each incarnation so far -> the index of its process. */
     world_counts_t counts;
     size_t expected; /* For world_is_whole. */
     bool verbose;    /* TROUPE_SIM_VERBOSE: prints every event. */

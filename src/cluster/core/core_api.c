@@ -98,8 +98,6 @@ static void core_init(trp_cluster_core_t *core, const trp_cluster_options_t *opt
     core->join.started_at = now;
     core->join.noted_at = now;
     core->join.seek_at = now;
-    core->changed_at = now;
-    core->digest_is_stale = true;
     trp_members_init(&core->members,
                      options->members_max == 0 ? TRP_MEMBERS_MAX : options->members_max);
     trp_detector_init(core);
@@ -126,6 +124,7 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
     troupe_err_t err = core_add_self(core, &view);
     if (err == TROUPE_OK) {
         core->self->flags = options->hold_ready ? 0 : TRP_FLAG_READY;
+        trp_view_changed(core);
         err = trp_contacts_list(core, options->seeds, options->seeds_len);
     }
     if (err == TROUPE_OK && options->seeds_len == 0 && options->peers_len > 0) {

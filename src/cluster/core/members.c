@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The member table as a sorted array of pointers: the order is that of digests and of repair, and a
- * look-up is a dozen comparisons even with thousands of members. */
+/* The member table as a sorted array of pointers, in the order that anti-entropy needs. Two hash
+ * indexes serve the look-ups by uid and by address, which every step of the core makes. */
 
 #include "cluster/core/members.h"
 
@@ -35,6 +35,8 @@ void trp_members_fini(trp_members_t *members)
         members_free(members->items[i]);
     }
     trp_free(members->items);
+    trp_map_fini(&members->by_uid);
+    trp_map_fini(&members->by_address);
     memset(members, 0, sizeof(*members));
 }
 
@@ -53,32 +55,69 @@ size_t trp_members_position(const trp_members_t *members, uint64_t uid)
     return low;
 }
 
+static trp_member_t *members_look_up(const trp_map_t *map, uint64_t key)
+{
+    const uint64_t *value = trp_map_find(map, key);
+    return value == NULL ? NULL : (trp_member_t *)(uintptr_t)*value;
+}
+
+/* The key must be in the map, or space must be reserved. */
+static void members_index(trp_map_t *map, uint64_t key, trp_member_t *member)
+{
+    troupe_err_t err = trp_map_put(map, key, (uintptr_t)member);
+    TRP_ASSERT(err == TROUPE_OK);
+}
+
+static uint64_t members_address_key(const char *address)
+{
+    return trp_hash_bytes(address, strlen(address), 0) | 1; /* A map has no key 0. */
+}
+
 trp_member_t *trp_members_find(const trp_members_t *members, uint64_t uid)
 {
-    size_t position = trp_members_position(members, uid);
-    if (position == members->len || members->items[position]->uid != uid) {
-        return NULL;
-    }
-    return members->items[position];
+    return members_look_up(&members->by_uid, uid);
 }
 
 trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address,
                                        uint64_t except)
 {
-    for (size_t i = 0; i < members->len; i++) {
-        trp_member_t *member = members->items[i];
+    trp_member_t *found = NULL;
+    trp_member_t *member = members_look_up(&members->by_address, members_address_key(address));
+    for (; member != NULL; member = member->next_at_address) {
         if (member->uid != except && member->state < TROUPE_MEMBER_DOWN &&
+            (found == NULL || member->uid < found->uid) &&
             strcmp(member->identity->address, address) == 0) {
-            return member;
+            found = member;
         }
     }
-    return NULL;
+    return found;
+}
+
+static void members_unlink_address(trp_members_t *members, const trp_member_t *member)
+{
+    uint64_t key = members_address_key(member->identity->address);
+    trp_member_t *first = members_look_up(&members->by_address, key);
+    trp_member_t **link = &first;
+    while (*link != member) {
+        TRP_ASSERT(*link != NULL);
+        link = &(*link)->next_at_address;
+    }
+    *link = member->next_at_address;
+    if (first == NULL) {
+        (void)trp_map_remove(&members->by_address, key, NULL);
+    } else {
+        members_index(&members->by_address, key, first);
+    }
 }
 
 static troupe_err_t members_reserve(trp_members_t *members)
 {
     if (members->len == members->len_max) {
         return TROUPE_EFULL;
+    }
+    if (trp_map_reserve(&members->by_uid) != TROUPE_OK ||
+        trp_map_reserve(&members->by_address) != TROUPE_OK) {
+        return TROUPE_ENOMEM;
     }
     if (members->len < members->capacity) {
         return TROUPE_OK;
@@ -116,6 +155,10 @@ troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p
             (members->len - position) * sizeof(trp_member_t *));
     members->items[position] = member;
     members->len++;
+    uint64_t key = members_address_key(member->identity->address);
+    member->next_at_address = members_look_up(&members->by_address, key);
+    members_index(&members->by_address, key, member);
+    members_index(&members->by_uid, uid, member);
     *ret_member = member;
     return TROUPE_OK;
 }
@@ -128,6 +171,8 @@ void trp_members_remove(trp_members_t *members, trp_member_t *member)
     members->len--;
     memmove(members->items + position, members->items + position + 1,
             (members->len - position) * sizeof(trp_member_t *));
+    (void)trp_map_remove(&members->by_uid, member->uid, NULL);
+    members_unlink_address(members, member);
     members_free(member);
 }
 

@@ -15,6 +15,7 @@
 #include <troupe/cluster.h>
 #include <troupe/error.h>
 
+#include "base/map.h"
 #include "cluster/core/identity.h"
 
 /* What this node observes of a member; none of it is final. */
@@ -30,8 +31,9 @@ typedef enum trp_member_reach {
 #define TRP_FLAGS_KEPT (TRP_FLAG_GONE | TRP_FLAG_READY)
 
 typedef struct trp_member {
-    trp_identity_t *identity; /* One reference. */
-    uint64_t uid;             /* The identity's, near at hand. */
+    trp_identity_t *identity;           /* One reference. */
+    uint64_t uid;                       /* The identity's, near at hand. */
+    struct trp_member *next_at_address; /* The next member whose address has the same hash. */
 
     /* What is gossiped; each field only grows, so views merge in any order. */
     troupe_member_state_t state;
@@ -41,6 +43,7 @@ typedef struct trp_member {
 
     /* What is this node's own observation. */
     trp_member_reach_t reach;
+    bool is_settled;    /* It is in the settled set. The view keeps this up to date. */
     bool probe_soon;    /* Its connection broke: to be probed before its turn. */
     bool owes_welcome;  /* It asked to join before there was a connection to answer on. */
     bool acked;         /* It holds the present proposal. */
@@ -61,6 +64,8 @@ typedef struct trp_members {
     size_t len;
     size_t capacity;
     size_t len_max;
+    trp_map_t by_uid;     /* uid -> member */
+    trp_map_t by_address; /* hash of an address -> member -> next_at_address -> ... */
 } trp_members_t;
 
 void trp_members_init(trp_members_t *members, size_t len_max);
@@ -69,7 +74,7 @@ void trp_members_fini(trp_members_t *members);
 /* NULL when there is none. */
 trp_member_t *trp_members_find(const trp_members_t *members, uint64_t uid);
 
-/* The first one at that address that is neither `except` nor down; NULL when there is none. */
+/* The member with the lowest uid at that address that is neither `except` nor down, or NULL. */
 trp_member_t *trp_members_find_address(const trp_members_t *members, const char *address,
                                        uint64_t except);
 

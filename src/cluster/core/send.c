@@ -11,6 +11,8 @@
 #include "base/memory.h"
 #include "cluster/core/view.h"
 
+#define GOSSIP_SEND_DRAWS 4 /* Random draws for each member wanted, before all are looked at. */
+
 /* ---- sending ---------------------------------------------------------------------------------- */
 
 bool trp_gossip_send(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
@@ -161,28 +163,21 @@ static bool gossip_send_rumor_item(const trp_cluster_core_t *core, const trp_rum
     return gossip_send_change_item(core, rumor, item);
 }
 
-/* Fills `items` with the freshest rumors that fit; each goes into one message once. */
-static void gossip_send_fill(trp_cluster_core_t *core, trp_items_t *items, size_t size_max)
+/* The message that rumors are put into: core->items, up to a size. */
+typedef struct gossip_send_news {
+    trp_cluster_core_t *core;
+    size_t size_max;
+} gossip_send_news_t;
+
+static trp_rumor_fate_t gossip_send_put(void *context, const trp_rumor_t *rumor)
 {
+    const gossip_send_news_t *news = context;
     trp_item_t item;
-    core->round++;
-    if (core->round == 0) { /* 0 marks rumors that never went out. */
-        core->round = 1;
+    if (!gossip_send_rumor_item(news->core, rumor, &item)) {
+        return TRP_RUMOR_OBSOLETE;
     }
-    for (;;) {
-        ptrdiff_t index = trp_rumors_pick(&core->rumors, core->round);
-        if (index < 0) {
-            return;
-        }
-        trp_rumor_t *rumor = &core->rumors.items[index];
-        rumor->round = core->round;
-        if (!gossip_send_rumor_item(core, rumor, &item)) {
-            rumor->left = 1;
-        } else if (!trp_items_add(items, &item, size_max)) {
-            continue;
-        }
-        trp_rumors_sent(&core->rumors, (size_t)index);
-    }
+    return trp_items_add(&news->core->items, &item, news->size_max) ? TRP_RUMOR_SENT
+                                                                    : TRP_RUMOR_NO_ROOM;
 }
 
 bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_t *wire,
@@ -193,7 +188,8 @@ bool trp_gossip_send_news(trp_cluster_core_t *core, uint64_t to, const trp_wire_
     full.epoch = core->settle.epoch;
     trp_items_clear(&core->items);
     if (trp_view_is_connected(core, to)) {
-        gossip_send_fill(core, &core->items, news_size);
+        gossip_send_news_t news = {.core = core, .size_max = news_size};
+        trp_rumors_fill(&core->rumors, gossip_send_put, &news);
     }
     return trp_gossip_send(core, to, &full, &core->items);
 }
@@ -207,8 +203,32 @@ static bool gossip_send_may_hear(const trp_cluster_core_t *core, const trp_membe
            member->reach != TRP_UNREACHABLE && trp_view_is_connected(core, member->uid);
 }
 
+/* Draws members at random. False if that did not soon give `len` different ones that qualify. */
+static bool gossip_send_draw(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids,
+                             size_t len)
+{
+    size_t found = 0;
+    for (size_t draw = 0; draw < len * GOSSIP_SEND_DRAWS && found < len; draw++) {
+        const trp_member_t *member =
+            core->members.items[trp_random_below(&core->random, core->members.len)];
+        bool qualifies = gossip_send_may_hear(core, member, except);
+        for (size_t i = 0; i < found; i++) {
+            qualifies = qualifies && ret_uids[i] != member->uid;
+        }
+        if (qualifies) {
+            ret_uids[found] = member->uid;
+            found++;
+        }
+    }
+    return found == len;
+}
+
 size_t trp_gossip_choose(trp_cluster_core_t *core, uint64_t except, uint64_t *ret_uids, size_t len)
 {
+    if (core->members.len > len * GOSSIP_SEND_DRAWS &&
+        gossip_send_draw(core, except, ret_uids, len)) {
+        return len;
+    }
     size_t seen = 0;
     for (size_t i = 0; i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];

@@ -34,6 +34,26 @@ typedef struct trp_time {
     uint64_t wakeup;  /* raw time of the next tick that was asked for. */
 } trp_time_t;
 
+/* Sums over all members. The view updates them with each change, so that an ordinary step of the core
+ * does not walk the member table. */
+typedef struct trp_totals {
+    uint64_t ranges[TRP_RANGES]; /* The members' hashes, by range of the uid space. */
+    uint64_t unreachable_hash; /* trp_mix64 of the uids of the live members that are unreachable. */
+    uint64_t live_len;         /* Live, and not unreachable. */
+    uint64_t live_settled_len; /* The same, and in the settled set. */
+    uint64_t reachable_len;    /* Live, and neither suspected nor unreachable. */
+    uint64_t unreachable_len;  /* Unreachable, in any state. */
+    uint64_t ending_len;       /* Exiting or down. */
+    uint64_t settled_len;      /* In the settled set, which may also hold uids of no member. */
+} trp_totals_t;
+
+/* The members that have a role, or NULL. The view updates them with each change. */
+typedef struct trp_holders {
+    trp_member_t *proposer; /* The settled member with the lowest address that isn't down. */
+    trp_member_t *leader;
+    trp_member_t *oldest;
+} trp_holders_t;
+
 /* One member is probed at a time. */
 typedef struct trp_probe {
     bool active;
@@ -71,6 +91,8 @@ typedef struct trp_detector {
     size_t order_len;
     size_t order_next;
     size_t order_capacity;
+    bool has_urgent;       /* A member may have probe_soon set. */
+    bool must_reckon;      /* A suspicion was confirmed in this step. */
     uint64_t knock_next;   /* The unreachable members are knocked at in turn, from this uid on. */
     uint64_t suspicion_at; /* The earliest suspect_until of all; NEVER when nobody is suspected. */
 } trp_detector_t;
@@ -170,8 +192,7 @@ struct trp_cluster_core {
     trp_outputs_t outputs;
     trp_rumors_t rumors;
     uint64_t gossip_at; /* NEVER while there is no news. */
-    uint32_t round;
-    trp_items_t items; /* Scratch of the message being made. */
+    trp_items_t items;  /* Scratch of the message being made. */
 
     trp_detector_t detector;
     trp_voters_t settle;
@@ -186,10 +207,9 @@ struct trp_cluster_core {
     uint64_t oldest;
     uint64_t changed_at; /* When the view last changed. */
     uint64_t sync_at;    /* No repair is begun before. */
-    bool digest_is_stale;
-    bool roles_are_stale; /* Leader and oldest are to be looked up anew. */
-    uint64_t digest;
-    uint64_t ranges[TRP_RANGES];
+    trp_totals_t totals;
+    trp_holders_t holders;
+    uint64_t settled_hash; /* trp_uids_hash of the settled set. */
     uint64_t other_noted_at;
     trp_cluster_stats_t stats;
 };

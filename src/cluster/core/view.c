@@ -11,6 +11,7 @@
 #include "base/memory.h"
 
 #define VIEW_RUMOR_FACTOR 4       /* Sendings per power of ten of the members. */
+#define VIEW_JOIN_RUMORS_MAX 32   /* With so many rumors queued, joins add no more. */
 #define VIEW_DIAL_INTERVAL_MS 500 /* Between two requests to connect to one member. */
 
 /* How often a rumor is sent before it is taken for known: grows with the logarithm of the members. */
@@ -23,15 +24,116 @@ static uint32_t view_rumor_count(const trp_cluster_core_t *core)
     return VIEW_RUMOR_FACTOR * powers;
 }
 
-size_t trp_view_live_len(const trp_cluster_core_t *core)
+/* ---- totals and roles ------------------------------------------------------------------------- */
+
+uint64_t trp_view_hash(const trp_member_t *member)
 {
-    size_t len = 0;
-    for (size_t i = 0; i < core->members.len; i++) {
-        const trp_member_t *member = core->members.items[i];
-        len += trp_member_is_live(member) && member->reach != TRP_UNREACHABLE ? 1 : 0;
-    }
-    return len;
+    uint64_t bits = (uint64_t)member->state | (uint64_t)member->flags << 8 |
+                    (member->reach == TRP_UNREACHABLE ? UINT64_C(1) << 16 : 0) |
+                    (uint64_t)member->incarnation << 32;
+    return trp_mix64(trp_mix64(trp_mix64(member->uid) ^ bits) ^ member->up_number);
 }
+
+/* Adds a member to the totals with a `sign` of 1, and takes it out with -1. */
+static void view_count(trp_totals_t *totals, const trp_member_t *member, int sign)
+{
+    uint64_t one = (uint64_t)sign;
+    bool is_live = trp_member_is_live(member);
+    bool is_unreachable = member->reach == TRP_UNREACHABLE;
+    /* Uids are random, so their top bits spread them evenly. */
+    totals->ranges[member->uid / (UINT64_MAX / TRP_RANGES + 1)] += one * trp_view_hash(member);
+    totals->unreachable_hash += is_live && is_unreachable ? one * trp_mix64(member->uid) : 0;
+    totals->live_len += is_live && !is_unreachable ? one : 0;
+    totals->live_settled_len += is_live && !is_unreachable && member->is_settled ? one : 0;
+    totals->reachable_len += is_live && member->reach == TRP_REACHABLE ? one : 0;
+    totals->unreachable_len += is_unreachable ? one : 0;
+    totals->ending_len += is_live ? 0 : one;
+    totals->settled_len += member->is_settled ? one : 0;
+}
+
+static bool view_is_lower(const trp_member_t *member, const trp_member_t *than)
+{
+    return than == NULL || trp_identity_compare(member->identity, than->identity) < 0;
+}
+
+static bool view_is_older(const trp_member_t *member, const trp_member_t *than)
+{
+    return than == NULL || member->up_number < than->up_number ||
+           (member->up_number == than->up_number && member->uid < than->uid);
+}
+
+/* Gives a member each role for which it comes before the present holder. */
+static void view_offer_roles(trp_holders_t *holders, trp_member_t *member)
+{
+    if (member->is_settled && member->state < TROUPE_MEMBER_DOWN &&
+        view_is_lower(member, holders->proposer)) {
+        holders->proposer = member;
+    }
+    if (member->is_settled && member->state == TROUPE_MEMBER_UP &&
+        member->reach != TRP_UNREACHABLE && view_is_lower(member, holders->leader)) {
+        holders->leader = member;
+    }
+    if (member->up_number != 0 && member->state >= TROUPE_MEMBER_UP &&
+        member->state <= TROUPE_MEMBER_LEAVING && view_is_older(member, holders->oldest)) {
+        holders->oldest = member;
+    }
+}
+
+static bool view_has_role(const trp_holders_t *holders, const trp_member_t *member)
+{
+    return member == holders->proposer || member == holders->leader || member == holders->oldest;
+}
+
+static void view_recount(trp_cluster_core_t *core)
+{
+    const trp_uids_t *settled = &core->settle.settled;
+    size_t at = 0; /* The table and the set are both ordered by uid. */
+    memset(&core->totals, 0, sizeof(core->totals));
+    memset(&core->holders, 0, sizeof(core->holders));
+    core->settled_hash = trp_uids_hash(settled);
+    for (size_t i = 0; i < core->members.len; i++) {
+        trp_member_t *member = core->members.items[i];
+        while (at < settled->len && settled->items[at] < member->uid) {
+            at++;
+        }
+        member->is_settled = at < settled->len && settled->items[at] == member->uid;
+        view_count(&core->totals, member, 1);
+        view_offer_roles(&core->holders, member);
+    }
+}
+
+void trp_view_changed(trp_cluster_core_t *core)
+{
+    core->changed_at = core->time.now;
+    view_recount(core);
+}
+
+/* Each write to a counted field of a member lies between view_edit_begin and view_edit_end. */
+static void view_edit_begin(trp_cluster_core_t *core, const trp_member_t *member)
+{
+    view_count(&core->totals, member, -1);
+}
+
+static void view_edit_end(trp_cluster_core_t *core, trp_member_t *member)
+{
+    if (view_has_role(&core->holders, member)) {
+        view_recount(core); /* The member may have lost its role to any other. */
+        return;
+    }
+    view_count(&core->totals, member, 1);
+    view_offer_roles(&core->holders, member);
+}
+
+uint64_t trp_view_digest(const trp_cluster_core_t *core)
+{
+    uint64_t digest = trp_mix64(core->settle.epoch) ^ core->settled_hash;
+    for (size_t i = 0; i < TRP_RANGES; i++) {
+        digest = trp_mix64(digest ^ core->totals.ranges[i]);
+    }
+    return digest;
+}
+
+/* ---- changes ---------------------------------------------------------------------------------- */
 
 bool trp_view_is_connected(const trp_cluster_core_t *core, uint64_t uid)
 {
@@ -83,13 +185,6 @@ static void view_event(trp_cluster_core_t *core, troupe_member_event_kind_t kind
     trp_outputs_push(&core->outputs, &output);
 }
 
-void trp_view_changed(trp_cluster_core_t *core)
-{
-    core->changed_at = core->time.now;
-    core->digest_is_stale = true;
-    core->roles_are_stale = true;
-}
-
 void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid, uint64_t by,
                    uint32_t incarnation)
 {
@@ -97,6 +192,13 @@ void trp_view_tell(trp_cluster_core_t *core, trp_rumor_kind_t kind, uint64_t uid
     if (core->gossip_at == TRP_CLOCK_NEVER) {
         core->gossip_at = core->time.now + core->timings.gossip_interval / 4;
     }
+}
+
+/* When many nodes join at once, a rumor of each would keep every node gossiping for minutes, and
+ * suspicions would queue behind them. Anti-entropy moves that many records at a fraction of the cost. */
+static bool view_may_tell_join(const trp_cluster_core_t *core)
+{
+    return core->rumors.len < VIEW_JOIN_RUMORS_MAX;
 }
 
 /* Passes the member's state and incarnation on. */
@@ -122,8 +224,12 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
         return NULL;
     }
     member->heard_at = core->time.now;
-    trp_view_changed(core);
-    trp_view_tell(core, TRP_RUMOR_MEMBER, member->uid, 0, 0);
+    member->is_settled = trp_uids_has(&core->settle.settled, member->uid);
+    view_edit_end(core, member);
+    core->changed_at = core->time.now;
+    if (view_may_tell_join(core)) {
+        trp_view_tell(core, TRP_RUMOR_MEMBER, member->uid, 0, 0);
+    }
     view_event(core, TROUPE_MEMBER_EVENT_JOINED, member);
     return member;
 }
@@ -162,15 +268,19 @@ void trp_view_set_state(trp_cluster_core_t *core, trp_member_t *member, troupe_m
     if (state <= member->state) {
         return;
     }
+    view_edit_begin(core, member);
     member->state = state;
+    view_edit_end(core, member);
     if (state == TROUPE_MEMBER_EXITING) {
         member->exit_at = core->time.now + core->timings.exit_linger * 4;
     } else if (state == TROUPE_MEMBER_DOWN) {
         member->exit_at =
             core->time.now + core->timings.exit_linger; /* It is to hear of it first. */
     }
-    trp_view_changed(core);
-    view_tell_status(core, member);
+    core->changed_at = core->time.now;
+    if (state > TROUPE_MEMBER_UP || view_may_tell_join(core)) {
+        view_tell_status(core, member);
+    }
     view_event(core, view_state_event(state), member);
 }
 
@@ -181,7 +291,9 @@ void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_memb
     if (before == reach) {
         return;
     }
+    view_edit_begin(core, member);
     member->reach = reach;
+    view_edit_end(core, member);
     if (reach == TRP_REACHABLE) {
         member->confirmed_len = 0;
         trp_rumors_forget(&core->rumors, TRP_RUMOR_SUSPECT, member->uid);
@@ -189,7 +301,7 @@ void trp_view_set_reach(trp_cluster_core_t *core, trp_member_t *member, trp_memb
     if (before != TRP_UNREACHABLE && reach != TRP_UNREACHABLE) {
         return;
     }
-    trp_view_changed(core);
+    core->changed_at = core->time.now;
     view_event(core,
                reach == TRP_UNREACHABLE ? TROUPE_MEMBER_EVENT_UNREACHABLE
                                         : TROUPE_MEMBER_EVENT_REACHABLE,
@@ -201,8 +313,10 @@ void trp_view_set_incarnation(trp_cluster_core_t *core, trp_member_t *member, ui
     if (incarnation <= member->incarnation) {
         return;
     }
+    view_edit_begin(core, member);
     member->incarnation = incarnation;
-    trp_view_changed(core);
+    view_edit_end(core, member);
+    core->changed_at = core->time.now;
     view_tell_status(core, member);
     trp_view_set_reach(core, member, TRP_REACHABLE);
 }
@@ -223,8 +337,10 @@ void trp_view_set_up_number(trp_cluster_core_t *core, trp_member_t *member, uint
     if (up_number <= member->up_number) {
         return;
     }
+    view_edit_begin(core, member);
     member->up_number = up_number;
-    trp_view_changed(core);
+    view_edit_end(core, member);
+    core->changed_at = core->time.now;
 }
 
 void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t flags)
@@ -233,9 +349,13 @@ void trp_view_set_flags(trp_cluster_core_t *core, trp_member_t *member, uint32_t
     if ((member->flags | flags) == member->flags) {
         return;
     }
+    view_edit_begin(core, member);
     member->flags |= flags;
-    trp_view_changed(core);
-    view_tell_status(core, member);
+    view_edit_end(core, member);
+    core->changed_at = core->time.now;
+    if ((flags & TRP_FLAG_GONE) != 0 || view_may_tell_join(core)) {
+        view_tell_status(core, member);
+    }
 }
 
 void trp_view_bury(trp_cluster_core_t *core, uint64_t uid)
@@ -268,11 +388,16 @@ void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
     trp_rumors_forget(&core->rumors, TRP_RUMOR_SUSPECT, uid);
     trp_rumors_forget(&core->rumors, TRP_RUMOR_MEMBER, uid);
     trp_view_tell(core, TRP_RUMOR_STATUS, uid, 0, 0);
+    bool had_role = view_has_role(&core->holders, member);
+    view_count(&core->totals, member, -1);
     member->state = TROUPE_MEMBER_REMOVED;
     view_event(core, TROUPE_MEMBER_EVENT_REMOVED, member);
     trp_view_cut(core, member);
     trp_members_remove(&core->members, member);
-    trp_view_changed(core);
+    core->changed_at = core->time.now;
+    if (had_role) {
+        view_recount(core);
+    }
 }
 
 void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
@@ -284,56 +409,6 @@ void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
     view_event(core, TROUPE_MEMBER_EVENT_SELF_REMOVED, core->self);
     trp_output_t output = {.kind = TRP_OUTPUT_STOP_SELF, .stop = reason, .uid = core->self->uid};
     trp_outputs_push(&core->outputs, &output);
-}
-
-/* ---- digests --------------------------------------------------------------------------------- */
-
-/* What is computed from the whole view: its digest, and who is leader and oldest. */
-
-/* The range of the uid space that a uid lies in. */
-static size_t view_range(uint64_t uid)
-{
-    /* Uids are random: their top bits spread them evenly. */
-    return (size_t)(uid / (UINT64_MAX / TRP_RANGES + 1));
-}
-
-uint64_t trp_view_hash(const trp_member_t *member)
-{
-    uint64_t bits = (uint64_t)member->state | (uint64_t)member->flags << 8 |
-                    (member->reach == TRP_UNREACHABLE ? UINT64_C(1) << 16 : 0) |
-                    (uint64_t)member->incarnation << 32;
-    return trp_mix64(trp_mix64(trp_mix64(member->uid) ^ bits) ^ member->up_number);
-}
-
-uint64_t trp_view_digest(trp_cluster_core_t *core)
-{
-    if (!core->digest_is_stale) {
-        return core->digest;
-    }
-    memset(core->ranges, 0, sizeof(core->ranges));
-    for (size_t i = 0; i < core->members.len; i++) {
-        const trp_member_t *member = core->members.items[i];
-        core->ranges[view_range(member->uid)] += trp_view_hash(member);
-    }
-    uint64_t digest = trp_mix64(core->settle.epoch) ^ trp_uids_hash(&core->settle.settled);
-    for (size_t i = 0; i < TRP_RANGES; i++) {
-        digest = trp_mix64(digest ^ core->ranges[i]);
-    }
-    core->digest = digest;
-    core->digest_is_stale = false;
-    return digest;
-}
-
-static bool view_may_lead(const trp_cluster_core_t *core, const trp_member_t *member)
-{
-    return member->state == TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE &&
-           trp_uids_has(&core->settle.settled, member->uid);
-}
-
-static bool view_may_be_oldest(const trp_member_t *member)
-{
-    return member->up_number != 0 && member->state >= TROUPE_MEMBER_UP &&
-           member->state <= TROUPE_MEMBER_LEAVING;
 }
 
 static void view_tell_role(trp_cluster_core_t *core, troupe_member_event_kind_t kind,
@@ -352,23 +427,8 @@ static void view_tell_role(trp_cluster_core_t *core, troupe_member_event_kind_t 
 
 void trp_view_update_roles(trp_cluster_core_t *core)
 {
-    const trp_member_t *leader = NULL;
-    const trp_member_t *oldest = NULL;
-    if (!core->roles_are_stale) {
-        return;
-    }
-    core->roles_are_stale = false;
-    for (size_t i = 0; i < core->members.len; i++) {
-        const trp_member_t *member = core->members.items[i];
-        if (view_may_lead(core, member) &&
-            (leader == NULL || trp_identity_compare(member->identity, leader->identity) < 0)) {
-            leader = member;
-        }
-        if (view_may_be_oldest(member) &&
-            (oldest == NULL || member->up_number < oldest->up_number)) {
-            oldest = member;
-        }
-    }
+    const trp_member_t *leader = core->holders.leader;
+    const trp_member_t *oldest = core->holders.oldest;
     uint64_t leader_uid = leader == NULL ? 0 : leader->uid;
     uint64_t oldest_uid = oldest == NULL ? 0 : oldest->uid;
     if (leader_uid != core->leader) {

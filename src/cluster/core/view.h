@@ -11,9 +11,6 @@
 
 #include "cluster/core/state.h"
 
-/* Members from joining to leaving that aren't known to be unreachable, self among them. */
-size_t trp_view_live_len(const trp_cluster_core_t *core);
-
 bool trp_view_is_connected(const trp_cluster_core_t *core, uint64_t uid);
 
 /* Asks the driver to dial; `uid` is who is expected there, or 0. */
@@ -61,14 +58,15 @@ void trp_view_bury(trp_cluster_core_t *core, uint64_t uid);
 /* Ends this incarnation: the last thing a core does. */
 void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason);
 
-/* Something that the digest covers has changed. */
+/* The settled set has changed, or a member was written to directly: computes the totals and the roles
+ * from all members again. */
 void trp_view_changed(trp_cluster_core_t *core);
 
 /* Tells of a new leader or oldest member, if there is one. */
 void trp_view_update_roles(trp_cluster_core_t *core);
 
-/* Brings digest and ranges up to date and returns the digest. */
-uint64_t trp_view_digest(trp_cluster_core_t *core);
+/* A hash of the members and the settled set. Equal views have equal digests. */
+uint64_t trp_view_digest(const trp_cluster_core_t *core);
 
 /* A member's hash as vectors have it. */
 uint64_t trp_view_hash(const trp_member_t *member);

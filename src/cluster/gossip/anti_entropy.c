@@ -20,7 +20,7 @@ void trp_anti_entropy_begin(trp_cluster_core_t *core, uint64_t with)
         .type = TRP_WIRE_SYNC, .digest = trp_view_digest(core), .epoch = core->settle.epoch};
     trp_items_clear(&core->items);
     for (size_t i = 0; i < TRP_RANGES; i++) {
-        trp_item_t item = {.kind = TRP_ITEM_RANGE, .uid = i, .hash = core->ranges[i]};
+        trp_item_t item = {.kind = TRP_ITEM_RANGE, .uid = i, .hash = core->totals.ranges[i]};
         bool fits = trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX);
         TRP_ASSERT(fits);
     }
@@ -97,14 +97,13 @@ void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp
                               trp_unpack_t items)
 {
     trp_item_t item;
-    (void)trp_view_digest(core); /* Brings the ranges up to date. */
     if (wire->epoch < core->settle.epoch) {
         trp_voters_send_set(core, from);
     }
     bool differs[TRP_RANGES] = {false};
     while (trp_wire_next(&items, &item) == TROUPE_OK) {
         if (item.kind == TRP_ITEM_RANGE && item.uid < TRP_RANGES) {
-            differs[item.uid] = item.hash != core->ranges[item.uid];
+            differs[item.uid] = item.hash != core->totals.ranges[item.uid];
         }
     }
     for (size_t i = 0; i < TRP_RANGES; i++) {

@@ -104,14 +104,15 @@ static trp_member_t *detector_next_in_order(trp_cluster_core_t *core)
     return NULL;
 }
 
-static trp_member_t *detector_urgent(const trp_cluster_core_t *core)
+static trp_member_t *detector_urgent(trp_cluster_core_t *core)
 {
-    for (size_t i = 0; i < core->members.len; i++) {
+    for (size_t i = 0; core->detector.has_urgent && i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         if (member->probe_soon && detector_may_probe(core, member)) {
             return member;
         }
     }
+    core->detector.has_urgent = false;
     return NULL;
 }
 
@@ -146,6 +147,9 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
 /* Unreachable members are no longer probed but knocked at, one after the other: an answer refutes. */
 static void detector_knock(trp_cluster_core_t *core)
 {
+    if (core->totals.unreachable_len == 0) {
+        return;
+    }
     size_t start = trp_members_position(&core->members, core->detector.knock_next);
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[(start + i) % core->members.len];
@@ -371,6 +375,7 @@ void trp_detector_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
         return;
     }
     member->probe_soon = true;
+    core->detector.has_urgent = true;
     member->dial_at = core->time.now;
     if (core->detector.next_probe_at > core->time.now) {
         core->detector.next_probe_at = core->time.now;

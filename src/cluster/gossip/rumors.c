@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The rumor queue as an unordered array: it is empty most of the time, and a few dozen long when many
- * things happen at once. */
+/* The rumor queue as a binary heap. Filling a message takes time for what fits, however long the queue
+ * is. Finding a rumor is a scan, because the queue is short except while many members fail at once. */
 
 #include "cluster/gossip/rumors.h"
 
@@ -13,6 +13,7 @@
 #include "cluster/limits.h"
 
 #define RUMORS_CAPACITY_MIN 32
+#define RUMORS_MISSES_MAX 3 /* A large rumor that finds no room may leave room for small ones. */
 
 void trp_rumors_fini(trp_rumors_t *rumors)
 {
@@ -37,6 +38,47 @@ bool trp_rumors_has(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t 
     return rumors_find(rumors, kind, uid, 0) != NULL;
 }
 
+static void rumors_swap(trp_rumor_t *a, trp_rumor_t *b)
+{
+    trp_rumor_t kept = *a;
+    *a = *b;
+    *b = kept;
+}
+
+static void rumors_rise(trp_rumor_t *heap, size_t at)
+{
+    for (; at > 0 && heap[at].left > heap[(at - 1) / 2].left; at = (at - 1) / 2) {
+        rumors_swap(&heap[at], &heap[(at - 1) / 2]);
+    }
+}
+
+/* Moves the top of a heap of `len` rumors to its last place, and leaves a heap of the others. */
+static void rumors_pop(trp_rumor_t *heap, size_t len)
+{
+    len--;
+    rumors_swap(&heap[0], &heap[len]);
+    for (size_t at = 0, child = 1; child < len; at = child, child = 2 * at + 1) {
+        child += child + 1 < len && heap[child + 1].left > heap[child].left ? 1 : 0;
+        if (heap[child].left <= heap[at].left) {
+            return;
+        }
+        rumors_swap(&heap[at], &heap[child]);
+    }
+}
+
+/* The first `heap_len` rumors are a heap. Adds the others to it, except those with no sending left. */
+static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
+{
+    for (size_t i = heap_len; i < rumors->len; i++) {
+        if (rumors->items[i].left > 0) {
+            rumors->items[heap_len] = rumors->items[i];
+            rumors_rise(rumors->items, heap_len);
+            heap_len++;
+        }
+    }
+    rumors->len = heap_len;
+}
+
 static trp_rumor_t *rumors_make_room(trp_rumors_t *rumors)
 {
     if (rumors->len == TRP_RUMORS_MAX) {
@@ -51,6 +93,7 @@ static trp_rumor_t *rumors_make_room(trp_rumors_t *rumors)
         rumors->items = items;
         rumors->capacity = capacity;
     }
+    rumors->items[rumors->len].left = 0;
     return &rumors->items[rumors->len++];
 }
 
@@ -70,49 +113,40 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
     rumor->uid = uid;
     rumor->by = by;
     rumor->incarnation = incarnation;
-    rumor->left = count;
-    rumor->round = 0;
-}
-
-static void rumors_remove(trp_rumors_t *rumors, size_t index)
-{
-    TRP_ASSERT(index < rumors->len);
-    rumors->len--;
-    rumors->items[index] = rumors->items[rumors->len];
+    rumor->left = count > rumor->left ? count : rumor->left;
+    rumors_rise(rumors->items, (size_t)(rumor - rumors->items));
 }
 
 void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid)
 {
-    size_t i = 0;
-    while (i < rumors->len) {
-        if (rumors->items[i].uid == uid && rumors->items[i].kind == kind) {
-            rumors_remove(rumors, i);
-        } else {
-            i++;
+    size_t first = rumors->len;
+    for (size_t i = rumors->len; i > 0; i--) {
+        trp_rumor_t *rumor = &rumors->items[i - 1];
+        if (rumor->kind == kind && (uid == TRP_RUMORS_ANY_UID || rumor->uid == uid)) {
+            rumor->left = 0;
+            first = i - 1;
         }
     }
+    rumors_restore(rumors, first);
 }
 
-ptrdiff_t trp_rumors_pick(const trp_rumors_t *rumors, uint32_t round)
+void trp_rumors_fill(trp_rumors_t *rumors, trp_rumor_put_fn put, void *context)
 {
-    ptrdiff_t best = -1;
-    for (size_t i = 0; i < rumors->len; i++) {
-        const trp_rumor_t *rumor = &rumors->items[i];
-        if (rumor->round == round) {
-            continue;
-        }
-        if (best < 0 || rumor->left > rumors->items[best].left) {
-            best = (ptrdiff_t)i;
+    size_t heap_len = rumors->len;
+    for (size_t misses = 0; heap_len > 0 && misses < RUMORS_MISSES_MAX; heap_len--) {
+        rumors_pop(rumors->items, heap_len);
+        trp_rumor_t *rumor = &rumors->items[heap_len - 1];
+        switch (put(context, rumor)) {
+        case TRP_RUMOR_SENT:
+            rumor->left--;
+            break;
+        case TRP_RUMOR_NO_ROOM:
+            misses++;
+            break;
+        case TRP_RUMOR_OBSOLETE:
+            rumor->left = 0;
+            break;
         }
     }
-    return best;
-}
-
-void trp_rumors_sent(trp_rumors_t *rumors, size_t index)
-{
-    TRP_ASSERT(index < rumors->len);
-    rumors->items[index].left--;
-    if (rumors->items[index].left == 0) {
-        rumors_remove(rumors, index);
-    }
+    rumors_restore(rumors, heap_len);
 }

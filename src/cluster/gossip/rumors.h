@@ -31,11 +31,10 @@ typedef struct trp_rumor {
     uint64_t uid;
     uint64_t by;
     uint32_t incarnation; /* Of the suspicion. */
-    uint32_t round;       /* Last round it went out in. */
 } trp_rumor_t;
 
 typedef struct trp_rumors {
-    trp_rumor_t *items; /* In no order. */
+    trp_rumor_t *items; /* A binary heap: no rumor has more sendings left than its parent. */
     size_t len;
     size_t capacity;
     uint64_t
@@ -50,13 +49,22 @@ void trp_rumors_add(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid, u
 
 bool trp_rumors_has(const trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid);
 
-/* Drops what is about `uid` and of that kind. */
+#define TRP_RUMORS_ANY_UID 0
+
+/* Drops the rumors of that kind about `uid`, or all of that kind for TRP_RUMORS_ANY_UID. */
 void trp_rumors_forget(trp_rumors_t *rumors, trp_rumor_kind_t kind, uint64_t uid);
 
-/* The freshest rumor whose round isn't `round`, as an index; -1 when there is none. */
-ptrdiff_t trp_rumors_pick(const trp_rumors_t *rumors, uint32_t round);
+typedef enum trp_rumor_fate {
+    TRP_RUMOR_SENT,     /* The rumor is in the message. */
+    TRP_RUMOR_NO_ROOM,  /* It does not fit, and keeps its count. */
+    TRP_RUMOR_OBSOLETE, /* It has been overtaken, and is dropped. */
+} trp_rumor_fate_t;
 
-/* Counts one sending of the rumor at `index`; a rumor that is used up is dropped. */
-void trp_rumors_sent(trp_rumors_t *rumors, size_t index);
+/* Puts a rumor into a message. Must not change the queue. */
+typedef trp_rumor_fate_t (*trp_rumor_put_fn)(void *context, const trp_rumor_t *rumor);
+
+/* Fills one message: offers each rumor at most once, the freshest first, until a few have found no
+ * room. A rumor that has used up its sendings is dropped. */
+void trp_rumors_fill(trp_rumors_t *rumors, trp_rumor_put_fn put, void *context);
 
 #endif

@@ -54,24 +54,14 @@ static bool suspicion_is_confirmed_by(const trp_member_t *member, uint64_t by)
     return false;
 }
 
-/* Members besides this node that nobody has cause to doubt: they could confirm a suspicion. */
-static size_t suspicion_reachable_len(const trp_cluster_core_t *core)
-{
-    size_t len = 0;
-    for (size_t i = 0; i < core->members.len; i++) {
-        const trp_member_t *member = core->members.items[i];
-        len += member != core->self && trp_member_is_live(member) && member->reach == TRP_REACHABLE
-                   ? 1
-                   : 0;
-    }
-    return len;
-}
-
 /* Works all deadlines out anew: a new suspect is also one voice less for the others. */
 static void suspicion_reckon(trp_cluster_core_t *core)
 {
-    size_t live_len = trp_view_live_len(core);
-    size_t reachable_len = suspicion_reachable_len(core);
+    size_t live_len = (size_t)core->totals.live_len;
+    /* The other members that nobody doubts could confirm a suspicion. */
+    size_t reachable_len =
+        (size_t)core->totals.reachable_len - (trp_member_is_live(core->self) ? 1 : 0);
+    core->detector.must_reckon = false;
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
         if (member->reach != TRP_SUSPECT || member->confirmed_len == 0) {
@@ -117,7 +107,7 @@ void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint3
     }
     member->confirmed_by[member->confirmed_len] = by;
     member->confirmed_len++;
-    suspicion_reckon(core);
+    core->detector.must_reckon = true; /* Once a step: one message may hold many suspicions. */
     if (tell) {
         trp_view_tell(core, TRP_RUMOR_SUSPECT, member->uid, by, member->incarnation);
     }
@@ -134,6 +124,9 @@ static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
 
 void trp_suspicion_tick(trp_cluster_core_t *core)
 {
+    if (core->detector.must_reckon) {
+        suspicion_reckon(core);
+    }
     if (core->time.now < core->detector.suspicion_at) {
         return;
     }

@@ -463,15 +463,7 @@ static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker)
 
 static uint64_t cluster_merge_strength(const trp_cluster_core_t *core)
 {
-    uint64_t strength = 0;
-    for (size_t i = 0; i < core->members.len; i++) {
-        const trp_member_t *member = core->members.items[i];
-        strength += trp_member_is_live(member) && member->reach != TRP_UNREACHABLE &&
-                            trp_uids_has(&core->settle.settled, member->uid)
-                        ? 1
-                        : 0;
-    }
-    return strength;
+    return core->totals.live_settled_len;
 }
 
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to)

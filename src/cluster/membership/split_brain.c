@@ -113,12 +113,7 @@ static bool split_brain_is_target(const trp_member_t *member)
 
 static uint64_t split_brain_fingerprint(const trp_cluster_core_t *core)
 {
-    uint64_t print = 0;
-    for (size_t i = 0; i < core->members.len; i++) {
-        if (split_brain_is_target(core->members.items[i])) {
-            print += trp_mix64(core->members.items[i]->uid);
-        }
-    }
+    uint64_t print = core->totals.unreachable_hash;
     if (print == 0) {
         return 0;
     }

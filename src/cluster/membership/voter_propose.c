@@ -28,7 +28,7 @@ static bool propose_is_gone(const trp_cluster_core_t *core, const trp_member_t *
 
 static void propose_clear_gone(trp_cluster_core_t *core)
 {
-    for (size_t i = core->members.len; i > 0; i--) {
+    for (size_t i = core->members.len; core->totals.ending_len > 0 && i > 0; i--) {
         trp_member_t *member = core->members.items[i - 1];
         if (member == core->self) {
             continue;
@@ -45,10 +45,10 @@ static void propose_clear_gone(trp_cluster_core_t *core)
 
 /* ---- the batch -------------------------------------------------------------------------------- */
 
-static bool propose_may_enter(const trp_cluster_core_t *core, const trp_member_t *member)
+static bool propose_may_enter(const trp_member_t *member)
 {
     return member->state < TROUPE_MEMBER_UP && (member->flags & TRP_FLAG_READY) != 0 &&
-           member->reach == TRP_REACHABLE && !trp_uids_has(&core->settle.settled, member->uid);
+           member->reach == TRP_REACHABLE && !member->is_settled;
 }
 
 /* Of a settled uid: it leaves, is down, or was removed before a proposal with it was settled. */
@@ -66,7 +66,7 @@ static void propose_fill_batch(const trp_cluster_core_t *core, trp_member_change
     const trp_uids_t *settled = &core->settle.settled;
     for (size_t i = 0; i < core->members.len && change->added_len < TRP_CHANGE_MAX; i++) {
         const trp_member_t *member = core->members.items[i];
-        if (propose_may_enter(core, member)) {
+        if (propose_may_enter(member)) {
             change->added[change->added_len] = member->uid;
             change->added_len++;
         }
@@ -248,6 +248,9 @@ static void propose_ask_about_ghosts(trp_cluster_core_t *core, bool is_over)
 
 static bool propose_has_ghosts(const trp_cluster_core_t *core)
 {
+    if (core->totals.settled_len == core->settle.settled.len) {
+        return false;
+    }
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         if (propose_is_ghost(core, core->settle.settled.items[i])) {
             return true;
@@ -280,10 +283,10 @@ static void propose_see_to_ghosts(trp_cluster_core_t *core)
 /* A settled member that is unreachable and not yet given up; 0: nobody. */
 static uint64_t propose_blocker(const trp_cluster_core_t *core)
 {
-    for (size_t i = 0; i < core->members.len; i++) {
+    for (size_t i = 0; core->totals.unreachable_len > 0 && i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member->reach == TRP_UNREACHABLE && member->state < TROUPE_MEMBER_DOWN &&
-            trp_uids_has(&core->settle.settled, member->uid)) {
+            member->is_settled) {
             return member->uid;
         }
     }
@@ -294,7 +297,7 @@ static void propose_wait(trp_cluster_core_t *core, uint64_t blocker)
 {
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (propose_may_enter(core, member)) {
+        if (propose_may_enter(member)) {
             trp_view_set_state(core, member, TROUPE_MEMBER_WEAKLY_UP);
         }
     }
@@ -398,7 +401,7 @@ void trp_propose_tick(trp_cluster_core_t *core)
 static uint64_t propose_exit_wakeup(const trp_cluster_core_t *core)
 {
     uint64_t next = TRP_CLOCK_NEVER;
-    for (size_t i = 0; i < core->members.len; i++) {
+    for (size_t i = 0; core->totals.ending_len > 0 && i < core->members.len; i++) {
         const trp_member_t *member = core->members.items[i];
         if (member != core->self && member->state >= TROUPE_MEMBER_EXITING &&
             member->exit_at < next) {

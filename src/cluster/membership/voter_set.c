@@ -36,17 +36,7 @@ bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up
 
 trp_member_t *trp_voters_leader(const trp_cluster_core_t *core)
 {
-    trp_member_t *leader = NULL;
-    for (size_t i = 0; i < core->settle.settled.len; i++) {
-        trp_member_t *member = trp_members_find(&core->members, core->settle.settled.items[i]);
-        if (member == NULL || member->state >= TROUPE_MEMBER_DOWN) {
-            continue;
-        }
-        if (leader == NULL || trp_identity_compare(member->identity, leader->identity) < 0) {
-            leader = member;
-        }
-    }
-    return leader;
+    return core->holders.proposer;
 }
 
 troupe_err_t trp_voters_form(trp_cluster_core_t *core)
@@ -80,7 +70,7 @@ static void voters_sweep(trp_cluster_core_t *core)
 {
     for (size_t i = core->members.len; i > 0; i--) {
         trp_member_t *member = core->members.items[i - 1];
-        if (!trp_voters_is_out(core, member->uid, member->up_number)) {
+        if (member->is_settled || !trp_voters_is_out(core, member->uid, member->up_number)) {
             continue;
         }
         if (member == core->self) {
@@ -101,8 +91,8 @@ static void voters_drop_proposal(trp_cluster_core_t *core)
     memset(&settle->change, 0, sizeof(settle->change));
     for (size_t i = 0; i < core->members.len; i++) {
         core->members.items[i]->acked = false;
-        trp_rumors_forget(&core->rumors, TRP_RUMOR_ACKED, core->members.items[i]->uid);
     }
+    trp_rumors_forget(&core->rumors, TRP_RUMOR_ACKED, TRP_RUMORS_ANY_UID);
     trp_rumors_forget(&core->rumors, TRP_RUMOR_PROPOSED, 0);
 }
 
@@ -145,8 +135,7 @@ static void voters_raise_added(trp_cluster_core_t *core, const trp_member_change
     }
     for (size_t i = 0; i < core->members.len; i++) {
         trp_member_t *member = core->members.items[i];
-        if (member->up_number != 0 && (member->flags & TRP_FLAG_READY) != 0 &&
-            trp_uids_has(&core->settle.settled, member->uid)) {
+        if (member->up_number != 0 && (member->flags & TRP_FLAG_READY) != 0 && member->is_settled) {
             trp_view_set_state(core, member, TROUPE_MEMBER_UP);
         }
     }
@@ -184,7 +173,7 @@ static bool voters_fits(trp_cluster_core_t *core, uint64_t from, const trp_membe
         trp_voters_note_behind(core, from);
         return false;
     }
-    return change->epoch == settle->epoch + 1 && change->base == trp_uids_hash(&settle->settled);
+    return change->epoch == settle->epoch + 1 && change->base == core->settled_hash;
 }
 
 void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
@@ -337,7 +326,7 @@ void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
     const trp_uids_t *settled = &core->settle.settled;
     trp_wire_t wire = {.type = TRP_WIRE_SET,
                        .epoch = core->settle.epoch,
-                       .digest = trp_uids_hash(settled),
+                       .digest = core->settled_hash,
                        .to = settled->len};
     for (size_t start = 0; start < settled->len; start += TRP_SET_PART_LEN) {
         trp_items_clear(&core->items);

@@ -154,6 +154,26 @@ static void the_table_has_a_bound(void)
     trp_members_fini(&members);
 }
 
+static void members_at_one_address_are_found_until_the_last_is_removed(void)
+{
+    static const uint64_t removed[] = {2, 1, 4, 3};
+    static const uint64_t found[] = {1, 1, 3, 3};
+    trp_members_t members;
+    trp_member_t *member = NULL;
+    trp_members_init(&members, 8);
+    for (uint64_t uid = 1; uid <= 4; uid++) {
+        REQUIRE_OK(add(&members, uid, "a:1", &member));
+    }
+    for (size_t i = 0; i < 4; i++) {
+        CHECK_EQ_PTR(trp_members_find_address(&members, "a:1", 0),
+                     trp_members_find(&members, found[i]));
+        trp_members_remove(&members, trp_members_find(&members, removed[i]));
+        CHECK_NULL(trp_members_find(&members, removed[i]));
+    }
+    CHECK_NULL(trp_members_find_address(&members, "a:1", 0));
+    trp_members_fini(&members);
+}
+
 /* ---- tombstones ------------------------------------------------------------------------------- */
 
 static void tombstones_expire_and_are_bounded(void)
@@ -178,7 +198,60 @@ static void tombstones_expire_and_are_bounded(void)
 
 /* ---- rumors ----------------------------------------------------------------------------------- */
 
-static void the_freshest_rumor_goes_first_and_once_a_round(void)
+/* A message that takes `room` rumors, and finds those about `obsolete` overtaken. */
+typedef struct message {
+    size_t room;
+    uint64_t obsolete;
+    size_t offers;
+    size_t len;
+    trp_rumor_t rumors[8];
+} message_t;
+
+static trp_rumor_fate_t message_put(void *context, const trp_rumor_t *rumor)
+{
+    message_t *message = context;
+    message->offers++;
+    if (rumor->uid == message->obsolete) {
+        return TRP_RUMOR_OBSOLETE;
+    }
+    if (message->len == message->room) {
+        return TRP_RUMOR_NO_ROOM;
+    }
+    message->rumors[message->len++] = *rumor;
+    return TRP_RUMOR_SENT;
+}
+
+static void a_long_queue_keeps_its_order_and_fills_a_message_with_few_offers(void)
+{
+    trp_rumors_t rumors = {0};
+    uint64_t sendings = 0;
+    for (uint32_t uid = 1; uid <= 300; uid++) {
+        uint32_t count = 1 + uid * 7 % 16;
+        trp_rumors_add(&rumors, TRP_RUMOR_STATUS, uid, 0, 0, count);
+        trp_rumors_add(&rumors, TRP_RUMOR_ACKED, uid, 0, 0, 17 - count);
+        sendings += uid == 5 ? 0 : count;
+    }
+    trp_rumors_forget(&rumors, TRP_RUMOR_ACKED, TRP_RUMORS_ANY_UID);
+    while (rumors.len > 0) {
+        message_t message = {.room = 8, .obsolete = 5};
+        trp_rumors_fill(&rumors, message_put, &message);
+        REQUIRE(message.len > 0);
+        CHECK_LE_U64(message.offers, 12);
+        uint32_t lowest = message.rumors[message.len - 1].left;
+        for (size_t i = 0; i < rumors.len; i++) { /* Only what was just sent may be fresher. */
+            bool was_sent = false;
+            for (size_t m = 0; m < message.len; m++) {
+                was_sent = was_sent || message.rumors[m].uid == rumors.items[i].uid;
+            }
+            REQUIRE(was_sent || rumors.items[i].left <= lowest);
+        }
+        sendings -= message.len;
+    }
+    CHECK_EQ_U64(sendings, 0);
+    trp_rumors_fini(&rumors);
+}
+
+static void the_freshest_rumor_goes_first_and_once_a_message(void)
 {
     trp_rumors_t rumors = {0};
     trp_rumors_add(&rumors, TRP_RUMOR_STATUS, 1, 0, 0, 2);
@@ -187,20 +260,11 @@ static void the_freshest_rumor_goes_first_and_once_a_round(void)
     CHECK_EQ_U64(rumors.len, 2);
     CHECK(trp_rumors_has(&rumors, TRP_RUMOR_STATUS, 1));
     CHECK_FALSE(trp_rumors_has(&rumors, TRP_RUMOR_MEMBER, 1));
-    ptrdiff_t at = trp_rumors_pick(&rumors, 1);
-    REQUIRE(at >= 0);
-    CHECK_EQ_U64(rumors.items[at].uid, 2);
-    rumors.items[at].round = 1;
-    trp_rumors_sent(&rumors, (size_t)at);
-    at = trp_rumors_pick(&rumors, 1);
-    REQUIRE(at >= 0);
-    CHECK_EQ_U64(rumors.items[at].uid, 1);
-    rumors.items[at].round = 1;
-    CHECK_EQ_I64(trp_rumors_pick(&rumors, 1), -1);
-    for (size_t i = 0; i < 7; i++) {
-        at = trp_rumors_pick(&rumors, 100 + (uint32_t)i);
-        REQUIRE(at >= 0);
-        trp_rumors_sent(&rumors, (size_t)at);
+    for (size_t i = 0; i < 5; i++) {
+        message_t message = {.room = 8};
+        trp_rumors_fill(&rumors, message_put, &message);
+        CHECK_EQ_U64(message.len, i < 3 ? 2 : 1);
+        CHECK_EQ_U64(message.rumors[0].uid, 2);
     }
     CHECK_EQ_U64(rumors.len, 0);
     trp_rumors_add(&rumors, TRP_RUMOR_SUSPECT, 3, 7, 1, 2);
@@ -324,7 +388,9 @@ static const check_case_t cases[] = {
     CHECK_CASE(members_are_found_by_uid_and_address),
     CHECK_CASE(the_table_has_a_bound),
     CHECK_CASE(tombstones_expire_and_are_bounded),
-    CHECK_CASE(the_freshest_rumor_goes_first_and_once_a_round),
+    CHECK_CASE(the_freshest_rumor_goes_first_and_once_a_message),
+    CHECK_CASE(a_long_queue_keeps_its_order_and_fills_a_message_with_few_offers),
+    CHECK_CASE(members_at_one_address_are_found_until_the_last_is_removed),
     CHECK_CASE(rumors_beyond_the_bound_are_counted),
     CHECK_CASE(outputs_come_out_in_order),
     CHECK_CASE(sends_give_way_to_events),
