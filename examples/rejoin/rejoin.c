@@ -79,7 +79,9 @@ static troupe_err_t service_open(service_t *service)
     options.on_state = service_on_state;
     options.on_state_user = service;
     service->state = TROUPE_NODE_CREATED;
-    troupe_err_t err = troupe_node_create(&options, &service->node);
+    /* The next node inherits the peers of the last one, and whether it lost a split. */
+    troupe_err_t err = service->node == NULL ? troupe_node_create(&options, &service->node)
+                                             : troupe_node_recreate(&options, &service->node);
     if (err == TROUPE_OK) {
         err = troupe_node_start(service->node);
     }
@@ -115,11 +117,11 @@ static int service_run(service_t *service)
         if (service->node != NULL) {
             (void)!troupe_node_stop(service->node, 10000);
         }
-        troupe_node_destroy(&service->node);
         if (is_down) {
             printf("The others have given node %d up.\n", number);
             continue;
         }
+        troupe_node_destroy(&service->node);
         if (err != TROUPE_OK) {
             fprintf(stderr, "node %d: %s\n", number, troupe_err_text(err));
             return EXIT_FAILURE;

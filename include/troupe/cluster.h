@@ -122,6 +122,12 @@ TROUPE_API troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t
 TROUPE_API troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *addresses,
                                             size_t len);
 
+/* Lets a node that has no cluster found one, although it is not the first seed, lacks
+ * cluster.form_quorum, or lost a split. Use it only if the old cluster is certainly gone, or there
+ * will be two. The node still joins a cluster that it finds. Does not wait. EEXIST: the node is a
+ * member already. Since 0.2. */
+TROUPE_API troupe_err_t troupe_cluster_found(troupe_node_t *node);
+
 /* Lets a member leave as if it had asked itself: what it has is handed over. ENODE: no such member. A
  * node itself leaves by troupe_node_leave. */
 TROUPE_API troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid);

@@ -47,8 +47,8 @@ typedef enum troupe_node_state {
     TROUPE_NODE_LEAVING = 3, /* Leaves the cluster, at its own wish or that of an operator. */
     TROUPE_NODE_LEFT = 4,    /* No member any more: the program should stop the node. */
     TROUPE_NODE_DOWN = 5,    /* The others have given it up: its actors are stopped, and only a new
-                                node can be a member again. */
-    TROUPE_NODE_REFUSED = 6, /* A member refused it: another cluster name, version, or key. */
+                                node can be a member again: see troupe_node_recreate. */
+    TROUPE_NODE_REFUSED = 6, /* Every seed refused it: another cluster name, version, or key. */
     TROUPE_NODE_STOPPING = 7,
     TROUPE_NODE_STOPPED = 8,
 } troupe_node_state_t;
@@ -63,6 +63,7 @@ typedef enum troupe_split_policy {
     TROUPE_SPLIT_STATIC_QUORUM = 2,
     TROUPE_SPLIT_KEEP_OLDEST = 3,
     TROUPE_SPLIT_DOWN_ALL = 4,
+    TROUPE_SPLIT_KEEP_ALL = 5, /* Every side goes on, and the sides merge again. Since 0.2. */
 } troupe_split_policy_t;
 
 /* Told of each change of state, on a thread of the node. Must not block and must not stop, destroy or
@@ -160,6 +161,9 @@ typedef struct troupe_node_options {
     /* Bounds of the histories that this node keeps (<troupe/history.h>). */
     uint64_t pubsub_history_size_max;
     uint32_t pubsub_histories_max;
+
+    /* With TROUPE_SPLIT_KEEP_ALL, how long a member may be unreachable; 0: a day. Since 0.2. */
+    uint32_t remove_after_ms;
 } troupe_node_options_t;
 
 #ifdef __cplusplus
@@ -193,7 +197,7 @@ TROUPE_API troupe_err_t troupe_node_create(const troupe_node_options_t *options,
  * can only be destroyed. */
 TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 
-/* Waits until the node is up. ETIMEOUT; ECLUSTER, EVERSION or EAUTH when a member refused it;
+/* Waits until the node is up. ETIMEOUT; ECLUSTER, EVERSION or EAUTH when every seed refused it;
  * EUNREACHABLE when it was downed; ESTOPPED. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
@@ -208,6 +212,14 @@ TROUPE_API troupe_err_t troupe_node_stop(troupe_node_t *node, uint32_t timeout_m
 /* Stops at once if need be, and frees the node; nulls the pointer. NULL is allowed. Close all ports
  * and inboxes before. */
 TROUPE_API void troupe_node_destroy(troupe_node_t **node);
+
+/* Destroys the node, and creates its next incarnation, which does not run yet. Use it after
+ * TROUPE_NODE_DOWN, and call troupe_node_stop first to give the old node time. The new node knows
+ * the old one's peers. If the old one lost a split, the new one founds no cluster while the other
+ * side may be alive. Errors as troupe_node_create, and then *node is NULL; ETHREAD on a dispatcher.
+ * Since 0.2. */
+TROUPE_API troupe_err_t troupe_node_recreate(const troupe_node_options_t *options,
+                                             troupe_node_t **node);
 
 /* ---- what it is ------------------------------------------------------------------------------- */
 

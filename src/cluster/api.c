@@ -88,6 +88,15 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
     return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_join(cluster, addresses, len);
 }
 
+troupe_err_t troupe_cluster_found(troupe_node_t *node)
+{
+    if (node == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_cluster_t *cluster = api_cluster(node);
+    return cluster == NULL ? TROUPE_ENOTREADY : trp_cluster_found(cluster);
+}
+
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 {
     if (node == NULL) {

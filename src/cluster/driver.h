@@ -35,7 +35,7 @@ typedef struct trp_cluster_hooks {
     void (*on_event)(void *context, trp_dispatcher_t *d, const troupe_member_event_t *event);
     /* This incarnation has ended: nothing follows. Who wants to be a member again starts a new node. */
     void (*on_stop)(void *context, trp_dispatcher_t *d, trp_stop_reason_t reason);
-    /* A node that was dialled refuses us: ECLUSTER, EVERSION, EAUTH. The core goes on trying. */
+    /* Every other seed refuses this node: ECLUSTER, EVERSION, EAUTH. The core goes on trying. */
     void (*on_refused)(void *context, trp_dispatcher_t *d, troupe_err_t reason, const char *address,
                        const char *text);
     /* What to dial for an address that may have a name in it; false: not known, or not yet. The core
@@ -48,7 +48,7 @@ typedef struct trp_cluster_driver_options {
     trp_link_t *link;       /* Borrowed. */
     trp_log_t *log;         /* Borrowed; may be NULL. */
     trp_cluster_hooks_t hooks;
-    /* Borrowed until destroy, with what it points to; address and random_seed are filled in. */
+    /* Borrowed until destroy, with what it points to; address, random_seed and wall_ms are filled in. */
     trp_cluster_options_t core;
 } trp_cluster_driver_options_t;
 
@@ -76,6 +76,8 @@ troupe_err_t trp_cluster_ready(trp_cluster_t *cluster);
 troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *addresses, size_t len);
 /* The seeds as they are listed now, at least one. */
 troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len);
+/* EEXIST. */
+troupe_err_t trp_cluster_found(trp_cluster_t *cluster);
 /* ENODE, EPERM. */
 troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid);
@@ -85,6 +87,13 @@ troupe_err_t trp_cluster_members(trp_cluster_t *cluster, troupe_member_t *ret_me
                                  size_t capacity, size_t *ret_len);
 /* ENODE. */
 troupe_err_t trp_cluster_member(trp_cluster_t *cluster, uint64_t uid, troupe_member_t *ret_member);
+/* Calls `visit` for each seed, under the core's mutex, so it must neither block nor use the cluster.
+ * Returns why the node has no cluster, as a static sentence, or NULL. */
+typedef void (*trp_cluster_seed_fn)(void *context, const trp_cluster_seed_t *seed);
+const char *trp_cluster_visit_seeds(trp_cluster_t *cluster, trp_cluster_seed_fn visit,
+                                    void *context);
+/* See trp_cluster_core_last_view. */
+bool trp_cluster_last_view(trp_cluster_t *cluster, trp_last_view_t *ret_view);
 /* 0: nobody. */
 uint64_t trp_cluster_leader(trp_cluster_t *cluster);
 uint64_t trp_cluster_oldest(trp_cluster_t *cluster);

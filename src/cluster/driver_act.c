@@ -10,6 +10,8 @@
 #include "base/text.h"
 #include "cluster/driver_state.h"
 
+#define ACT_NOTE_INTERVAL_MS 10000 /* Between two warnings of one kind. */
+
 /* ---- links ------------------------------------------------------------------------------------ */
 
 static trp_driver_dial_t *act_find_dial(trp_cluster_t *cluster, const char *address)
@@ -236,19 +238,52 @@ static troupe_log_level_t act_note_level(trp_cluster_note_t note)
     case TRP_NOTE_OTHER_CLUSTER:
     case TRP_NOTE_SPOOFED:
     case TRP_NOTE_WAITING_SEED:
+    case TRP_NOTE_TWO_MEMBERS:
     case TRP_NOTE_FULL:
         break;
     }
     return TROUPE_LOG_WARN;
 }
 
+static void act_list_seed(void *context, const trp_cluster_seed_t *seed)
+{
+    char *text = context;
+    size_t size = strlen(text);
+    if (!seed->is_self) {
+        trp_text_format(text + size, TRP_LOG_TEXT_SIZE_MAX - size, "%s%s: %s", size > 0 ? "; " : "",
+                        seed->address, seed->result);
+    }
+}
+
+static void act_log_waiting(trp_cluster_t *cluster, uint64_t seconds)
+{
+    char seeds[TRP_LOG_TEXT_SIZE_MAX] = "";
+    const char *obstacle = trp_cluster_visit_seeds(cluster, act_list_seed, seeds);
+    TRP_LOG(obstacle != NULL ? cluster->log : NULL, TROUPE_LOG_CLUSTER, TROUPE_LOG_WARN,
+            "cluster.waiting", "seconds=%llu reason=%s seeds=%s", (unsigned long long)seconds,
+            obstacle, seeds);
+}
+
 /* Writes a note of the core into the log. */
 static void driver_log_note(trp_cluster_t *cluster, const trp_output_t *output)
 {
-    TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, act_note_level(output->note), "cluster.note",
-            "note=%s member=%s uid=%016llx count=%llu", trp_note_name(output->note),
-            output->who == NULL ? "" : output->who->address, (unsigned long long)output->uid,
-            (unsigned long long)output->count);
+    troupe_log_level_t level = act_note_level(output->note);
+    uint64_t suppressed = 0;
+    if (output->note == TRP_NOTE_WAITING_SEED) {
+        act_log_waiting(cluster, output->count);
+    } else if (output->note == TRP_NOTE_TWO_MEMBERS) {
+        TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, level, "cluster.two_members", "advice=%s",
+                "one crash can stop a cluster of two; add a third member, or set "
+                "cluster.split_brain to keep-all");
+    } else if (level != TROUPE_LOG_WARN ||
+               trp_log_limit_pass(&cluster->note_limits[output->note], trp_clock_now(),
+                                  trp_clock_from_ms(ACT_NOTE_INTERVAL_MS), &suppressed)) {
+        TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, level, "cluster.note",
+                "note=%s member=%s uid=%016llx count=%llu suppressed=%llu",
+                trp_note_name(output->note), output->who == NULL ? "" : output->who->address,
+                (unsigned long long)output->uid, (unsigned long long)output->count,
+                (unsigned long long)suppressed);
+    }
 }
 
 /* ---- outputs ---------------------------------------------------------------------------------- */

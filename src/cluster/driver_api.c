@@ -57,6 +57,40 @@ static void driver_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, 
     }
 }
 
+/* A wrong key ends a connection before there is a handshake to refuse, so it is a failure. */
+static bool driver_is_failed_dial(const trp_link_event_t *event)
+{
+    return event->kind == TRP_LINK_EVENT_FAILED ||
+           (event->kind == TRP_LINK_EVENT_REFUSED && !event->by_us);
+}
+
+static void driver_take_failure(trp_cluster_t *cluster, const trp_link_event_t *event)
+{
+    trp_cluster_core_dial_failed(cluster->core, event->address, event->reason, event->text);
+    for (size_t i = 0; i < cluster->dials_len; i++) {
+        if (strcmp(cluster->dials[i].target, event->address) == 0) {
+            trp_cluster_core_dial_failed(cluster->core, cluster->dials[i].address, event->reason,
+                                         event->text);
+        }
+    }
+}
+
+/* One seed's address may have gone to another cluster, so only the refusal of all is final. */
+static bool driver_is_refused_by_all(const trp_cluster_core_t *core)
+{
+    trp_cluster_seed_t seed;
+    bool has_refusal = false;
+    for (size_t at = 0; trp_cluster_core_next_seed(core, &at, &seed);) {
+        bool refuses = seed.error == TROUPE_ECLUSTER || seed.error == TROUPE_EVERSION ||
+                       seed.error == TROUPE_EAUTH;
+        if (!refuses && !seed.is_self) {
+            return false;
+        }
+        has_refusal = has_refusal || refuses;
+    }
+    return has_refusal;
+}
+
 /* What a link event means to the core. */
 static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
                               const trp_link_event_t *event)
@@ -87,6 +121,11 @@ static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
                       (event->kind == TRP_LINK_EVENT_REFUSED && !event->by_us);
     if (is_verdict && event->reason == TROUPE_ESTOPPED) {
         trp_cluster_core_refused(core, now, event->uid);
+    } else if (event->kind == TRP_LINK_EVENT_REFUSED && event->reason == TROUPE_ESTOPPED) {
+        trp_cluster_core_refused_removed(core, now, event->uid);
+    }
+    if (driver_is_failed_dial(event)) {
+        driver_take_failure(cluster, event);
     }
 }
 
@@ -99,13 +138,11 @@ static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_l
         return;
     }
     driver_take_event(cluster, core, event);
-    driver_leave(cluster);
     bool is_refusal = event->reason == TROUPE_ECLUSTER || event->reason == TROUPE_EVERSION ||
                       event->reason == TROUPE_EAUTH;
-    /* A wrong key ends a connection before there is a handshake to refuse. */
-    bool is_theirs = event->kind == TRP_LINK_EVENT_FAILED ||
-                     (event->kind == TRP_LINK_EVENT_REFUSED && !event->by_us);
-    if (is_theirs && is_refusal && hooks->on_refused != NULL) {
+    bool is_refused = is_refusal && driver_is_failed_dial(event) && driver_is_refused_by_all(core);
+    driver_leave(cluster);
+    if (is_refused && hooks->on_refused != NULL) {
         hooks->on_refused(hooks->context, d, event->reason, event->address, event->text);
     }
     driver_drain(cluster, d);
@@ -284,6 +321,7 @@ troupe_err_t trp_cluster_start(trp_cluster_t *cluster)
     trp_cluster_options_t options = cluster->options.core;
     trp_cluster_core_t *core = NULL;
     options.address = trp_link_address(cluster->link);
+    options.wall_ms = trp_clock_wall_ms();
     troupe_err_t err = trp_random_system(&options.random_seed, sizeof(options.random_seed));
     if (err == TROUPE_OK) {
         err = trp_subscribers_start(cluster);
@@ -390,6 +428,17 @@ troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addres
     return driver_seek(cluster, addresses, len, trp_cluster_core_seeds);
 }
 
+troupe_err_t trp_cluster_found(trp_cluster_t *cluster)
+{
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return TROUPE_ENOTREADY;
+    }
+    troupe_err_t err = trp_cluster_core_found(core, trp_clock_now());
+    driver_leave(cluster);
+    return err == TROUPE_OK ? driver_poll(cluster) : err;
+}
+
 typedef troupe_err_t (*driver_word_fn)(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 
 /* An operator's word about a member. */
@@ -460,6 +509,33 @@ troupe_err_t trp_cluster_member(trp_cluster_t *cluster, uint64_t uid, troupe_mem
     }
     driver_leave(cluster);
     return member == NULL ? TROUPE_ENODE : TROUPE_OK;
+}
+
+const char *trp_cluster_visit_seeds(trp_cluster_t *cluster, trp_cluster_seed_fn visit,
+                                    void *context)
+{
+    trp_cluster_seed_t seed;
+    const trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return "no seed is known yet";
+    }
+    for (size_t at = 0; trp_cluster_core_next_seed(core, &at, &seed);) {
+        visit(context, &seed);
+    }
+    const char *obstacle = trp_cluster_core_obstacle(core);
+    driver_leave(cluster);
+    return obstacle;
+}
+
+bool trp_cluster_last_view(trp_cluster_t *cluster, trp_last_view_t *ret_view)
+{
+    const trp_cluster_core_t *core = driver_enter(cluster);
+    if (core == NULL) {
+        return false;
+    }
+    bool has_lost = trp_cluster_core_last_view(core, ret_view);
+    driver_leave(cluster);
+    return has_lost;
 }
 
 uint64_t trp_cluster_leader(trp_cluster_t *cluster)

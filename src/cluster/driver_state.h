@@ -57,6 +57,7 @@ struct trp_cluster {
     trp_alarm_t alarm;
     trp_driver_dial_t dials[TRP_DRIVER_DIALS_MAX];
     size_t dials_len;
+    trp_log_limit_t note_limits[TRP_NOTE_LEN];
     struct subscribers *subscribers; /* The state of the actor; NULL while it isn't there. */
 };
 

@@ -110,7 +110,7 @@ static troupe_err_t node_draw_uid(trp_node_t *node)
 }
 
 /* The rooms, from the lowest up. What was made when one fails is ended by destroy. */
-static troupe_err_t node_make_rooms(trp_node_t *node)
+static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *inherited)
 {
     troupe_err_t err = node_draw_uid(node);
     if (err == TROUPE_OK) {
@@ -135,12 +135,13 @@ static troupe_err_t node_make_rooms(trp_node_t *node)
         err = trp_rpc_create(&options, &node->rpc);
     }
     if (err == TROUPE_OK && node->settings.has_links) {
-        err = trp_node_cluster_create(node, &node->cluster);
+        err = trp_node_cluster_create(node, inherited, &node->cluster);
     }
     return err == TROUPE_OK ? trp_lookup_init(node) : err;
 }
 
-troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
+static troupe_err_t node_create(const troupe_node_options_t *options,
+                                const trp_known_peers_t *inherited, troupe_node_t **ret_node)
 {
     char problem[TRP_OPTION_PROBLEM_SIZE];
     if (options == NULL || ret_node == NULL) {
@@ -166,7 +167,7 @@ troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_nod
     troupe_node_t *made = &node->base;
     sigset_t signals;
     node_block_signals(&signals);
-    err = node_make_rooms(node);
+    err = node_make_rooms(node, inherited);
     node_restore_signals(&signals);
     if (err != TROUPE_OK) {
         troupe_node_destroy(&made);
@@ -174,6 +175,29 @@ troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_nod
     }
     *ret_node = made;
     return TROUPE_OK;
+}
+
+troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_node_t **ret_node)
+{
+    return node_create(options, NULL, ret_node);
+}
+
+troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
+{
+    if (node == NULL || *node == NULL) {
+        return TROUPE_EINVAL;
+    }
+    if (troupe_node_stop(*node, 0) == TROUPE_ETHREAD) {
+        return TROUPE_ETHREAD;
+    }
+    const trp_node_cluster_t *cluster = trp_node_of(*node)->cluster;
+    trp_known_peers_t *inherited =
+        cluster != NULL ? trp_memdup(trp_node_cluster_peers(cluster), sizeof(*inherited)) : NULL;
+    bool has_failed = cluster != NULL && inherited == NULL;
+    troupe_node_destroy(node);
+    troupe_err_t err = has_failed ? TROUPE_ENOMEM : node_create(options, inherited, node);
+    trp_free(inherited);
+    return err;
 }
 
 /* ---- start -------------------------------------------------------------------------------------- */
@@ -351,6 +375,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     }
     if (node->has_runtime_started) {
         trp_runtime_stop(node->base.runtime);
+        trp_node_cluster_save(node->cluster);
     }
     return err;
 }

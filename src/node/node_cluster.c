@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "cluster/driver.h"
+#include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/resolver.h"
 #include "node/discovery/seeds.h"
@@ -36,8 +37,12 @@ struct trp_node_cluster {
     _Atomic bool has_started;
     const char *known[TRP_KNOWN_PEERS_MAX]; /* Peers of an earlier run. In the store. */
     size_t known_len;
+    const trp_last_view_t *last_view; /* Of an earlier run, or NULL. In the store. */
+    bool is_rejoin;
+    trp_shared_settings_t shared;
     /* Of the system dispatcher. */
-    trp_known_peers_t *peers; /* NULL: not kept. */
+    trp_known_peers_t peers;
+    bool was_member;
     trp_resolver_t *resolver;
     trp_alarm_t sync;
     uint64_t sync_until;
@@ -49,6 +54,7 @@ _Static_assert((int)TROUPE_SPLIT_KEEP_MAJORITY == (int)TRP_QUORUM_MAJORITY, "sam
 _Static_assert((int)TROUPE_SPLIT_STATIC_QUORUM == (int)TRP_QUORUM_STATIC, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_KEEP_OLDEST == (int)TRP_QUORUM_OLDEST, "same numbers");
 _Static_assert((int)TROUPE_SPLIT_DOWN_ALL == (int)TRP_QUORUM_DOWN_ALL, "same numbers");
+_Static_assert((int)TROUPE_SPLIT_KEEP_ALL == (int)TRP_QUORUM_KEEP_ALL, "same numbers");
 
 /* ---- topics: on the system dispatcher ----------------------------------------------------------- */
 
@@ -132,13 +138,17 @@ static void cluster_await_hand_over(trp_dispatcher_t *d, void *payload, size_t s
 /* Who leaves in order doesn't come back to be looked for; who is down may. */
 static void cluster_tell_peers(trp_node_cluster_t *own, const troupe_member_event_t *event)
 {
-    if (own->peers == NULL || event->member.is_self) {
+    if (event->member.is_self) {
+        if (event->kind == TROUPE_MEMBER_EVENT_UP && own->peers.last_view.len > 0) {
+            memset(&own->peers.last_view, 0, sizeof(own->peers.last_view));
+            own->peers.is_changed = true;
+        }
         return;
     }
     if (event->kind == TROUPE_MEMBER_EVENT_JOINED || event->kind == TROUPE_MEMBER_EVENT_UP) {
-        trp_known_peers_add(own->peers, event->member.address);
+        trp_known_peers_add(&own->peers, event->member.address);
     } else if (event->kind == TROUPE_MEMBER_EVENT_EXITED) {
-        trp_known_peers_remove(own->peers, event->member.address);
+        trp_known_peers_remove(&own->peers, event->member.address);
     }
 }
 
@@ -161,6 +171,7 @@ static void cluster_tell_self(trp_node_cluster_t *own, trp_dispatcher_t *d,
 static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_member_event_t *event)
 {
     trp_node_cluster_t *own = context;
+    own->was_member = own->was_member || event->kind == TROUPE_MEMBER_EVENT_JOINED;
     cluster_tell_topics(own, event);
     cluster_tell_peers(own, event);
     if (event->member.is_self) {
@@ -172,6 +183,9 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
 {
     trp_node_cluster_t *own = context;
     bool has_left = reason == TRP_STOP_LEFT;
+    if (trp_cluster_last_view(own->cluster, &own->peers.last_view)) {
+        own->peers.is_changed = true;
+    }
     if (!has_left) {
         /* The cluster goes on without this node, and may have others in its actors' places already. */
         trp_runtime_end_users(d);
@@ -185,6 +199,9 @@ static void cluster_on_refused(void *context, trp_dispatcher_t *d, troupe_err_t 
 {
     trp_node_cluster_t *own = context;
     (void)d;
+    if (troupe_node_state(&own->node->base) != TROUPE_NODE_JOINING) {
+        return;
+    }
     TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.refused",
             "by=%s reason=%s text=%s", address, troupe_err_name(reason), text);
     trp_node_set_state(own->node, TROUPE_NODE_REFUSED, reason);
@@ -210,6 +227,8 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
     core->seeds_len = own->seeds.len;
     core->peers = own->known;
     core->peers_len = own->known_len;
+    core->last_view = own->last_view;
+    core->is_rejoin = own->is_rejoin;
     core->hold_ready = own->node->pubsub != NULL;
     core->form_quorum = node->form_quorum;
     core->members_min = node->members_min;
@@ -221,6 +240,7 @@ static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t 
     core->timings.gossip_interval_ms = node->gossip_interval_ms;
     core->timings.stable_after_ms = node->stable_after_ms;
     core->timings.leave_timeout_ms = node->leave_timeout_ms;
+    core->timings.remove_after_ms = node->remove_after_ms;
 }
 
 /* The seeds. The core takes a node without any for the first of its cluster: when file or DNS may still
@@ -230,7 +250,7 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 {
     const trp_settings_t *settings = &own->node->settings;
     if (settings->values.node.seeds_dns == NULL) {
-        troupe_err_t err = trp_seeds_gather(settings, NULL, &own->arena, &own->seeds);
+        troupe_err_t err = trp_seeds_gather(settings, &own->arena, &own->seeds);
         if (err != TROUPE_OK || own->seeds.len > 0 || !trp_seeds_may_change(settings)) {
             return err;
         }
@@ -241,28 +261,34 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 }
 
 /* The peers of an earlier run. What is wrong with their file must not keep the node from starting. */
-static troupe_err_t cluster_take_peers(trp_node_cluster_t *own)
+static troupe_err_t cluster_take_peers(trp_node_cluster_t *own, const trp_known_peers_t *inherited)
 {
     const char *path = own->node->settings.values.node.peers_file;
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    if (path == NULL) {
-        return TROUPE_OK;
+    troupe_err_t err = TROUPE_OK;
+    if (inherited != NULL) {
+        own->peers = *inherited;
+    } else if (path != NULL) {
+        err = trp_known_peers_read(&own->peers, path, problem);
     }
-    own->peers = trp_arena_take(&own->arena, 1, sizeof(*own->peers));
-    if (own->peers == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    troupe_err_t err = trp_known_peers_read(own->peers, path, problem);
     if (err == TROUPE_ECONFIG) {
         TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
                 "path=%s problem=%s", path, problem);
         err = TROUPE_OK;
     }
-    for (size_t i = 0; i < own->peers->len && err == TROUPE_OK; i++) {
-        const char *address = own->peers->addresses[i];
+    for (size_t i = 0; i < own->peers.len && err == TROUPE_OK; i++) {
+        const char *address = own->peers.addresses[i];
         own->known[i] = trp_arena_keep(&own->arena, address, strlen(address));
         err = own->known[i] != NULL ? TROUPE_OK : TROUPE_ENOMEM;
         own->known_len += 1;
+    }
+    if (err == TROUPE_OK && own->peers.last_view.len > 0) {
+        trp_last_view_t *view = trp_arena_take(&own->arena, 1, sizeof(*view));
+        if (view == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        *view = own->peers.last_view;
+        own->last_view = view;
     }
     return err;
 }
@@ -297,7 +323,8 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
     return err == TROUPE_OK ? trp_cluster_create(&options, &own->cluster) : err;
 }
 
-troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_cluster)
+troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *inherited,
+                                     trp_node_cluster_t **ret_cluster)
 {
     TRP_ASSERT(node->link != NULL);
     trp_node_cluster_t *own = trp_calloc(1, sizeof(*own));
@@ -305,11 +332,15 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_
         return TROUPE_ENOMEM;
     }
     own->node = node;
+    own->is_rejoin = inherited != NULL;
     own->sync.fn = cluster_on_sync_alarm;
     trp_arena_init(&own->arena);
     troupe_err_t err = cluster_take_seeds(own);
     if (err == TROUPE_OK) {
-        err = cluster_take_peers(own);
+        err = cluster_take_peers(own, inherited);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_shared_settings_init(&own->shared, &node->settings, &node->log, node->link);
     }
     if (err == TROUPE_OK) {
         err = trp_resolver_create(node, &own->resolver);
@@ -361,8 +392,8 @@ troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
     if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
         err = trp_seeds_seek(own->node);
     }
-    if (err == TROUPE_OK && own->peers != NULL) {
-        err = trp_known_peers_keep(own->node, own->peers);
+    if (err == TROUPE_OK && own->node->settings.values.node.peers_file != NULL) {
+        err = trp_known_peers_keep(own->node, &own->peers);
     }
     return err;
 }
@@ -429,6 +460,22 @@ void trp_node_cluster_stop(trp_node_cluster_t *own)
     }
 }
 
+void trp_node_cluster_save(trp_node_cluster_t *own)
+{
+    const char *path = own != NULL ? own->node->settings.values.node.peers_file : NULL;
+    char problem[TRP_OPTION_PROBLEM_SIZE] = "no memory";
+    if (path != NULL && own->was_member &&
+        trp_known_peers_write(&own->peers, path, problem) != TROUPE_OK) {
+        TRP_LOG(&own->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file",
+                "path=%s problem=%s", path, problem);
+    }
+}
+
+const trp_known_peers_t *trp_node_cluster_peers(const trp_node_cluster_t *own)
+{
+    return &own->peers;
+}
+
 void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p)
 {
     trp_node_cluster_t *own = *cluster_p;
@@ -466,6 +513,12 @@ troupe_err_t trp_node_cluster_members(trp_node_cluster_t *own, troupe_member_t *
     *ret_members = members;
     *ret_len = len;
     return TROUPE_OK;
+}
+
+const char *trp_node_cluster_visit_seeds(trp_node_cluster_t *own, trp_cluster_seed_fn visit,
+                                         void *context)
+{
+    return trp_cluster_visit_seeds(own->cluster, visit, context);
 }
 
 uint64_t trp_node_cluster_leader(trp_node_cluster_t *own)

@@ -15,11 +15,15 @@
 #include <troupe/error.h>
 #include <troupe/node.h>
 
+#include "cluster/driver.h"
+#include "node/discovery/known_peers.h"
+
 typedef struct trp_node trp_node_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
 
-/* Before the runtime starts. */
-troupe_err_t trp_node_cluster_create(trp_node_t *node, trp_node_cluster_t **ret_cluster);
+/* Before the runtime starts. `inherited` is what the last incarnation knew, or NULL. */
+troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *inherited,
+                                     trp_node_cluster_t **ret_cluster);
 /* After the link has started: begins to join. */
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
 /* The seeds as they are listed now, at least one; begins to join if none were known before. One thread
@@ -38,6 +42,13 @@ uint32_t trp_node_cluster_health(trp_node_cluster_t *cluster);
 /* An operator's word about another member. ENOENT: no such member; EPERM. Any thread but a dispatcher's. */
 troupe_err_t trp_node_cluster_down(trp_node_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_node_cluster_leave_member(trp_node_cluster_t *cluster, uint64_t uid);
+/* See trp_cluster_visit_seeds. Any thread. */
+const char *trp_node_cluster_visit_seeds(trp_node_cluster_t *cluster, trp_cluster_seed_fn visit,
+                                         void *context);
+/* Writes the peers file, if there is one. After the dispatchers have ended. NULL is fine. */
+void trp_node_cluster_save(trp_node_cluster_t *cluster);
+/* What the next incarnation inherits. After the dispatchers have ended. */
+const trp_known_peers_t *trp_node_cluster_peers(const trp_node_cluster_t *cluster);
 /* NULL is fine. While the dispatchers still run. */
 void trp_node_cluster_stop(trp_node_cluster_t *cluster);
 /* After they have ended. */

@@ -12,11 +12,15 @@
 #include <troupe/endpoint.h>
 #include <troupe/protocol.h>
 
+#include "actor/scheduler/groups.h"
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "node/config/cgroup.h"
 #include "node/link_events.h"
+
+#define NODE_MEMORY_SIZE_DEFAULT (UINT64_C(1) << 30)
 
 /* On each dispatcher's thread, as it starts. */
 static troupe_err_t node_note_thread(void *context, trp_dispatcher_t *d)
@@ -30,6 +34,32 @@ static void node_forget_thread(void *context, trp_dispatcher_t *d)
 {
     (void)context; /* The number stays: a stop may come from there until the very end. */
     (void)d;
+}
+
+/* The defaults that depend on the machine. Half of the memory is left to the rest of the program. */
+static troupe_err_t node_fit_machine(const trp_settings_t *settings, trp_runtime_options_t *options)
+{
+    trp_cgroup_limits_t limits;
+    troupe_err_t err = trp_cgroup_limits("", &limits);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (options->dispatchers == 0) {
+        uint64_t room = TRP_SETTINGS_THREADS_MAX;
+        for (size_t i = 0; i < settings->groups_len; i++) {
+            room -= settings->groups[i].threads;
+        }
+        uint64_t len = trp_cpu_set_len();
+        len = limits.processors < len ? limits.processors : len;
+        len = room < len ? room : len;
+        options->dispatchers = len > 0 ? (uint32_t)len : 1;
+    }
+    if (options->ceiling == 0) {
+        uint64_t half = limits.memory_size / 2;
+        half = half < TRP_SETTINGS_MEMORY_SIZE_MIN ? TRP_SETTINGS_MEMORY_SIZE_MIN : half;
+        options->ceiling = half < NODE_MEMORY_SIZE_DEFAULT ? half : NODE_MEMORY_SIZE_DEFAULT;
+    }
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_node_make_runtime(trp_node_t *node)
@@ -55,7 +85,10 @@ troupe_err_t trp_node_make_runtime(trp_node_t *node)
     options.offload_queue_max = own->offload_queue_len_max;
     options.pin_threads = own->pin_threads;
     options.log = &node->log;
-    troupe_err_t err = trp_runtime_create(&options, &node->base.runtime);
+    troupe_err_t err = node_fit_machine(&node->settings, &options);
+    if (err == TROUPE_OK) {
+        err = trp_runtime_create(&options, &node->base.runtime);
+    }
     if (err != TROUPE_OK) {
         return err;
     }

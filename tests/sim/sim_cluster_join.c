@@ -162,15 +162,15 @@ static void a_list_that_forgets_its_dead_first_seed_gives_a_founder(void)
 {
     world_t world;
     world_init(&world, &(world_options_t){.seed = base_seed(), .len = 4, .seeds_len = 3});
-    for (size_t i = 1; i < 4; i++) {
+    for (size_t i = 2; i < 4; i++) {
         world_start(&world, i);
     }
     world_run(&world, 30 * WORLD_S);
     CHECK_EQ_U64(world_clusters(&world), 0);
-    for (size_t i = 1; i < 4; i++) {
-        world_set_seeds(&world, i, (size_t[]){1, 2, 3}, 3);
+    for (size_t i = 2; i < 4; i++) {
+        world_set_seeds(&world, i, (size_t[]){2, 3}, 2);
     }
-    CHECK(world_settle(&world, 3, 3 * WORLD_S));
+    CHECK(world_settle(&world, 2, 3 * WORLD_S));
     world_fini(&world);
 }
 

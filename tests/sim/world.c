@@ -178,6 +178,7 @@ static void world_end(world_t *world, size_t index, bool silent)
     if (world->options.keep_peers) {
         world_keep_peers(process);
     }
+    (void)trp_cluster_core_last_view(process->core, &process->last_view);
     for (size_t i = 0; i < world->options.len; i++) {
         if (!silent && *world_session(world, i, index) == process->uid) {
             world_frame(world, index, i, FRAME_RESET, world->processes[i].uid,
@@ -250,6 +251,7 @@ static bool world_act(world_t *world, size_t index, const trp_output_t *output)
     case TRP_OUTPUT_EVENT:
         if (output->uid == process->uid && output->event == TROUPE_MEMBER_EVENT_UP) {
             process->up_at = trp_sim_now(world->sim);
+            process->last_view.len = 0;
         }
         world_count_event(world, output);
         break;
@@ -441,6 +443,8 @@ void world_start(world_t *world, size_t index)
         .seeds_len = process->seeds_len,
         .peers = peers,
         .peers_len = world->options.keep_peers ? process->peers_len : 0,
+        .last_view = &process->last_view,
+        .wall_ms = trp_sim_now(world->sim) / WORLD_MS,
         .strategy = world->options.strategy,
         .quorum_len = world->options.quorum_len,
         .members_min = world->options.members_min,

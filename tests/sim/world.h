@@ -30,8 +30,9 @@ typedef struct world_process {
     size_t seeds_len;
     char peers[WORLD_PEERS_MAX][32]; /* Known from the incarnation before, if peers are kept. */
     size_t peers_len;
-    bool has_left;  /* Stopped of its own will: isn't started anew. */
-    bool is_hosted; /* The world's network counts it as alive. */
+    trp_last_view_t last_view; /* Kept over restarts, as in a peers file. */
+    bool has_left;             /* Stopped of its own will: isn't started anew. */
+    bool is_hosted;            /* The world's network counts it as alive. */
     uint64_t started_at;
     uint64_t up_at;    /* When this incarnation saw itself up; 0: not yet. */
     uint64_t restarts; /* Times it was told to start anew. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The commands that change something: leave, down, log. */
+/* The commands that change something: leave, down, found, log. */
 
 #include <stdio.h>
 #include <string.h>
@@ -37,6 +37,11 @@ tool_exit_t tool_run_down(const tool_args_t *args)
         tool_request_add(request, "node", args->items[0], strlen(args->items[0]));
     }
     return control_finish(args, request);
+}
+
+tool_exit_t tool_run_found(const tool_args_t *args)
+{
+    return control_finish(args, tool_request("found"));
 }
 
 tool_exit_t tool_run_log(const tool_args_t *args)

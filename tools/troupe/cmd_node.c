@@ -19,7 +19,6 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include <troupe/cluster.h>
 #include <troupe/node.h>
 
 #include "base/clock.h"
@@ -31,7 +30,6 @@
 
 #define NODE_PATH_SIZE 4096
 #define NODE_EXIT_AT_ONCE 1
-#define NODE_KNOWN_MAX 16 /* Members that are remembered; one that answers is enough. */
 /* One wish may come as several signals: timeout(1) signals its child and then its whole group. */
 #define NODE_SAME_WISH_NS TRP_NS_PER_S
 
@@ -65,9 +63,6 @@ typedef struct node_program {
     _Atomic bool was_refused;
     _Atomic bool is_stopped;
     troupe_err_t stop_error;
-    troupe_member_t known[NODE_KNOWN_MAX];
-    char address[TROUPE_NODE_ADDRESS_SIZE]; /* Of the last incarnation. */
-    const char *seeds[1 + NODE_KNOWN_MAX];  /* That address, and the others'. */
 } node_program_t;
 
 /* ---- records of the program's own ---------------------------------------------------------------- */
@@ -285,32 +280,6 @@ static troupe_err_t node_stop(node_program_t *program)
     return program->stop_error;
 }
 
-/* ---- coming back ---------------------------------------------------------------------------------- */
-
-/* A node that was told of no seeds has founded its cluster, and would found another one when it comes back: it seeks those
- * whom it knew. Its own address goes first, so that it may found one if they are all gone. */
-static void node_remember(node_program_t *program)
-{
-    troupe_node_options_t *options = &program->options;
-    size_t len = 0;
-    size_t seeds_len = 1;
-    bool is_told = options->seeds.len > 0 && options->seeds.items != program->seeds;
-    if (is_told || options->seeds_file != NULL || options->seeds_dns != NULL ||
-        troupe_cluster_members(program->node, program->known, NODE_KNOWN_MAX, &len) != TROUPE_OK) {
-        return;
-    }
-    (void)trp_text_copy(program->address, sizeof(program->address),
-                        troupe_node_address(program->node));
-    program->seeds[0] = program->address;
-    for (size_t i = 0; i < len && i < NODE_KNOWN_MAX; i++) {
-        if (!program->known[i].is_self) {
-            program->seeds[seeds_len] = program->known[i].address;
-            seeds_len += 1;
-        }
-    }
-    options->seeds = (troupe_string_list_t){program->seeds, seeds_len};
-}
-
 /* ---- one incarnation ------------------------------------------------------------------------------- */
 
 static void node_complain_start(troupe_err_t err, const troupe_node_options_t *options)
@@ -324,27 +293,24 @@ static void node_complain_start(troupe_err_t err, const troupe_node_options_t *o
     }
 }
 
-/* Starts, waits and stops. */
+/* Starts, waits and stops. The stopped node is kept, for the next incarnation to inherit from. */
 static tool_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
 {
     atomic_store(&program->state, TROUPE_NODE_CREATED);
     atomic_store(&program->was_refused, false);
-    troupe_err_t err = troupe_node_create(&program->options, &program->node);
+    troupe_err_t err = program->node == NULL
+                           ? troupe_node_create(&program->options, &program->node)
+                           : troupe_node_recreate(&program->options, &program->node);
     if (err == TROUPE_OK) {
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {
         node_complain_start(err, &program->options);
-        troupe_node_destroy(&program->node);
         return TOOL_FAILED;
     }
     *ret_end = node_wait(program);
     troupe_err_t reason = (troupe_err_t)atomic_load(&program->reason);
-    if (*ret_end == NODE_IS_DOWN) {
-        node_remember(program);
-    }
     err = node_stop(program);
-    troupe_node_destroy(&program->node);
     switch (*ret_end) {
     case NODE_IS_REFUSED:
         tool_complain("the cluster refused this node: %s", troupe_err_text(reason));
@@ -404,6 +370,7 @@ tool_exit_t tool_run_node(const tool_args_t *args)
     code = TOOL_FAILED;
     if (node_open_fds(&program)) {
         code = node_live(&program);
+        troupe_node_destroy(&program.node);
     } else {
         tool_complain("no descriptors: %s", trp_text_of_errno(errno));
     }

@@ -132,6 +132,19 @@ tool_exit_t tool_run_sessions(const tool_args_t *args)
 
 /* ---- one object -------------------------------------------------------------------------------- */
 
+static void query_print_seeds(const cJSON *seeds)
+{
+    for (const cJSON *row = seeds != NULL ? seeds->child : NULL; row != NULL; row = row->next) {
+        char *address = print_cell(row, "seed");
+        char *result = print_cell(row, "result");
+        if (address != NULL && result != NULL) {
+            printf("%-18s %s: %s\n", "seed", address, result);
+        }
+        free(address);
+        free(result);
+    }
+}
+
 tool_exit_t tool_run_info(const tool_args_t *args)
 {
     cJSON *reply = NULL;
@@ -143,7 +156,10 @@ tool_exit_t tool_run_info(const tool_args_t *args)
     if (args->is_json) {
         print_json(reply);
     } else {
+        cJSON *seeds = cJSON_DetachItemFromObjectCaseSensitive(reply, "seeds");
         print_fields(reply);
+        query_print_seeds(seeds);
+        cJSON_Delete(seeds);
     }
     cJSON_Delete(reply);
     return TOOL_OK;

@@ -171,6 +171,8 @@ const tool_command_t tool_commands[] = {
      false, false, tool_run_leave},
     {"down", "MEMBER", "declare a member down for good, by address or uid", 0, 1, 1, tool_no_flags,
      false, false, tool_run_down},
+    {"found", "", "let a waiting node found a new cluster, if the old one is gone for good", 0, 0,
+     0, tool_no_flags, false, false, tool_run_found},
     {"log", "LEVEL", "change the log level of the running node", 0, 1, 1, tool_log_flags, false,
      false, tool_run_log},
     {"keygen", "", "make a pair of CURVE keys", 0, 0, 0, tool_keygen_flags, true, false,

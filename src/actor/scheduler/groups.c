@@ -58,8 +58,11 @@ static int cpu_set_allowed(cpu_set_t *ret_set)
 
 uint32_t trp_cpu_set_len(void)
 {
-    cpu_set_t allowed;
-    int len = cpu_set_allowed(&allowed);
+    cpu_set_t allowed[8]; /* One set holds 1,024 processors, and Linux supports 8,192. */
+    CPU_ZERO_S(sizeof(allowed), allowed);
+    int len = sched_getaffinity(0, sizeof(allowed), allowed) == 0
+                  ? CPU_COUNT_S(sizeof(allowed), allowed)
+                  : 0;
     return len < 1 ? 1 : (uint32_t)len;
 }
 

@@ -28,6 +28,7 @@
 #include <troupe/cluster.h>
 #include <troupe/error.h>
 
+#include "cluster/core/last_view.h"
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
 #include "cluster/membership/quorum.h"
@@ -52,6 +53,7 @@ typedef struct trp_cluster_timings {
     uint32_t leave_timeout_ms; /* 10,000: then it leaves without waiting. */
     uint32_t tombstone_ms;     /* 3,600,000 */
     uint32_t late_ms;          /* 250: a step later than this was starved. */
+    uint32_t remove_after_ms;  /* 86,400,000: with keep-all, unreachable for so long means down. */
 } trp_cluster_timings_t;
 
 typedef struct trp_cluster_options {
@@ -65,12 +67,15 @@ typedef struct trp_cluster_options {
     size_t seeds_len;
     const char *const *peers; /* Addresses known from an earlier run: asked before one is formed. */
     size_t peers_len;
-    bool hold_ready;                /* Not to become up before trp_cluster_core_ready. */
-    uint32_t form_quorum;           /* Seeds, self among them, that must agree to form; 0: 1. */
-    uint32_t members_min;           /* Nobody becomes up before so many have joined; 0: 1. */
-    uint32_t members_max;           /* 0: TRP_MEMBERS_MAX */
-    trp_quorum_strategy_t strategy; /* 0: keep majority */
-    uint32_t quorum_len;            /* Of static quorum. */
+    bool is_rejoin; /* Without seeds, it waits for its old cluster to call before it founds one. */
+    const trp_last_view_t *last_view; /* Of the incarnation before; may be NULL. */
+    uint64_t wall_ms;                 /* The time of day at creation. */
+    bool hold_ready;                  /* Not to become up before trp_cluster_core_ready. */
+    uint32_t form_quorum;             /* Seeds, self among them, that must agree to form; 0: 1. */
+    uint32_t members_min;             /* Nobody becomes up before so many have joined; 0: 1. */
+    uint32_t members_max;             /* 0: TRP_MEMBERS_MAX */
+    trp_quorum_strategy_t strategy;   /* 0: keep majority */
+    uint32_t quorum_len;              /* Of static quorum. */
     trp_cluster_timings_t timings;
 } trp_cluster_options_t;
 
@@ -95,6 +100,14 @@ typedef struct trp_cluster_stats {
     uint64_t out_of_memory; /* News dropped for want of memory. */
 } trp_cluster_stats_t;
 
+/* A seed, and how the last call to it went. The texts are borrowed until the next input. */
+typedef struct trp_cluster_seed {
+    const char *address;
+    const char *result; /* For people. */
+    troupe_err_t error; /* Of the last dial, if that failed or was refused. */
+    bool is_self;
+} trp_cluster_seed_t;
+
 /* Checks and copies the options. EINVAL: no uid, no address or a text out of bounds; ENOMEM. */
 troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint64_t now,
                                      trp_cluster_core_t **ret_core);
@@ -114,6 +127,14 @@ void trp_cluster_core_peer_alias(trp_cluster_core_t *core, uint64_t now, uint64_
                                  const char *address);
 /* The link of `uid` refuses this incarnation, since it was declared down there. */
 void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
+/* The link has refused `uid`, because it was removed here. */
+void trp_cluster_core_refused_removed(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
+/* A dial of `address` failed or was refused. */
+void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address, troupe_err_t error,
+                                  const char *problem);
+/* An operator's word to found a cluster, whatever the seeds and the last view say. The node still
+ * joins a cluster that it finds. EEXIST: it is a member. */
+troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
 /* Further addresses to seek the cluster at; those past the bound are left out. */
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len);
@@ -168,6 +189,13 @@ bool trp_cluster_core_is_settled(const trp_cluster_core_t *core, uint64_t uid);
 /* 0: this process keeps up well, up to TRP_HEALTH_MAX: it is starved. */
 uint32_t trp_cluster_core_health(const trp_cluster_core_t *core);
 const trp_cluster_stats_t *trp_cluster_core_stats(const trp_cluster_core_t *core);
+/* Why a seeking node founds no cluster, as a static sentence. NULL: it does not seek. */
+const char *trp_cluster_core_obstacle(const trp_cluster_core_t *core);
+/* The next seed from *at_p on, which starts at 0. False after the last. */
+bool trp_cluster_core_next_seed(const trp_cluster_core_t *core, size_t *at_p,
+                                trp_cluster_seed_t *ret_seed);
+/* True if this incarnation was downed or lost a split. Then writes what the next must remember. */
+bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t *ret_view);
 /* Fills a public view of a member. */
 void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *member,
                            troupe_member_t *ret_view);

@@ -16,7 +16,9 @@
 #include "cluster/gossip/detector.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/contacts.h"
+#include "cluster/membership/founding.h"
 #include "cluster/membership/join.h"
+#include "cluster/membership/keep_all.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_propose.h"
 #include "cluster/membership/voter_set.h"
@@ -44,6 +46,7 @@ static void core_fill_timings(const trp_cluster_timings_t *in, trp_timings_t *ou
     out->leave_timeout = core_time(in->leave_timeout_ms, 10000);
     out->tombstone = core_time(in->tombstone_ms, 3600 * 1000);
     out->late = core_time(in->late_ms, 250);
+    out->remove_after = core_time(in->remove_after_ms, 24 * 3600 * 1000);
 }
 
 /* The options' identity as a view; roles past the bound make it invalid. */
@@ -51,6 +54,8 @@ static void core_identity(const trp_cluster_options_t *options, trp_identity_vie
 {
     memset(view, 0, sizeof(*view));
     view->uid = options->uid;
+    view->strategy = options->strategy == 0 ? TRP_QUORUM_MAJORITY : options->strategy;
+    view->quorum_len = options->quorum_len;
     view->address = trp_view_from_string(options->address);
     view->name = trp_view_from_string(options->name == NULL ? "" : options->name);
     view->roles_len = options->roles_len;
@@ -80,6 +85,19 @@ static troupe_err_t core_add_contacts(trp_cluster_core_t *core, const char *cons
     return err;
 }
 
+/* The remembered members become contacts, since their answers decide whether this node may found. */
+static troupe_err_t core_recall(trp_cluster_core_t *core, const trp_last_view_t *view)
+{
+    core->join.last_view = trp_memdup(view, sizeof(*view));
+    troupe_err_t err = core->join.last_view != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+    for (size_t i = 0; i < view->len && err == TROUPE_OK; i++) {
+        if (!view->members[i].is_self) {
+            err = trp_contacts_add(core, view->members[i].address, TRP_CONTACT_MET);
+        }
+    }
+    return err;
+}
+
 static void core_init(trp_cluster_core_t *core, const trp_cluster_options_t *options, uint64_t now)
 {
     core->phase = TRP_PHASE_SEEKING;
@@ -96,7 +114,7 @@ static void core_init(trp_cluster_core_t *core, const trp_cluster_options_t *opt
     core->finish_at = TRP_CLOCK_NEVER;
     core->leave_until = TRP_CLOCK_NEVER;
     core->join.started_at = now;
-    core->join.noted_at = now;
+    core->join.wall_offset_ms = options->wall_ms - now / TRP_NS_PER_MS;
     core->join.seek_at = now;
     trp_members_init(&core->members,
                      options->members_max == 0 ? TRP_MEMBERS_MAX : options->members_max);
@@ -120,6 +138,8 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
     if (core == NULL) {
         return TROUPE_ENOMEM;
     }
+    bool has_last_view = options->last_view != NULL && options->last_view->len > 0 &&
+                         options->strategy != TRP_QUORUM_KEEP_ALL;
     core_init(core, options, now);
     troupe_err_t err = core_add_self(core, &view);
     if (err == TROUPE_OK) {
@@ -127,9 +147,13 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
         trp_view_changed(core);
         err = trp_contacts_list(core, options->seeds, options->seeds_len);
     }
-    if (err == TROUPE_OK && options->seeds_len == 0 && options->peers_len > 0) {
+    if (err == TROUPE_OK && options->seeds_len == 0 &&
+        (options->peers_len > 0 || has_last_view || options->is_rejoin)) {
         /* Who is told of no seeds may form a cluster, but asks those that it knows first. */
         err = trp_contacts_add(core, options->address, TRP_CONTACT_TOLD);
+    }
+    if (err == TROUPE_OK && has_last_view) {
+        err = core_recall(core, options->last_view);
     }
     if (err == TROUPE_OK) {
         err = core_add_contacts(core, options->peers, options->peers_len, TRP_CONTACT_MET);
@@ -151,6 +175,8 @@ void trp_cluster_core_destroy(trp_cluster_core_t **core_p)
         return;
     }
     trp_contacts_fini(core);
+    trp_free(core->join.last_view);
+    trp_uids_fini(&core->keep_all.larger_side);
     trp_split_brain_fini(core);
     trp_detector_fini(core);
     trp_rumors_fini(&core->rumors);
@@ -200,7 +226,8 @@ static uint64_t core_next_wakeup(const trp_cluster_core_t *core)
         next = core_min(next, core->finish_at);
         next = core_min(next, trp_detector_wakeup(core));
         next = core_min(next, trp_propose_wakeup(core));
-        next = core_min(next, trp_split_brain_wakeup(core));
+        next = core_min(next, core->strategy == TRP_QUORUM_KEEP_ALL ? trp_keep_all_wakeup(core)
+                                                                    : trp_split_brain_wakeup(core));
     }
     if (next == TRP_CLOCK_NEVER) {
         return next;
@@ -242,7 +269,11 @@ static void core_member_tick(trp_cluster_core_t *core)
     trp_detector_tick(core);
     trp_suspicion_tick(core);
     trp_propose_tick(core);
-    trp_split_brain_tick(core);
+    if (core->strategy == TRP_QUORUM_KEEP_ALL) {
+        trp_keep_all_tick(core);
+    } else {
+        trp_split_brain_tick(core);
+    }
     core_leave_tick(core);
     if (core->settle.behind_of != 0) {
         uint64_t uid = core->settle.behind_of;
@@ -338,6 +369,31 @@ void trp_cluster_core_refused(trp_cluster_core_t *core, uint64_t now, uint64_t u
         trp_core_given_up(core, uid);
         core_end(core);
     }
+}
+
+void trp_cluster_core_refused_removed(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
+{
+    if (core_begin(core, now)) {
+        trp_keep_all_on_removed_alive(core, uid);
+        core_end(core);
+    }
+}
+
+void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address, troupe_err_t error,
+                                  const char *problem)
+{
+    trp_contacts_set_result(core, address, error, problem);
+}
+
+troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
+{
+    if (core->phase != TRP_PHASE_SEEKING) {
+        return core->phase == TRP_PHASE_MEMBER ? TROUPE_EEXIST : TROUPE_ENOTREADY;
+    }
+    core_advance(core, now);
+    core->join.is_forced = true;
+    core_end(core);
+    return TROUPE_OK;
 }
 
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
@@ -460,6 +516,9 @@ bool trp_cluster_core_is_member(const trp_cluster_core_t *core)
 bool trp_cluster_core_knows_settled(const trp_cluster_core_t *core)
 {
     const trp_uids_t *settled = &core->settle.settled;
+    if (core->strategy == TRP_QUORUM_KEEP_ALL) {
+        return core->members.len >= core->keep_all.welcomed_len;
+    }
     bool knows = settled->len > 0;
     for (size_t i = 0; knows && i < settled->len; i++) {
         knows = trp_members_find(&core->members, settled->items[i]) != NULL ||
@@ -535,7 +594,7 @@ size_t trp_cluster_core_settled_len(const trp_cluster_core_t *core)
 
 bool trp_cluster_core_is_settled(const trp_cluster_core_t *core, uint64_t uid)
 {
-    return trp_uids_has(&core->settle.settled, uid);
+    return core->strategy == TRP_QUORUM_KEEP_ALL || trp_uids_has(&core->settle.settled, uid);
 }
 
 uint32_t trp_cluster_core_health(const trp_cluster_core_t *core)
@@ -546,6 +605,53 @@ uint32_t trp_cluster_core_health(const trp_cluster_core_t *core)
 const trp_cluster_stats_t *trp_cluster_core_stats(const trp_cluster_core_t *core)
 {
     return &core->stats;
+}
+
+const char *trp_cluster_core_obstacle(const trp_cluster_core_t *core)
+{
+    return core->phase == TRP_PHASE_SEEKING ? trp_founding_obstacle(core) : NULL;
+}
+
+static const char *query_seed_result(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    if (contact->is_self) {
+        return "this node";
+    }
+    if (contact->uid == 0 && contact->error != TROUPE_OK) {
+        return contact->problem != NULL ? contact->problem : troupe_err_text(contact->error);
+    }
+    if (contact->uid == 0) {
+        return "no answer";
+    }
+    if (trp_members_find(&core->members, contact->uid) != NULL) {
+        return "member";
+    }
+    return trp_contact_is_seeking(core, contact) ? "has no cluster yet" : "connected";
+}
+
+bool trp_cluster_core_next_seed(const trp_cluster_core_t *core, size_t *at_p,
+                                trp_cluster_seed_t *ret_seed)
+{
+    while (*at_p < core->join.contacts_len) {
+        const trp_contact_t *contact = &core->join.contacts[(*at_p)++];
+        if (trp_contact_is_seed(contact)) {
+            *ret_seed = (trp_cluster_seed_t){contact->address, query_seed_result(core, contact),
+                                             contact->uid == 0 ? contact->error : TROUPE_OK,
+                                             contact->is_self};
+            return true;
+        }
+    }
+    return false;
+}
+
+bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t *ret_view)
+{
+    bool has_lost = core->stop_reason == TRP_STOP_SPLIT || core->stop_reason == TRP_STOP_DOWNED;
+    if (!has_lost || core->settle.settled.len == 0) {
+        return false;
+    }
+    trp_founding_remember(core, ret_view);
+    return true;
 }
 
 /* Copies a text that is known to fit. */

@@ -12,6 +12,7 @@
 #include "cluster/gossip/detector.h"
 #include "cluster/gossip/merge.h"
 #include "cluster/membership/join.h"
+#include "cluster/membership/keep_all.h"
 #include "cluster/membership/split_brain.h"
 #include "cluster/membership/voter_set.h"
 
@@ -45,6 +46,7 @@ void trp_core_given_up(trp_cluster_core_t *core, uint64_t from)
     const trp_member_t *member = trp_members_find(&core->members, from);
     bool is_member = member != NULL && member->state < TROUPE_MEMBER_DOWN;
     if (core->phase == TRP_PHASE_MEMBER && !is_member) {
+        trp_keep_all_on_removed_alive(core, from);
         return;
     }
     bool has_left =

@@ -67,6 +67,8 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
     memset(identity, 0, sizeof(*identity));
     atomic_init(&identity->refs, 1);
     identity->uid = view->uid;
+    identity->strategy = view->strategy;
+    identity->quorum_len = view->quorum_len;
     identity->roles_len = (uint32_t)view->roles_len;
     char *cursor = identity->text;
     identity->address = identity_put(&cursor, view->address);
@@ -81,6 +83,8 @@ troupe_err_t trp_identity_create(const trp_identity_view_t *view, trp_identity_t
 void trp_identity_view(const trp_identity_t *identity, trp_identity_view_t *ret_view)
 {
     ret_view->uid = identity->uid;
+    ret_view->strategy = identity->strategy;
+    ret_view->quorum_len = identity->quorum_len;
     ret_view->address = trp_view_from_string(identity->address);
     ret_view->name = trp_view_from_string(identity->name);
     ret_view->roles_len = identity->roles_len;

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What never changes about a member: uid, address, name, roles. Shared by the member table, by events
+/* What never changes about a member: uid, address, name, roles, strategy. Shared by the member table, by events
  * on their way out and by tombstones, so it outlives the member's entry.
  *
  * Thread rule: the reference count is plain; all holders live on the core's thread. */
@@ -22,6 +22,8 @@
 typedef struct trp_identity {
     _Atomic uint32_t refs; /* Outputs are let go of without the core's lock. */
     uint32_t roles_len;
+    uint32_t strategy; /* trp_quorum_strategy_t. 0: not known, as for a node of release 0.1.0. */
+    uint32_t quorum_len;
     uint64_t uid;
     const char *address; /* These point into `text`. */
     const char *name;
@@ -36,6 +38,8 @@ typedef struct trp_identity_view {
     trp_view_t name;
     trp_view_t roles[TRP_ROLES_MAX];
     size_t roles_len;
+    uint32_t strategy;
+    uint32_t quorum_len;
 } trp_identity_view_t;
 
 /* True when sizes are in bounds, the uid and the address are there and no text holds a zero byte. */

@@ -47,11 +47,14 @@ typedef enum trp_cluster_note {
     TRP_NOTE_BLOCKED,       /* `uid` keeps members from becoming up or leaving. */
     TRP_NOTE_OTHER_CLUSTER, /* `uid` belongs to another cluster of the same name. count: its id. */
     TRP_NOTE_SPOOFED,       /* `uid` spoke for another; refused. */
-    TRP_NOTE_WAITING_SEED,  /* This node may not form a cluster and no seed answers. */
+    TRP_NOTE_WAITING_SEED,  /* This node has no cluster yet. count: for how many seconds. */
     TRP_NOTE_REPLACED,      /* `uid` was started anew at its address. */
     TRP_NOTE_SEED_IS_SELF,  /* A seed under another name is this node itself. */
     TRP_NOTE_FULL,          /* The member table is full: `uid` was not let in. */
+    TRP_NOTE_TWO_MEMBERS,   /* The cluster has two members, so one crash can stop it. */
 } trp_cluster_note_t;
+
+#define TRP_NOTE_LEN (TRP_NOTE_TWO_MEMBERS + 1)
 
 typedef struct trp_output {
     trp_output_kind_t kind;

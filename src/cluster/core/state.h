@@ -138,6 +138,8 @@ typedef struct trp_contact {
     bool promised;        /* Its last answer was a promise. */
     uint64_t answered_at; /* When it last answered, in the core's time; 0: never. */
     uint64_t asked_raw;   /* Raw time of the question that it last answered. */
+    troupe_err_t error;   /* Of the last dial, if that failed or was refused. */
+    char *problem;        /* The same in words. Owned; may be NULL. */
 } trp_contact_t;
 
 typedef enum trp_phase {
@@ -151,11 +153,14 @@ typedef struct trp_join {
     size_t contacts_len;
     uint64_t started_at;
     uint64_t seek_at;
-    uint64_t noted_at;
-    uint64_t promised_to;    /* Uid of the candidate we won't compete with; 0: nobody. */
-    uint64_t promised_until; /* Raw. */
-    uint64_t dial_at;        /* As a member: when to look for lost seeds. */
-    uint64_t welcome_until;  /* Until then the whole picture must have come. */
+    uint64_t note_at;           /* When to say next that this node still waits. */
+    uint64_t wall_offset_ms;    /* Added to the raw time, it gives the time of day. */
+    trp_last_view_t *last_view; /* Owned. NULL: the last incarnation lost no split. */
+    bool is_forced;             /* An operator told this node to found a cluster. */
+    uint64_t promised_to;       /* Uid of the candidate we won't compete with; 0: nobody. */
+    uint64_t promised_until;    /* Raw. */
+    uint64_t dial_at;           /* As a member: when to look for lost seeds. */
+    uint64_t welcome_until;     /* Until then the whole picture must have come. */
 } trp_join_t;
 
 typedef struct trp_split {
@@ -172,10 +177,19 @@ typedef struct trp_split {
     uint64_t orphan_since; /* No settled member has been known to live since; NEVER: one is. */
     uint64_t voted_for;    /* To whom this node has given its vote; 0: nobody. */
     uint64_t voted_until;  /* Raw. */
+    uint64_t pair_note_at; /* When to warn of a cluster of two. 0: it is none; NEVER: done. */
 } trp_split_t;
+
+typedef struct trp_keep_all {
+    uint64_t checked_at;
+    uint64_t due_at;        /* When to check, even if the view does not change. */
+    uint64_t welcomed_len;  /* Members that the welcomer knew. 0: they are no longer waited for. */
+    trp_uids_t larger_side; /* Members that were lost while this side was the smaller one. */
+} trp_keep_all_t;
 
 struct trp_cluster_core {
     trp_phase_t phase;
+    trp_stop_reason_t stop_reason; /* Once the phase is TRP_PHASE_STOPPED. */
     trp_time_t time;
     trp_timings_t timings;
     trp_random_t random;
@@ -198,6 +212,7 @@ struct trp_cluster_core {
     trp_voters_t settle;
     trp_join_t join;
     trp_split_t split;
+    trp_keep_all_t keep_all;
 
     bool leaving; /* Asked to leave. */
     uint64_t leave_until;

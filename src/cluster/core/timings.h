@@ -24,6 +24,7 @@ typedef struct trp_timings {
     uint64_t leave_timeout;
     uint64_t tombstone;
     uint64_t late;
+    uint64_t remove_after;
 } trp_timings_t;
 
 #endif

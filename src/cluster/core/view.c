@@ -69,8 +69,9 @@ static void view_offer_roles(trp_holders_t *holders, trp_member_t *member)
         view_is_lower(member, holders->proposer)) {
         holders->proposer = member;
     }
-    if (member->is_settled && member->state == TROUPE_MEMBER_UP &&
-        member->reach != TRP_UNREACHABLE && view_is_lower(member, holders->leader)) {
+    bool may_lead = member->is_settled || member->identity->strategy == TRP_QUORUM_KEEP_ALL;
+    if (may_lead && member->state == TROUPE_MEMBER_UP && member->reach != TRP_UNREACHABLE &&
+        view_is_lower(member, holders->leader)) {
         holders->leader = member;
     }
     if (member->up_number != 0 && member->state >= TROUPE_MEMBER_UP &&
@@ -406,6 +407,7 @@ void trp_view_stop(trp_cluster_core_t *core, trp_stop_reason_t reason)
         return;
     }
     core->phase = TRP_PHASE_STOPPED;
+    core->stop_reason = reason;
     view_event(core, TROUPE_MEMBER_EVENT_SELF_REMOVED, core->self);
     trp_output_t output = {.kind = TRP_OUTPUT_STOP_SELF, .stop = reason, .uid = core->self->uid};
     trp_outputs_push(&core->outputs, &output);

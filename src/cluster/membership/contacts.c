@@ -12,6 +12,8 @@
 #include "cluster/core/members.h"
 #include "cluster/core/output.h"
 
+#define CONTACT_FRESH_FACTOR 4 /* An answer counts for so many seek intervals from the question. */
+
 /* ---- questions -------------------------------------------------------------------------------- */
 
 trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address)
@@ -34,14 +36,21 @@ trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid)
     return NULL;
 }
 
-bool trp_contacts_is_candidate(const trp_cluster_core_t *core)
+void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error,
+                             const char *problem)
 {
-    for (size_t i = 0; i < core->join.contacts_len; i++) {
-        if (core->join.contacts[i].is_first) {
-            return core->join.contacts[i].is_self;
-        }
+    trp_contact_t *contact = trp_contacts_find(core, address);
+    if (contact != NULL) {
+        trp_free(contact->problem);
+        contact->error = error;
+        contact->problem = problem != NULL && problem[0] != '\0' ? trp_strdup(problem) : NULL;
     }
-    return false;
+}
+
+bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    uint64_t fresh = core->timings.seek_interval * CONTACT_FRESH_FACTOR;
+    return contact->answered_at != 0 && core->time.raw - contact->asked_raw <= fresh;
 }
 
 bool trp_contact_is_seed(const trp_contact_t *contact)
@@ -72,6 +81,7 @@ static void contact_forget(trp_cluster_core_t *core, trp_contact_t *contact)
     trp_join_t *join = &core->join;
     trp_output_t output = {.kind = TRP_OUTPUT_HANGUP, .address = contact->address};
     TRP_ASSERT(!contact->is_first);
+    trp_free(contact->problem);
     join->contacts_len--;
     *contact = join->contacts[join->contacts_len];
     trp_outputs_push(&core->outputs, &output);
@@ -107,6 +117,7 @@ void trp_contacts_fini(trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->join.contacts_len; i++) {
         trp_free(core->join.contacts[i].address);
+        trp_free(core->join.contacts[i].problem);
     }
     core->join.contacts_len = 0;
 }

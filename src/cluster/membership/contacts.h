@@ -27,8 +27,12 @@ void trp_contacts_fini(trp_cluster_core_t *core);
 trp_contact_t *trp_contacts_find(trp_cluster_core_t *core, const char *address);
 trp_contact_t *trp_contacts_find_uid(trp_cluster_core_t *core, uint64_t uid);
 
-/* True when the first of this node's own seeds is the node itself: it may form a cluster. */
-bool trp_contacts_is_candidate(const trp_cluster_core_t *core);
+/* Records how a dial of the address ended. TROUPE_OK and NULL: it succeeded. */
+void trp_contacts_set_result(trp_cluster_core_t *core, const char *address, troupe_err_t error,
+                             const char *problem);
+
+/* True if the contact has just answered that it has no cluster either. */
+bool trp_contact_is_seeking(const trp_cluster_core_t *core, const trp_contact_t *contact);
 
 /* Whether members look for it when it is gone. */
 bool trp_contact_is_seed(const trp_contact_t *contact);

@@ -11,13 +11,15 @@
 #include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/anti_entropy.h"
+#include "cluster/gossip/merge.h"
 #include "cluster/membership/contacts.h"
+#include "cluster/membership/founding.h"
 #include "cluster/membership/voter_set.h"
 
-#define JOIN_FRESH_FACTOR 4    /* A promise counts for so many seek intervals from the question, */
-#define JOIN_PROMISE_FACTOR 10 /* and binds the promiser for so many from the answer. */
 #define JOIN_WELCOME_WAIT_MS 3000 /* From the welcome until the settled set must be here. */
-#define JOIN_NOTE_INTERVAL_MS 10000
+/* A node that waits says so after the first time, and then at intervals that double up to the second. */
+#define JOIN_NOTE_FIRST_MS 10000
+#define JOIN_NOTE_INTERVAL_MAX_MS 300000
 
 static void join_admit(trp_cluster_core_t *core, const trp_item_t *seeker);
 static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid);
@@ -29,90 +31,9 @@ void trp_join_on_self(trp_cluster_core_t *core, const char *address)
         return;
     }
     contact->is_self = true;
+    /* The name may stand for other nodes too, which the list of seeds shows a moment later. */
+    core->join.started_at = core->time.now;
     trp_view_note(core, TRP_NOTE_SEED_IS_SELF, core->self->uid, 0);
-}
-
-/* ---- promises --------------------------------------------------------------------------------- */
-
-static bool join_is_promised(const trp_cluster_core_t *core)
-{
-    return core->join.promised_to != 0 && core->time.raw < core->join.promised_until;
-}
-
-/* Gives, renews or takes back the promise to a seeker; true when it has it. */
-static bool join_promise(trp_cluster_core_t *core, const trp_item_t *seeker, bool wants)
-{
-    trp_join_t *join = &core->join;
-    if (!wants) {
-        join->promised_to = join->promised_to == seeker->uid ? 0 : join->promised_to;
-        return false;
-    }
-    trp_view_t own = trp_view_from_string(core->self->identity->address);
-    trp_view_t other = seeker->identity.address;
-    size_t common = own.size < other.size ? own.size : other.size;
-    int order = memcmp(own.data, other.data, common);
-    bool is_lower = order != 0 ? order < 0
-                               : (own.size != other.size ? own.size < other.size
-                                                         : core->self->uid < seeker->uid);
-    if (trp_contacts_is_candidate(core) && is_lower) {
-        return false;
-    }
-    if (join_is_promised(core) && join->promised_to != seeker->uid) {
-        return false;
-    }
-    join->promised_to = seeker->uid;
-    join->promised_until = core->time.raw + core->timings.seek_interval * JOIN_PROMISE_FACTOR;
-    return true;
-}
-
-static bool join_is_fresh(const trp_cluster_core_t *core, const trp_contact_t *contact)
-{
-    uint64_t fresh = core->timings.seek_interval * JOIN_FRESH_FACTOR;
-    return contact->answered_at != 0 && core->time.raw - contact->asked_raw <= fresh;
-}
-
-/* Whether one contact doesn't stand in the way of forming. */
-static bool join_contact_agrees(const trp_cluster_core_t *core, const trp_contact_t *contact)
-{
-    return join_is_fresh(core, contact) ? contact->promised : trp_contact_is_silent(core, contact);
-}
-
-/* Seeds that have promised, and this node. One under several names has one voice. */
-static uint32_t join_count_voices(const trp_cluster_core_t *core)
-{
-    const trp_join_t *join = &core->join;
-    uint32_t voices = 1;
-    for (size_t i = 0; i < join->contacts_len; i++) {
-        const trp_contact_t *contact = &join->contacts[i];
-        bool counts = trp_contact_is_seed(contact) && contact->uid != 0 && contact->promised &&
-                      join_is_fresh(core, contact);
-        for (size_t before = 0; before < i && counts; before++) {
-            const trp_contact_t *other = &join->contacts[before];
-            counts = other->uid != contact->uid || !trp_contact_is_seed(other);
-        }
-        voices += counts ? 1 : 0;
-    }
-    return voices;
-}
-
-static bool join_may_form(const trp_cluster_core_t *core)
-{
-    const trp_join_t *join = &core->join;
-    if (join->contacts_len == 0) {
-        /* Told of nobody: a cluster of its own that others may join, if one is enough for it. */
-        return core->form_quorum <= 1;
-    }
-    if (!trp_contacts_is_candidate(core) || join_is_promised(core) ||
-        core->time.now - join->started_at < core->timings.form_wait) {
-        return false;
-    }
-    for (size_t i = 0; i < join->contacts_len; i++) {
-        const trp_contact_t *contact = &join->contacts[i];
-        if (!contact->is_self && !join_contact_agrees(core, contact)) {
-            return false;
-        }
-    }
-    return core->form_quorum <= 1 || join_count_voices(core) >= core->form_quorum;
 }
 
 /* ---- seeking ---------------------------------------------------------------------------------- */
@@ -121,6 +42,9 @@ static void join_enter(trp_cluster_core_t *core, uint64_t cluster)
 {
     TRP_ASSERT(cluster != 0);
     core->cluster = cluster;
+    if (core->strategy == TRP_QUORUM_KEEP_ALL) {
+        core->settle.epoch = 1; /* Of the empty voter set, which never changes. */
+    }
     trp_view_enter(core);
     core->join.dial_at = core->time.now + core->timings.dial_interval;
     core->join.welcome_until = core->time.now + trp_clock_from_ms(JOIN_WELCOME_WAIT_MS);
@@ -129,13 +53,14 @@ static void join_enter(trp_cluster_core_t *core, uint64_t cluster)
 
 static void join_form(trp_cluster_core_t *core)
 {
-    if (trp_voters_form(core) != TROUPE_OK) {
+    bool has_voters = core->strategy != TRP_QUORUM_KEEP_ALL;
+    if (has_voters && trp_voters_form(core) != TROUPE_OK) {
         core->stats.out_of_memory++;
         core->join.seek_at = core->time.now + core->timings.seek_interval;
         return;
     }
-    join_enter(core, trp_random_next(&core->random) | 1);
-    if (core->members_min <= 1 && (core->self->flags & TRP_FLAG_READY) != 0) {
+    join_enter(core, trp_founding_cluster_id(core));
+    if (has_voters && core->members_min <= 1 && (core->self->flags & TRP_FLAG_READY) != 0) {
         trp_view_set_state(core, core->self, TROUPE_MEMBER_UP);
     }
 }
@@ -145,23 +70,26 @@ static void join_call(trp_cluster_core_t *core, uint64_t uid)
     /* The raw time of the question comes back in the answer: its age is measured by one clock. */
     trp_wire_t wire = {.type = TRP_WIRE_SEEK,
                        .seq = core->time.raw,
-                       .code = trp_contacts_is_candidate(core) && !join_is_promised(core) ? 1 : 0};
+                       .code = trp_founding_asks(core) ? 1 : 0,
+                       .to = core->join.is_forced ? 1 : 0};
     (void)trp_gossip_send_self(core, uid, &wire);
 }
 
 static void join_note_waiting(trp_cluster_core_t *core)
 {
-    uint64_t interval = trp_clock_from_ms(JOIN_NOTE_INTERVAL_MS);
-    if (!trp_contacts_is_candidate(core) && core->time.now - core->join.noted_at >= interval) {
-        core->join.noted_at = core->time.now;
-        trp_view_note(core, TRP_NOTE_WAITING_SEED, 0, 0);
+    trp_join_t *join = &core->join;
+    uint64_t waited = core->time.now - join->started_at;
+    uint64_t interval_max = trp_clock_from_ms(JOIN_NOTE_INTERVAL_MAX_MS);
+    if (waited >= trp_clock_from_ms(JOIN_NOTE_FIRST_MS) && core->time.now >= join->note_at) {
+        join->note_at = core->time.now + (waited < interval_max ? waited : interval_max);
+        trp_view_note(core, TRP_NOTE_WAITING_SEED, 0, waited / TRP_NS_PER_S);
     }
 }
 
 static void join_seek(trp_cluster_core_t *core)
 {
     trp_join_t *join = &core->join;
-    if (join_may_form(core)) {
+    if (trp_founding_obstacle(core) == NULL) {
         join_form(core);
         return;
     }
@@ -189,13 +117,19 @@ static void join_seek(trp_cluster_core_t *core)
 
 static bool join_is_lost(const trp_cluster_core_t *core, const trp_contact_t *contact)
 {
-    if (!trp_contact_is_seed(contact) || contact->is_self ||
-        trp_members_find_address(&core->members, contact->address, 0) != NULL) {
+    if (!trp_contact_is_seed(contact) || contact->is_self) {
         return false;
     }
-    /* Under another name, perhaps. */
-    const trp_member_t *member = trp_members_find(&core->members, contact->alias_of);
-    return member == NULL || member->state >= TROUPE_MEMBER_DOWN;
+    const trp_member_t *member = trp_members_find(&core->members, contact->uid);
+    if (member == NULL) {
+        member = trp_members_find_address(&core->members, contact->address, 0);
+    }
+    if (member == NULL) {
+        member = trp_members_find(&core->members, contact->alias_of); /* Under another name. */
+    }
+    /* The link dials a member by its uid, and so would never find a new process at its address. */
+    return member == NULL || member->state >= TROUPE_MEMBER_DOWN ||
+           (member->reach != TRP_REACHABLE && !trp_view_is_connected(core, member->uid));
 }
 
 /* A seed that no member is at may have been started anew, and must not form another cluster. */
@@ -280,6 +214,7 @@ void trp_join_on_connected(trp_cluster_core_t *core, uint64_t uid, const char *a
     trp_contact_t *contact = join_contact_of(core, uid, address);
     if (contact != NULL) {
         contact->uid = uid;
+        trp_contacts_set_result(core, contact->address, TROUPE_OK, NULL);
     }
     if (core->phase == TRP_PHASE_SEEKING) {
         join_call(core, uid);
@@ -297,6 +232,7 @@ void trp_join_on_alias(trp_cluster_core_t *core, uint64_t uid, const char *addre
         return;
     }
     contact->alias_of = uid;
+    trp_contacts_set_result(core, address, TROUPE_OK, NULL);
     if (trp_view_is_connected(core, uid)) {
         contact->uid = uid;
     }
@@ -325,14 +261,15 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
         return;
     }
     if (core->phase == TRP_PHASE_MEMBER) {
-        if (core->self->state < TROUPE_MEMBER_LEAVING && trp_voters_leader(core) != NULL) {
+        if (core->self->state < TROUPE_MEMBER_LEAVING &&
+            (core->strategy == TRP_QUORUM_KEEP_ALL || trp_voters_leader(core) != NULL)) {
             join_admit(core, &seeker);
         }
         return;
     }
     trp_wire_t answer = {.type = TRP_WIRE_ANSWER,
                          .seq = wire->seq,
-                         .code = join_promise(core, &seeker, wire->code == 1) ? 1 : 0};
+                         .code = trp_founding_promise(core, &seeker, wire) ? 1 : 0};
     if (!trp_gossip_send(core, from, &answer, NULL)) {
         char address[TROUPE_MEMBER_ADDRESS_SIZE];
         trp_item_copy_address(&seeker, address);
@@ -356,11 +293,25 @@ void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_
     }
 }
 
+/* With keep-all, the sender is on another side of this cluster that has not heard of this node. */
+static void join_meet(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
+{
+    if (trp_members_find(&core->members, from) == NULL) {
+        trp_merge_items(core, from, items);
+    }
+    if (core->phase == TRP_PHASE_MEMBER) {
+        trp_anti_entropy_begin(core, from);
+    }
+}
+
 void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items)
 {
     trp_item_t item;
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     if (core->phase != TRP_PHASE_SEEKING) {
+        if (core->strategy == TRP_QUORUM_KEEP_ALL) {
+            join_meet(core, from, items);
+        }
         return;
     }
     if (trp_wire_next(&items, &item) != TROUPE_OK || item.kind != TRP_ITEM_MEMBER ||
@@ -396,6 +347,7 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
         return;
     }
     join_enter(core, wire->cluster);
+    core->keep_all.welcomed_len = wire->to;
     trp_view_set_up_number(core, member, item.up_number);
     trp_view_set_flags(core, member, item.flags);
     trp_view_set_incarnation(core, member, item.incarnation);
@@ -411,7 +363,8 @@ void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire
 
 static void admit_welcome(trp_cluster_core_t *core, trp_member_t *member)
 {
-    trp_wire_t wire = {.type = TRP_WIRE_WELCOME, .epoch = core->settle.epoch};
+    trp_wire_t wire = {
+        .type = TRP_WIRE_WELCOME, .epoch = core->settle.epoch, .to = core->members.len};
     member->owes_welcome = !trp_gossip_send_self(core, member->uid, &wire);
 }
 

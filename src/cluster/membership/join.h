@@ -1,19 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Finding the cluster, or forming it, and never a second one.
+/* Finding the cluster, admitting the nodes that seek it, and merging two clusters that meet.
  *
- * A node without a cluster calls at its contacts (seeds, and peers known from earlier) again and again.
- * Whoever is a member welcomes it. Only the first of a node's own seeds, as they are listed now, may form
- * a cluster, if that is the node itself (a *candidate*), and only when
- *  - it has listened for `form_wait`, in which members of a running cluster, who look for lost seeds
- *    every `dial_interval`, find it first;
- *  - every other contact has freshly promised not to form one itself, or has been silent for
- *    `seed_timeout`; and
- *  - it has promised nothing to another candidate.
- * A promise is given to one candidate at a time and lapses; a candidate gives it to candidates with a
- * lower address only, and then asks for none itself. So of candidates that see each other (lists in
- * different orders have different first seeds) the one with the lowest address forms the cluster.
+ * A node without a cluster calls its contacts (seeds and known peers) again and again. Any member
+ * welcomes it. If none does, founding.h says whether it may found a cluster. Members call their
+ * lost seeds every `dial_interval`, so that a restarted seed finds them before it founds one.
  *
  * Thread rule: the core's thread. */
 
@@ -40,22 +32,11 @@ void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t 
 void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                          trp_unpack_t items);
 
-/* ---- admission ------------------------------------------------------------------------------- */
-
-/* Letting seekers in: a member's part of joining.
- *
- * Thread rule: the core's thread. */
-
 /* ---- two clusters meet ----------------------------------------------------------------------- */
 
-/* Two clusters of one name: they can only have come about when a first seed was started while it could
- * not reach a running cluster for longer than `seed_timeout`. When their members meet, the weaker
- * cluster gives way: its members stop, start anew and join the stronger one.
- *
- * A cluster's strength is the number of its settled members that are reachable; of two equal ones the
- * lower id gives way.
- *
- * Thread rule: the core's thread. */
+/* When members of two clusters of one name meet, those of the weaker cluster stop, start anew and
+ * join the other. A cluster's strength is the number of its reachable settled members. In a tie the
+ * lower id gives way, which is the cluster that was founded later. */
 
 /* Tells a node that there is a cluster here. */
 void trp_cluster_merge_announce(trp_cluster_core_t *core, uint64_t to);

@@ -82,6 +82,8 @@ bool trp_quorum_wins(trp_quorum_strategy_t strategy, uint32_t quorum_len,
         return quorum_oldest(voters, len, side_len);
     case TRP_QUORUM_DOWN_ALL:
         return false;
+    case TRP_QUORUM_KEEP_ALL:
+        return true;
     case TRP_QUORUM_DEFAULT:
     case TRP_QUORUM_MAJORITY:
         break;

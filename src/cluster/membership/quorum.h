@@ -3,7 +3,7 @@
 
 /* Which side of a split may live on: pure functions over one set of members.
  *
- * The promise of each strategy: of any number of disjoint sides at most one wins in a given set. The
+ * The promise of each strategy but keep-all: of any number of disjoint sides at most one wins in a given set. The
  * set holds everybody who counted before the split, also who was downed since, but not those whose
  * process has stopped for certain: they are on no side, and leaving them out can't make two winners
  * even when sides know of different ones.
@@ -24,6 +24,7 @@ typedef enum trp_quorum_strategy {
     TRP_QUORUM_OLDEST = 3,   /* With the oldest; a lone oldest gives way to all the others together,
                                 but of two members the oldest stays. */
     TRP_QUORUM_DOWN_ALL = 4, /* Nobody: every side stops. */
+    TRP_QUORUM_KEEP_ALL = 5, /* Everybody. No side is judged: see keep_all.h. */
 } trp_quorum_strategy_t;
 
 /* One member of the set. */

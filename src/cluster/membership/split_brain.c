@@ -20,6 +20,7 @@
 #define SPLIT_BRAIN_RETRY_MS 500  /* Between polls that did not suffice. */
 #define SPLIT_BRAIN_VOTE_MS 5000  /* A vote binds for so long. */
 #define SPLIT_BRAIN_HEARD_MS 1500 /* Who was heard so lately isn't unreachable to us. */
+#define SPLIT_BRAIN_PAIR_MS 10000 /* Two members for so long are no cluster that is starting. */
 
 void trp_split_brain_init(trp_cluster_core_t *core)
 {
@@ -77,6 +78,29 @@ static size_t split_brain_fill_voters(const trp_cluster_core_t *core, const trp_
     return len;
 }
 
+/* While cluster.split_brain is being changed, members differ in it. A side must then win by every
+ * strategy in the set, so that any two sides are judged by a common one. */
+static bool split_brain_wins_by_all(const trp_cluster_core_t *core, const trp_uids_t *set,
+                                    const trp_quorum_voter_t *voters, size_t len)
+{
+    const trp_identity_t *judged = core->self->identity;
+    bool wins = trp_quorum_wins(core->strategy, core->quorum_len, voters, len);
+    for (size_t i = 0; i < set->len && wins; i++) {
+        const trp_member_t *member = trp_members_find(&core->members, set->items[i]);
+        if (member == NULL || (member->flags & TRP_FLAG_GONE) != 0) {
+            continue;
+        }
+        const trp_identity_t *other = member->identity;
+        if (other->strategy != 0 &&
+            (other->strategy != judged->strategy || other->quorum_len != judged->quorum_len)) {
+            judged = other;
+            wins = trp_quorum_wins((trp_quorum_strategy_t)other->strategy, other->quorum_len,
+                                   voters, len);
+        }
+    }
+    return wins;
+}
+
 /* ENOMEM: not to be judged now. */
 static troupe_err_t split_brain_wins_in(const trp_cluster_core_t *core, const trp_uids_t *set,
                                         split_brain_side_t side, bool *ret_wins)
@@ -86,7 +110,7 @@ static troupe_err_t split_brain_wins_in(const trp_cluster_core_t *core, const tr
         return TROUPE_ENOMEM;
     }
     size_t len = split_brain_fill_voters(core, set, side, voters);
-    *ret_wins = trp_quorum_wins(core->strategy, core->quorum_len, voters, len);
+    *ret_wins = split_brain_wins_by_all(core, set, voters, len);
     trp_free(voters);
     return TROUPE_OK;
 }
@@ -331,12 +355,27 @@ static bool split_brain_is_orphaned(trp_cluster_core_t *core)
     return core->time.now - split->orphan_since >= core->timings.stable_after / 2;
 }
 
+/* The wake-ups of the failure detector are frequent enough for this. */
+static void split_brain_note_pair(trp_cluster_core_t *core)
+{
+    trp_split_t *split = &core->split;
+    if (core->settle.settled.len != 2 || core->members.len != 2) {
+        split->pair_note_at = 0;
+    } else if (split->pair_note_at == 0) {
+        split->pair_note_at = core->time.now + trp_clock_from_ms(SPLIT_BRAIN_PAIR_MS);
+    } else if (core->time.now >= split->pair_note_at) {
+        split->pair_note_at = TRP_CLOCK_NEVER;
+        trp_view_note(core, TRP_NOTE_TWO_MEMBERS, 0, 0);
+    }
+}
+
 void trp_split_brain_tick(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     if (core->settle.epoch == 0) {
         return;
     }
+    split_brain_note_pair(core);
     if (split_brain_is_orphaned(core)) {
         trp_gossip_send_stop(core, TRP_STOP_JOIN_LOST);
         return;

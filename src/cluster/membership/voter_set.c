@@ -31,7 +31,8 @@ bool trp_voters_has(const trp_cluster_core_t *core, uint64_t uid)
 bool trp_voters_is_out(const trp_cluster_core_t *core, uint64_t uid, uint64_t up_number)
 {
     uint64_t epoch = trp_member_up_epoch(up_number);
-    return epoch != 0 && epoch <= core->settle.epoch && !trp_voters_has(core, uid);
+    return core->strategy != TRP_QUORUM_KEEP_ALL && epoch != 0 && epoch <= core->settle.epoch &&
+           !trp_voters_has(core, uid);
 }
 
 trp_member_t *trp_voters_leader(const trp_cluster_core_t *core)

@@ -94,12 +94,17 @@ static void item_put_status(trp_pack_t *pack, const trp_item_t *item, size_t ext
 
 static void item_put_member(trp_pack_t *pack, const trp_item_t *item)
 {
-    item_put_status(pack, item, 3);
+    bool has_strategy = item->identity.strategy != 0;
+    item_put_status(pack, item, has_strategy ? 5 : 3);
     trp_pack_text(pack, item->identity.address);
     trp_pack_text(pack, item->identity.name);
     trp_pack_array(pack, item->identity.roles_len);
     for (size_t i = 0; i < item->identity.roles_len; i++) {
         trp_pack_text(pack, item->identity.roles[i]);
+    }
+    if (has_strategy) {
+        trp_pack_u64(pack, item->identity.strategy);
+        trp_pack_u64(pack, item->identity.quorum_len);
     }
 }
 
@@ -206,6 +211,10 @@ static bool item_take_identity(trp_unpack_t *fields, trp_identity_view_t *identi
     identity->roles_len = roles.len;
     for (size_t i = 0; i < roles.len; i++) {
         identity->roles[i] = trp_unpack_string(&roles, TRP_UNPACK_TEXT, SIZE_MAX);
+    }
+    if (trp_unpack_has_more(fields)) {
+        identity->strategy = trp_unpack_u32(fields);
+        identity->quorum_len = trp_unpack_u32(fields);
     }
     return !roles.is_bad && trp_identity_is_valid(identity);
 }

@@ -43,12 +43,13 @@ typedef enum trp_wire_type {
     TRP_WIRE_VECTOR = 8, /* from, to: first and last uid; VERSION items: all there is in between. */
     TRP_WIRE_RECORDS = 9, /* MEMBER and STATUS items that the other lacks, UID items: wanted. */
     TRP_WIRE_SET = 10,    /* The settled set: epoch, digest: its hash, from: place, to: length. */
-    TRP_WIRE_SEEK = 11,   /* One MEMBER item: the seeker. code: 1 when it asks for a promise. */
+    TRP_WIRE_SEEK = 11,   /* One MEMBER item: the seeker. code: 1 when it asks for a promise,
+ to: 1 when an operator told it to. */
     TRP_WIRE_ANSWER =
         12, /* From one without a cluster. code: 1 when it promises not to form one. */
     TRP_WIRE_ANNOUNCE = 13, /* One MEMBER item: the sender. There is a cluster here: seek again.
                                to: its strength, see membership/join.h. */
-    TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. */
+    TRP_WIRE_WELCOME = 14,  /* One MEMBER item: the welcomer. to: the members that it knows. */
     TRP_WIRE_FENCED = 15,   /* The receiver is no member any more. */
     TRP_WIRE_BYE = 16,      /* The sender stops now. */
     TRP_WIRE_CHANGE = 17,   /* A PROPOSED or SETTLED item. */
@@ -63,7 +64,7 @@ typedef enum trp_wire_type {
 
 typedef enum trp_item_kind {
     TRP_ITEM_STATUS = 1,   /* uid, state, incarnation, up number, flags */
-    TRP_ITEM_MEMBER = 2,   /* the same and address, name, [role...] */
+    TRP_ITEM_MEMBER = 2,   /* the same and address, name, [role...], strategy, quorum */
     TRP_ITEM_SUSPECT = 3,  /* uid, incarnation, by */
     TRP_ITEM_PROPOSED = 4, /* epoch, ballot, proposer, base, result, [added...], [removed...] */
     TRP_ITEM_SETTLED = 5,  /* the same */

@@ -42,7 +42,7 @@
       "a "                                                                                         \
       "split); otherwise it ends with exit code 6.")                                               \
     X("node.exit_when_refused", BOOL, exit_when_refused, "true", 0, 1, "",                         \
-      "`troupe node` ends with exit code 5 when a member refuses it for its cluster name, "        \
+      "`troupe node` ends with exit code 5 when every seed refuses it for its cluster name, "      \
       "version or key; otherwise it goes on trying.")                                              \
     X("security.insecure", BOOL, node.insecure, "false", 0, 1, "",                                 \
       "Allows to listen beyond loopback without keys. Anybody who reaches the port can then take " \
@@ -62,16 +62,17 @@
     X("cluster.name", TEXT, node.cluster_name, "troupe", 0, 0, "",                                 \
       "Name of the cluster. Nodes of another name are refused.")                                   \
     X("cluster.seeds", ADDRESSES, node.seeds, "", 0, 0, "",                                        \
-      "Addresses of members to join by. The first one that is this node's own may found the "      \
-      "cluster when no other answers. Without any the node founds its own.")                       \
+      "Addresses of members to join by. A name stands for all of its addresses. The first seed "   \
+      "may found the cluster; if it is dead, more than half of the seeds may. A node without "     \
+      "seeds founds its own.")                                                                     \
     X("cluster.seeds_file", PATH, node.seeds_file, "", 0, 0, "",                                   \
       "File with one seed address a line; read anew while the node runs.")                         \
     X("cluster.seeds_dns", ADDRESS, node.seeds_dns, "", 0, 0, "",                                  \
       "name:port; every address that the name resolves to is a seed. Asked anew while the node "   \
       "runs.")                                                                                     \
     X("cluster.peers_file", PATH, node.peers_file, "", 0, 0, "",                                   \
-      "File in which the node keeps the addresses of members, and by which it finds them at its "  \
-      "next start when seeds have gone or moved. One for each node.")                              \
+      "File in which the node keeps the addresses of members and whether it lost a split, for "    \
+      "its next start. Each node needs its own.")                                                  \
     X("cluster.roles", LIST, node.roles, "", 0, 0, "", "Roles of this node, free words.")          \
     X("cluster.members_min", U32, node.members_min, "1", 1, 10000, "",                             \
       "Joining members become up only when there are this many.")                                  \
@@ -90,9 +91,12 @@
     X("cluster.form_quorum", U32, node.form_quorum, "1", 1, 64, "",                                \
       "Seeds, the founder among them, that must agree before a cluster is founded.")               \
     X("cluster.split_brain", ENUM, node.split_policy, "keep-majority", 0, 0,                       \
-      "keep-majority|static-quorum|keep-oldest|down-all", "Which side of a split goes on.")        \
+      "keep-majority|static-quorum|keep-oldest|down-all|keep-all",                                 \
+      "Which sides of a split go on.")                                                             \
     X("cluster.quorum", U32, node.quorum_len, "0", 0, 10000, "",                                   \
       "Members that a side needs with static-quorum.")                                             \
+    X("cluster.remove_after_ms", U32, node.remove_after_ms, "86400000", 1000, 4294967295, "",      \
+      "With keep-all, how long a member may be unreachable before it is removed.")                 \
     X("pubsub.gossip_interval_ms", U32, node.pubsub_gossip_interval_ms, "1000", 10,                \
       TRP_OPTION_MS_MAX, "", "Time between two rounds of registry gossip.")                        \
     X("pubsub.tombstone_ms", U32, node.pubsub_tombstone_ms, "120000", 1000, TRP_OPTION_MS_MAX, "", \
@@ -113,7 +117,9 @@
 
 #define TRP_OPTION_TABLE_RUNTIME(X)                                                                \
     X("dispatchers.threads", U32, node.dispatchers, "0", 0, 120, "",                               \
-      "Threads that run actors of the group `default`; 0: one a processor.")                       \
+      "Threads that run actors of the group `default`; 0: one for each processor that the "        \
+      "process "                                                                                   \
+      "may use, within its cgroup's CPU quota.")                                                   \
     X("dispatchers.groups", MAP, node.groups, "", 0, 0, "",                                        \
       "Further groups of dispatchers, each a name and a count of threads, such as blocking: 4.")   \
     X("dispatchers.pin", BOOL, node.pin_threads, "false", 0, 1, "",                                \
@@ -128,8 +134,9 @@
       "Threads for blocking work.")                                                                \
     X("offload.queue_len_max", U32, node.offload_queue_len_max, "4096", 1, 100000000, "",          \
       "Pieces of blocking work that may wait.")                                                    \
-    X("limits.memory", SIZE, node.memory_size_max, "1GiB", 1048576, TRP_OPTION_SIZE_MAX, "",       \
-      "The node's ceiling for message memory; above it sends fail.")                               \
+    X("limits.memory", SIZE, node.memory_size_max, "0", 0, TRP_OPTION_SIZE_MAX, "",                \
+      "The ceiling for message memory, at least 1MiB; above it sends fail. 0: 1GiB, or half of "   \
+      "the cgroup's memory limit if that is less.")                                                \
     X("limits.output", SIZE, node.output_size_max, "0", 0, TRP_OPTION_SIZE_MAX, "",                \
       "Of that, what may wait for all clients of the node's gateways together; 0: half. Beyond "   \
       "it the client for which the most waits is sent away, or loses the oldest.")                 \

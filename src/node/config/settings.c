@@ -252,6 +252,10 @@ static troupe_err_t settings_check_cluster(const trp_settings_t *settings, char 
 static troupe_err_t settings_check_link(const trp_settings_t *settings, char *ret_problem)
 {
     const troupe_node_options_t *node = &settings->values.node;
+    if (node->memory_size_max != 0 && node->memory_size_max < TRP_SETTINGS_MEMORY_SIZE_MIN) {
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "limits.memory",
+                                "must be at least 1MiB, or 0 for the default");
+    }
     if (node->link_queue_size_max / SETTINGS_QUEUE_WINDOWS < node->link_window) {
         return settings_problem(ret_problem, TROUPE_ECONFIG, "link.queue_size",
                                 "must be at least four times link.window");

@@ -64,8 +64,8 @@ static troupe_err_t file_read(const char *path, size_t size_max, mode_t forbidde
     if ((about.st_mode & forbidden) != 0) {
         return TROUPE_EPERM;
     }
-    /* A file that says its size needs no more; pipes and the like don't say it. */
-    bool is_sized = S_ISREG(about.st_mode) && (size_t)about.st_size < size_max;
+    /* A file that says its size needs no more; pipes and those of /proc don't say it. */
+    bool is_sized = S_ISREG(about.st_mode) && about.st_size > 0 && (size_t)about.st_size < size_max;
     size_t room = is_sized ? (size_t)about.st_size + 1 : size_max;
     char *text = trp_alloc(room + 1);
     if (text == NULL) {

@@ -22,11 +22,14 @@
 #define KNOWN_PEERS_WRITE_MS                                                                       \
     1000u /* Between two writes: membership may change a lot in a moment. */
 #define KNOWN_PEERS_TIMER_KEY 1u
+#define KNOWN_PEERS_LOST "# lost-split "
 
 static const char known_peers_head[] =
     "# Addresses of members that this node knew, the newest first. It writes this file anew.\n";
 
-_Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE <=
+_Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
+                       (TRP_LAST_VIEW_MAX + 1) *
+                           (sizeof(KNOWN_PEERS_LOST "member ") + TROUPE_MEMBER_ADDRESS_SIZE) <=
                    TRP_KNOWN_PEERS_FILE_SIZE_MAX,
                "what is written can be read");
 
@@ -79,11 +82,58 @@ static troupe_err_t known_peers_problem(char *out, const char *what, const char 
     return TROUPE_ECONFIG;
 }
 
+/* Takes one line of the last view, without its prefix. A member that cannot be read counts as
+ * unlisted, so that a damaged file never makes founding easier. */
+static void known_peers_take_last(trp_last_view_t *view, const char *text)
+{
+    char line[TROUPE_MEMBER_ADDRESS_SIZE + sizeof("unlisted ")];
+    trp_node_address_t address;
+    uint64_t unlisted = 1;
+    trp_text_format(line, sizeof(line), "%.*s", (int)strcspn(text, "\r\n"), text);
+    char *value = line;
+    const char *kind = strsep(&value, " ");
+    if (value != NULL && view->len < TRP_LAST_VIEW_MAX &&
+        strlen(value) < TROUPE_MEMBER_ADDRESS_SIZE &&
+        trp_node_address_parse(value, &address) == TROUPE_OK) {
+        trp_last_member_t *member = &view->members[view->len++];
+        (void)trp_text_copy(member->address, sizeof(member->address), value);
+        member->is_self = strcmp(kind, "self") == 0;
+        member->is_gone = strcmp(kind, "gone") == 0;
+        return;
+    }
+    if (value == NULL || trp_text_parse_u64(value, UINT16_MAX, &unlisted) != TROUPE_OK) {
+        unlisted = 1;
+    }
+    view->unlisted += (uint32_t)unlisted;
+}
+
+static size_t known_peers_put_last(const trp_last_view_t *view, char *text, size_t capacity)
+{
+    size_t size = 0;
+    for (size_t i = 0; i < view->len; i++) {
+        const trp_last_member_t *member = &view->members[i];
+        const char *kind = member->is_gone ? "gone" : "member";
+        size += trp_text_format(text + size, capacity - size, KNOWN_PEERS_LOST "%s %s\n",
+                                member->is_self ? "self" : kind, member->address);
+    }
+    if (view->len > 0 && view->unlisted > 0) {
+        size += trp_text_format(text + size, capacity - size, KNOWN_PEERS_LOST "unlisted %u\n",
+                                view->unlisted);
+    }
+    return size;
+}
+
 /* Those of the file come behind those that are known already, in the file's order. */
 static troupe_err_t known_peers_take(trp_known_peers_t *peers, char *text, char *ret_problem)
 {
     troupe_err_t err = TROUPE_OK;
     char *rest = text;
+    for (const char *at = strstr(text, KNOWN_PEERS_LOST); at != NULL;
+         at = strstr(at + 1, KNOWN_PEERS_LOST)) {
+        if (at == text || at[-1] == '\n') {
+            known_peers_take_last(&peers->last_view, at + strlen(KNOWN_PEERS_LOST));
+        }
+    }
     for (const char *line = trp_file_next_line(&rest); line != NULL;
          line = trp_file_next_line(&rest)) {
         trp_node_address_t address;
@@ -133,6 +183,7 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
     for (size_t i = 0; i < peers->len; i++) {
         size += trp_text_format(text + size, sizeof(text) - size, "%s\n", peers->addresses[i]);
     }
+    size += known_peers_put_last(&peers->last_view, text + size, sizeof(text) - size);
     troupe_err_t err = trp_file_replace(path, text, size);
     if (err == TROUPE_ESYSTEM) {
         (void)known_peers_problem(ret_problem, "can't be written: ", trp_text_of_errno(errno));

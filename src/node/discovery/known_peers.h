@@ -6,7 +6,12 @@
  *
  *     events of members --> list (newest first) --> actor, once a second --> offload: file
  *
- * Who left in order is struck off; who died stays until newer ones push it out, for it may come back.
+ * A member that left in order is removed. One that died stays until newer ones push it out, since it may
+ * return. The file also holds the last view of a node that lost a split, in lines that release 0.1.0
+ * skips as comments:
+ *
+ *     # lost-split member 10.0.0.1:7000      or "self" or "gone" in place of "member"
+ *     # lost-split unlisted 36               further members, in a large cluster
  *
  * Thread rule: a list belongs to the system dispatcher once the node has started; before that, and after
  * the dispatchers have ended, to who makes and destroys the node. */
@@ -20,17 +25,19 @@
 #include <troupe/cluster.h>
 #include <troupe/error.h>
 
+#include "cluster/core/last_view.h"
 #include "node/config/option.h"
 
 typedef struct trp_node trp_node_t;
 
 #define TRP_KNOWN_PEERS_MAX 64u
-/* The longest file that is written fits twice: people may add comments. */
-#define TRP_KNOWN_PEERS_FILE_SIZE_MAX (2u * TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE)
+/* The longest file that is written leaves room for people's comments. */
+#define TRP_KNOWN_PEERS_FILE_SIZE_MAX (3u * TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE)
 
 typedef struct trp_known_peers {
     char addresses[TRP_KNOWN_PEERS_MAX][TROUPE_MEMBER_ADDRESS_SIZE]; /* The newest first. */
     size_t len;
+    trp_last_view_t last_view;
     bool is_changed; /* Since it was written. */
 } trp_known_peers_t;
 

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gathers seeds, again and again. */
+/* Gathers the seeds, and keeps their list up to date. */
 
 #include "node/discovery/seeds.h"
 
@@ -15,8 +15,9 @@
 #include <troupe/timer.h>
 
 #include "actor/runtime.h"
-#include "actor/threads/offload.h"
-#include "base/assert.h"
+#include "actor/threads/detached_job.h"
+#include "base/address.h"
+#include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "node/discovery/address.h"
@@ -27,7 +28,8 @@
 #define SEEDS_LOOK_MS 500u
 #define SEEDS_LOOK_UP_MS 30000u /* Of a node that is up. */
 #define SEEDS_TIMER_KEY 1u
-#define SEEDS_SLOW_TICKS 6u /* A look that takes longer, 3 s, is told. */
+#define SEEDS_WAIT_MS 50u   /* For all lookups of one refresh. Slower ones are taken by the next. */
+#define SEEDS_SLOW_MS 3000u /* A lookup of seeds_dns that takes longer is logged. */
 
 typedef struct seeds_list {
     trp_arena_t *arena;
@@ -74,8 +76,8 @@ static troupe_err_t seeds_add_file(seeds_list_t *list, const char *path)
     return err;
 }
 
-troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_found_t *found,
-                              trp_arena_t *arena, troupe_string_list_t *ret_seeds)
+troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena,
+                              troupe_string_list_t *ret_seeds)
 {
     const troupe_node_options_t *options = &settings->values.node;
     seeds_list_t list = {.arena = arena, .len = 0};
@@ -85,9 +87,6 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_fo
     }
     if (err == TROUPE_OK && options->seeds_file != NULL) {
         err = seeds_add_file(&list, options->seeds_file);
-    }
-    for (size_t i = 0; found != NULL && i < found->len && err == TROUPE_OK; i++) {
-        err = seeds_add(&list, found->texts[i]);
     }
     if (err != TROUPE_OK || list.len == 0) {
         *ret_seeds = (troupe_string_list_t){NULL, 0};
@@ -102,173 +101,247 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, const trp_seeds_fo
     return TROUPE_OK;
 }
 
-bool trp_seeds_may_change(const trp_settings_t *settings)
+static bool seeds_has_name(const char *text)
 {
-    return settings->values.node.seeds_file != NULL || settings->values.node.seeds_dns != NULL;
+    trp_node_address_t address;
+    struct in6_addr bytes;
+    return trp_node_address_parse(text, &address) == TROUPE_OK &&
+           inet_pton(AF_INET, address.host, &bytes) != 1 &&
+           inet_pton(AF_INET6, address.host, &bytes) != 1;
 }
 
-/* ---- asking the name service ----------------------------------------------------------------------- */
+bool trp_seeds_may_change(const trp_settings_t *settings)
+{
+    const troupe_node_options_t *options = &settings->values.node;
+    bool may = options->seeds_file != NULL || options->seeds_dns != NULL;
+    for (size_t i = 0; i < options->seeds.len && !may; i++) {
+        may = seeds_has_name(options->seeds.items[i]);
+    }
+    return may;
+}
 
-/* One question: a detached job, for its thread may outlive the node. */
-typedef struct seeds_question {
+/* ---- looking up names ---------------------------------------------------------------------------- */
+
+/* The context of a detached job, whose thread may outlive the node. */
+typedef struct seeds_lookup {
     trp_node_address_t address;
-    trp_seeds_found_t found;
+    int first_family; /* The family that this node listens on. */
+    char found[TRP_SEEDS_MAX][INET6_ADDRSTRLEN + sizeof("[]:65535")];
+    size_t len;
+    bool is_many;        /* A family has several addresses. */
     const char *problem; /* Why there is no answer. Static. */
-} seeds_question_t;
+} seeds_lookup_t;
+
+typedef struct seeds_name {
+    char text[TROUPE_NODE_ADDRESS_SIZE];
+    seeds_lookup_t answer; /* The last good one. */
+    trp_detached_job_t job;
+    uint64_t asked_at;
+    const char *problem; /* Of the last lookup; static. */
+    bool has_ended;      /* A lookup has, well or not. */
+    bool is_listed;
+} seeds_name_t;
+
+typedef struct seeds_table {
+    trp_node_t *node;
+    seeds_name_t *names[TRP_SEEDS_MAX + 1]; /* Owned; one more for seeds_dns. */
+    size_t len;
+    bool is_warned;            /* That seeds_dns cannot be resolved. */
+    _Atomic bool is_cancelled; /* Never set, since every wait has a short deadline. */
+} seeds_table_t;
 
 static int seeds_compare(const void *a, const void *b)
 {
     return strcmp(a, b);
 }
 
-/* Every node gets the addresses in another order: sorted they give one first seed. */
-static troupe_err_t seeds_question_run(void *context)
+/* Name servers rotate their answers. Sorted, they give every node the same first seed. */
+static void seeds_lookup_take(seeds_lookup_t *lookup, const struct addrinfo *first, int family)
 {
-    seeds_question_t *question = context;
-    trp_seeds_found_t *found = &question->found;
-    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
-    struct addrinfo *first = NULL;
-    int error = getaddrinfo(question->address.host, NULL, &hints, &first);
-    if (error != 0) {
-        question->problem = gai_strerror(error); /* Not known yet, or no name server answers. */
-        return TROUPE_ENOENT;
-    }
-    for (const struct addrinfo *info = first; info != NULL && found->len < TRP_SEEDS_MAX;
+    size_t start = lookup->len;
+    for (const struct addrinfo *info = first; info != NULL && lookup->len < TRP_SEEDS_MAX;
          info = info->ai_next) {
         char host[INET6_ADDRSTRLEN];
-        if (getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0,
-                        NI_NUMERICHOST) == 0) {
-            trp_text_format(found->texts[found->len], sizeof(found->texts[0]),
-                            info->ai_family == AF_INET6 ? "[%s]:%u" : "%s:%u", host,
-                            question->address.port);
-            found->len += 1;
+        if (info->ai_family == family && getnameinfo(info->ai_addr, info->ai_addrlen, host,
+                                                     sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
+            char *text = lookup->found[lookup->len++];
+            trp_address_format(text, sizeof(lookup->found[0]), host, lookup->address.port);
+            lookup->is_many = lookup->is_many || strcmp(text, lookup->found[start]) != 0;
         }
     }
+    qsort(lookup->found + start, lookup->len - start, sizeof(lookup->found[0]), seeds_compare);
+}
+
+static troupe_err_t seeds_lookup_run(void *context)
+{
+    seeds_lookup_t *lookup = context;
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *first = NULL;
+    int error = getaddrinfo(lookup->address.host, NULL, &hints, &first);
+    if (error != 0) {
+        lookup->problem = gai_strerror(error);
+        return TROUPE_ENOENT;
+    }
+    seeds_lookup_take(lookup, first, lookup->first_family);
+    seeds_lookup_take(lookup, first, lookup->first_family == AF_INET ? AF_INET6 : AF_INET);
     freeaddrinfo(first);
-    qsort(found->texts, found->len, sizeof(found->texts[0]), seeds_compare);
     return TROUPE_OK;
 }
 
-/* ---- looking again --------------------------------------------------------------------------------- */
-
-typedef struct seeker {
-    trp_node_t *node;
-    bool is_looking;
-    uint32_t ticks;          /* Since the look was begun. */
-    bool is_told;            /* That seeds_dns can't be resolved. */
-    bool is_up;              /* The node was at the last look. */
-    trp_seeds_found_t found; /* By the last question that was answered. */
-} seeker_t;
-
-/* The second half of a look, on a thread of the offload pool. */
-typedef struct seeds_look {
-    trp_node_t *node;
-    trp_arena_t arena;
-    trp_seeds_found_t found;
-} seeds_look_t;
-
-static void seeds_look_free(seeds_look_t *look)
+/* Starts a lookup, or takes the result of the one that runs. A failure keeps the last answer. */
+static void seeds_name_refresh(const seeds_table_t *table, seeds_name_t *name, uint64_t deadline_ns)
 {
-    trp_arena_fini(&look->arena);
-    trp_free(look);
+    bool is_v6 = strchr(table->node->settings.bind.host, ':') != NULL;
+    seeds_lookup_t lookup = {.first_family = is_v6 ? AF_INET6 : AF_INET};
+    if (trp_node_address_parse(name->text, &lookup.address) != TROUPE_OK) {
+        return;
+    }
+    name->asked_at = name->job.work == NULL ? trp_clock_now() : name->asked_at;
+    troupe_err_t err =
+        trp_detached_job_ask(&name->job, seeds_lookup_run, &lookup, sizeof(lookup), deadline_ns);
+    if (err == TROUPE_OK) {
+        name->answer = lookup;
+    }
+    if (err == TROUPE_OK || err == TROUPE_ENOENT) {
+        name->has_ended = true;
+        name->problem = lookup.problem;
+    } else if (trp_clock_now() - name->asked_at >= trp_clock_from_ms(SEEDS_SLOW_MS)) {
+        name->problem = "the name service does not answer";
+    }
 }
 
-static troupe_err_t seeds_look_run(void *context)
+/* Finds or adds the name, and refreshes it. NULL: there is no room or no memory. */
+static const seeds_name_t *seeds_table_look_up(seeds_table_t *table, const char *text,
+                                               uint64_t deadline_ns)
 {
-    seeds_look_t *look = context;
-    troupe_string_list_t seeds = {NULL, 0};
-    troupe_err_t err = trp_seeds_gather(&look->node->settings, &look->found, &look->arena, &seeds);
-    if (err == TROUPE_OK && seeds.len > 0) {
-        err = trp_node_cluster_seek(look->node->cluster, &seeds);
+    size_t at = 0;
+    while (at < table->len && strcmp(table->names[at]->text, text) != 0) {
+        at++;
+    }
+    if (at == table->len) {
+        seeds_name_t *added = at <= TRP_SEEDS_MAX ? trp_calloc(1, sizeof(*added)) : NULL;
+        if (added == NULL) {
+            return NULL;
+        }
+        (void)trp_text_copy(added->text, sizeof(added->text), text);
+        added->job = (trp_detached_job_t){.is_over = &table->is_cancelled, .keep_ns = UINT64_MAX};
+        table->names[table->len++] = added;
+    }
+    table->names[at]->is_listed = true;
+    seeds_name_refresh(table, table->names[at], deadline_ns);
+    return table->names[at];
+}
+
+/* Drops the names that were not looked up since the last sweep. */
+static void seeds_table_sweep(seeds_table_t *table)
+{
+    for (size_t i = table->len; i > 0; i--) {
+        seeds_name_t *name = table->names[i - 1];
+        if (name->is_listed) {
+            name->is_listed = false;
+            continue;
+        }
+        trp_detached_job_fini(&name->job);
+        trp_free(name);
+        table->names[i - 1] = table->names[--table->len];
+    }
+}
+
+static void seeds_table_destroy(seeds_table_t *table)
+{
+    if (table != NULL) {
+        seeds_table_sweep(table);
+        trp_free(table);
+    }
+}
+
+/* ---- refreshing the list ------------------------------------------------------------------------- */
+
+static troupe_err_t seeds_add_answer(seeds_list_t *list, const seeds_name_t *name)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < name->answer.len && err == TROUPE_OK; i++) {
+        err = seeds_add(list, name->answer.found[i]);
     }
     return err;
 }
 
-static troupe_err_t seeds_look_done(troupe_actor_t *self, void *state, troupe_err_t result,
-                                    void *context)
+/* The name that this node advertises stands for this node alone, however many addresses it has. */
+static troupe_err_t seeds_add_expanded(seeds_list_t *list, seeds_table_t *table, const char *text,
+                                       uint64_t deadline_ns)
 {
-    seeker_t *seeker = state;
-    (void)result; /* An error now is another try at the next look. */
-    if (self != NULL) {
-        seeker->is_looking = false;
+    bool may_be_many =
+        seeds_has_name(text) && strcmp(text, trp_link_address(table->node->link)) != 0;
+    const seeds_name_t *name = may_be_many ? seeds_table_look_up(table, text, deadline_ns) : NULL;
+    return name != NULL && name->answer.is_many ? seeds_add_answer(list, name)
+                                                : seeds_add(list, text);
+}
+
+/* ENOTREADY before the first lookup has ended: a list without it could found a cluster too soon. */
+static troupe_err_t seeds_add_dns(seeds_list_t *list, seeds_table_t *table, const char *text,
+                                  uint64_t deadline_ns)
+{
+    const seeds_name_t *name = seeds_table_look_up(table, text, deadline_ns);
+    if (name == NULL) {
+        return TROUPE_ENOMEM;
     }
-    seeds_look_free(context);
+    TRP_LOG(name->problem == NULL || table->is_warned ? NULL : &table->node->log, TROUPE_LOG_NODE,
+            TROUPE_LOG_WARN, "node.name_unknown", "address=%s reason=%s", text, name->problem);
+    table->is_warned = name->problem != NULL;
+    return name->has_ended ? seeds_add_answer(list, name) : TROUPE_ENOTREADY;
+}
+
+/* On a thread of the offload pool. After an error, the next refresh tries again. */
+static troupe_err_t seeds_refresh_run(void *context)
+{
+    seeds_table_t *table = context;
+    const trp_settings_t *settings = &table->node->settings;
+    trp_arena_t arena;
+    troupe_string_list_t written = {NULL, 0};
+    seeds_list_t list = {.arena = &arena};
+    trp_arena_init(&arena);
+    troupe_err_t err = trp_seeds_gather(settings, &arena, &written);
+    uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(SEEDS_WAIT_MS);
+    for (size_t i = 0; i < written.len && err == TROUPE_OK; i++) {
+        err = seeds_add_expanded(&list, table, written.items[i], deadline_ns);
+    }
+    if (err == TROUPE_OK && settings->values.node.seeds_dns != NULL) {
+        err = seeds_add_dns(&list, table, settings->values.node.seeds_dns, deadline_ns);
+    }
+    seeds_table_sweep(table);
+    if (err == TROUPE_OK && list.len > 0) {
+        err = trp_node_cluster_seek(table->node->cluster,
+                                    &(troupe_string_list_t){list.items, list.len});
+    }
+    trp_arena_fini(&arena);
+    return err;
+}
+
+/* ---- the actor ----------------------------------------------------------------------------------- */
+
+typedef struct seeker {
+    trp_node_t *node;
+    seeds_table_t *table; /* Owned. NULL while a refresh has it. */
+    bool is_up;           /* The node was at the last refresh. */
+} seeker_t;
+
+static troupe_err_t seeker_refreshed(troupe_actor_t *self, void *state, troupe_err_t result,
+                                     void *context)
+{
+    (void)result;
+    if (self != NULL) {
+        ((seeker_t *)state)->table = context;
+    } else {
+        seeds_table_destroy(context);
+    }
     return TROUPE_OK;
 }
 
-/* Goes through all lists. False: not now. */
-static bool seeker_gather(troupe_actor_t *self, const seeker_t *seeker)
+static void seeker_refresh(troupe_actor_t *self, seeker_t *seeker)
 {
-    seeds_look_t *look = trp_calloc(1, sizeof(*look));
-    if (look == NULL) {
-        return false;
-    }
-    look->node = seeker->node;
-    look->found = seeker->found;
-    trp_arena_init(&look->arena);
-    if (troupe_offload(self, seeds_look_run, seeds_look_done, look) != TROUPE_OK) {
-        seeds_look_free(look);
-        return false;
-    }
-    return true;
-}
-
-/* Once, until the name is known. */
-static void seeker_tell_problem(seeker_t *seeker, const char *problem)
-{
-    TRP_LOG(problem == NULL || seeker->is_told ? NULL : &seeker->node->log, TROUPE_LOG_NODE,
-            TROUPE_LOG_WARN, "node.name_unknown", "address=%s reason=%s",
-            seeker->node->settings.values.node.seeds_dns, problem);
-    seeker->is_told = problem != NULL;
-}
-
-/* Without an answer the last one holds: a name service that is away must not strike anybody off. */
-static troupe_err_t seeds_question_done(troupe_actor_t *self, void *state, troupe_err_t result,
-                                        void *context)
-{
-    seeds_question_t *question = context;
-    seeker_t *seeker = state;
-    if (self != NULL) {
-        bool is_over = result == TROUPE_OK || result == TROUPE_ENOENT;
-        if (result == TROUPE_OK) {
-            seeker->found = question->found;
-        }
-        if (is_over) {
-            seeker_tell_problem(seeker, question->problem);
-        }
-        seeker->is_looking = is_over && seeker_gather(self, seeker);
-    }
-    trp_free(question);
-    return TROUPE_OK;
-}
-
-/* Asks for the name, and then goes through all lists. False: not now. */
-static bool seeker_ask(troupe_actor_t *self, const char *name)
-{
-    seeds_question_t *question = trp_calloc(1, sizeof(*question));
-    if (question == NULL) {
-        return false;
-    }
-    troupe_err_t err = trp_node_address_parse(name, &question->address);
-    TRP_ASSERT(err == TROUPE_OK); /* The settings were looked over. */
-    err =
-        trp_offload_job(self, seeds_question_run, seeds_question_done, question, sizeof(*question));
-    if (err != TROUPE_OK) {
-        trp_free(question);
-    }
-    return err == TROUPE_OK;
-}
-
-/* One look at a time: a name server that takes long must not make them pile up. */
-static void seeker_look(troupe_actor_t *self, seeker_t *seeker)
-{
-    const char *name = seeker->node->settings.values.node.seeds_dns;
-    seeker->ticks = seeker->is_looking ? seeker->ticks + 1 : 0;
-    if (seeker->ticks == SEEDS_SLOW_TICKS && name != NULL) {
-        seeker_tell_problem(seeker, "the name service does not answer");
-    }
-    if (!seeker->is_looking) {
-        seeker->is_looking = name != NULL ? seeker_ask(self, name) : seeker_gather(self, seeker);
+    if (seeker->table != NULL &&
+        troupe_offload(self, seeds_refresh_run, seeker_refreshed, seeker->table) == TROUPE_OK) {
+        seeker->table = NULL;
     }
 }
 
@@ -282,9 +355,22 @@ static troupe_err_t seeker_set_timer(troupe_actor_t *self, const seeker_t *seeke
 static troupe_err_t seeker_init(troupe_actor_t *self, void *state, const void *args)
 {
     seeker_t *seeker = state;
-    memcpy(&seeker->node, args, sizeof(seeker->node));
-    seeker_look(self, seeker);
-    return seeker_set_timer(self, seeker);
+    memcpy(&seeker->node, args, sizeof(trp_node_t *));
+    troupe_err_t err = seeker_set_timer(self, seeker);
+    seeker->table = err == TROUPE_OK ? trp_calloc(1, sizeof(*seeker->table)) : NULL;
+    if (seeker->table == NULL) {
+        return err != TROUPE_OK ? err : TROUPE_ENOMEM;
+    }
+    seeker->table->node = seeker->node;
+    seeker_refresh(self, seeker);
+    return TROUPE_OK;
+}
+
+static void seeker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    (void)self;
+    seeds_table_destroy(((seeker_t *)state)->table);
 }
 
 static troupe_err_t seeker_receive(troupe_actor_t *self, void *state,
@@ -298,7 +384,7 @@ static troupe_err_t seeker_receive(troupe_actor_t *self, void *state,
         return seeker_set_timer(self, seeker);
     }
     if (now == TROUPE_NODE_JOINING || now == TROUPE_NODE_REFUSED || now == TROUPE_NODE_UP) {
-        seeker_look(self, seeker);
+        seeker_refresh(self, seeker);
     } else {
         troupe_stop(self);
     }
@@ -311,6 +397,7 @@ static const troupe_behavior_t seeker_behavior = {
     .state_size = sizeof(seeker_t),
     .init = seeker_init,
     .receive = seeker_receive,
+    .stop = seeker_stop,
 };
 
 troupe_err_t trp_seeds_seek(trp_node_t *node)
@@ -319,6 +406,6 @@ troupe_err_t trp_seeds_seek(trp_node_t *node)
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.name = "seeker";
     options.args = &node;
-    options.args_size = sizeof(node);
+    options.args_size = sizeof(trp_node_t *);
     return trp_runtime_spawn_system(node->base.runtime, &seeker_behavior, &options, &ref);
 }

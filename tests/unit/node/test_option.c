@@ -174,7 +174,7 @@ static void sizes_take_units(void)
     }
     fixture_t f;
     fixture_init(&f);
-    CHECK_ERR(assign(&f, "limits.memory", "5"), TROUPE_ECONFIG);
+    CHECK_ERR(assign(&f, "link.window", "5"), TROUPE_ECONFIG);
     CHECK_ERR(assign(&f, "limits.memory", "many"), TROUPE_ECONFIG);
     CHECK_OK(assign(&f, "limits.memory", "2MiB"));
     CHECK_EQ_U64(f.values.node.memory_size_max, 2u << 20);

@@ -149,6 +149,19 @@ troupe_err_t trp_admin_down(trp_admin_session_t *session, const trp_admin_reques
     return cluster_finish(session, err);
 }
 
+troupe_err_t trp_admin_found(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    (void)request;
+    if (session->node->cluster == NULL) {
+        return cluster_refuse_local(session);
+    }
+    troupe_err_t err = troupe_cluster_found(&session->node->base);
+    if (err == TROUPE_EEXIST) {
+        return trp_admin_refuse(session, err, "the node is a member of a cluster already");
+    }
+    return cluster_finish(session, err);
+}
+
 /* ---- links --------------------------------------------------------------------------------------------- */
 
 static const char *cluster_link_state(trp_link_state_t state)

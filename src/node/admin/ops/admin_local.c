@@ -22,6 +22,26 @@
 
 /* ---- info ---------------------------------------------------------------------------------------- */
 
+static void local_put_seed(void *context, const trp_cluster_seed_t *seed)
+{
+    trp_json_t *json = context;
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "seed", seed->address);
+    trp_json_text(json, "result", seed->result);
+    trp_json_object_end(json);
+}
+
+static void local_put_cluster(trp_json_t *json, trp_node_t *node, troupe_node_state_t state)
+{
+    trp_json_u64(json, "health_score", trp_node_cluster_health(node->cluster));
+    trp_json_array_begin(json, "seeds");
+    const char *obstacle = trp_node_cluster_visit_seeds(node->cluster, local_put_seed, json);
+    trp_json_array_end(json);
+    if (obstacle != NULL && (state == TROUPE_NODE_JOINING || state == TROUPE_NODE_REFUSED)) {
+        trp_json_text(json, "waiting", obstacle);
+    }
+}
+
 troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
     trp_json_t *json = &session->json;
@@ -44,9 +64,10 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     trp_json_u64(json, "pid", (uint64_t)getpid());
     trp_json_u64(json, "uptime_ms", trp_clock_wall_ms() - node->started_ms);
     trp_json_u64(json, "dispatchers", node->base.runtime->len);
+    trp_json_u64(json, "memory_limit", node->base.runtime->options.ceiling);
     trp_json_bool(json, "encrypted", node->settings.has_keys);
     if (node->cluster != NULL) {
-        trp_json_u64(json, "health_score", trp_node_cluster_health(node->cluster));
+        local_put_cluster(json, node, state);
     }
     return trp_admin_reply_send(session, false);
 }

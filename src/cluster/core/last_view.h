@@ -1,0 +1,31 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a node remembers after it was downed or lost a split: the members that counted then. The
+ * next incarnation founds no cluster while those that it cannot reach may still be one.
+ *
+ * Thread rule: plain data. */
+
+#ifndef TROUPE_CLUSTER_CORE_LAST_VIEW_H
+#define TROUPE_CLUSTER_CORE_LAST_VIEW_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/cluster.h>
+
+#define TRP_LAST_VIEW_MAX 64u
+
+typedef struct trp_last_member {
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+    bool is_self;
+    bool is_gone; /* Its process had stopped for certain, so it is on no side. */
+} trp_last_member_t;
+
+typedef struct trp_last_view {
+    trp_last_member_t members[TRP_LAST_VIEW_MAX]; /* The oldest first. */
+    uint32_t len;                                 /* 0: nothing is remembered. */
+    uint32_t unlisted; /* Further members, which always count as out of reach. */
+} trp_last_view_t;
+
+#endif

@@ -1,0 +1,263 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The rules for founding a cluster. */
+
+#include "cluster/membership/founding.h"
+
+#include <string.h>
+
+#include "base/text.h"
+#include "cluster/membership/contacts.h"
+
+#define FOUNDING_PROMISE_FACTOR 10 /* A promise binds for so many seek intervals. */
+
+/* A cluster's id is its founding time, counted down in units of 16 ms, and then random bits. */
+#define FOUNDING_TIME_UNIT_MS 16u
+#define FOUNDING_TIME_MASK ((UINT64_C(1) << 38) - 1)
+#define FOUNDING_RANDOM_BITS 22u
+/* With keep-all, clusters of one name are one cluster, and merge as soon as their members meet. */
+#define FOUNDING_KEEP_ALL_ID 1u
+
+uint64_t trp_founding_cluster_id(trp_cluster_core_t *core)
+{
+    if (core->strategy == TRP_QUORUM_KEEP_ALL) {
+        return FOUNDING_KEEP_ALL_ID;
+    }
+    uint64_t wall_ms = core->join.wall_offset_ms + core->time.raw / TRP_NS_PER_MS;
+    uint64_t countdown = ~(wall_ms / FOUNDING_TIME_UNIT_MS) & FOUNDING_TIME_MASK;
+    uint64_t random = trp_random_below(&core->random, UINT64_C(1) << FOUNDING_RANDOM_BITS);
+    return countdown << FOUNDING_RANDOM_BITS | random | 2;
+}
+
+/* ---- the last view ---------------------------------------------------------------------------- */
+
+/* The oldest settled member that is younger than `after`, or NULL. */
+static const trp_member_t *founding_next_oldest(const trp_cluster_core_t *core,
+                                                const trp_member_t *after)
+{
+    const trp_member_t *next = NULL;
+    for (size_t i = 0; i < core->settle.settled.len; i++) {
+        const trp_member_t *member =
+            trp_members_find(&core->members, core->settle.settled.items[i]);
+        if (member != NULL && member->up_number > (after != NULL ? after->up_number : 0) &&
+            (next == NULL || member->up_number < next->up_number)) {
+            next = member;
+        }
+    }
+    return next;
+}
+
+void trp_founding_remember(const trp_cluster_core_t *core, trp_last_view_t *ret_view)
+{
+    memset(ret_view, 0, sizeof(*ret_view));
+    for (const trp_member_t *member = founding_next_oldest(core, NULL);
+         member != NULL && ret_view->len < TRP_LAST_VIEW_MAX;
+         member = founding_next_oldest(core, member)) {
+        trp_last_member_t *last = &ret_view->members[ret_view->len++];
+        (void)trp_text_copy(last->address, sizeof(last->address), member->identity->address);
+        last->is_self = member == core->self;
+        last->is_gone = !last->is_self && (member->flags & TRP_FLAG_GONE) != 0;
+    }
+    ret_view->unlisted = (uint32_t)core->settle.settled.len - ret_view->len;
+}
+
+static bool founding_is_present(const trp_cluster_core_t *core, const trp_last_member_t *member)
+{
+    for (size_t i = 0; i < core->join.contacts_len && !member->is_self; i++) {
+        const trp_contact_t *contact = &core->join.contacts[i];
+        if (strcmp(contact->address, member->address) == 0) {
+            return contact->is_self || trp_contact_is_seeking(core, contact);
+        }
+    }
+    return member->is_self;
+}
+
+/* A majority of the remembered members must have no cluster. With keep-oldest a minority can
+ * survive, so the others must also be a side that cannot have won. */
+static bool founding_last_view_allows(const trp_cluster_core_t *core)
+{
+    const trp_last_view_t *view = core->join.last_view;
+    trp_quorum_voter_t absent[TRP_LAST_VIEW_MAX + 1];
+    size_t len = 0;
+    uint64_t present_len = 0;
+    if (view == NULL) {
+        return true;
+    }
+    for (size_t i = 0; i < view->len; i++) {
+        bool is_present = founding_is_present(core, &view->members[i]);
+        present_len += is_present ? 1 : 0;
+        if (!view->members[i].is_gone) {
+            absent[len++] = (trp_quorum_voter_t){
+                .address = view->members[i].address, .up_number = i + 1, .on_side = !is_present};
+        }
+    }
+    if (view->unlisted > 0) {
+        absent[len++] = (trp_quorum_voter_t){.address = "", .on_side = true};
+    }
+    return present_len * 2 > (uint64_t)view->len + view->unlisted &&
+           !trp_quorum_wins(core->strategy, core->quorum_len, absent, len);
+}
+
+/* ---- candidates ------------------------------------------------------------------------------- */
+
+/* The seeds other than this node. A node that is listed under several names counts once. */
+typedef struct founding_seeds {
+    const trp_contact_t *first; /* May be this node, or NULL. */
+    bool has_self;
+    bool has_refusal; /* One refuses this node's key or version, and may be of its cluster. */
+    uint32_t len;
+    uint32_t seeking_len;
+    uint32_t promised_len;
+} founding_seeds_t;
+
+static bool founding_is_counted(const trp_join_t *join, size_t index)
+{
+    for (size_t i = 0; i < index && join->contacts[index].uid != 0; i++) {
+        if (join->contacts[i].uid == join->contacts[index].uid &&
+            trp_contact_is_seed(&join->contacts[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
+{
+    founding_seeds_t seeds = {0};
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        const trp_contact_t *contact = &core->join.contacts[i];
+        if (!trp_contact_is_seed(contact)) {
+            continue;
+        }
+        seeds.first = contact->is_first ? contact : seeds.first;
+        seeds.has_self = seeds.has_self || contact->is_self;
+        if (contact->is_self || founding_is_counted(&core->join, i)) {
+            continue;
+        }
+        bool is_seeking = contact->uid != 0 && trp_contact_is_seeking(core, contact);
+        seeds.len++;
+        seeds.seeking_len += is_seeking ? 1 : 0;
+        seeds.promised_len += is_seeking && contact->promised ? 1 : 0;
+        seeds.has_refusal = seeds.has_refusal || contact->error == TROUPE_EAUTH ||
+                            contact->error == TROUPE_EVERSION;
+    }
+    return seeds;
+}
+
+/* Why this node is no candidate. NULL: it is one. */
+static const char *founding_ineligible(const trp_cluster_core_t *core)
+{
+    if (core->join.is_forced) {
+        return NULL;
+    }
+    if (!founding_last_view_allows(core)) {
+        return "this node lost a split, and the members that it cannot reach may still be a "
+               "cluster; if they are gone for good, run `troupe found`";
+    }
+    founding_seeds_t seeds = founding_count_seeds(core);
+    bool is_majority = (seeds.seeking_len + 1) * 2 > seeds.len + 1;
+    if (seeds.first != NULL && seeds.first->is_self) {
+        return seeds.has_refusal && !is_majority ? "a seed refuses this node's key or version"
+                                                 : NULL;
+    }
+    if (seeds.first != NULL && !trp_contact_is_silent(core, seeds.first)) {
+        return "no seed has a cluster yet, and the first seed is to found it";
+    }
+    if (core->join.last_view != NULL) {
+        return NULL;
+    }
+    if (!seeds.has_self) {
+        return "no seed has a cluster, and only a seed may found one";
+    }
+    return is_majority || core->strategy == TRP_QUORUM_KEEP_ALL
+               ? NULL
+               : "the first seed is silent, and founding without it takes more than half of the "
+                 "seeds";
+}
+
+/* ---- promises --------------------------------------------------------------------------------- */
+
+static bool founding_has_promised(const trp_cluster_core_t *core)
+{
+    return core->join.promised_to != 0 && core->time.raw < core->join.promised_until;
+}
+
+bool trp_founding_asks(const trp_cluster_core_t *core)
+{
+    return !founding_has_promised(core) && founding_ineligible(core) == NULL;
+}
+
+/* An operator's choice goes first, and then the lower address. */
+static bool founding_goes_before(const trp_cluster_core_t *core, const trp_item_t *seeker,
+                                 bool is_seeker_forced)
+{
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+    if (core->join.is_forced != is_seeker_forced) {
+        return core->join.is_forced;
+    }
+    trp_item_copy_address(seeker, address);
+    int order = strcmp(core->self->identity->address, address);
+    return order != 0 ? order < 0 : core->self->uid < seeker->uid;
+}
+
+bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
+                          const trp_wire_t *seek)
+{
+    trp_join_t *join = &core->join;
+    bool is_forced = seek->to == 1;
+    if (seek->code != 1) {
+        join->promised_to = join->promised_to == seeker->uid ? 0 : join->promised_to;
+        return false;
+    }
+    if ((!is_forced && !founding_last_view_allows(core)) ||
+        (founding_ineligible(core) == NULL && founding_goes_before(core, seeker, is_forced)) ||
+        (founding_has_promised(core) && join->promised_to != seeker->uid)) {
+        return false;
+    }
+    join->promised_to = seeker->uid;
+    join->promised_until = core->time.raw + core->timings.seek_interval * FOUNDING_PROMISE_FACTOR;
+    return true;
+}
+
+static const char *founding_unpromised(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        const trp_contact_t *contact = &core->join.contacts[i];
+        if (contact->is_self) {
+            continue;
+        }
+        if (trp_contact_is_seeking(core, contact) && !contact->promised) {
+            return "another node does not agree to a new cluster; `troupe info` there says why";
+        }
+        if (!trp_contact_is_seeking(core, contact) && !trp_contact_is_silent(core, contact)) {
+            return "a seed or a known peer may still answer";
+        }
+    }
+    return NULL;
+}
+
+const char *trp_founding_obstacle(const trp_cluster_core_t *core)
+{
+    static const char too_few[] = "fewer seeds agree than cluster.form_quorum asks for";
+    const trp_join_t *join = &core->join;
+    uint32_t quorum = join->is_forced ? 1 : core->form_quorum;
+    if (join->contacts_len == 0) {
+        return quorum <= 1 ? NULL : too_few;
+    }
+    const char *obstacle = founding_ineligible(core);
+    if (obstacle != NULL) {
+        return obstacle;
+    }
+    if (founding_has_promised(core)) {
+        return "another node is about to found the cluster";
+    }
+    if (core->time.now - join->started_at < core->timings.form_wait) {
+        return "members of a running cluster may still call";
+    }
+    obstacle = founding_unpromised(core);
+    if (obstacle != NULL) {
+        return obstacle;
+    }
+    return founding_count_seeds(core).promised_len + 1 >= quorum ? NULL : too_few;
+}

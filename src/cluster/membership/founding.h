@@ -1,0 +1,43 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Who may found a cluster, and when.
+ *
+ * A node without a cluster is a candidate in these cases:
+ *  - It is the first of its own seeds.
+ *  - The first seed is silent, and more than half of the seeds answer, this node among them.
+ *  - The first seed is silent, and the node's last view allows a new cluster.
+ *  - An operator said so.
+ * A node whose last view does not allow a new cluster is no candidate, and agrees to no other.
+ *
+ * A candidate founds the cluster when all of these hold:
+ *  - It has waited for `form_wait`, so that members of a running cluster can find it first.
+ *  - Every other contact has promised not to found one, or has been silent for `seed_timeout`.
+ *  - It has promised nothing to another candidate.
+ * A promise is given to one candidate at a time, and lapses. A candidate promises only to one with
+ * a lower address, so of the candidates that reach each other only one founds.
+ *
+ * Thread rule: the core's thread. */
+
+#ifndef TROUPE_CLUSTER_MEMBERSHIP_FOUNDING_H
+#define TROUPE_CLUSTER_MEMBERSHIP_FOUNDING_H
+
+#include "cluster/core/state.h"
+
+/* Why this node cannot found a cluster now, as a static sentence for operators. NULL: it can. */
+const char *trp_founding_obstacle(const trp_cluster_core_t *core);
+
+/* True if this node should ask its contacts for their promise. */
+bool trp_founding_asks(const trp_cluster_core_t *core);
+
+/* Gives, renews or withdraws the promise to the sender of a SEEK. True if the sender has it. */
+bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
+                          const trp_wire_t *seek);
+
+/* The id of a cluster that is founded now. An older cluster has a higher id. */
+uint64_t trp_founding_cluster_id(trp_cluster_core_t *core);
+
+/* Writes the settled members, for the next incarnation. */
+void trp_founding_remember(const trp_cluster_core_t *core, trp_last_view_t *ret_view);
+
+#endif

@@ -1,0 +1,119 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The handshake section "settings": the MessagePack array [address, key, value, key, value, ...]. */
+
+#include "node/config/shared_settings.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/pack.h"
+#include "base/text.h"
+#include "base/unpack.h"
+
+#define SHARED_VALUE_SIZE 256u
+#define SHARED_LOG_INTERVAL_MS 60000u /* For each key. */
+
+static const char *const shared_keys[TRP_SHARED_SETTINGS_LEN] = {
+    "cluster.split_brain",       "cluster.quorum",          "cluster.form_quorum",
+    "cluster.members_min",       "cluster.suspicion_ms",    "cluster.stable_after_ms",
+    "cluster.probe_interval_ms", "cluster.remove_after_ms", "pubsub.role",
+};
+
+static trp_view_t shared_value(const trp_shared_settings_t *shared, size_t index,
+                               char text[SHARED_VALUE_SIZE])
+{
+    troupe_err_t err = trp_option_show(trp_option_find(shared_keys[index]),
+                                       &shared->settings->values, text, SHARED_VALUE_SIZE);
+    if (err != TROUPE_OK) {
+        text[0] = '\0';
+    }
+    return trp_view_from_string(text);
+}
+
+static troupe_err_t shared_get(void *context, trp_buf_t *out)
+{
+    const trp_shared_settings_t *shared = context;
+    char value[SHARED_VALUE_SIZE];
+    trp_pack_t pack = {.out = out};
+    trp_pack_array(&pack, 1 + 2 * TRP_SHARED_SETTINGS_LEN);
+    trp_pack_text(&pack, trp_view_from_string(trp_link_address(shared->link)));
+    for (size_t i = 0; i < TRP_SHARED_SETTINGS_LEN; i++) {
+        trp_pack_text(&pack, trp_view_from_string(shared_keys[i]));
+        trp_pack_text(&pack, shared_value(shared, i, value));
+    }
+    return pack.err;
+}
+
+static void shared_compare(trp_shared_settings_t *shared, size_t index, trp_view_t peer,
+                           trp_view_t theirs)
+{
+    char own[SHARED_VALUE_SIZE];
+    char peer_text[SHARED_VALUE_SIZE];
+    char their_text[SHARED_VALUE_SIZE];
+    uint64_t suppressed = 0;
+    (void)shared_value(shared, index, own);
+    if (trp_view_equal_string(theirs, own) ||
+        !trp_log_limit_pass(&shared->limits[index], trp_clock_now(),
+                            trp_clock_from_ms(SHARED_LOG_INTERVAL_MS), &suppressed)) {
+        return;
+    }
+    TRP_LOG(shared->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_WARN, "cluster.setting_differs",
+            "key=%s here=%s there=%s peer=%s suppressed=%llu", shared_keys[index], own,
+            trp_text_escape(their_text, sizeof(their_text), theirs.data, theirs.size),
+            trp_text_escape(peer_text, sizeof(peer_text), peer.data, peer.size),
+            (unsigned long long)suppressed);
+}
+
+/* Logs the differences. True if the peer has keep-all. Unknown keys are skipped. */
+static bool shared_read(trp_shared_settings_t *shared, trp_unpack_t fields)
+{
+    bool keeps_all = false;
+    trp_view_t peer = trp_unpack_string(&fields, TRP_UNPACK_TEXT, SIZE_MAX);
+    while (trp_unpack_has_more(&fields)) {
+        trp_view_t key = trp_unpack_string(&fields, TRP_UNPACK_TEXT, SIZE_MAX);
+        trp_view_t value = trp_unpack_string(&fields, TRP_UNPACK_TEXT, SIZE_MAX);
+        for (size_t i = 0; i < TRP_SHARED_SETTINGS_LEN && !fields.is_bad; i++) {
+            if (trp_view_equal_string(key, shared_keys[i])) {
+                shared_compare(shared, i, peer, value);
+                keeps_all = keeps_all || (i == 0 && trp_view_equal_string(value, "keep-all"));
+            }
+        }
+    }
+    return keeps_all;
+}
+
+static troupe_err_t shared_check(void *context, uint64_t uid, trp_view_t section, char *text,
+                                 size_t text_size)
+{
+    trp_shared_settings_t *shared = context;
+    trp_unpack_zone_t *zone = NULL;
+    trp_unpack_t outer;
+    (void)uid;
+    troupe_err_t err = section.size > 0 ? trp_unpack_open(&zone, &section, &outer) : TROUPE_ENOENT;
+    bool peer_keeps_all = err == TROUPE_OK && shared_read(shared, trp_unpack_array(&outer));
+    trp_unpack_zone_destroy(&zone);
+    if (err != TROUPE_OK && err != TROUPE_ENOENT) {
+        (void)trp_text_copy(text, text_size, "your settings cannot be read");
+        return err;
+    }
+    if (peer_keeps_all == (shared->settings->values.node.split_policy == TROUPE_SPLIT_KEEP_ALL)) {
+        return TROUPE_OK;
+    }
+    char own[SHARED_VALUE_SIZE];
+    (void)shared_value(shared, 0, own);
+    trp_text_format(text, text_size, "this cluster has cluster.split_brain %s, and yours is %s",
+                    own, peer_keeps_all ? "keep-all" : "another");
+    return TROUPE_ECLUSTER;
+}
+
+troupe_err_t trp_shared_settings_init(trp_shared_settings_t *shared, const trp_settings_t *settings,
+                                      trp_log_t *log, trp_link_t *link)
+{
+    shared->settings = settings;
+    shared->log = log;
+    shared->link = link;
+    const trp_link_section_t section = {"settings", shared_get, shared_check, shared};
+    return trp_link_add_section(link, &section);
+}
