@@ -38,9 +38,6 @@ typedef struct trp_cluster_hooks {
     /* Every other seed refuses this node: ECLUSTER, EVERSION, EAUTH. The core goes on trying. */
     void (*on_refused)(void *context, trp_dispatcher_t *d, troupe_err_t reason, const char *address,
                        const char *text);
-    /* What to dial for an address that may have a name in it; false: not known, or not yet. The core
-     * asks again. NULL: the address itself. */
-    bool (*on_resolve)(void *context, const char *address, char *ret_target, size_t capacity);
 } trp_cluster_hooks_t;
 
 typedef struct trp_cluster_driver_options {

@@ -24,82 +24,26 @@ static trp_driver_dial_t *act_find_dial(trp_cluster_t *cluster, const char *addr
     return NULL;
 }
 
-static bool act_resolve(trp_cluster_t *cluster, const char *address, char *ret_target)
-{
-    const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
-    if (hooks->on_resolve != NULL) {
-        return hooks->on_resolve(hooks->context, address, ret_target, TROUPE_MEMBER_ADDRESS_SIZE);
-    }
-    (void)trp_text_copy(ret_target, TROUPE_MEMBER_ADDRESS_SIZE, address);
-    return true;
-}
-
-/* The link doesn't dial its own address, and so never tells that a name stands for it. */
-static void act_tell_self(trp_cluster_t *cluster, const char *address)
-{
-    pthread_mutex_lock(&cluster->mutex);
-    if (!cluster->is_stopped) {
-        trp_cluster_core_peer_alias(cluster->core, trp_clock_now(), cluster->options.core.uid,
-                                    address);
-    }
-    pthread_mutex_unlock(&cluster->mutex);
-}
-
-/* Notes what is dialled for an address; the same as before is begun anew, for it was in vain. */
-static void act_dial_target(trp_cluster_t *cluster, trp_driver_dial_t *dial, const char *target)
-{
-    bool is_same = strcmp(dial->target, target) == 0;
-    dial->at = trp_clock_now();
-    if (is_same) {
-        trp_link_redial(cluster->link, target);
-        return;
-    }
-    if (dial->target[0] != '\0') {
-        trp_link_hangup(cluster->link, dial->target);
-    }
-    (void)trp_text_copy(dial->target, sizeof(dial->target), target);
-    (void)!trp_link_dial(cluster->link, target, 0);
-}
-
 /* Dials whoever is at an address, and begins anew what has gone on for long without success. */
 static void act_dial(trp_cluster_t *cluster, const char *address)
 {
-    char target[TROUPE_MEMBER_ADDRESS_SIZE];
     uint64_t now = trp_clock_now();
     trp_driver_dial_t *dial = act_find_dial(cluster, address);
-    bool is_fresh = dial != NULL && now - dial->at < trp_clock_from_ms(TRP_DRIVER_REDIAL_MS);
     if (dial != NULL) {
         dial->wanted_at = now;
-    }
-    if (is_fresh || !act_resolve(cluster, address, target)) {
+        if (now - dial->at >= trp_clock_from_ms(TRP_DRIVER_REDIAL_MS)) {
+            dial->at = now;
+            trp_link_redial(cluster->link, address);
+        }
         return;
     }
-    if (strcmp(target, address) != 0 && strcmp(target, trp_link_address(cluster->link)) == 0) {
-        act_tell_self(cluster, address);
-        return;
-    }
-    if (dial == NULL && cluster->dials_len < TRP_DRIVER_DIALS_MAX) {
+    if (cluster->dials_len < TRP_DRIVER_DIALS_MAX) {
         dial = &cluster->dials[cluster->dials_len];
         cluster->dials_len++;
-        memset(dial, 0, sizeof(*dial));
-        dial->wanted_at = now;
+        *dial = (trp_driver_dial_t){.at = now, .wanted_at = now};
         (void)trp_text_copy(dial->address, sizeof(dial->address), address);
     }
-    if (dial != NULL) {
-        act_dial_target(cluster, dial, target);
-    } else {
-        (void)!trp_link_dial(cluster->link, target, 0);
-    }
-}
-
-void trp_driver_tell_names(trp_cluster_t *cluster, uint64_t now, uint64_t uid, const char *target)
-{
-    for (size_t i = 0; i < cluster->dials_len; i++) {
-        const trp_driver_dial_t *dial = &cluster->dials[i];
-        if (strcmp(dial->target, target) == 0 && strcmp(dial->address, target) != 0) {
-            trp_cluster_core_peer_alias(cluster->core, now, uid, dial->address);
-        }
-    }
+    (void)!trp_link_dial(cluster->link, address, 0);
 }
 
 static void act_connect(trp_cluster_t *cluster, const trp_output_t *output)
@@ -128,9 +72,6 @@ static void act_hangup(trp_cluster_t *cluster, const char *address)
     trp_link_hangup(cluster->link, address);
     trp_driver_dial_t *dial = act_find_dial(cluster, address);
     if (dial != NULL) {
-        if (!act_is_sought(cluster, dial->target)) { /* It may be a member's other name. */
-            trp_link_hangup(cluster->link, dial->target);
-        }
         *dial = cluster->dials[cluster->dials_len - 1];
         cluster->dials_len--;
     }

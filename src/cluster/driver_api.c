@@ -64,17 +64,6 @@ static bool driver_is_failed_dial(const trp_link_event_t *event)
            (event->kind == TRP_LINK_EVENT_REFUSED && !event->by_us);
 }
 
-static void driver_take_failure(trp_cluster_t *cluster, const trp_link_event_t *event)
-{
-    trp_cluster_core_dial_failed(cluster->core, event->address, event->reason, event->text);
-    for (size_t i = 0; i < cluster->dials_len; i++) {
-        if (strcmp(cluster->dials[i].target, event->address) == 0) {
-            trp_cluster_core_dial_failed(cluster->core, cluster->dials[i].address, event->reason,
-                                         event->text);
-        }
-    }
-}
-
 /* One seed's address may have gone to another cluster, so only the refusal of all is final. */
 static bool driver_is_refused_by_all(const trp_cluster_core_t *core)
 {
@@ -92,8 +81,7 @@ static bool driver_is_refused_by_all(const trp_cluster_core_t *core)
 }
 
 /* What a link event means to the core. */
-static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
-                              const trp_link_event_t *event)
+static void driver_take_event(trp_cluster_core_t *core, const trp_link_event_t *event)
 {
     uint64_t now = trp_clock_now();
     switch (event->kind) {
@@ -102,7 +90,6 @@ static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
         break;
     case TRP_LINK_EVENT_DIALLED:
         trp_cluster_core_peer_alias(core, now, event->uid, event->address);
-        trp_driver_tell_names(cluster, now, event->uid, event->address);
         break;
     case TRP_LINK_EVENT_LOST:
     case TRP_LINK_EVENT_BYE:
@@ -125,7 +112,7 @@ static void driver_take_event(trp_cluster_t *cluster, trp_cluster_core_t *core,
         trp_cluster_core_refused_removed(core, now, event->uid);
     }
     if (driver_is_failed_dial(event)) {
-        driver_take_failure(cluster, event);
+        trp_cluster_core_dial_failed(core, event->address, event->reason, event->text);
     }
 }
 
@@ -137,7 +124,7 @@ static void driver_on_link_event(void *context, trp_dispatcher_t *d, const trp_l
     if (core == NULL) {
         return;
     }
-    driver_take_event(cluster, core, event);
+    driver_take_event(core, event);
     bool is_refusal = event->reason == TROUPE_ECLUSTER || event->reason == TROUPE_EVERSION ||
                       event->reason == TROUPE_EAUTH;
     bool is_refused = is_refusal && driver_is_failed_dial(event) && driver_is_refused_by_all(core);

@@ -28,9 +28,8 @@
 /* An address that is dialled without knowing who is there. */
 typedef struct trp_driver_dial {
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
-    char target[TROUPE_MEMBER_ADDRESS_SIZE]; /* The same with its name resolved. */
-    uint64_t at;                             /* When it was last begun. */
-    uint64_t wanted_at;                      /* When the core last wanted somebody there. */
+    uint64_t at;        /* When it was last begun. */
+    uint64_t wanted_at; /* When the core last wanted somebody there. */
 } trp_driver_dial_t;
 
 /* What the subscription actor is told. */
@@ -66,10 +65,6 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
 
 /* Hangs up where nobody is looked for any more. Returns when to look again. On the system dispatcher. */
 uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now);
-
-/* Tells the core of the names under which an address was dialled. On the system dispatcher, with the
- * core entered. */
-void trp_driver_tell_names(trp_cluster_t *cluster, uint64_t now, uint64_t uid, const char *target);
 
 /* Sends an event to the subscribers. On the system dispatcher. */
 void trp_subscribers_tell(trp_cluster_t *cluster, trp_dispatcher_t *d,

@@ -14,7 +14,6 @@
 #include "cluster/driver.h"
 #include "node/config/shared_settings.h"
 #include "node/discovery/known_peers.h"
-#include "node/discovery/resolver.h"
 #include "node/discovery/seeds.h"
 #include "node/node_private.h"
 
@@ -43,7 +42,6 @@ struct trp_node_cluster {
     /* Of the system dispatcher. */
     trp_known_peers_t peers;
     bool was_member;
-    trp_resolver_t *resolver;
     trp_alarm_t sync;
     uint64_t sync_until;
     trp_alarm_t hand_over;
@@ -207,13 +205,6 @@ static void cluster_on_refused(void *context, trp_dispatcher_t *d, troupe_err_t 
     trp_node_set_state(own->node, TROUPE_NODE_REFUSED, reason);
 }
 
-static bool cluster_on_resolve(void *context, const char *address, char *ret_target,
-                               size_t capacity)
-{
-    const trp_node_cluster_t *own = context;
-    return trp_resolver_target(own->resolver, address, ret_target, capacity);
-}
-
 /* ---- making ---------------------------------------------------------------------------------------- */
 
 static void cluster_fill_options(trp_node_cluster_t *own, trp_cluster_options_t *core)
@@ -315,8 +306,8 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
     options.runtime = own->node->base.runtime;
     options.link = own->node->link;
     options.log = &own->node->log;
-    options.hooks = (trp_cluster_hooks_t){own, cluster_on_event, cluster_on_stop,
-                                          cluster_on_refused, cluster_on_resolve};
+    options.hooks =
+        (trp_cluster_hooks_t){own, cluster_on_event, cluster_on_stop, cluster_on_refused};
     cluster_fill_options(own, &options.core);
     const trp_runtime_hook_t hook = {own, cluster_attach, cluster_detach};
     troupe_err_t err = trp_runtime_add_hook(own->node->base.runtime, &hook);
@@ -343,9 +334,6 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
         err = trp_shared_settings_init(&own->shared, &node->settings, &node->log, node->link);
     }
     if (err == TROUPE_OK) {
-        err = trp_resolver_create(node, &own->resolver);
-    }
-    if (err == TROUPE_OK) {
         err = cluster_make(own);
     }
     if (err != TROUPE_OK) {
@@ -369,26 +357,9 @@ static bool cluster_has_begun(const trp_node_cluster_t *own)
     return atomic_load_explicit(&own->has_started, memory_order_acquire);
 }
 
-/* Whether names may have to be resolved: a file of seeds may bring some later; DNS brings numbers. */
-static bool cluster_may_meet_names(const trp_node_cluster_t *own)
-{
-    const troupe_node_options_t *options = &own->node->settings.values.node;
-    bool may = options->seeds_file != NULL;
-    for (size_t i = 0; i < options->seeds.len && !may; i++) {
-        may = trp_resolver_is_for(options->seeds.items[i]);
-    }
-    for (size_t i = 0; i < own->known_len && !may; i++) {
-        may = trp_resolver_is_for(own->known[i]);
-    }
-    return may;
-}
-
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
 {
-    troupe_err_t err = cluster_may_meet_names(own) ? trp_resolver_start(own->resolver) : TROUPE_OK;
-    if (err == TROUPE_OK && own->late_seed == NULL) {
-        err = cluster_begin(own);
-    }
+    troupe_err_t err = own->late_seed == NULL ? cluster_begin(own) : TROUPE_OK;
     if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
         err = trp_seeds_seek(own->node);
     }
@@ -484,7 +455,6 @@ void trp_node_cluster_destroy(trp_node_cluster_t **cluster_p)
         return;
     }
     trp_cluster_destroy(&own->cluster);
-    trp_resolver_destroy(&own->resolver);
     trp_arena_fini(&own->arena);
     trp_free(own);
 }

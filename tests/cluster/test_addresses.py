@@ -230,6 +230,7 @@ def a_seed_is_found_wherever_its_key_stands():
         for node, path in zip(fleet.nodes, paths):
             node.seeds = [fleet[0].address]
             use_keys(node, path, [*strangers, *keys[::-1]])
+        fleet[1].options["log.levels"] = "link=debug"
         fleet.nodes[1].start()  # It tries its keys in vain before the seed is there.
         wait(5, "it has tried", lambda: "link.failed" in fleet[1].log())
         fleet[0].start()

@@ -165,7 +165,9 @@ static trp_outbound_t *fuzz_connect(void)
         conn->lanes[lane].dealer = fuzz_socket();
         conn->lanes[lane].conn = conn;
         conn->lanes[lane].lane = lane;
+        conn->lanes[lane].fd = -1;
     }
+    conn->owner = fuzzed;
     conn->nonce = ++last_nonce << 32;
     conn->partner = last_nonce;
     conn->answered = last_nonce;

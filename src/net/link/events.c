@@ -8,10 +8,16 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
 
 #define EVENT_REFUSALS_A_SECOND 32u
+/* The log takes a burst of lines, and then one in each interval: about one subject, and about all together. */
+#define EVENT_SUBJECT_BURST 3u
+#define EVENT_SUBJECT_INTERVAL_MS 30000u
+#define EVENT_TOTAL_BURST 32u
+#define EVENT_TOTAL_INTERVAL_MS 1000u
 
 static const char *const event_names[] = {
     [TRP_LINK_EVENT_UP] = "link.up",
@@ -100,27 +106,123 @@ static bool event_post(trp_link_t *link, const trp_listener_t *listener,
     return true;
 }
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* ---- the log --------------------------------------------------------------------------------- */
 
-static void event_log(trp_link_t *link, const trp_link_event_t *event)
+/* A new subject takes the place of the one that has been quiet for longest. */
+static trp_log_budget_t *event_find_budget(trp_link_t *link, uint64_t subject)
 {
-    /* Sessions end when this node says good-bye, and when others have seen it leave: no wonder. Of a node
-     * that was removed against its will the cluster tells. */
-    bool is_farewell =
-        event->kind == TRP_LINK_EVENT_LOST && (link->is_ending || event->reason == TROUPE_ESTOPPED);
-    bool is_quiet = event->kind == TRP_LINK_EVENT_UP || event->kind == TRP_LINK_EVENT_BYE ||
-                    event->kind == TRP_LINK_EVENT_RESUMED || event->kind == TRP_LINK_EVENT_GONE ||
-                    event->kind == TRP_LINK_EVENT_DIALLED || is_farewell;
-    troupe_log_level_t level = is_quiet ? TROUPE_LOG_INFO : TROUPE_LOG_WARN;
-    TRP_LOG(link->log, TROUPE_LOG_LINK, level, event_names[event->kind],
-            "peer=%s uid=%016llx address=%s reason=%s by=%s text=%s", event->name,
-            (unsigned long long)event->uid, event->address, troupe_err_name(event->reason),
-            event->by_us ? "us" : "them", event->text);
+    trp_log_budget_t *quietest = &link->log_budgets[0];
+    for (uint32_t i = 0; i < TRP_LINK_LOG_SUBJECTS; i++) {
+        trp_log_budget_t *budget = &link->log_budgets[i];
+        if (budget->subject == subject) {
+            return budget;
+        }
+        quietest = budget->full_ns < quietest->full_ns ? budget : quietest;
+    }
+    *quietest = (trp_log_budget_t){.subject = subject};
+    return quietest;
 }
+
+static bool event_has_budget(const trp_log_budget_t *budget, uint64_t now, uint32_t burst,
+                             uint32_t interval_ms)
+{
+    return budget->full_ns <= now + (burst - 1) * trp_clock_from_ms(interval_ms);
+}
+
+static void event_spend(trp_log_budget_t *budget, uint64_t now, uint32_t interval_ms)
+{
+    budget->full_ns =
+        (budget->full_ns > now ? budget->full_ns : now) + trp_clock_from_ms(interval_ms);
+}
+
+bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject,
+                        uint64_t *ret_suppressed)
+{
+    uint64_t hash =
+        trp_hash_bytes(subject, strlen(subject), trp_hash_bytes(event, strlen(event), 0));
+    trp_log_budget_t *budget = event_find_budget(link, hash);
+    if (!event_has_budget(budget, link->now, EVENT_SUBJECT_BURST, EVENT_SUBJECT_INTERVAL_MS) ||
+        !event_has_budget(&link->log_budget, link->now, EVENT_TOTAL_BURST,
+                          EVENT_TOTAL_INTERVAL_MS)) {
+        budget->suppressed++;
+        return false;
+    }
+    event_spend(budget, link->now, EVENT_SUBJECT_INTERVAL_MS);
+    event_spend(&link->log_budget, link->now, EVENT_TOTAL_INTERVAL_MS);
+    *ret_suppressed = budget->suppressed;
+    budget->suppressed = 0;
+    return true;
+}
+
+/* Whether nodes meet that error when they start, restart or leave, so that it passes by itself. If it does not pass,
+ * trp_events_log_unreachable reports it. */
+static bool event_is_transient(troupe_err_t reason)
+{
+    return reason == TROUPE_EUNREACHABLE || reason == TROUPE_ETIMEOUT || reason == TROUPE_ENOENT ||
+           reason == TROUPE_ENODE || reason == TROUPE_ESTOPPED;
+}
+
+static troupe_log_level_t event_level(const trp_link_t *link, const trp_link_event_t *event)
+{
+    switch (event->kind) {
+    case TRP_LINK_EVENT_LOST:
+        /* Sessions end when this node says good-bye, and when others have seen it leave. The cluster reports a node
+         * that was removed against its will. */
+        if (link->is_ending || event->reason == TROUPE_ESTOPPED) {
+            return TROUPE_LOG_DEBUG;
+        }
+        /* A closed connection is usually back at once, or belongs to a peer that has left. */
+        return event->reason == TROUPE_EUNREACHABLE ? TROUPE_LOG_INFO : TROUPE_LOG_WARN;
+    case TRP_LINK_EVENT_REFUSED:
+    case TRP_LINK_EVENT_FAILED:
+        return event_is_transient(event->reason) ? TROUPE_LOG_DEBUG : TROUPE_LOG_WARN;
+    case TRP_LINK_EVENT_STALLED:
+        return TROUPE_LOG_WARN;
+    case TRP_LINK_EVENT_RESUMED:
+        return TROUPE_LOG_INFO;
+    default:
+        return TROUPE_LOG_DEBUG;
+    }
+}
+
+/* A line that is held back is still logged at debug level. False: it was held back. */
+static bool event_log(trp_link_t *link, const trp_link_event_t *event, troupe_log_level_t level)
+{
+    const char *name = event_names[event->kind];
+    char subject[sizeof(event->address) + sizeof(event->text)];
+    uint64_t suppressed = 0;
+    /* A shortage of this node's is one subject, whichever peer it hits. */
+    (void)trp_text_format(subject, sizeof(subject), "%s%s",
+                          event->reason == TROUPE_ESYSTEM ? "" : event->address, event->text);
+    bool is_held =
+        level > TROUPE_LOG_DEBUG && !trp_events_may_log(link, name, subject, &suppressed);
+    if (suppressed > 0 && event->kind == TRP_LINK_EVENT_LOST) {
+        level = TROUPE_LOG_WARN; /* The link breaks again and again. */
+    }
+    TRP_LOG(link->log, TROUPE_LOG_LINK, is_held ? TROUPE_LOG_DEBUG : level, name,
+            "peer=%s uid=%016llx address=%s reason=%s by=%s text=%s suppressed=%llu", event->name,
+            (unsigned long long)event->uid, event->address, troupe_err_name(event->reason),
+            event->by_us ? "us" : "them", event->text, (unsigned long long)suppressed);
+    return !is_held;
+}
+
+bool trp_events_log_unreachable(trp_link_t *link, const char *address, troupe_err_t reason,
+                                trp_view_t text, bool is_needed)
+{
+    trp_link_event_t event = {.kind = TRP_LINK_EVENT_FAILED, .reason = reason};
+    if (!event_is_transient(reason) || reason == TROUPE_ESTOPPED) {
+        return false; /* The event was logged, or the cluster reports it. */
+    }
+    (void)trp_text_copy(event.address, sizeof(event.address), address);
+    (void)trp_text_escape(event.text, sizeof(event.text), text.data, text.size);
+    return event_log(link, &event, is_needed ? TROUPE_LOG_WARN : TROUPE_LOG_INFO);
+}
+
+/* ---- telling --------------------------------------------------------------------------------- */
 
 static void event_emit(trp_link_t *link, const trp_link_event_t *event)
 {
-    event_log(link, event);
+    (void)event_log(link, event, event_level(link, event));
     for (uint32_t i = 0; i < link->listeners_len; i++) {
         trp_listener_t *listener = &link->listeners[i];
         if (listener->dispatcher_index == TRP_LINK_ON_LINK_THREAD || !link->has_channel_set) {
@@ -151,9 +253,7 @@ static void event_emit_refused(trp_link_t *link, const trp_link_event_t *event)
     for (uint32_t i = 0; i < link->listeners_len; i++) {
         link->listeners[i].missed++;
     }
-    TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
-                    "link.refused.often", "reason=%s text=%s", troupe_err_name(event->reason),
-                    event->text);
+    (void)event_log(link, event, event_level(link, event));
 }
 
 void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *peer,

@@ -10,6 +10,25 @@
 
 #include "net/link/state.h"
 
+/* Whether a line with that event about that subject may be logged now. Each subject has a rate limit, and so have all
+ * together. If so, ret_suppressed is the number of such lines that were held back before. */
+bool trp_events_may_log(trp_link_t *link, const char *event, const char *subject,
+                        uint64_t *ret_suppressed);
+
+/* Logs a warning within these limits. The format must be a literal. */
+#define TRP_LINK_WARN(link, event, subject, format, ...)                                           \
+    do {                                                                                           \
+        uint64_t trp_link_held = 0;                                                                \
+        if (trp_events_may_log((link), (event), (subject), &trp_link_held)) {                      \
+            TRP_LOG((link)->log, TROUPE_LOG_LINK, TROUPE_LOG_WARN, (event),                        \
+                    format " suppressed=%llu", __VA_ARGS__, (unsigned long long)trp_link_held);    \
+        }                                                                                          \
+    } while (0)
+
+/* Logs that an address has been failing for long: as a warning if the node needs it. False: it was not logged. */
+bool trp_events_log_unreachable(trp_link_t *link, const char *address, troupe_err_t reason,
+                                trp_view_t text, bool is_needed);
+
 /* An event about a peer; name and address are filled in. `text` may be NULL. */
 void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *peer,
                      troupe_err_t reason, const char *text);

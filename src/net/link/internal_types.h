@@ -48,15 +48,32 @@ struct trp_socket {
     trp_outbound_t *conn; /* Whose it is. */
     trp_watch_t monitor_watch;
     trp_watch_t reply_watch;
+    int fd;           /* Of its TCP connection, which ZeroMQ may have closed since; -1: none yet. */
+    uint32_t replies; /* Messages that came back on it. */
     uint8_t lane;
 };
+
+/* How far an attempt has come. */
+typedef enum trp_outbound_step {
+    TRP_OUTBOUND_LOOKUP, /* It waits for a name, and has no socket. */
+    TRP_OUTBOUND_CONNECT,
+    TRP_OUTBOUND_HANDSHAKE,
+} trp_outbound_step_t;
 
 /* The connections that this node has made to a peer, a DEALER a lane. The control lane's comes first and
  * does the handshake; the others follow when they are needed. */
 struct trp_outbound {
     trp_node_link_t link; /* In conns or in graveyard. */
     trp_socket_t lanes[TRP_LANE_LEN];
+    trp_link_t *owner;
+    trp_node_link_t
+        unread; /* In the link's list, from a send on the control lane until it is read. */
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    char target[TRP_LINK_TARGET_SIZE];    /* The numeric address that all lanes connect to. */
+    uint32_t targets_len, targets_failed; /* Of a name: its addresses, and those tried in vain. */
+    trp_outbound_step_t step;
+    uint64_t begun_ns; /* When the lookup, or the connection to the target, was begun. */
+    uint64_t due_ns;   /* When the step times out. */
     uint64_t nonce;
     uint64_t expect;
     uint64_t partner;          /* Nonce of the peer's connection that it answers; 0: it is free. */

@@ -34,12 +34,19 @@
 #define TRP_LINK_MESSAGE_SIZE_MAX (TRP_LINK_SERVICE_SIZE_MAX + 1024u)
 /* A handshake with all its sections. */
 #define TRP_LINK_HELLO_SIZE_MAX (64u * 1024u)
+/* What ZeroMQ may read from a connection before it belongs to a session, and how often that is checked. ZeroMQ itself
+ * bounds each part of a message, but not the number of parts. */
+#define TRP_LINK_UNVERIFIED_SIZE_MAX (2u * TRP_LINK_HELLO_SIZE_MAX)
+#define TRP_LINK_UNVERIFIED_CHECK_MS 10u
+/* Messages other than a refusal that may come back on a connection that this node has made. */
+#define TRP_LINK_REPLIES_MAX 16u
 
 /* ---- strings --------------------------------------------------------------------------------- */
 
 #define TRP_LINK_CLUSTER_SIZE_MAX 64u
 #define TRP_LINK_NAME_SIZE_MAX 255u
 #define TRP_LINK_ADDRESS_SIZE_MAX 300u
+#define TRP_LINK_TARGET_SIZE 80u           /* A numeric address with its port and a zero. */
 #define TRP_LINK_TEXT_SIZE_MAX 200u        /* Reason of a refusal. */
 #define TRP_LINK_TOPIC_NAME_SIZE_MAX 2048u /* A topic, group or path that gets a number. */
 #define TRP_LINK_SECTIONS_MAX 8u
@@ -116,7 +123,11 @@
 #define TRP_LINK_GATHER_FRAMES (TRP_LINK_ACK_FRAMES + TRP_LINK_ACK_FRAMES / 4)
 #define TRP_LINK_GATHER_MS 1u
 #define TRP_LINK_STALL_MS 2000u
+/* For each step of an attempt: lookup, TCP connection, ZeroMQ's handshake and the link's. The last two get more if the
+ * steps before them were slow. */
 #define TRP_LINK_HANDSHAKE_MS 3000u
+/* An address that fails for so long is logged. Nodes that start together miss each other for a moment. */
+#define TRP_LINK_UNREACHABLE_LOG_MS 10000u
 /* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */
 #define TRP_LINK_UNVERIFIED_PEER_MS (4u * TRP_LINK_HANDSHAKE_MS)
 #define TRP_LINK_PING_MS 1000u

@@ -19,13 +19,16 @@
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
 #include "net/link/socket/inbound.h"
+#include "net/link/socket/names.h"
 #include "net/link/socket/router_socket.h"
 #include "net/link/socket/socket.h"
+#include "net/link/socket/system.h"
 
 /* Of the window: outstanding bytes at which senders are parked, and at which they go on. Twice the
  * window keeps one on its way while the next is filled. */
 #define LINK_PARK_SHARE 2u
 #define LINK_LOW_SHARE 1u
+#define LINK_START_DESCRIPTORS 8u /* No step of the start needs more at once. */
 
 /* ---- options --------------------------------------------------------------------------------- */
 
@@ -123,6 +126,8 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_wheel_init(&link->wheel, link->now);
     trp_list_init(&link->conns);
     trp_list_init(&link->graveyard);
+    trp_list_init(&link->unread);
+    trp_link_names_init(link, seed ^ 3u);
     trp_list_init(&link->dials);
     trp_list_init(&link->ins_order);
     trp_list_init(&link->transmit);
@@ -169,6 +174,7 @@ static void link_free(trp_link_t *link)
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
+    trp_link_names_fini(link);
     trp_buf_fini(&link->scratch);
     trp_thread_lock_fini(&link->thread_lock);
     trp_objects_fini(&link->objects);
@@ -298,6 +304,15 @@ static void link_close(trp_link_t *link)
     trp_waker_fini(&link->own_waker);
 }
 
+static void link_log_shortage(trp_link_t *link)
+{
+    bool has_descriptors =
+        link->epoll_fd >= 0 && trp_system_has_descriptors(link->epoll_fd, LINK_START_DESCRIPTORS);
+    TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_ERROR, "link.start_failed", "text=%s",
+            has_descriptors ? "the system refuses a thread or a socket"
+                            : TRP_SYSTEM_NO_DESCRIPTORS);
+}
+
 troupe_err_t trp_link_start(trp_link_t *link)
 {
     TRP_ASSERT(!link->has_thread);
@@ -310,6 +325,9 @@ troupe_err_t trp_link_start(trp_link_t *link)
         err = trp_thread_start("troupe-link", trp_loop_main, link, &link->thread);
     }
     link->has_thread = err == TROUPE_OK;
+    if (err == TROUPE_ESYSTEM) {
+        link_log_shortage(link);
+    }
     if (err != TROUPE_OK) {
         atomic_store(&link->is_running, false);
         link_close(link);

@@ -183,7 +183,7 @@ static void loop_watch(trp_link_t *link, trp_watch_t *watch)
         trp_outbound_on_monitor(link, watch->socket);
         break;
     case TRP_WATCH_REPLY:
-        trp_outbound_on_reply(link, watch->socket);
+        (void)trp_outbound_on_reply(link, watch->socket);
         break;
     }
 }
@@ -279,6 +279,7 @@ static bool loop_round(trp_link_t *link)
     has_done = trp_receive_run(link, LOOP_RECEIVE_BUDGET) || has_done;
     has_done = trp_transmit_run(link) || has_done; /* After receiving: an ack lets go on at once. */
     has_done = trp_wheel_advance(&link->wheel, link->now, loop_fire, link) > 0 || has_done;
+    has_done = trp_outbound_read_sent(link) || has_done;
     if (link->has_channel_set) {
         loop_tell(link);
     }

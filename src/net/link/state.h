@@ -33,8 +33,9 @@
 #include "net/link/work_queue.h"
 
 #define TRP_LINK_LISTENERS_MAX 8u
-#define TRP_LINK_SPARE_EVENTS 32u /* Kept for when there is no memory. */
-#define TRP_LINK_POLL_MAX 64      /* Descriptors looked at in one go. */
+#define TRP_LINK_SPARE_EVENTS 32u  /* Kept for when there is no memory. */
+#define TRP_LINK_LOG_SUBJECTS 128u /* That have a rate limit of their own. */
+#define TRP_LINK_POLL_MAX 64       /* Descriptors looked at in one go. */
 
 /* ---- the link -------------------------------------------------------------------------------- */
 
@@ -69,6 +70,22 @@ typedef struct trp_key_entry {
     bool is_pinned;                              /* The list gives it that address, and no other. */
 } trp_key_entry_t;
 
+/* Host names (socket/names.h). */
+typedef struct trp_link_names {
+    trp_table_t table;
+    trp_list_t idle; /* The name whose last lookup is oldest comes first. */
+    trp_list_t busy; /* Names whose lookup runs. */
+    uint32_t len, busy_len;
+    trp_timer_t timer;
+} trp_link_names_t;
+
+/* A rate limit of the log (events.h). */
+typedef struct trp_log_budget {
+    uint64_t subject; /* A hash of what the lines are about. */
+    uint64_t full_ns; /* When the whole burst is available again. */
+    uint64_t suppressed;
+} trp_log_budget_t;
+
 struct trp_link {
     /* ---- fixed after create and start ---- */
     trp_link_options_t options; /* Strings copied below. */
@@ -78,6 +95,7 @@ struct trp_link {
     char name[TRP_LINK_NAME_SIZE_MAX + 1];
     char listen[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     char advertise[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    char bound[TRP_LINK_TARGET_SIZE]; /* `listen` as a numeric address. */
     bool has_curve;
     trp_link_key_t public_key;
     trp_link_key_t secret_key;
@@ -137,6 +155,8 @@ struct trp_link {
     trp_random_t random;
     trp_list_t conns;
     trp_list_t graveyard; /* Closed, to be freed at the end of the round. */
+    trp_list_t unread; /* Connections whose control lane must be read before the thread sleeps. */
+    trp_link_names_t names;
     trp_list_t dials;
     uint32_t dials_len;
     trp_table_t ins;
@@ -146,9 +166,12 @@ struct trp_link {
     uint32_t received_out; /* With dispatchers. */
     trp_bulk_budget_t budget;
     trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
-    trp_timer_t connection_slots_timer, reserve_timer;
-    trp_log_limit_t log_limit;
-    uint64_t refusals_since_ns; /* Of unverified peers, in the present second. */
+    trp_timer_t connection_slots_timer, reserve_timer, intake_timer;
+    trp_log_limit_t log_limit; /* For debug lines. */
+    trp_log_budget_t log_budgets[TRP_LINK_LOG_SUBJECTS];
+    trp_log_budget_t log_budget; /* Of all subjects together. */
+    bool has_met;                /* A session has begun at some time. */
+    uint64_t refusals_since_ns;  /* Of unverified peers, in the present second. */
     uint32_t refusals;
     uint32_t unverified_max;
     trp_timer_t unverified_timer;

@@ -155,7 +155,8 @@ static void a_key_that_is_not_allowed_is_refused_on_both_sides(void)
     trp_link_destroy(&b.link);
 }
 
-static void a_wrong_server_key_is_told_as_such(void)
+/* The peer only closes the connection, as a proxy without a backend does. */
+static void a_wrong_server_key_is_not_taken_for_a_refusal(void)
 {
     keys_make();
     const trp_link_allow_t of_a[] = {{public_keys[2], NULL}}; /* Not that of b. */
@@ -167,7 +168,7 @@ static void a_wrong_server_key_is_told_as_such(void)
     REQUIRE_OK(pair_start(&b));
     CHECK_OK(trp_link_dial(a.link, trp_link_address(b.link), 0));
     CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_FAILED) >= 1, PAIR_WAIT_MS);
-    CHECK_EQ_I64(atomic_load(&a.last_reason), TROUPE_EAUTH);
+    CHECK_EQ_I64(atomic_load(&a.last_reason), TROUPE_EUNREACHABLE);
     trp_link_destroy(&a.link);
     trp_link_destroy(&b.link);
 }
@@ -521,7 +522,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(nodes_that_dial_each_other_with_many_keys_find_the_right_one),
     CHECK_CASE(keys_are_found_where_their_nodes_have_moved_to),
     CHECK_CASE(a_key_that_is_not_allowed_is_refused_on_both_sides),
-    CHECK_CASE(a_wrong_server_key_is_told_as_such),
+    CHECK_CASE(a_wrong_server_key_is_not_taken_for_a_refusal),
     CHECK_CASE(a_node_without_keys_is_not_let_in_where_keys_rule),
     CHECK_CASE(another_cluster_is_refused_with_its_reason_on_both_sides),
     CHECK_CASE(versions_that_overlap_talk_and_others_are_refused),

@@ -143,14 +143,15 @@ void trp_handshake_dismiss(trp_link_t *link, trp_view_t routing_id, troupe_err_t
                                                : "the session does not stand any more");
 }
 
-void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn)
+void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why)
 {
     trp_in_t *in = trp_inbound_find_nonce(link, conn->partner);
     if (in == NULL || in->session != 0) {
         return;
     }
     char text[TRP_LINK_TEXT_SIZE_MAX];
-    (void)trp_text_format(text, sizeof(text), "you can't be dialled back at %s", conn->address);
+    (void)trp_text_format(text, sizeof(text), "you can't be dialled back at %s: %s", conn->address,
+                          why);
     handshake_refuse(link, trp_view_make(in->routing_id, in->routing_id_size), TROUPE_EUNREACHABLE,
                      text);
 }
@@ -256,10 +257,18 @@ static void handshake_dial_back(trp_link_t *link, trp_in_t *in)
                                 .expect = in->peer->uid,
                                 .echo = in->nonce,
                                 .server_key = in->user_id[0] != '\0' ? in->user_id : NULL};
-    if (trp_outbound_count_answers(link, in->peer) < TRP_LINK_ANSWERS_MAX &&
-        trp_outbound_open(link, &plan, &conn) != TROUPE_OK) {
+    if (trp_outbound_count_answers(link, in->peer) >= TRP_LINK_ANSWERS_MAX) {
+        return;
+    }
+    troupe_err_t err = trp_outbound_open(link, &plan, &conn);
+    if (err == TROUPE_ESYSTEM) {
+        TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", trp_socket_problem(err));
+    }
+    if (err != TROUPE_OK) {
         handshake_refuse(link, trp_view_make(in->routing_id, in->routing_id_size),
-                         TROUPE_EUNREACHABLE, "your address can't be dialled back");
+                         TROUPE_EUNREACHABLE,
+                         err == TROUPE_ESYSTEM ? "the peer has no file descriptors left"
+                                               : "your address can't be dialled back");
     }
 }
 
@@ -498,6 +507,10 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
         return;
     }
     trp_events_refused_by(link, conn->address, &refusal);
+    if (dial != NULL) {
+        dial->told = NULL;
+        trp_dial_note_failure(link, dial, refusal.reason, refusal.text);
+    }
     trp_outbound_close(link, conn);
     if (refusal.reason == TROUPE_ENODE && expect != 0 && refusal.uid != expect) {
         handshake_lost_incarnation(link, expect);

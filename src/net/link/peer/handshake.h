@@ -32,7 +32,7 @@ troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn);
 troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_socket_t *socket,
                                    uint64_t echo);
 /* Tells the peer that it can't be dialled back on `conn`. */
-void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn);
+void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why);
 
 /* Tells a peer, on its own connection, that its session doesn't stand here any more, or (EFULL) that its
  * handshake is given up. */

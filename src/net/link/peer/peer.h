@@ -53,8 +53,10 @@ typedef struct trp_dial {
     uint32_t key_turn;    /* Which key of the allow-list to try next. */
     uint32_t keys_failed; /* One after the other. */
     bool is_wanted;
-    bool is_hung_up;   /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
-    troupe_err_t told; /* Why attempts fail, once an episode; TROUPE_OK: nothing yet. */
+    bool is_hung_up;  /* Of a peer's own: it waits as ever for who was lost, and calls nobody. */
+    bool is_logged;   /* Its failure needs no further line in the log. */
+    const char *told; /* The static text of the last FAILED event; NULL after any other result. */
+    uint64_t failing_ns; /* Since when attempts fail; 0: they do not. */
 } trp_dial_t;
 
 /* The session that stands. */

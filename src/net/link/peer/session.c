@@ -133,6 +133,7 @@ static void session_stand(trp_link_t *link, trp_peer_t *peer, const trp_session_
     peer->generation = session->generation;
     trp_outbound_t *conn = session->conn;
     conn->is_session = true;
+    link->has_met = true;
     trp_timer_cancel(link, &conn->deadline);
     if (conn->dial != NULL) {
         trp_dial_settle(link, conn->dial, peer);
@@ -232,6 +233,7 @@ void trp_session_end(trp_link_t *link, trp_peer_t *peer, troupe_err_t reason, co
     trp_credit_unpark(link, peer);
     trp_events_peer(link, has_said_bye ? TRP_LINK_EVENT_BYE : TRP_LINK_EVENT_LOST, peer, reason,
                     text);
+    peer->dial.is_logged = has_said_bye || reason == TROUPE_ESTOPPED; /* Nobody expects it back. */
     trp_dial_later(link, &peer->dial);
 }
 

@@ -15,6 +15,7 @@
 #include "net/link/receive/frame_scan.h"
 #include "net/link/send/bulk_lane.h"
 #include "net/link/socket/inbound.h"
+#include "net/link/socket/zmq_calls.h"
 
 #define RECEIVE_COST_MIN 4096u
 
@@ -367,20 +368,19 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
 /* Takes the parts of one message; those beyond what we know are dropped. */
 static bool receive_parts(trp_link_t *link, receive_parts_t *parts)
 {
-    if (zmq_msg_recv(&parts->routing_id, link->router, ZMQ_DONTWAIT) < 0) {
+    if (!trp_zmq_receive(&parts->routing_id, link->router)) {
         return false;
     }
     /* The parts of a message are there all at once. */
     bool has_more = zmq_msg_more(&parts->routing_id) != 0 &&
-                    zmq_msg_recv(&parts->frame, link->router, ZMQ_DONTWAIT) >= 0 &&
+                    trp_zmq_receive(&parts->frame, link->router) &&
                     zmq_msg_more(&parts->frame) != 0;
-    parts->has_bytes = has_more && zmq_msg_recv(&parts->bytes, link->router, ZMQ_DONTWAIT) >= 0;
+    parts->has_bytes = has_more && trp_zmq_receive(&parts->bytes, link->router);
     has_more = parts->has_bytes && zmq_msg_more(&parts->bytes) != 0;
     while (has_more) {
         zmq_msg_t extra;
         (void)zmq_msg_init(&extra);
-        has_more =
-            zmq_msg_recv(&extra, link->router, ZMQ_DONTWAIT) >= 0 && zmq_msg_more(&extra) != 0;
+        has_more = trp_zmq_receive(&extra, link->router) && zmq_msg_more(&extra) != 0;
         (void)zmq_msg_close(&extra);
     }
     return true;

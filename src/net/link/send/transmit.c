@@ -37,12 +37,12 @@ trp_socket_t *trp_transmit_lane(trp_link_t *link, trp_peer_t *peer, trp_lane_t l
     if (TRP_LIKELY(socket->dealer != NULL)) {
         return socket;
     }
-    troupe_err_t err = trp_socket_open(link, socket, conn->address);
+    troupe_err_t err = trp_socket_open(link, socket);
     if (err == TROUPE_OK) {
         err = trp_handshake_welcome(link, conn, socket, peer->session.peer_nonce);
     }
     if (err != TROUPE_OK) {
-        trp_session_end(link, peer, err, "a lane can't be opened");
+        trp_session_end(link, peer, err, trp_socket_problem(err));
         return NULL;
     }
     return socket;

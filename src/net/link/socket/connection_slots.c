@@ -7,11 +7,14 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
+#include "net/link/socket/system.h"
 
 typedef struct trp_connection_slot {
-    trp_table_entry_t entry; /* By descriptor. */
-    trp_node_link_t link;    /* In the list of those that wait. */
+    trp_table_entry_t entry;    /* By descriptor. */
+    trp_node_link_t link;       /* In the list of those that wait. */
+    trp_node_link_t unverified; /* In the list of those that never had a session. */
     int fd;
+    bool is_over;      /* At the last check it had sent too much. */
     bool is_ending;    /* It was told to leave. */
     uint64_t since_ns; /* When it began to wait. */
     const void *owner; /* Who has a session with it; NULL: nobody. */
@@ -32,10 +35,18 @@ static void connection_slots_wait(trp_connection_slots_t *connection_slots,
     trp_list_push_back(&connection_slots->waiting, &connection_slot->link);
 }
 
+static void connection_slots_stop_checking(trp_connection_slot_t *connection_slot)
+{
+    if (trp_list_is_linked(&connection_slot->unverified)) {
+        trp_list_remove(&connection_slot->unverified);
+    }
+}
+
 static void connection_slots_free(trp_connection_slots_t *connection_slots,
                                   trp_connection_slot_t *connection_slot)
 {
     connection_slots->len -= connection_slot->is_ending ? 0 : 1;
+    connection_slots_stop_checking(connection_slot);
     if (trp_list_is_linked(&connection_slot->link)) {
         trp_list_remove(&connection_slot->link);
     }
@@ -48,6 +59,7 @@ void trp_connection_slots_init(trp_connection_slots_t *connection_slots, uint32_
     /* Who was told to leave may take a while. Nobody chooses his descriptor: no seed is needed. */
     trp_table_init(&connection_slots->table, 0, 2 * (size_t)len_max + 1);
     trp_list_init(&connection_slots->waiting);
+    trp_list_init(&connection_slots->unverified);
     connection_slots->len = 0;
     connection_slots->len_max = len_max;
 }
@@ -78,6 +90,7 @@ troupe_err_t trp_connection_slots_come(trp_connection_slots_t *connection_slots,
         return err;
     }
     connection_slots->len++;
+    trp_list_push_back(&connection_slots->unverified, &connection_slot->unverified);
     connection_slots_wait(connection_slots, connection_slot, now);
     return TROUPE_OK;
 }
@@ -97,16 +110,41 @@ uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots)
                          : TRP_CLOCK_NEVER;
 }
 
-int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots)
+static int connection_slots_end(trp_connection_slots_t *connection_slots,
+                                trp_connection_slot_t *connection_slot)
 {
-    trp_node_link_t *first = trp_list_pop_front(&connection_slots->waiting);
-    if (first == NULL) {
-        return -1;
-    }
-    trp_connection_slot_t *connection_slot = TRP_CONTAINER_OF(first, trp_connection_slot_t, link);
+    trp_list_remove(&connection_slot->link);
+    connection_slots_stop_checking(connection_slot);
     connection_slot->is_ending = true;
     connection_slots->len--;
     return connection_slot->fd;
+}
+
+int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots)
+{
+    trp_node_link_t *first = trp_list_first(&connection_slots->waiting);
+    return first != NULL
+               ? connection_slots_end(connection_slots,
+                                      TRP_CONTAINER_OF(first, trp_connection_slot_t, link))
+               : -1;
+}
+
+uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
+                                    const trp_listener_fd_t *listener)
+{
+    uint32_t len = 0;
+    TRP_LIST_FOREACH_SAFE (at, &connection_slots->unverified) {
+        trp_connection_slot_t *slot = TRP_CONTAINER_OF(at, trp_connection_slot_t, unverified);
+        /* A lane sends its data right behind its WELCOME, which the link thread may not have taken yet. So a
+         * connection has until the next check. */
+        if (slot->is_over) {
+            trp_listener_refuse(listener, connection_slots_end(connection_slots, slot));
+            continue;
+        }
+        slot->is_over = trp_system_tcp_counts(slot->fd).read > TRP_LINK_UNVERIFIED_SIZE_MAX;
+        len++;
+    }
+    return len;
 }
 
 void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner)
@@ -114,6 +152,7 @@ void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd,
     trp_connection_slot_t *connection_slot = connection_slots_find(connection_slots, fd);
     if (connection_slot != NULL && !connection_slot->is_ending) {
         connection_slot->owner = owner;
+        connection_slots_stop_checking(connection_slot);
         if (trp_list_is_linked(&connection_slot->link)) {
             trp_list_remove(&connection_slot->link);
         }

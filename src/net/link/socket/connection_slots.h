@@ -16,11 +16,13 @@
 
 #include "base/list.h"
 #include "base/table.h"
+#include "net/link/socket/listener.h"
 
 typedef struct trp_connection_slots {
-    trp_table_t table;  /* By descriptor. */
-    trp_list_t waiting; /* Of these, those without a session; who waits for longest is first. */
-    uint32_t len;       /* Without those that were told to leave, and are still there. */
+    trp_table_t table;     /* By descriptor. */
+    trp_list_t waiting;    /* Of these, those without a session; who waits for longest is first. */
+    trp_list_t unverified; /* Of those, the ones that never had a session. */
+    uint32_t len;          /* Without those that were told to leave, and are still there. */
     uint32_t len_max;
 } trp_connection_slots_t;
 
@@ -41,6 +43,11 @@ static inline bool trp_connection_slots_is_full(const trp_connection_slots_t *co
 uint64_t trp_connection_slots_first(trp_connection_slots_t *connection_slots);
 /* Tells the first to leave; returns its descriptor, to be shut down. -1: nobody waits. */
 int trp_connection_slots_end_first(trp_connection_slots_t *connection_slots);
+
+/* Shuts down the connections that have sent too much without ever belonging to a session. Returns how many
+ * connections still need such a check. */
+uint32_t trp_connection_slots_check(trp_connection_slots_t *connection_slots,
+                                    const trp_listener_fd_t *listener);
 
 /* The connection belongs to the session of `owner` from now on, or to that no more. */
 void trp_connection_slots_hold(trp_connection_slots_t *connection_slots, int fd, const void *owner);

@@ -15,7 +15,6 @@
 #include "net/link/socket/socket.h"
 
 #define CURVE_ZAP_ENDPOINT "inproc://zeromq.zap.01"
-#define CURVE_ZAP_DOMAIN "troupe"
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
@@ -27,8 +26,7 @@ troupe_err_t trp_curve_server(trp_link_t *link, void *router)
     int one = 1;
     if (zmq_setsockopt(router, ZMQ_CURVE_SERVER, &one, sizeof(one)) != 0 ||
         zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, link->secret_key.text, TRP_LINK_KEY_SIZE + 1) !=
-            0 ||
-        zmq_setsockopt(router, ZMQ_ZAP_DOMAIN, CURVE_ZAP_DOMAIN, strlen(CURVE_ZAP_DOMAIN)) != 0) {
+            0) {
         return TROUPE_EINVAL;
     }
     return TROUPE_OK;
@@ -102,7 +100,7 @@ troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *co
     if (conn->server_key.text[0] == '\0') {
         const trp_key_entry_t *entry = curve_choose(link, conn->address, conn->dial);
         if (entry == NULL) {
-            return TROUPE_EAUTH;
+            return TROUPE_ECONFIG;
         }
         conn->server_key = entry->key;
     }
@@ -144,7 +142,7 @@ troupe_err_t trp_curve_open_zap(trp_link_t *link)
     int zero = 0;
     (void)zmq_setsockopt(link->zap, ZMQ_LINGER, &zero, sizeof(zero));
     link->zap_watch = (trp_watch_t){TRP_WATCH_ZAP, NULL};
-    if (zmq_bind(link->zap, CURVE_ZAP_ENDPOINT) != 0) {
+    if (!trp_zmq_attach(zmq_bind, link->zap, CURVE_ZAP_ENDPOINT)) {
         return TROUPE_ESYSTEM;
     }
     return trp_watch_add(link, link->zap, &link->zap_watch);
@@ -187,7 +185,7 @@ static bool curve_read(trp_link_t *link, curve_request_t *request)
     for (uint32_t number = 0; has_more; number++) {
         zmq_msg_t part;
         (void)zmq_msg_init(&part);
-        if (zmq_msg_recv(&part, link->zap, ZMQ_DONTWAIT) < 0) {
+        if (!trp_zmq_receive(&part, link->zap)) {
             (void)zmq_msg_close(&part);
             return false;
         }
@@ -213,12 +211,12 @@ static void curve_reply(trp_link_t *link, const curve_request_t *request, const 
     const char *code = user_id != NULL ? "200" : "400";
     const char *text = user_id != NULL ? "OK" : "this key is not allowed";
     const char *user = user_id != NULL ? user_id : "";
-    (void)zmq_send(link->zap, "1.0", 3, ZMQ_SNDMORE);
-    (void)zmq_send(link->zap, request->id, request->id_size, ZMQ_SNDMORE);
-    (void)zmq_send(link->zap, code, 3, ZMQ_SNDMORE);
-    (void)zmq_send(link->zap, text, strlen(text), ZMQ_SNDMORE);
-    (void)zmq_send(link->zap, user, strlen(user), ZMQ_SNDMORE);
-    (void)zmq_send(link->zap, "", 0, 0);
+    (void)trp_zmq_send(link->zap, "1.0", 3, ZMQ_SNDMORE);
+    (void)trp_zmq_send(link->zap, request->id, request->id_size, ZMQ_SNDMORE);
+    (void)trp_zmq_send(link->zap, code, 3, ZMQ_SNDMORE);
+    (void)trp_zmq_send(link->zap, text, strlen(text), ZMQ_SNDMORE);
+    (void)trp_zmq_send(link->zap, user, strlen(user), ZMQ_SNDMORE);
+    (void)trp_zmq_send(link->zap, "", 0, 0);
 }
 
 void trp_curve_answer_zap(trp_link_t *link)
@@ -230,9 +228,6 @@ void trp_curve_answer_zap(trp_link_t *link)
                           zmq_z85_encode(key, request.key, sizeof(request.key)) != NULL &&
                           curve_is_allowed(link, key);
         if (!is_allowed) {
-            TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK,
-                            TROUPE_LOG_WARN, "link.key.refused", "key=%s",
-                            key[0] != '\0' ? key : "none");
             trp_events_refused_key(link, key);
         }
         curve_reply(link, &request, is_allowed ? key : NULL);

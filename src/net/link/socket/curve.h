@@ -12,7 +12,7 @@
 
 /* All do nothing when the link has no keys. */
 troupe_err_t trp_curve_server(trp_link_t *link, void *router);
-/* Gives a DEALER this node's keys and that of whom it connects to. EAUTH: nobody is allowed. */
+/* Gives a DEALER this node's keys and that of whom it connects to. ECONFIG: nobody is allowed. */
 troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *conn);
 troupe_err_t trp_curve_open_zap(trp_link_t *link);
 /* Answers what ZeroMQ asks about keys. */

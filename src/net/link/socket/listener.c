@@ -16,7 +16,6 @@
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/text.h"
-#include "net/link/limits.h"
 
 #define LISTENER_BACKLOG 256
 #define LISTENER_TURN_AWAY_MAX 1024 /* Of a backlog, in one go. */
@@ -55,6 +54,24 @@ static troupe_err_t listener_listen(const struct addrinfo *info, int *ret_fd)
     return TROUPE_OK;
 }
 
+/* Listens at the first address that this host has. IPv4 comes first, because peers try a name in that order. */
+static troupe_err_t listener_listen_any(const struct addrinfo *infos, int *ret_fd,
+                                        const struct addrinfo **ret_info)
+{
+    static const int families[] = {AF_INET, AF_INET6};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(families); i++) {
+        for (const struct addrinfo *info = infos; info != NULL; info = info->ai_next) {
+            troupe_err_t err =
+                info->ai_family == families[i] ? listener_listen(info, ret_fd) : TROUPE_EINVAL;
+            if (err != TROUPE_EINVAL) {
+                *ret_info = info;
+                return err;
+            }
+        }
+    }
+    return TROUPE_EINVAL;
+}
+
 static troupe_err_t listener_port(int fd, uint16_t *ret_port)
 {
     union {
@@ -84,7 +101,7 @@ static troupe_err_t listener_keep(trp_listener_fd_t *listener, int fd)
 }
 
 troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address, int *ret_fd,
-                               uint16_t *ret_port)
+                               char ret_bound[TRP_LINK_TARGET_SIZE])
 {
     TRP_ASSERT(listener->fd < 0);
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
@@ -101,12 +118,14 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
         return TROUPE_EINVAL;
     }
     int fd = -1;
-    troupe_err_t err = listener_listen(infos, &fd);
+    const struct addrinfo *info = infos;
+    troupe_err_t err = listener_listen_any(infos, &fd, &info);
+    (void)getnameinfo(info->ai_addr, info->ai_addrlen, host, sizeof(host), NULL, 0, NI_NUMERICHOST);
     freeaddrinfo(infos);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = listener_port(fd, ret_port);
+    err = listener_port(fd, &number);
     if (err == TROUPE_OK) {
         err = listener_keep(listener, fd);
     }
@@ -115,6 +134,7 @@ troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address,
         return err;
     }
     *ret_fd = fd;
+    trp_address_format(ret_bound, TRP_LINK_TARGET_SIZE, host, number);
     return TROUPE_OK;
 }
 

@@ -15,6 +15,8 @@
 
 #include <troupe/error.h>
 
+#include "net/link/limits.h"
+
 typedef struct trp_listener_fd {
     int fd;      /* Our copy; -1: none. ZeroMQ closes its own. */
     int reserve; /* Kept open to be given up when descriptors run out. */
@@ -25,10 +27,10 @@ static inline void trp_listener_init(trp_listener_fd_t *listener)
     *listener = (trp_listener_fd_t){-1, -1};
 }
 
-/* Listens at "host:port". ret_fd is for ZeroMQ, to be closed by it; ret_port is the port that was bound.
- * EADDRINUSE; EPERM; EINVAL: no such address; ESYSTEM. */
+/* Listens at "host:port". ret_fd is for ZeroMQ, to be closed by it; ret_bound is the numeric address that
+ * was bound. A name is looked up on the calling thread. EADDRINUSE; EPERM; EINVAL: no such address; ESYSTEM. */
 troupe_err_t trp_listener_open(trp_listener_fd_t *listener, const char *address, int *ret_fd,
-                               uint16_t *ret_port);
+                               char ret_bound[TRP_LINK_TARGET_SIZE]);
 void trp_listener_close(trp_listener_fd_t *listener);
 
 /* There are no descriptors left: accepts and closes who waits to be accepted, so that ZeroMQ does not

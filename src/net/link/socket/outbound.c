@@ -14,7 +14,17 @@
 #include "net/link/events.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/peer/session.h"
+#include "net/link/socket/names.h"
 #include "net/link/socket/socket.h"
+#include "net/link/socket/system.h"
+
+#define OUTBOUND_LOOKUP_POLL_MS 50u /* The longest time between two checks of a lookup. */
+/* Each step of a handshake takes more round trips than all steps before it, but not this many times more. */
+#define OUTBOUND_STEP_FACTOR 3u
+#define OUTBOUND_RENEW_MS 1000u /* A redial leaves a younger TCP connect alone. */
+
+static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text);
+static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key);
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -27,14 +37,110 @@ static void outbound_give_up(trp_link_t *link, trp_outbound_t *conn)
     trp_outbound_close(link, conn);
 }
 
+/* Connects to the target and says HELLO. */
+static troupe_err_t outbound_connect(trp_link_t *link, trp_outbound_t *conn)
+{
+    troupe_err_t err = trp_socket_open(link, &conn->lanes[TRP_LANE_CONTROL]);
+    if (err == TROUPE_OK) {
+        err = trp_handshake_greet(link, conn);
+    }
+    /* ZeroMQ may have lost the connection before it took the HELLO: its monitor tells why. */
+    if (err != TROUPE_OK && err != TROUPE_EUNREACHABLE) {
+        return err;
+    }
+    conn->step = TRP_OUTBOUND_CONNECT;
+    conn->begun_ns = link->now;
+    conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
+    trp_timer_set(link, &conn->deadline, conn->due_ns - link->now);
+    return TROUPE_OK;
+}
+
+static void outbound_begin_lookup(trp_link_t *link, trp_outbound_t *conn)
+{
+    conn->step = TRP_OUTBOUND_LOOKUP;
+    conn->begun_ns = link->now;
+    conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS);
+    trp_timer_set(link, &conn->deadline, 0);
+}
+
+/* A node whose own key is not on its list could not find that out by connecting. */
+static bool outbound_leads_here(const trp_link_t *link, const trp_outbound_t *conn)
+{
+    return conn->dial != NULL && conn->expect == 0 &&
+           (strcmp(conn->target, link->advertise) == 0 || strcmp(conn->target, link->bound) == 0);
+}
+
+static void outbound_resolve(trp_link_t *link, trp_outbound_t *conn)
+{
+    trp_names_answer_t answer;
+    troupe_err_t err = trp_link_names_resolve(link, conn->address, conn->dial != NULL, &answer);
+    if (err == TROUPE_EAGAIN && link->now < conn->due_ns) {
+        uint64_t delay = (link->now - conn->begun_ns) / 2;
+        uint64_t max = trp_clock_from_ms(OUTBOUND_LOOKUP_POLL_MS);
+        trp_timer_set(link, &conn->deadline, delay < max ? delay + TRP_NS_PER_MS : max);
+        return;
+    }
+    if (err != TROUPE_OK) {
+        bool is_silent = err == TROUPE_EAGAIN;
+        trp_outbound_fail(link, conn, is_silent ? TROUPE_ENOENT : err,
+                          is_silent ? TRP_LINK_NAMES_SILENT : answer.problem);
+        return;
+    }
+    memcpy(conn->target, answer.target, sizeof(conn->target));
+    conn->targets_len = answer.len;
+    if (outbound_leads_here(link, conn)) {
+        trp_events_dialled(link, conn->address, link->options.uid);
+        trp_dial_hang_up(link, conn->dial);
+        return;
+    }
+    err = outbound_connect(link, conn);
+    if (err != TROUPE_OK) {
+        trp_outbound_fail(link, conn, err, trp_socket_problem(err));
+    }
+}
+
+/* Until the peer is verified, the link checks how much the peer makes ZeroMQ hold. */
+static void outbound_check_intake(trp_link_t *link, trp_outbound_t *conn)
+{
+    if (trp_system_tcp_counts(conn->lanes[TRP_LANE_CONTROL].fd).read >
+        TRP_LINK_UNVERIFIED_SIZE_MAX) {
+        trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends too much in its handshake");
+        return;
+    }
+    trp_timer_set(link, &conn->deadline, 2 * trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
+}
+
+static void outbound_time_out(trp_link_t *link, trp_outbound_t *conn)
+{
+    trp_outbound_fail(link, conn, TROUPE_ETIMEOUT,
+                      conn->step == TRP_OUTBOUND_CONNECT ? "the address does not answer"
+                                                         : "no answer to the handshake");
+}
+
 static void outbound_on_deadline(trp_link_t *link, void *owner)
 {
     trp_outbound_t *conn = owner;
-    if (conn->peer != NULL && conn->peer->session.is_up) {
+    if (conn->step == TRP_OUTBOUND_LOOKUP) {
+        outbound_resolve(link, conn);
+    } else if (conn->step == TRP_OUTBOUND_HANDSHAKE && link->now < conn->due_ns) {
+        outbound_check_intake(link, conn);
+    } else if (conn->peer != NULL && conn->peer->session.is_up) {
         outbound_give_up(link, conn);
+    } else {
+        outbound_time_out(link, conn);
+    }
+}
+
+void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn)
+{
+    if (conn->is_session) {
         return;
     }
-    trp_outbound_fail(link, conn, TROUPE_ETIMEOUT, "no answer to the handshake");
+    uint64_t more = OUTBOUND_STEP_FACTOR * (link->now - conn->begun_ns);
+    uint64_t max = link->unverified_peer_ns;
+    conn->step = TRP_OUTBOUND_HANDSHAKE;
+    conn->due_ns = link->now + trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS) + (more < max ? more : max);
+    trp_timer_set(link, &conn->deadline, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
 }
 
 static trp_outbound_t *outbound_new(trp_link_t *link, const trp_outbound_plan_t *plan)
@@ -46,7 +152,9 @@ static trp_outbound_t *outbound_new(trp_link_t *link, const trp_outbound_plan_t 
     for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
         conn->lanes[lane].conn = conn;
         conn->lanes[lane].lane = lane;
+        conn->lanes[lane].fd = -1;
     }
+    conn->owner = link;
     (void)trp_text_copy(conn->address, sizeof(conn->address), plan->address);
     do {
         conn->nonce = trp_random_next(&link->random);
@@ -71,16 +179,17 @@ troupe_err_t trp_outbound_open(trp_link_t *link, const trp_outbound_plan_t *plan
     if (conn == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = trp_socket_open(link, &conn->lanes[TRP_LANE_CONTROL], conn->address);
-    if (err == TROUPE_OK) {
-        err = trp_handshake_greet(link, conn);
+    troupe_err_t err = trp_link_names_numeric(conn->address, conn->target);
+    if (err == TROUPE_ENOENT) {
+        outbound_begin_lookup(link, conn);
+        err = TROUPE_OK;
+    } else if (err == TROUPE_OK) {
+        err = outbound_connect(link, conn);
     }
-    /* ZeroMQ may have lost the connection before it took the HELLO: its monitor tells why. */
-    if (err != TROUPE_OK && err != TROUPE_EUNREACHABLE) {
+    if (err != TROUPE_OK) {
         trp_outbound_close(link, conn);
         return err;
     }
-    trp_timer_set(link, &conn->deadline, trp_clock_from_ms(TRP_LINK_HANDSHAKE_MS));
     *ret_conn = conn;
     return TROUPE_OK;
 }
@@ -129,6 +238,21 @@ void trp_outbound_bury(trp_link_t *link)
 
 /* ---- failing --------------------------------------------------------------------------------- */
 
+/* An address that took no connection is followed by the name's next one in the same attempt. */
+static bool outbound_try_next_target(trp_link_t *link, trp_outbound_t *conn)
+{
+    if (conn->step == TRP_OUTBOUND_LOOKUP) {
+        return false;
+    }
+    trp_link_names_skip(link, conn->address, conn->target);
+    if (conn->step != TRP_OUTBOUND_CONNECT || ++conn->targets_failed >= conn->targets_len) {
+        return false;
+    }
+    trp_socket_close(link, &conn->lanes[TRP_LANE_CONTROL]);
+    outbound_begin_lookup(link, conn);
+    return true;
+}
+
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text)
 {
@@ -139,16 +263,16 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
         trp_session_end(link, conn->peer, reason, text);
         return;
     }
+    if (outbound_try_next_target(link, conn)) {
+        return;
+    }
     trp_dial_t *dial = conn->dial;
     if (dial != NULL) {
         dial->keys_failed = 0;
-    }
-    if (dial != NULL && dial->told != reason) {
-        dial->told = reason;
-        trp_events_failed(link, conn->address, reason, trp_view_from_string(text));
+        dial_failed(link, dial, reason, text);
     }
     if (dial == NULL && conn->peer != NULL) {
-        trp_handshake_unreachable(link, conn);
+        trp_handshake_unreachable(link, conn, text);
     }
     trp_outbound_close(link, conn);
     if (dial != NULL) {
@@ -169,12 +293,18 @@ trp_outbound_t *trp_outbound_find(trp_link_t *link, uint64_t nonce)
     return NULL;
 }
 
+bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address)
+{
+    return strcmp(conn->address, address) == 0 ||
+           (conn->target[0] != '\0' && strcmp(conn->target, address) == 0);
+}
+
 trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
                                        const trp_peer_t *peer)
 {
     TRP_LIST_FOREACH (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
-        if (conn->partner == 0 && strcmp(conn->address, address) == 0 &&
+        if (conn->partner == 0 && trp_outbound_leads_to(conn, address) &&
             (conn->peer == NULL || conn->peer == peer)) {
             return conn;
         }
@@ -207,33 +337,49 @@ void trp_outbound_change_key(trp_link_t *link, const char *address, const char *
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         trp_dial_t *dial = conn->dial;
-        if (dial != NULL && !conn->is_session && strcmp(conn->address, address) == 0 &&
-            strcmp(conn->server_key.text, key) != 0) {
-            trp_outbound_close(link, conn);
-            dial->keys_failed = 0;
-            trp_dial_start(link, dial);
+        if (dial == NULL || conn->is_session || !trp_outbound_leads_to(conn, address) ||
+            strcmp(conn->server_key.text, key) == 0) {
+            continue;
         }
+        if (conn->step == TRP_OUTBOUND_LOOKUP) {
+            (void)trp_text_copy(conn->server_key.text, sizeof(conn->server_key.text), key);
+            continue;
+        }
+        trp_outbound_close(link, conn);
+        dial->keys_failed = 0;
+        dial_start_with(link, dial, key);
     }
 }
 
 /* ---- what sockets tell ----------------------------------------------------------------------- */
 
-void trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
+bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket)
 {
     trp_outbound_t *conn = socket->conn;
-    while (!conn->is_closed) {
-        zmq_msg_t message;
-        (void)zmq_msg_init(&message);
-        bool is_there = zmq_msg_recv(&message, socket->dealer, ZMQ_DONTWAIT) >= 0;
-        if (is_there) {
+    const uint32_t before = socket->replies;
+    zmq_msg_t message;
+    (void)zmq_msg_init(&message);
+    while (socket->dealer != NULL && trp_zmq_receive(&message, socket->dealer)) {
+        if (++socket->replies > TRP_LINK_REPLIES_MAX) {
+            trp_outbound_fail(link, conn, TROUPE_EPROTOCOL, "the peer sends on this node's lane");
+        } else {
             trp_handshake_refused(link, conn,
                                   trp_view_make(zmq_msg_data(&message), zmq_msg_size(&message)));
         }
-        (void)zmq_msg_close(&message);
-        if (!is_there) {
-            return;
-        }
     }
+    (void)zmq_msg_close(&message);
+    return socket->replies != before;
+}
+
+bool trp_outbound_read_sent(trp_link_t *link)
+{
+    bool has_done = false;
+    trp_node_link_t *at = NULL;
+    while ((at = trp_list_pop_front(&link->unread)) != NULL) {
+        trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, unread);
+        has_done = trp_outbound_on_reply(link, &conn->lanes[TRP_LANE_CONTROL]) || has_done;
+    }
+    return has_done;
 }
 
 /* ---- dialling -------------------------------------------------------------------------------- */
@@ -272,7 +418,30 @@ void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint
     trp_timer_init(&dial->retry, dial_on_retry, dial);
 }
 
-void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
+void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, trp_view_t text)
+{
+    dial->failing_ns = dial->failing_ns != 0 ? dial->failing_ns : link->now;
+    /* An unknown name is logged where it is looked up. */
+    if (!dial->is_logged && reason != TROUPE_ENOENT &&
+        link->now - dial->failing_ns >= trp_clock_from_ms(TRP_LINK_UNREACHABLE_LOG_MS)) {
+        /* A node that has found its cluster also dials seeds that have left for good. */
+        bool is_needed = dial->expect != 0 || !link->has_met;
+        dial->is_logged = trp_events_log_unreachable(link, dial->address, reason, text, is_needed);
+    }
+}
+
+/* Makes an event only if the attempt has failed in another way than the one before it. */
+static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text)
+{
+    if (dial->told != text) {
+        dial->told = text;
+        trp_events_failed(link, dial->address, reason, trp_view_from_string(text));
+    }
+    trp_dial_note_failure(link, dial, reason, trp_view_from_string(text));
+}
+
+/* `key` is the one that the peer is known to have, or NULL. */
+static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key)
 {
     if (!dial->is_wanted || dial->conn != NULL || dial->address[0] == '\0' || link->is_ending) {
         return;
@@ -282,18 +451,19 @@ void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
         return;
     }
     trp_timer_cancel(link, &dial->retry);
-    trp_outbound_plan_t plan = {.address = dial->address, .dial = dial, .expect = dial->expect};
+    trp_outbound_plan_t plan = {
+        .address = dial->address, .dial = dial, .expect = dial->expect, .server_key = key};
     troupe_err_t err = trp_outbound_open(link, &plan, &dial->conn);
     if (err == TROUPE_OK) {
         return;
     }
-    if (dial->told != err) {
-        dial->told = err;
-        trp_events_failed(link, dial->address, err,
-                          trp_view_from_string(err == TROUPE_EINVAL ? "this is no address"
-                                                                    : "no connection can be made"));
-    }
+    dial_failed(link, dial, err, trp_socket_problem(err));
     trp_dial_later(link, dial);
+}
+
+void trp_dial_start(trp_link_t *link, trp_dial_t *dial)
+{
+    dial_start_with(link, dial, NULL);
 }
 
 void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
@@ -343,7 +513,9 @@ void trp_dial_settle(trp_link_t *link, trp_dial_t *dial, trp_peer_t *peer)
 {
     trp_timer_cancel(link, &dial->retry);
     trp_backoff_reset(&dial->backoff);
-    dial->told = TROUPE_OK;
+    dial->told = NULL;
+    dial->failing_ns = 0;
+    dial->is_logged = false;
     if (dial == &peer->dial) {
         return;
     }
@@ -455,7 +627,8 @@ void trp_dials_remove(trp_link_t *link, const char *address)
     dials_hangup_peers(link, address);
 }
 
-/* What was told of it, and which key is next, are kept. */
+/* What was told of it, and which key is next, are kept. So is an attempt that has reached somebody: with a distant
+ * peer it takes longer than the time between two redials. */
 void trp_dials_renew(trp_link_t *link, const char *address)
 {
     trp_dial_t *dial = dials_find(link, address);
@@ -464,7 +637,10 @@ void trp_dials_renew(trp_link_t *link, const char *address)
         trp_dials_add(link, address, 0);
         return;
     }
-    trp_dial_stop(link, dial);
+    if (dial->conn != NULL && dial->conn->step == TRP_OUTBOUND_CONNECT &&
+        link->now - dial->conn->begun_ns >= trp_clock_from_ms(OUTBOUND_RENEW_MS)) {
+        outbound_time_out(link, dial->conn);
+    }
     trp_peer_unref(&dial->peer);
     trp_backoff_reset(&dial->backoff);
     dial->is_wanted = true;

@@ -34,7 +34,8 @@ void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer);
 /* Frees those that were closed. */
 void trp_outbound_bury(trp_link_t *link);
 
-/* It has failed: ends the session that stands on it, or tries again later. */
+/* It has failed: ends the session that stands on it, tries the name's next address, or tries again later. The text is
+ * static. */
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
 
@@ -42,6 +43,9 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
 trp_outbound_t *trp_outbound_find(trp_link_t *link, uint64_t nonce);
 trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
                                        const trp_peer_t *peer);
+
+/* Whether the connection was made to that address, by name or by number. */
+bool trp_outbound_leads_to(const trp_outbound_t *conn, const char *address);
 
 /* Attempts that answer the peer's connections. */
 uint32_t trp_outbound_count_answers(trp_link_t *link, const trp_peer_t *peer);
@@ -52,9 +56,15 @@ void trp_outbound_close_suitors(trp_link_t *link, const trp_outbound_t *except, 
 /* Whoever listens at the address has that key: attempts with another are in vain, and begin anew. */
 void trp_outbound_change_key(trp_link_t *link, const char *address, const char *key);
 
-/* Something has happened on a socket's monitor, or a refusal may have come on a DEALER. */
+/* The attempt has its TCP connection, or has passed ZeroMQ's handshake: the next step gets its own deadline. */
+void trp_outbound_advance(trp_link_t *link, trp_outbound_t *conn);
+
+/* Something has happened on a socket's monitor. */
 void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket);
-void trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket);
+/* Reads what has come back on a DEALER, which should be a refusal or nothing. True if there was something. */
+bool trp_outbound_on_reply(trp_link_t *link, trp_socket_t *socket);
+/* The same for all control lanes on which something was sent since they were last read. */
+bool trp_outbound_read_sent(trp_link_t *link);
 
 /* ---- dialling -------------------------------------------------------------------------------- */
 
@@ -63,6 +73,9 @@ void trp_dial_init(trp_link_t *link, trp_dial_t *dial, const char *address, uint
 /* Begins, now or after a while; does nothing while an attempt is on. */
 void trp_dial_start(trp_link_t *link, trp_dial_t *dial);
 void trp_dial_later(trp_link_t *link, trp_dial_t *dial);
+/* An attempt has failed or was refused. If that lasts, it is logged once. */
+void trp_dial_note_failure(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason,
+                           trp_view_t text);
 /* Gives up the attempt that is on, and makes no more. */
 void trp_dial_stop(trp_link_t *link, trp_dial_t *dial);
 /* The same, but a peer that is lost has as long to come back as if it were dialled. */

@@ -12,20 +12,27 @@
 #define OUTBOUND_LAST_BUDGET 256u /* Messages taken before a broken session is ended. */
 
 /* What an event means for the connection: OK when it goes on. */
-static troupe_err_t outbound_judge(const trp_link_t *link, uint16_t event, const char **ret_text)
+static troupe_err_t outbound_judge(const trp_link_t *link, const trp_monitor_event_t *event,
+                                   const char **ret_text)
 {
-    switch (event) {
+    switch (event->event) {
     case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
         *ret_text = "the peer does not allow this node's key";
         return TROUPE_EAUTH;
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
-        *ret_text = "the peer does not use the same kind of security, or is no Troupe node";
+        if (event->value != ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
+            *ret_text = "the peer is no Troupe node";
+            return TROUPE_EPROTOCOL;
+        }
+        *ret_text = link->has_curve ? "the peer uses no keys" : "the peer requires a key";
         return TROUPE_EAUTH;
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
+        /* This is no refusal. A proxy without a backend does the same, and so does a node without descriptors. */
         *ret_text = link->has_curve
-                        ? "the peer ended the key handshake: it may have another key than expected"
-                        : "the peer ended the connection before its handshake";
-        return link->has_curve ? TROUPE_EAUTH : TROUPE_EUNREACHABLE;
+                        ? "the peer ended the handshake: it is not ready, or its key is not among "
+                          "this node's allowed keys"
+                        : "the peer ended the handshake: it is not ready, or it requires a key";
+        return TROUPE_EUNREACHABLE;
     case ZMQ_EVENT_DISCONNECTED:
         *ret_text = "the connection was closed";
         return TROUPE_EUNREACHABLE;
@@ -63,7 +70,13 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
     trp_monitor_event_t event;
     while (!conn->is_closed && trp_monitor_next(socket->monitor, &event)) {
         const char *text = "";
-        troupe_err_t reason = outbound_judge(link, event.event, &text);
+        troupe_err_t reason = outbound_judge(link, &event, &text);
+        if (event.event == ZMQ_EVENT_CONNECTED) {
+            socket->fd = (int)event.value;
+        }
+        if (reason == TROUPE_OK) {
+            trp_outbound_advance(link, conn);
+        }
         if (reason != TROUPE_OK && conn->is_session) {
             /* What the peer sent before, perhaps a good-bye, is still to be taken. */
             (void)trp_receive_run(link, OUTBOUND_LAST_BUDGET);

@@ -7,6 +7,7 @@
 
 #include "net/link/socket/router_socket.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -15,9 +16,12 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/text.h"
+#include "net/link/events.h"
 #include "net/link/socket/socket.h"
+#include "net/link/socket/system.h"
 
-#define ROUTER_RESTOCK_MS 20u /* Between attempts to have a descriptor in reserve again. */
+#define ROUTER_RESTOCK_MS 20u  /* Between attempts to have a descriptor in reserve again. */
+#define ROUTER_CHECKS_MAX 256u /* Unverified connections for each interval between their checks. */
 
 /* ---- addresses ------------------------------------------------------------------------------- */
 
@@ -48,26 +52,35 @@ static void address_set_port(char *address, size_t size, const char *port)
 
 /* ---- binding --------------------------------------------------------------------------------- */
 
+/* Hands a listening descriptor to ZeroMQ, which closes it. */
+static bool router_listen(trp_link_t *link, int fd)
+{
+    char endpoint[TRP_LINK_TARGET_SIZE + 16];
+    const int is_ipv6 = link->bound[0] == '[';
+    (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", link->bound);
+    if (zmq_setsockopt(link->router, ZMQ_IPV6, &is_ipv6, sizeof(is_ipv6)) != 0 ||
+        zmq_setsockopt(link->router, ZMQ_USE_FD, &fd, sizeof(fd)) != 0 ||
+        !trp_zmq_attach(zmq_bind, link->router, endpoint)) {
+        (void)close(fd);
+        return false;
+    }
+    return true;
+}
+
 troupe_err_t trp_router_bind(trp_link_t *link)
 {
     int fd = -1;
-    uint16_t port = 0;
-    troupe_err_t err = trp_listener_open(&link->listener_fd, link->listen, &fd, &port);
+    troupe_err_t err = trp_listener_open(&link->listener_fd, link->listen, &fd, link->bound);
     if (err != TROUPE_OK) {
         return err;
     }
-    char endpoint[TRP_LINK_ADDRESS_SIZE_MAX + 16];
-    (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", link->listen);
-    if (zmq_setsockopt(link->router, ZMQ_USE_FD, &fd, sizeof(fd)) != 0 ||
-        zmq_bind(link->router, endpoint) != 0) {
-        (void)close(fd);
+    if (!router_listen(link, fd)) {
         trp_listener_close(&link->listener_fd);
         return TROUPE_EINVAL;
     }
-    char text[8];
-    (void)trp_text_format(text, sizeof(text), "%u", (unsigned)port);
-    address_set_port(link->listen, sizeof(link->listen), text);
-    address_set_port(link->advertise, sizeof(link->advertise), text);
+    const char *port = strrchr(link->bound, ':') + 1;
+    address_set_port(link->listen, sizeof(link->listen), port);
+    address_set_port(link->advertise, sizeof(link->advertise), port);
     return TROUPE_OK;
 }
 
@@ -135,6 +148,18 @@ static void router_on_reserve_timer(trp_link_t *link, void *owner)
     (void)router_restock(link);
 }
 
+/* With many unverified connections the checks are rarer, so that they take a bounded share of the thread. */
+static void router_on_intake_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    trp_router_take_events(link); /* A descriptor may be another's by now. */
+    uint32_t len = trp_connection_slots_check(&link->connection_slots, &link->listener_fd);
+    if (len > 0) {
+        uint64_t interval = trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS);
+        trp_timer_set(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
+    }
+}
+
 static void router_accepted(trp_link_t *link, int fd)
 {
     if (trp_connection_slots_come(&link->connection_slots, fd, link->now) != TROUPE_OK) {
@@ -142,15 +167,34 @@ static void router_accepted(trp_link_t *link, int fd)
         return;
     }
     router_watch_connection_slots(link);
+    if (!trp_timer_is_set(&link->intake_timer)) {
+        trp_timer_set(link, &link->intake_timer, trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS));
+    }
     if (trp_connection_slots_is_full(&link->connection_slots)) {
         router_end_first(link); /* It may be the newcomer, when all others have sessions. */
-        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
-                        "link.full", "connections=%u max=%u", link->connection_slots.len,
-                        link->connection_slots.len_max);
+        TRP_LINK_WARN(
+            link, "link.full", "", "connections=%u max=%u text=%s", link->connection_slots.len,
+            link->connection_slots.len_max,
+            "the limit is link.connections_max, and at most half of the file descriptors");
     }
     if (!router_restock(link)) {
         router_end_first(link); /* ZeroMQ has let somebody in with the reserve. */
     }
+}
+
+/* Most failures are harmless: a peer tries one key after another, or a health check only connects. A refused key is
+ * logged where it is refused. */
+static void router_handshake_failed(trp_link_t *link, const trp_monitor_event_t *event)
+{
+    if (event->event == ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL &&
+        event->value == ZMQ_PROTOCOL_ERROR_ZMTP_MECHANISM_MISMATCH) {
+        TRP_LINK_WARN(link, "link.handshake.failed", "", "text=%s",
+                      link->has_curve ? "a peer without keys has tried to connect"
+                                      : "a peer with keys has tried to connect");
+        return;
+    }
+    TRP_LOG(link->log, TROUPE_LOG_LINK, TROUPE_LOG_DEBUG, "link.handshake.failed",
+            "event=%u code=%u", (unsigned)event->event, (unsigned)event->value);
 }
 
 static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
@@ -160,6 +204,10 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
         router_accepted(link, (int)event->value);
         break;
     case ZMQ_EVENT_ACCEPT_FAILED:
+        if (event->value != EMFILE && event->value != ENFILE) {
+            break; /* The client has given up, or the link has turned it away. */
+        }
+        TRP_LINK_WARN(link, "link.accept.failed", "", "text=%s", TRP_SYSTEM_NO_DESCRIPTORS);
         /* Who is without a session makes room for the next, and so on until nobody waits. */
         if (!trp_listener_turn_away(&link->listener_fd)) {
             router_end_first(link);
@@ -172,9 +220,7 @@ static void router_on_event(trp_link_t *link, const trp_monitor_event_t *event)
     case ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL:
     case ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL:
     case ZMQ_EVENT_HANDSHAKE_FAILED_AUTH:
-        TRP_LOG_LIMITED(link->log, &link->log_limit, link->now, TROUPE_LOG_LINK, TROUPE_LOG_WARN,
-                        "link.handshake.failed", "event=%u code=%u", (unsigned)event->event,
-                        (unsigned)event->value);
+        router_handshake_failed(link, event);
         break;
     default:
         break;
@@ -206,5 +252,6 @@ void trp_router_init(trp_link_t *link)
     trp_connection_slots_init(&link->connection_slots,
                               router_connections_max(link->options.connections_max));
     trp_timer_init(&link->connection_slots_timer, router_on_timer, NULL);
+    trp_timer_init(&link->intake_timer, router_on_intake_timer, NULL);
     trp_timer_init(&link->reserve_timer, router_on_reserve_timer, NULL);
 }

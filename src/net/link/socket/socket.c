@@ -12,9 +12,14 @@
 #include "base/assert.h"
 #include "base/text.h"
 #include "net/link/socket/curve.h"
+#include "net/link/socket/system.h"
 
-#define SOCKET_HEARTBEAT_MS 10000         /* Keeps what is between from dropping an idle link. */
-#define SOCKET_HEARTBEAT_TIMEOUT_MS 30000 /* A stopped process may come back before it. */
+/* TCP keepalive finds a lane that dies while it is idle: after 1 s of silence and 3 probes, 1 s apart. The kernel does
+ * that without waking a thread. ZeroMQ's own heartbeats stay off, because they can abort the process. */
+#define SOCKET_KEEPALIVE_S 1
+#define SOCKET_KEEPALIVE_PROBES 3
+/* ZeroMQ's context takes five, and aborts if one of them is missing. The first socket takes one more. */
+#define SOCKET_CONTEXT_DESCRIPTORS 8u
 
 /* ---- watching -------------------------------------------------------------------------------- */
 
@@ -48,7 +53,7 @@ static bool socket_part(void *socket, uint8_t *out, size_t size)
 {
     zmq_msg_t part;
     (void)zmq_msg_init(&part);
-    bool is_there = zmq_msg_recv(&part, socket, ZMQ_DONTWAIT) >= 0;
+    bool is_there = trp_zmq_receive(&part, socket);
     if (is_there && out != NULL) {
         memset(out, 0, size);
         size_t have = zmq_msg_size(&part);
@@ -74,7 +79,7 @@ static void *socket_monitor(trp_link_t *link, void *socket, int events)
     /* Without a mark the I/O thread never waits for us while it tells. */
     (void)zmq_setsockopt(monitor, ZMQ_RCVHWM, &zero, sizeof(zero));
     (void)zmq_setsockopt(monitor, ZMQ_LINGER, &zero, sizeof(zero));
-    if (zmq_connect(monitor, name) != 0) {
+    if (!trp_zmq_attach(zmq_connect, monitor, name)) {
         (void)zmq_close(monitor);
         return NULL;
     }
@@ -86,7 +91,7 @@ static void *socket_monitor(trp_link_t *link, void *socket, int events)
 bool trp_monitor_next(void *monitor, trp_monitor_event_t *ret_event)
 {
     uint8_t bytes[6];
-    if (!socket_part(monitor, bytes, sizeof(bytes))) {
+    if (monitor == NULL || !socket_part(monitor, bytes, sizeof(bytes))) {
         return false;
     }
     (void)socket_part(monitor, NULL, 0); /* The endpoint. */
@@ -104,28 +109,40 @@ static void socket_set(void *socket, int option, int value)
     TRP_ASSERT(rc == 0);
 }
 
-static void socket_tune(void *dealer)
+/* Options of the ROUTER and of DEALERs. */
+static void socket_tune_any(void *socket, int64_t part_size_max)
 {
-    socket_set(dealer, ZMQ_LINGER, 0);
-    socket_set(dealer, ZMQ_SNDHWM, 0);         /* Our own bounds rule. */
-    socket_set(dealer, ZMQ_RCVHWM, 16);        /* Only refusals come back. */
-    socket_set(dealer, ZMQ_RECONNECT_IVL, -1); /* A new connection needs a new handshake. */
-    socket_set(dealer, ZMQ_HANDSHAKE_IVL, (int)TRP_LINK_HANDSHAKE_MS);
-    socket_set(dealer, ZMQ_HEARTBEAT_IVL, SOCKET_HEARTBEAT_MS);
-    socket_set(dealer, ZMQ_HEARTBEAT_TIMEOUT, SOCKET_HEARTBEAT_TIMEOUT_MS);
-    socket_set(dealer, ZMQ_TCP_KEEPALIVE, 1);
-    int64_t size_max = TRP_LINK_HELLO_SIZE_MAX;
-    (void)zmq_setsockopt(dealer, ZMQ_MAXMSGSIZE, &size_max, sizeof(size_max));
+    socket_set(socket, ZMQ_LINGER, 0);
+    /* At a high-water mark ZeroMQ stops reading. If the connection is then reset, a heartbeat that the peer has sent
+     * makes ZeroMQ abort (zeromq/libzmq#4364). So there is no mark, and the link bounds what peers send. */
+    socket_set(socket, ZMQ_RCVHWM, 0);
+    socket_set(socket, ZMQ_TCP_KEEPALIVE, 1);
+    (void)zmq_setsockopt(socket, ZMQ_MAXMSGSIZE, &part_size_max, sizeof(part_size_max));
+    /* With a domain ZeroMQ refuses ZMTP 1 and 2, and so does not take arbitrary bytes for ZMTP 1. */
+    (void)zmq_setsockopt(socket, ZMQ_ZAP_DOMAIN, "troupe", strlen("troupe"));
 }
 
-static const int socket_events = ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
+static void socket_tune(void *dealer)
+{
+    socket_tune_any(dealer, TRP_LINK_HELLO_SIZE_MAX);
+    socket_set(dealer, ZMQ_SNDHWM, 0);         /* Our own bounds rule. */
+    socket_set(dealer, ZMQ_RECONNECT_IVL, -1); /* A new connection needs a new handshake. */
+    socket_set(dealer, ZMQ_HANDSHAKE_IVL, 0);  /* The link has its own deadlines. */
+    socket_set(dealer, ZMQ_TCP_KEEPALIVE_IDLE, SOCKET_KEEPALIVE_S);
+    socket_set(dealer, ZMQ_TCP_KEEPALIVE_INTVL, SOCKET_KEEPALIVE_S);
+    socket_set(dealer, ZMQ_TCP_KEEPALIVE_CNT, SOCKET_KEEPALIVE_PROBES);
+}
+
+static const int socket_events = ZMQ_EVENT_CONNECTED | ZMQ_EVENT_HANDSHAKE_SUCCEEDED |
+                                 ZMQ_EVENT_CLOSED | ZMQ_EVENT_DISCONNECTED |
                                  ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL |
                                  ZMQ_EVENT_HANDSHAKE_FAILED_PROTOCOL |
                                  ZMQ_EVENT_HANDSHAKE_FAILED_AUTH | ZMQ_EVENT_CONNECT_RETRIED;
 
-static troupe_err_t socket_connect(trp_link_t *link, trp_socket_t *socket, const char *address)
+static troupe_err_t socket_connect(trp_link_t *link, trp_socket_t *socket)
 {
-    char endpoint[TRP_LINK_ADDRESS_SIZE_MAX + 16];
+    const char *address = socket->conn->target;
+    char endpoint[TRP_LINK_TARGET_SIZE + 16];
     (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", address);
     socket_tune(socket->dealer);
     socket_set(socket->dealer, ZMQ_IPV6, strchr(address, '[') != NULL);
@@ -139,18 +156,23 @@ static troupe_err_t socket_connect(trp_link_t *link, trp_socket_t *socket, const
         trp_watch_add(link, socket->monitor, &socket->monitor_watch) != TROUPE_OK) {
         return TROUPE_ESYSTEM;
     }
-    return zmq_connect(socket->dealer, endpoint) == 0 ? TROUPE_OK : TROUPE_EINVAL;
+    /* If ZeroMQ gets no descriptor for the connection, it gives up without an event. */
+    if (!trp_system_has_descriptors(link->epoll_fd, 1)) {
+        return TROUPE_ESYSTEM;
+    }
+    return trp_zmq_attach(zmq_connect, socket->dealer, endpoint) ? TROUPE_OK : TROUPE_EINVAL;
 }
 
-troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket, const char *address)
+troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket)
 {
     TRP_ASSERT(socket->dealer == NULL);
     TRP_ASSERT(socket->conn != NULL);
+    socket->fd = -1;
     socket->dealer = zmq_socket(link->context, ZMQ_DEALER);
     if (socket->dealer == NULL) {
         return TROUPE_ESYSTEM;
     }
-    troupe_err_t err = socket_connect(link, socket, address);
+    troupe_err_t err = socket_connect(link, socket);
     if (err == TROUPE_OK && socket->lane == TRP_LANE_CONTROL) {
         (void)socket_part(socket->dealer, NULL, 0); /* As with monitors: so that it signals. */
         socket->reply_watch = (trp_watch_t){TRP_WATCH_REPLY, socket};
@@ -162,8 +184,25 @@ troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket, const char 
     return err;
 }
 
+const char *trp_socket_problem(troupe_err_t err)
+{
+    switch ((int)err) {
+    case TROUPE_ESYSTEM:
+        return TRP_SYSTEM_NO_DESCRIPTORS;
+    case TROUPE_EINVAL:
+        return "this is no address";
+    case TROUPE_ECONFIG:
+        return "this node has no allowed keys";
+    default:
+        return "no connection can be made";
+    }
+}
+
 void trp_socket_close(trp_link_t *link, trp_socket_t *socket)
 {
+    if (socket->lane == TRP_LANE_CONTROL && trp_list_is_linked(&socket->conn->unread)) {
+        trp_list_remove(&socket->conn->unread);
+    }
     if (socket->monitor != NULL) {
         watch_remove(link, socket->monitor);
         (void)zmq_socket_monitor(socket->dealer, NULL, 0);
@@ -184,11 +223,17 @@ void trp_socket_close(trp_link_t *link, trp_socket_t *socket)
 /* On success ZeroMQ has the message. */
 static bool socket_send_message(trp_socket_t *socket, zmq_msg_t *message, int flags)
 {
-    if (zmq_msg_send(message, socket->dealer, ZMQ_DONTWAIT | flags) >= 0) {
-        return true;
+    /* A send may swallow the signal that a reply has come, so the socket is read again in this round. */
+    if (socket->lane == TRP_LANE_CONTROL && !trp_list_is_linked(&socket->conn->unread)) {
+        trp_list_push_back(&socket->conn->owner->unread, &socket->conn->unread);
     }
-    (void)zmq_msg_close(message);
-    return false;
+    while (zmq_msg_send(message, socket->dealer, ZMQ_DONTWAIT | flags) < 0) {
+        if (errno != EINTR) {
+            (void)zmq_msg_close(message);
+            return false;
+        }
+    }
+    return true;
 }
 
 bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size)
@@ -264,20 +309,20 @@ static const int router_events = ZMQ_EVENT_ACCEPTED | ZMQ_EVENT_ACCEPT_FAILED |
 
 static troupe_err_t router_tune(trp_link_t *link)
 {
-    socket_set(link->router, ZMQ_LINGER, 0);
+    socket_tune_any(link->router, TRP_LINK_MESSAGE_SIZE_MAX);
     socket_set(link->router, ZMQ_SNDHWM, 16); /* Refusals only; more to one peer are dropped. */
-    socket_set(link->router, ZMQ_HANDSHAKE_IVL, (int)TRP_LINK_HANDSHAKE_MS);
-    socket_set(link->router, ZMQ_HEARTBEAT_IVL, SOCKET_HEARTBEAT_MS);
-    socket_set(link->router, ZMQ_HEARTBEAT_TIMEOUT, SOCKET_HEARTBEAT_TIMEOUT_MS);
-    socket_set(link->router, ZMQ_TCP_KEEPALIVE, 1);
-    socket_set(link->router, ZMQ_IPV6, strchr(link->listen, '[') != NULL);
-    int64_t size_max = TRP_LINK_MESSAGE_SIZE_MAX;
-    (void)zmq_setsockopt(link->router, ZMQ_MAXMSGSIZE, &size_max, sizeof(size_max));
+    /* With keys the handshake takes three and a half round trips. */
+    socket_set(link->router, ZMQ_HANDSHAKE_IVL, 2 * (int)TRP_LINK_HANDSHAKE_MS);
     return trp_curve_server(link, link->router);
 }
 
 troupe_err_t trp_router_open(trp_link_t *link)
 {
+    /* ZeroMQ aborts if it lacks descriptors or threads when it makes its first socket. */
+    if (!trp_system_has_descriptors(link->epoll_fd, SOCKET_CONTEXT_DESCRIPTORS) ||
+        !trp_system_has_threads()) {
+        return TROUPE_ESYSTEM;
+    }
     link->context = zmq_ctx_new();
     if (link->context == NULL) {
         return TROUPE_ESYSTEM;
@@ -331,7 +376,7 @@ void trp_router_close(trp_link_t *link)
 
 void trp_router_reply(trp_link_t *link, trp_view_t routing_id, const void *data, size_t size)
 {
-    if (zmq_send(link->router, routing_id.data, routing_id.size, ZMQ_SNDMORE | ZMQ_DONTWAIT) >= 0) {
-        (void)zmq_send(link->router, data, size, ZMQ_DONTWAIT);
+    if (trp_zmq_send(link->router, routing_id.data, routing_id.size, ZMQ_SNDMORE)) {
+        (void)trp_zmq_send(link->router, data, size, 0);
     }
 }

@@ -9,6 +9,7 @@
 #ifndef TROUPE_LINK_SOCKET_SOCKET_H
 #define TROUPE_LINK_SOCKET_SOCKET_H
 
+#include "net/link/socket/zmq_calls.h"
 #include "net/link/state.h"
 
 /* ---- watching -------------------------------------------------------------------------------- */
@@ -19,9 +20,11 @@ troupe_err_t trp_watch_add(trp_link_t *link, void *socket, trp_watch_t *watch);
 
 /* ---- sending sockets ------------------------------------------------------------------------- */
 
-/* Opens the DEALER of a lane to the connection's address. It connects by itself, and what is sent waits
- * for that. EINVAL: no address; ESYSTEM: no descriptors left. */
-troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket, const char *address);
+/* Opens the DEALER of a lane to the connection's numeric target. It connects by itself, and what is sent waits
+ * for that. EINVAL: no address; ESYSTEM: no descriptors left; ECONFIG: no key to try. */
+troupe_err_t trp_socket_open(trp_link_t *link, trp_socket_t *socket);
+/* Describes an error of trp_socket_open. The text is static. */
+const char *trp_socket_problem(troupe_err_t err);
 void trp_socket_close(trp_link_t *link, trp_socket_t *socket);
 
 /* Sends one message, copied. False when the socket has lost its connection. */
@@ -48,7 +51,7 @@ typedef struct trp_monitor_event {
     uint32_t value;
 } trp_monitor_event_t;
 
-/* The next event; false when there is none. */
+/* The next event; false when there is none, or the monitor is NULL. */
 bool trp_monitor_next(void *monitor, trp_monitor_event_t *ret_event);
 
 #endif

@@ -1,0 +1,275 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of host names, and their lookups. */
+
+#include "net/link/socket/names.h"
+
+#include <arpa/inet.h>
+#include <errno.h>
+#include <netdb.h>
+#include <string.h>
+#include <sys/socket.h>
+
+#include "actor/threads/detached_job.h"
+#include "base/address.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/link/events.h"
+
+#define NAMES_MAX                                                                                  \
+    (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name makes room. */
+#define NAMES_TARGETS_MAX 8u   /* Addresses of one name; further ones are not dialled. */
+#define NAMES_LOOKUPS_MAX 512u /* Threads at a time. Unverified peers may cause half of them. */
+#define NAMES_FRESH_MS 1000u   /* How long a result is used without another lookup. */
+#define NAMES_STALE_MS 200u /* How long an attempt waits for a lookup if an older answer exists. */
+#define NAMES_WARN_MS 3000u /* A name that stays unresolved for so long is logged. */
+#define NAMES_COLLECT_MS 100u /* Between checks of lookups for which no attempt waits. */
+#define NAMES_HOST_SIZE 64u   /* A numeric host, with an IPv6 zone. */
+
+/* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
+typedef struct names_lookup {
+    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    char targets[NAMES_TARGETS_MAX][TRP_LINK_TARGET_SIZE];
+    uint32_t len;
+    const char *problem; /* Static; NULL if the lookup has succeeded. */
+} names_lookup_t;
+
+typedef struct names_entry {
+    trp_table_entry_t entry; /* By address. */
+    trp_node_link_t link;    /* In `idle`, or in `busy` while a lookup runs. */
+    names_lookup_t known;    /* The last targets that were found, and the last problem. */
+    trp_detached_job_t job;
+    uint32_t turn;     /* The target to try first. */
+    uint64_t begun_ns; /* Of the last lookup. */
+    uint64_t fresh_ns; /* Until when its result is used. */
+    uint64_t
+        failing_ns; /* When the first lookup after the last success began; 0: there was none. */
+    bool is_logged;
+} names_entry_t;
+
+/* ---- addresses ------------------------------------------------------------------------------- */
+
+troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LINK_TARGET_SIZE])
+{
+    char host[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    char bare[NAMES_HOST_SIZE];
+    struct in6_addr bytes;
+    uint16_t port = 0;
+    if (!trp_address_split(address, host, sizeof(host), &port)) {
+        return TROUPE_EINVAL;
+    }
+    (void)trp_text_copy(bare, sizeof(bare), host);
+    char *zone = strchr(bare, '%');
+    if (zone != NULL && trp_address_is_name(zone + 1)) {
+        *zone = '\0';
+    }
+    if (strlen(host) < sizeof(bare) &&
+        (inet_pton(AF_INET, host, &bytes) == 1 || inet_pton(AF_INET6, bare, &bytes) == 1)) {
+        trp_address_format(ret_target, TRP_LINK_TARGET_SIZE, host, port);
+        return TROUPE_OK;
+    }
+    return trp_address_is_name(host) ? TROUPE_ENOENT : TROUPE_EINVAL;
+}
+
+/* ---- one lookup, on its own thread ----------------------------------------------------------- */
+
+static void names_add_family(names_lookup_t *lookup, const struct addrinfo *found, int family,
+                             uint16_t port)
+{
+    for (; found != NULL && lookup->len < NAMES_TARGETS_MAX; found = found->ai_next) {
+        char host[NAMES_HOST_SIZE];
+        if (found->ai_family == family && getnameinfo(found->ai_addr, found->ai_addrlen, host,
+                                                      sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
+            trp_address_format(lookup->targets[lookup->len++], TRP_LINK_TARGET_SIZE, host, port);
+        }
+    }
+}
+
+/* IPv4 comes first, as it does when a node binds a name. */
+static troupe_err_t names_run(void *context)
+{
+    names_lookup_t *lookup = context;
+    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
+    struct addrinfo *found = NULL;
+    char host[TRP_LINK_ADDRESS_SIZE_MAX + 1] = "";
+    uint16_t port = 0;
+    (void)trp_address_split(lookup->address, host, sizeof(host), &port);
+    int error = getaddrinfo(host, NULL, &hints, &found);
+    if (error != 0) {
+        lookup->problem = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
+        return TROUPE_OK;
+    }
+    names_add_family(lookup, found, AF_INET, port);
+    names_add_family(lookup, found, AF_INET6, port);
+    freeaddrinfo(found);
+    lookup->problem = lookup->len == 0 ? "the name has no IP address" : NULL;
+    return TROUPE_OK;
+}
+
+/* ---- results --------------------------------------------------------------------------------- */
+
+/* A name often appears a moment after its node has started, so only a lasting failure is logged, once. */
+static void names_warn(trp_link_t *link, names_entry_t *name, const char *problem)
+{
+    uint64_t suppressed = 0;
+    if (!name->is_logged && link->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS) &&
+        trp_events_may_log(link, "node.name_unknown", name->known.address, &suppressed)) {
+        name->is_logged = true;
+        TRP_LOG(link->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.name_unknown",
+                "address=%s reason=%s", name->known.address, problem);
+    }
+}
+
+static void names_take(trp_link_t *link, names_entry_t *name, const names_lookup_t *result)
+{
+    name->fresh_ns = link->now + trp_clock_from_ms(NAMES_FRESH_MS);
+    name->known.problem = result->problem;
+    if (result->problem != NULL) {
+        names_warn(link, name, result->problem);
+        return;
+    }
+    /* Name services change the order of their answers, so the turn follows the address. */
+    uint32_t turn = 0;
+    for (uint32_t i = 0; i < result->len; i++) {
+        turn = strcmp(result->targets[i], name->known.targets[name->turn]) == 0 ? i : turn;
+    }
+    memcpy(name->known.targets, result->targets, sizeof(result->targets));
+    name->known.len = result->len;
+    name->turn = turn;
+    name->failing_ns = 0;
+    name->is_logged = false;
+}
+
+/* Starts the name's lookup if none runs, and takes its result if it has ended. ENOMEM, ESYSTEM. */
+static troupe_err_t names_poll(trp_link_t *link, names_entry_t *name)
+{
+    trp_link_names_t *names = &link->names;
+    names_lookup_t lookup = {.len = 0};
+    memcpy(lookup.address, name->known.address, sizeof(lookup.address));
+    names->busy_len -= name->job.work != NULL ? 1 : 0;
+    troupe_err_t err = trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), 0);
+    const bool is_busy = name->job.work != NULL;
+    names->busy_len += is_busy ? 1 : 0;
+    trp_list_remove(&name->link);
+    trp_list_push_back(is_busy ? &names->busy : &names->idle, &name->link);
+    if (err == TROUPE_OK) {
+        names_take(link, name, &lookup);
+    } else if (is_busy && link->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+        names_warn(link, name, TRP_LINK_NAMES_SILENT);
+    }
+    if (is_busy && !trp_timer_is_set(&names->timer)) {
+        trp_timer_set(link, &names->timer, trp_clock_from_ms(NAMES_COLLECT_MS));
+    }
+    return is_busy ? TROUPE_OK : err;
+}
+
+static void names_on_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    for (uint32_t left = link->names.busy_len; left > 0; left--) {
+        trp_node_link_t *first = trp_list_first(&link->names.busy);
+        (void)names_poll(link, TRP_CONTAINER_OF(first, names_entry_t, link));
+    }
+}
+
+/* ---- the table ------------------------------------------------------------------------------- */
+
+static names_entry_t *names_find(trp_link_t *link, const char *address)
+{
+    trp_table_entry_t *entry = trp_table_find(&link->names.table, address, strlen(address));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, names_entry_t, entry) : NULL;
+}
+
+static void names_free(trp_link_names_t *names, names_entry_t *name)
+{
+    trp_detached_job_fini(&name->job);
+    trp_list_remove(&name->link);
+    trp_table_remove(&names->table, &name->entry);
+    names->len--;
+    trp_free(name);
+}
+
+static names_entry_t *names_add(trp_link_t *link, const char *address)
+{
+    trp_link_names_t *names = &link->names;
+    if (names->len == NAMES_MAX) {
+        names_free(names, TRP_CONTAINER_OF(trp_list_first(&names->idle), names_entry_t, link));
+    }
+    names_entry_t *name = trp_calloc(1, sizeof(*name));
+    if (name == NULL) {
+        return NULL;
+    }
+    (void)trp_text_copy(name->known.address, sizeof(name->known.address), address);
+    name->job = (trp_detached_job_t){.is_over = &link->must_stop, .keep_ns = TRP_CLOCK_NEVER};
+    if (trp_table_add(&names->table, &name->entry, name->known.address,
+                      strlen(name->known.address)) != TROUPE_OK) {
+        trp_free(name);
+        return NULL;
+    }
+    trp_list_push_back(&names->idle, &name->link);
+    names->len++;
+    return name;
+}
+
+static troupe_err_t names_refresh(trp_link_t *link, names_entry_t *name, bool is_trusted)
+{
+    if (name->job.work == NULL) {
+        if (link->now < name->fresh_ns) {
+            return TROUPE_OK;
+        }
+        if (link->names.busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
+            return TROUPE_EFULL;
+        }
+        name->begun_ns = link->now;
+        name->failing_ns = name->failing_ns != 0 ? name->failing_ns : link->now;
+    }
+    return names_poll(link, name);
+}
+
+troupe_err_t trp_link_names_resolve(trp_link_t *link, const char *address, bool is_trusted,
+                                    trp_names_answer_t *answer)
+{
+    names_entry_t *name = names_find(link, address);
+    name = name != NULL ? name : names_add(link, address);
+    troupe_err_t err = name != NULL ? names_refresh(link, name, is_trusted) : TROUPE_ENOMEM;
+    if (name == NULL || (err != TROUPE_OK && name->known.len == 0)) {
+        answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
+                                              : "no thread or memory is left to look up the name";
+        return err;
+    }
+    if (name->job.work != NULL &&
+        (name->known.len == 0 || link->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
+        return TROUPE_EAGAIN;
+    }
+    answer->len = name->known.len;
+    answer->problem = name->known.problem;
+    memcpy(answer->target, name->known.targets[name->turn], sizeof(answer->target));
+    return name->known.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+void trp_link_names_skip(trp_link_t *link, const char *address, const char *target)
+{
+    names_entry_t *name = names_find(link, address);
+    if (name != NULL && name->known.len > 0 &&
+        strcmp(name->known.targets[name->turn], target) == 0) {
+        name->turn = (name->turn + 1) % name->known.len;
+    }
+}
+
+void trp_link_names_init(trp_link_t *link, uint64_t seed)
+{
+    trp_table_init(&link->names.table, seed, NAMES_MAX);
+    trp_list_init(&link->names.idle);
+    trp_list_init(&link->names.busy);
+    trp_timer_init(&link->names.timer, names_on_timer, NULL);
+}
+
+void trp_link_names_fini(trp_link_t *link)
+{
+    TRP_TABLE_FOREACH (entry, &link->names.table) {
+        names_free(&link->names, TRP_CONTAINER_OF(entry, names_entry_t, entry));
+    }
+    trp_table_fini(&link->names.table);
+}

@@ -1,0 +1,44 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Resolves the host names in addresses that the link dials. ZeroMQ would resolve them on its only I/O thread, and all
+ * links would stall meanwhile, so ZeroMQ gets numeric addresses only.
+ *
+ *     attempt --"db:7001"?--> table --> "10.0.0.5:7001", or "ask again"
+ *                               |
+ *                               +-- one detached thread for each lookup --> getaddrinfo
+ *
+ * A name is looked up again whenever it is dialled, at most once a second, so a host that moves is followed. If the
+ * name service is slow or fails, the last answer stays in use.
+ *
+ * Thread rule: the link thread. */
+
+#ifndef TROUPE_LINK_SOCKET_NAMES_H
+#define TROUPE_LINK_SOCKET_NAMES_H
+
+#include "net/link/state.h"
+
+#define TRP_LINK_NAMES_SILENT "the name service does not answer"
+
+typedef struct trp_names_answer {
+    char target[TRP_LINK_TARGET_SIZE]; /* The numeric address to try now. */
+    uint32_t len;                      /* How many addresses the name has. */
+    const char *problem;               /* Why there is no address. Static. */
+} trp_names_answer_t;
+
+void trp_link_names_init(trp_link_t *link, uint64_t seed);
+/* Abandons the lookups that still run. */
+void trp_link_names_fini(trp_link_t *link);
+
+/* Copies an address whose host is numeric. ENOENT: the host is a name. EINVAL: the address is malformed. Any thread. */
+troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LINK_TARGET_SIZE]);
+
+/* Resolves an address without blocking. `is_trusted` is false if an unverified peer has named it. EAGAIN: ask again
+ * soon. ENOENT: the name is unknown. EFULL, ENOMEM, ESYSTEM: no lookup can be started. `problem` is set on errors. */
+troupe_err_t trp_link_names_resolve(trp_link_t *link, const char *address, bool is_trusted,
+                                    trp_names_answer_t *answer);
+
+/* The target has failed, so the name's next address is tried first from now on. */
+void trp_link_names_skip(trp_link_t *link, const char *address, const char *target);
+
+#endif

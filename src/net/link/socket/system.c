@@ -1,0 +1,107 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Probes for descriptors and threads, and TCP counters. */
+
+#include "net/link/socket/system.h"
+
+#include <fcntl.h>
+#include <linux/tcp.h>
+#include <netinet/in.h>
+#include <sched.h>
+#include <signal.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <sys/socket.h>
+#include <unistd.h>
+
+#include "base/assert.h"
+#include "base/clock.h"
+#include "base/thread.h"
+
+#define SYSTEM_DESCRIPTORS_MAX 16u
+#define SYSTEM_THREADS 2u
+#define SYSTEM_EXIT_MS 100u /* The longest wait for the kernel to release a thread. */
+
+bool trp_system_has_descriptors(int fd, uint32_t len)
+{
+    int copies[SYSTEM_DESCRIPTORS_MAX];
+    uint32_t made = 0;
+    TRP_ASSERT(len <= SYSTEM_DESCRIPTORS_MAX);
+    for (; made < len; made++) {
+        copies[made] = fcntl(fd, F_DUPFD_CLOEXEC, 0);
+        if (copies[made] < 0) {
+            break;
+        }
+    }
+    for (uint32_t i = 0; i < made; i++) {
+        (void)close(copies[i]);
+    }
+    return made == len;
+}
+
+typedef struct system_probe {
+    pthread_t thread;
+    pthread_mutex_t *gate; /* Locked until all probes exist. */
+    pid_t id;
+} system_probe_t;
+
+static void *system_probe_main(void *argument)
+{
+    system_probe_t *probe = argument;
+    probe->id = gettid();
+    (void)pthread_mutex_lock(probe->gate);
+    (void)pthread_mutex_unlock(probe->gate);
+    return NULL;
+}
+
+/* A joined thread still counts against the limits until the kernel has released it. */
+static void system_probe_join(const system_probe_t *probe)
+{
+    (void)pthread_join(probe->thread, NULL);
+    uint64_t end = trp_clock_add(trp_clock_now(), trp_clock_from_ms(SYSTEM_EXIT_MS));
+    while (tgkill(getpid(), probe->id, 0) == 0 && trp_clock_now() < end) {
+        (void)sched_yield();
+    }
+}
+
+bool trp_system_has_threads(void)
+{
+    pthread_mutex_t gate;
+    system_probe_t probes[SYSTEM_THREADS];
+    uint32_t made = 0;
+    (void)pthread_mutex_init(&gate, NULL);
+    (void)pthread_mutex_lock(&gate);
+    for (; made < SYSTEM_THREADS; made++) {
+        probes[made].gate = &gate;
+        if (trp_thread_start("troupe-probe", system_probe_main, &probes[made],
+                             &probes[made].thread) != TROUPE_OK) {
+            break;
+        }
+    }
+    (void)pthread_mutex_unlock(&gate);
+    for (uint32_t i = 0; i < made; i++) {
+        system_probe_join(&probes[i]);
+    }
+    (void)pthread_mutex_destroy(&gate);
+    return made == SYSTEM_THREADS;
+}
+
+trp_tcp_counts_t trp_system_tcp_counts(int fd)
+{
+    struct tcp_info info;
+    socklen_t size = sizeof(info);
+    int unread = 0;
+    memset(&info, 0, sizeof(info));
+    if (fd < 0 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
+        ioctl(fd, FIONREAD, &unread) != 0) {
+        return (trp_tcp_counts_t){0, 0, 0, false};
+    }
+    const uint64_t received = info.tcpi_bytes_received;
+    return (trp_tcp_counts_t){
+        .received = received,
+        .read = received > (uint64_t)unread ? received - (uint64_t)unread : 0,
+        .acked = info.tcpi_bytes_acked,
+        .is_sending = info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0,
+    };
+}

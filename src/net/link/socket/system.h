@@ -1,0 +1,34 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the link asks the kernel because ZeroMQ does not tell: whether descriptors and threads are left, and how many
+ * bytes a TCP connection has moved.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_LINK_SOCKET_SYSTEM_H
+#define TROUPE_LINK_SOCKET_SYSTEM_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define TRP_SYSTEM_NO_DESCRIPTORS                                                                  \
+    "this process has no file descriptors left; raise its limit of open files (ulimit -n)"
+
+/* Whether `len` descriptors, 16 at most, could be opened now. `fd` is any open descriptor. */
+bool trp_system_has_descriptors(int fd, uint32_t len);
+
+/* Whether the two threads that ZeroMQ starts could be started now. */
+bool trp_system_has_threads(void);
+
+/* All are zero if the descriptor is no TCP connection. */
+typedef struct trp_tcp_counts {
+    uint64_t received; /* Bytes that have arrived. */
+    uint64_t read;     /* Of these, the bytes that ZeroMQ has read. */
+    uint64_t acked;    /* Bytes that the other end has acknowledged. */
+    bool is_sending;   /* More bytes wait to be sent or acknowledged. */
+} trp_tcp_counts_t;
+
+trp_tcp_counts_t trp_system_tcp_counts(int fd);
+
+#endif

@@ -1,0 +1,50 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* ZeroMQ calls that are repeated after a signal. ZeroMQ may report EINTR even for a call that does not wait.
+ *
+ * Thread rule: the thread that owns the socket. */
+
+#ifndef TROUPE_LINK_SOCKET_ZMQ_CALLS_H
+#define TROUPE_LINK_SOCKET_ZMQ_CALLS_H
+
+#include <errno.h>
+#include <stdbool.h>
+
+#include <zmq.h>
+
+/* Receives one part. False if there is none; the socket's descriptor then signals the next one. */
+static inline bool trp_zmq_receive(zmq_msg_t *part, void *socket)
+{
+    while (zmq_msg_recv(part, socket, ZMQ_DONTWAIT) < 0) {
+        if (errno != EINTR) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Sends a copy of one part, without waiting. */
+static inline bool trp_zmq_send(void *socket, const void *data, size_t size, int flags)
+{
+    while (zmq_send(socket, data, size, ZMQ_DONTWAIT | flags) < 0) {
+        if (errno != EINTR) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* `call` is zmq_connect, zmq_bind or zmq_unbind. */
+static inline bool trp_zmq_attach(int (*call)(void *, const char *), void *socket,
+                                  const char *endpoint)
+{
+    while (call(socket, endpoint) != 0) {
+        if (errno != EINTR) {
+            return false;
+        }
+    }
+    return true;
+}
+
+#endif
