@@ -19,7 +19,7 @@
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
 #include "net/link/socket/inbound.h"
-#include "net/link/socket/names.h"
+#include "net/link/socket/outbound.h"
 #include "net/link/socket/router_socket.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
@@ -127,7 +127,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_list_init(&link->conns);
     trp_list_init(&link->graveyard);
     trp_list_init(&link->unread);
-    trp_link_names_init(link, seed ^ 3u);
+    trp_outbound_init(link, seed ^ 3u);
     trp_list_init(&link->dials);
     trp_list_init(&link->ins_order);
     trp_list_init(&link->transmit);
@@ -174,7 +174,7 @@ static void link_free(trp_link_t *link)
     trp_link_peer_table_fini(&link->registry);
     trp_frame_pool_fini(&link->frames);
     trp_table_fini(&link->ins);
-    trp_link_names_fini(link);
+    trp_link_names_fini(&link->names);
     trp_buf_fini(&link->scratch);
     trp_thread_lock_fini(&link->thread_lock);
     trp_objects_fini(&link->objects);

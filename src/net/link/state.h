@@ -27,6 +27,7 @@
 #include "net/link/send/frame.h"
 #include "net/link/socket/connection_slots.h"
 #include "net/link/socket/listener.h"
+#include "net/link/socket/names.h"
 #include "net/link/task_retry.h"
 #include "net/link/thread_lock.h"
 #include "net/link/wire/hello.h"
@@ -69,15 +70,6 @@ typedef struct trp_key_entry {
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1]; /* Where it was last seen; empty: not known. */
     bool is_pinned;                              /* The list gives it that address, and no other. */
 } trp_key_entry_t;
-
-/* Host names (socket/names.h). */
-typedef struct trp_link_names {
-    trp_table_t table;
-    trp_list_t idle; /* The name whose last lookup is oldest comes first. */
-    trp_list_t busy; /* Names whose lookup runs. */
-    uint32_t len, busy_len;
-    trp_timer_t timer;
-} trp_link_names_t;
 
 /* A rate limit of the log (events.h). */
 typedef struct trp_log_budget {
@@ -157,6 +149,7 @@ struct trp_link {
     trp_list_t graveyard; /* Closed, to be freed at the end of the round. */
     trp_list_t unread; /* Connections whose control lane must be read before the thread sleeps. */
     trp_link_names_t names;
+    trp_timer_t names_timer;
     trp_list_t dials;
     uint32_t dials_len;
     trp_table_t ins;

@@ -16,7 +16,6 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "net/link/events.h"
 
 #define NAMES_MAX                                                                                  \
     (TRP_LINK_PEERS_MAX + TRP_LINK_DIALS_MAX) /* The least recently used name makes room. */
@@ -25,8 +24,7 @@
 #define NAMES_FRESH_MS 1000u   /* How long a result is used without another lookup. */
 #define NAMES_STALE_MS 200u /* How long an attempt waits for a lookup if an older answer exists. */
 #define NAMES_WARN_MS 3000u /* A name that stays unresolved for so long is logged. */
-#define NAMES_COLLECT_MS 100u /* Between checks of lookups for which no attempt waits. */
-#define NAMES_HOST_SIZE 64u   /* A numeric host, with an IPv6 zone. */
+#define NAMES_HOST_SIZE 64u /* A numeric host, with an IPv6 zone. */
 
 /* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
 typedef struct names_lookup {
@@ -111,23 +109,19 @@ static troupe_err_t names_run(void *context)
 /* ---- results --------------------------------------------------------------------------------- */
 
 /* A name often appears a moment after its node has started, so only a lasting failure is logged, once. */
-static void names_warn(trp_link_t *link, names_entry_t *name, const char *problem)
+static void names_warn(trp_link_names_t *names, names_entry_t *name, const char *problem)
 {
-    uint64_t suppressed = 0;
-    if (!name->is_logged && link->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS) &&
-        trp_events_may_log(link, "node.name_unknown", name->known.address, &suppressed)) {
-        name->is_logged = true;
-        TRP_LOG(link->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.name_unknown",
-                "address=%s reason=%s", name->known.address, problem);
+    if (!name->is_logged && names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+        name->is_logged = names->warn(names->context, name->known.address, problem);
     }
 }
 
-static void names_take(trp_link_t *link, names_entry_t *name, const names_lookup_t *result)
+static void names_take(trp_link_names_t *names, names_entry_t *name, const names_lookup_t *result)
 {
-    name->fresh_ns = link->now + trp_clock_from_ms(NAMES_FRESH_MS);
+    name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
     name->known.problem = result->problem;
     if (result->problem != NULL) {
-        names_warn(link, name, result->problem);
+        names_warn(names, name, result->problem);
         return;
     }
     /* Name services change the order of their answers, so the turn follows the address. */
@@ -143,9 +137,8 @@ static void names_take(trp_link_t *link, names_entry_t *name, const names_lookup
 }
 
 /* Starts the name's lookup if none runs, and takes its result if it has ended. ENOMEM, ESYSTEM. */
-static troupe_err_t names_poll(trp_link_t *link, names_entry_t *name)
+static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name)
 {
-    trp_link_names_t *names = &link->names;
     names_lookup_t lookup = {.len = 0};
     memcpy(lookup.address, name->known.address, sizeof(lookup.address));
     names->busy_len -= name->job.work != NULL ? 1 : 0;
@@ -155,30 +148,27 @@ static troupe_err_t names_poll(trp_link_t *link, names_entry_t *name)
     trp_list_remove(&name->link);
     trp_list_push_back(is_busy ? &names->busy : &names->idle, &name->link);
     if (err == TROUPE_OK) {
-        names_take(link, name, &lookup);
-    } else if (is_busy && link->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
-        names_warn(link, name, TRP_LINK_NAMES_SILENT);
-    }
-    if (is_busy && !trp_timer_is_set(&names->timer)) {
-        trp_timer_set(link, &names->timer, trp_clock_from_ms(NAMES_COLLECT_MS));
+        names_take(names, name, &lookup);
+    } else if (is_busy && names->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+        names_warn(names, name, TRP_LINK_NAMES_SILENT);
     }
     return is_busy ? TROUPE_OK : err;
 }
 
-static void names_on_timer(trp_link_t *link, void *owner)
+void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
 {
-    (void)owner;
-    for (uint32_t left = link->names.busy_len; left > 0; left--) {
-        trp_node_link_t *first = trp_list_first(&link->names.busy);
-        (void)names_poll(link, TRP_CONTAINER_OF(first, names_entry_t, link));
+    names->now = now;
+    for (uint32_t left = names->busy_len; left > 0; left--) {
+        trp_node_link_t *first = trp_list_first(&names->busy);
+        (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link));
     }
 }
 
 /* ---- the table ------------------------------------------------------------------------------- */
 
-static names_entry_t *names_find(trp_link_t *link, const char *address)
+static names_entry_t *names_find(trp_link_names_t *names, const char *address)
 {
-    trp_table_entry_t *entry = trp_table_find(&link->names.table, address, strlen(address));
+    trp_table_entry_t *entry = trp_table_find(&names->table, address, strlen(address));
     return entry != NULL ? TRP_CONTAINER_OF(entry, names_entry_t, entry) : NULL;
 }
 
@@ -191,9 +181,8 @@ static void names_free(trp_link_names_t *names, names_entry_t *name)
     trp_free(name);
 }
 
-static names_entry_t *names_add(trp_link_t *link, const char *address)
+static names_entry_t *names_add(trp_link_names_t *names, const char *address)
 {
-    trp_link_names_t *names = &link->names;
     if (names->len == NAMES_MAX) {
         names_free(names, TRP_CONTAINER_OF(trp_list_first(&names->idle), names_entry_t, link));
     }
@@ -202,7 +191,7 @@ static names_entry_t *names_add(trp_link_t *link, const char *address)
         return NULL;
     }
     (void)trp_text_copy(name->known.address, sizeof(name->known.address), address);
-    name->job = (trp_detached_job_t){.is_over = &link->must_stop, .keep_ns = TRP_CLOCK_NEVER};
+    name->job = (trp_detached_job_t){.is_over = &names->is_over, .keep_ns = TRP_CLOCK_NEVER};
     if (trp_table_add(&names->table, &name->entry, name->known.address,
                       strlen(name->known.address)) != TROUPE_OK) {
         trp_free(name);
@@ -213,34 +202,35 @@ static names_entry_t *names_add(trp_link_t *link, const char *address)
     return name;
 }
 
-static troupe_err_t names_refresh(trp_link_t *link, names_entry_t *name, bool is_trusted)
+static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted)
 {
     if (name->job.work == NULL) {
-        if (link->now < name->fresh_ns) {
+        if (names->now < name->fresh_ns) {
             return TROUPE_OK;
         }
-        if (link->names.busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
+        if (names->busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
             return TROUPE_EFULL;
         }
-        name->begun_ns = link->now;
-        name->failing_ns = name->failing_ns != 0 ? name->failing_ns : link->now;
+        name->begun_ns = names->now;
+        name->failing_ns = name->failing_ns != 0 ? name->failing_ns : names->now;
     }
-    return names_poll(link, name);
+    return names_poll(names, name);
 }
 
-troupe_err_t trp_link_names_resolve(trp_link_t *link, const char *address, bool is_trusted,
-                                    trp_names_answer_t *answer)
+troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
+                                    bool is_trusted, trp_names_answer_t *answer)
 {
-    names_entry_t *name = names_find(link, address);
-    name = name != NULL ? name : names_add(link, address);
-    troupe_err_t err = name != NULL ? names_refresh(link, name, is_trusted) : TROUPE_ENOMEM;
+    names->now = now;
+    names_entry_t *name = names_find(names, address);
+    name = name != NULL ? name : names_add(names, address);
+    troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted) : TROUPE_ENOMEM;
     if (name == NULL || (err != TROUPE_OK && name->known.len == 0)) {
         answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
                                               : "no thread or memory is left to look up the name";
         return err;
     }
     if (name->job.work != NULL &&
-        (name->known.len == 0 || link->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
+        (name->known.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
     answer->len = name->known.len;
@@ -249,27 +239,30 @@ troupe_err_t trp_link_names_resolve(trp_link_t *link, const char *address, bool 
     return name->known.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
 }
 
-void trp_link_names_skip(trp_link_t *link, const char *address, const char *target)
+void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)
 {
-    names_entry_t *name = names_find(link, address);
+    names_entry_t *name = names_find(names, address);
     if (name != NULL && name->known.len > 0 &&
         strcmp(name->known.targets[name->turn], target) == 0) {
         name->turn = (name->turn + 1) % name->known.len;
     }
 }
 
-void trp_link_names_init(trp_link_t *link, uint64_t seed)
+void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn,
+                         void *context)
 {
-    trp_table_init(&link->names.table, seed, NAMES_MAX);
-    trp_list_init(&link->names.idle);
-    trp_list_init(&link->names.busy);
-    trp_timer_init(&link->names.timer, names_on_timer, NULL);
+    memset(names, 0, sizeof(*names));
+    trp_table_init(&names->table, seed, NAMES_MAX);
+    trp_list_init(&names->idle);
+    trp_list_init(&names->busy);
+    names->warn = warn;
+    names->context = context;
 }
 
-void trp_link_names_fini(trp_link_t *link)
+void trp_link_names_fini(trp_link_names_t *names)
 {
-    TRP_TABLE_FOREACH (entry, &link->names.table) {
-        names_free(&link->names, TRP_CONTAINER_OF(entry, names_entry_t, entry));
+    TRP_TABLE_FOREACH (entry, &names->table) {
+        names_free(names, TRP_CONTAINER_OF(entry, names_entry_t, entry));
     }
-    trp_table_fini(&link->names.table);
+    trp_table_fini(&names->table);
 }

@@ -16,7 +16,15 @@
 #ifndef TROUPE_LINK_SOCKET_NAMES_H
 #define TROUPE_LINK_SOCKET_NAMES_H
 
-#include "net/link/state.h"
+#include <stdatomic.h>
+#include <stdbool.h>
+#include <stdint.h>
+
+#include <troupe/error.h>
+
+#include "base/list.h"
+#include "base/table.h"
+#include "net/link/limits.h"
 
 #define TRP_LINK_NAMES_SILENT "the name service does not answer"
 
@@ -26,19 +34,37 @@ typedef struct trp_names_answer {
     const char *problem;               /* Why there is no address. Static. */
 } trp_names_answer_t;
 
-void trp_link_names_init(trp_link_t *link, uint64_t seed);
+/* A name has been unresolved for long. Returns false to be told again later. */
+typedef bool (*trp_link_names_warn_fn)(void *context, const char *address, const char *problem);
+
+typedef struct trp_link_names {
+    trp_table_t table;
+    trp_list_t idle; /* The name whose last lookup is oldest comes first. */
+    trp_list_t busy; /* Names whose lookup runs. */
+    uint32_t len, busy_len;
+    uint64_t now;
+    _Atomic bool is_over; /* For the jobs. It stays false, as nobody waits for them. */
+    trp_link_names_warn_fn warn;
+    void *context;
+} trp_link_names_t;
+
+void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_warn_fn warn,
+                         void *context);
 /* Abandons the lookups that still run. */
-void trp_link_names_fini(trp_link_t *link);
+void trp_link_names_fini(trp_link_names_t *names);
 
 /* Copies an address whose host is numeric. ENOENT: the host is a name. EINVAL: the address is malformed. Any thread. */
 troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LINK_TARGET_SIZE]);
 
 /* Resolves an address without blocking. `is_trusted` is false if an unverified peer has named it. EAGAIN: ask again
  * soon. ENOENT: the name is unknown. EFULL, ENOMEM, ESYSTEM: no lookup can be started. `problem` is set on errors. */
-troupe_err_t trp_link_names_resolve(trp_link_t *link, const char *address, bool is_trusted,
-                                    trp_names_answer_t *answer);
+troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
+                                    bool is_trusted, trp_names_answer_t *answer);
+
+/* Takes the results of the lookups that have ended. To be called now and then while `busy_len` is not 0. */
+void trp_link_names_collect(trp_link_names_t *names, uint64_t now);
 
 /* The target has failed, so the name's next address is tried first from now on. */
-void trp_link_names_skip(trp_link_t *link, const char *address, const char *target);
+void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target);
 
 #endif

@@ -18,6 +18,7 @@
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
 
+#define OUTBOUND_COLLECT_MS 100u    /* Between checks of lookups for which no attempt waits. */
 #define OUTBOUND_LOOKUP_POLL_MS 50u /* The longest time between two checks of a lookup. */
 /* Each step of a handshake takes more round trips than all steps before it, but not this many times more. */
 #define OUTBOUND_STEP_FACTOR 3u
@@ -25,6 +26,38 @@
 
 static void dial_failed(trp_link_t *link, trp_dial_t *dial, troupe_err_t reason, const char *text);
 static void dial_start_with(trp_link_t *link, trp_dial_t *dial, const char *key);
+
+/* ---- names ----------------------------------------------------------------------------------- */
+
+static bool outbound_warn_of_name(void *context, const char *address, const char *problem)
+{
+    trp_link_t *link = context;
+    uint64_t suppressed = 0;
+    bool may_log = trp_events_may_log(link, "node.name_unknown", address, &suppressed);
+    TRP_LOG(may_log ? link->log : NULL, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.name_unknown",
+            "address=%s reason=%s", address, problem);
+    return may_log;
+}
+
+static void outbound_watch_lookups(trp_link_t *link)
+{
+    if (link->names.busy_len > 0 && !trp_timer_is_set(&link->names_timer)) {
+        trp_timer_set(link, &link->names_timer, trp_clock_from_ms(OUTBOUND_COLLECT_MS));
+    }
+}
+
+static void outbound_on_names_timer(trp_link_t *link, void *owner)
+{
+    (void)owner;
+    trp_link_names_collect(&link->names, link->now);
+    outbound_watch_lookups(link);
+}
+
+void trp_outbound_init(trp_link_t *link, uint64_t seed)
+{
+    trp_link_names_init(&link->names, seed, outbound_warn_of_name, link);
+    trp_timer_init(&link->names_timer, outbound_on_names_timer, NULL);
+}
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
@@ -73,7 +106,9 @@ static bool outbound_leads_here(const trp_link_t *link, const trp_outbound_t *co
 static void outbound_resolve(trp_link_t *link, trp_outbound_t *conn)
 {
     trp_names_answer_t answer;
-    troupe_err_t err = trp_link_names_resolve(link, conn->address, conn->dial != NULL, &answer);
+    troupe_err_t err =
+        trp_link_names_resolve(&link->names, link->now, conn->address, conn->dial != NULL, &answer);
+    outbound_watch_lookups(link);
     if (err == TROUPE_EAGAIN && link->now < conn->due_ns) {
         uint64_t delay = (link->now - conn->begun_ns) / 2;
         uint64_t max = trp_clock_from_ms(OUTBOUND_LOOKUP_POLL_MS);
@@ -244,7 +279,7 @@ static bool outbound_try_next_target(trp_link_t *link, trp_outbound_t *conn)
     if (conn->step == TRP_OUTBOUND_LOOKUP) {
         return false;
     }
-    trp_link_names_skip(link, conn->address, conn->target);
+    trp_link_names_skip(&link->names, conn->address, conn->target);
     if (conn->step != TRP_OUTBOUND_CONNECT || ++conn->targets_failed >= conn->targets_len) {
         return false;
     }

@@ -14,6 +14,9 @@
 
 /* ---- connections ----------------------------------------------------------------------------- */
 
+/* Before all else. */
+void trp_outbound_init(trp_link_t *link, uint64_t seed);
+
 /* Connects to an address and says HELLO. `dial` may be NULL; `peer` (of which a reference is taken) is
  * whom it answers, with its nonce in `echo`, or NULL. */
 typedef struct trp_outbound_plan {
