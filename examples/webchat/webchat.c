@@ -99,12 +99,26 @@ static troupe_hub_t *open_hub(troupe_node_t *node)
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
 
+/* A node that is down has stopped its actors. This program then exits, to be started again by
+ * whoever runs it. The example rejoin makes a new node instead. */
+static void on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                     void *user)
+{
+    (void)node;
+    (void)user;
+    if (state == TROUPE_NODE_DOWN) {
+        fprintf(stderr, "the node is down: %s\n", troupe_err_text(reason));
+        _Exit(EXIT_FAILURE);
+    }
+}
+
 static troupe_node_t *start_node(const char *address, const char *seed)
 {
     troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
     troupe_node_t *node = NULL;
     options.cluster_name = "webchat";
     options.bind = address;
+    options.on_state = on_state;
     options.seeds = (troupe_string_list_t){&seed, seed != NULL ? 1 : 0};
     must(troupe_node_create(&options, &node), "create");
     must(troupe_node_start(node), "start");

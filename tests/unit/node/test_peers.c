@@ -114,6 +114,30 @@ static void what_was_written_is_read_in_order(void)
     fixture_fini(&f);
 }
 
+static void a_lost_split_is_kept_in_comments(void)
+{
+    fixture_t f;
+    fixture_init(&f);
+    trp_known_peers_add(&f.peers, "a:1");
+    const trp_last_view_t view = {
+        .members = {{"a:1", false, false}, {"b:2", true, false}, {"[::1]:3", false, true}},
+        .len = 3,
+        .unlisted = 7};
+    f.peers.last_view = view;
+    CHECK_OK(trp_known_peers_write(&f.peers, f.path, f.problem));
+    CHECK_OK(fixture_read(&f));
+    CHECK_EQ_U64(f.peers.len, 1);
+    CHECK(memcmp(&f.peers.last_view, &view, sizeof(view)) == 0);
+
+    static const char damaged[] =
+        "# lost-split self a:1\r\n# lost-split member ???\n# lost-split x";
+    fixture_write(&f, damaged, sizeof(damaged) - 1);
+    CHECK_OK(fixture_read(&f));
+    CHECK_EQ_U64(f.peers.last_view.len, 1);
+    CHECK_EQ_U64(f.peers.last_view.unlisted, 2);
+    fixture_fini(&f);
+}
+
 static void the_longest_addresses_fit(void)
 {
     fixture_t f;
@@ -253,6 +277,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_newest_comes_first_and_each_once),
     CHECK_CASE(the_oldest_goes_when_there_are_too_many),
     CHECK_CASE(what_was_written_is_read_in_order),
+    CHECK_CASE(a_lost_split_is_kept_in_comments),
     CHECK_CASE(the_longest_addresses_fit),
     CHECK_CASE(a_file_that_is_not_there_is_empty),
     CHECK_CASE(a_damaged_line_is_told_and_the_others_count),

@@ -138,12 +138,14 @@ static void stop_unanswered(const char *seed, const char *seeds_dns)
     atomic_store(&asked, 0);
     atomic_store(&ended, 0);
     troupe_node_t *node = node_start_with("127.0.0.1:0", seed, seeds_dns);
-    CHECK_EVENTUALLY(atomic_load(&asked) == 1, UP_MS);
+    /* A seed's name is looked up for the list of seeds, and again to dial it. */
+    uint32_t lookups = seed != NULL ? 2 : 1;
+    CHECK_EVENTUALLY(atomic_load(&asked) == lookups, UP_MS);
     CHECK_OK(troupe_node_stop(node, UP_MS));
     troupe_node_destroy(&node);
     CHECK_EQ_U64(atomic_load(&ended), 0);
     atomic_store(&is_answering, true);
-    CHECK_EVENTUALLY(atomic_load(&ended) == 1, UP_MS);
+    CHECK_EVENTUALLY(atomic_load(&ended) == lookups, UP_MS);
 }
 
 static void a_node_stops_while_the_name_service_is_silent(void)
@@ -208,6 +210,24 @@ static void a_name_with_many_addresses_gives_one_cluster(void)
     int fd = port_take(&port);
     atomic_store(&first_host, 1);
     nodes_start(port, NULL, nodes);
+    nodes_join_and_stop(nodes);
+    (void)close(fd);
+}
+
+/* The lowest address is dead, so the others must also agree on a founder. */
+static void a_seed_name_stands_for_all_of_its_addresses(void)
+{
+    troupe_node_t *nodes[HOSTS_LEN] = {NULL};
+    unsigned port = 0;
+    int fd = port_take(&port);
+    atomic_store(&first_host, 0);
+    for (uint32_t i = 1; i < HOSTS_LEN; i++) {
+        char bind[TROUPE_NODE_ADDRESS_SIZE];
+        char name[TROUPE_NODE_ADDRESS_SIZE];
+        (void)snprintf(bind, sizeof(bind), "127.0.0.%u:%u", i + 1, port);
+        (void)snprintf(name, sizeof(name), "%u%s:%u", i, MANY_HOST, port);
+        nodes[i] = node_start_with(bind, name, NULL);
+    }
     nodes_join_and_stop(nodes);
     (void)close(fd);
 }
@@ -278,6 +298,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_starts_while_the_name_service_is_silent_and_joins_when_it_answers),
     CHECK_CASE(a_node_stops_while_the_name_service_is_silent),
     CHECK_CASE(a_name_with_many_addresses_gives_one_cluster),
+    CHECK_CASE(a_seed_name_stands_for_all_of_its_addresses),
     CHECK_CASE(nodes_join_when_the_name_forgets_an_address_that_is_dead),
     CHECK_CASE(a_name_service_that_fails_strikes_nobody_off),
     CHECK_CASE(nodes_join_when_the_first_line_of_their_file_is_corrected),
