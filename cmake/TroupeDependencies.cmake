@@ -38,6 +38,7 @@ foreach(room IN LISTS TROUPE_ROOMS)
     file(GLOB_RECURSE room_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.c")
     list(APPEND troupe_all_sources ${room_sources})
 endforeach()
+list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
 function(troupe_uses_header header ret_uses)
     set(uses FALSE)
     foreach(source IN LISTS troupe_all_sources)

@@ -13,6 +13,9 @@ if(NOT TROUPE_SANITIZE)
 endif()
 install(TARGETS troupe_static EXPORT troupe-static
         ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+if(TARGET troupe_sim)
+    install(TARGETS troupe_sim EXPORT troupe-static ARCHIVE DESTINATION "${CMAKE_INSTALL_LIBDIR}")
+endif()
 
 set(troupe_package_dir "${CMAKE_INSTALL_LIBDIR}/cmake/troupe")
 if(NOT TROUPE_SANITIZE)

@@ -9,6 +9,7 @@
 #     tests/cli/test_*             cli       the command line
 #     tests/fuzz/fuzz_*.c          fuzz      corpus and random inputs; with TROUPE_FUZZ libFuzzer
 #     tests/contracts/test_*       contracts  troupec, and what it makes of the contracts there
+#     tests/simulator/test_*       simulator  whole nodes in virtual time (TroupeSimTests.cmake)
 #     tests/<other>/test_*         <other>
 #     tests/puppet                 no test: a node that scripts of tests/cluster drive
 #     tests/shift                  no test: programs that have two versions of a contract, for tests/rpc
@@ -56,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|cluster|cli|compat|examples|install|gateway|hub|interop)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -169,7 +170,7 @@ troupe_add_test_folder("${PROJECT_SOURCE_DIR}/tests/sim" sim sim sim)
 file(GLOB other_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true "${PROJECT_SOURCE_DIR}/tests/*")
 foreach(folder IN LISTS other_folders)
     get_filename_component(name "${folder}" NAME)
-    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet|gate|hubgate|shift)$")
+    if(IS_DIRECTORY "${folder}" AND NOT name MATCHES "^(unit|sim|fuzz|support|puppet|gate|hubgate|shift|simulator)$")
         troupe_add_test_folder("${folder}" "${name}" "${name}" test)
     endif()
 endforeach()
@@ -241,6 +242,9 @@ foreach(version old new)
                     "${PROJECT_SOURCE_DIR}/tests/rpc/${version}/shift.troupe")
 endforeach()
 
+if(TARGET troupe_sim)
+    include(TroupeSimTests)
+endif()
 include(TroupeFuzzers)
 include(TroupeHeaders)
 if(NOT TROUPE_SANITIZE AND NOT TROUPE_COVERAGE)

@@ -23,7 +23,8 @@ Calls = dict[str, dict[str, str]]
 
 
 def read_calls(folder: pathlib.Path) -> Calls:
-    sources = {f"{folder / source}.o": str(source) for source in sorted(pathlib.Path("src").rglob("*.c"))}
+    sources = {f"{folder / source}.o": str(source) for source in sorted(pathlib.Path("src").rglob("*.c"))
+               if layer_of(source) != "testkit"}
     missing = [path for path in sources if not pathlib.Path(path).exists()]
     if missing:
         sys.exit(f"{missing[0]} is missing: build the whole library first")

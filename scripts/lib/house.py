@@ -20,7 +20,7 @@ from layers import BELOW, find_cycles, layer_of
 
 # Foreign headers and the only places that may include them.
 FOREIGN = [
-    (r"zmq\.h", r"src/net/link/|bench/|tests/"),
+    (r"zmq\.h", r"src/net/link/|src/testkit/(connection|fake_zmq)\.c|bench/|tests/"),
     (r"openssl/", r"src/net/gateway/(tls/|websocket/websocket_handshake)|src/rpc/connection/socket\.c|bench/|tests/"),
     (r"msgpack", r"src/base/(un)?pack\.c|src/net/protocol/msgpack_body\.c|tests/|bench/"),
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
@@ -53,7 +53,7 @@ CALLS = re.compile(
     r"printf|puts|perror|exit|_exit|abort|signal|sigaction|rand|srand|random|time|gettimeofday|"
     r"clock_gettime|sleep|usleep|nanosleep|strtok|strerror|localtime|gmtime|setenv|putenv|"
     r"pthread_create)\s*\(")
-CALLS_ALLOWED = r"src/base/(memory|assert|clock|thread)\.c"
+CALLS_ALLOWED = r"src/base/(memory|assert|clock|thread)\.c|src/testkit/world\.c"
 
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]', re.M)
 
@@ -234,6 +234,8 @@ def check_symbols(path):
     exported = set(pathlib.Path(path).read_text().split())
     declared = set()
     for header in files("include"):
+        if header.name == "testkit.h":
+            continue  # Its functions are in libtroupe-sim.
         text = re.sub(r"/\*.*?\*/", "", header.read_text(), flags=re.S)
         text = re.sub(r"^[ \t]*#(?:.*\\\n)*.*$", "", text, flags=re.M)
         for match in re.finditer(r"TROUPE_API\b([^;{]*)[;{]", text):

@@ -18,6 +18,7 @@ BELOW: dict[str, list[str]] = {
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
 BELOW["node"] = [module for module in BELOW if module != "sim"]
+BELOW["testkit"] = ["base", "actor", "rpc"]
 
 
 def layer_of(path: object) -> str | None:

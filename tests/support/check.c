@@ -192,6 +192,7 @@ uint64_t check_seed(void)
     return value != NULL && value[0] != '\0' ? strtoull(value, NULL, 0) : 20240501;
 }
 
+#ifdef TRP_TESTING /* The tests that link troupe::sim cannot make allocations fail. */
 /* One run of the step with a failure set up; ret_failed is how many allocations failed. */
 static bool check_one_failure(check_place_t place, check_step_fn step, void *user, uint64_t at,
                               uint64_t *ret_failed)
@@ -233,6 +234,7 @@ bool check_allocations(check_place_t place, check_step_fn step, void *user)
     return check_failures(place, step, user, trp_memory_fail_once) &&
            check_failures(place, step, user, trp_memory_fail_after);
 }
+#endif
 
 static pid_t check_child;
 

@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# libtroupe-sim (troupe::sim): the objects of libtroupe, with their calls of the system and of ZeroMQ renamed, and
+# src/testkit, which defines the new names. The library is not compiled again.
+
+file(GLOB testkit_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/testkit/*.c")
+add_library(troupe_testkit OBJECT ${testkit_sources})
+target_include_directories(troupe_testkit PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(troupe_testkit SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
+target_link_libraries(troupe_testkit PRIVATE troupe_flags PkgConfig::ZMQ)
+
+set(troupe_sim_object "${PROJECT_BINARY_DIR}/sim/library.o")
+add_custom_command(
+    OUTPUT "${troupe_sim_object}"
+    COMMAND
+        "${CMAKE_COMMAND}" "-DLINKER=${CMAKE_LINKER}" "-DNM=${CMAKE_NM}" "-DOBJCOPY=${CMAKE_OBJCOPY}"
+        "-DLIBRARY=$<TARGET_FILE:troupe_static>" "-DTESTKIT=$<TARGET_OBJECTS:troupe_testkit>"
+        "-DOUTPUT=${troupe_sim_object}" -P "${PROJECT_SOURCE_DIR}/cmake/SimLibrary.cmake"
+    DEPENDS troupe_static troupe_testkit $<TARGET_OBJECTS:troupe_testkit>
+            "${PROJECT_SOURCE_DIR}/cmake/SimLibrary.cmake"
+    COMMENT "Binding the library to the simulator"
+    VERBATIM)
+
+add_library(troupe_sim STATIC "${troupe_sim_object}" $<TARGET_OBJECTS:troupe_testkit>)
+target_link_libraries(
+    troupe_sim
+    PUBLIC Threads::Threads
+    INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>" "$<INSTALL_INTERFACE:${troupe_private_libraries}>")
+target_include_directories(troupe_sim INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
+                                                "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
+set_target_properties(troupe_sim PROPERTIES OUTPUT_NAME troupe-sim EXPORT_NAME sim)
+add_library(troupe::sim ALIAS troupe_sim)

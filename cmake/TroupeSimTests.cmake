@@ -1,0 +1,33 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The tests of tests/simulator, which are linked with troupe::sim instead of the test build of the library.
+
+set(folder "${PROJECT_SOURCE_DIR}/tests/simulator")
+
+function(troupe_add_sim_program target)
+    add_executable(${target} ${ARGN})
+    target_link_libraries(${target} PRIVATE troupe_flags troupe_sim)
+    target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
+    set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
+endfunction()
+
+add_library(troupe_sim_checks OBJECT "${PROJECT_SOURCE_DIR}/tests/support/check.c")
+target_include_directories(troupe_sim_checks PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
+target_include_directories(troupe_sim_checks SYSTEM PRIVATE "${CUNIT_INCLUDE_DIR}")
+target_link_libraries(troupe_sim_checks PUBLIC troupe_flags troupe_sim "${CUNIT_LIBRARY}" m)
+
+file(GLOB sources CONFIGURE_DEPENDS "${folder}/test_*.c")
+foreach(source IN LISTS sources)
+    string(REGEX REPLACE ".*/test_(.*)\\.c$" "\\1" name "${source}")
+    troupe_add_sim_program(test_simulator_${name} "${source}")
+    target_link_libraries(test_simulator_${name} PRIVATE troupe_sim_checks)
+    target_compile_options(test_simulator_${name} PRIVATE -O1)
+    add_test(NAME simulator.${name} COMMAND test_simulator_${name})
+    troupe_describe_test(simulator.${name} simulator)
+endforeach()
+
+file(GLOB scripts CONFIGURE_DEPENDS "${folder}/test_*.sh")
+foreach(script IN LISTS scripts)
+    troupe_add_script_test(simulator simulator "${script}" test)
+endforeach()

@@ -1,0 +1,169 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The test kit: whole nodes in a deterministic simulator, with virtual time and faults.
+ *
+ *     troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+ *     options.nodes = 3;
+ *     troupe_sim_t *sim = NULL;
+ *     err = troupe_sim_create(&options, &sim);
+ *     err = troupe_sim_start_all(sim);
+ *     err = troupe_sim_crash(sim, 2);
+ *     troupe_sim_sleep(sim, 60000);       a minute passes in milliseconds
+ *     troupe_sim_destroy(&sim);
+ *
+ * Link the test with troupe::sim instead of troupe::troupe. That library is the same code, but its
+ * threads, clocks, network, name service and files are simulated. Time passes while the test waits,
+ * in a function of this header or in any blocking function of Troupe. See docs/testing.md.
+ *
+ * Nodes are numbered from 0. Node 0 has the host name "node0" and the address 10.0.0.1:7000. A
+ * function that is given NULL or the number of no node returns TROUPE_EINVAL. If memory runs out,
+ * or the test waits for a virtual hour in a call that has no timeout, the program aborts.
+ *
+ * Thread rule: a program has one simulation at a time, and uses it and all of Troupe from one
+ * thread. Since 0.2. */
+
+#ifndef TROUPE_TESTKIT_H
+#define TROUPE_TESTKIT_H
+
+#include <troupe/actor.h>
+#include <troupe/node.h>
+
+TROUPE_BEGIN_DECLS
+
+typedef struct troupe_sim troupe_sim_t;
+typedef struct troupe_probe troupe_probe_t;
+
+#define TROUPE_SIM_NODES_MAX 250u
+#define TROUPE_SIM_ALL UINT32_MAX /* In place of a node's number, where a function allows it. */
+
+/* Zero means the default. Append only. The callbacks run on the main thread of the simulated
+ * process, once for each incarnation of its node, and may block. */
+typedef struct troupe_sim_options {
+    size_t size;    /* sizeof(troupe_sim_options_t) */
+    uint64_t seed;  /* Decides the order of threads, network jitter and all random numbers. */
+    uint32_t nodes; /* Size of the cluster; 0: a single node without links. */
+    bool use_names; /* Nodes advertise, and list their seeds by, host names. */
+    bool rejoin;    /* A node that is down is replaced by a new one, as `troupe node` does. */
+    /* Changes the options of a node that is about to be created. They come with its addresses, and
+     * with the first three nodes as seeds. Strings must outlive the simulation. */
+    void (*configure)(uint32_t index, troupe_node_options_t *options, void *user);
+    /* The node is created but not started: register types here. An error ends the process. */
+    troupe_err_t (*on_create)(uint32_t index, troupe_node_t *node, void *user);
+    /* The node has started, and may not be up yet: spawn actors here. An error ends the process. */
+    troupe_err_t (*on_start)(uint32_t index, troupe_node_t *node, void *user);
+    /* The node has stopped, and is destroyed next: close its proxies, ports and inboxes here.
+     * Follows every on_create. */
+    void (*on_stop)(uint32_t index, troupe_node_t *node, void *user);
+    void *user;
+} troupe_sim_options_t;
+
+#define TROUPE_SIM_OPTIONS_INIT                                                                    \
+    {                                                                                              \
+        sizeof(troupe_sim_options_t), 0, 0, false, false, 0, 0, 0, 0, 0                            \
+    }
+
+/* ---- the simulation -------------------------------------------------------------------------- */
+
+/* Creates a simulation in which no node runs yet. `options` may be NULL. EBUSY: there is one. */
+TROUPE_API troupe_err_t troupe_sim_create(const troupe_sim_options_t *options,
+                                          troupe_sim_t **ret_sim);
+/* Stops all nodes, frees the probes and nulls the pointer. NULL is allowed. Crashed nodes run again
+ * without a network, so that their actors can stop and free their memory. Not in a callback. */
+TROUPE_API void troupe_sim_destroy(troupe_sim_t **sim);
+
+/* Lets virtual time pass. */
+TROUPE_API void troupe_sim_sleep(troupe_sim_t *sim, uint64_t duration_ms);
+/* Virtual milliseconds since the simulation was created. */
+TROUPE_API uint64_t troupe_sim_now_ms(const troupe_sim_t *sim);
+
+typedef struct troupe_sim_stats {
+    size_t size;         /* sizeof(troupe_sim_stats_t), set by the caller */
+    uint64_t switches;   /* From one simulated thread to another. */
+    uint64_t bytes_sent; /* On links. */
+    uint64_t trace_hash; /* Of which thread ran when. Equal runs have equal hashes. */
+    uint64_t bytes_hash; /* Of all bytes sent. */
+} troupe_sim_stats_t;
+
+TROUPE_API troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_stats);
+
+/* ---- nodes ----------------------------------------------------------------------------------- */
+
+/* Starts the node's process, or starts it again at the same address, and waits until on_start has
+ * returned. EBUSY: it runs, or is still stopping. Also the errors of troupe_node_create,
+ * troupe_node_start and the callbacks; EPERM: keys, an admin socket or an endpoint, which are not
+ * simulated. */
+TROUPE_API troupe_err_t troupe_sim_start(troupe_sim_t *sim, uint32_t index);
+/* Starts every node that does not run, and waits until all are up. ETIMEOUT after a minute. */
+TROUPE_API troupe_err_t troupe_sim_start_all(troupe_sim_t *sim);
+/* The node that runs there now, or NULL. The simulation owns it. The pointer is valid until the
+ * node crashes, stops, leaves the cluster or rejoins. */
+TROUPE_API troupe_node_t *troupe_sim_node(const troupe_sim_t *sim, uint32_t index);
+/* Creates or replaces a file of that node's host; NULL removes it. Files outlive a restart. */
+TROUPE_API troupe_err_t troupe_sim_write_file(troupe_sim_t *sim, uint32_t index, const char *path,
+                                              const char *text);
+
+/* These return ESTOPPED if the process does not run, and none of them waits. */
+
+/* Begins an orderly stop, as SIGTERM does. */
+TROUPE_API troupe_err_t troupe_sim_stop(troupe_sim_t *sim, uint32_t index);
+/* Kills the process, as SIGKILL does. Its peers see their connections close. */
+TROUPE_API troupe_err_t troupe_sim_crash(troupe_sim_t *sim, uint32_t index);
+/* Freezes the process or lets it continue, as SIGSTOP and SIGCONT do. Its clock goes on. */
+TROUPE_API troupe_err_t troupe_sim_pause(troupe_sim_t *sim, uint32_t index, bool is_paused);
+
+/* ---- faults of hosts and of the network ------------------------------------------------------ */
+
+/* Each fault lasts until it is set again. `index`, `from` and `to` may be TROUPE_SIM_ALL. A fault
+ * with `from` and `to` affects that direction only. */
+
+/* The host's clock runs fast (or slow, if negative) by at most 500,000 parts per million. */
+TROUPE_API troupe_err_t troupe_sim_drift(troupe_sim_t *sim, uint32_t index, int32_t ppm);
+/* Each name lookup of the host takes `delay_ms`, and then fails or succeeds. */
+TROUPE_API troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index,
+                                                uint32_t delay_ms, bool fails);
+/* Adds to the network's own delay, which is between 0.1 and 1 ms. */
+TROUPE_API troupe_err_t troupe_sim_delay(troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                         uint32_t delay_ms);
+/* Limits the bandwidth of each connection; 0: no limit. */
+TROUPE_API troupe_err_t troupe_sim_bandwidth(troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                             uint64_t bytes_per_s);
+/* Drops all packets, or ends that. As with TCP, connections stall and then catch up. */
+TROUPE_API troupe_err_t troupe_sim_cut(troupe_sim_t *sim, uint32_t from, uint32_t to, bool is_cut);
+/* Cuts the listed nodes off from all others, in both directions. */
+TROUPE_API troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_t len);
+/* Ends all cuts and partitions. */
+TROUPE_API troupe_err_t troupe_sim_heal(troupe_sim_t *sim);
+
+/* These hit one connection that `from` has made to `to`, chosen by the seed. ENOENT: there is none. */
+
+/* Resets the connection. What is under way is lost. */
+TROUPE_API troupe_err_t troupe_sim_break_connection(troupe_sim_t *sim, uint32_t from, uint32_t to);
+/* The connection carries nothing ever again, and neither end is told, as when a firewall forgets it. */
+TROUPE_API troupe_err_t troupe_sim_silence_connection(troupe_sim_t *sim, uint32_t from,
+                                                      uint32_t to);
+
+/* ---- probes ---------------------------------------------------------------------------------- */
+
+/* Spawns a probe: an actor that keeps the messages that it receives for the test. The simulation
+ * owns the probe. What it has received stays readable after its node has gone. ENOTREADY: the node
+ * does not run or is paused, which also holds for troupe_probe_tell and troupe_probe_subscribe. */
+TROUPE_API troupe_err_t troupe_sim_probe(troupe_sim_t *sim, uint32_t index,
+                                         troupe_probe_t **ret_probe);
+TROUPE_API troupe_ref_t troupe_probe_ref(const troupe_probe_t *probe);
+/* Sends a message with the probe as its sender. Errors as troupe_port_tell. */
+TROUPE_API troupe_err_t troupe_probe_tell(troupe_probe_t *probe, troupe_ref_t to,
+                                          troupe_type_t type, const void *body, size_t size);
+/* Subscribes the probe, and waits until all reachable members know. Errors as troupe_subscribe. */
+TROUPE_API troupe_err_t troupe_probe_subscribe(troupe_probe_t *probe, const char *topic);
+/* Takes the next message, waiting for up to `timeout_ms`. ETIMEOUT: none came. The message is valid
+ * until the next one is taken, and a zero byte follows its body. Objects arrive with an empty body.
+ * `ret_message` may be NULL. EFULL: more than 65,536 messages waited, and the probe has lost some. */
+TROUPE_API troupe_err_t troupe_probe_expect(troupe_probe_t *probe, uint64_t timeout_ms,
+                                            troupe_message_t *ret_message);
+/* Waits for `duration_ms`. EEXIST as soon as a message is there; troupe_probe_expect can take it. */
+TROUPE_API troupe_err_t troupe_probe_expect_silence(troupe_probe_t *probe, uint64_t duration_ms);
+
+TROUPE_END_DECLS
+
+#endif

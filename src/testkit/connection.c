@@ -1,0 +1,535 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The simulated network. */
+
+#include "testkit/connection.h"
+
+#include <string.h>
+#include <zmq.h>
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "testkit/alarm.h"
+
+#define CONNECTION_DELAY_NS 100000u
+#define CONNECTION_JITTER_NS 900000u
+#define CONNECTION_HEADER_SIZE 66u                    /* Of a packet, for the bandwidth. */
+#define CONNECTION_RETRY_MIN_NS (200 * TRP_NS_PER_MS) /* TCP's timeout, which doubles. */
+#define CONNECTION_RETRY_MAX_NS (6400 * TRP_NS_PER_MS)
+#define CONNECTION_PAUSED_NS (20 * TRP_NS_PER_MS) /* Between looks at a paused receiver. */
+
+typedef enum connection_state {
+    CONNECTION_UNUSED, /* The server end, until it has accepted. */
+    CONNECTION_DIALLING,
+    CONNECTION_GREETING,
+    CONNECTION_OPEN,
+    CONNECTION_CLOSED,
+} connection_state_t;
+
+typedef struct trp_mock_connection_end {
+    struct connection *connection;
+    struct trp_mock_connection_end *peer;
+    trp_world_host_t *host;
+    connection_state_t state;
+    trp_mock_socket_t *socket;    /* NULL while it is unused or closed. */
+    trp_descriptor_t *descriptor; /* From TCP's handshake until it is closed. */
+    bool is_within_message;       /* The last part that it received has more behind it. */
+    int probes_missed;
+    trp_sim_alarm_t timer; /* For the handshake, and then for TCP's keepalive. */
+    trp_connection_counts_t counts;
+
+    trp_list_t unsent;    /* Messages that wait for the handshake. */
+    trp_list_t under_way; /* From this end to its peer. */
+    uint64_t busy_until;  /* When these have all left. */
+    trp_sim_alarm_t arrival;
+    uint64_t retry_ns;
+    trp_list_t unread; /* The kernel has them, but the I/O thread is paused or busy. */
+    trp_sim_alarm_t reading;
+} connection_end_t;
+
+typedef struct connection {
+    trp_node_link_t link;
+    uint32_t id; /* Also its routing id. */
+    uint16_t port;
+    bool is_silenced;
+    connection_end_t client;
+    connection_end_t server;
+} connection_t;
+
+typedef struct connection_table {
+    trp_list_t all;
+    trp_list_t routers;
+    uint32_t next_id;
+} connection_table_t;
+
+static connection_table_t connection_table;
+
+static void connection_on_arrival(trp_sim_alarm_t *alarm);
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static trp_world_route_t *connection_route(const connection_end_t *end)
+{
+    return &end->host->routes[end->peer->host->index];
+}
+
+static uint64_t connection_size(const trp_mock_packet_t *packet)
+{
+    return CONNECTION_HEADER_SIZE + (packet->part.bytes != NULL ? packet->part.bytes->size : 0);
+}
+
+static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
+{
+    end->counts.sent += connection_size(packet);
+    if (end->connection->is_silenced) {
+        trp_mock_packet_destroy(packet);
+        return;
+    }
+    const trp_world_route_t *route = connection_route(end);
+    uint64_t at = end->busy_until > trp_world.now ? end->busy_until : trp_world.now;
+    if (end->socket != NULL && end->socket->context->busy_until > at) {
+        at = end->socket->context->busy_until;
+    }
+    packet->begins_at = at;
+    if (route->bytes_per_s != 0) {
+        at += connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s;
+    }
+    end->busy_until = at;
+    packet->leaves_at = at;
+    packet->arrives_at = at + route->delay_ns + CONNECTION_DELAY_NS +
+                         trp_random_below(&trp_world.random, CONNECTION_JITTER_NS);
+    if (trp_list_is_empty(&end->under_way)) {
+        trp_sim_alarm_set(&end->arrival, packet->arrives_at, connection_on_arrival);
+    }
+    trp_list_push_back(&end->under_way, &packet->link);
+}
+
+static void connection_put_control(connection_end_t *end, trp_mock_packet_kind_t kind)
+{
+    connection_put(end, trp_mock_packet_create(kind, (trp_mock_part_t){0}));
+}
+
+void trp_connections_send(trp_mock_socket_t *socket, trp_mock_part_t part)
+{
+    connection_end_t *end = socket->end;
+    if (part.bytes != NULL) {
+        trp_world.bytes_sent += part.bytes->size;
+        trp_world.bytes_hash =
+            trp_hash_bytes(part.bytes->data, part.bytes->size, trp_world.bytes_hash);
+    }
+    trp_mock_packet_t *packet = trp_mock_packet_create(TRP_MOCK_DATA, part);
+    if (end->state == CONNECTION_OPEN) {
+        connection_put(end, packet);
+    } else {
+        trp_list_push_back(&end->unsent, &packet->link);
+    }
+}
+
+/* ---- closing --------------------------------------------------------------------------------- */
+
+static void connection_drop_unsent(connection_end_t *end)
+{
+    trp_mock_packets_clear(&end->unsent);
+    end->busy_until = 0;
+    for (trp_node_link_t *at; (at = trp_list_last(&end->under_way)) != NULL;) {
+        trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+        if (packet->leaves_at <= trp_world.now) {
+            return;
+        }
+        trp_list_remove(at);
+        trp_mock_packet_destroy(packet);
+    }
+}
+
+/* Closes one end, and tells its peer. Its own socket is told if `reports`. */
+static void connection_close(connection_end_t *end, bool reports)
+{
+    trp_mock_socket_t *socket = end->socket;
+    if (end->state == CONNECTION_CLOSED) {
+        return;
+    }
+    int fd = end->descriptor != NULL ? end->descriptor->fd : 0;
+    if (socket != NULL && reports) {
+        if (end->state == CONNECTION_GREETING) {
+            trp_mock_socket_report(socket, ZMQ_EVENT_HANDSHAKE_FAILED_NO_DETAIL, 0);
+        }
+        bool was_refused = end->state == CONNECTION_DIALLING;
+        trp_mock_socket_report(socket, was_refused ? ZMQ_EVENT_CLOSED : ZMQ_EVENT_DISCONNECTED, fd);
+    }
+    if (socket != NULL && socket->end == end) {
+        socket->end = NULL;
+    }
+    if (end->descriptor != NULL) {
+        trp_descriptor_close(end->descriptor);
+    }
+    end->descriptor = NULL;
+    end->socket = NULL;
+    end->state = CONNECTION_CLOSED;
+    trp_sim_alarm_cancel(&end->timer);
+    connection_drop_unsent(end);
+    connection_put_control(end, TRP_MOCK_CLOSE);
+}
+
+static void connection_clear(connection_end_t *end)
+{
+    trp_sim_alarm_cancel(&end->arrival);
+    trp_sim_alarm_cancel(&end->reading);
+    trp_mock_packets_clear(&end->under_way);
+    trp_mock_packets_clear(&end->unread);
+    end->counts.unread = 0;
+    end->busy_until = 0;
+}
+
+/* Frees the connection if no socket has it any more. */
+static void connection_collect(connection_t *connection)
+{
+    if (connection->client.socket == NULL && connection->server.socket == NULL) {
+        connection_clear(&connection->client);
+        connection_clear(&connection->server);
+        trp_list_remove(&connection->link);
+        trp_free(connection);
+    }
+}
+
+/* Either of the two is NULL. */
+static void connections_end(const trp_mock_socket_t *socket, const trp_process_t *process)
+{
+    TRP_LIST_FOREACH_SAFE (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        connection_end_t *ends[] = {&connection->client, &connection->server};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(ends); i++) {
+            const trp_mock_socket_t *own = ends[i]->socket;
+            if (own != NULL && (own == socket || own->context->process == process)) {
+                connection_close(ends[i], false);
+            }
+        }
+        connection_collect(connection);
+    }
+}
+
+void trp_connections_end_socket(trp_mock_socket_t *socket)
+{
+    if (trp_list_is_linked(&socket->bound_link)) {
+        trp_list_remove(&socket->bound_link);
+    }
+    if (socket->type == ZMQ_ROUTER || socket->end != NULL) {
+        connections_end(socket, NULL);
+    }
+}
+
+void trp_connections_end_process(const trp_process_t *process)
+{
+    connections_end(NULL, process);
+}
+
+void trp_connections_shut_down(connection_end_t *end)
+{
+    connection_close(end, true);
+    connection_collect(end->connection);
+}
+
+/* ---- what the kernel knows ------------------------------------------------------------------- */
+
+static bool connection_is_passable(const connection_end_t *end)
+{
+    return !end->connection->is_silenced && !connection_route(end)->is_cut;
+}
+
+/* With what has arrived of a packet that is slow for lack of bandwidth. */
+static uint64_t connection_received(connection_end_t *end)
+{
+    trp_node_link_t *at = trp_list_first(&end->peer->under_way);
+    if (at == NULL || !connection_is_passable(end->peer)) {
+        return end->counts.received;
+    }
+    const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+    const uint64_t length = packet->leaves_at - packet->begins_at;
+    const uint64_t left =
+        packet->arrives_at > trp_world.now ? packet->arrives_at - trp_world.now : 0;
+    return end->counts.received +
+           (left < length ? (length - left) / (length / connection_size(packet) + 1) : 0);
+}
+
+/* Acknowledgements take no time, but they do not cross a cut. */
+trp_connection_counts_t trp_connections_count(connection_end_t *end)
+{
+    if (connection_is_passable(end->peer)) {
+        uint64_t acked = connection_received(end->peer);
+        end->counts.acked = acked > end->counts.acked ? acked : end->counts.acked;
+    }
+    trp_connection_counts_t counts = end->counts;
+    counts.received = connection_received(end);
+    return counts;
+}
+
+static void connection_set_timer(connection_end_t *end, uint64_t delay_ns, trp_sim_alarm_fn fire)
+{
+    trp_sim_alarm_cancel(&end->timer);
+    if (delay_ns != 0) {
+        trp_sim_alarm_set(&end->timer, trp_world.now + delay_ns, fire);
+    }
+}
+
+static void connection_on_timeout(trp_sim_alarm_t *alarm)
+{
+    trp_connections_shut_down(TRP_CONTAINER_OF(alarm, connection_end_t, timer));
+}
+
+/* TCP sends no probe while data waits for its acknowledgement. */
+static void connection_on_keepalive(trp_sim_alarm_t *alarm)
+{
+    connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, timer);
+    const trp_connection_counts_t counts = trp_connections_count(end);
+    bool is_missed = counts.acked == counts.sent &&
+                     !(connection_is_passable(end) && connection_is_passable(end->peer));
+    end->probes_missed = is_missed ? end->probes_missed + 1 : 0;
+    bool is_dead = end->probes_missed >= end->socket->keepalive_probes;
+    connection_set_timer(end, end->socket->keepalive_ns,
+                         is_dead ? connection_on_timeout : connection_on_keepalive);
+}
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+static trp_mock_socket_t *connection_find_router(const trp_world_host_t *host, uint16_t port)
+{
+    TRP_LIST_FOREACH (at, &connection_table.routers) {
+        trp_mock_socket_t *router = TRP_CONTAINER_OF(at, trp_mock_socket_t, bound_link);
+        const trp_process_t *process = router->context->process;
+        if (process->host == host && !process->is_crashed && router->listener->port == port) {
+            return router;
+        }
+    }
+    return NULL;
+}
+
+static void connection_begin_greeting(connection_end_t *end, uint16_t event,
+                                      trp_mock_packet_kind_t answer)
+{
+    end->state = CONNECTION_GREETING;
+    end->descriptor = trp_descriptor_open(TRP_DESCRIPTOR_SOCKET);
+    end->descriptor->owner = end;
+    end->descriptor->port = end == &end->connection->server ? end->connection->port : 0;
+    trp_mock_socket_report(end->socket, event, end->descriptor->fd);
+    connection_set_timer(end, end->socket->handshake_ns, connection_on_timeout);
+    connection_put_control(end, answer);
+}
+
+static void connection_accept(connection_end_t *end)
+{
+    end->socket = connection_find_router(end->host, end->connection->port);
+    if (end->socket == NULL) {
+        connection_close(end, false);
+        return;
+    }
+    connection_begin_greeting(end, ZMQ_EVENT_ACCEPTED, TRP_MOCK_ACCEPT);
+}
+
+static void connection_end_greeting(connection_end_t *end)
+{
+    end->state = CONNECTION_OPEN;
+    if (end == &end->connection->server) {
+        connection_put_control(end, TRP_MOCK_GREETING);
+    }
+    trp_mock_socket_report(end->socket, ZMQ_EVENT_HANDSHAKE_SUCCEEDED, 0);
+    connection_set_timer(end, end->socket->keepalive_ns, connection_on_keepalive);
+    for (trp_node_link_t *at; (at = trp_list_pop_front(&end->unsent)) != NULL;) {
+        connection_put(end, TRP_CONTAINER_OF(at, trp_mock_packet_t, link));
+    }
+}
+
+static void connection_take_data(connection_end_t *end, trp_mock_part_t *part)
+{
+    part->source_fd = end->descriptor->fd;
+    if (end == &end->connection->server && !end->is_within_message) {
+        const uint32_t *id = &end->connection->id;
+        trp_mock_part_t head = {trp_mock_bytes_create(id, sizeof(*id)), true, part->source_fd};
+        trp_mock_socket_receive(end->socket, head);
+    }
+    end->is_within_message = part->has_more;
+    trp_mock_socket_receive(end->socket, *part);
+    part->bytes = NULL;
+}
+
+static void connection_take(connection_end_t *end, trp_mock_packet_t *packet)
+{
+    switch (packet->kind) {
+    case TRP_MOCK_DATA:
+        connection_take_data(end, &packet->part);
+        break;
+    case TRP_MOCK_CONNECT:
+        connection_accept(end);
+        break;
+    case TRP_MOCK_ACCEPT:
+        connection_begin_greeting(end, ZMQ_EVENT_CONNECTED, TRP_MOCK_GREETING);
+        break;
+    case TRP_MOCK_GREETING:
+        connection_end_greeting(end);
+        break;
+    case TRP_MOCK_CLOSE:
+        connection_close(end, true);
+        break;
+    }
+}
+
+/* When the I/O thread behind this end can work; now or earlier if it can at once. */
+static uint64_t connection_ready_at(const connection_end_t *end)
+{
+    if (end->socket == NULL) {
+        return 0;
+    }
+    const trp_mock_context_t *context = end->socket->context;
+    return context->process->is_frozen ? trp_world.now + CONNECTION_PAUSED_NS : context->busy_until;
+}
+
+static bool connection_has_message(connection_end_t *end)
+{
+    TRP_LIST_FOREACH (at, &end->unread) {
+        trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+        if (packet->kind == TRP_MOCK_CLOSE) { /* A message that it cuts short is dropped. */
+            trp_list_remove(at);
+            trp_list_push_front(&end->unread, at);
+        }
+        if (!packet->part.has_more) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void connection_on_reading(trp_sim_alarm_t *alarm)
+{
+    connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, reading);
+    while (connection_has_message(end)) {
+        if (connection_ready_at(end) > trp_world.now) {
+            trp_sim_alarm_set(alarm, connection_ready_at(end), connection_on_reading);
+            return;
+        }
+        trp_node_link_t *at = trp_list_pop_front(&end->unread);
+        trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+        end->counts.unread -= connection_size(packet);
+        if (end->state != CONNECTION_CLOSED) {
+            connection_take(end, packet);
+        }
+        trp_mock_packet_destroy(packet);
+    }
+    connection_collect(end->connection);
+}
+
+static void connection_on_arrival(trp_sim_alarm_t *alarm)
+{
+    connection_end_t *end = TRP_CONTAINER_OF(alarm, connection_end_t, arrival);
+    if (!connection_is_passable(end)) {
+        end->retry_ns = end->retry_ns == 0 ? CONNECTION_RETRY_MIN_NS : end->retry_ns;
+        trp_sim_alarm_set(alarm, trp_world.now + end->retry_ns, connection_on_arrival);
+        end->retry_ns *= end->retry_ns < CONNECTION_RETRY_MAX_NS ? 2 : 1;
+        return;
+    }
+    end->retry_ns = 0;
+    TRP_LIST_FOREACH_SAFE (at, &end->under_way) {
+        const trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+        if (packet->arrives_at > trp_world.now) {
+            trp_sim_alarm_set(alarm, packet->arrives_at, connection_on_arrival);
+            break;
+        }
+        trp_list_remove(at);
+        trp_list_push_back(&end->peer->unread, at);
+        end->peer->counts.received += connection_size(packet);
+        end->peer->counts.unread += connection_size(packet);
+    }
+    if (connection_is_passable(end->peer)) {
+        end->counts.acked = end->peer->counts.received;
+    }
+    connection_on_reading(&end->peer->reading);
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+void trp_connections_open(void)
+{
+    trp_list_init(&connection_table.all);
+    trp_list_init(&connection_table.routers);
+    connection_table.next_id = 1;
+}
+
+void trp_connections_close(void)
+{
+    TRP_ASSERT(trp_list_is_empty(&connection_table.all)); /* Each went with its last socket. */
+}
+
+bool trp_connections_listen(trp_mock_socket_t *router)
+{
+    if (connection_find_router(router->context->process->host, router->listener->port) != NULL) {
+        return false;
+    }
+    trp_list_push_back(&connection_table.routers, &router->bound_link);
+    return true;
+}
+
+static void connection_init_end(connection_t *connection, connection_end_t *end,
+                                trp_world_host_t *host)
+{
+    end->connection = connection;
+    end->peer = end == &connection->client ? &connection->server : &connection->client;
+    end->host = host;
+    trp_list_init(&end->unsent);
+    trp_list_init(&end->under_way);
+    trp_list_init(&end->unread);
+}
+
+void trp_connections_dial(trp_mock_socket_t *dealer, trp_world_host_t *host, uint16_t port)
+{
+    const trp_process_t *process = dealer->context->process;
+    connection_t *connection = trp_world_alloc(sizeof(*connection));
+    connection->id = connection_table.next_id++;
+    connection->port = port;
+    connection->is_silenced = host == NULL || process->is_crashed;
+    connection_init_end(connection, &connection->client, process->host);
+    connection_init_end(connection, &connection->server, host);
+    connection->client.state = CONNECTION_DIALLING;
+    connection->client.socket = dealer;
+    dealer->end = &connection->client;
+    trp_list_push_back(&connection_table.all, &connection->link);
+    connection_put_control(&connection->client, TRP_MOCK_CONNECT);
+}
+
+void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, size_t size)
+{
+    router->end = NULL;
+    TRP_LIST_FOREACH (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        if (connection->server.socket == router && size == sizeof(connection->id) &&
+            memcmp(routing_id, &connection->id, size) == 0) {
+            router->end = &connection->server;
+        }
+    }
+}
+
+/* ---- faults ---------------------------------------------------------------------------------- */
+
+bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently)
+{
+    connection_t *chosen = NULL;
+    uint64_t seen = 0;
+    TRP_LIST_FOREACH (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        if (connection->client.state == CONNECTION_OPEN &&
+            connection->server.state == CONNECTION_OPEN && !connection->is_silenced &&
+            (from == NULL || connection->client.host == from) &&
+            (to == NULL || connection->server.host == to) &&
+            trp_random_below(&trp_world.random, ++seen) == 0) {
+            chosen = connection;
+        }
+    }
+    if (chosen == NULL) {
+        return false;
+    }
+    connection_clear(&chosen->client);
+    connection_clear(&chosen->server);
+    chosen->is_silenced = silently;
+    if (!silently) {
+        connection_put_control(&chosen->client, TRP_MOCK_CLOSE);
+        connection_put_control(&chosen->server, TRP_MOCK_CLOSE);
+    }
+    return true;
+}

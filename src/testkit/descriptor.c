@@ -1,0 +1,270 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of descriptors. Replaces eventfd, epoll and poll. */
+
+#include "testkit/descriptor.h"
+
+#include <poll.h>
+#include <sys/eventfd.h>
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "testkit/fake.h"
+#include "testkit/fiber.h"
+
+#define DESCRIPTOR_FIRST (1 << 24)
+
+typedef struct descriptor_table {
+    trp_descriptor_t **items; /* NULL where one was closed. */
+    size_t len;
+    size_t capacity;
+} descriptor_table_t;
+
+/* Its address is also the key of the fibers that poll several descriptors. */
+static descriptor_table_t descriptor_table;
+
+trp_descriptor_t *trp_descriptor_open(trp_descriptor_kind_t kind)
+{
+    descriptor_table_t *table = &descriptor_table;
+    if (trp_world.hosts == NULL) {
+        errno = EMFILE;
+        return NULL;
+    }
+    trp_descriptor_t *descriptor = trp_world_alloc(sizeof(*descriptor));
+    descriptor->fd = DESCRIPTOR_FIRST + (int)table->len;
+    descriptor->kind = kind;
+    trp_list_init(&descriptor->ready);
+    table->items = trp_world_grow(table->items, table->len, &table->capacity);
+    table->items[table->len++] = descriptor;
+    return descriptor;
+}
+
+static void descriptor_unwatch(trp_descriptor_t *descriptor)
+{
+    if (trp_list_is_linked(&descriptor->link)) {
+        trp_list_remove(&descriptor->link);
+    }
+    descriptor->epoll = NULL;
+}
+
+void trp_descriptor_close(trp_descriptor_t *descriptor)
+{
+    descriptor_unwatch(descriptor);
+    descriptor_table.items[descriptor->fd - DESCRIPTOR_FIRST] = NULL;
+    for (size_t i = 0; descriptor->kind == TRP_DESCRIPTOR_EPOLL && i < descriptor_table.len; i++) {
+        trp_descriptor_t *watched = descriptor_table.items[i];
+        if (watched != NULL && watched->epoll == descriptor) {
+            descriptor_unwatch(watched);
+        }
+    }
+    trp_free(descriptor);
+}
+
+bool trp_descriptor_is_real(int fd)
+{
+    return fd < DESCRIPTOR_FIRST;
+}
+
+trp_descriptor_t *trp_descriptor_find(int fd)
+{
+    if (trp_descriptor_is_real(fd) || (size_t)(fd - DESCRIPTOR_FIRST) >= descriptor_table.len ||
+        descriptor_table.items[fd - DESCRIPTOR_FIRST] == NULL) {
+        errno = EBADF;
+        return NULL;
+    }
+    return descriptor_table.items[fd - DESCRIPTOR_FIRST];
+}
+
+void trp_descriptors_close(void)
+{
+    for (size_t i = 0; i < descriptor_table.len; i++) {
+        trp_free(descriptor_table.items[i]);
+    }
+    trp_free(descriptor_table.items);
+    descriptor_table = (descriptor_table_t){0};
+}
+
+void trp_descriptor_signal(trp_descriptor_t *descriptor, uint64_t count)
+{
+    descriptor->count += count;
+    if (descriptor->count == 0) {
+        return;
+    }
+    if (descriptor->epoll != NULL) {
+        if (!trp_list_is_linked(&descriptor->link)) {
+            trp_list_push_back(&descriptor->epoll->ready, &descriptor->link);
+        }
+        trp_fiber_wake(descriptor->epoll);
+    }
+    trp_fiber_wake(descriptor);
+    trp_fiber_wake(&descriptor_table);
+}
+
+static int descriptor_number(const trp_descriptor_t *descriptor)
+{
+    return descriptor != NULL ? descriptor->fd : -1;
+}
+
+static uint64_t descriptor_deadline(int timeout_ms)
+{
+    return timeout_ms < 0 ? TRP_CLOCK_NEVER
+                          : trp_fiber_deadline(trp_clock_from_ms((uint64_t)timeout_ms));
+}
+
+/* ---- eventfd: always non-blocking ------------------------------------------------------------ */
+
+TRP_FAKE(eventfd);
+int trp_fake_eventfd(unsigned count, int flags)
+{
+    TRP_ASSERT(count == 0);
+    (void)flags;
+    return descriptor_number(trp_descriptor_open(TRP_DESCRIPTOR_EVENT));
+}
+
+TRP_FAKE(eventfd_write);
+int trp_fake_eventfd_write(int fd, eventfd_t count)
+{
+    trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL) {
+        return -1;
+    }
+    trp_descriptor_signal(descriptor, count);
+    trp_fiber_preempt();
+    return 0;
+}
+
+TRP_FAKE(eventfd_read);
+int trp_fake_eventfd_read(int fd, eventfd_t *ret_count)
+{
+    trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL || descriptor->count == 0) {
+        return trp_fail_with(descriptor == NULL ? EBADF : EAGAIN);
+    }
+    *ret_count = descriptor->count;
+    descriptor->count = 0;
+    return 0;
+}
+
+/* ---- epoll ----------------------------------------------------------------------------------- */
+
+TRP_FAKE(epoll_create1);
+int trp_fake_epoll_create1(int flags)
+{
+    (void)flags;
+    return descriptor_number(trp_descriptor_open(TRP_DESCRIPTOR_EPOLL));
+}
+
+TRP_FAKE(epoll_ctl);
+int trp_fake_epoll_ctl(int epoll_fd, int operation, int fd, struct epoll_event *event)
+{
+    trp_descriptor_t *epoll = trp_descriptor_find(epoll_fd);
+    trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (epoll == NULL || descriptor == NULL) {
+        return -1;
+    }
+    if (descriptor->kind != TRP_DESCRIPTOR_EVENT) {
+        return trp_fail_with(EPERM);
+    }
+    if (descriptor->epoll != (operation == EPOLL_CTL_ADD ? NULL : epoll)) {
+        return trp_fail_with(operation == EPOLL_CTL_ADD ? EEXIST : ENOENT);
+    }
+    descriptor_unwatch(descriptor);
+    if (operation != EPOLL_CTL_DEL) {
+        descriptor->epoll = epoll;
+        descriptor->event = *event;
+        trp_descriptor_signal(descriptor, 0);
+    }
+    return 0;
+}
+
+static int descriptor_collect(trp_descriptor_t *epoll, struct epoll_event *ret_events, int capacity)
+{
+    int len = 0;
+    trp_list_t still_ready;
+    trp_list_init(&still_ready);
+    while (len < capacity && !trp_list_is_empty(&epoll->ready)) {
+        trp_node_link_t *at = trp_list_pop_front(&epoll->ready);
+        trp_descriptor_t *descriptor = TRP_CONTAINER_OF(at, trp_descriptor_t, link);
+        if (descriptor->count == 0 || (descriptor->event.events & EPOLLIN) == 0) {
+            continue;
+        }
+        ret_events[len++] = (struct epoll_event){EPOLLIN, descriptor->event.data};
+        if ((descriptor->event.events & EPOLLET) == 0) {
+            trp_list_push_back(&still_ready, at);
+        }
+    }
+    trp_list_append(&epoll->ready, &still_ready);
+    return len;
+}
+
+TRP_FAKE(epoll_wait);
+int trp_fake_epoll_wait(int epoll_fd, struct epoll_event *ret_events, int capacity, int timeout_ms)
+{
+    trp_descriptor_t *epoll = trp_descriptor_find(epoll_fd);
+    if (epoll == NULL) {
+        return -1;
+    }
+    uint64_t deadline = descriptor_deadline(timeout_ms);
+    bool may_wait = timeout_ms != 0;
+    for (;;) {
+        int len = descriptor_collect(epoll, ret_events, capacity);
+        if (len > 0 || !may_wait) {
+            return len;
+        }
+        may_wait = trp_fiber_wait(epoll, deadline);
+    }
+}
+
+/* ---- poll ------------------------------------------------------------------------------------ */
+
+static bool descriptor_is_readable(trp_descriptor_t *descriptor)
+{
+    TRP_LIST_FOREACH (at, &descriptor->ready) {
+        if (TRP_CONTAINER_OF(at, trp_descriptor_t, link)->count > 0) {
+            return true;
+        }
+    }
+    return descriptor->count > 0;
+}
+
+static int descriptor_poll(struct pollfd *fds, nfds_t len, uint64_t deadline, bool may_wait)
+{
+    for (;;) {
+        int ready = 0;
+        const void *key = &descriptor_table;
+        for (nfds_t i = 0; i < len; i++) {
+            trp_descriptor_t *descriptor = trp_descriptor_find(fds[i].fd);
+            if (descriptor == NULL) {
+                fds[i].revents = fds[i].fd < 0 ? 0 : POLLNVAL;
+            } else {
+                fds[i].revents = descriptor_is_readable(descriptor) ? fds[i].events & POLLIN : 0;
+                key = len == 1 ? descriptor : key;
+            }
+            ready += fds[i].revents != 0;
+        }
+        if (ready > 0 || !may_wait) {
+            return ready;
+        }
+        may_wait = trp_fiber_wait(key, deadline);
+    }
+}
+
+TRP_FAKE(poll);
+int trp_fake_poll(struct pollfd *fds, nfds_t len, int timeout_ms)
+{
+    return descriptor_poll(fds, len, descriptor_deadline(timeout_ms), timeout_ms != 0);
+}
+
+TRP_FAKE(ppoll);
+int trp_fake_ppoll(struct pollfd *fds, nfds_t len, const struct timespec *timeout,
+                   const sigset_t *signals)
+{
+    (void)signals;
+    uint64_t deadline = TRP_CLOCK_NEVER;
+    if (timeout != NULL) {
+        deadline = trp_fiber_deadline((uint64_t)timeout->tv_sec * TRP_NS_PER_S +
+                                      (uint64_t)timeout->tv_nsec);
+    }
+    return descriptor_poll(fds, len, deadline, true);
+}

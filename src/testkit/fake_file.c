@@ -1,0 +1,246 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Replaces the calls on files, and read, write and close for all descriptors. */
+
+#include "testkit/fake_file.h"
+
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/memory.h"
+#include "testkit/descriptor.h"
+#include "testkit/fake.h"
+#include "testkit/fiber.h"
+
+typedef struct file_node {
+    trp_node_link_t link; /* In its host's list, until it is removed. */
+    uint32_t refs;        /* That list, and descriptors. */
+    char *path;
+    char *data;
+    size_t size;
+} file_node_t;
+
+TRP_FAKE(eventfd_read);
+TRP_FAKE(eventfd_write);
+
+static file_node_t *file_find(trp_world_host_t *host, const char *path)
+{
+    if (host != NULL) {
+        TRP_LIST_FOREACH (at, &host->files) {
+            file_node_t *file = TRP_CONTAINER_OF(at, file_node_t, link);
+            if (strcmp(file->path, path) == 0) {
+                return file;
+            }
+        }
+    }
+    errno = ENOENT;
+    return NULL;
+}
+
+static void file_set_path(file_node_t *file, const char *path)
+{
+    size_t size = strlen(path) + 1;
+    trp_free(file->path);
+    file->path = memcpy(trp_world_alloc(size), path, size);
+}
+
+static file_node_t *file_create(trp_world_host_t *host, const char *path)
+{
+    file_node_t *file = trp_world_alloc(sizeof(*file));
+    file->refs = 1;
+    file->data = trp_world_alloc(0);
+    file_set_path(file, path);
+    trp_list_push_back(&host->files, &file->link);
+    return file;
+}
+
+static void file_unref(file_node_t *file)
+{
+    if (--file->refs == 0) {
+        trp_free(file->path);
+        trp_free(file->data);
+        trp_free(file);
+    }
+}
+
+static int file_remove(file_node_t *file)
+{
+    if (file == NULL) {
+        return -1;
+    }
+    trp_list_remove(&file->link);
+    file_unref(file);
+    return 0;
+}
+
+static void file_append(file_node_t *file, const void *data, size_t size)
+{
+    char *larger = trp_world_alloc(file->size + size);
+    memcpy(larger, file->data, file->size);
+    memcpy(larger + file->size, data, size);
+    trp_free(file->data);
+    file->data = larger;
+    file->size += size;
+}
+
+void trp_files_put(trp_world_host_t *host, const char *path, const char *text)
+{
+    (void)file_remove(file_find(host, path));
+    if (text != NULL) {
+        file_append(file_create(host, path), text, strlen(text));
+    }
+}
+
+void trp_files_close(trp_world_host_t *host)
+{
+    TRP_LIST_FOREACH_SAFE (at, &host->files) {
+        (void)file_remove(TRP_CONTAINER_OF(at, file_node_t, link));
+    }
+}
+
+/* ---- by path --------------------------------------------------------------------------------- */
+
+TRP_FAKE(open);
+int trp_fake_open(const char *path, int flags, ...)
+{
+    trp_world_host_t *host = trp_fiber_host();
+    if (host == NULL) {
+        bool only_reads = (flags & (O_ACCMODE | O_CREAT | O_TRUNC)) == O_RDONLY;
+        return only_reads ? open(path, flags, 0) : trp_fail_with(EROFS);
+    }
+    file_node_t *file = file_find(host, path);
+    if (file == NULL && (flags & O_CREAT) == 0 && strcmp(path, "/dev/null") != 0) {
+        return -1;
+    }
+    file = file != NULL ? file : file_create(host, path);
+    file->size = (flags & O_TRUNC) != 0 ? 0 : file->size;
+    file->refs++;
+    trp_descriptor_t *descriptor = trp_descriptor_open(TRP_DESCRIPTOR_FILE);
+    descriptor->owner = file;
+    return descriptor->fd;
+}
+
+TRP_FAKE(unlink);
+int trp_fake_unlink(const char *path)
+{
+    return file_remove(file_find(trp_fiber_host(), path));
+}
+
+TRP_FAKE(rename);
+int trp_fake_rename(const char *from, const char *to)
+{
+    file_node_t *file = file_find(trp_fiber_host(), from);
+    if (file == NULL) {
+        return -1;
+    }
+    if (strcmp(from, to) != 0) {
+        (void)trp_fake_unlink(to);
+        file_set_path(file, to);
+    }
+    return 0;
+}
+
+static int file_describe(const file_node_t *file, struct stat *ret_about)
+{
+    if (file == NULL) {
+        return -1;
+    }
+    *ret_about =
+        (struct stat){.st_mode = S_IFREG | S_IRUSR | S_IWUSR, .st_size = (off_t)file->size};
+    return 0;
+}
+
+TRP_FAKE(stat);
+int trp_fake_stat(const char *path, struct stat *ret_about)
+{
+    trp_world_host_t *host = trp_fiber_host();
+    return host == NULL ? stat(path, ret_about) : file_describe(file_find(host, path), ret_about);
+}
+
+TRP_FAKE(access);
+int trp_fake_access(const char *path, int mode)
+{
+    struct stat about;
+    return trp_fiber_host() == NULL ? access(path, mode) : trp_fake_stat(path, &about);
+}
+
+TRP_FAKE_FAILS(lstat, ENOENT);
+TRP_FAKE_FAILS(chmod, EPERM);
+TRP_FAKE_FAILS(fchmod, EPERM);
+TRP_FAKE_FAILS(flock, ENOLCK);
+TRP_FAKE_SUCCEEDS(fsync);
+
+/* ---- by descriptor --------------------------------------------------------------------------- */
+
+TRP_FAKE(fstat);
+int trp_fake_fstat(int fd, struct stat *ret_about)
+{
+    if (trp_descriptor_is_real(fd)) {
+        return fstat(fd, ret_about);
+    }
+    const trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL || descriptor->kind != TRP_DESCRIPTOR_FILE) {
+        return trp_fail_with(EBADF);
+    }
+    return file_describe(descriptor->owner, ret_about);
+}
+
+TRP_FAKE(read);
+ssize_t trp_fake_read(int fd, void *out, size_t capacity)
+{
+    if (trp_descriptor_is_real(fd)) {
+        return read(fd, out, capacity);
+    }
+    trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL || descriptor->kind != TRP_DESCRIPTOR_FILE) {
+        TRP_ASSERT(descriptor == NULL || capacity == sizeof(eventfd_t));
+        return trp_fake_eventfd_read(fd, out) == 0 ? (ssize_t)sizeof(eventfd_t) : -1;
+    }
+    const file_node_t *file = descriptor->owner;
+    if (descriptor->offset >= file->size) {
+        return 0;
+    }
+    size_t left = file->size - descriptor->offset;
+    size_t size = left < capacity ? left : capacity;
+    memcpy(out, file->data + descriptor->offset, size);
+    descriptor->offset += size;
+    return (ssize_t)size;
+}
+
+/* The library writes files only from their beginning to their end. */
+TRP_FAKE(write);
+ssize_t trp_fake_write(int fd, const void *data, size_t size)
+{
+    const trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL) {
+        return -1;
+    }
+    if (descriptor->kind == TRP_DESCRIPTOR_FILE) {
+        file_append(descriptor->owner, data, size);
+        return (ssize_t)size;
+    }
+    TRP_ASSERT(size == sizeof(eventfd_t));
+    return trp_fake_eventfd_write(fd, *(const eventfd_t *)data) == 0 ? (ssize_t)size : -1;
+}
+
+TRP_FAKE(close);
+int trp_fake_close(int fd)
+{
+    if (trp_descriptor_is_real(fd)) {
+        return close(fd);
+    }
+    trp_descriptor_t *descriptor = trp_descriptor_find(fd);
+    if (descriptor == NULL) {
+        trp_world_abort("the library has closed a descriptor twice");
+    }
+    if (descriptor->kind == TRP_DESCRIPTOR_FILE) {
+        file_unref(descriptor->owner);
+    }
+    trp_descriptor_close(descriptor);
+    return 0;
+}

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Replaces threads, locks, clocks, randomness and the limits of the machine. */
+
+#include <linux/futex.h>
+#include <pthread.h>
+#include <sched.h>
+#include <stdarg.h>
+#include <string.h>
+#include <sys/random.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+#include "base/clock.h"
+#include "testkit/fake.h"
+#include "testkit/fiber.h"
+
+#define THREAD_WALL_CLOCK_S 1767222000u /* The simulation begins on 1 January 2026. */
+#define THREAD_YIELD_NS 10000u
+#define THREAD_PROCESSORS 2u
+#define THREAD_DESCRIPTORS_MAX 65536u
+
+/* The first byte of a mutex. */
+enum { THREAD_MUTEX_FREE, THREAD_MUTEX_LOCKED, THREAD_MUTEX_CONTENDED };
+
+static uint64_t thread_deadline(const struct timespec *time)
+{
+    if (time == NULL || (uint64_t)time->tv_sec >= TRP_CLOCK_NEVER / TRP_NS_PER_S) {
+        return TRP_CLOCK_NEVER;
+    }
+    return (uint64_t)time->tv_sec * TRP_NS_PER_S + (uint64_t)time->tv_nsec;
+}
+
+/* ---- threads --------------------------------------------------------------------------------- */
+
+TRP_FAKE(pthread_create);
+int trp_fake_pthread_create(pthread_t *ret_thread, const pthread_attr_t *attributes,
+                            void *(*run)(void *), void *argument)
+{
+    (void)attributes;
+    if (trp_world.hosts == NULL) {
+        return EAGAIN;
+    }
+    *ret_thread = trp_fiber_start(trp_fiber_process(), run, argument);
+    return 0;
+}
+
+TRP_FAKE(pthread_join);
+int trp_fake_pthread_join(pthread_t thread, void **ret_result)
+{
+    TRP_ASSERT(ret_result == NULL);
+    trp_fiber_join((uint32_t)thread);
+    return 0;
+}
+
+TRP_FAKE(pthread_self);
+pthread_t trp_fake_pthread_self(void)
+{
+    return trp_fiber_id();
+}
+
+TRP_FAKE(gettid);
+pid_t trp_fake_gettid(void)
+{
+    return (pid_t)trp_fiber_id();
+}
+
+TRP_FAKE(getpid);
+pid_t trp_fake_getpid(void)
+{
+    return 1;
+}
+
+TRP_FAKE(sched_yield);
+int trp_fake_sched_yield(void)
+{
+    (void)trp_fiber_wait(NULL, trp_fiber_deadline(THREAD_YIELD_NS));
+    return 0;
+}
+
+TRP_FAKE_FAILS(tgkill, ESRCH); /* It only asks whether a joined thread is gone. */
+TRP_FAKE_SUCCEEDS(pthread_detach);
+TRP_FAKE_SUCCEEDS(pthread_setname_np);
+TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);
+TRP_FAKE_SUCCEEDS(pthread_sigmask);
+
+/* ---- locks ----------------------------------------------------------------------------------- */
+
+TRP_FAKE(pthread_mutex_init);
+int trp_fake_pthread_mutex_init(pthread_mutex_t *mutex, const pthread_mutexattr_t *attributes)
+{
+    (void)attributes;
+    *(unsigned char *)mutex = THREAD_MUTEX_FREE;
+    return 0;
+}
+
+TRP_FAKE(pthread_mutex_trylock);
+int trp_fake_pthread_mutex_trylock(pthread_mutex_t *mutex)
+{
+    unsigned char *state = (unsigned char *)mutex;
+    if (*state != THREAD_MUTEX_FREE) {
+        return EBUSY;
+    }
+    *state = THREAD_MUTEX_LOCKED;
+    return 0;
+}
+
+TRP_FAKE(pthread_mutex_lock);
+int trp_fake_pthread_mutex_lock(pthread_mutex_t *mutex)
+{
+    trp_fiber_preempt();
+    while (trp_fake_pthread_mutex_trylock(mutex) != 0) {
+        *(unsigned char *)mutex = THREAD_MUTEX_CONTENDED;
+        (void)trp_fiber_wait(mutex, TRP_CLOCK_NEVER);
+    }
+    return 0;
+}
+
+TRP_FAKE(pthread_mutex_unlock);
+int trp_fake_pthread_mutex_unlock(pthread_mutex_t *mutex)
+{
+    unsigned char *state = (unsigned char *)mutex;
+    TRP_ASSERT(*state != THREAD_MUTEX_FREE);
+    if (*state == THREAD_MUTEX_CONTENDED) {
+        trp_fiber_wake(mutex);
+    }
+    *state = THREAD_MUTEX_FREE;
+    return 0;
+}
+
+/* All condition variables of the library that are given a deadline use the monotonic clock. */
+static int thread_wait(pthread_cond_t *condition, pthread_mutex_t *mutex, uint64_t deadline_ns)
+{
+    (void)trp_fake_pthread_mutex_unlock(mutex);
+    bool is_woken = trp_fiber_wait(condition, deadline_ns);
+    (void)trp_fake_pthread_mutex_lock(mutex);
+    return is_woken ? 0 : ETIMEDOUT;
+}
+
+TRP_FAKE(pthread_cond_timedwait);
+int trp_fake_pthread_cond_timedwait(pthread_cond_t *condition, pthread_mutex_t *mutex,
+                                    const struct timespec *deadline)
+{
+    return thread_wait(condition, mutex, thread_deadline(deadline));
+}
+
+TRP_FAKE(pthread_cond_wait);
+int trp_fake_pthread_cond_wait(pthread_cond_t *condition, pthread_mutex_t *mutex)
+{
+    return thread_wait(condition, mutex, TRP_CLOCK_NEVER);
+}
+
+TRP_FAKE(pthread_cond_broadcast);
+int trp_fake_pthread_cond_broadcast(pthread_cond_t *condition)
+{
+    trp_fiber_wake(condition);
+    return 0;
+}
+
+/* POSIX allows it to wake more than one. */
+TRP_FAKE(pthread_cond_signal);
+int trp_fake_pthread_cond_signal(pthread_cond_t *condition)
+{
+    return trp_fake_pthread_cond_broadcast(condition);
+}
+
+TRP_FAKE_SUCCEEDS(pthread_mutex_destroy);
+TRP_FAKE_SUCCEEDS(pthread_cond_init);
+TRP_FAKE_SUCCEEDS(pthread_cond_destroy);
+
+/* Only the futex of base/latch.c. */
+TRP_FAKE(syscall);
+long trp_fake_syscall(long number, ...)
+{
+    if (number != SYS_futex) {
+        trp_world_abort("the library has made a system call that is not simulated");
+    }
+    va_list arguments;
+    va_start(arguments, number);
+    const uint32_t *word = va_arg(arguments, const uint32_t *);
+    int operation = va_arg(arguments, int);
+    uint32_t expected = va_arg(arguments, uint32_t);
+    const struct timespec *deadline = va_arg(arguments, const struct timespec *);
+    va_end(arguments);
+    if (operation == FUTEX_WAKE_PRIVATE) {
+        trp_fiber_wake(word);
+        return 0;
+    }
+    TRP_ASSERT(operation == FUTEX_WAIT_BITSET_PRIVATE);
+    if (*word != expected) {
+        return trp_fail_with(EAGAIN);
+    }
+    return trp_fiber_wait(word, thread_deadline(deadline)) ? 0 : trp_fail_with(ETIMEDOUT);
+}
+
+/* ---- the machine ----------------------------------------------------------------------------- */
+
+TRP_FAKE(clock_gettime);
+int trp_fake_clock_gettime(clockid_t clock, struct timespec *ret_time)
+{
+    uint64_t now = trp_fiber_read_clock();
+    uint64_t offset_s = clock == CLOCK_REALTIME ? THREAD_WALL_CLOCK_S : 0;
+    ret_time->tv_sec = (time_t)(now / TRP_NS_PER_S + offset_s);
+    ret_time->tv_nsec = (long)(now % TRP_NS_PER_S);
+    return 0;
+}
+
+TRP_FAKE(getrandom);
+ssize_t trp_fake_getrandom(void *out, size_t size, unsigned flags)
+{
+    if (trp_world.hosts == NULL) {
+        return getrandom(out, size, flags);
+    }
+    for (size_t i = 0; i < size; i++) {
+        ((unsigned char *)out)[i] = (unsigned char)trp_random_next(&trp_world.random);
+    }
+    return (ssize_t)size;
+}
+
+TRP_FAKE(sched_getaffinity);
+int trp_fake_sched_getaffinity(pid_t pid, size_t size, cpu_set_t *ret_set)
+{
+    (void)pid;
+    CPU_ZERO_S(size, ret_set);
+    for (size_t i = 0; i < THREAD_PROCESSORS; i++) {
+        CPU_SET_S(i, size, ret_set);
+    }
+    return 0;
+}
+
+TRP_FAKE(getrlimit);
+int trp_fake_getrlimit(__rlimit_resource_t resource, struct rlimit *ret_limit)
+{
+    ret_limit->rlim_cur = resource == RLIMIT_NOFILE ? THREAD_DESCRIPTORS_MAX : RLIM_INFINITY;
+    ret_limit->rlim_max = ret_limit->rlim_cur;
+    return 0;
+}
+
+/* Huge pages would only make a short run slow. */
+TRP_FAKE_SUCCEEDS(madvise);

@@ -1,0 +1,154 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The test kit's faults of hosts and of the network. */
+
+#include "base/clock.h"
+#include "testkit/connection.h"
+#include "testkit/simulation.h"
+
+#define FAULTS_DRIFT_PPM_MAX 500000
+
+typedef enum faults_field {
+    FAULTS_DELAY,
+    FAULTS_BANDWIDTH,
+    FAULTS_CUT,
+} faults_field_t;
+
+static bool faults_is_choice(const troupe_sim_t *sim, uint32_t choice)
+{
+    return trp_simulation_has(sim, choice == TROUPE_SIM_ALL ? 0 : choice);
+}
+
+static bool faults_matches(uint32_t choice, uint32_t index)
+{
+    return choice == TROUPE_SIM_ALL || choice == index;
+}
+
+/* ---- hosts ----------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_sim_drift(troupe_sim_t *sim, uint32_t index, int32_t ppm)
+{
+    if (!faults_is_choice(sim, index) || ppm > FAULTS_DRIFT_PPM_MAX ||
+        ppm < -FAULTS_DRIFT_PPM_MAX) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        if (faults_matches(index, i)) {
+            trp_world_set_drift(&trp_world.hosts[i], ppm);
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms,
+                                     bool fails)
+{
+    if (!faults_is_choice(sim, index)) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        if (faults_matches(index, i)) {
+            trp_world.hosts[i].lookup_delay_ns = trp_clock_from_ms(delay_ms);
+            trp_world.hosts[i].lookup_fails = fails;
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* ---- routes ---------------------------------------------------------------------------------- */
+
+static void faults_set(trp_world_route_t *route, faults_field_t field, uint64_t value)
+{
+    switch (field) {
+    case FAULTS_DELAY:
+        route->delay_ns = value;
+        break;
+    case FAULTS_BANDWIDTH:
+        route->bytes_per_s = value;
+        break;
+    case FAULTS_CUT:
+        route->is_cut = value != 0;
+        break;
+    }
+}
+
+static troupe_err_t faults_set_routes(const troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                      faults_field_t field, uint64_t value)
+{
+    if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        for (uint32_t j = 0; j < trp_world.hosts_len; j++) {
+            if (i != j && faults_matches(from, i) && faults_matches(to, j)) {
+                faults_set(&trp_world.hosts[i].routes[j], field, value);
+            }
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_delay(troupe_sim_t *sim, uint32_t from, uint32_t to, uint32_t delay_ms)
+{
+    return faults_set_routes(sim, from, to, FAULTS_DELAY, trp_clock_from_ms(delay_ms));
+}
+
+troupe_err_t troupe_sim_bandwidth(troupe_sim_t *sim, uint32_t from, uint32_t to,
+                                  uint64_t bytes_per_s)
+{
+    return faults_set_routes(sim, from, to, FAULTS_BANDWIDTH, bytes_per_s);
+}
+
+troupe_err_t troupe_sim_cut(troupe_sim_t *sim, uint32_t from, uint32_t to, bool is_cut)
+{
+    return faults_set_routes(sim, from, to, FAULTS_CUT, is_cut);
+}
+
+troupe_err_t troupe_sim_heal(troupe_sim_t *sim)
+{
+    return troupe_sim_cut(sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, false);
+}
+
+troupe_err_t troupe_sim_partition(troupe_sim_t *sim, const uint32_t *side, size_t len)
+{
+    bool is_inside[TROUPE_SIM_NODES_MAX] = {false};
+    if (sim == NULL || (side == NULL && len > 0)) {
+        return TROUPE_EINVAL;
+    }
+    for (size_t i = 0; i < len; i++) {
+        if (!trp_simulation_has(sim, side[i])) {
+            return TROUPE_EINVAL;
+        }
+        is_inside[side[i]] = true;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        for (uint32_t j = 0; j < trp_world.hosts_len; j++) {
+            trp_world.hosts[i].routes[j].is_cut |= is_inside[i] != is_inside[j];
+        }
+    }
+    return TROUPE_OK;
+}
+
+/* ---- connections ----------------------------------------------------------------------------- */
+
+static troupe_err_t faults_harm(const troupe_sim_t *sim, uint32_t from, uint32_t to, bool silently)
+{
+    if (!faults_is_choice(sim, from) || !faults_is_choice(sim, to)) {
+        return TROUPE_EINVAL;
+    }
+    bool has_hit =
+        trp_connections_harm(from == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[from],
+                             to == TROUPE_SIM_ALL ? NULL : &trp_world.hosts[to], silently);
+    return has_hit ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+troupe_err_t troupe_sim_break_connection(troupe_sim_t *sim, uint32_t from, uint32_t to)
+{
+    return faults_harm(sim, from, to, false);
+}
+
+troupe_err_t troupe_sim_silence_connection(troupe_sim_t *sim, uint32_t from, uint32_t to)
+{
+    return faults_harm(sim, from, to, true);
+}

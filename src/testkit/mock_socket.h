@@ -1,0 +1,90 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What stands for ZeroMQ's contexts, sockets and messages. fake_zmq.c is their API, and connection.c
+ * carries messages between them.
+ *
+ * Thread rule: the simulation's thread. */
+
+#ifndef TROUPE_TESTKIT_MOCK_SOCKET_H
+#define TROUPE_TESTKIT_MOCK_SOCKET_H
+
+#include "testkit/descriptor.h"
+
+#define TRP_MOCK_NAME_SIZE 64
+
+/* The bytes of a message part, shared by its copies. */
+typedef struct trp_mock_bytes {
+    uint32_t refs;
+    size_t size;
+    _Alignas(16) unsigned char data[];
+} trp_mock_bytes_t;
+
+/* What a zmq_msg_t holds. */
+typedef struct trp_mock_part {
+    trp_mock_bytes_t *bytes; /* NULL: empty. */
+    bool has_more;
+    int source_fd;
+} trp_mock_part_t;
+
+typedef enum trp_mock_packet_kind {
+    TRP_MOCK_DATA,
+    TRP_MOCK_CONNECT,  /* TCP's handshake, */
+    TRP_MOCK_ACCEPT,   /* its answer, */
+    TRP_MOCK_GREETING, /* and ZMTP's handshake, in both directions. */
+    TRP_MOCK_CLOSE,
+} trp_mock_packet_kind_t;
+
+/* What is under way on a connection, or waits in a socket. */
+typedef struct trp_mock_packet {
+    trp_node_link_t link;
+    trp_mock_packet_kind_t kind;
+    uint64_t begins_at; /* Its first byte leaves, */
+    uint64_t leaves_at; /* and its last. */
+    uint64_t arrives_at;
+    trp_mock_part_t part;
+} trp_mock_packet_t;
+
+typedef struct trp_mock_context {
+    trp_process_t *process;
+    uint64_t busy_until; /* Its one I/O thread looks up a name, and no connection moves. */
+    trp_list_t sockets;
+} trp_mock_context_t;
+
+typedef struct trp_mock_socket {
+    trp_node_link_t link; /* In its context. */
+    trp_mock_context_t *context;
+    int type;
+    trp_descriptor_t *signal; /* ZMQ_FD */
+    trp_list_t inbox;
+    bool is_signalled; /* ZMQ_FD signals once, and again only after the reader has found nothing. */
+
+    uint64_t handshake_ns; /* Options; 0: off. */
+    uint64_t keepalive_ns;
+    int keepalive_probes;
+    trp_descriptor_t *listener; /* ZMQ_USE_FD */
+
+    int events; /* Those that are sent to `monitor`. */
+    char monitor_name[TRP_MOCK_NAME_SIZE];
+    struct trp_mock_socket *monitor;
+
+    trp_node_link_t bound_link;          /* ROUTER: in the list of those that listen. */
+    bool is_sending;                     /* ROUTER: it has been given a routing id. */
+    struct trp_mock_connection_end *end; /* Where a send goes; NULL: nowhere. */
+} trp_mock_socket_t;
+
+/* `data` may be NULL: the bytes are not initialized then. */
+trp_mock_bytes_t *trp_mock_bytes_create(const void *data, size_t size);
+void trp_mock_bytes_unref(trp_mock_bytes_t *bytes);
+
+/* Takes the part's bytes over. */
+trp_mock_packet_t *trp_mock_packet_create(trp_mock_packet_kind_t kind, trp_mock_part_t part);
+void trp_mock_packet_destroy(trp_mock_packet_t *packet);
+void trp_mock_packets_clear(trp_list_t *packets);
+
+/* Puts a part into the socket's inbox, and takes its bytes over. */
+void trp_mock_socket_receive(trp_mock_socket_t *socket, trp_mock_part_t part);
+/* Sends an event to the socket's monitor, if that wants it. */
+void trp_mock_socket_report(trp_mock_socket_t *socket, uint16_t event, int value);
+
+#endif

@@ -1,0 +1,316 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The simulation and its nodes: the part of the test kit that starts and ends things. */
+
+#include "testkit/simulation.h"
+
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "testkit/alarm.h"
+#include "testkit/connection.h"
+#include "testkit/fake_file.h"
+#include "testkit/fiber.h"
+
+#define SIMULATION_PORT 7000u
+#define SIMULATION_STOP_MS 10000u
+#define SIMULATION_START_MS 60000u
+#define SIMULATION_POLL_MS 10u
+
+/* ---- the program of a process ---------------------------------------------------------------- */
+
+static void program_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                             void *user)
+{
+    trp_program_t *program = user;
+    if (program->on_state != NULL) {
+        program->on_state(node, state, reason, program->on_state_user);
+    }
+    if (state == TROUPE_NODE_DOWN || state == TROUPE_NODE_LEFT) {
+        program->ended = state;
+        trp_fiber_wake(program);
+    }
+}
+
+static troupe_err_t program_configure(trp_program_t *program, troupe_node_options_t *options)
+{
+    const troupe_sim_t *sim = program->sim;
+    const uint32_t index = program->process.host->index;
+    *options = (troupe_node_options_t)TROUPE_NODE_OPTIONS_INIT;
+    if (sim->options.nodes > 0) {
+        const size_t seeds_max = TRP_ARRAY_LEN(sim->seeds);
+        options->bind = sim->nodes[index].bind;
+        options->advertise = sim->nodes[index].advertise;
+        options->seeds.items = sim->seeds;
+        options->seeds.len = sim->options.nodes < seeds_max ? sim->options.nodes : seeds_max;
+        options->insecure = true;
+    }
+    if (sim->options.configure != NULL) {
+        sim->options.configure(index, options, sim->options.user);
+    }
+    program->ended = TROUPE_NODE_CREATED;
+    program->on_state = options->on_state;
+    program->on_state_user = options->on_state_user;
+    options->on_state = program_on_state;
+    options->on_state_user = program;
+    bool is_simulated = options->secret_key == NULL && options->secret_key_file == NULL &&
+                        options->admin_socket == NULL && options->endpoint_address == NULL;
+    return is_simulated ? TROUPE_OK : TROUPE_EPERM;
+}
+
+static bool program_rejoins(const trp_program_t *program)
+{
+    return program->ended == TROUPE_NODE_DOWN && program->sim->options.rejoin;
+}
+
+/* Runs one incarnation until it has stopped. */
+static troupe_err_t program_run_node(trp_program_t *program, troupe_node_t *node)
+{
+    const troupe_sim_options_t *options = &program->sim->options;
+    const uint32_t index = program->process.host->index;
+    troupe_err_t err =
+        options->on_create != NULL ? options->on_create(index, node, options->user) : TROUPE_OK;
+    if (err == TROUPE_OK) {
+        err = troupe_node_start(node);
+    }
+    if (err == TROUPE_OK && options->on_start != NULL) {
+        err = options->on_start(index, node, options->user);
+    }
+    if (err == TROUPE_OK) {
+        program->node = node;
+        program->has_started = true;
+        trp_fiber_wake(program);
+        while (!program->must_stop && program->ended != TROUPE_NODE_LEFT &&
+               !program_rejoins(program)) {
+            (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
+        }
+        program->node = NULL;
+    }
+    while (program->borrowers > 0) {
+        (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
+    }
+    (void)!troupe_node_stop(node, SIMULATION_STOP_MS);
+    if (options->on_stop != NULL) {
+        options->on_stop(index, node, options->user);
+    }
+    return err;
+}
+
+static void *program_main(void *argument)
+{
+    trp_program_t *program = argument;
+    troupe_node_t *node = NULL;
+    troupe_err_t err = TROUPE_OK;
+    do {
+        troupe_node_options_t options;
+        err = program_configure(program, &options);
+        if (err == TROUPE_OK) {
+            err = node == NULL ? troupe_node_create(&options, &node)
+                               : troupe_node_recreate(&options, &node);
+        }
+        if (err == TROUPE_OK) {
+            err = program_run_node(program, node);
+        }
+    } while (err == TROUPE_OK && !program->must_stop && program_rejoins(program));
+    troupe_node_destroy(&node);
+    program->error = err;
+    program->has_exited = true;
+    trp_fiber_wake(program);
+    return NULL;
+}
+
+/* ---- the simulation -------------------------------------------------------------------------- */
+
+troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t **ret_sim)
+{
+    const troupe_sim_options_t defaults = TROUPE_SIM_OPTIONS_INIT;
+    options = options != NULL ? options : &defaults;
+    if (ret_sim == NULL || options->size != sizeof(*options) ||
+        options->nodes > TROUPE_SIM_NODES_MAX) {
+        return TROUPE_EINVAL;
+    }
+    if (trp_world.hosts != NULL) {
+        return TROUPE_EBUSY;
+    }
+    troupe_sim_t *sim = trp_world_alloc(sizeof(*sim));
+    sim->options = *options;
+    trp_list_init(&sim->programs);
+    trp_list_init(&sim->probes);
+    for (uint32_t i = 0; i < options->nodes; i++) {
+        trp_simulation_node_t *node = &sim->nodes[i];
+        (void)trp_text_format(node->bind, sizeof(node->bind), "10.0.0.%u:%u", i + 1,
+                              SIMULATION_PORT);
+        (void)trp_text_format(node->advertise, sizeof(node->advertise), "node%u:%u", i,
+                              SIMULATION_PORT);
+        if (!options->use_names) {
+            (void)trp_text_copy(node->advertise, sizeof(node->advertise), node->bind);
+        }
+    }
+    for (size_t i = 0; i < TRP_ARRAY_LEN(sim->seeds); i++) {
+        sim->seeds[i] = sim->nodes[i].advertise;
+    }
+    trp_world_open(options->seed, options->nodes > 0 ? options->nodes : 1);
+    trp_fibers_open();
+    trp_connections_open();
+    *ret_sim = sim;
+    return TROUPE_OK;
+}
+
+void troupe_sim_destroy(troupe_sim_t **sim_p)
+{
+    troupe_sim_t *sim = sim_p != NULL ? *sim_p : NULL;
+    if (sim == NULL) {
+        return;
+    }
+    TRP_ASSERT(trp_fiber_process() == NULL);
+    sim->is_ending = true;
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_world.hosts[i].lookup_delay_ns = 0;
+        trp_fiber_wake(&trp_world.hosts[i].lookup_delay_ns);
+    }
+    TRP_LIST_FOREACH (at, &sim->programs) {
+        trp_program_t *program = TRP_CONTAINER_OF(at, trp_program_t, link);
+        program->must_stop = true;
+        trp_fiber_wake(program);
+        trp_fibers_thaw(&program->process);
+    }
+    trp_fibers_close();
+    trp_probes_close(sim);
+    trp_connections_close();
+    trp_descriptors_close();
+    trp_sim_alarms_close();
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_files_close(&trp_world.hosts[i]);
+    }
+    trp_world_close();
+    TRP_LIST_FOREACH_SAFE (at, &sim->programs) {
+        trp_free(TRP_CONTAINER_OF(at, trp_program_t, link));
+    }
+    trp_free(sim);
+    *sim_p = NULL;
+}
+
+void troupe_sim_sleep(troupe_sim_t *sim, uint64_t duration_ms)
+{
+    if (sim != NULL) {
+        (void)trp_fiber_wait(NULL, trp_fiber_deadline(trp_clock_from_ms(duration_ms)));
+    }
+}
+
+uint64_t troupe_sim_now_ms(const troupe_sim_t *sim)
+{
+    return sim != NULL ? (trp_world.now - TRP_WORLD_START_NS) / TRP_NS_PER_MS : 0;
+}
+
+troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_stats)
+{
+    if (sim == NULL || ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
+        return TROUPE_EINVAL;
+    }
+    *ret_stats = (troupe_sim_stats_t){sizeof(*ret_stats), trp_world.switches, trp_world.bytes_sent,
+                                      trp_world.trace_hash, trp_world.bytes_hash};
+    return TROUPE_OK;
+}
+
+/* ---- nodes ----------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_sim_start(troupe_sim_t *sim, uint32_t index)
+{
+    if (!trp_simulation_has(sim, index)) {
+        return TROUPE_EINVAL;
+    }
+    if (trp_simulation_program(sim, index) != NULL || sim->is_ending) {
+        return TROUPE_EBUSY;
+    }
+    trp_program_t *program = trp_world_alloc(sizeof(*program));
+    program->sim = sim;
+    program->process.host = &trp_world.hosts[index];
+    trp_list_init(&program->process.held);
+    trp_list_push_back(&sim->programs, &program->link);
+    sim->nodes[index].program = program;
+    (void)trp_fiber_start(&program->process, program_main, program);
+    while (!program->has_started && !program->has_exited) {
+        (void)trp_fiber_wait(program, TRP_CLOCK_NEVER);
+    }
+    return program->error;
+}
+
+troupe_err_t troupe_sim_start_all(troupe_sim_t *sim)
+{
+    troupe_err_t err = sim != NULL ? TROUPE_OK : TROUPE_EINVAL;
+    for (uint32_t i = 0; i < trp_world.hosts_len && err == TROUPE_OK; i++) {
+        err = trp_simulation_program(sim, i) == NULL ? troupe_sim_start(sim, i) : TROUPE_OK;
+    }
+    const uint64_t deadline_ms = troupe_sim_now_ms(sim) + SIMULATION_START_MS;
+    for (uint32_t i = 0; i < trp_world.hosts_len && err == TROUPE_OK; i++) {
+        while (err == TROUPE_OK && !troupe_node_is_up(troupe_sim_node(sim, i))) {
+            err = troupe_sim_now_ms(sim) < deadline_ms ? TROUPE_OK : TROUPE_ETIMEOUT;
+            troupe_sim_sleep(sim, SIMULATION_POLL_MS);
+        }
+    }
+    return err;
+}
+
+troupe_node_t *troupe_sim_node(const troupe_sim_t *sim, uint32_t index)
+{
+    const trp_program_t *program =
+        trp_simulation_has(sim, index) ? trp_simulation_program(sim, index) : NULL;
+    return program != NULL ? program->node : NULL;
+}
+
+troupe_err_t troupe_sim_write_file(troupe_sim_t *sim, uint32_t index, const char *path,
+                                   const char *text)
+{
+    if (!trp_simulation_has(sim, index) || path == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_files_put(&trp_world.hosts[index], path, text);
+    return TROUPE_OK;
+}
+
+static troupe_err_t simulation_find(troupe_sim_t *sim, uint32_t index, trp_program_t **ret_program)
+{
+    if (!trp_simulation_has(sim, index)) {
+        return TROUPE_EINVAL;
+    }
+    *ret_program = trp_simulation_program(sim, index);
+    return *ret_program != NULL && !sim->is_ending ? TROUPE_OK : TROUPE_ESTOPPED;
+}
+
+troupe_err_t troupe_sim_stop(troupe_sim_t *sim, uint32_t index)
+{
+    trp_program_t *program = NULL;
+    troupe_err_t err = simulation_find(sim, index, &program);
+    if (err == TROUPE_OK) {
+        program->must_stop = true;
+        trp_fiber_wake(program);
+    }
+    return err;
+}
+
+troupe_err_t troupe_sim_crash(troupe_sim_t *sim, uint32_t index)
+{
+    trp_program_t *program = NULL;
+    troupe_err_t err = simulation_find(sim, index, &program);
+    if (err == TROUPE_OK) {
+        program->process.is_frozen = true;
+        program->process.is_crashed = true;
+        trp_connections_end_process(&program->process);
+    }
+    return err;
+}
+
+troupe_err_t troupe_sim_pause(troupe_sim_t *sim, uint32_t index, bool is_paused)
+{
+    trp_program_t *program = NULL;
+    troupe_err_t err = simulation_find(sim, index, &program);
+    if (err == TROUPE_OK && is_paused) {
+        program->process.is_frozen = true;
+    } else if (err == TROUPE_OK) {
+        trp_fibers_thaw(&program->process);
+    }
+    return err;
+}

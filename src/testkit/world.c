@@ -1,0 +1,130 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Hosts, their clocks and their names. */
+
+#include "testkit/world.h"
+
+#include <netinet/in.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+
+#define WORLD_MILLION 1000000
+
+trp_world_t trp_world;
+
+void trp_world_open(uint64_t seed, uint32_t hosts_len)
+{
+    trp_world = (trp_world_t){.now = TRP_WORLD_START_NS, .hosts_len = hosts_len};
+    trp_random_seed(&trp_world.random, seed);
+    trp_world.hosts = trp_world_alloc(hosts_len * sizeof(trp_world_host_t));
+    for (uint32_t i = 0; i < hosts_len; i++) {
+        trp_world_host_t *host = &trp_world.hosts[i];
+        host->index = i;
+        host->routes = trp_world_alloc(hosts_len * sizeof(trp_world_route_t));
+        trp_list_init(&host->files);
+    }
+}
+
+void trp_world_close(void)
+{
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        trp_free(trp_world.hosts[i].routes);
+    }
+    trp_free(trp_world.hosts);
+    trp_world.hosts = NULL;
+    trp_world.hosts_len = 0;
+}
+
+void trp_world_abort(const char *reason)
+{
+    (void)fprintf(stderr, "troupe simulator: %s\n", reason);
+    abort();
+}
+
+void *trp_world_alloc(size_t size)
+{
+    void *block = trp_calloc(1, size);
+    if (block == NULL) {
+        trp_world_abort("out of memory");
+    }
+    return block;
+}
+
+void *trp_world_grow(void *array, size_t len, size_t *capacity)
+{
+    if (len < *capacity) {
+        return array;
+    }
+    *capacity = 2 * len + 64;
+    void *larger = trp_realloc(array, *capacity * sizeof(void *));
+    if (larger == NULL) {
+        trp_world_abort("out of memory");
+    }
+    return larger;
+}
+
+/* ---- clocks ---------------------------------------------------------------------------------- */
+
+/* value * times / over, without an overflow in between. */
+static uint64_t world_scale(uint64_t value, uint64_t times, uint64_t over)
+{
+    return value / over * times + value % over * times / over;
+}
+
+uint64_t trp_world_clock(const trp_world_host_t *host)
+{
+    if (host == NULL) {
+        return trp_world.now;
+    }
+    return host->clock_ns + world_scale(trp_world.now - host->clock_set_ns,
+                                        (uint64_t)(WORLD_MILLION + host->drift_ppm), WORLD_MILLION);
+}
+
+uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns)
+{
+    uint64_t clock = trp_world_clock(host);
+    if (clock_ns <= clock) {
+        return trp_world.now;
+    }
+    uint64_t left = clock_ns - clock;
+    if (host != NULL && host->drift_ppm != 0 && left < TRP_CLOCK_NEVER / 4) {
+        left = world_scale(left, WORLD_MILLION, (uint64_t)(WORLD_MILLION + host->drift_ppm)) + 2;
+    }
+    return trp_clock_add(trp_world.now, left);
+}
+
+void trp_world_set_drift(trp_world_host_t *host, int32_t ppm)
+{
+    host->clock_ns = trp_world_clock(host);
+    host->clock_set_ns = trp_world.now;
+    host->drift_ppm = ppm;
+}
+
+/* ---- addresses ------------------------------------------------------------------------------- */
+
+trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip)
+{
+    if (ip >> 24 == IN_LOOPBACKNET) {
+        return from;
+    }
+    uint32_t index = ip - TRP_WORLD_FIRST_IP;
+    return index < trp_world.hosts_len ? &trp_world.hosts[index] : NULL;
+}
+
+uint32_t trp_world_resolve(const char *name)
+{
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        char known[16];
+        (void)trp_text_format(known, sizeof(known), "node%u", i);
+        if (strcmp(name, known) == 0) {
+            return TRP_WORLD_FIRST_IP + i;
+        }
+    }
+    return strcmp(name, "localhost") == 0 ? INADDR_LOOPBACK : 0;
+}

@@ -1,0 +1,88 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The state of the simulated world. The replaced functions have no argument that could carry it, so
+ * it is global.
+ *
+ *     world --> host --> process --> fibers (its threads), ZeroMQ sockets
+ *                 |--> routes to the other hosts
+ *                 '--> files, clock, name service: these outlive a process
+ *
+ * Thread rule: the simulation's thread. */
+
+#ifndef TROUPE_TESTKIT_WORLD_H
+#define TROUPE_TESTKIT_WORLD_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "base/hash.h"
+#include "base/list.h"
+#include "base/random.h"
+
+#define TRP_WORLD_START_NS UINT64_C(3600000000000) /* Code may take a time of 0 for "never". */
+#define TRP_WORLD_FIRST_IP 0x0a000001u             /* 10.0.0.1 is host 0. */
+
+/* One direction between two hosts. */
+typedef struct trp_world_route {
+    uint64_t delay_ns;
+    uint64_t bytes_per_s; /* Of each connection; 0: no limit. */
+    bool is_cut;
+} trp_world_route_t;
+
+typedef struct trp_world_host {
+    uint32_t index;
+    trp_world_route_t *routes; /* By the index of the receiver. */
+    trp_list_t files;
+    /* The host's clock showed `clock_ns` at the world's time `clock_set_ns`, and drifts since. */
+    uint64_t clock_ns;
+    uint64_t clock_set_ns;
+    int32_t drift_ppm;
+    uint64_t lookup_delay_ns;
+    bool lookup_fails;
+} trp_world_host_t;
+
+typedef struct trp_process {
+    trp_world_host_t *host;
+    bool is_frozen;  /* Paused or crashed: its fibers do not run. */
+    bool is_crashed; /* It has no network. */
+    trp_list_t held; /* Fibers that became ready while it was frozen. */
+} trp_process_t;
+
+typedef struct trp_world {
+    uint64_t now;
+    trp_random_t random;
+    trp_world_host_t *hosts; /* NULL: there is no simulation. */
+    uint32_t hosts_len;
+    uint64_t switches;
+    uint64_t bytes_sent;
+    uint64_t trace_hash;
+    uint64_t bytes_hash;
+} trp_world_t;
+
+extern trp_world_t trp_world;
+
+void trp_world_open(uint64_t seed, uint32_t hosts_len);
+void trp_world_close(void);
+
+/* Prints why the simulation cannot go on, and aborts. */
+_Noreturn void trp_world_abort(const char *reason);
+
+/* Zeroed memory. Aborts if there is none. */
+void *trp_world_alloc(size_t size);
+/* Makes room for one more pointer in an array that has `len` of them. */
+void *trp_world_grow(void *array, size_t len, size_t *capacity);
+
+/* The host's monotonic clock. NULL stands for the test itself, which has the world's clock. */
+uint64_t trp_world_clock(const trp_world_host_t *host);
+/* The world's time at which the host's clock shows `clock_ns`, if its drift stays as it is. */
+uint64_t trp_world_time_of(const trp_world_host_t *host, uint64_t clock_ns);
+void trp_world_set_drift(trp_world_host_t *host, int32_t ppm);
+
+/* The host that `from` reaches at that IPv4 address, or NULL. */
+trp_world_host_t *trp_world_host_at(trp_world_host_t *from, uint32_t ip);
+/* The IPv4 address of a host name, or 0. */
+uint32_t trp_world_resolve(const char *name);
+
+#endif

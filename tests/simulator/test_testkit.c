@@ -1,0 +1,384 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The test kit, as a user sees it: each fault has the effect that its documentation states. */
+
+#include <string.h>
+
+#include <troupe/testkit.h>
+#include <troupe/troupe.h>
+
+#include "support/check.h"
+
+typedef struct scene {
+    troupe_sim_t *sim;
+    troupe_probe_t *probes[3];
+    uint32_t starts[3];
+    uint32_t stops[3];
+} scene_t;
+
+static scene_t scene;
+
+static troupe_err_t count_start(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)node;
+    (void)user;
+    scene.starts[index]++;
+    return TROUPE_OK;
+}
+
+static void count_stop(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)node;
+    (void)user;
+    scene.stops[index]++;
+}
+
+static void create(troupe_sim_options_t options)
+{
+    troupe_sim_destroy(&scene.sim); /* Left by a case that failed. */
+    scene = (scene_t){0};
+    options.size = sizeof(options);
+    options.on_start = count_start;
+    options.on_stop = count_stop;
+    REQUIRE_OK(troupe_sim_create(&options, &scene.sim));
+}
+
+/* Three nodes that are up, each with a probe. */
+static troupe_sim_t *begin(troupe_sim_options_t options)
+{
+    options.nodes = 3;
+    create(options);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    for (uint32_t i = 0; i < 3; i++) {
+        REQUIRE_OK(troupe_sim_probe(scene.sim, i, &scene.probes[i]));
+    }
+    troupe_sim_sleep(scene.sim, 2000);
+    return scene.sim;
+}
+
+static void end(void)
+{
+    troupe_sim_destroy(&scene.sim);
+    CHECK_NULL(scene.sim);
+    CHECK(memcmp(scene.starts, scene.stops, sizeof(scene.starts)) == 0);
+}
+
+static void tell(uint32_t from, uint32_t to, size_t size)
+{
+    static const char body[50000];
+    CHECK_OK(troupe_probe_tell(scene.probes[from], troupe_probe_ref(scene.probes[to]),
+                               TROUPE_TYPE_BYTES, body, size));
+}
+
+/* How long a message takes. */
+static uint64_t latency_ms(uint32_t from, uint32_t to, size_t size)
+{
+    troupe_message_t message = {0};
+    uint64_t sent_ms = troupe_sim_now_ms(scene.sim);
+    tell(from, to, size);
+    CHECK_OK(troupe_probe_expect(scene.probes[to], 60000, &message));
+    CHECK_EQ_U64(message.size, size);
+    CHECK(troupe_ref_equal(message.sender, troupe_probe_ref(scene.probes[from])));
+    return troupe_sim_now_ms(scene.sim) - sent_ms;
+}
+
+static size_t members(uint32_t index)
+{
+    size_t len = 0;
+    CHECK_OK(troupe_cluster_members(troupe_sim_node(scene.sim, index), NULL, 0, &len));
+    return len;
+}
+
+static void a_crashed_node_is_removed_and_restarts_at_its_address(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    uint64_t uid = troupe_node_uid(troupe_sim_node(sim, 2));
+    CHECK_ERR(troupe_sim_start(sim, 2), TROUPE_EBUSY);
+    CHECK_OK(troupe_sim_crash(sim, 2));
+    CHECK_NULL(troupe_sim_node(sim, 2));
+    CHECK_ERR(troupe_sim_crash(sim, 2), TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_probe_subscribe(scene.probes[2], "news"), TROUPE_ENOTREADY);
+    troupe_sim_sleep(sim, 20000);
+    CHECK_EQ_U64(members(0), 2);
+    CHECK_EQ_U64(scene.stops[2], 0);
+    REQUIRE_OK(troupe_sim_start_all(sim));
+    CHECK_EQ_U64(members(0), 3);
+    CHECK_STR(troupe_node_address(troupe_sim_node(sim, 2)), "10.0.0.3:7000");
+    CHECK_NE_U64(troupe_node_uid(troupe_sim_node(sim, 2)), uid);
+    end();
+}
+
+static void a_stopped_node_leaves(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    CHECK_OK(troupe_sim_stop(sim, 1));
+    troupe_sim_sleep(sim, 3000);
+    CHECK_EQ_U64(members(0), 2);
+    CHECK_EQ_U64(scene.stops[1], 1);
+    end();
+}
+
+static void the_minority_of_a_partition_goes_down(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    CHECK_OK(troupe_sim_partition(sim, (uint32_t[]){2}, 1));
+    troupe_sim_sleep(sim, 60000);
+    CHECK_EQ_U64(troupe_node_state(troupe_sim_node(sim, 2)), TROUPE_NODE_DOWN);
+    CHECK_EQ_U64(members(0), 2);
+    end();
+}
+
+static void a_node_that_rejoins_is_back_after_the_heal(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){.rejoin = true});
+    CHECK_OK(troupe_sim_partition(sim, (uint32_t[]){2}, 1));
+    troupe_sim_sleep(sim, 60000);
+    CHECK_EQ_U64(scene.starts[2], 2);
+    CHECK_ERR(troupe_probe_subscribe(scene.probes[2], "news"), TROUPE_ENOTREADY);
+    CHECK_OK(troupe_sim_heal(sim));
+    CHECK_OK(troupe_sim_start_all(sim));
+    CHECK_EQ_U64(members(0), 3);
+    end();
+}
+
+static void delay_bandwidth_and_cuts_affect_one_direction(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    CHECK_LT_U64(latency_ms(0, 1, 1), 20);
+    CHECK_LT_U64(latency_ms(1, 0, 1), 20);
+    CHECK_OK(troupe_sim_delay(sim, 0, 1, 80));
+    CHECK_NEAR((double)latency_ms(0, 1, 1), 81, 2);
+    CHECK_LT_U64(latency_ms(1, 0, 1), 5);
+    CHECK_OK(troupe_sim_delay(sim, TROUPE_SIM_ALL, TROUPE_SIM_ALL, 0));
+    CHECK_OK(troupe_sim_bandwidth(sim, 0, 1, 100000));
+    CHECK_NEAR((double)latency_ms(0, 1, 50000), 520, 30);
+    CHECK_LT_U64(latency_ms(1, 0, 50000), 20);
+    CHECK_OK(troupe_sim_cut(sim, 0, 1, true));
+    tell(0, 1, 1);
+    CHECK_LT_U64(latency_ms(1, 0, 1), 5);
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 500));
+    CHECK_OK(troupe_sim_heal(sim));
+    CHECK_ERR(troupe_probe_expect_silence(scene.probes[1], 2000), TROUPE_EEXIST);
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 0, NULL));
+    CHECK_ERR(troupe_probe_expect(scene.probes[1], 100, NULL), TROUPE_ETIMEOUT);
+    end();
+}
+
+static void a_paused_node_takes_its_messages_later(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    CHECK_OK(troupe_sim_pause(sim, 1, true));
+    tell(0, 1, 1);
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 800));
+    CHECK_OK(troupe_sim_pause(sim, 1, false));
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 100, NULL));
+    CHECK_OK(troupe_sim_pause(sim, 2, true)); /* It must end all the same. */
+    end();
+}
+
+static void a_broken_connection_neither_loses_nor_repeats_a_message(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    for (size_t size = 1; size <= 20; size++) {
+        tell(0, 1, size);
+        CHECK_OK(troupe_sim_break_connection(sim, 0, 1));
+        troupe_sim_sleep(sim, 1000);
+    }
+    for (size_t size = 1; size <= 20; size++) {
+        troupe_message_t message = {0};
+        CHECK_OK(troupe_probe_expect(scene.probes[1], 5000, &message));
+        CHECK_EQ_U64(message.size, size);
+    }
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 5000));
+    end();
+}
+
+static void a_silenced_connection_carries_nothing(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    CHECK_LT_U64(latency_ms(0, 1, 1), 20);
+    while (troupe_sim_silence_connection(sim, 0, 1) == TROUPE_OK) {
+    }
+    CHECK_GT_U64(latency_ms(0, 1, 1), 500);
+    end();
+}
+
+static troupe_err_t crier_init(troupe_actor_t *self, void *state, const void *args)
+{
+    (void)state;
+    (void)args;
+    return troupe_timer_once(self, 1, 11000, TROUPE_TYPE_BYTES, NULL, 0);
+}
+
+static troupe_err_t crier_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    (void)state;
+    (void)message;
+    return troupe_publish_name(self, "news", 4, TROUPE_TYPE_TEXT, "now", 3);
+}
+
+static void a_fast_clock_fires_timers_early(void)
+{
+    static const troupe_behavior_t crier = {
+        .size = sizeof(crier), .name = "crier", .init = crier_init, .receive = crier_receive};
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    troupe_message_t message = {.body = ""};
+    troupe_ref_t ref;
+    CHECK_OK(troupe_probe_subscribe(scene.probes[0], "news"));
+    CHECK_OK(troupe_sim_drift(sim, 1, 100000));
+    CHECK_OK(troupe_node_spawn(troupe_sim_node(sim, 1), &crier, NULL, &ref));
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[0], 9990));
+    CHECK_OK(troupe_probe_expect(scene.probes[0], 30, &message));
+    CHECK_STR(message.body, "now");
+    end();
+}
+
+static void names_need_the_name_service(void)
+{
+    create((troupe_sim_options_t){.nodes = 3, .use_names = true});
+    CHECK_OK(troupe_sim_name_service(scene.sim, 2, 3000, true));
+    CHECK_ERR(troupe_sim_start_all(scene.sim), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_sim_name_service(scene.sim, TROUPE_SIM_ALL, 100, false));
+    CHECK_OK(troupe_sim_start_all(scene.sim));
+    CHECK_STR(troupe_node_address(troupe_sim_node(scene.sim, 2)), "node2:7000");
+    end();
+}
+
+static void use_files(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    (void)user;
+    options->peers_file = "peers";
+    if (index == 2) {
+        options->seeds.len = 0;
+        options->seeds_file = "seeds";
+    }
+}
+
+static void files_outlive_a_restart(void)
+{
+    create((troupe_sim_options_t){.nodes = 3, .configure = use_files});
+    CHECK_OK(troupe_sim_write_file(scene.sim, 2, "seeds", "10.0.0.1:7000\n"));
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_OK(troupe_sim_crash(scene.sim, 2));
+    CHECK_OK(troupe_sim_write_file(scene.sim, 2, "seeds", "10.0.0.99:7000\n"));
+    CHECK_OK(troupe_sim_write_file(scene.sim, 0, "peers", NULL));
+    CHECK_OK(troupe_sim_start_all(scene.sim));
+    CHECK_EQ_U64(members(2), 3);
+    end();
+}
+
+static troupe_sim_stats_t run_with_seed(uint64_t seed)
+{
+    troupe_sim_stats_t stats = {.size = sizeof(stats)};
+    CHECK_OK(troupe_sim_crash(begin((troupe_sim_options_t){.seed = seed}), 0));
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK_OK(troupe_sim_stats(scene.sim, &stats));
+    end();
+    return stats;
+}
+
+static void the_seed_decides_the_run(void)
+{
+    troupe_sim_stats_t first = run_with_seed(1);
+    troupe_sim_stats_t other = run_with_seed(2);
+    troupe_sim_stats_t again = run_with_seed(1);
+    CHECK_GT_U64(first.bytes_sent, 0);
+    CHECK_EQ_U64(first.trace_hash, again.trace_hash);
+    CHECK_EQ_U64(first.bytes_hash, again.bytes_hash);
+    CHECK_NE_U64(first.trace_hash, other.trace_hash);
+    CHECK_NE_U64(first.bytes_hash, other.bytes_hash);
+}
+
+static void use_admin_socket(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    (void)index;
+    (void)user;
+    options->admin_socket = "admin";
+}
+
+static void misuse_is_refused(void)
+{
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    troupe_sim_t *other = NULL;
+    troupe_probe_t *probe = NULL;
+    options.nodes = TROUPE_SIM_NODES_MAX + 1;
+    CHECK_ERR(troupe_sim_create(&options, &other), TROUPE_EINVAL);
+    create((troupe_sim_options_t){.nodes = 2, .configure = use_admin_socket});
+    CHECK_ERR(troupe_sim_create(NULL, &other), TROUPE_EBUSY);
+    CHECK_ERR(troupe_sim_start(scene.sim, 0), TROUPE_EPERM);
+    CHECK_ERR(troupe_sim_start(scene.sim, 2), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_start_all(NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_probe(scene.sim, 0, &probe), TROUPE_ENOTREADY);
+    CHECK_ERR(troupe_sim_pause(scene.sim, 1, true), TROUPE_ESTOPPED);
+    CHECK_ERR(troupe_sim_cut(scene.sim, 0, 2, true), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_partition(scene.sim, (uint32_t[]){2}, 1), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_drift(scene.sim, 0, -1000000), TROUPE_EINVAL);
+    CHECK_ERR(troupe_sim_break_connection(scene.sim, 0, 1), TROUPE_ENOENT);
+    CHECK_ERR(troupe_probe_expect(NULL, 0, NULL), TROUPE_EINVAL);
+    end();
+}
+
+static void a_node_needs_a_simulation(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    troupe_sim_destroy(&scene.sim);
+    troupe_err_t err = troupe_node_create(&options, &node);
+    CHECK_ERR(err == TROUPE_OK ? troupe_node_start(node) : err, TROUPE_ESYSTEM);
+    troupe_node_destroy(&node);
+}
+
+static troupe_err_t open_endpoint(uint32_t index, troupe_node_t *node, void *user)
+{
+    troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
+    troupe_ref_t endpoint;
+    (void)index;
+    (void)user;
+    options.listener.address = "127.0.0.1:8000";
+    return troupe_endpoint_open(node, &options, &endpoint);
+}
+
+static void a_listener_is_refused(void)
+{
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    options.on_start = open_endpoint;
+    REQUIRE_OK(troupe_sim_create(&options, &scene.sim));
+    CHECK_ERR(troupe_sim_start(scene.sim, 0), TROUPE_EPERM);
+    troupe_sim_destroy(&scene.sim);
+}
+
+static void a_wait_without_end_aborts(void)
+{
+    static const troupe_behavior_t idle = {
+        .size = sizeof(idle), .name = "idle", .receive = crier_receive};
+    troupe_ref_t ref;
+    create((troupe_sim_options_t){0});
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK_OK(troupe_sim_pause(scene.sim, 0, true));
+    CHECK_ABORTS((void)!troupe_node_spawn(troupe_sim_node(scene.sim, 0), &idle, NULL, &ref));
+    end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_crashed_node_is_removed_and_restarts_at_its_address),
+    CHECK_CASE(a_stopped_node_leaves),
+    CHECK_CASE(the_minority_of_a_partition_goes_down),
+    CHECK_CASE(a_node_that_rejoins_is_back_after_the_heal),
+    CHECK_CASE(delay_bandwidth_and_cuts_affect_one_direction),
+    CHECK_CASE(a_paused_node_takes_its_messages_later),
+    CHECK_CASE(a_broken_connection_neither_loses_nor_repeats_a_message),
+    CHECK_CASE(a_silenced_connection_carries_nothing),
+    CHECK_CASE(a_fast_clock_fires_timers_early),
+    CHECK_CASE(names_need_the_name_service),
+    CHECK_CASE(files_outlive_a_restart),
+    CHECK_CASE(the_seed_decides_the_run),
+    CHECK_CASE(misuse_is_refused),
+    CHECK_CASE(a_node_needs_a_simulation),
+    CHECK_CASE(a_listener_is_refused),
+    CHECK_CASE(a_wait_without_end_aborts),
+};
+
+CHECK_MAIN("simulator.testkit", cases)
