@@ -84,8 +84,9 @@ typedef struct trp_attach_port {
 
 struct trp_runtime {
     uint64_t uid;
-    troupe_node_t *node; /* Set by the node that owns the runtime. */
-    uint32_t len;        /* Dispatchers. The last is the system's. */
+    troupe_node_t *node;             /* Set by the node that owns the runtime. */
+    uint32_t len;                    /* Dispatchers. The last is the system's. */
+    _Atomic uint32_t watchdog_state; /* TRP_WATCHDOG_*. Every round reads it. */
     uint32_t groups_len;
     trp_group_t groups[TRP_GROUPS_MAX];
     trp_dispatcher_t *dispatchers[TRP_DISPATCHERS_MAX];

@@ -9,6 +9,7 @@
 
 #include "actor/delivery/deliver.h"
 #include "actor/scheduler/activation.h"
+#include "actor/scheduler/watchdog.h"
 #include "base/assert.h"
 #include "base/clock.h"
 
@@ -312,6 +313,10 @@ static bool dispatcher_round(trp_dispatcher_t *d)
     if (TRP_UNLIKELY(d->reserve_len < TRP_SYSTEM_RESERVE)) {
         trp_dispatcher_fill_reserve(d);
     }
+    if (TRP_UNLIKELY(atomic_load_explicit(&runtime->watchdog_state, memory_order_relaxed) !=
+                     TRP_WATCHDOG_WATCHING)) {
+        trp_watchdog_on_round(d);
+    }
     bool worked = round_incoming(d);
     worked = round_timers(d) || worked;
     worked = round_tasks(d) || worked;
@@ -368,6 +373,9 @@ static bool dispatcher_spin(trp_dispatcher_t *d)
 
 static int sleep_timeout_ms(trp_dispatcher_t *d)
 {
+    if (d->wheel_next != TRP_CLOCK_NEVER) { /* Its alarm may have been moved or cancelled. */
+        d->wheel_next = trp_wheel_next(&d->wheel);
+    }
     if (d->wheel_next == TRP_CLOCK_NEVER) {
         return -1;
     }
@@ -385,7 +393,8 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
     /* Pairs with the fence in trp_waker_is_asleep: either the sender sees the flag, or the look below
      * sees what it published. */
     atomic_thread_fence(memory_order_seq_cst);
-    if (dispatcher_has_work(d) || trp_channel_set_wants_room(&d->channel_set)) {
+    if (dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
+        trp_channel_set_wants_room(&d->channel_set)) {
         atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         return;
     }

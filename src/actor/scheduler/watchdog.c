@@ -12,6 +12,7 @@
 #include "base/text.h"
 
 #define LOOKS_PER_BOUND 2u
+#define REST_NS (10 * TRP_NS_PER_S) /* Between two looks while no actor runs. */
 
 static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, uint64_t turn,
                             uint64_t held_ns)
@@ -64,17 +65,60 @@ static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_
     }
 }
 
+/* Returns whether the next look can wait. That needs two idle looks in a row: a dispatcher may begin an
+ * activation just before it would see the new state. Relaxed, because the state publishes no data. */
+static bool watchdog_set_state(trp_runtime_t *runtime, bool is_idle)
+{
+    _Atomic uint32_t *state = &runtime->watchdog_state;
+    uint32_t before = atomic_load_explicit(state, memory_order_relaxed);
+    if (is_idle && before == TRP_WATCHDOG_RESTING) {
+        return true;
+    }
+    bool may_rest = is_idle && before == TRP_WATCHDOG_WATCHING;
+    atomic_store_explicit(state, may_rest ? TRP_WATCHDOG_RESTING : TRP_WATCHDOG_WATCHING,
+                          memory_order_relaxed);
+    return false;
+}
+
 static void watchdog_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_watchdog_t *watchdog = TRP_CONTAINER_OF(alarm, trp_watchdog_t, alarm);
-    trp_names_sweep(&d->channel_set.runtime->names);
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_names_sweep(&runtime->names);
+    /* The end of an overload is noticed only here. */
+    bool is_idle = !atomic_load_explicit(&runtime->depot.is_shedding, memory_order_relaxed);
     trp_events_overload_end(d);
-    for (uint32_t i = 0; i < d->channel_set.runtime->len; i++) {
+    for (uint32_t i = 0; i < runtime->len; i++) {
         if (i != d->index) {
+            uint64_t seen = watchdog->seen[i];
             watchdog_look(d, watchdog, i);
+            is_idle = is_idle && seen == watchdog->seen[i] && seen % 2 == 0;
         }
     }
-    trp_alarm_set(d, alarm, d->now + watchdog->period_ns);
+    bool rests = watchdog_set_state(runtime, is_idle) && watchdog->period_ns < REST_NS;
+    trp_alarm_set(d, alarm, d->now + (rests ? REST_NS : watchdog->period_ns));
+}
+
+void trp_watchdog_on_round(trp_dispatcher_t *d)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    uint32_t system = trp_runtime_system_index(runtime);
+    uint32_t resting = TRP_WATCHDOG_RESTING;
+    if (trp_watchdog_is_due(d)) {
+        watchdog_fired(d, &runtime->watchdog->alarm);
+    } else if (d->index != system && atomic_compare_exchange_strong_explicit(
+                                         &runtime->watchdog_state, &resting, TRP_WATCHDOG_WOKEN,
+                                         memory_order_relaxed, memory_order_relaxed)) {
+        trp_waker_wake(&runtime->channel_sets[system]->waker); /* It fences. */
+    }
+}
+
+bool trp_watchdog_is_due(const trp_dispatcher_t *d)
+{
+    const trp_runtime_t *runtime = d->channel_set.runtime;
+    return d->index == trp_runtime_system_index(runtime) &&
+           atomic_load_explicit(&runtime->watchdog_state, memory_order_relaxed) ==
+               TRP_WATCHDOG_WOKEN;
 }
 
 void trp_watchdog_start(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint64_t bound_ns)

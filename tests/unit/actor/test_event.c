@@ -6,6 +6,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "actor/scheduler/watchdog.h"
 #include "base/clock.h"
 #include "support/runtime.h"
 
@@ -193,6 +194,28 @@ static void the_watchdog_names_who_holds_its_dispatcher_and_the_others_go_on(voi
     stage_close(&stage);
 }
 
+static bool watchdog_rests(void)
+{
+    return atomic_load(&stage.node.runtime->watchdog_state) == TRP_WATCHDOG_RESTING;
+}
+
+static void the_watchdog_rests_while_no_actor_runs_and_still_finds_a_slow_one(void)
+{
+    trp_runtime_options_t options = {.slow_receive_ns = 20 * TRP_NS_PER_MS};
+    begin(&options, TROUPE_EVENT_SLOW_RECEIVE);
+    CHECK_EVENTUALLY(watchdog_rests(), STAGE_PATIENCE_MS);
+    for (uint64_t end = check_now_ms() + 100; check_now_ms() < end; check_rest()) {
+        CHECK(watchdog_rests());
+    }
+    uint32_t before = (uint32_t)probe_count(&listener, PROBE_EVENT);
+    atomic_store(&may_go_on, false);
+    stage_post(&stage, target_ref, hog, NULL);
+    /* Without being woken, the watchdog would look again after ten seconds. */
+    CHECK_EVENTUALLY(probe_count(&listener, PROBE_EVENT) > before, 5000);
+    atomic_store(&may_go_on, true);
+    stage_close(&stage);
+}
+
 static void the_watchdog_names_unnamed_actors_by_their_id(void)
 {
     trp_runtime_options_t options = {.slow_receive_ns = 50 * TRP_NS_PER_MS};
@@ -247,6 +270,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(there_is_a_greatest_number_of_listeners),
     CHECK_CASE(a_failure_is_told_with_path_and_error),
     CHECK_CASE(the_watchdog_names_who_holds_its_dispatcher_and_the_others_go_on),
+    CHECK_CASE(the_watchdog_rests_while_no_actor_runs_and_still_finds_a_slow_one),
     CHECK_CASE(the_watchdog_names_unnamed_actors_by_their_id),
     CHECK_CASE(the_watchdog_may_look_at_names_that_come_and_go),
 };
