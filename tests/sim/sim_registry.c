@@ -450,8 +450,8 @@ static void an_idle_cluster_exchanges_digests_only(void)
     world.sent_bytes = 0;
     world.largest = 0;
     world_run(&world, 100 * TRP_NS_PER_S);
-    CHECK_LE_U64(world.sent, 303);
-    CHECK_GE_U64(world.sent, 290);
+    CHECK_LE_U64(world.sent, 66); /* Each of the three nodes sends one in five seconds. */
+    CHECK_GE_U64(world.sent, 57);
     CHECK_LE_U64(world.largest, 64);
     world_fini(&world);
 }

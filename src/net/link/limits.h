@@ -131,6 +131,9 @@
 /* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */
 #define TRP_LINK_UNVERIFIED_PEER_MS (4u * TRP_LINK_HANDSHAKE_MS)
 #define TRP_LINK_PING_MS 1000u
+/* Service messages stand in for pings for so long, and up to so many bytes sent or frames answered. */
+#define TRP_LINK_PING_SPARED_MS 30000u
+#define TRP_LINK_PING_SPARED_MAX 4096u
 /* Nothing from a peer for so long, or nothing taken of what was sent on a lane, ends the session. */
 #define TRP_LINK_SILENT_MS 20000u
 #define TRP_LINK_BACKOFF_MIN_MS 50u

@@ -15,6 +15,7 @@
 
 #define REGISTRY_TOMBSTONES_MAX 200000u
 #define REGISTRY_ENTRIES_MAX (1u << 22)
+#define REGISTRY_QUIET_ROUNDS 5u
 #define REGISTRY_GOSSIP_NS TRP_NS_PER_S
 #define REGISTRY_TOMBSTONE_NS (120 * TRP_NS_PER_S)
 
@@ -385,10 +386,25 @@ static uint64_t registry_tick_peer(trp_registry_t *registry, trp_registry_peer_t
     return next;
 }
 
+static uint64_t vector_digest(const trp_registry_t *registry);
+
+/* A digest only finds what the acknowledgements have missed. When no version has changed for many
+ * rounds, one round in a few is enough, and an idle node wakes up less often. */
+static bool registry_is_gossip_due(trp_registry_t *registry)
+{
+    uint64_t hash = vector_digest(registry);
+    registry->quiet_rounds = hash == registry->gossiped_hash ? registry->quiet_rounds + 1 : 0;
+    registry->gossiped_hash = hash;
+    return registry->quiet_rounds < REGISTRY_QUIET_ROUNDS ||
+           registry->quiet_rounds % REGISTRY_QUIET_ROUNDS == 0;
+}
+
 uint64_t trp_registry_tick(trp_registry_t *registry, uint64_t now)
 {
     if (now >= registry->gossip_at) {
-        registry_gossip(registry);
+        if (registry_is_gossip_due(registry)) {
+            registry_gossip(registry);
+        }
         registry->gossip_at = now + registry->options.gossip_interval_ns;
     }
     uint64_t next = registry->gossip_at;
@@ -426,12 +442,18 @@ static bool vector_in_mask(uint64_t uid, uint64_t mask)
     return (mask >> vector_range(uid) & 1) != 0;
 }
 
-void trp_registry_send_digest(trp_registry_t *registry, const trp_registry_peer_t *peer)
+static uint64_t vector_digest(const trp_registry_t *registry)
 {
     uint64_t hash = vector_hash(registry->options.self, registry->own.version);
     for (uint32_t i = 0; i < registry->peer_len; i++) {
         hash ^= vector_hash(registry->peers[i]->uid, registry->peers[i]->bucket.version);
     }
+    return hash;
+}
+
+void trp_registry_send_digest(trp_registry_t *registry, const trp_registry_peer_t *peer)
+{
+    uint64_t hash = vector_digest(registry);
     trp_buf_clear(&registry->out);
     if (trp_gossip_put_digest(&registry->out, hash, registry->peer_len + 1) == TROUPE_OK) {
         registry->counts.digests_sent++;

@@ -80,6 +80,8 @@ typedef struct trp_registry {
     trp_node_entries_t own;
     uint64_t pushed; /* Version that the last push ended at. */
     uint64_t gossip_at;
+    uint64_t gossiped_hash; /* The digest at the last round, */
+    uint64_t quiet_rounds;  /* and for how many rounds it had not changed. */
     trp_registry_peer_t **peers;
     uint32_t peer_len;
     uint32_t peer_capacity;

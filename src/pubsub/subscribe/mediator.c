@@ -73,6 +73,17 @@ static troupe_err_t mediator_directory(trp_mediator_t *mediator, const trp_placi
     return err;
 }
 
+/* The tick checks the deadlines of acknowledgements, so it must not rest while one is waiting. */
+static void mediator_add_ack(trp_mediator_t *mediator, const trp_ack_wish_t *wish)
+{
+    trp_dispatcher_t *d = mediator->d;
+    trp_acks_add(&mediator->acks, wish);
+    if (d != NULL && mediator->acks.len > 0 &&
+        mediator->tick.timer.deadline_ns > d->now + MEDIATOR_TICK_NS) {
+        trp_alarm_set(d, &mediator->tick, d->now + MEDIATOR_TICK_NS);
+    }
+}
+
 static void mediator_flush_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_mediator_t *mediator = TRP_CONTAINER_OF(alarm, trp_mediator_t, flush);
@@ -133,7 +144,7 @@ void trp_mediator_place(trp_dispatcher_t *d, void *payload, size_t size)
             .deadline = trp_clock_add(d->now, trp_clock_from_ms(place.timeout_ms)),
             .error = err,
         };
-        trp_acks_add(&mediator->acks, &wish);
+        mediator_add_ack(mediator, &wish);
     }
     trp_intern_unref(&shard->pubsub->names, &place.name);
     trp_intern_unref(&shard->pubsub->names, &place.group);
@@ -205,7 +216,7 @@ static void mediator_received(void *context, uint64_t owner, uint64_t version)
 {
     trp_mediator_t *mediator = context;
     trp_ack_wish_t wish = {.kind = TRP_ACK_PEER, .token = owner, .version = version};
-    trp_acks_add(&mediator->acks, &wish);
+    mediator_add_ack(mediator, &wish);
 }
 
 static void mediator_acked(void *context)
@@ -330,8 +341,10 @@ static void mediator_tick(trp_dispatcher_t *d, trp_alarm_t *alarm)
         mediator->stats_at = d->now + MEDIATOR_STATS_NS;
         mediator_stats(mediator);
     }
-    bool is_idle = mediator->acks.len == 0;
-    uint64_t soon = d->now + (is_idle ? MEDIATOR_SWEEP_NS : MEDIATOR_TICK_NS);
+    /* If one sweep covers all topics, it can wait for the tick that updates the statistics. */
+    bool is_small = trp_directory_len(&pubsub->directory) <= MEDIATOR_SWEEP_LEN;
+    uint64_t rest = is_small ? MEDIATOR_STATS_NS : MEDIATOR_SWEEP_NS;
+    uint64_t soon = d->now + (mediator->acks.len == 0 ? rest : MEDIATOR_TICK_NS);
     trp_alarm_set(d, &mediator->tick, next < soon ? next : soon);
 }
 

@@ -181,6 +181,17 @@ static bool credit_is_deaf(const trp_link_t *link, trp_peer_t *peer)
     return is_deaf;
 }
 
+/* While membership probes pass both ways, a ping shows nothing new and only wakes threads. */
+static bool credit_needs_ping(const trp_link_t *link, trp_peer_t *peer)
+{
+    uint64_t unseen = atomic_load_explicit(&peer->service_sent, memory_order_relaxed) -
+                      atomic_load_explicit(&peer->service_seen, memory_order_relaxed);
+    return unseen == 0 || unseen > TRP_LINK_PING_SPARED_MAX ||
+           peer->session.answered > TRP_LINK_PING_SPARED_MAX ||
+           link->now - peer->session.heard_ns > trp_clock_from_ms(TRP_LINK_PING_MS * 11 / 10) ||
+           link->now - peer->ping_ns > trp_clock_from_ms(TRP_LINK_PING_SPARED_MS);
+}
+
 static void credit_on_ping_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
@@ -192,10 +203,15 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
         trp_session_end(link, peer, TROUPE_ETIMEOUT, "the peer takes nothing of a lane");
         return;
     }
-    peer->ping_ns = link->now;
-    peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
-    credit_send_mark(peer, TRP_FRAME_PING, link->now);
-    trp_timer_set(link, &peer->ping_timer, trp_clock_from_ms(TRP_LINK_PING_MS));
+    if (credit_needs_ping(link, peer)) {
+        peer->ping_ns = link->now;
+        peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
+        credit_send_mark(peer, TRP_FRAME_PING, link->now);
+    }
+    /* The timers of all peers share one wake-up. The uid keeps nodes on one host out of step. */
+    uint64_t period = trp_clock_from_ms(TRP_LINK_PING_MS);
+    trp_timer_set(link, &peer->ping_timer,
+                  period - (link->now + link->options.uid % period) % period);
 }
 
 troupe_err_t trp_credit_answered(trp_peer_t *peer)
