@@ -120,17 +120,6 @@ static void act_fill_member(const trp_cluster_t *cluster, const trp_output_t *ou
     }
 }
 
-static void act_log_event(trp_cluster_t *cluster, const troupe_member_event_t *event)
-{
-    bool is_grave =
-        event->kind == TROUPE_MEMBER_EVENT_DOWN || event->kind == TROUPE_MEMBER_EVENT_UNREACHABLE;
-    TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, is_grave ? TROUPE_LOG_WARN : TROUPE_LOG_INFO,
-            "cluster.event", "event=%s member=%s uid=%016llx state=%s",
-            troupe_member_event_name((troupe_member_event_kind_t)event->kind),
-            event->member.address, (unsigned long long)event->member.uid,
-            troupe_member_state_name((troupe_member_state_t)event->member.state));
-}
-
 static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_output_t *output)
 {
     const trp_cluster_hooks_t *hooks = &cluster->options.hooks;
@@ -138,7 +127,7 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     memset(&event, 0, sizeof(event));
     event.kind = (uint32_t)output->event;
     act_fill_member(cluster, output, &event.member);
-    act_log_event(cluster, &event);
+    trp_event_log_add(&cluster->event_log, d, cluster->log, &event);
     /* Telling twice is telling once: who left was never down, and who is down is removed later. */
     bool is_gone =
         output->event == TROUPE_MEMBER_EVENT_DOWN || output->event == TROUPE_MEMBER_EVENT_REMOVED;
@@ -175,6 +164,7 @@ static troupe_log_level_t act_note_level(trp_cluster_note_t note)
         return TROUPE_LOG_INFO;
     case TRP_NOTE_STARVED:
     case TRP_NOTE_INDIRECT_ONLY:
+    case TRP_NOTE_PROBES_FAIL:
     case TRP_NOTE_BLOCKED:
     case TRP_NOTE_OTHER_CLUSTER:
     case TRP_NOTE_SPOOFED:

@@ -220,6 +220,7 @@ static void driver_detach(void *context, trp_dispatcher_t *d)
     d->ext[TRP_EXT_CLUSTER] = NULL;
     if (d->index == trp_runtime_system_index(cluster->runtime)) {
         trp_alarm_cancel(d, &cluster->alarm);
+        trp_event_log_flush(&cluster->event_log, d);
         cluster->d = NULL;
     }
 }

@@ -15,6 +15,7 @@
 #include "actor/scheduler/dispatcher.h"
 #include "base/log.h"
 #include "cluster/driver.h"
+#include "cluster/event_log.h"
 #include "net/link/link.h"
 
 #define TRP_DRIVER_DIALS_MAX 128
@@ -54,6 +55,7 @@ struct trp_cluster {
     /* Of the system dispatcher. */
     trp_dispatcher_t *d; /* NULL: not attached. */
     trp_alarm_t alarm;
+    trp_event_log_t event_log;
     trp_driver_dial_t dials[TRP_DRIVER_DIALS_MAX];
     size_t dials_len;
     trp_log_limit_t note_limits[TRP_NOTE_LEN];

@@ -22,6 +22,7 @@ typedef struct sim_node {
     uint32_t life;
     uint32_t group;
     int64_t skew;
+    uint64_t delay;        /* Added to each message to or from it. */
     uint64_t wake_at;      /* By the node's clock. */
     uint64_t wake_token;   /* Only the last wake-up asked for counts. */
     trp_sim_event_t *held; /* What came while it was paused. */
@@ -265,7 +266,7 @@ uint64_t trp_sim_delay(trp_sim_t *sim)
 /* When a message of this pair arrives; not before those sent before it if order is kept. */
 static uint64_t sim_arrival(trp_sim_t *sim, size_t from, size_t to)
 {
-    uint64_t at = sim->now + trp_sim_delay(sim);
+    uint64_t at = sim->now + trp_sim_delay(sim) + sim->nodes[from].delay + sim->nodes[to].delay;
     size_t len = sim->options.nodes_len;
     if (!sim->options.network.in_order) {
         return at;
@@ -415,6 +416,11 @@ void trp_sim_resume(trp_sim_t *sim, size_t index)
             trp_free(event.data);
         }
     }
+}
+
+void trp_sim_slow(trp_sim_t *sim, size_t index, uint64_t delay)
+{
+    sim_node(sim, index)->delay = delay;
 }
 
 void trp_sim_skew(trp_sim_t *sim, size_t index, int64_t by)

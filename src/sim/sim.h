@@ -120,6 +120,9 @@ bool trp_sim_is_alive(const trp_sim_t *sim, size_t node);
 void trp_sim_pause(trp_sim_t *sim, size_t node);
 void trp_sim_resume(trp_sim_t *sim, size_t node);
 
+/* From now on, each message to or from the node takes `delay` longer. */
+void trp_sim_slow(trp_sim_t *sim, size_t node, uint64_t delay);
+
 /* Moves a node's clock against the world's. */
 void trp_sim_skew(trp_sim_t *sim, size_t node, int64_t by);
 

@@ -126,6 +126,9 @@ static void world_count_event(world_t *world, const trp_output_t *output)
         break;
     case TROUPE_MEMBER_EVENT_DOWN:
         counts->down++;
+        if (about != SIZE_MAX) {
+            world->processes[about].downed++;
+        }
         counts->false_downs +=
             about != SIZE_MAX && world->processes[about].uid == output->uid ? 1 : 0;
         break;
@@ -141,8 +144,9 @@ static void world_note(world_t *world, const trp_output_t *output)
 {
     size_t about = world_index_of_uid(world, output->uid);
     world->counts.notes[output->note]++;
-    if (output->note == TRP_NOTE_SUSPECT && about < 64) {
-        world->counts.suspected_mask |= UINT64_C(1) << about;
+    if (output->note == TRP_NOTE_SUSPECT && about != SIZE_MAX) {
+        world->processes[about].suspected++;
+        world->counts.suspected_mask |= about < 64 ? UINT64_C(1) << about : 0;
     }
 }
 
@@ -277,7 +281,9 @@ static void world_drain(world_t *world, size_t index)
     trp_output_t output;
     while (process->core != NULL && trp_cluster_core_next(process->core, &output)) {
         world_say(world, index, &output);
-        (void)world_act(world, index, &output);
+        if (world->filter == NULL || world->filter(world, index, &output)) {
+            (void)world_act(world, index, &output);
+        }
         trp_output_fini(&output);
     }
     if (process->core != NULL) {
@@ -482,6 +488,31 @@ void world_leave(world_t *world, size_t index)
 void world_run(world_t *world, uint64_t duration)
 {
     world_must(trp_sim_run(world->sim, duration) == TROUPE_OK, "no memory");
+}
+
+static void world_pause(void *user, uint64_t index)
+{
+    trp_sim_pause(((world_t *)user)->sim, (size_t)index);
+}
+
+static void world_resume(void *user, uint64_t index)
+{
+    trp_sim_resume(((world_t *)user)->sim, (size_t)index);
+}
+
+void world_run_with_pauses(world_t *world, size_t rounds)
+{
+    trp_random_t *random = trp_sim_random(world->sim);
+    for (size_t round = 0; round < rounds; round++) {
+        for (size_t i = 0; i < world->options.len; i += 10) {
+            uint64_t start = trp_random_below(random, 20 * WORLD_S);
+            uint64_t end = start + 5 * WORLD_S + trp_random_below(random, 5 * WORLD_S);
+            world_must(trp_sim_call(world->sim, start, world_pause, i) == TROUPE_OK &&
+                           trp_sim_call(world->sim, end, world_resume, i) == TROUPE_OK,
+                       "no memory");
+        }
+        world_run(world, 30 * WORLD_S);
+    }
 }
 
 /* ---- questions -------------------------------------------------------------------------------- */

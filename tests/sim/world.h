@@ -34,8 +34,10 @@ typedef struct world_process {
     bool has_left;             /* Stopped of its own will: isn't started anew. */
     bool is_hosted;            /* The world's network counts it as alive. */
     uint64_t started_at;
-    uint64_t up_at;    /* When this incarnation saw itself up; 0: not yet. */
-    uint64_t restarts; /* Times it was told to start anew. */
+    uint64_t up_at;     /* When this incarnation saw itself up; 0: not yet. */
+    uint64_t restarts;  /* Times it was told to start anew. */
+    uint64_t suspected; /* Times that any process began to suspect it, */
+    uint64_t downed;    /* and saw it down. */
 } world_process_t;
 
 typedef struct world_counts {
@@ -77,6 +79,9 @@ typedef struct world {
     uint64_t *sessions; /* from * len + to: the uid that `from` has a session with. */
     trp_map_t indexes;  /* The uid of each incarnation so far -> the index of its process. */
     world_counts_t counts;
+    /* NULL, or called with each output of each core. Returning false discards the output. */
+    bool (*filter)(struct world *world, size_t index, const trp_output_t *output);
+    void *user;
     size_t expected; /* For world_is_whole. */
     bool verbose;    /* TROUPE_SIM_VERBOSE: prints every event. */
 } world_t;
@@ -94,6 +99,8 @@ void world_start_all(world_t *world);
 void world_kill(world_t *world, size_t index, bool silent);
 void world_leave(world_t *world, size_t index);
 void world_run(world_t *world, uint64_t duration);
+/* Runs `rounds` of 30 s. In each, every tenth process from the first on is paused for 5 to 10 s. */
+void world_run_with_pauses(world_t *world, size_t rounds);
 
 /* Every running process is a member of one cluster, up, and sees the same view of exactly
  * `world->expected` members, nobody suspected. */

@@ -47,10 +47,19 @@ typedef struct trp_member {
     bool probe_soon;    /* Its connection broke: to be probed before its turn. */
     bool owes_welcome;  /* It asked to join before there was a connection to answer on. */
     bool acked;         /* It holds the present proposal. */
-    bool indirect_only; /* Only others reach it: noted once an episode. */
+    bool indirect_only; /* Its last probe was answered only through others. */
     uint64_t heard_at;  /* When it last sent anything. */
+    uint64_t probe_at;  /* In a small cluster: when its next probe is due. */
     uint64_t dial_at;   /* When a connection may be asked for again. */
     uint64_t exit_at; /* When an exiting member is taken for gone, and one that is down cut off. */
+
+    /* Probes that fail although the member lives. */
+    uint64_t probe_seq;          /* Of the probe whose direct answer is being timed, or 0, */
+    uint64_t probed_at;          /* and when that probe began. */
+    uint64_t lateness;           /* Extra time for its probes, after answers that came late. */
+    uint64_t trouble_until;      /* No further warning before. Each new trouble moves this on. */
+    uint32_t failed_incarnation; /* In which its last probe failed; 0: that probe succeeded. */
+    uint32_t refuted_len;        /* Failed probes in a row between which it refuted. */
 
     /* Suspicion; the deadline moves closer with each independent confirmation. */
     uint64_t suspect_since;

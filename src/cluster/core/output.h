@@ -42,6 +42,7 @@ typedef enum trp_stop_reason {
 typedef enum trp_cluster_note {
     TRP_NOTE_STARVED = 1,   /* Called late: this process or machine is short of time. count: ms. */
     TRP_NOTE_INDIRECT_ONLY, /* `uid` answers others, but not us. */
+    TRP_NOTE_PROBES_FAIL,   /* `uid` lives, but answers probes late (count: ms) or never (0). */
     TRP_NOTE_SUSPECT,       /* `uid` is suspected. */
     TRP_NOTE_REFUTED,       /* Others suspected this node, and it has said that it lives. */
     TRP_NOTE_BLOCKED,       /* `uid` keeps members from becoming up or leaving. */

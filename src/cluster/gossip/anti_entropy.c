@@ -174,7 +174,8 @@ void trp_anti_entropy_on_vector(trp_cluster_core_t *core, uint64_t from, const t
     trp_uids_t seen = {0};
     trp_item_t item;
     troupe_err_t err = TROUPE_OK;
-    if (wire->epoch < core->settle.epoch) {
+    /* One repair brings a vector for each range, and the set is needed only once. */
+    if (wire->epoch < core->settle.epoch && wire->from == 0) {
         trp_voters_send_set(core, from);
     }
     trp_items_clear(&core->items);

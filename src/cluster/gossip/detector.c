@@ -13,6 +13,11 @@
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
 
+#define DETECTOR_PAIRED_MAX 5 /* Members up to which two share their probes of each other. */
+#define DETECTOR_LATENESS_MAX (3 * TRP_NS_PER_S)
+#define DETECTOR_TROUBLE_NS                                                                        \
+    (300 * TRP_NS_PER_S)        /* Without trouble for so long, an episode is over. */
+#define DETECTOR_REFUTED_MAX 3  /* Failed and refuted probes in a row that are worth a warning. */
 #define DETECTOR_DEAF_FACTOR 10 /* Probe intervals without a word from anybody. */
 #define DETECTOR_WARY_NS_MAX                                                                       \
     TRP_NS_PER_S /* After a gap health stays bad for as long, up to this. */
@@ -116,10 +121,52 @@ static trp_member_t *detector_urgent(trp_cluster_core_t *core)
     return NULL;
 }
 
+/* In a small cluster without trouble, one ping and its answer serve as the probes of both members. Each
+ * still hears from the other once a round, and an idle cluster needs half the messages and wake-ups.
+ * A round of a large cluster is too long for that: it relies on a new random order. */
+static bool detector_is_paired(const trp_cluster_core_t *core)
+{
+    return core->members.len <= DETECTOR_PAIRED_MAX &&
+           core->totals.reachable_len == core->members.len && core->detector.health == 0 &&
+           !core->detector.has_urgent;
+}
+
+/* The member's next probe is 80 to 105 % of a round away. The jitter spreads the pairs over the round, and decides
+ * which member of a pair pings. */
+static void detector_postpone(trp_cluster_core_t *core, trp_member_t *member)
+{
+    size_t len = core->members.len < DETECTOR_PAIRED_MAX ? core->members.len : DETECTOR_PAIRED_MAX;
+    uint64_t round = core->timings.probe_interval * (len - 1);
+    member->probe_at =
+        core->time.now + round / 10 * 8 + trp_random_below(&core->random, round / 4 + 1);
+}
+
+/* The member whose probe is due first; NULL unless probes are paired. */
+static trp_member_t *detector_next_paired(const trp_cluster_core_t *core)
+{
+    trp_member_t *next = NULL;
+    for (size_t i = 0; detector_is_paired(core) && i < core->members.len; i++) {
+        trp_member_t *member = core->members.items[i];
+        if (member != core->self && (next == NULL || member->probe_at < next->probe_at)) {
+            next = member;
+        }
+    }
+    return next;
+}
+
+static uint64_t detector_next_probe_at(const trp_cluster_core_t *core)
+{
+    const trp_member_t *member = detector_next_paired(core);
+    return member != NULL ? member->probe_at : core->detector.next_probe_at;
+}
+
 /* The member to probe next; NULL when there is nobody. */
 static trp_member_t *detector_choose(trp_cluster_core_t *core)
 {
-    trp_member_t *member = detector_urgent(core);
+    trp_member_t *member = detector_next_paired(core);
+    if (member == NULL) {
+        member = detector_urgent(core);
+    }
     if (member == NULL) {
         member = detector_next_in_order(core);
     }
@@ -128,6 +175,7 @@ static trp_member_t *detector_choose(trp_cluster_core_t *core)
     }
     if (member != NULL) {
         member->probe_soon = false;
+        detector_postpone(core, member);
     }
     return member;
 }
@@ -140,6 +188,10 @@ static bool detector_ping(trp_cluster_core_t *core, const trp_member_t *member, 
     trp_wire_t wire = {.type = TRP_WIRE_PING, .seq = seq, .uid = member->uid};
     if (member->reach != TRP_REACHABLE) {
         wire.incarnation = member->incarnation;
+    }
+    /* A node that may not be hearing the member must not spare it its own probe. */
+    if (detector_is_paired(core) && !member->indirect_only && !core->detector.probe.asked) {
+        wire.code = TRP_WIRE_PING_PAIRED;
     }
     return trp_gossip_send_news(core, member->uid, &wire, TRP_PIGGYBACK_SIZE);
 }
@@ -178,7 +230,11 @@ static void detector_begin(trp_cluster_core_t *core)
     probe->seq = detector->next_seq;
     detector->next_seq++;
     probe->started_at = core->time.now;
-    probe->end_at = detector->next_probe_at;
+    probe->end_at = detector->next_probe_at + member->lateness;
+    if (member->probe_seq == 0 || core->time.now - member->probed_at > DETECTOR_LATENESS_MAX) {
+        member->probe_seq = probe->seq;
+        member->probed_at = core->time.now;
+    }
     probe->sent = detector_ping(core, member, probe->seq);
     probe->ask_at = core->time.now + detector_stretch(core, core->timings.probe_timeout);
     if (!probe->sent) { /* No connection: there is no answer to wait for before others are asked. */
@@ -208,6 +264,46 @@ static void detector_ask(trp_cluster_core_t *core, const trp_member_t *member)
 
 /* ---- judging ---------------------------------------------------------------------------------- */
 
+/* Warns once for each episode of trouble with a member's probes. */
+static void detector_warn(trp_cluster_core_t *core, trp_member_t *member, trp_cluster_note_t note,
+                          uint64_t count)
+{
+    if (core->time.now >= member->trouble_until) {
+        trp_view_note(core, note, member->uid, count);
+    }
+    member->trouble_until = core->time.now + DETECTOR_TROUBLE_NS;
+}
+
+/* A member that answers late gets that much more time. Otherwise each probe of it would fail, and it
+ * would go from reachable to unreachable and back for ever. Quick answers take the time away again. */
+static void detector_time_answer(trp_cluster_core_t *core, trp_member_t *member)
+{
+    uint64_t took = core->time.now - member->probed_at;
+    member->probe_seq = 0;
+    if (took < core->timings.probe_interval) {
+        member->lateness /= 2;
+        return;
+    }
+    if (member->lateness >= took / 2) { /* One late answer may follow a pause. */
+        detector_warn(core, member, TRP_NOTE_PROBES_FAIL, took / TRP_NS_PER_MS);
+    }
+    member->lateness = took < DETECTOR_LATENESS_MAX ? took : DETECTOR_LATENESS_MAX;
+}
+
+/* A member that fails every probe and refutes every suspicion stays reachable, but needs attention. */
+static void detector_count_failure(trp_cluster_core_t *core, trp_member_t *member)
+{
+    if (member->failed_incarnation == 0) {
+        member->refuted_len = 0;
+    } else if (member->failed_incarnation != member->incarnation) {
+        member->refuted_len++;
+    }
+    member->failed_incarnation = member->incarnation;
+    if (member->refuted_len >= DETECTOR_REFUTED_MAX) {
+        detector_warn(core, member, TRP_NOTE_PROBES_FAIL, 0);
+    }
+}
+
 /* Nothing came from anybody for many intervals, so it is us who are cut off. Going through all members
  * one by one would only delay that insight; the others aren't troubled with it. */
 static void detector_doubt_all(trp_cluster_core_t *core)
@@ -236,8 +332,10 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
     } else if (trp_view_is_connected(core, member->uid)) {
         detector_add_health(core, 1);
     }
-    bool heard_somebody = detector->heard_at >= probe->started_at;
-    trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, heard_somebody);
+    detector_count_failure(core, member);
+    /* Between two members, only the suspect hears of the suspicion, and can then refute it. */
+    bool tells = detector->heard_at >= probe->started_at || core->totals.live_len == 2;
+    trp_suspicion_confirm(core, member, member->incarnation, core->self->uid, tells);
     detector_doubt_all(core);
 }
 
@@ -252,9 +350,10 @@ static void detector_succeed(trp_cluster_core_t *core, bool is_direct)
     if (member == NULL) {
         return;
     }
-    if (!is_direct && !member->indirect_only) {
-        trp_view_note(core, TRP_NOTE_INDIRECT_ONLY, member->uid, 0);
+    if (!is_direct) {
+        detector_warn(core, member, TRP_NOTE_INDIRECT_ONLY, 0);
     }
+    member->failed_incarnation = 0;
     member->indirect_only = !is_direct;
 }
 
@@ -283,7 +382,7 @@ void trp_detector_tick(trp_cluster_core_t *core)
     if (detector->probe.active) {
         detector_watch(core);
     }
-    if (!detector->probe.active && core->time.now >= detector->next_probe_at) {
+    if (!detector->probe.active && core->time.now >= detector_next_probe_at(core)) {
         detector_begin(core);
     }
 }
@@ -296,7 +395,7 @@ uint64_t trp_detector_wakeup(const trp_cluster_core_t *core)
     if (core->members.len < 2) {
         return next;
     }
-    uint64_t step = detector->next_probe_at;
+    uint64_t step = detector_next_probe_at(core);
     if (detector->probe.active) {
         step = detector->probe.asked ? detector->probe.end_at : detector->probe.ask_at;
     }
@@ -313,6 +412,10 @@ void trp_detector_on_ping(trp_cluster_core_t *core, uint64_t from, const trp_wir
     if (wire->incarnation != 0) {
         trp_view_refute(core, wire->incarnation);
     }
+    trp_member_t *member = trp_members_find(&core->members, from);
+    if (member != NULL && wire->code == TRP_WIRE_PING_PAIRED) {
+        detector_postpone(core, member);
+    }
     trp_wire_t ack = {
         .type = TRP_WIRE_ACK, .seq = wire->seq, .incarnation = core->self->incarnation};
     (void)trp_gossip_send_news(core, from, &ack, TRP_PIGGYBACK_SIZE);
@@ -324,6 +427,12 @@ void trp_detector_on_ack(trp_cluster_core_t *core, uint64_t from, const trp_wire
     trp_member_t *member = trp_members_find(&core->members, from);
     if (member != NULL) {
         trp_view_set_incarnation(core, member, wire->incarnation);
+    }
+    /* Answers come in order, so one to a later ping shows that the timed one was lost, not late. */
+    if (member != NULL && member->probe_seq != 0 && wire->seq == member->probe_seq) {
+        detector_time_answer(core, member);
+    } else if (member != NULL && wire->seq > member->probe_seq) {
+        member->probe_seq = 0;
     }
     if (probe->active && probe->target == from && probe->seq == wire->seq) {
         detector_succeed(core, true);

@@ -133,16 +133,25 @@ static bool propose_is_down(const trp_cluster_core_t *core, uint64_t uid)
     return member->state >= TROUPE_MEMBER_DOWN;
 }
 
-static bool propose_is_accepted(const trp_cluster_core_t *core)
+/* A settled uid whose acceptance of the proposal is missing; 0: all have accepted. */
+static uint64_t propose_awaited(const trp_cluster_core_t *core)
 {
     for (size_t i = 0; i < core->settle.settled.len; i++) {
         uint64_t uid = core->settle.settled.items[i];
         const trp_member_t *member = trp_members_find(&core->members, uid);
-        if (!propose_is_down(core, uid) && (member == NULL || !member->acked)) {
-            return false;
+        if ((member == NULL || !member->acked) && !propose_is_down(core, uid)) {
+            return uid;
         }
     }
-    return true;
+    return 0;
+}
+
+static void propose_note_blocker(trp_cluster_core_t *core, uint64_t blocker)
+{
+    if (core->time.now >= core->settle.blocked_note_at) {
+        core->settle.blocked_note_at = core->time.now + trp_clock_from_ms(PROPOSE_NOTE_INTERVAL_MS);
+        trp_view_note(core, TRP_NOTE_BLOCKED, blocker, 0);
+    }
 }
 
 /* Why each is settled out, so that those who haven't heard it yet learn it before the change. */
@@ -202,13 +211,17 @@ static void propose_push_on(trp_cluster_core_t *core)
         }
         return;
     }
-    if (propose_is_accepted(core)) {
+    uint64_t awaited = propose_awaited(core);
+    if (awaited == 0) {
         propose_finish(core);
         return;
     }
     if (core->time.now >= settle->resend_at) {
         propose_send_open(core);
         trp_view_tell(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
+    }
+    if (core->time.now - settle->proposed_at >= core->timings.stable_after) {
+        propose_note_blocker(core, awaited);
     }
 }
 
@@ -301,10 +314,7 @@ static void propose_wait(trp_cluster_core_t *core, uint64_t blocker)
             trp_view_set_state(core, member, TROUPE_MEMBER_WEAKLY_UP);
         }
     }
-    if (core->time.now >= core->settle.blocked_note_at) {
-        core->settle.blocked_note_at = core->time.now + trp_clock_from_ms(PROPOSE_NOTE_INTERVAL_MS);
-        trp_view_note(core, TRP_NOTE_BLOCKED, blocker, 0);
-    }
+    propose_note_blocker(core, blocker);
 }
 
 /* Whether this node is the settled member with the lowest address of those that can be reached. It tells

@@ -343,19 +343,21 @@ void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
     trp_voters_send_proposal(core, to);
 }
 
+/* The parts of a set may come in any order and from several members. */
 static bool voters_begin_part(trp_cluster_core_t *core, const trp_wire_t *wire)
 {
     trp_voters_t *settle = &core->settle;
     if (wire->epoch <= settle->epoch || wire->to > core->members.len_max) {
         return false;
     }
-    if (wire->from == 0) {
+    /* A set that is complete and still here had the wrong hash. */
+    if (wire->epoch != settle->partial_epoch || wire->digest != settle->partial_hash ||
+        settle->partial.len >= wire->to) {
         trp_uids_clear(&settle->partial);
         settle->partial_epoch = wire->epoch;
         settle->partial_hash = wire->digest;
     }
-    return wire->from == settle->partial.len && wire->epoch == settle->partial_epoch &&
-           wire->digest == settle->partial_hash;
+    return true;
 }
 
 void trp_voters_on_set(trp_cluster_core_t *core, const trp_wire_t *wire, trp_unpack_t items)

@@ -60,6 +60,9 @@ typedef enum trp_wire_type {
     TRP_WIRE_YIELD = 21,  /* This cluster gives way to another one of the same name. */
 } trp_wire_type_t;
 
+/* The code of a PING that also stands for the receiver's next probe of the sender. */
+#define TRP_WIRE_PING_PAIRED 1
+
 #define TRP_WIRE_TYPE_LAST TRP_WIRE_YIELD
 
 typedef enum trp_item_kind {
