@@ -245,6 +245,15 @@ TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 TROUPE_API troupe_err_t troupe_key_generate(char ret_public[TROUPE_KEY_SIZE],
                                             char ret_secret[TROUPE_KEY_SIZE]);
 
+/* Reads `secret_key_file` and `allowed_keys_file` again, and returns when their keys are in force. Peers whose key is
+ * no longer allowed are disconnected. If the node's own key has changed, all links reconnect, and no message to an
+ * actor is lost. A node without keys does nothing.
+ *
+ * ECONFIG: a file is missing, malformed or empty; the log says which. ENOMEM. ESYSTEM: no descriptor is left. After
+ * these errors the old keys stay in force. ETIMEOUT: the link is busy, and takes the keys later. ESTOPPED: the node
+ * does not run. Any thread, but the call blocks: not in a callback or a signal handler. Since 0.2. */
+TROUPE_API troupe_err_t troupe_node_reload_keys(troupe_node_t *node);
+
 TROUPE_END_DECLS
 
 #endif

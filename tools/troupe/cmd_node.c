@@ -16,6 +16,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/eventfd.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <unistd.h>
 
@@ -141,6 +142,16 @@ static bool node_open_log(node_program_t *program)
     return true;
 }
 
+/* Each peer takes up to 15 descriptors, so the usual soft limit of 1,024 is too low for a large cluster. */
+static void node_raise_descriptor_limit(void)
+{
+    struct rlimit limit;
+    if (getrlimit(RLIMIT_NOFILE, &limit) == 0 && limit.rlim_cur < limit.rlim_max) {
+        limit.rlim_cur = limit.rlim_max;
+        (void)setrlimit(RLIMIT_NOFILE, &limit);
+    }
+}
+
 /* Signals are taken by the signalfd alone: threads made from here on have them blocked. */
 static bool node_open_fds(node_program_t *program)
 {
@@ -176,6 +187,7 @@ static void node_take_signals(node_program_t *program)
             bool is_open = log_sink_reopen(&program->sink);
             node_log(program, is_open ? TROUPE_LOG_INFO : TROUPE_LOG_ERROR, "log.reopened", "ok",
                      is_open ? "yes" : "no");
+            (void)!troupe_node_reload_keys(program->node); /* The node logs the result. */
         } else {
             node_end_asked(program);
         }
@@ -367,6 +379,7 @@ tool_exit_t tool_run_node(const tool_args_t *args)
         return TOOL_FAILED;
     }
     node_choose_socket(&program);
+    node_raise_descriptor_limit();
     code = TOOL_FAILED;
     if (node_open_fds(&program)) {
         code = node_live(&program);

@@ -127,8 +127,9 @@ const tool_command_t tool_commands[] = {
     {"node", "", "run a node until SIGTERM or SIGINT",
      "Options come from defaults, then the file, then TROUPE_* variables, then flags; the later\n"
      "ones win. SIGTERM or SIGINT leaves the cluster and stops; a second one, a second or more\n"
-     "later, ends at once. SIGHUP opens the log file anew. Exit codes: 0 stopped as asked,\n"
-     "1 failed, 2 configuration not valid, 4 not up in time, 5 refused by the cluster, 6 downed.\n",
+     "later, ends at once. SIGHUP reopens the log file and reloads the key files.\n"
+     "Exit codes: 0 stopped as asked, 1 failed, 2 configuration not valid, 4 not up in time,\n"
+     "5 refused by the cluster, 6 downed.\n",
      0, 0, tool_node_flags, true, true, tool_run_node},
     {"config", "", "show the options in force and where they come from", 0, 0, 0, tool_config_flags,
      true, true, tool_run_config},

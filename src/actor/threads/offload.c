@@ -17,10 +17,13 @@
 #include "base/memory.h"
 #include "base/thread.h"
 
+#define OFFLOAD_WAITERS_MAX 256u /* Detached jobs beyond that wait in the queue. */
+
 /* A job and, inside it, the message that brings its result back: so that a result is never lost for
  * want of memory. */
 typedef struct offload_job {
     struct offload_job *next;
+    trp_offload_t *offload;
     troupe_work_fn work;
     troupe_done_fn done;
     void *context;
@@ -47,6 +50,7 @@ struct trp_offload {
     uint32_t len;
     uint32_t len_max;
     _Atomic bool must_end; /* Written under the mutex; detached jobs look without it. */
+    uint32_t waiters_len;  /* Threads that each wait for one detached job. */
     uint32_t workers_len;
     offload_worker_t workers[];
 };
@@ -86,17 +90,35 @@ static troupe_err_t job_work(const trp_offload_t *offload, const offload_job_t *
                : trp_detached_job_run(job->work, job->context, job->job_size, &offload->must_end);
 }
 
+static void job_finish(trp_offload_t *offload, offload_job_t *job)
+{
+    if (job->result == TROUPE_OK) {
+        job->result = job_work(offload, job);
+    }
+    atomic_fetch_add_explicit(&offload->runtime->external_made_system, 1, memory_order_relaxed);
+    trp_runtime_inject(offload->runtime, job->message);
+}
+
+/* A detached job may take half a minute, so it gets a thread of its own and delays no other work. */
+static void *offload_run_waiter(void *argument)
+{
+    offload_job_t *job = argument;
+    trp_offload_t *offload = job->offload;
+    job_finish(offload, job);
+    pthread_mutex_lock(&offload->mutex);
+    offload->waiters_len--;
+    pthread_cond_signal(&offload->worked);
+    pthread_mutex_unlock(&offload->mutex);
+    return NULL;
+}
+
 static void *offload_run(void *argument)
 {
     offload_worker_t *worker = argument;
     trp_offload_t *offload = worker->offload;
     offload_job_t *job = NULL;
     while ((job = offload_next(worker)) != NULL) {
-        if (job->result == TROUPE_OK) {
-            job->result = job_work(offload, job);
-        }
-        atomic_fetch_add_explicit(&offload->runtime->external_made_system, 1, memory_order_relaxed);
-        trp_runtime_inject(offload->runtime, job->message);
+        job_finish(offload, job);
     }
     return NULL;
 }
@@ -183,6 +205,11 @@ void trp_offload_stop(trp_offload_t *offload)
         (void)pthread_join(offload->workers[i].thread, NULL);
     }
     offload->workers_len = 0;
+    pthread_mutex_lock(&offload->mutex);
+    while (offload->waiters_len > 0) {
+        (void)pthread_cond_wait(&offload->worked, &offload->mutex);
+    }
+    pthread_mutex_unlock(&offload->mutex);
 }
 
 void trp_offload_destroy(trp_offload_t **offload_p)
@@ -202,6 +229,20 @@ void trp_offload_destroy(trp_offload_t **offload_p)
 
 /* ---- the actor's side ------------------------------------------------------------------------ */
 
+/* Under the mutex. False: the job must go through the queue. */
+static bool offload_start_waiter(trp_offload_t *offload, offload_job_t *job)
+{
+    pthread_t thread;
+    job->offload = offload;
+    if (job->job_size == 0 || offload->waiters_len == OFFLOAD_WAITERS_MAX ||
+        trp_thread_start("troupe-waiter", offload_run_waiter, job, &thread) != TROUPE_OK) {
+        return false;
+    }
+    (void)pthread_detach(thread);
+    offload->waiters_len++;
+    return true;
+}
+
 static troupe_err_t offload_push(trp_offload_t *offload, offload_job_t *job)
 {
     troupe_err_t err = TROUPE_OK;
@@ -210,7 +251,7 @@ static troupe_err_t offload_push(trp_offload_t *offload, offload_job_t *job)
         err = TROUPE_ESTOPPED;
     } else if (offload->len >= offload->len_max) {
         err = TROUPE_EFULL;
-    } else {
+    } else if (!offload_start_waiter(offload, job)) {
         if (offload->first == NULL) {
             offload->first = job;
         } else {

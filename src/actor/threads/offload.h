@@ -22,7 +22,7 @@ void trp_offload_destroy(trp_offload_t **offload);
 troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
                          void *context);
 /* The same for work that uses nothing but the `size` bytes of its context (see detached_job.h): the pool's end does not
- * wait for it, and `done` has TROUPE_ECANCELED then, with the context as it was. */
+ * wait for it, and `done` has TROUPE_ECANCELED then, with the context as it was. It takes no thread of the pool. */
 troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
                              void *context, size_t size);
 /* TRP_SYSTEM_OFFLOADED out of a mailbox. */

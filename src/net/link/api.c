@@ -13,8 +13,11 @@
 #include "base/text.h"
 #include "net/link/loop.h"
 #include "net/link/peer/credit.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/router_socket.h"
 #include "net/link/state.h"
+
+#define API_KEYS_WAIT_MS 5000u
 
 /* ---- commands -------------------------------------------------------------------------------- */
 
@@ -60,6 +63,44 @@ void trp_link_redial(trp_link_t *link, const char *address)
     (void)api_command(link, TRP_COMMAND_REDIAL, address, 0);
 }
 
+/* Gives a command to the link thread and waits for it. If that times out, the link thread frees the command. */
+static bool api_await(trp_link_t *link, trp_command_t *command, uint64_t deadline_ns)
+{
+    command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
+    trp_work_queue_push(&link->work_queue, &command->item);
+    struct timespec end = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                           (long)(deadline_ns % TRP_NS_PER_S)};
+    (void)pthread_mutex_lock(&link->wait_mutex);
+    int rc = 0;
+    while (!command->is_done && rc == 0) {
+        rc = pthread_cond_timedwait(&link->wait_cond, &link->wait_mutex, &end);
+    }
+    bool is_done = command->is_done;
+    command->is_abandoned = !is_done;
+    (void)pthread_mutex_unlock(&link->wait_mutex);
+    return is_done;
+}
+
+troupe_err_t trp_link_set_keys(trp_link_t *link, const trp_link_key_t *public_key,
+                               const trp_link_key_t *secret_key, const trp_link_allow_t *allow,
+                               size_t allow_len)
+{
+    TRP_ASSERT(link->has_curve);
+    trp_command_t *command = trp_calloc(1, sizeof(*command));
+    if (command == NULL ||
+        trp_key_set_create(public_key, secret_key, allow, allow_len, &command->keys) != TROUPE_OK) {
+        trp_free(command);
+        return TROUPE_ENOMEM;
+    }
+    command->kind = TRP_COMMAND_KEYS;
+    if (!api_await(link, command, trp_clock_now() + trp_clock_from_ms(API_KEYS_WAIT_MS))) {
+        return TROUPE_ETIMEOUT;
+    }
+    troupe_err_t err = command->result;
+    trp_free(command);
+    return err;
+}
+
 /* ---- in flight ------------------------------------------------------------------------------- */
 
 /* Lets the link thread count, and waits for it: what it walks is its own. */
@@ -70,25 +111,14 @@ static troupe_err_t api_count(trp_link_t *link, uint64_t deadline_ns, uint64_t *
     if (command == NULL) {
         return TROUPE_ENOMEM;
     }
-    command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
     command->kind = TRP_COMMAND_COUNT;
-    trp_work_queue_push(&link->work_queue, &command->item);
-    struct timespec end = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                           (long)(deadline_ns % TRP_NS_PER_S)};
-    (void)pthread_mutex_lock(&link->wait_mutex);
-    int rc = 0;
-    while (!command->is_done && rc == 0) {
-        rc = pthread_cond_timedwait(&link->wait_cond, &link->wait_mutex, &end);
+    if (!api_await(link, command, deadline_ns)) {
+        return TROUPE_ETIMEOUT;
     }
-    bool is_done = command->is_done;
     *ret_user = command->user;
     *ret_system = command->system;
-    command->is_abandoned = !is_done; /* The link thread frees it then. */
-    (void)pthread_mutex_unlock(&link->wait_mutex);
-    if (is_done) {
-        trp_free(command);
-    }
-    return is_done ? TROUPE_OK : TROUPE_ETIMEOUT;
+    trp_free(command);
+    return TROUPE_OK;
 }
 
 troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t *ret_user,

@@ -105,6 +105,22 @@ typedef struct trp_in {
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* The peer's public key, with CURVE. */
 } trp_in_t;
 
+/* ---- keys ------------------------------------------------------------------------------------ */
+
+typedef struct trp_key_entry {
+    trp_link_key_t key;
+    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1]; /* Where it was last seen; empty: not known. */
+    bool is_pinned;                              /* The list gives it that address, and no other. */
+} trp_key_entry_t;
+
+/* The node's own key pair, and the keys that it allows. */
+typedef struct trp_key_set {
+    trp_link_key_t public_key;
+    trp_link_key_t secret_key;
+    size_t len;
+    trp_key_entry_t allowed[];
+} trp_key_set_t;
+
 /* ---- received frames ------------------------------------------------------------------------- */
 
 /* A frame that dispatchers share. The last to drop it gives it back to the link thread. */
@@ -144,6 +160,7 @@ typedef enum trp_command_kind {
     TRP_COMMAND_HANGUP,
     TRP_COMMAND_REDIAL,
     TRP_COMMAND_COUNT, /* In flight; the caller waits. */
+    TRP_COMMAND_KEYS,  /* The caller waits, too. */
 } trp_command_kind_t;
 
 typedef struct trp_command {
@@ -151,6 +168,8 @@ typedef struct trp_command {
     trp_command_kind_t kind;
     uint64_t uid;
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    trp_key_set_t *keys; /* Of KEYS; the link thread takes them. */
+    troupe_err_t result;
     uint64_t user; /* Answer of COUNT. */
     uint64_t system;
     bool is_done;      /* Under the link's wait_mutex. */

@@ -18,6 +18,7 @@
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/outbound.h"
 #include "net/link/socket/router_socket.h"
@@ -54,23 +55,8 @@ static troupe_err_t link_copy_keys(trp_link_t *link, const trp_link_options_t *o
     if (!link->has_curve) {
         return TROUPE_OK;
     }
-    link->public_key = *options->public_key;
-    link->secret_key = *options->secret_key;
-    link->keys = trp_calloc(options->allow_len + 1, sizeof(*link->keys));
-    if (link->keys == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    for (size_t i = 0; i < options->allow_len; i++) {
-        const trp_link_allow_t *allow = &options->allow[i];
-        /* Our own key in the list is good for a file that is the same on all nodes; it is let in, but
-         * never taken for a peer's. */
-        trp_key_entry_t *entry = &link->keys[link->keys_len++];
-        entry->key = allow->public_key;
-        const char *address = allow->address != NULL ? allow->address : "";
-        (void)trp_text_copy(entry->address, sizeof(entry->address), address);
-        entry->is_pinned = address[0] != '\0';
-    }
-    return TROUPE_OK;
+    return trp_key_set_create(options->public_key, options->secret_key, options->allow,
+                              options->allow_len, &link->keys);
 }
 
 static void link_copy_options(trp_link_t *link, const trp_link_options_t *options)
@@ -181,8 +167,7 @@ static void link_free(trp_link_t *link)
     (void)pthread_mutex_destroy(&link->wait_mutex);
     (void)pthread_cond_destroy(&link->wait_cond);
     trp_space_wait_fini(&link->room);
-    memset(&link->secret_key, 0, sizeof(link->secret_key));
-    trp_free(link->keys);
+    trp_key_set_destroy(&link->keys);
     trp_free(link);
 }
 

@@ -90,6 +90,13 @@ troupe_err_t trp_link_start(trp_link_t *link);
  * dispatchers still run; sending afterwards drops as "node unreachable". Any thread but a dispatcher's. */
 void trp_link_stop(trp_link_t *link);
 
+/* Replaces the keys of a running link that was created with keys, and waits until that is done. Sessions with peers
+ * whose key is no longer allowed end. If the link's own key changes, all sessions end and begin anew. ENOMEM and
+ * ESYSTEM leave the old keys in force. ETIMEOUT: the link thread has yet to take them. Any thread but the link's. */
+troupe_err_t trp_link_set_keys(trp_link_t *link, const trp_link_key_t *public_key,
+                               const trp_link_key_t *secret_key, const trp_link_allow_t *allow,
+                               size_t allow_len);
+
 /* "host:port" under which peers reach it, and at which it listens. After start; as long as the link. */
 const char *trp_link_address(const trp_link_t *link);
 const char *trp_link_bound(const trp_link_t *link);

@@ -44,14 +44,10 @@ static void loop_fire(trp_wheel_t *wheel, trp_wheel_timer_t *at, void *user)
 
 /* ---- what other threads give ----------------------------------------------------------------- */
 
+/* Wakes the caller that waits for the command. */
 static void loop_answer(trp_link_t *link, trp_command_t *command)
 {
-    uint64_t user = 0;
-    uint64_t system = 0;
-    trp_in_flight_count(link, &user, &system);
     (void)pthread_mutex_lock(&link->wait_mutex);
-    command->user = user;
-    command->system = system;
     bool is_abandoned = command->is_abandoned;
     command->is_done = true;
     (void)pthread_cond_broadcast(&link->wait_cond);
@@ -93,6 +89,11 @@ static void loop_command(trp_link_t *link, trp_command_t *command)
         command->item.next = link->counts;
         link->counts = &command->item;
         return; /* The caller frees it. */
+    case TRP_COMMAND_KEYS:
+        command->result = trp_curve_reload(link, &command->keys);
+        trp_key_set_destroy(&command->keys);
+        loop_answer(link, command);
+        return;
     }
     trp_free(command);
 }
@@ -151,7 +152,9 @@ bool trp_loop_take(trp_link_t *link)
     while (link->counts != NULL) {
         trp_work_item_t *item = link->counts;
         link->counts = item->next;
-        loop_answer(link, TRP_CONTAINER_OF(item, trp_command_t, item));
+        trp_command_t *command = TRP_CONTAINER_OF(item, trp_command_t, item);
+        trp_in_flight_count(link, &command->user, &command->system);
+        loop_answer(link, command);
     }
     return has_done;
 }

@@ -65,12 +65,6 @@ typedef struct trp_listener {
     uint64_t missed; /* Events that were not told, since the last one. */
 } trp_listener_t;
 
-typedef struct trp_key_entry {
-    trp_link_key_t key;
-    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1]; /* Where it was last seen; empty: not known. */
-    bool is_pinned;                              /* The list gives it that address, and no other. */
-} trp_key_entry_t;
-
 /* A rate limit of the log (events.h). */
 typedef struct trp_log_budget {
     uint64_t subject; /* A hash of what the lines are about. */
@@ -89,10 +83,6 @@ struct trp_link {
     char advertise[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     char bound[TRP_LINK_TARGET_SIZE]; /* `listen` as a numeric address. */
     bool has_curve;
-    trp_link_key_t public_key;
-    trp_link_key_t secret_key;
-    trp_key_entry_t *keys;
-    size_t keys_len;
     uint64_t window;
     uint64_t queue_max;
     uint64_t park_mark; /* Outstanding bytes that park, and at which they go on. */
@@ -128,6 +118,7 @@ struct trp_link {
     bool has_thread;
     trp_thread_lock_t thread_lock; /* Who has it may touch what follows (thread_lock.h). */
     /* ---- the link thread's own ---- */
+    trp_key_set_t *keys;   /* NULL without CURVE. */
     trp_waker_t own_waker; /* Without a runtime. */
     trp_channel_set_t channel_set;
     bool has_channel_set;

@@ -484,3 +484,20 @@ static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_probl
     }
     return err;
 }
+
+troupe_err_t trp_settings_reload_keys(const trp_settings_t *settings, trp_settings_t *fresh,
+                                      char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    ret_problem[0] = '\0';
+    memset(fresh, 0, sizeof(*fresh));
+    trp_arena_init(&fresh->arena);
+    fresh->values = settings->values;
+    troupe_err_t err = settings_take_keys(fresh, ret_problem);
+    /* An empty file is more likely half written than meant to cut off every peer. */
+    if (err == TROUPE_OK && fresh->allowed_len == 0 &&
+        settings->values.node.allowed_keys_file != NULL) {
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys_file",
+                                "there is no key in the file");
+    }
+    return err;
+}

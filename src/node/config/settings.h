@@ -60,6 +60,9 @@ void trp_settings_fini(trp_settings_t *settings);
 
 /* ---- keys ------------------------------------------------------------------------------------ */
 
-/* The keys of the settings: from options or from files. */
+/* Reads the key files again. Only the keys of `fresh` are valid, and it needs trp_settings_fini even after an error.
+ * ECONFIG with a problem; ENOMEM. */
+troupe_err_t trp_settings_reload_keys(const trp_settings_t *settings, trp_settings_t *fresh,
+                                      char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 #endif

@@ -313,6 +313,11 @@ static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in
     }
 }
 
+static bool handshake_has_new_key(const trp_peer_t *peer, const char *key)
+{
+    return key != NULL && peer->user_id[0] != '\0' && strcmp(peer->user_id, key) != 0;
+}
+
 /* The peer says that its connection `in` and `conn` are a pair. */
 static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn, const trp_in_t *in)
 {
@@ -320,6 +325,12 @@ static bool handshake_may_pair(trp_link_t *link, const trp_outbound_t *conn, con
         conn->nonce == in->nonce ||
         trp_inbound_is_taken(link, conn->nonce ^ in->nonce, in->nonce)) {
         return false; /* Their id, both nonces combined, must not be 0, nor another's. */
+    }
+    /* Any holder of an allowed key can claim a uid. A new key counts only if it answers at the peer's address. */
+    if (handshake_has_new_key(in->peer, in->user_id) &&
+        (!trp_outbound_leads_to(conn, in->peer->dial.address) ||
+         strcmp(conn->server_key.text, in->user_id) != 0)) {
+        return false;
     }
     /* The leader has given it away at most once, and does not change its mind. */
     return !handshake_leads(link, in->peer) || conn->partner == 0 || conn->partner == in->nonce;
@@ -345,8 +356,8 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
         return;
     }
     trp_session_prepare(link, peer);
-    if (sender->user_id != NULL && peer->user_id[0] != '\0' &&
-        strcmp(peer->user_id, sender->user_id) != 0) {
+    if (handshake_has_new_key(peer, sender->user_id) &&
+        !trp_view_equal_string(hello->address, peer->dial.address)) {
         trp_events_refused(link, hello, TROUPE_EAUTH, "this incarnation has another key");
         handshake_refuse(link, sender->routing_id, TROUPE_EAUTH,
                          "this incarnation has another key");

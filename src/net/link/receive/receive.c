@@ -14,6 +14,7 @@
 #include "net/link/receive/deliver.h"
 #include "net/link/receive/frame_scan.h"
 #include "net/link/send/bulk_lane.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/inbound.h"
 #include "net/link/socket/zmq_calls.h"
 
@@ -347,6 +348,10 @@ static void receive_message(trp_link_t *link, receive_parts_t *parts)
             trp_view_make(frame.data + TRP_WIRE_FRAME_SIZE, frame.size - TRP_WIRE_FRAME_SIZE);
         sender.user_id = link->has_curve ? zmq_msg_gets(&parts->frame, "User-Id") : NULL;
         sender.fd = zmq_msg_get(&parts->frame, ZMQ_SRCFD);
+        if (link->has_curve &&
+            (sender.user_id == NULL || !trp_curve_is_allowed(link, sender.user_id))) {
+            return; /* The key was revoked after the connection was made. */
+        }
         if (header.kind == TRP_FRAME_HELLO) {
             trp_handshake_on_hello(link, &sender, body);
         } else {

@@ -10,11 +10,45 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/memory.h"
 #include "base/text.h"
 #include "net/link/events.h"
 #include "net/link/socket/socket.h"
 
 #define CURVE_ZAP_ENDPOINT "inproc://zeromq.zap.01"
+
+/* ---- sets of keys ---------------------------------------------------------------------------- */
+
+troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link_key_t *secret_key,
+                                const trp_link_allow_t *allow, size_t allow_len,
+                                trp_key_set_t **ret_keys)
+{
+    trp_key_set_t *keys = trp_calloc(1, sizeof(*keys) + allow_len * sizeof(keys->allowed[0]));
+    if (keys == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    keys->public_key = *public_key;
+    keys->secret_key = *secret_key;
+    keys->len = allow_len;
+    for (size_t i = 0; i < allow_len; i++) {
+        trp_key_entry_t *entry = &keys->allowed[i];
+        const char *address = allow[i].address != NULL ? allow[i].address : "";
+        entry->key = allow[i].public_key;
+        (void)trp_text_copy(entry->address, sizeof(entry->address), address);
+        entry->is_pinned = address[0] != '\0';
+    }
+    *ret_keys = keys;
+    return TROUPE_OK;
+}
+
+void trp_key_set_destroy(trp_key_set_t **keys_p)
+{
+    if (*keys_p != NULL) {
+        explicit_bzero(&(*keys_p)->secret_key, sizeof((*keys_p)->secret_key));
+    }
+    trp_free(*keys_p);
+    *keys_p = NULL;
+}
 
 /* ---- sockets --------------------------------------------------------------------------------- */
 
@@ -25,8 +59,8 @@ troupe_err_t trp_curve_server(trp_link_t *link, void *router)
     }
     int one = 1;
     if (zmq_setsockopt(router, ZMQ_CURVE_SERVER, &one, sizeof(one)) != 0 ||
-        zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, link->secret_key.text, TRP_LINK_KEY_SIZE + 1) !=
-            0) {
+        zmq_setsockopt(router, ZMQ_CURVE_SECRETKEY, link->keys->secret_key.text,
+                       TRP_LINK_KEY_SIZE + 1) != 0) {
         return TROUPE_EINVAL;
     }
     return TROUPE_OK;
@@ -35,9 +69,9 @@ troupe_err_t trp_curve_server(trp_link_t *link, void *router)
 /* The key that whoever listens at the address is known by; NULL when none is. */
 static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *address)
 {
-    for (size_t i = 0; i < link->keys_len; i++) {
-        if (strcmp(link->keys[i].address, address) == 0) {
-            return &link->keys[i];
+    for (size_t i = 0; i < link->keys->len; i++) {
+        if (strcmp(link->keys->allowed[i].address, address) == 0) {
+            return &link->keys->allowed[i];
         }
     }
     return NULL;
@@ -47,8 +81,8 @@ static const trp_key_entry_t *curve_known(const trp_link_t *link, const char *ad
 static uint32_t curve_count_free(const trp_link_t *link)
 {
     uint32_t count = 0;
-    for (size_t i = 0; i < link->keys_len; i++) {
-        count += link->keys[i].is_pinned ? 0 : 1;
+    for (size_t i = 0; i < link->keys->len; i++) {
+        count += link->keys->allowed[i].is_pinned ? 0 : 1;
     }
     return count;
 }
@@ -57,12 +91,12 @@ static const trp_key_entry_t *curve_free(const trp_link_t *link, uint32_t turn)
 {
     uint32_t count = curve_count_free(link);
     if (count == 0) {
-        return link->keys_len > 0 ? &link->keys[turn % link->keys_len] : NULL;
+        return link->keys->len > 0 ? &link->keys->allowed[turn % link->keys->len] : NULL;
     }
     uint32_t skip = turn % count;
-    for (size_t i = 0; i < link->keys_len; i++) {
-        if (!link->keys[i].is_pinned && skip-- == 0) {
-            return &link->keys[i];
+    for (size_t i = 0; i < link->keys->len; i++) {
+        if (!link->keys->allowed[i].is_pinned && skip-- == 0) {
+            return &link->keys->allowed[i];
         }
     }
     return NULL;
@@ -89,7 +123,7 @@ uint32_t trp_curve_turns(const trp_link_t *link, const char *address)
         return 1;
     }
     uint32_t count = curve_count_free(link);
-    return count > 0 ? count + 1 : (uint32_t)link->keys_len;
+    return count > 0 ? count + 1 : (uint32_t)link->keys->len;
 }
 
 troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *conn)
@@ -106,8 +140,8 @@ troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *co
     }
     const size_t size = TRP_LINK_KEY_SIZE + 1;
     if (zmq_setsockopt(dealer, ZMQ_CURVE_SERVERKEY, conn->server_key.text, size) != 0 ||
-        zmq_setsockopt(dealer, ZMQ_CURVE_PUBLICKEY, link->public_key.text, size) != 0 ||
-        zmq_setsockopt(dealer, ZMQ_CURVE_SECRETKEY, link->secret_key.text, size) != 0) {
+        zmq_setsockopt(dealer, ZMQ_CURVE_PUBLICKEY, link->keys->public_key.text, size) != 0 ||
+        zmq_setsockopt(dealer, ZMQ_CURVE_SECRETKEY, link->keys->secret_key.text, size) != 0) {
         return TROUPE_EINVAL;
     }
     return TROUPE_OK;
@@ -115,8 +149,8 @@ troupe_err_t trp_curve_client(trp_link_t *link, void *dealer, trp_outbound_t *co
 
 void trp_curve_learn(trp_link_t *link, const char *key, const char *address)
 {
-    for (size_t i = 0; i < link->keys_len; i++) {
-        trp_key_entry_t *entry = &link->keys[i];
+    for (size_t i = 0; i < link->keys->len; i++) {
+        trp_key_entry_t *entry = &link->keys->allowed[i];
         if (entry->is_pinned) {
             continue;
         }
@@ -196,10 +230,10 @@ static bool curve_read(trp_link_t *link, curve_request_t *request)
     return true;
 }
 
-static bool curve_is_allowed(const trp_link_t *link, const char *key)
+bool trp_curve_is_allowed(const trp_link_t *link, const char *key)
 {
-    for (size_t i = 0; i < link->keys_len; i++) {
-        if (strcmp(link->keys[i].key.text, key) == 0) {
+    for (size_t i = 0; i < link->keys->len; i++) {
+        if (strcmp(link->keys->allowed[i].key.text, key) == 0) {
             return true;
         }
     }
@@ -226,7 +260,7 @@ void trp_curve_answer_zap(trp_link_t *link)
         char key[TRP_LINK_KEY_SIZE + 1] = "";
         bool is_allowed = request.is_curve && request.has_key &&
                           zmq_z85_encode(key, request.key, sizeof(request.key)) != NULL &&
-                          curve_is_allowed(link, key);
+                          trp_curve_is_allowed(link, key);
         if (!is_allowed) {
             trp_events_refused_key(link, key);
         }

@@ -10,6 +10,18 @@
 
 #include "net/link/state.h"
 
+/* Copies the keys. ENOMEM. Any thread. */
+troupe_err_t trp_key_set_create(const trp_link_key_t *public_key, const trp_link_key_t *secret_key,
+                                const trp_link_allow_t *allow, size_t allow_len,
+                                trp_key_set_t **ret_keys);
+void trp_key_set_destroy(trp_key_set_t **keys_p);
+
+/* Puts other keys in force, as trp_link_set_keys describes, and takes them on success. ESYSTEM; ESTOPPED. */
+troupe_err_t trp_curve_reload(trp_link_t *link, trp_key_set_t **keys_p);
+
+/* Only for a link with keys. */
+bool trp_curve_is_allowed(const trp_link_t *link, const char *key);
+
 /* All do nothing when the link has no keys. */
 troupe_err_t trp_curve_server(trp_link_t *link, void *router);
 /* Gives a DEALER this node's keys and that of whom it connects to. ECONFIG: nobody is allowed. */

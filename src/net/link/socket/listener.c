@@ -184,8 +184,11 @@ void trp_listener_refuse(const trp_listener_fd_t *listener, int fd)
 {
     uint16_t own = 0;
     uint16_t port = 0;
-    /* ZeroMQ may have closed it meanwhile, and somebody else have got the number. */
-    if (listener->fd >= 0 && listener_port(listener->fd, &own) == TROUPE_OK &&
+    int listens = 0;
+    socklen_t size = sizeof(listens);
+    /* ZeroMQ may have closed it meanwhile, and somebody else have got the number: even a copy of the listener. */
+    (void)getsockopt(fd, SOL_SOCKET, SO_ACCEPTCONN, &listens, &size);
+    if (listens == 0 && listener->fd >= 0 && listener_port(listener->fd, &own) == TROUPE_OK &&
         listener_port(fd, &port) == TROUPE_OK && port == own) {
         (void)shutdown(fd, SHUT_RDWR);
     }

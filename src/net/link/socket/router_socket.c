@@ -17,9 +17,11 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "net/link/events.h"
+#include "net/link/socket/curve.h"
 #include "net/link/socket/socket.h"
 #include "net/link/socket/system.h"
 
+#define ROUTER_ENDPOINT_SIZE (TRP_LINK_TARGET_SIZE + 8u)
 #define ROUTER_RESTOCK_MS 20u  /* Between attempts to have a descriptor in reserve again. */
 #define ROUTER_CHECKS_MAX 256u /* Unverified connections for each interval between their checks. */
 
@@ -52,12 +54,17 @@ static void address_set_port(char *address, size_t size, const char *port)
 
 /* ---- binding --------------------------------------------------------------------------------- */
 
+static void router_endpoint(const trp_link_t *link, char ret_endpoint[ROUTER_ENDPOINT_SIZE])
+{
+    (void)trp_text_format(ret_endpoint, ROUTER_ENDPOINT_SIZE, "tcp://%s", link->bound);
+}
+
 /* Hands a listening descriptor to ZeroMQ, which closes it. */
 static bool router_listen(trp_link_t *link, int fd)
 {
-    char endpoint[TRP_LINK_TARGET_SIZE + 16];
+    char endpoint[ROUTER_ENDPOINT_SIZE];
     const int is_ipv6 = link->bound[0] == '[';
-    (void)trp_text_format(endpoint, sizeof(endpoint), "tcp://%s", link->bound);
+    router_endpoint(link, endpoint);
     if (zmq_setsockopt(link->router, ZMQ_IPV6, &is_ipv6, sizeof(is_ipv6)) != 0 ||
         zmq_setsockopt(link->router, ZMQ_USE_FD, &fd, sizeof(fd)) != 0 ||
         !trp_zmq_attach(zmq_bind, link->router, endpoint)) {
@@ -82,6 +89,23 @@ troupe_err_t trp_router_bind(trp_link_t *link)
     address_set_port(link->listen, sizeof(link->listen), port);
     address_set_port(link->advertise, sizeof(link->advertise), port);
     return TROUPE_OK;
+}
+
+troupe_err_t trp_router_rebind(trp_link_t *link, int fd)
+{
+    char endpoint[ROUTER_ENDPOINT_SIZE];
+    router_endpoint(link, endpoint);
+    /* If the old listener stayed, it would go on accepting with the old key. */
+    if (!trp_zmq_attach(zmq_unbind, link->router, endpoint) ||
+        trp_curve_server(link, link->router) != TROUPE_OK) {
+        (void)close(fd);
+        return TROUPE_ESYSTEM;
+    }
+    /* ZeroMQ closes the old listener's connections without events. */
+    trp_router_take_events(link);
+    trp_connection_slots_fini(&link->connection_slots);
+    trp_connection_slots_init(&link->connection_slots, link->connection_slots.len_max);
+    return router_listen(link, fd) ? TROUPE_OK : TROUPE_ESYSTEM;
 }
 
 /* ---- how many -------------------------------------------------------------------------------- */

@@ -18,6 +18,10 @@ bool trp_router_is_loopback(const char *address);
  * trp_listener_open. */
 troupe_err_t trp_router_bind(trp_link_t *link);
 
+/* ZeroMQ copies the secret key when it binds, so a new key needs a new bind. That closes all inbound connections, but
+ * the port stays open. Takes `fd`, a copy of the listening descriptor. ESYSTEM. */
+troupe_err_t trp_router_rebind(trp_link_t *link, int fd);
+
 /* Before all else. */
 void trp_router_init(trp_link_t *link);
 

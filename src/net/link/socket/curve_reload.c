@@ -1,0 +1,77 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Changes the keys of a running link. */
+
+#include <fcntl.h>
+#include <string.h>
+
+#include "net/link/peer/session.h"
+#include "net/link/socket/curve.h"
+#include "net/link/socket/inbound.h"
+#include "net/link/socket/outbound.h"
+#include "net/link/socket/router_socket.h"
+
+/* Without the addresses at which keys were seen, each dial would have to try all keys again. */
+static void reload_keep_addresses(trp_link_t *link, const trp_key_set_t *old)
+{
+    for (size_t i = 0; i < old->len; i++) {
+        if (old->allowed[i].address[0] != '\0') {
+            trp_curve_learn(link, old->allowed[i].key.text, old->allowed[i].address);
+        }
+    }
+}
+
+static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn)
+{
+    return (conn->server_key.text[0] != '\0' &&
+            !trp_curve_is_allowed(link, conn->server_key.text)) ||
+           (conn->is_session && !trp_curve_is_allowed(link, conn->peer->user_id));
+}
+
+/* Closes the connections that were made with a key which is no longer in force. */
+static void reload_close(trp_link_t *link, bool has_new_key)
+{
+    TRP_LIST_FOREACH_SAFE (at, &link->conns) {
+        trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
+        trp_dial_t *dial = conn->dial;
+        const bool is_revoked = reload_is_revoked(link, conn);
+        if (!is_revoked && !has_new_key) {
+            continue;
+        }
+        if (conn->is_session) {
+            trp_session_end(link, conn->peer, is_revoked ? TROUPE_EAUTH : TROUPE_EUNREACHABLE,
+                            is_revoked ? "the peer's key is no longer allowed"
+                                       : "this node has a new key");
+            continue;
+        }
+        trp_outbound_close(link, conn);
+        if (dial != NULL) {
+            trp_dial_later(link, dial);
+        }
+    }
+}
+
+troupe_err_t trp_curve_reload(trp_link_t *link, trp_key_set_t **keys_p)
+{
+    if (link->router == NULL) {
+        return TROUPE_ESTOPPED;
+    }
+    trp_key_set_t *old = link->keys;
+    const bool has_new_key = strcmp(old->secret_key.text, (*keys_p)->secret_key.text) != 0;
+    /* The only step that can fail comes first. */
+    const int fd = has_new_key ? fcntl(link->listener_fd.fd, F_DUPFD_CLOEXEC, 0) : -1;
+    if (has_new_key && fd < 0) {
+        return TROUPE_ESYSTEM;
+    }
+    link->keys = *keys_p;
+    *keys_p = NULL;
+    reload_keep_addresses(link, old);
+    trp_key_set_destroy(&old);
+    reload_close(link, has_new_key);
+    if (!has_new_key) {
+        return TROUPE_OK;
+    }
+    trp_inbound_drop_peer(link, NULL);
+    return trp_router_rebind(link, fd);
+}

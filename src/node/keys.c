@@ -1,0 +1,48 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Reloads the keys of a running node. */
+
+#include <string.h>
+
+#include "node/node_private.h"
+
+static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *ret_problem)
+{
+    troupe_err_t err = trp_settings_reload_keys(&node->settings, fresh, ret_problem);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    return trp_link_set_keys(node->link, &fresh->public_key, &fresh->secret_key, fresh->allowed,
+                             fresh->allowed_len);
+}
+
+troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
+{
+    if (node == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_node_t *own = trp_node_of(node);
+    troupe_node_state_t state = troupe_node_state(node);
+    if (state == TROUPE_NODE_CREATED || state == TROUPE_NODE_STOPPING ||
+        state == TROUPE_NODE_STOPPED) {
+        return TROUPE_ESTOPPED;
+    }
+    if (own->link == NULL || !own->settings.has_keys) {
+        return TROUPE_OK;
+    }
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    trp_settings_t fresh;
+    troupe_err_t err = keys_apply(own, &fresh, problem);
+    if (err == TROUPE_OK) {
+        TRP_LOG(&own->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.keys_reloaded",
+                "public_key=%s allowed=%zu", fresh.public_key.text, fresh.allowed_len);
+    } else {
+        TRP_LOG(&own->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.keys_not_reloaded",
+                "error=%s problem=%s", troupe_err_name(err),
+                problem[0] != '\0' ? problem : troupe_err_text(err));
+    }
+    explicit_bzero(&fresh.secret_key, sizeof(fresh.secret_key));
+    trp_settings_fini(&fresh);
+    return err;
+}
