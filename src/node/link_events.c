@@ -63,7 +63,7 @@ static void link_event_raise(void *context, trp_dispatcher_t *d, const trp_link_
     trp_node_t *node = context;
     trp_refusals_note(&node->refusals, event, trp_clock_now());
     uint32_t change = link_event_change(event);
-    if (change == 0 || !trp_events_wanted(d, TROUPE_EVENT_LINK)) {
+    if (change == 0 || event->is_repeat || !trp_events_wanted(d, TROUPE_EVENT_LINK)) {
         return;
     }
     troupe_event_t out;

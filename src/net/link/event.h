@@ -37,10 +37,11 @@ typedef enum trp_link_event_kind {
 typedef struct trp_link_event {
     trp_link_event_kind_t kind;
     troupe_err_t reason;
-    uint64_t uid;      /* 0 when not known. */
-    bool by_us;        /* REFUSED: we refused them. */
-    uint64_t missed;   /* Events before it that were not told: no memory, or too many refusals. */
-    char name[64];     /* The node's, cut off. */
+    uint64_t uid;    /* 0 when not known. */
+    bool by_us;      /* REFUSED: we refused them. */
+    bool is_repeat;  /* LOST, UP: the session is renewed for a lane that was reported as STALLED. */
+    uint64_t missed; /* Events before it that were not told: no memory, or too many refusals. */
+    char name[64];   /* The node's, cut off. */
     char address[304]; /* Advertised, or the one dialled. */
     char text[208];    /* For people, printable. */
 } trp_link_event_t;

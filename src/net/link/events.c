@@ -168,7 +168,7 @@ static troupe_log_level_t event_level(const trp_link_t *link, const trp_link_eve
     case TRP_LINK_EVENT_LOST:
         /* Sessions end when this node says good-bye, and when others have seen it leave. The cluster reports a node
          * that was removed against its will. */
-        if (link->is_ending || event->reason == TROUPE_ESTOPPED) {
+        if (link->is_ending || event->is_repeat || event->reason == TROUPE_ESTOPPED) {
             return TROUPE_LOG_DEBUG;
         }
         /* A closed connection is usually back at once, or belongs to a peer that has left. */
@@ -260,6 +260,8 @@ void trp_events_peer(trp_link_t *link, trp_link_event_kind_t kind, trp_peer_t *p
                      troupe_err_t reason, const char *text)
 {
     trp_link_event_t event = {.kind = kind, .reason = reason, .uid = peer->uid};
+    event.is_repeat =
+        peer->is_renewing && (kind == TRP_LINK_EVENT_LOST || kind == TRP_LINK_EVENT_UP);
     (void)trp_text_copy(event.name, sizeof(event.name), peer->name);
     (void)trp_text_copy(event.address, sizeof(event.address), peer->address);
     (void)trp_text_copy(event.text, sizeof(event.text), text != NULL ? text : "");

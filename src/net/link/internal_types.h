@@ -49,6 +49,7 @@ struct trp_socket {
     trp_watch_t monitor_watch;
     trp_watch_t reply_watch;
     int fd;           /* Of its TCP connection, which ZeroMQ may have closed since; -1: none yet. */
+    uint32_t steps;   /* Of making its connection that are done. */
     uint32_t replies; /* Messages that came back on it. */
     uint8_t lane;
 };

@@ -134,8 +134,8 @@
 /* Service messages stand in for pings for so long, and up to so many bytes sent or frames answered. */
 #define TRP_LINK_PING_SPARED_MS 30000u
 #define TRP_LINK_PING_SPARED_MAX 4096u
-/* Nothing from a peer for so long, or nothing taken of what was sent on a lane, ends the session. */
-#define TRP_LINK_SILENT_MS 20000u
+/* A lane may be silent for so long (peer/silence.h). It is checked once a second, so the third check finds it. */
+#define TRP_LINK_SILENT_MS 2500u
 #define TRP_LINK_BACKOFF_MIN_MS 50u
 #define TRP_LINK_BACKOFF_MAX_MS 5000u
 /* Attempts to reach a peer that was lost and that no room above has asked for: one to four minutes. */

@@ -301,6 +301,19 @@ static void an_errand_brings_its_context_back(void)
     stage_close(&stage);
 }
 
+static void errands_that_wait_take_no_thread_of_the_pool(void)
+{
+    const uint32_t len = 20; /* More than the pool has threads. */
+    begin_errand(false);
+    for (uint32_t i = 1; i < len; i++) {
+        CHECK_OK(stage_do(&stage, who, offload_errand, NULL));
+    }
+    CHECK_EVENTUALLY(atomic_load(&works_run) == len, STAGE_PATIENCE_MS);
+    atomic_store(&errand_may_end, true);
+    CHECK_EVENTUALLY(probe_count(&probe_, PROBE_DONE) == len, STAGE_PATIENCE_MS);
+    stage_close(&stage);
+}
+
 static void the_end_does_not_wait_for_an_errand(void)
 {
     begin_errand(false);
@@ -325,6 +338,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_ends_gives_all_contexts_back),
     CHECK_CASE(the_log_says_whose_work_holds_up_the_end),
     CHECK_CASE(an_errand_brings_its_context_back),
+    CHECK_CASE(errands_that_wait_take_no_thread_of_the_pool),
     CHECK_CASE(the_end_does_not_wait_for_an_errand),
 };
 

@@ -88,6 +88,7 @@ static void pair_prepare(pair_end_t *end, uint64_t uid)
     end->options.cluster = "test";
     end->options.name = "node";
     end->options.listen = "127.0.0.1:0";
+    end->options.silent_ms = 20000; /* Puppets send no pings, and proxies are held for long. */
 }
 
 static troupe_err_t pair_start(pair_end_t *end)

@@ -42,7 +42,7 @@ typedef struct proxy {
     proxy_pair_t pairs[PROXY_PAIRS_MAX];
 } proxy_t;
 
-static uint16_t proxy_port_of(const char *address)
+static inline uint16_t proxy_port_of(const char *address)
 {
     return (uint16_t)atoi(strrchr(address, ':') + 1);
 }

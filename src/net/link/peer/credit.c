@@ -11,6 +11,7 @@
 #include "net/link/peer/session.h"
 #include "net/link/send/outbox.h"
 #include "net/link/send/transmit.h"
+#include "net/link/socket/outbound.h"
 #include "net/link/socket/socket.h"
 
 /* Of the window: when so much was released, the peer is told at once. */
@@ -160,25 +161,45 @@ static void credit_send_mark(trp_peer_t *peer, trp_frame_kind_t kind, uint64_t m
     credit_send(peer, frame, sizeof(frame));
 }
 
-/* Whether the peer takes nothing of a lane though it answers. A link thread takes what comes whatever its
- * dispatchers do, or says that it keeps the credit for chunks: so that lane's connection leads nowhere, and
- * only another session helps. */
-static bool credit_is_deaf(const trp_link_t *link, trp_peer_t *peer)
+static trp_silence_verdict_t credit_check_silence(const trp_link_t *link, trp_peer_t *peer)
 {
-    trp_session_t *session = &peer->session;
-    const bool owes[TRP_PARK_LEN] = {peer->ordinary.first != peer->ordinary.unsent,
-                                     session->bulk_sent > session->bulk_released &&
-                                         !session->keeps_bulk};
-    const uint64_t taken[TRP_PARK_LEN] = {peer->ordinary.acked, session->bulk_released};
-    bool is_deaf = false;
-    for (uint32_t lane = 0; lane < TRP_PARK_LEN; lane++) {
-        if (!owes[lane] || taken[lane] != session->taken[lane]) {
-            session->taken[lane] = taken[lane];
-            session->taken_ns[lane] = link->now;
-        }
-        is_deaf = is_deaf || link->now - session->taken_ns[lane] > link->silent_ns;
+    const trp_session_t *session = &peer->session;
+    const trp_socket_t *ordinary = &session->conn->lanes[TRP_LANE_ORDINARY];
+    const trp_socket_t *bulk = &session->conn->lanes[TRP_LANE_BULK];
+    const trp_lane_sample_t samples[TRP_LANE_LEN] = {
+        [TRP_LANE_CONTROL] = {true, session->heard_ns, 0, session->control_fd},
+        [TRP_LANE_ORDINARY] = {peer->ordinary.first != peer->ordinary.unsent, peer->ordinary.acked,
+                               ordinary->steps, ordinary->fd},
+        [TRP_LANE_BULK] = {session->bulk_sent > session->bulk_released && !session->keeps_bulk,
+                           session->bulk_released, bulk->steps, bulk->fd},
+    };
+    return trp_silence_check(&peer->silence, samples, link->now, link->silent_ns);
+}
+
+/* Ends the session if a lane is silent or misused. Returns whether it still stands. */
+static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
+{
+    static const char *const texts[TRP_LANE_LEN] = {
+        [TRP_LANE_CONTROL] = "nothing arrives on the control lane",
+        [TRP_LANE_ORDINARY] = "the peer receives nothing on the ordinary lane",
+        [TRP_LANE_BULK] = "the peer receives nothing on the bulk lane",
+    };
+    trp_silence_verdict_t verdict = credit_check_silence(link, peer);
+    const uint8_t lane = peer->silence.lane;
+    atomic_store(&peer->is_blocked, peer->silence.is_blocked);
+    if (verdict == TRP_SILENCE_END) {
+        peer->is_renewing = peer->silence.is_blocked && lane != TRP_LANE_CONTROL;
+        trp_session_end(link, peer, TROUPE_ETIMEOUT, texts[lane]);
+    } else if (verdict == TRP_SILENCE_BLOCKED) {
+        trp_events_peer(link, TRP_LINK_EVENT_STALLED, peer, TROUPE_ETIMEOUT, texts[lane]);
+    } else if (verdict == TRP_SILENCE_RESUMED) {
+        trp_events_peer(link, TRP_LINK_EVENT_RESUMED, peer, TROUPE_OK, NULL);
     }
-    return is_deaf;
+    /* The data lanes are not watched, but what comes back on them must not pile up. */
+    for (uint8_t data = TRP_LANE_ORDINARY; data < TRP_LANE_LEN && peer->session.is_up; data++) {
+        (void)trp_outbound_on_reply(link, &peer->session.conn->lanes[data]);
+    }
+    return peer->session.is_up;
 }
 
 /* While membership probes pass both ways, a ping shows nothing new and only wakes threads. */
@@ -195,12 +216,7 @@ static bool credit_needs_ping(const trp_link_t *link, trp_peer_t *peer)
 static void credit_on_ping_timer(trp_link_t *link, void *owner)
 {
     trp_peer_t *peer = owner;
-    if (link->now - peer->session.heard_ns > link->silent_ns) {
-        trp_session_end(link, peer, TROUPE_ETIMEOUT, "nothing was heard of the peer");
-        return;
-    }
-    if (credit_is_deaf(link, peer)) {
-        trp_session_end(link, peer, TROUPE_ETIMEOUT, "the peer takes nothing of a lane");
+    if (!credit_check_lanes(link, peer)) {
         return;
     }
     if (credit_needs_ping(link, peer)) {
@@ -442,6 +458,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     atomic_store_explicit(&peer->service_seen,
                           atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
                           memory_order_release);
+    trp_silence_begin_session(&peer->silence);
     credit_on_ping_timer(link, peer);
 }
 

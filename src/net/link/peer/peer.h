@@ -25,6 +25,7 @@
 #include "net/link/event.h"
 #include "net/link/peer/park_reason.h"
 #include "net/link/peer/retransmit_queue.h"
+#include "net/link/peer/silence.h"
 #include "net/link/send/bulk.h"
 #include "net/link/socket/key.h"
 #include "net/link/wire/hello.h"
@@ -70,10 +71,10 @@ typedef struct trp_session {
     uint64_t window;         /* What the peer grants. */
     uint64_t sent, released; /* Bytes of frames sent on it, and of these released by the peer. */
     uint64_t bulk_sent, bulk_released;
-    bool keeps_bulk; /* The peer gives no credit for chunks: its dispatchers are late. */
-    uint64_t heard_ns;
+    bool keeps_bulk;   /* The peer gives no credit for chunks: its dispatchers are late. */
+    uint64_t heard_ns; /* When the last frame came on the control lane. */
+    int control_fd;    /* Of the connection on which it came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
-    uint64_t taken[TRP_PARK_LEN], taken_ns[TRP_PARK_LEN]; /* At the last ping; since when. */
     /* What we owe the peer. */
     uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
     uint64_t frame_bytes_told, chunk_bytes_told; /* Of these, what the last ack said. */
@@ -111,6 +112,7 @@ struct trp_peer {
     _Atomic uint64_t bytes_in, frames_in, messages_in;
     _Atomic uint64_t rtt_ns, sessions, unknown_types, protocol_errors, strays, unknown_frames;
     _Atomic uint64_t credit;
+    _Atomic bool is_blocked;     /* A lane stays silent, although it has a new connection. */
     _Atomic uint64_t queue_full; /* Dispatchers write too. */
     /* Bytes of services, sent and come there; its memory here, without credit and behind bodies. */
     _Atomic uint64_t service_sent, service_seen, control_held, held_size;
@@ -125,6 +127,8 @@ struct trp_peer {
     /* ---- the link thread's own ---- */
     trp_dial_t dial;
     trp_session_t session;
+    trp_silence_t silence;
+    bool is_renewing; /* Its session was ended only to try a blocked data lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
     uint64_t tables;                     /* Names our `numbers`, for the peer to know them again. */

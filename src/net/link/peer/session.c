@@ -155,6 +155,7 @@ static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_
     if (!was_up) {
         trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
     }
+    peer->is_renewing = false;
     trp_credit_unpark(link, peer);
     trp_transmit_add(link, peer);
 }
@@ -315,6 +316,7 @@ void trp_session_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
         .conn = conn,
         .window = theirs->window > SESSION_WINDOW_MIN ? theirs->window : SESSION_WINDOW_MIN,
         .heard_ns = link->now,
+        .control_fd = in->fd,
         .credit_ns = {link->now, link->now},
     };
     trp_inbound_join(link, in, session.id);

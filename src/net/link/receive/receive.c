@@ -270,7 +270,9 @@ static troupe_err_t receive_control(trp_link_t *link, trp_peer_t *peer, trp_view
 static troupe_err_t receive_frame(trp_link_t *link, trp_in_t *in, receive_parts_t *parts,
                                   const trp_frame_header_t *header)
 {
-    in->peer->session.heard_ns = link->now;
+    if (in->lane == TRP_LANE_CONTROL) {
+        in->peer->session.heard_ns = link->now;
+    }
     if (header->kind == TRP_FRAME_DATA) {
         return receive_data(link, in, &parts->frame, header);
     }

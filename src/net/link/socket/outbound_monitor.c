@@ -75,6 +75,7 @@ void trp_outbound_on_monitor(trp_link_t *link, trp_socket_t *socket)
             socket->fd = (int)event.value;
         }
         if (reason == TROUPE_OK) {
+            socket->steps++;
             trp_outbound_advance(link, conn);
         }
         if (reason != TROUPE_OK && conn->is_session) {

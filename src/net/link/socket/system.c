@@ -92,16 +92,18 @@ trp_tcp_counts_t trp_system_tcp_counts(int fd)
     struct tcp_info info;
     socklen_t size = sizeof(info);
     int unread = 0;
+    int unacked = 0;
     memset(&info, 0, sizeof(info));
     if (fd < 0 || getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 ||
-        ioctl(fd, FIONREAD, &unread) != 0) {
-        return (trp_tcp_counts_t){0, 0, 0, false};
+        ioctl(fd, FIONREAD, &unread) != 0 || ioctl(fd, TIOCOUTQ, &unacked) != 0) {
+        return (trp_tcp_counts_t){0, 0, 0, 0};
     }
     const uint64_t received = info.tcpi_bytes_received;
+    const uint64_t acked = info.tcpi_bytes_acked;
     return (trp_tcp_counts_t){
         .received = received,
         .read = received > (uint64_t)unread ? received - (uint64_t)unread : 0,
-        .acked = info.tcpi_bytes_acked,
-        .is_sending = info.tcpi_unacked > 0 || info.tcpi_notsent_bytes > 0,
+        .acked = acked,
+        .written = acked + (uint64_t)unacked,
     };
 }

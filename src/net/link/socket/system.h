@@ -26,7 +26,7 @@ typedef struct trp_tcp_counts {
     uint64_t received; /* Bytes that have arrived. */
     uint64_t read;     /* Of these, the bytes that ZeroMQ has read. */
     uint64_t acked;    /* Bytes that the other end has acknowledged. */
-    bool is_sending;   /* More bytes wait to be sent or acknowledged. */
+    uint64_t written;  /* These, and the bytes that still wait in the kernel. */
 } trp_tcp_counts_t;
 
 trp_tcp_counts_t trp_system_tcp_counts(int fd);

@@ -1,0 +1,78 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Measures how long each lane has been silent, and decides what follows. */
+
+#include "net/link/peer/silence.h"
+
+#include "base/clock.h"
+#include "net/link/limits.h"
+
+#define SILENCE_STRIKES_MAX 3u /* Each doubles the time until the session is ended. */
+#define SILENCE_CALM_MS 30000u /* Without silence for so long, the strikes are forgotten. */
+
+/* A proxy that swallows data also acknowledges it, so only a backlog from before the last check counts. */
+static bool silence_is_slow(uint8_t lane, const trp_tcp_counts_t *before,
+                            const trp_tcp_counts_t *now)
+{
+    return lane == TRP_LANE_CONTROL ? now->received > before->received
+                                    : now->acked > before->acked && now->acked < before->written;
+}
+
+static void silence_measure(trp_lane_silence_t *own, uint8_t lane, const trp_lane_sample_t *sample,
+                            uint64_t elapsed_ns)
+{
+    if (!sample->is_awaited || !own->last.is_awaited || sample->progress != own->last.progress ||
+        sample->steps != own->last.steps || elapsed_ns == 0) {
+        own->silent_ns = 0;
+    } else {
+        trp_tcp_counts_t tcp = trp_system_tcp_counts(sample->fd);
+        bool is_slow = own->silent_ns > 0 && silence_is_slow(lane, &own->tcp, &tcp);
+        own->silent_ns = (is_slow ? 0 : own->silent_ns) + elapsed_ns;
+        own->tcp = tcp;
+    }
+    own->last = *sample;
+}
+
+/* A late check means that this process was paused or starved, which is not the peer's silence. */
+static uint64_t silence_elapsed(const trp_silence_t *silence, uint64_t now)
+{
+    const uint64_t max = trp_clock_from_ms(TRP_LINK_PING_MS);
+    const uint64_t elapsed = silence->checked_ns != 0 ? now - silence->checked_ns : 0;
+    return elapsed < max ? elapsed : max;
+}
+
+trp_silence_verdict_t trp_silence_check(trp_silence_t *silence,
+                                        const trp_lane_sample_t samples[TRP_LANE_LEN], uint64_t now,
+                                        uint64_t limit_ns)
+{
+    const uint64_t elapsed = silence_elapsed(silence, now);
+    const bool has_moved = elapsed > 0 && samples[silence->lane].progress !=
+                                              silence->lanes[silence->lane].last.progress;
+    uint8_t worst = TRP_LANE_CONTROL;
+    silence->checked_ns = now;
+    for (uint8_t lane = 0; lane < TRP_LANE_LEN; lane++) {
+        silence_measure(&silence->lanes[lane], lane, &samples[lane], elapsed);
+        worst = silence->lanes[lane].silent_ns > silence->lanes[worst].silent_ns ? lane : worst;
+    }
+    const uint64_t silent_ns = silence->lanes[worst].silent_ns;
+    if (silent_ns <= limit_ns) {
+        silence->calm_ns += elapsed;
+        silence->strikes =
+            silence->calm_ns < trp_clock_from_ms(SILENCE_CALM_MS) ? silence->strikes : 0;
+        bool has_resumed = silence->is_blocked && (has_moved || silence->strikes == 0);
+        silence->is_blocked = silence->is_blocked && !has_resumed;
+        return has_resumed ? TRP_SILENCE_RESUMED : TRP_SILENCE_NONE;
+    }
+    silence->calm_ns = 0;
+    silence->lane = worst;
+    if (silence->strikes > 0 && !silence->is_blocked) {
+        silence->is_blocked = true;
+        return TRP_SILENCE_BLOCKED;
+    }
+    if (silent_ns <= limit_ns << silence->strikes) {
+        return TRP_SILENCE_NONE;
+    }
+    silence->strikes += silence->strikes < SILENCE_STRIKES_MAX ? 1 : 0;
+    return TRP_SILENCE_END;
+}

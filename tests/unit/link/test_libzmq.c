@@ -1,0 +1,281 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What libzmq does at its edges: signals, lost wake-ups, shortages, and peers that misuse ZMTP. The program's own
+ * zmq_msg_send stands before the library's. */
+
+#include <dlfcn.h>
+#include <errno.h>
+#include <sys/resource.h>
+#include <sys/wait.h>
+
+#include "proxy.h"
+#include "puppeteer.h"
+#include "scene.h"
+
+#define UID_A UINT64_C(0xa1a1a1a1a1)
+#define UID_B UINT64_C(0xb2b2b2b2b2)
+#define FLOOD_SIZE_MAX ((size_t)512 * 1024 * 1024)
+#define NOBODY_UID 54321u
+
+static _Atomic bool is_interrupting;
+static _Atomic(void (*)(void)) before_send; /* Once, before a message of a service is sent. */
+static _Thread_local bool was_interrupted;
+
+int zmq_msg_send(zmq_msg_t *message, void *socket, int flags)
+{
+    int (*next)(zmq_msg_t *, void *, int) = NULL;
+    void *found = dlsym(RTLD_NEXT, "zmq_msg_send");
+    memcpy(&next, &found, sizeof(next));
+    const uint8_t *bytes = zmq_msg_data(message);
+    const bool is_frame =
+        zmq_msg_size(message) >= TRP_WIRE_FRAME_SIZE && memcmp(bytes, "TRP", 3) == 0;
+    was_interrupted = is_frame && atomic_load(&is_interrupting) && !was_interrupted;
+    if (was_interrupted) {
+        errno = EINTR;
+        return -1;
+    }
+    void (*hook)(void) =
+        is_frame && bytes[4] == TRP_FRAME_SERVICE ? atomic_exchange(&before_send, NULL) : NULL;
+    if (hook != NULL) {
+        hook();
+    }
+    return next(message, socket, flags);
+}
+
+static void an_interrupted_send_is_repeated(void)
+{
+    static scene_t a, b;
+    static probe_t source, sink;
+    static scene_ledger_t ledger;
+    scene_open(&a, UID_A);
+    scene_open(&b, UID_B);
+    scene_connect(&a, &b, NULL);
+    atomic_store(&is_interrupting, true);
+    scene_plan_t plan = scene_plan(scene_receiver(&b, &sink, &ledger, 1), 0, 200, 16);
+    stage_post(&a.stage, stage_puppet_at(&a.stage, &source, 0), scene_send_burst, &plan);
+    CHECK_EVENTUALLY(atomic_load(&ledger.total) == 200 && atomic_load(&plan.is_done), PAIR_WAIT_MS);
+    CHECK_EQ_U64(pair_events(&a.end, TRP_LINK_EVENT_LOST), 0);
+    atomic_store(&is_interrupting, false);
+    scene_close(&a);
+    scene_close(&b);
+}
+
+/* ---- what comes back on the link's own connections -------------------------------------------- */
+
+static puppet_t puppet;
+static uint8_t route[32];
+static int route_size;
+
+/* Notes the routing id of the connection that brings the next frame of that kind. */
+static void find_route(uint8_t kind)
+{
+    uint8_t frame[TRP_WIRE_FRAME_SIZE] = {0};
+    while (frame[4] != kind) {
+        route_size = zmq_recv(puppet.router, route, sizeof(route), 0);
+        REQUIRE(route_size > 0 && zmq_recv(puppet.router, frame, sizeof(frame), 0) > 0);
+    }
+}
+
+static void reply(const void *data, size_t size, int flags)
+{
+    CHECK_EQ_I64(zmq_send(puppet.router, route, (size_t)route_size, ZMQ_SNDMORE), route_size);
+    CHECK_EQ_I64(zmq_send(puppet.router, data, size, flags), size);
+}
+
+static void refuse_now(void)
+{
+    const trp_frame_header_t header = {.kind = TRP_FRAME_REFUSE, .lane = TRP_LANE_CONTROL};
+    const trp_refusal_t refusal = {TROUPE_EUNREACHABLE, UID_B, trp_view_from_string("no")};
+    uint8_t head[TRP_WIRE_FRAME_SIZE];
+    trp_buf_t frame;
+    trp_buf_init(&frame, TRP_LINK_HELLO_SIZE_MAX);
+    trp_wire_put_frame(head, &header);
+    CHECK_OK(trp_buf_append(&frame, head, sizeof(head)));
+    CHECK_OK(trp_hello_put_refusal(&refusal, &frame));
+    reply(frame.data, frame.size, 0);
+    trp_buf_fini(&frame);
+    check_pause(50); /* The send that follows then finds the refusal's signal, and swallows it. */
+}
+
+static void a_refusal_just_before_a_send_is_heard(void)
+{
+    pair_end_t a;
+    uint64_t nonce = 0;
+    pair_open(&a, UID_A);
+    puppet_open(&puppet, UID_B);
+    (void)puppet_meet(&puppet, &a, 77, &nonce);
+    find_route(TRP_FRAME_PING);
+    atomic_store(&before_send, refuse_now);
+    CHECK_OK(pair_send(&a, UID_B, 1));
+    CHECK_EVENTUALLY(pair_events(&a, TRP_LINK_EVENT_LOST) == 1, PAIR_WAIT_MS);
+    trp_link_destroy(&a.link);
+    puppet_close(&puppet);
+}
+
+static void messages_back_on_a_data_lane_end_the_session(void)
+{
+    static scene_t a;
+    static probe_t source;
+    uint64_t nonce = 0;
+    scene_open(&a, UID_A);
+    puppet_open(&puppet, UID_B);
+    (void)puppet_meet(&puppet, &a.end, 77, &nonce);
+    scene_plan_t plan = scene_plan((troupe_ref_t){UID_B, trp_id_make(0, 1, 1)}, 0, 1, 16);
+    stage_post(&a.stage, stage_puppet_at(&a.stage, &source, 0), scene_send_burst, &plan);
+    find_route(TRP_FRAME_DATA);
+    for (uint32_t i = 0; i < 40; i++) {
+        reply("x", 1, 0);
+    }
+    CHECK_EVENTUALLY(pair_events(&a.end, TRP_LINK_EVENT_LOST) == 1, PAIR_WAIT_MS);
+    scene_close(&a);
+    puppet_close(&puppet);
+}
+
+/* ---- peers that speak ZMTP by hand ------------------------------------------------------------ */
+
+static void zmtp_greet(int fd, const char *type)
+{
+    static const uint8_t greeting[64] = "\xff\0\0\0\0\0\0\0\x01\x7f\x03\x01NULL";
+    static const uint8_t ready[] = "\x04\x1c\x05READY\x0bSocket-Type\0\0\0\x06";
+    uint8_t theirs[sizeof(greeting) + 1];
+    CHECK_EQ_I64(send(fd, greeting, sizeof(greeting), MSG_NOSIGNAL), sizeof(greeting));
+    CHECK_EQ_I64(recv(fd, theirs, sizeof(theirs), MSG_WAITALL), sizeof(theirs));
+    CHECK_EQ_I64(send(fd, ready, sizeof(ready) - 1, MSG_NOSIGNAL), sizeof(ready) - 1);
+    CHECK_EQ_I64(send(fd, type, strlen(type), MSG_NOSIGNAL), strlen(type));
+}
+
+static int zmtp_connect(const pair_end_t *end)
+{
+    const struct sockaddr_in to = {.sin_family = AF_INET,
+                                   .sin_port = htons(proxy_port_of(trp_link_address(end->link))),
+                                   .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(connect(fd, (const struct sockaddr *)&to, sizeof(to)) == 0);
+    zmtp_greet(fd, "DEALER");
+    return fd;
+}
+
+/* Sends a message that never ends, and returns how many bytes were taken. */
+static size_t zmtp_flood(int fd)
+{
+    static uint8_t part[9 + 0x8000] = {0x03, 0, 0, 0, 0, 0, 0, 0x80, 0};
+    size_t sent = 0;
+    while (sent < FLOOD_SIZE_MAX && send(fd, part, sizeof(part), MSG_NOSIGNAL) > 0) {
+        sent += sizeof(part);
+    }
+    (void)close(fd);
+    return sent;
+}
+
+static void an_endless_message_of_an_unverified_peer_is_cut_off(void)
+{
+    pair_end_t a;
+    pair_open(&a, UID_A);
+    CHECK_LT_U64(zmtp_flood(zmtp_connect(&a)), FLOOD_SIZE_MAX);
+    trp_link_destroy(&a.link);
+}
+
+static void an_endless_answer_of_a_dialled_address_is_cut_off(void)
+{
+    pair_end_t a;
+    char address[64];
+    struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+    socklen_t size = sizeof(at);
+    int listener = socket(AF_INET, SOCK_STREAM, 0);
+    REQUIRE(bind(listener, (struct sockaddr *)&at, size) == 0 && listen(listener, 1) == 0 &&
+            getsockname(listener, (struct sockaddr *)&at, &size) == 0);
+    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", (unsigned)ntohs(at.sin_port));
+    pair_open(&a, UID_A);
+    CHECK_OK(trp_link_dial(a.link, address, 0));
+    int fd = accept(listener, NULL, NULL);
+    zmtp_greet(fd, "ROUTER");
+    CHECK_LT_U64(zmtp_flood(fd), FLOOD_SIZE_MAX);
+    CHECK_EVENTUALLY(atomic_load(&a.last_reason) == TROUPE_EPROTOCOL, PAIR_WAIT_MS);
+    trp_link_destroy(&a.link);
+    (void)close(listener);
+}
+
+/* With a high-water mark, libzmq would keep the heartbeat until after the reset, and abort when it answers. */
+static void a_heartbeat_behind_unread_messages_and_a_reset_is_survived(void)
+{
+    static const uint8_t heartbeat[] = "\x04\x07\x04PING\0\0";
+    static const struct linger reset = {1, 0};
+    uint8_t bytes[2 * 1500 + sizeof(heartbeat) - 1] = {0}; /* Empty messages come first. */
+    pair_end_t a, b;
+    pair_prepare(&a, UID_A);
+    a.pause_ms = 400;
+    REQUIRE_OK(pair_start(&a));
+    pair_open(&b, UID_B);
+    CHECK_OK(trp_link_dial(b.link, trp_link_address(a.link), 0));
+    CHECK_EVENTUALLY(pair_is_up(&b, UID_A), PAIR_WAIT_MS);
+    int fd = zmtp_connect(&a);
+    CHECK_OK(pair_send(&b, UID_A, 1)); /* Holds up the link thread. */
+    check_pause(100);
+    memcpy(bytes + sizeof(bytes) - (sizeof(heartbeat) - 1), heartbeat, sizeof(heartbeat) - 1);
+    CHECK_EQ_I64(send(fd, bytes, sizeof(bytes), MSG_NOSIGNAL), sizeof(bytes));
+    check_pause(100);
+    (void)setsockopt(fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+    (void)close(fd);
+    CHECK_OK(pair_send(&b, UID_A, 1));
+    CHECK_EVENTUALLY(atomic_load(&a.received) == 2, PAIR_WAIT_MS);
+    trp_link_destroy(&a.link);
+    trp_link_destroy(&b.link);
+}
+
+/* ---- shortages -------------------------------------------------------------------------------- */
+
+/* Starts a link in a child process with that limit of threads or descriptors.
+ * The result of the start, or -1 if the child has crashed. */
+static int start_with_limit(bool is_threads, rlim_t limit)
+{
+    int status = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        const struct rlimit tight = {limit, limit};
+        pair_end_t a;
+        pair_prepare(&a, UID_A);
+        if (is_threads && geteuid() == 0) {
+            (void)!setuid(NOBODY_UID); /* The limit does not bind root. */
+        }
+        (void)(is_threads ? setrlimit(RLIMIT_NPROC, &tight) : setrlimit(RLIMIT_NOFILE, &tight));
+        troupe_err_t err = pair_start(&a);
+        trp_link_destroy(&a.link);
+        _exit((int)err);
+    }
+    REQUIRE(waitpid(child, &status, 0) == child);
+    return WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+}
+
+static void a_start_without_descriptors_returns_an_error(void)
+{
+    int first = dup(STDERR_FILENO);
+    (void)close(first);
+    CHECK_EQ_I64(start_with_limit(false, (rlim_t)first), TROUPE_ESYSTEM);
+    for (rlim_t left = 1; left < 24; left++) {
+        int result = start_with_limit(false, (rlim_t)first + left);
+        CHECK(result == TROUPE_OK || result == TROUPE_ESYSTEM);
+    }
+    CHECK_EQ_I64(start_with_limit(false, (rlim_t)first + 32), TROUPE_OK);
+}
+
+static void a_start_without_threads_returns_an_error(void)
+{
+    for (rlim_t limit = 1; limit < 6; limit++) {
+        int result = start_with_limit(true, limit);
+        CHECK(result == TROUPE_OK || result == TROUPE_ESYSTEM);
+    }
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_start_without_descriptors_returns_an_error),
+    CHECK_CASE(a_start_without_threads_returns_an_error),
+    CHECK_CASE(an_interrupted_send_is_repeated),
+    CHECK_CASE(a_refusal_just_before_a_send_is_heard),
+    CHECK_CASE(messages_back_on_a_data_lane_end_the_session),
+    CHECK_CASE(an_endless_message_of_an_unverified_peer_is_cut_off),
+    CHECK_CASE(an_endless_answer_of_a_dialled_address_is_cut_off),
+    CHECK_CASE(a_heartbeat_behind_unread_messages_and_a_reset_is_survived),
+};
+
+CHECK_MAIN("link.libzmq", cases)
