@@ -192,8 +192,7 @@ int trp_fake_getsockopt(int fd, int level, int option, void *ret_value, socklen_
     }
     const trp_connection_counts_t counts = trp_connections_count(socket_end(fd));
     const struct tcp_info info = {.tcpi_bytes_received = counts.received,
-                                  .tcpi_bytes_acked = counts.acked,
-                                  .tcpi_unacked = counts.sent > counts.acked};
+                                  .tcpi_bytes_acked = counts.acked};
     *size = *size < sizeof(info) ? *size : (socklen_t)sizeof(info);
     memcpy(ret_value, &info, *size);
     return 0;
@@ -202,12 +201,14 @@ int trp_fake_getsockopt(int fd, int level, int option, void *ret_value, socklen_
 TRP_FAKE(ioctl);
 int trp_fake_ioctl(int fd, unsigned long request, ...)
 {
-    if (socket_end(fd) == NULL || request != FIONREAD) {
+    if (socket_end(fd) == NULL || (request != FIONREAD && request != TIOCOUTQ)) {
         return -1;
     }
+    const trp_connection_counts_t counts = trp_connections_count(socket_end(fd));
     va_list arguments;
     va_start(arguments, request);
-    *va_arg(arguments, int *) = (int)trp_connections_count(socket_end(fd)).unread;
+    *va_arg(arguments, int *) =
+        (int)(request == FIONREAD ? counts.unread : counts.sent - counts.acked);
     va_end(arguments);
     return 0;
 }

@@ -257,6 +257,8 @@ int trp_fake_zmq_bind(void *handle, const char *endpoint)
     return 0;
 }
 
+TRP_FAKE_FAILS(zmq_unbind, ENOENT); /* Only a new CURVE key needs it. */
+
 static int mock_connect_monitor(trp_mock_socket_t *monitor, const char *name)
 {
     TRP_LIST_FOREACH (at, &monitor->context->sockets) {

@@ -107,8 +107,8 @@ def nodes_with_keys_join_over_a_round_trip_of_500_ms():
         subscribe(fleet[0])
         publish(fleet[1])
         wait(15, "all messages", lambda: fleet[0].counts("listener")["received"] == 100)
-        assert are_whole(fleet.nodes)
-        assert not any("link.lost" in node.log() or "EAUTH" in node.log() for node in fleet.nodes)
+        # The default probes are shorter than the round trip, so a member is suspected now and then, and refutes it.
+        assert not any(word in node.log() for node in fleet.nodes for word in ("link.lost", "EAUTH", "unreachable"))
 
 
 def a_blocked_data_lane_gives_one_stable_state_and_loses_nothing():

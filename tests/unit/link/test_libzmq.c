@@ -156,13 +156,16 @@ static int zmtp_connect(const pair_end_t *end)
     return fd;
 }
 
-/* Sends a message that never ends, and returns how many bytes were taken. */
+/* Sends a message that never ends, and returns how many bytes were taken before the connection was closed. */
 static size_t zmtp_flood(int fd)
 {
     static uint8_t part[9 + 0x8000] = {0x03, 0, 0, 0, 0, 0, 0, 0x80, 0};
+    struct pollfd peer = {fd, POLLOUT | POLLRDHUP, 0};
     size_t sent = 0;
-    while (sent < FLOOD_SIZE_MAX && send(fd, part, sizeof(part), MSG_NOSIGNAL) > 0) {
-        sent += sizeof(part);
+    while (sent < FLOOD_SIZE_MAX && poll(&peer, 1, -1) == 1 && peer.revents == POLLOUT) {
+        const size_t at = sent % sizeof(part);
+        ssize_t size = send(fd, part + at, sizeof(part) - at, MSG_NOSIGNAL | MSG_DONTWAIT);
+        sent += size > 0 ? (size_t)size : 0;
     }
     (void)close(fd);
     return sent;
