@@ -164,6 +164,8 @@ typedef struct troupe_node_options {
 
     /* With TROUPE_SPLIT_KEEP_ALL, how long a member may be unreachable; 0: a day. Since 0.2. */
     uint32_t remove_after_ms;
+    /* How long a receiver without progress holds its senders; 0: 10,000. Since 0.2. */
+    uint32_t flow_stall_ms;
 } troupe_node_options_t;
 
 #ifdef __cplusplus

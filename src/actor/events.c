@@ -177,6 +177,20 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text)
+{
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    troupe_event_t event;
+    trp_event_init(&event, TROUPE_EVENT_STALLED, text.data, text.size);
+    event.target = receiver;
+    TRP_LOG_LIMITED(runtime->log, &runtime->events->stall_limit, d->now, TROUPE_LOG_ACTOR,
+                    TROUPE_LOG_WARN, "receiver.stalled", "receiver=%s node=%016llx", event.text,
+                    (unsigned long long)(receiver.node != 0 ? receiver.node : d->uid));
+    if (trp_events_wanted(d, TROUPE_EVENT_STALLED)) {
+        trp_events_raise(d, &event);
+    }
+}
+
 void trp_events_overload(trp_dispatcher_t *d)
 {
     trp_runtime_t *runtime = d->channel_set.runtime;

@@ -28,6 +28,7 @@ struct trp_event_hub {
     trp_event_subscriber_t subscribers[TRP_EVENT_SUBSCRIBERS_MAX];
     trp_log_limit_t dead_letter_limit;
     trp_log_limit_t refusal_limit;
+    trp_log_limit_t stall_limit;
     _Atomic uint64_t overload_episode; /* The last one that was told. */
     uint64_t overload_ended;           /* The last one whose end was told: the watchdog's. */
 };
@@ -48,6 +49,8 @@ void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size
 
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* A receiver has stopped holding its senders. `text` may come from another node. */
+void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text);
 /* The ceiling refused a message: told once an episode. */
 void trp_events_overload(trp_dispatcher_t *d);
 /* Tells that an episode is over. The watchdog looks now and then. */

@@ -15,6 +15,8 @@
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
+#include "actor/flow/congestion.h"
+#include "actor/flow/pause.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/watch.h"
@@ -29,6 +31,7 @@
 #include "base/random.h"
 #include "base/thread.h"
 
+#define STALL_MS_DEFAULT 10000u
 #define CEILING_DEFAULT ((size_t)1024 * 1024 * 1024)
 #define THROUGHPUT_DEFAULT 64u
 #define SLICE_NS_DEFAULT UINT64_C(1000000)
@@ -44,6 +47,7 @@ static void options_fill(trp_runtime_options_t *options)
 {
     options->dispatchers = options->dispatchers == 0 ? trp_cpu_set_len() : options->dispatchers;
     options->ceiling = options->ceiling == 0 ? CEILING_DEFAULT : options->ceiling;
+    options->stall_ms = options->stall_ms == 0 ? STALL_MS_DEFAULT : options->stall_ms;
     options->throughput = options->throughput == 0 ? THROUGHPUT_DEFAULT : options->throughput;
     options->slice_ns = options->slice_ns == 0 ? SLICE_NS_DEFAULT : options->slice_ns;
     if (options->slow_receive_ns == 0) {
@@ -158,11 +162,15 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     runtime->uid = options->uid;
     runtime->options = *options;
     runtime->log = options->log;
-    runtime->system = (trp_system_hooks_t){trp_system_arrive, trp_system_abandon};
+    runtime->system = (trp_system_hooks_t){trp_system_arrive, trp_system_abandon,
+                                           trp_congestion_offer, trp_pause_forwarder};
     options_fill(&runtime->options);
     troupe_err_t err = groups_fill(runtime);
     if (err == TROUPE_OK) {
         err = life_init(runtime);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_paused_keys_init(&runtime->paused);
     }
     if (err == TROUPE_OK) {
         err = shared_init(runtime);
@@ -334,6 +342,7 @@ void trp_runtime_stop(trp_runtime_t *runtime)
     /* Sequentially consistent: pairs with trp_runtime_post_task. */
     atomic_store_explicit(&runtime->is_running, false, memory_order_seq_cst);
     trp_names_close(&runtime->names);
+    trp_paused_keys_close(&runtime->paused);
     if (runtime->offload != NULL) {
         trp_offload_stop(runtime->offload);
     }
@@ -368,6 +377,7 @@ void trp_runtime_unref(trp_runtime_t *runtime)
 {
     /* Release and acquire: all that was done with the depot comes before its end. */
     if (atomic_fetch_sub_explicit(&runtime->refs, 1, memory_order_acq_rel) == 1) {
+        trp_paused_keys_fini(&runtime->paused);
         trp_depot_fini(&runtime->depot);
         trp_free(runtime);
     }

@@ -19,6 +19,7 @@
 
 #include "actor/delivery/channel_set.h"
 #include "actor/delivery/remote_hooks.h"
+#include "actor/flow/paused_keys.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/pool.h"
 #include "actor/memory/types.h"
@@ -26,6 +27,7 @@
 #include "actor/scheduler/groups.h"
 #include "actor/threads/blocking_caller.h"
 #include "base/log.h"
+#include "base/view.h"
 
 typedef struct trp_offload trp_offload_t;
 typedef struct trp_event_hub trp_event_hub_t;
@@ -46,6 +48,7 @@ typedef struct trp_runtime_options {
     uint32_t throughput;        /* Messages an activation handles; 0: 64. */
     uint64_t slice_ns;          /* Time an activation may take; 0: 1 ms. */
     uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
+    uint32_t stall_ms;          /* A receiver without progress holds its senders; 0: 10 s. */
     uint32_t offload_threads;   /* 0: 4. */
     uint32_t offload_queue_max; /* 0: 4,096 jobs. */
     bool pin_threads;           /* Dispatcher i stays on the i-th processor that is allowed. */
@@ -65,12 +68,18 @@ typedef void (*trp_topic_fn)(void *context, trp_dispatcher_t *d, trp_message_t *
 /* An actor of this dispatcher has ended: the room with topics drops its subscriptions. */
 typedef void (*trp_ended_fn)(void *context, trp_dispatcher_t *d, uint64_t id);
 
-/* Delivery lies below supervision, watching, selections and offloading, and reaches them through these. */
+/* True if this node's publishers of that topic must not be paused by other nodes. */
+typedef bool (*trp_is_lossy_fn)(void *context, trp_dispatcher_t *d, trp_view_t topic);
+
+/* Delivery lies below supervision, watching, selections, offloading and flow control, and reaches them through these. */
 typedef struct trp_system_hooks {
     /* Takes a system message for a living actor: handles it at once, or puts it into the mailbox. */
     void (*arrive)(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
     /* Releases what an undelivered message carries. Returns true if it has also counted and freed the message. */
     bool (*abandon)(trp_dispatcher_t *d, trp_message_t *message);
+    /* trp_congestion_offer and trp_pause_forwarder. */
+    bool (*congest)(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+    void (*pause_forwarder)(trp_dispatcher_t *d, uint64_t key);
 } trp_system_hooks_t;
 
 /* The room that attaches something of its own to actors (see trp_cell_attachment); it sets the runtime's
@@ -98,6 +107,7 @@ struct trp_runtime {
     trp_depot_t depot;
     trp_types_t types;
     trp_names_t names;
+    trp_paused_keys_t paused;
     trp_event_hub_t *events;
     trp_offload_t *offload;
     trp_log_t *log;
@@ -108,7 +118,8 @@ struct trp_runtime {
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];
     uint32_t hooks_len;
     trp_topic_fn topic_fn;
-    trp_ended_fn ended_fn; /* NULL, or set before the start; has the topic_fn's context. */
+    trp_ended_fn ended_fn;       /* NULL, or set before the start; has the topic_fn's context. */
+    trp_is_lossy_fn is_lossy_fn; /* The same. */
     void *topic_context;
     uint64_t guardian_user; /* Ids. */
     uint64_t guardian_system;

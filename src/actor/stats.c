@@ -113,7 +113,7 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += d->spawned;
     stats->asks += d->asks.len;
-    stats->timers += trp_wheel_len(&d->wheel);
+    stats->timers += trp_wheel_len(&d->wheel) - (d->flow.is_checking_channels ? 1 : 0);
     stats->parked += d->parked;
     stats->wakeups += atomic_load_explicit(&d->channel_set.waker.wakeups, memory_order_relaxed);
 }

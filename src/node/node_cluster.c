@@ -357,20 +357,10 @@ static bool cluster_has_begun(const trp_node_cluster_t *own)
     return atomic_load_explicit(&own->has_started, memory_order_acquire);
 }
 
-troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
+/* Begins to join if no seed was known before. */
+static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_t *seeds)
 {
-    troupe_err_t err = own->late_seed == NULL ? cluster_begin(own) : TROUPE_OK;
-    if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
-        err = trp_seeds_seek(own->node);
-    }
-    if (err == TROUPE_OK && own->node->settings.values.node.peers_file != NULL) {
-        err = trp_known_peers_keep(own->node, &own->peers);
-    }
-    return err;
-}
-
-troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_list_t *seeds)
-{
+    trp_node_cluster_t *own = node->cluster;
     TRP_ASSERT(seeds->len > 0);
     if (!cluster_has_begun(own)) {
         TRP_ASSERT(own->late_seed != NULL);
@@ -381,6 +371,18 @@ troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *own, const troupe_string_
         }
     }
     return trp_cluster_seeds(own->cluster, seeds->items, seeds->len);
+}
+
+troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
+{
+    troupe_err_t err = own->late_seed == NULL ? cluster_begin(own) : TROUPE_OK;
+    if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
+        err = trp_seeds_seek(own->node, cluster_on_seeds);
+    }
+    if (err == TROUPE_OK && own->node->settings.values.node.peers_file != NULL) {
+        err = trp_known_peers_keep(own->node, &own->peers);
+    }
+    return err;
 }
 
 /* ---- leaving ----------------------------------------------------------------------------------------- */

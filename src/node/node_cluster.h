@@ -26,9 +26,6 @@ troupe_err_t trp_node_cluster_create(trp_node_t *node, const trp_known_peers_t *
                                      trp_node_cluster_t **ret_cluster);
 /* After the link has started: begins to join. */
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *cluster);
-/* The seeds as they are listed now, at least one; begins to join if none were known before. One thread
- * at a time, and none of the dispatchers. */
-troupe_err_t trp_node_cluster_seek(trp_node_cluster_t *cluster, const troupe_string_list_t *seeds);
 /* Leaves and waits until the node is out. ETIMEOUT. A deadline that has passed: doesn't even ask. */
 troupe_err_t trp_node_cluster_leave_and_wait(trp_node_cluster_t *cluster, uint64_t deadline_ns);
 /* All members as this node sees them, in new memory for trp_free. Any thread but a dispatcher's. */

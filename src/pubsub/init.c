@@ -107,6 +107,7 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
     if (err == TROUPE_OK) {
         trp_runtime_set_topic_fn(pubsub->runtime, trp_incoming_topic_fn, pubsub);
         pubsub->runtime->ended_fn = trp_pubsub_shard_ended_fn;
+        pubsub->runtime->is_lossy_fn = trp_incoming_is_lossy_fn;
     }
     return err;
 }

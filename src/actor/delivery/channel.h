@@ -53,6 +53,10 @@ typedef struct trp_channel {
     bool is_dirty;         /* In its channel set's list of channels to flush. */
     bool is_unfenced;      /* Published since the channel set's last fence. */
     bool is_shut;          /* Ports wait before it, too (injector.h). */
+    bool is_stalled;       /* See flow/channel_stall.h, as for the next three. */
+    uint32_t idle_checks;
+    uint32_t head_checked;
+    uint32_t stalled_size; /* Bytes of bodies put since it stalled. */
     /* Written by the producer, read by the consumer. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint32_t tail_shared;
     /* The producer sleeps with parked senders or a full outbox and wants to be woken at the low mark. */

@@ -198,6 +198,7 @@ static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
 {
     trp_channel_t *channel = d->channel_set.out[index];
+    trp_dispatcher_watch_channels(d);
     if (d->current != NULL) {
         d->park_on = &channel->parking;
         d->attention = true;
@@ -205,6 +206,33 @@ static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
         channel->is_shut = true;
         trp_injector_shut_way(&d->injector, index);
     }
+}
+
+/* Nobody waits for a stalled channel, so its outbox is bounded like a mailbox. False: the channel
+ * has moved again, and the message is still the caller's. */
+static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
+                                          trp_message_t *message)
+{
+    trp_channel_t *channel = d->channel_set.out[index];
+    (void)trp_channel_has_room(channel);
+    channel->is_stalled = channel->head_seen == channel->head_checked;
+    if (!channel->is_stalled) {
+        return false;
+    }
+    if ((message->flags & TRP_MESSAGE_SYSTEM) != 0 ||
+        (channel->outbox_len < TRP_MAILBOX_LEN_MAX &&
+         channel->stalled_size < TRP_MAILBOX_SIZE_MAX)) {
+        channel->stalled_size += message->size;
+        (void)trp_channel_set_put(&d->channel_set, index, message);
+        return true;
+    }
+    if ((message->flags & TRP_MESSAGE_TOPIC) != 0) { /* It is counted where it is expanded. */
+        d->user.made++;
+        message->target = 0;
+        message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
+    }
+    trp_drop(d, message, TROUPE_DROP_MAILBOX_FULL);
+    return true;
 }
 
 void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
@@ -217,6 +245,10 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
         } else {
             trp_drop(d, message, TROUPE_DROP_NO_ACTOR);
         }
+        return;
+    }
+    if (TRP_UNLIKELY(d->channel_set.out[index]->is_stalled) &&
+        way_take_stalled(d, index, message)) {
         return;
     }
     if (TRP_UNLIKELY(trp_channel_set_put(&d->channel_set, index, message))) {
@@ -237,7 +269,7 @@ troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_
         .size = body.size,
         .type = (uint16_t)kind,
         .is_system = true,
-        .is_urgent = kind == TRP_SYSTEM_KILL,
+        .is_urgent = kind == TRP_SYSTEM_KILL || kind == TRP_SYSTEM_NOTICE,
     };
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
     if (runtime->remote.send != NULL) {

@@ -133,6 +133,8 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell)
 /* ---- bounds ---------------------------------------------------------------------------------- */
 
 #define FULL_END_DIVISOR 2u /* An episode of being full ends at half the bound. */
+/* What paused senders had under way may fill a default mailbox to so many times its bound. */
+#define PAUSED_FACTOR 4u
 
 /* That part of a bound, rounded up: a mailbox without anything in it has reached none. */
 static size_t bound_part(size_t max, uint32_t divisor)
@@ -161,6 +163,18 @@ static bool mailbox_has_reached(const troupe_actor_t *cell, uint32_t divisor)
 bool trp_mailbox_is_full(const troupe_actor_t *cell)
 {
     return mailbox_has_reached(cell, 1);
+}
+
+bool trp_mailbox_is_half_full(const troupe_actor_t *cell)
+{
+    return mailbox_has_reached(cell, 2);
+}
+
+static bool mailbox_has_headroom(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_BOUNDED) == 0 &&
+           cell->mail_len < PAUSED_FACTOR * TRP_MAILBOX_LEN_MAX &&
+           cell->mail_size < PAUSED_FACTOR * TRP_MAILBOX_SIZE_MAX;
 }
 
 void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
@@ -222,8 +236,9 @@ troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
         d->park_on = cell->parking; /* Who sends to a parked actor waits for the same thing. */
         d->attention = true;
     }
+    bool is_paused = d->channel_set.runtime->system.congest(d, cell, message);
     if (mailbox_has_reached(cell, 1)) {
-        if (!mailbox_overflow(d, cell)) {
+        if (!(is_paused && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
             return TROUPE_DROP_MAILBOX_FULL;
         }
     } else if (!mailbox_has_reached(cell, FULL_END_DIVISOR)) {

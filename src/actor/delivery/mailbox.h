@@ -47,6 +47,7 @@ void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
 
 /* Whether a message would be dropped, or another one for it: bounds count the stash, too. */
 bool trp_mailbox_is_full(const troupe_actor_t *cell);
+bool trp_mailbox_is_half_full(const troupe_actor_t *cell);
 
 /* Schedules the cell when it has something to do. */
 void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell);

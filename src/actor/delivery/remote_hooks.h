@@ -58,6 +58,8 @@ typedef struct trp_remote_port {
     bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Whether that node takes word of how many copies there are of a question of its actors. On d's thread. */
     bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Whether that node is connected and takes the notices of flow control. On d's thread. NULL: none does. */
+    bool (*takes_notices)(void *context, trp_dispatcher_t *d, uint64_t node);
     /* Keeps a place for a plain thread's message of so many bytes until it has come to `send`, and waits for one until
      * the deadline; on a dispatcher not at all. EFULL. *ret_place: to be given to `vacate` then; NULL: `send` will say
      * why it can't be sent. Any thread. */

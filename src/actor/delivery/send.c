@@ -157,6 +157,11 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
     message->flags &= (uint8_t) ~(TRP_MESSAGE_TIMER | TRP_MESSAGE_FRAME);
+    trp_runtime_t *runtime = d->channel_set.runtime;
+    if (message->sender == 0 && d->current != NULL &&
+        trp_paused_keys_has(&runtime->paused, trp_paused_key(0, to))) {
+        runtime->system.pause_forwarder(d, trp_paused_key(0, to));
+    }
     if (to.node == d->uid) {
         message->target = to.id;
         trp_route(d, message);

@@ -9,6 +9,7 @@
 
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/selection.h"
+#include "actor/flow/pause.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/spawn.h"
@@ -132,6 +133,10 @@ static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_s
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
 {
     (*trp_origin_counter(&d->system, in->origin))++;
+    if (kind == TRP_SYSTEM_NOTICE && trp_pause_receive(d, in)) {
+        d->system.taken++;
+        return;
+    }
     if (!system_may_come(d, in, kind)) {
         trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
         return;

@@ -11,6 +11,7 @@
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
+#include "actor/flow/congestion.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/supervise.h"
@@ -212,6 +213,8 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
         run_queue_remove(d, cell);
     }
     end_drop_mail(d, cell);
+    trp_congestion_end(d, cell);
+    d->parked -= (cell->flags & TRP_CELL_PAUSED) != 0 ? 1 : 0;
     trp_events_forget(d, cell);
     if (d->channel_set.runtime->ended_fn != NULL) {
         d->channel_set.runtime->ended_fn(d->channel_set.runtime->topic_context, d, cell->id);

@@ -47,15 +47,21 @@ enum {
     TRP_CELL_TIMED = 1 << 17,   /* Its callbacks have taken long: see scheduler/time_slice.h. */
     TRP_CELL_GAUGED =
         1 << 18, /* Others read how full its mailbox is: see behavior/mailbox_depth.h. */
-    TRP_CELL_KILLED = 1 << 19, /* By another than its parent: what it has left goes with it. */
-    TRP_CELL_SLOW = 1 << 20,   /* Timed, and the clock has shown that it was this one. */
+    TRP_CELL_KILLED = 1 << 19,    /* By another than its parent: what it has left goes with it. */
+    TRP_CELL_SLOW = 1 << 20,      /* Timed, and the clock has shown that it was this one. */
+    TRP_CELL_CONGESTED = 1 << 21, /* See flow/congestion.h. */
+    TRP_CELL_PAUSED = 1 << 22,    /* By a congested receiver: see flow/pause.h. */
+    TRP_CELL_UNPAUSABLE =
+        1 << 23, /* Plain threads send in its name, and they are paused instead. */
     /* Nothing of the mailbox is taken while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
-                       TRP_CELL_STOPPING,
+                       TRP_CELL_STOPPING | TRP_CELL_PAUSED,
     /* Appending to the mailbox has more to look at when one of these is set. */
-    TRP_CELL_SPECIAL = TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED,
+    TRP_CELL_SPECIAL =
+        TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,
     /* An activation ends with more to do when one of these is set. */
-    TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED,
+    TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
+                        TRP_CELL_CONGESTED,
 };
 
 #define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default mark, messages. */

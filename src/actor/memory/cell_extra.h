@@ -105,6 +105,8 @@ struct trp_extra {
     /* threads/offload.c */
     uint32_t
         incarnation; /* Restarts so far: results of an earlier one are not given to the next. */
+    /* flow/congestion.c; valid with TRP_CELL_CONGESTED. */
+    struct trp_congestion *congestion;
     /* events.c */
     bool is_event_subscriber;
 };

@@ -8,6 +8,7 @@
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
+#include "actor/flow/congestion.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
 
@@ -235,6 +236,9 @@ static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *c
     }
     if ((cell->flags & TRP_CELL_STOPPING) != 0 && trp_stop_try_finish(d, cell)) {
         return false;
+    }
+    if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
+        trp_congestion_ran(d, cell);
     }
     /* Also of one that is parked now: without mail it would not be activated again to say so. */
     if ((cell->flags & TRP_CELL_AWAITED) != 0) {

@@ -74,3 +74,22 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
         cell = next;
     }
 }
+
+void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index)
+{
+    trp_channel_t *channel = d->channel_set.out[index];
+    trp_parking_release(d, &channel->parking);
+    if (channel->is_shut) {
+        channel->is_shut = false;
+        trp_injector_open_way(&d->injector, index);
+    }
+}
+
+void trp_dispatcher_watch_channels(trp_dispatcher_t *d)
+{
+    if (!d->flow.is_checking_channels) {
+        uint64_t stall_ns = trp_clock_from_ms(d->channel_set.runtime->options.stall_ms);
+        d->flow.is_checking_channels = true;
+        trp_alarm_set(d, &d->flow.channel_check, d->now + stall_ns / TRP_CHANNEL_STALL_CHECKS);
+    }
+}

@@ -21,6 +21,7 @@
 #include "actor/behavior/mailbox_depth.h"
 #include "actor/delivery/channel_set.h"
 #include "actor/delivery/injector.h"
+#include "actor/flow/state.h"
 #include "actor/memory/cell.h"
 #include "actor/memory/cell_slab.h"
 #include "actor/memory/slot_table.h"
@@ -35,6 +36,9 @@
 /* Cells of one line that each dispatcher keeps for system messages: a lost end or kill is an actor that
  * waits for ever. */
 #define TRP_SYSTEM_RESERVE 256u
+
+/* The backlog at which a dispatcher is behind: 4,096 small messages, or 16 MiB of bodies. */
+#define TRP_BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
 
 /* What upper rooms keep for each dispatcher. */
 typedef enum trp_ext {
@@ -122,6 +126,7 @@ struct trp_dispatcher {
     uint32_t polls;     /* Descriptors in the epoll set besides the waker's. */
     uint64_t poll_next; /* When to look at them while busy. */
     int ready_len;      /* Of the last look: descriptors that had something. */
+    trp_flow_control_t flow;
     trp_mailbox_depths_t gauges;
     trp_injector_t injector;
     pthread_t thread;
@@ -153,6 +158,18 @@ troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index
 
 /* Lets go all actors that wait there. */
 void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking);
+
+/* Lets go the actors and ports that wait for the channel to that dispatcher. */
+void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index);
+
+/* A channel is full: starts the checks of flow/channel_stall.h, unless they run. */
+void trp_dispatcher_watch_channels(trp_dispatcher_t *d);
+
+/* The weight of the mail that holds up draining. `excluded` is updated only now and then. */
+static inline size_t trp_dispatcher_backlog(const trp_dispatcher_t *d)
+{
+    return d->backlog > d->flow.excluded ? d->backlog - d->flow.excluded : 0;
+}
 
 /* Adds, changes and removes descriptors of the epoll set. */
 troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);

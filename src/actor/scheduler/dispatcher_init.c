@@ -10,6 +10,9 @@
 #include <unistd.h>
 
 #include "actor/delivery/early_mail.h"
+#include "actor/flow/channel_stall.h"
+#include "actor/flow/congestion.h"
+#include "actor/flow/pause.h"
 #include "actor/lifecycle/watch.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -78,6 +81,9 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
     trp_wheel_init(&d->wheel, d->now);
     d->wheel_next = TRP_CLOCK_NEVER;
     d->leases = trp_calloc(runtime->len, sizeof(*d->leases));
+    trp_list_init(&d->flow.congestions);
+    trp_list_init(&d->flow.dirty);
+    d->flow.channel_check.fn = trp_channel_stall_check;
     d->lap = trp_calloc(1, sizeof(*d->lap));
     troupe_err_t err = trp_random_system(&seed, sizeof(seed));
     trp_random_seed(&d->random, seed);
@@ -122,6 +128,8 @@ void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
     trp_slot_table_fini(&d->slots);
     trp_cell_slab_fini(&d->cells);
     trp_pool_close(&d->channel_set.pool);
+    trp_congestion_fini(d);
+    trp_pause_fini(d);
     trp_free(d->lap);
     trp_free(d->leases);
     trp_free(d);

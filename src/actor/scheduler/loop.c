@@ -8,6 +8,7 @@
 #include <sys/epoll.h>
 
 #include "actor/delivery/deliver.h"
+#include "actor/flow/congestion.h"
 #include "actor/scheduler/activation.h"
 #include "actor/scheduler/watchdog.h"
 #include "base/assert.h"
@@ -18,8 +19,6 @@
 #define DRAIN_LEN 256u        /* Places taken of one channel in a round. */
 #define DRAIN_AHEAD 16u       /* Cells warmed ahead of the one that is delivered. */
 #define DRAIN_LEN_BUSY 64u    /* The same while there is too much backlog. */
-/* Weight of the messages in mailboxes at which more has to wait: 4,096 small ones, or 16 MiB of bodies. */
-#define BACKLOG_HIGH ((size_t)4096 * TRP_MESSAGE_WEIGHT)
 #define POLL_PERIOD_NS UINT64_C(50000) /* Between two looks at sockets while there is work. */
 #define SPIN_NS UINT64_C(20000)        /* Waited awake for another dispatcher. */
 #define SLEEP_MS_MAX 60000
@@ -93,15 +92,15 @@ static bool round_sockets(trp_dispatcher_t *d)
  * run, so that two dispatchers that flood each other go on. */
 static bool dispatcher_is_behind(const trp_dispatcher_t *d)
 {
-    return TRP_UNLIKELY(d->backlog >= BACKLOG_HIGH) && d->run_first != NULL;
+    return TRP_UNLIKELY(trp_dispatcher_backlog(d) >= TRP_BACKLOG_HIGH) && d->run_first != NULL;
 }
 
 /* The backlog at which so many messages, or less, have brought enough. One may bring more than it weighs
  * itself: a publish fills the mailboxes of all its subscribers, a link's frame holds many messages. */
 static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
 {
-    size_t mark = d->backlog + (size_t)len * TRP_MESSAGE_WEIGHT;
-    return mark > BACKLOG_HIGH ? mark : BACKLOG_HIGH;
+    size_t mark = trp_dispatcher_backlog(d) + (size_t)len * TRP_MESSAGE_WEIGHT;
+    return mark > TRP_BACKLOG_HIGH ? mark : TRP_BACKLOG_HIGH;
 }
 
 /* A dispatcher stays as long as the runtime; the channel set of another thread may close meanwhile. */
@@ -151,7 +150,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
             continue;
         }
         channel_deliver(d, message);
-        if (TRP_UNLIKELY(d->backlog >= backlog_max)) {
+        if (TRP_UNLIKELY(trp_dispatcher_backlog(d) >= backlog_max)) {
             len = i + 1;
         }
     }
@@ -196,7 +195,7 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
         return false;
     }
     size_t backlog_max = backlog_mark(d, len_max);
-    for (uint32_t i = 0; i < len_max && d->backlog < backlog_max; i++) {
+    for (uint32_t i = 0; i < len_max && trp_dispatcher_backlog(d) < backlog_max; i++) {
         trp_message_t *message = trp_injector_pop(&d->injector);
         if (message == NULL) {
             break;
@@ -216,16 +215,19 @@ static bool round_behind(trp_dispatcher_t *d)
     if ((d->lap->flags & TRP_CELL_SCHEDULED) != 0) {
         return false;
     }
-    size_t done = d->backlog_before > d->backlog ? d->backlog_before - d->backlog : 0;
+    size_t done = d->backlog_before > trp_dispatcher_backlog(d)
+                      ? d->backlog_before - trp_dispatcher_backlog(d)
+                      : 0;
+    trp_congestion_lap(d, done);
     d->debt = done > 0 && done < d->debt ? d->debt - done : 0;
     bool worked = false;
     if (d->debt == 0) {
-        size_t before = d->backlog;
+        size_t before = trp_dispatcher_backlog(d);
         worked = round_channels(d, DRAIN_LEN_BUSY);
         worked = round_injector(d, DRAIN_LEN_BUSY) || worked;
-        d->debt = d->backlog > before ? d->backlog - before : 0;
+        d->debt = trp_dispatcher_backlog(d) > before ? trp_dispatcher_backlog(d) - before : 0;
     }
-    d->backlog_before = d->backlog;
+    d->backlog_before = trp_dispatcher_backlog(d);
     trp_run_queue_push(d, d->lap);
     return worked;
 }
@@ -236,21 +238,12 @@ static bool round_incoming(trp_dispatcher_t *d)
     if (dispatcher_is_behind(d)) {
         return round_behind(d);
     }
+    d->flow.lap_at = d->now;
     bool worked = round_channels(d, DRAIN_LEN);
     return round_injector(d, DRAIN_LEN) || worked;
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */
-
-static void way_open(trp_dispatcher_t *d, uint32_t index)
-{
-    trp_channel_t *channel = d->channel_set.out[index];
-    trp_parking_release(d, &channel->parking);
-    if (channel->is_shut) {
-        channel->is_shut = false;
-        trp_injector_open_way(&d->injector, index);
-    }
-}
 
 /* Publishes what was put, and lets go the actors and ports whose channel has room again. */
 static void dispatcher_publish(trp_dispatcher_t *d)
@@ -262,7 +255,7 @@ static void dispatcher_publish(trp_dispatcher_t *d)
     for (uint32_t i = 0; i < channel_set->dirty_len; i++) {
         trp_channel_t *channel = channel_set->out[channel_set->dirty[i]];
         if (trp_channel_is_awaited(channel) && trp_channel_has_room(channel)) {
-            way_open(d, channel_set->dirty[i]);
+            trp_dispatcher_open_way(d, channel_set->dirty[i]);
         }
     }
 }

@@ -1,9 +1,10 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A parking: the actors of one dispatcher that wait until something ahead of them has room again (a
- * channel to another dispatcher, a link to another node). The root of parking is never an actor, so no
- * cycle of waiting can form. Thread rule: owner dispatcher. */
+/* A parking: the actors of one dispatcher that wait until a channel or a link ahead of them has room
+ * again. An actor that waits for another actor is paused instead (flow/pause.h).
+ *
+ * Thread rule: owner dispatcher. */
 
 #ifndef TROUPE_ACTOR_SCHEDULER_PARKING_H
 #define TROUPE_ACTOR_SCHEDULER_PARKING_H

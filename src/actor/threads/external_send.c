@@ -222,6 +222,19 @@ static troupe_err_t external_send_remote(trp_runtime_t *runtime,
     return err;
 }
 
+troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns)
+{
+    if (TRP_LIKELY(!trp_paused_keys_has(&runtime->paused, key))) {
+        return TROUPE_OK;
+    }
+    if (deadline_ns == 0 || trp_external_is_inside(runtime) ||
+        trp_paused_keys_wait(&runtime->paused, key, deadline_ns) != TROUPE_OK) {
+        return TROUPE_EFULL;
+    }
+    bool is_running = atomic_load_explicit(&runtime->is_running, memory_order_acquire);
+    return is_running ? TROUPE_OK : TROUPE_ESTOPPED;
+}
+
 TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
                                             const trp_external_letter_t *letter)
 {
@@ -241,7 +254,11 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
                                                trp_id_dispatcher(letter->to.id) >= runtime->len))) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err = trp_external_wait(runtime, index, letter->to, letter->deadline_ns);
+    troupe_err_t err = trp_external_wait_resumed(
+        runtime, trp_paused_key(letter->from.id, letter->to), letter->deadline_ns);
+    if (err == TROUPE_OK) {
+        err = trp_external_wait(runtime, index, letter->to, letter->deadline_ns);
+    }
     if (err != TROUPE_OK) {
         return err;
     }

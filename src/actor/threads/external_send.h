@@ -28,4 +28,7 @@ troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16
 /* True when the calling thread is one of the dispatchers. */
 bool trp_external_is_inside(const trp_runtime_t *runtime);
 
+/* Waits while a congested receiver pauses that key (flow/paused_keys.h). EFULL, ESTOPPED. */
+troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns);
+
 #endif

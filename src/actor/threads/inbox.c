@@ -102,7 +102,7 @@ void troupe_letter_free(troupe_letter_t **letter_p)
 
 static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *args)
 {
-    (void)self;
+    self->flags |= TRP_CELL_UNPAUSABLE;
     memcpy(&((inbox_state_t *)state)->inbox, args, sizeof(troupe_inbox_t *));
     return TROUPE_OK;
 }

@@ -198,6 +198,7 @@ static troupe_err_t link_join_runtime(trp_link_t *link)
             .account = link_account,
             .is_waiting = trp_outbox_is_waiting,
             .counts_copies = trp_outbox_counts_copies,
+            .takes_notices = trp_outbox_takes_notices,
             .reserve = trp_outbox_reserve,
             .vacate = trp_outbox_vacate,
         };

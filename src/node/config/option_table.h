@@ -140,6 +140,9 @@
     X("limits.output", SIZE, node.output_size_max, "0", 0, TRP_OPTION_SIZE_MAX, "",                \
       "Of that, what may wait for all clients of the node's gateways together; 0: half. Beyond "   \
       "it the client for which the most waits is sent away, or loses the oldest.")                 \
+    X("flow.stall_ms", U32, node.flow_stall_ms, "10000", 10, TRP_OPTION_MS_MAX, "",                \
+      "How long a receiver that makes no progress holds its senders. After that, what its "        \
+      "mailbox cannot hold is dropped and counted.")                                               \
     X("link.stall_ms", U32, node.link_stall_ms, "2000", 10, TRP_OPTION_MS_MAX, "",                 \
       "A peer that grants no credit for so long no longer slows its senders; messages for it are " \
       "dropped and counted.")                                                                      \

@@ -22,7 +22,6 @@
 #include "base/text.h"
 #include "node/discovery/address.h"
 #include "node/discovery/file.h"
-#include "node/node_cluster.h"
 #include "node/node_private.h"
 
 #define SEEDS_LOOK_MS 500u
@@ -144,6 +143,7 @@ typedef struct seeds_name {
 
 typedef struct seeds_table {
     trp_node_t *node;
+    trp_seeds_fn take;
     seeds_name_t *names[TRP_SEEDS_MAX + 1]; /* Owned; one more for seeds_dns. */
     size_t len;
     bool is_warned;            /* That seeds_dns cannot be resolved. */
@@ -310,8 +310,7 @@ static troupe_err_t seeds_refresh_run(void *context)
     }
     seeds_table_sweep(table);
     if (err == TROUPE_OK && list.len > 0) {
-        err = trp_node_cluster_seek(table->node->cluster,
-                                    &(troupe_string_list_t){list.items, list.len});
+        err = table->take(table->node, &(troupe_string_list_t){list.items, list.len});
     }
     trp_arena_fini(&arena);
     return err;
@@ -321,6 +320,7 @@ static troupe_err_t seeds_refresh_run(void *context)
 
 typedef struct seeker {
     trp_node_t *node;
+    trp_seeds_fn take;
     seeds_table_t *table; /* Owned. NULL while a refresh has it. */
     bool is_up;           /* The node was at the last refresh. */
 } seeker_t;
@@ -355,13 +355,14 @@ static troupe_err_t seeker_set_timer(troupe_actor_t *self, const seeker_t *seeke
 static troupe_err_t seeker_init(troupe_actor_t *self, void *state, const void *args)
 {
     seeker_t *seeker = state;
-    memcpy(&seeker->node, args, sizeof(trp_node_t *));
+    *seeker = *(const seeker_t *)args;
     troupe_err_t err = seeker_set_timer(self, seeker);
     seeker->table = err == TROUPE_OK ? trp_calloc(1, sizeof(*seeker->table)) : NULL;
     if (seeker->table == NULL) {
         return err != TROUPE_OK ? err : TROUPE_ENOMEM;
     }
     seeker->table->node = seeker->node;
+    seeker->table->take = seeker->take;
     seeker_refresh(self, seeker);
     return TROUPE_OK;
 }
@@ -400,12 +401,13 @@ static const troupe_behavior_t seeker_behavior = {
     .stop = seeker_stop,
 };
 
-troupe_err_t trp_seeds_seek(trp_node_t *node)
+troupe_err_t trp_seeds_seek(trp_node_t *node, trp_seeds_fn take)
 {
+    const seeker_t seeker = {.node = node, .take = take};
     troupe_ref_t ref = troupe_ref_none();
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.name = "seeker";
-    options.args = &node;
-    options.args_size = sizeof(trp_node_t *);
+    options.args = &seeker;
+    options.args_size = sizeof(seeker);
     return trp_runtime_spawn_system(node->base.runtime, &seeker_behavior, &options, &ref);
 }

@@ -20,7 +20,9 @@ TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_ca
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = shard->d;
+    d->flow.topic = trp_atom_view(topic->name);
     troupe_drop_t reason = trp_mailbox_offer(d, cell, message);
+    d->flow.topic = trp_view_make(NULL, 0);
     if (reason == TROUPE_DROP_LEN) {
         return true;
     }
@@ -55,7 +57,10 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         return FANOUT_MISSED;
     }
     trp_slow_subscriber_mark(shard, topic, subscription, message);
-    return trp_fanout_put(shard, topic, cell, message) ? FANOUT_TAKEN : FANOUT_MISSED;
+    d->flow.is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
+    bool is_taken = trp_fanout_put(shard, topic, cell, message);
+    d->flow.is_lossy = false;
+    return is_taken ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
 static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,

@@ -112,3 +112,12 @@ void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *me
         incoming_any(shard, message);
     }
 }
+
+bool trp_incoming_is_lossy_fn(void *context, trp_dispatcher_t *d, trp_view_t name)
+{
+    (void)context;
+    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    const trp_route_cache_topic_t *topic =
+        shard != NULL ? trp_route_cache_find(&shard->cache, TRP_SPACE_TOPIC, name) : NULL;
+    return topic != NULL && trp_snapshot_slow_node(topic->targets) == TROUPE_SLOW_NODE_DROP;
+}

@@ -109,12 +109,13 @@ static inline bool deliver_message(trp_dispatcher_t *d, uint64_t uid, const uint
     return true;
 }
 
-/* Whether an actor's mailbox would drop a message: then the room that knows topics is to see to it, so that
- * the dead letter names the topic. */
+/* Whether an actor's mailbox would drop a message or pause its sender. The pub/sub module then delivers it,
+ * so that the dead letter or the notice names the topic. */
 static inline bool deliver_is_refused(const troupe_actor_t *cell)
 {
     return TRP_UNLIKELY(!trp_mailbox_is_plain(cell)) &&
-           ((cell->flags & TRP_CELL_STOPPING) != 0 || trp_mailbox_is_full(cell));
+           ((cell->flags & (TRP_CELL_STOPPING | TRP_CELL_CONGESTED)) != 0 ||
+            trp_mailbox_is_full(cell));
 }
 
 /* A publish whose only subscriber here takes it as it is. */

@@ -385,6 +385,16 @@ bool trp_outbox_counts_copies(void *context, trp_dispatcher_t *d, uint64_t uid)
     return out != NULL && atomic_load(&out->peer->counts_copies);
 }
 
+bool trp_outbox_takes_notices(void *context, trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    (void)context;
+    return out != NULL && trp_peer_state(out->peer) == TRP_LINK_UP &&
+           atomic_load(&out->peer->takes_notices);
+}
+
 /* ---- publishes ------------------------------------------------------------------------------- */
 
 /* Whether the peer knows a name already. */

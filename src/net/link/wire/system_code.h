@@ -18,7 +18,8 @@
     X(3, TRP_SYSTEM_TERMINATED)                                                                    \
     X(4, TRP_SYSTEM_POISON)                                                                        \
     X(5, TRP_SYSTEM_KILL)                                                                          \
-    X(6, TRP_SYSTEM_ASK_FAILED)
+    X(6, TRP_SYSTEM_ASK_FAILED)                                                                    \
+    X(7, TRP_SYSTEM_NOTICE)
 
 /* The number of a kind; 0: it does not cross links. */
 static inline uint16_t trp_system_code_of(uint16_t kind)

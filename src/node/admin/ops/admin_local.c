@@ -204,9 +204,13 @@ static void local_marks(trp_json_t *json, uint32_t flags)
         uint32_t flag;
         const char *name;
     } marks[] = {
-        {TRP_CELL_PARKED, "parked"},       {TRP_CELL_HELD, "held"},
-        {TRP_CELL_SUSPENDED, "suspended"}, {TRP_CELL_RESTARTING, "restarting"},
-        {TRP_CELL_STOPPING, "stopping"},   {TRP_CELL_FULL, "full"},
+        {TRP_CELL_PARKED, "parked"},
+        {TRP_CELL_PAUSED, "paused"},
+        {TRP_CELL_HELD, "held"},
+        {TRP_CELL_SUSPENDED, "suspended"},
+        {TRP_CELL_RESTARTING, "restarting"},
+        {TRP_CELL_STOPPING, "stopping"},
+        {TRP_CELL_FULL, "full"},
     };
     trp_json_array_begin(json, "marks");
     for (size_t i = 0; i < TRP_ARRAY_LEN(marks); i++) {

@@ -1,0 +1,42 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Finds the channels whose consumer has not moved. */
+
+#include "actor/flow/channel_stall.h"
+
+#include "actor/events.h"
+#include "base/text.h"
+
+static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
+{
+    char text[64];
+    trp_channel_t *channel = d->channel_set.out[index];
+    channel->is_stalled = true;
+    channel->stalled_size = 0;
+    trp_dispatcher_open_way(d, index);
+    trp_text_format(text, sizeof(text), "dispatcher %u", index);
+    trp_events_stalled(d, troupe_ref_none(), trp_view_from_string(text));
+}
+
+void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)alarm;
+    d->flow.is_checking_channels = false;
+    for (uint32_t i = 0; i < d->channel_set.runtime->len; i++) {
+        trp_channel_t *channel = d->channel_set.out[i];
+        if (channel == NULL || channel->is_stalled) {
+            continue;
+        }
+        bool is_waiting = !trp_channel_has_room(channel) && trp_channel_is_awaited(channel);
+        bool is_idle = is_waiting && channel->head_seen == channel->head_checked;
+        channel->head_checked = channel->head_seen;
+        channel->idle_checks = is_idle ? channel->idle_checks + 1 : 0;
+        if (channel->idle_checks >= TRP_CHANNEL_STALL_CHECKS) {
+            channel->idle_checks = 0;
+            channel_stall_begin(d, i);
+        } else if (is_waiting) {
+            trp_dispatcher_watch_channels(d);
+        }
+    }
+}
