@@ -23,6 +23,8 @@ static const bench_command_t command_table[] = {
      BENCH_COMMAND_RPC, bench_rpc_cases},
     {"hub", "WebSocket requests and broadcasts, beside a bare epoll server and Node's ws.",
      BENCH_COMMAND_HUB, bench_hub_cases},
+    {"cluster", "Membership: up to 1,000 simulated nodes, and 60 real ones.", BENCH_COMMAND_CLUSTER,
+     bench_cluster_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 

@@ -13,6 +13,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cluster_worker.h"
 #include "command.h"
 #include "sample.h"
 #include "say.h"
@@ -20,6 +21,7 @@
 #define OPTIONS_SECONDS_MAX 600.0
 #define OPTIONS_CLIENTS_MAX 10000
 #define OPTIONS_NODES_MAX 16
+#define OPTIONS_CORES_MAX 2000
 #define OPTIONS_CONNECTIONS_MAX 10000000
 #define OPTIONS_PROCESSES_MAX 64
 #define OPTIONS_DISPATCHERS_MAX 64
@@ -79,16 +81,17 @@ static const option_word_t option_ways[] = {{"process", BENCH_WAY_PROCESS},
 #define OPTION_MEASURING                                                                           \
     (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY |     \
      BENCH_COMMAND_RPC | BENCH_COMMAND_HUB)
-#define OPTION_ALL (OPTION_MEASURING | BENCH_COMMAND_BOX)
+#define OPTION_WITH_CASES (OPTION_MEASURING | BENCH_COMMAND_CLUSTER)
+#define OPTION_ALL (OPTION_WITH_CASES | BENCH_COMMAND_BOX)
 
 static const option_spec_t option_specs[] = {
     {"help", NULL, "show this text", OPTION_FLAG, OPTION_ALL, OPTION_FIELD(help), 0, NULL},
     {"json", NULL, "print a JSON array instead of the table", OPTION_FLAG, OPTION_ALL,
      OPTION_FIELD(json), 0, NULL},
     {"plot", "FILE", "draw a chart into FILE (.svg or .png) with gnuplot", OPTION_TEXT,
-     OPTION_MEASURING, OPTION_FIELD(plot), 0, NULL},
-    {"case", "NAME,...", "run only these cases", OPTION_TEXT, OPTION_MEASURING, OPTION_FIELD(cases),
-     0, NULL},
+     OPTION_WITH_CASES, OPTION_FIELD(plot), 0, NULL},
+    {"case", "NAME,...", "run only these cases", OPTION_TEXT, OPTION_WITH_CASES,
+     OPTION_FIELD(cases), 0, NULL},
     {"runs", "N", "measured runs of each case, after a warm-up (5)", OPTION_COUNT, OPTION_MEASURING,
      OPTION_FIELD(runs), BENCH_RUNS_MAX, NULL},
     {"seconds", "S", "length of a run (1)", OPTION_SECONDS, OPTION_MEASURING, OPTION_FIELD(seconds),
@@ -97,7 +100,7 @@ static const option_spec_t option_specs[] = {
      OPTION_MEASURING, OPTION_FIELD(messages), OPTIONS_MESSAGES_MAX, NULL},
     {"patience", "S", "wait so long for messages before they count as lost (60, and 10 runs)",
      OPTION_SECONDS, BENCH_COMMAND_PUBSUB, OPTION_FIELD(patience), 0, NULL},
-    {"dispatchers", "N", "dispatchers of a node (one a processor)", OPTION_COUNT, OPTION_MEASURING,
+    {"dispatchers", "N", "dispatchers of a node (one a processor)", OPTION_COUNT, OPTION_WITH_CASES,
      OPTION_FIELD(dispatchers), OPTIONS_DISPATCHERS_MAX, NULL},
     {"clients", "N,...", "client counts (1,5,10,15,20,25,30)", OPTION_LIST, BENCH_COMMAND_PUBSUB,
      OPTION_FIELD(clients), OPTIONS_CLIENTS_MAX, NULL},
@@ -117,6 +120,10 @@ static const option_spec_t option_specs[] = {
      OPTION_CHOICE, BENCH_COMMAND_RPC, OPTION_FIELD(way), 0, option_ways},
     {"nodes", "N", "node processes of the cluster shapes (3)", OPTION_COUNT, BENCH_COMMAND_PUBSUB,
      OPTION_FIELD(nodes), OPTIONS_NODES_MAX, NULL},
+    {"nodes", "N,...", "simulated nodes of scale (10,30,100,300,1000)", OPTION_LIST,
+     BENCH_COMMAND_CLUSTER, OPTION_FIELD(clients), OPTIONS_CORES_MAX, NULL},
+    {"processes", "N", "node processes of mesh (60)", OPTION_COUNT, BENCH_COMMAND_CLUSTER,
+     OPTION_FIELD(mesh_nodes), BENCH_CLUSTER_NODES_MAX, NULL},
     {"connections", "N", "idle connections (18,000), or clients of each node of the chat (100)",
      OPTION_COUNT, BENCH_COMMAND_GATEWAY, OPTION_FIELD(connections), OPTIONS_CONNECTIONS_MAX, NULL},
     {"processes", "N", "node processes that share them, each with a process of clients (1)",

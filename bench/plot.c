@@ -88,6 +88,52 @@ static size_t plot_write_bars(FILE *script, const bench_report_t *report)
     return bars;
 }
 
+/* One panel with the points of that unit, a line for each case. */
+static size_t plot_write_panel(FILE *script, const bench_report_t *report, const char *title,
+                               const char *unit)
+{
+    const bench_row_t *firsts[PLOT_SERIES_MAX];
+    size_t len = 0;
+    for (size_t i = 0; i < report->len; i++) {
+        const bench_row_t *row = report->rows[i];
+        bool is_new = row->x >= 0.0 && strcmp(row->unit, unit) == 0 && len < PLOT_SERIES_MAX;
+        for (size_t j = 0; is_new && j < len; j++) {
+            is_new = strcmp(firsts[j]->name, row->name) != 0;
+        }
+        if (is_new) {
+            firsts[len++] = row;
+        }
+    }
+    (void)fprintf(script, "set title '%s'\nset ylabel '%s'\nplot", title, unit);
+    for (size_t i = 0; i < len; i++) {
+        (void)fprintf(script, "%s '-' with linespoints lw 2 pt 7 ps 0.6 title '%s'",
+                      i == 0 ? "" : ",", firsts[i]->series);
+    }
+    (void)fprintf(script, "\n");
+    for (size_t i = 0; i < len; i++) {
+        for (size_t j = 0; j < report->len; j++) {
+            const bench_row_t *row = report->rows[j];
+            if (strcmp(row->name, firsts[i]->name) == 0) {
+                (void)fprintf(script, "%g %g\n", row->x, bench_runs_values(&row->runs).median);
+            }
+        }
+        (void)fprintf(script, "e\n");
+    }
+    return len;
+}
+
+static size_t plot_write_cluster(FILE *script, const bench_report_t *report)
+{
+    (void)fprintf(script,
+                  "unset title\nset multiplot layout 1,2\nset logscale x\n"
+                  "set xlabel 'nodes'\nset grid x y\nset key inside top left Left reverse\n");
+    size_t drawn = plot_write_panel(script, report, "Time until all views are equal", "virtual s");
+    (void)fprintf(script, "set yrange [0.1:*]\nset logscale y\n");
+    drawn += plot_write_panel(script, report, "Membership traffic sent", "kB per node");
+    (void)fprintf(script, "unset multiplot\n");
+    return drawn;
+}
+
 static bool plot_has_program(void)
 {
     const char *path = getenv("PATH");
@@ -170,6 +216,8 @@ bool bench_plot(const bench_report_t *report, const char *file)
     drawn = series.len;
     if (drawn > 0) {
         plot_write_lines(script, report, &series);
+    } else if (bench_report_find(report, "start-time") != NULL) {
+        drawn = plot_write_cluster(script, report);
     } else {
         drawn = plot_write_bars(script, report);
     }

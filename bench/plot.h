@@ -15,7 +15,8 @@
 bool bench_plot_check(const char *file);
 
 /* Draws the rates of the report into `file`: lines over clients or sizes where rows have an x, bars
- * otherwise. False with a complaint, also when there is nothing to draw. */
+ * otherwise. For `cluster`, draws time and traffic over nodes.
+ * False with a complaint, also when there is nothing to draw. */
 bool bench_plot(const bench_report_t *report, const char *file);
 
 #endif

@@ -46,6 +46,7 @@ typedef struct bench_options {
     uint64_t nodes;
     uint64_t connections; /* 0: the case's own. */
     uint64_t processes;
+    uint64_t mesh_nodes;  /* 0: the case's own. */
     uint64_t dispatchers; /* 0: one a processor. */
     bench_list_t clients; /* Empty: the benchmark's own. */
     bench_list_t sizes;   /* Bytes; empty: the link benchmark's own. */

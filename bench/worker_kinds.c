@@ -9,6 +9,7 @@
 #include "bare_socket.h"
 #include "chat_node.h"
 #include "chat_twin.h"
+#include "cluster_worker.h"
 #include "echo_wire.h"
 #include "echo_worker.h"
 #include "hub_clients.h"
@@ -35,6 +36,7 @@ static const struct {
     {BENCH_VISITORS_KIND, bench_visitors_worker},
     {BENCH_HUB_CLIENTS_KIND, bench_hub_clients_worker},
     {BENCH_REDIS_KIND, bench_redis_worker},
+    {BENCH_CLUSTER_KIND, bench_cluster_worker},
     {BENCH_LINK_KIND, bench_link_worker},
     {BENCH_RPC_KIND, bench_rpc_worker},
     {BENCH_BARE_KIND, bench_bare_worker},

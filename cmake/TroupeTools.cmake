@@ -26,6 +26,9 @@ endfunction()
 
 troupe_add_program(troupe tools/troupe)
 troupe_add_program(troupe-bench bench)
+# Large clusters are measured in the simulated network of the tests.
+target_sources(troupe-bench PRIVATE "${PROJECT_SOURCE_DIR}/tests/sim/world.c")
+target_include_directories(troupe-bench PRIVATE "${PROJECT_SOURCE_DIR}/tests/sim")
 troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/load.troupe")
 troupe_contract(troupe-bench "${PROJECT_SOURCE_DIR}/bench/news.troupe")
 include(TroupePeers)

@@ -191,7 +191,8 @@ static void members_that_pause_take_no_other_down(void)
     CHECK_GT_U64(world.counts.unreachable, 0);
     CHECK(world_settle(&world, len, 30 * WORLD_S));
     for (size_t i = 0; i < len; i++) {
-        CHECK(i % 10 == 0 || world.processes[i].downed + world.processes[i].restarts == 0);
+        CHECK(i % WORLD_PAUSED_EACH == 0 ||
+              world.processes[i].downed + world.processes[i].restarts == 0);
     }
     world_fini(&world);
 }

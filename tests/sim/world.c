@@ -504,7 +504,7 @@ void world_run_with_pauses(world_t *world, size_t rounds)
 {
     trp_random_t *random = trp_sim_random(world->sim);
     for (size_t round = 0; round < rounds; round++) {
-        for (size_t i = 0; i < world->options.len; i += 10) {
+        for (size_t i = 0; i < world->options.len; i += WORLD_PAUSED_EACH) {
             uint64_t start = trp_random_below(random, 20 * WORLD_S);
             uint64_t end = start + 5 * WORLD_S + trp_random_below(random, 5 * WORLD_S);
             world_must(trp_sim_call(world->sim, start, world_pause, i) == TROUPE_OK &&

@@ -19,6 +19,7 @@
 #define WORLD_MS TRP_NS_PER_MS
 #define WORLD_S TRP_NS_PER_S
 #define WORLD_SEEDS_MAX 8
+#define WORLD_PAUSED_EACH 10
 #define WORLD_PEERS_MAX 32
 
 typedef struct world_process {
@@ -99,7 +100,8 @@ void world_start_all(world_t *world);
 void world_kill(world_t *world, size_t index, bool silent);
 void world_leave(world_t *world, size_t index);
 void world_run(world_t *world, uint64_t duration);
-/* Runs `rounds` of 30 s. In each, every tenth process from the first on is paused for 5 to 10 s. */
+/* Runs `rounds` of 30 s. In each, each process whose index is a multiple of WORLD_PAUSED_EACH is paused
+ * for 5 to 10 s. */
 void world_run_with_pauses(world_t *world, size_t rounds);
 
 /* Every running process is a member of one cluster, up, and sees the same view of exactly

@@ -1,0 +1,232 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Clusters of real processes on loopback, with default options. */
+
+#include <dirent.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "clock.h"
+#include "cluster_cases.h"
+#include "cluster_worker.h"
+#include "say.h"
+#include "worker.h"
+
+#define FLEET_MESH_LEN 60
+#define FLEET_SMALL_LEN 3
+#define FLEET_SETTLE_NS (6 * BENCH_NS_PER_S) /* For gossip to come to rest. */
+#define FLEET_IDLE_NS (30 * BENCH_NS_PER_S)  /* The longest period of any idle traffic. */
+#define FLEET_DETECTIONS 15
+
+typedef struct fleet {
+    size_t len;
+    bench_worker_t workers[BENCH_CLUSTER_NODES_MAX];
+    bench_cluster_status_t statuses[BENCH_CLUSTER_NODES_MAX];
+    bench_cluster_order_t order;
+} fleet_t;
+
+/* Gives the order to the nodes from `first` up to `end`, so that they carry it out at the same time. */
+static bool fleet_order(fleet_t *fleet, uint32_t tag, size_t first, size_t end)
+{
+    bool ok = true;
+    for (size_t i = first; ok && i < end; i++) {
+        fleet->order.index = i;
+        ok = bench_worker_send(fleet->workers[i].fd, tag, &fleet->order, sizeof(fleet->order));
+    }
+    for (size_t i = first; ok && i < end; i++) {
+        ok = bench_worker_await(&fleet->workers[i], tag, &fleet->statuses[i],
+                                sizeof(fleet->statuses[i]));
+    }
+    return ok;
+}
+
+/* The first node founds the cluster, and all others join at once. Call fleet_kill, also on failure. */
+static bool fleet_start(fleet_t *fleet, const bench_context_t *context, size_t len)
+{
+    memset(fleet, 0, sizeof(*fleet));
+    fleet->order.nodes = len;
+    fleet->order.dispatchers = context->options->dispatchers;
+    for (; fleet->len < len; fleet->len++) {
+        if (!bench_worker_start(BENCH_CLUSTER_KIND, &fleet->workers[fleet->len])) {
+            return false;
+        }
+    }
+    if (!fleet_order(fleet, BENCH_CLUSTER_START, 0, 1)) {
+        return false;
+    }
+    memcpy(fleet->order.seed, fleet->statuses[0].address, sizeof(fleet->order.seed));
+    return fleet_order(fleet, BENCH_CLUSTER_START, 1, len) &&
+           fleet_order(fleet, BENCH_CLUSTER_READY, 0, len);
+}
+
+static void fleet_kill(fleet_t *fleet)
+{
+    for (size_t i = 0; i < fleet->len; i++) {
+        bench_worker_kill(&fleet->workers[i]);
+    }
+}
+
+/* A row whose runs are the values. */
+static bool fleet_report(bench_context_t *context, const char *name, const char *unit, size_t nodes,
+                         const bench_sample_t *samples, size_t len)
+{
+    bench_row_t *row = bench_report_add(context->report, "cluster", name, unit);
+    if (row == NULL) {
+        return false;
+    }
+    bench_params_count(&row->params, "nodes", nodes);
+    for (size_t i = 0; i < len; i++) {
+        bench_runs_add(&row->runs, &samples[i]);
+    }
+    bench_report_show(context->report, row);
+    return true;
+}
+
+/* ---- mesh ------------------------------------------------------------------------------------- */
+
+bool bench_cluster_mesh(bench_context_t *context)
+{
+    const size_t len =
+        context->options->mesh_nodes > 0 ? (size_t)context->options->mesh_nodes : FLEET_MESH_LEN;
+    bench_sample_t delivered = {.has_value = true};
+    bench_sample_t unreachable = {.has_value = true};
+    bench_sample_t lines = {.has_value = true};
+    fleet_t fleet;
+    bool ok = fleet_start(&fleet, context, len) &&
+              fleet_order(&fleet, BENCH_CLUSTER_PUBLISH, 0, len) &&
+              fleet_order(&fleet, BENCH_CLUSTER_STOP, 0, len);
+    for (size_t i = 0; i < len; i++) {
+        const bench_cluster_status_t *status = &fleet.statuses[i];
+        delivered.value += (double)status->received;
+        delivered.lost += (len - 1) * BENCH_CLUSTER_MESSAGES - status->received;
+        unreachable.value += (double)status->unreachable;
+        lines.value += (double)status->log_lines;
+    }
+    fleet_kill(&fleet);
+    return ok && fleet_report(context, "mesh-delivered", "messages", len, &delivered, 1) &&
+           fleet_report(context, "mesh-unreachable", "events", len, &unreachable, 1) &&
+           fleet_report(context, "mesh-log-lines", "lines", len, &lines, 1);
+}
+
+/* ---- idle ------------------------------------------------------------------------------------- */
+
+typedef struct fleet_switches {
+    uint64_t voluntary; /* A thread went to sleep, so it wakes up again. */
+    uint64_t forced;
+} fleet_switches_t;
+
+static void fleet_add_number(const char *line, const char *key, uint64_t *sum)
+{
+    if (strncmp(line, key, strlen(key)) == 0) {
+        *sum += strtoull(line + strlen(key), NULL, 10);
+    }
+}
+
+/* Adds up the context switches of all threads of a process. */
+static bool fleet_count_switches(pid_t pid, fleet_switches_t *ret_switches)
+{
+    char path[512];
+    char line[256];
+    fleet_switches_t sum = {0, 0};
+    (void)snprintf(path, sizeof(path), "/proc/%d/task", (int)pid);
+    DIR *tasks = opendir(path);
+    if (tasks == NULL) {
+        bench_complain("%s can't be read", path);
+        return false;
+    }
+    for (const struct dirent *task = readdir(tasks); task != NULL; task = readdir(tasks)) {
+        (void)snprintf(path, sizeof(path), "/proc/%d/task/%s/status", (int)pid, task->d_name);
+        FILE *status = task->d_name[0] == '.' ? NULL : fopen(path, "re");
+        if (status == NULL) {
+            continue;
+        }
+        while (fgets(line, sizeof(line), status) != NULL) {
+            fleet_add_number(line, "voluntary_ctxt_switches:", &sum.voluntary);
+            fleet_add_number(line, "nonvoluntary_ctxt_switches:", &sum.forced);
+        }
+        (void)fclose(status);
+    }
+    (void)closedir(tasks);
+    *ret_switches = sum;
+    return true;
+}
+
+static bool fleet_count_all(const fleet_t *fleet, uint64_t after_ns, fleet_switches_t *ret_switches)
+{
+    bool ok = true;
+    bench_clock_sleep_until(bench_clock_now() + after_ns);
+    for (size_t i = 0; ok && i < fleet->len; i++) {
+        ok = fleet_count_switches(fleet->workers[i].pid, &ret_switches[i]);
+    }
+    return ok;
+}
+
+bool bench_cluster_idle(bench_context_t *context)
+{
+    const double seconds = (double)FLEET_IDLE_NS / (double)BENCH_NS_PER_S;
+    fleet_switches_t before[FLEET_SMALL_LEN] = {{0, 0}};
+    fleet_switches_t after[FLEET_SMALL_LEN] = {{0, 0}};
+    bench_sample_t wakeups[FLEET_SMALL_LEN] = {{0}};
+    bench_sample_t switches[FLEET_SMALL_LEN] = {{0}};
+    fleet_t fleet;
+    bool ok = fleet_start(&fleet, context, FLEET_SMALL_LEN) &&
+              fleet_count_all(&fleet, FLEET_SETTLE_NS, before) &&
+              fleet_count_all(&fleet, FLEET_IDLE_NS, after);
+    fleet_kill(&fleet);
+    for (size_t i = 0; i < FLEET_SMALL_LEN; i++) {
+        const uint64_t voluntary = after[i].voluntary - before[i].voluntary;
+        bench_sample_set(&wakeups[i], (double)voluntary / seconds);
+        bench_sample_set(&switches[i],
+                         (double)(voluntary + after[i].forced - before[i].forced) / seconds);
+    }
+    return ok &&
+           fleet_report(context, "idle-wakeups", "per s", fleet.len, wakeups, FLEET_SMALL_LEN) &&
+           fleet_report(context, "idle-switches", "per s", fleet.len, switches, FLEET_SMALL_LEN);
+}
+
+/* ---- detection -------------------------------------------------------------------------------- */
+
+/* A frozen process keeps its connections, so only probes can find it. */
+static bool fleet_detect(fleet_t *fleet, bench_sample_t *ret_sample)
+{
+    const uint64_t start = bench_clock_now();
+    if (kill(fleet->workers[2].pid, SIGSTOP) != 0 ||
+        !fleet_order(fleet, BENCH_CLUSTER_DETECT, 0, 2)) {
+        return false;
+    }
+    const uint64_t first = fleet->statuses[0].unreachable_ns;
+    const uint64_t second = fleet->statuses[1].unreachable_ns;
+    if (first < start || second < start) {
+        bench_complain("a node was unreachable before it was frozen");
+        return false;
+    }
+    bench_sample_set(ret_sample,
+                     (double)((first > second ? first : second) - start) / (double)BENCH_NS_PER_S);
+    return true;
+}
+
+/* Each run has a cluster of its own. All start together, so that they share the time to come to rest. */
+bool bench_cluster_detection(bench_context_t *context)
+{
+    bench_sample_t samples[FLEET_DETECTIONS] = {{0}};
+    fleet_t *fleets = calloc(FLEET_DETECTIONS, sizeof(*fleets));
+    if (fleets == NULL) {
+        bench_complain("no memory");
+        return false;
+    }
+    bool ok = true;
+    for (size_t i = 0; ok && i < FLEET_DETECTIONS; i++) {
+        ok = fleet_start(&fleets[i], context, FLEET_SMALL_LEN);
+    }
+    bench_clock_sleep_until(bench_clock_now() + (ok ? FLEET_SETTLE_NS : 0));
+    for (size_t i = 0; i < FLEET_DETECTIONS; i++) {
+        ok = ok && fleet_detect(&fleets[i], &samples[i]);
+        fleet_kill(&fleets[i]);
+    }
+    free(fleets);
+    return ok &&
+           fleet_report(context, "detection", "s", FLEET_SMALL_LEN, samples, FLEET_DETECTIONS);
+}
