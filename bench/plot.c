@@ -124,9 +124,10 @@ static size_t plot_write_panel(FILE *script, const bench_report_t *report, const
 
 static size_t plot_write_cluster(FILE *script, const bench_report_t *report)
 {
-    (void)fprintf(script,
-                  "unset title\nset multiplot layout 1,2\nset logscale x\n"
-                  "set xlabel 'nodes'\nset grid x y\nset key inside top left Left reverse\n");
+    (void)fprintf(
+        script,
+        "unset title\nset multiplot layout 1,2\nset logscale x\n"
+        "set xlabel 'nodes'\nset grid x y\nset key below Left reverse maxcols 2 maxrows 2\n");
     size_t drawn = plot_write_panel(script, report, "Time until all views are equal", "virtual s");
     (void)fprintf(script, "set yrange [0.1:*]\nset logscale y\n");
     drawn += plot_write_panel(script, report, "Membership traffic sent", "kB per node");

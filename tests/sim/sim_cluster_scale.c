@@ -78,6 +78,20 @@ static void a_mass_start_leaves_no_backlog_and_the_next_join_is_quick(void)
     world_fini(&world);
 }
 
+/* A round of probes takes 30 s here, and began before the newcomer joined. */
+static void a_newcomer_that_crashes_is_found_as_soon_as_any_member(void)
+{
+    for (uint64_t i = 0; i < check_count(4, 50); i++) {
+        world_t world;
+        start(&world, base_seed() + i, 61, 60);
+        world_start(&world, 60);
+        REQUIRE(world_settle(&world, 61, 5 * WORLD_S));
+        world_kill(&world, 60, true);
+        CHECK(world_settle(&world, 60, 10 * WORLD_S));
+        world_fini(&world);
+    }
+}
+
 /* Remembers in `user` the member that the last note about a blocked change names. */
 static bool keep_blocker(world_t *world, size_t index, const trp_output_t *output)
 {
@@ -320,6 +334,7 @@ static void three_idle_members_share_their_probes_and_find_a_crash_in_time(void)
 
 static const check_case_t cases[] = {
     CHECK_CASE(a_mass_start_leaves_no_backlog_and_the_next_join_is_quick),
+    CHECK_CASE(a_newcomer_that_crashes_is_found_as_soon_as_any_member),
     CHECK_CASE(members_killed_while_leaving_are_named_and_newcomers_get_up),
     CHECK_CASE(a_reachable_member_that_holds_up_a_change_is_named),
     CHECK_CASE(a_node_that_hears_nothing_causes_no_storm),

@@ -226,6 +226,7 @@ trp_member_t *trp_view_add(trp_cluster_core_t *core, const trp_identity_view_t *
     }
     member->heard_at = core->time.now;
     member->probe_at = core->time.now + 2 * core->timings.probe_interval; /* Time to connect. */
+    core->detector.order_len = 0; /* A new round with it: in a large cluster, one takes minutes. */
     member->is_settled = trp_uids_has(&core->settle.settled, member->uid);
     view_edit_end(core, member);
     core->changed_at = core->time.now;

@@ -14,6 +14,7 @@
 #include "cluster/gossip/suspicion.h"
 
 #define DETECTOR_PAIRED_MAX 5 /* Members up to which two share their probes of each other. */
+#define DETECTOR_CONNECT_NS (2 * TRP_NS_PER_S)
 #define DETECTOR_LATENESS_MAX (3 * TRP_NS_PER_S)
 #define DETECTOR_TROUBLE_NS                                                                        \
     (300 * TRP_NS_PER_S)        /* Without trouble for so long, an episode is over. */
@@ -95,6 +96,13 @@ static bool detector_shuffle(trp_cluster_core_t *core)
     return true;
 }
 
+/* Among many members, one would soon probe a newcomer that is still making its connections. */
+static bool detector_is_connecting(const trp_cluster_core_t *core, const trp_member_t *member)
+{
+    return member->probed_at == 0 && !trp_view_is_connected(core, member->uid) &&
+           core->time.now < member->probe_at + DETECTOR_CONNECT_NS;
+}
+
 static trp_member_t *detector_next_in_order(trp_cluster_core_t *core)
 {
     trp_detector_t *detector = &core->detector;
@@ -102,7 +110,8 @@ static trp_member_t *detector_next_in_order(trp_cluster_core_t *core)
         uint64_t uid = detector->order[detector->order_next];
         detector->order_next++;
         trp_member_t *member = trp_members_find(&core->members, uid);
-        if (member != NULL && detector_may_probe(core, member)) {
+        if (member != NULL && detector_may_probe(core, member) &&
+            !detector_is_connecting(core, member)) {
             return member;
         }
     }
