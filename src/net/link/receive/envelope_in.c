@@ -284,7 +284,9 @@ void trp_envelope_in_end_hold(trp_outbox_t *outbox, trp_reorder_entry_t *hold, t
     incoming_whole(outbox, &incoming, body);
     trp_held_t *held = NULL;
     while ((held = trp_reorder_entry_next(hold)) != NULL) {
+        outbox->holds.releasing = held->arrival;
         incoming_held(outbox, held);
     }
+    outbox->holds.releasing = 0;
     trp_free(hold);
 }

@@ -18,6 +18,9 @@ void trp_reorder_init(trp_reorder_t *holds)
     trp_list_init(&holds->list);
     trp_list_init(&holds->standins);
     holds->len = 0;
+    holds->arrivals = 0;
+    holds->releasing = 0;
+    holds->call_type = NULL;
 }
 
 /* Counts one message that was never delivered. */
@@ -53,24 +56,40 @@ static uint64_t reorder_entry_sender_node(uint64_t uid, const trp_envelope_t *en
     return (envelope->flags & TRP_ENVELOPE_FOREIGN) != 0 ? envelope->sender_node : uid;
 }
 
-/* Whether two envelopes may be between the same two actors: a publish may be for any receiver. */
-static bool reorder_entry_is_same_pair(const trp_reorder_entry_t *hold, uint64_t uid,
-                                       const trp_envelope_t *envelope)
+static bool reorder_has_any_sender(const trp_reorder_t *holds, const trp_envelope_t *envelope)
 {
-    bool is_same_sender = hold->envelope.sender == envelope->sender &&
-                          reorder_entry_sender_node(hold->uid, &hold->envelope) ==
-                              reorder_entry_sender_node(uid, envelope);
-    return is_same_sender && (hold->is_wide || hold->envelope.target == envelope->target ||
-                              envelope->kind == TRP_ENVELOPE_TOPIC);
+    return (trp_id_slot(envelope->sender) & TRP_SLOT_ASK) != 0 &&
+           (holds->call_type == NULL || envelope->type != *holds->call_type);
+}
+
+static bool reorder_has_any_target(const trp_envelope_t *envelope)
+{
+    return envelope->kind == TRP_ENVELOPE_TOPIC ||
+           (trp_id_slot(envelope->target) & TRP_SLOT_ASK) != 0;
+}
+
+/* Whether two envelopes may be between the same two actors. */
+static bool reorder_is_same_pair(const trp_reorder_t *holds, const trp_reorder_entry_t *hold,
+                                 const trp_envelope_t *envelope)
+{
+    const trp_envelope_t *first = &hold->envelope;
+    bool is_same_sender = first->sender == envelope->sender ||
+                          ((hold->any_sender || reorder_has_any_sender(holds, envelope)) &&
+                           trp_id_dispatcher(first->sender) == trp_id_dispatcher(envelope->sender));
+    return is_same_sender &&
+           reorder_entry_sender_node(hold->uid, first) ==
+               reorder_entry_sender_node(hold->uid, envelope) &&
+           (hold->any_target || first->target == envelope->target ||
+            reorder_has_any_target(envelope));
 }
 
 trp_reorder_entry_t *trp_reorder_match(trp_reorder_t *holds, uint64_t uid,
                                        const trp_envelope_t *envelope)
 {
-    /* The last one: what it waits behind is before it. */
     for (trp_node_link_t *at = holds->list.head.prev; at != &holds->list.head; at = at->prev) {
         trp_reorder_entry_t *hold = TRP_CONTAINER_OF(at, trp_reorder_entry_t, link);
-        if (hold->uid == uid && reorder_entry_is_same_pair(hold, uid, envelope)) {
+        if (hold->uid == uid && (holds->releasing == 0 || hold->arrival < holds->releasing) &&
+            reorder_is_same_pair(holds, hold, envelope)) {
             return hold;
         }
     }
@@ -88,9 +107,16 @@ troupe_err_t trp_reorder_begin(trp_reorder_t *holds, uint64_t uid, const trp_env
     hold->bulk_id = bulk_id;
     hold->envelope = *envelope;
     hold->is_first = is_first;
-    hold->is_wide = envelope->kind == TRP_ENVELOPE_TOPIC;
+    hold->arrival = holds->releasing != 0 ? holds->releasing : ++holds->arrivals;
+    hold->any_target = reorder_has_any_target(envelope);
+    hold->any_sender = reorder_has_any_sender(holds, envelope);
     trp_list_init(&hold->held);
-    trp_list_push_back(&holds->list, &hold->link);
+    trp_node_link_t *next = &holds->list.head;
+    while (next->prev != &holds->list.head &&
+           TRP_CONTAINER_OF(next->prev, trp_reorder_entry_t, link)->arrival > hold->arrival) {
+        next = next->prev;
+    }
+    trp_list_insert_before(next, &hold->link);
     holds->len++;
     return TROUPE_OK;
 }
@@ -142,11 +168,18 @@ void trp_reorder_add(trp_reorder_t *holds, trp_reorder_entry_t *hold, trp_held_t
 {
     bool is_standin = (held->envelope.flags & TRP_ENVELOPE_STANDIN) != 0;
     held->uid = hold->uid;
-    trp_list_push_back(&hold->held, &held->link);
+    held->arrival = held->arrival != 0 ? held->arrival : ++holds->arrivals;
+    trp_node_link_t *next = &hold->held.head;
+    while (next->prev != &hold->held.head &&
+           TRP_CONTAINER_OF(next->prev, trp_held_t, link)->arrival > held->arrival) {
+        next = next->prev;
+    }
+    trp_list_insert_before(next, &held->link);
     if (is_standin && !trp_list_is_linked(&held->standin)) {
         trp_list_push_back(&holds->standins, &held->standin);
     }
-    hold->is_wide = hold->is_wide || held->envelope.kind == TRP_ENVELOPE_TOPIC;
+    hold->any_target = hold->any_target || reorder_has_any_target(&held->envelope);
+    hold->any_sender = hold->any_sender || reorder_has_any_sender(holds, &held->envelope);
 }
 
 trp_reorder_entry_t *trp_reorder_end(trp_reorder_t *holds, uint64_t uid, uint64_t bulk_id)

@@ -9,6 +9,10 @@
  *
  * A body whose stand-in is held itself is put beside that stand-in.
  *
+ * An ask has an id of its own, which tells its dispatcher but not its actor. So an ask may be from any
+ * actor of that dispatcher, and a reply may be for any actor of this one. Such mail can match several
+ * holds. It waits behind the latest that arrived before it, and is matched again when that one ends.
+ *
  * Thread rule: the owner dispatcher. */
 
 #ifndef TROUPE_LINK_RECEIVE_REORDER_H
@@ -33,6 +37,7 @@ typedef struct trp_held {
     trp_node_link_t standin; /* Among all held stand-ins, when it is one. */
     uint64_t uid;            /* The sending link's node. */
     trp_peer_t *peer;        /* The same; whose share of the memory it is counted in. Reference. */
+    uint64_t arrival;
     trp_envelope_t envelope;
     trp_body_t *bulk; /* A stand-in's: reference; NULL: not there, or it will not come. */
     bool has_arrived; /* What is to be known of it is known. */
@@ -45,17 +50,21 @@ typedef struct trp_reorder_entry {
     trp_node_link_t link;
     uint64_t uid; /* The sending link's node. */
     uint64_t bulk_id;
-    trp_envelope_t envelope; /* Of the stand-in. */
+    uint64_t arrival;        /* Of the stand-in. */
+    trp_envelope_t envelope; /* The same. */
     bool is_first;
-    bool
-        is_wide; /* It is a publish, or one waits behind it: holds back all of its sender's mail. */
+    bool any_target; /* It or what waits behind it is a publish or a reply. */
+    bool any_sender; /* It or what waits behind it is an ask. */
     trp_list_t held; /* Behind it, in order. */
 } trp_reorder_entry_t;
 
 typedef struct trp_reorder {
-    trp_list_t list;
+    trp_list_t list;     /* By arrival. */
     trp_list_t standins; /* Those that are held themselves. */
     uint32_t len;
+    uint64_t arrivals;  /* Numbers the envelopes that are held, and stand-ins. */
+    uint64_t releasing; /* The arrival of the held envelope that goes on just now; 0: none does. */
+    const uint16_t *call_type; /* Service calls may overtake a large one. NULL: there are none. */
 } trp_reorder_t;
 
 void trp_reorder_init(trp_reorder_t *holds);

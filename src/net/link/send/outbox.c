@@ -357,6 +357,7 @@ void trp_outbox_init(trp_outbox_t *outbox, trp_link_t *link, uint32_t index)
     outbox->types = &link->runtime->types;
     outbox->index = index;
     trp_reorder_init(&outbox->holds);
+    outbox->holds.call_type = &link->deadline_hook.type;
 }
 
 troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d)
