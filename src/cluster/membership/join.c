@@ -247,6 +247,22 @@ void trp_join_on_disconnected(trp_cluster_core_t *core, uint64_t uid)
     }
 }
 
+/* Newcomers that have lost all settled members are about to stop. If they admitted one another's next
+ * incarnations, the dead cluster would be handed on for ever. */
+static bool join_reaches_voter(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->settle.settled.len; i++) {
+        const trp_member_t *member =
+            trp_members_find(&core->members, core->settle.settled.items[i]);
+        if (member != NULL && member->state < TROUPE_MEMBER_DOWN &&
+            member->reach != TRP_UNREACHABLE &&
+            (member == core->self || trp_view_is_connected(core, member->uid))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                       trp_unpack_t items)
 {
@@ -262,7 +278,7 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     }
     if (core->phase == TRP_PHASE_MEMBER) {
         if (core->self->state < TROUPE_MEMBER_LEAVING &&
-            (core->strategy == TRP_QUORUM_KEEP_ALL || trp_voters_leader(core) != NULL)) {
+            (core->strategy == TRP_QUORUM_KEEP_ALL || join_reaches_voter(core))) {
             join_admit(core, &seeker);
         }
         return;
