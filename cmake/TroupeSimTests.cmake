@@ -27,7 +27,16 @@ foreach(source IN LISTS sources)
     troupe_describe_test(simulator.${name} simulator)
 endforeach()
 
+# The program of scripts/sim.
+file(GLOB sources CONFIGURE_DEPENDS "${folder}/*.c")
+list(FILTER sources EXCLUDE REGEX "/test_[^/]*$")
+troupe_add_sim_program(troupe-sim ${sources})
+target_include_directories(troupe-sim SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
+troupe_contract(troupe-sim "${folder}/load.troupe")
+
 file(GLOB scripts CONFIGURE_DEPENDS "${folder}/test_*.sh")
 foreach(script IN LISTS scripts)
-    troupe_add_script_test(simulator simulator "${script}" test)
+    if(NOT CMAKE_CROSSCOMPILING OR script MATCHES "symbols")
+        troupe_add_script_test(simulator simulator "${script}" test)
+    endif()
 endforeach()

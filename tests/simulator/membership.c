@@ -1,0 +1,232 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Follows what the nodes believe, and compares it with what is so. */
+
+#include "simulator/membership.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cluster/membership/voter_set.h"
+
+#define MEMBERSHIP_LOSER_MS 35000u /* For a member that was given up, to find out by itself. */
+
+static bool keeps_all(void)
+{
+    return record.plan->strategy == TROUPE_SPLIT_KEEP_ALL;
+}
+
+static uint32_t cluster_of(const life_t *life)
+{
+    while (life->cluster != life->index) {
+        life = record.lives[life->cluster];
+    }
+    return life->index;
+}
+
+/* ---- no second cluster ----------------------------------------------------------------------- */
+
+/* Whether more than half of the members that this one knows to be up are alive and well. */
+static bool has_living_majority(const life_t *life)
+{
+    uint32_t members = 0;
+    uint32_t living = 0;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        bool counts = life->opinions[i].is_up && !life->opinions[i].is_down;
+        members += counts;
+        living += counts && !record.lives[i]->has_ended && !record.lives[i]->is_given_up;
+    }
+    return !life->has_ended && !life->is_given_up && life->was_up && 2 * living > members;
+}
+
+/* A process that has never been a member cannot know of a cluster that it cannot reach. It may found
+ * another, or help a node that lost a split to its majority. */
+static bool may_not_know(const life_t *founder)
+{
+    bool has_uninformed = founder->is_uninformed;
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *life = record.lives[i];
+        has_uninformed =
+            has_uninformed || (life->is_uninformed && !life->has_ended &&
+                               (!life->was_up || cluster_of(life) == cluster_of(founder)));
+    }
+    return has_uninformed && record_is_hindered_since(founder->began_ms);
+}
+
+/* Members that stop say goodbye, and then count on no side. A minority that hears them may live on
+ * without a vote, and the majority cannot know that. */
+static bool has_majority_stopped(const life_t *founder)
+{
+    const life_t *before = record.hosts[founder->host].remembered;
+    uint32_t members = 0;
+    uint32_t stopped = 0;
+    for (uint32_t i = 0; i < record.lives_len && before != NULL; i++) {
+        const life_t *life = record.lives[i];
+        bool has_stopped = life->has_lost_split && !life->is_voted_out;
+        bool counts = before->opinions[i].is_up && (!before->opinions[i].is_down || has_stopped);
+        members += counts;
+        stopped += counts && has_stopped;
+    }
+    return 2 * stopped > members;
+}
+
+static void check_founding(const life_t *founder)
+{
+    for (uint32_t i = 0; i < record.lives_len && !keeps_all(); i++) {
+        const life_t *life = record.lives[i];
+        if (cluster_of(life) == cluster_of(founder) || !has_living_majority(life)) {
+            continue;
+        }
+        if (!may_not_know(founder) && !has_majority_stopped(founder)) {
+            record_fail("second-cluster", "node %u founds a cluster beside that of node %u",
+                        founder->host, life->host);
+        }
+        record.may_down = true; /* One of the two must give way. */
+    }
+}
+
+/* ---- what nodes report ----------------------------------------------------------------------- */
+
+void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                         void *user)
+{
+    life_t *life = user;
+    (void)node;
+    life->state = state;
+    if (state == TROUPE_NODE_UP) {
+        life->was_up = true;
+        record.hosts[life->host].has_been_member = true;
+        record.hosts[life->host].remembers_split = false;
+    }
+    if (state == TROUPE_NODE_REFUSED) {
+        record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
+    }
+    if (state == TROUPE_NODE_DOWN && !life->has_ended && (keeps_all() || !record.may_down)) {
+        record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
+    }
+    life->has_ended = life->has_ended || state >= TROUPE_NODE_LEAVING;
+}
+
+void membership_on_log(const troupe_log_record_t *line, void *user)
+{
+    life_t *life = user;
+    if (record.is_verbose && !record.is_over) {
+        char text[1024];
+        (void)troupe_log_format_text(line, text, sizeof(text));
+        printf("%8.3f node%u %s\n", (double)record_now() / 1000, life->host, strchr(text, ' ') + 1);
+    }
+    if (strcmp(line->event, "cluster.downed") == 0) {
+        record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
+    }
+    if (strcmp(line->event, "cluster.stopped") == 0 && life->was_up) {
+        const char *reason = line->fields[0].value;
+        host_t *host = &record.hosts[life->host];
+        life->has_lost_split = strcmp(reason, "split") == 0;
+        host->remembered = life;
+        host->remembers_split = life->has_lost_split || strcmp(reason, "downed") == 0;
+        host->has_been_member = host->remembers_split;
+    }
+}
+
+static void on_member_down(life_t *life, life_t *member)
+{
+    life->opinions[member->index].is_down = true;
+    member->is_given_up = true;
+    if (member != life && member->opinions[life->index].is_down && !member->has_ended &&
+        !life->has_ended) {
+        record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
+                    life->host, member->host);
+    }
+}
+
+void membership_on_event(life_t *life, const troupe_member_event_t *event)
+{
+    life_t *member = record_find_life(event->member.uid);
+    if (event->kind > TROUPE_MEMBER_EVENT_REMOVED) {
+        return;
+    }
+    if (member == NULL) {
+        record_fail("membership", "node %u has a member that never ran", life->host);
+        return;
+    }
+    opinion_t *opinion = &life->opinions[member->index];
+    if (event->kind >= TROUPE_MEMBER_EVENT_DOWN) {
+        on_member_down(life, member);
+        return;
+    }
+    if (opinion->is_down) {
+        record_fail("membership", "node %u takes node %u back after it was down", life->host,
+                    member->host);
+    }
+    record.lives[cluster_of(life)]->cluster = cluster_of(member);
+    opinion->is_member = true;
+    opinion->is_up =
+        event->kind == TROUPE_MEMBER_EVENT_UP || event->kind == TROUPE_MEMBER_EVENT_LEAVING;
+    if (member == life && event->kind == TROUPE_MEMBER_EVENT_UP &&
+        event->member.up_number == trp_voters_up_number(1, 0)) {
+        check_founding(life);
+    }
+}
+
+void membership_check(uint64_t elapsed_ms)
+{
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        life_t *life = record.hosts[i].life;
+        if (life == NULL || life->has_ended || !life->is_given_up || record.hosts[i].is_paused) {
+            continue;
+        }
+        life->given_up_running_ms += elapsed_ms;
+        if (life->given_up_running_ms > MEMBERSHIP_LOSER_MS) {
+            record_fail("split-brain", "node %u was downed %u s ago, and still goes on", i,
+                        MEMBERSHIP_LOSER_MS / 1000);
+        }
+    }
+}
+
+/* ---- convergence ----------------------------------------------------------------------------- */
+
+static const char *view_divergence(uint32_t index, uint32_t running)
+{
+    static troupe_member_t members[2 * PLAN_NODES_MAX];
+    size_t len = 0;
+    MUST(troupe_cluster_members(troupe_sim_node(record.sim, index), members, TRP_ARRAY_LEN(members),
+                                &len));
+    uint32_t living = 0;
+    for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
+        const life_t *life = record_find_life(members[i].uid);
+        if (life != NULL && keeps_all() && record.hosts[life->host].is_lost) {
+            continue; /* It stays for a day. */
+        }
+        if (life == NULL || life->has_ended) {
+            return "has a member that has ended";
+        }
+        if (members[i].state != TROUPE_MEMBER_UP || members[i].is_unreachable ||
+            members[i].is_suspected) {
+            return "has a member that is not up and reachable";
+        }
+        living++;
+    }
+    return living == running ? NULL : "lacks a member";
+}
+
+const char *membership_divergence(void)
+{
+    static char text[80];
+    uint32_t running = 0;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        if (!record.hosts[i].is_lost && !troupe_node_is_up(troupe_sim_node(record.sim, i))) {
+            (void)snprintf(text, sizeof(text), "node %u is not up", i);
+            return text;
+        }
+        running += !record.hosts[i].is_lost;
+    }
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const char *problem = record.hosts[i].is_lost ? NULL : view_divergence(i, running);
+        if (problem != NULL) {
+            (void)snprintf(text, sizeof(text), "node %u %s", i, problem);
+            return text;
+        }
+    }
+    return NULL;
+}

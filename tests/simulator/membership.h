@@ -1,0 +1,23 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The invariants of membership. Each is as strong as docs/guarantees.md promises. */
+
+#ifndef TROUPE_SIMULATOR_MEMBERSHIP_H
+#define TROUPE_SIMULATOR_MEMBERSHIP_H
+
+#include "simulator/record.h"
+
+/* Called with everything that a node reports. `user` is its life. */
+void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
+                         void *user);
+void membership_on_log(const troupe_log_record_t *line, void *user);
+void membership_on_event(life_t *life, const troupe_member_event_t *event);
+
+/* Called as time passes. */
+void membership_check(uint64_t elapsed_ms);
+
+/* NULL if all running nodes are up and have the same, true view. Otherwise what is missing. */
+const char *membership_divergence(void);
+
+#endif

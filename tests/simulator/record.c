@@ -1,0 +1,73 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The record of one run. */
+
+#include "simulator/record.h"
+
+#include <stdarg.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#define RECORD_RECOVERY_MS                                                                         \
+    12000u /* The longest delays of TCP and of the link before they try again. */
+
+record_t record;
+
+uint64_t record_now(void)
+{
+    return troupe_sim_now_ms(record.sim);
+}
+
+life_t *record_add_life(uint32_t host)
+{
+    life_t *life = record.lives_len < RECORD_LIVES_MAX ? calloc(1, sizeof(*life)) : NULL;
+    if (life == NULL) {
+        record_fail("convergence", "the nodes have been through %u incarnations", record.lives_len);
+        abort();
+    }
+    life->index = record.lives_len;
+    life->cluster = life->index;
+    life->host = host;
+    life->began_ms = record_now();
+    record.lives[record.lives_len++] = life;
+    return life;
+}
+
+life_t *record_find_life(uint64_t uid)
+{
+    for (uint32_t i = record.lives_len; i > 0; i--) {
+        if (record.lives[i - 1]->uid == uid) {
+            return record.lives[i - 1];
+        }
+    }
+    return NULL;
+}
+
+bool record_is_hindered_since(uint64_t since_ms)
+{
+    return record.was_hindered && record.hindered_ms + RECORD_RECOVERY_MS >= since_ms;
+}
+
+void record_fail(const char *invariant, const char *format, ...)
+{
+    outcome_t *outcome = record.outcome;
+    if (record.is_over) {
+        return;
+    }
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(outcome->detail, sizeof(outcome->detail), format, arguments);
+    va_end(arguments);
+    (void)snprintf(outcome->invariant, sizeof(outcome->invariant), "%s", invariant);
+    outcome->virtual_ms = record_now();
+    (void)fflush(stdout);
+    _exit(EXIT_SUCCESS);
+}
+
+void record_must(troupe_err_t err, const char *text)
+{
+    if (err != TROUPE_OK) {
+        record_fail("error", "%s: %s", text, troupe_err_name(err));
+    }
+}

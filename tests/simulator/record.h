@@ -1,0 +1,110 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The record of one run: what an all-seeing observer knows. The simulated nodes write to it and
+ * the invariants read it, without locks, because only one simulated thread runs at a time. */
+
+#ifndef TROUPE_SIMULATOR_RECORD_H
+#define TROUPE_SIMULATOR_RECORD_H
+
+#include <troupe/testkit.h>
+#include <troupe/troupe.h>
+
+#include "base/attr.h"
+#include "simulator/plan.h"
+
+#define RECORD_LIVES_MAX 256u
+#define RECORD_TOPICS 3u
+
+/* What one incarnation has been told about another. */
+typedef struct opinion {
+    bool is_member;
+    bool is_up;
+    bool is_down; /* Or removed. It is final. */
+} opinion_t;
+
+/* What one incarnation has sent to another, and what has arrived. */
+typedef struct stream {
+    uint64_t told;
+    uint64_t heard;
+    uint64_t last_stamp;
+} stream_t;
+
+/* One incarnation of a node. */
+typedef struct life {
+    uint32_t index; /* In the record. */
+    uint32_t host;
+    uint64_t uid;
+    uint64_t began_ms;
+    troupe_node_state_t state;
+    bool has_ended; /* It has crashed, or is down or stopping. */
+    bool was_up;
+    bool is_uninformed;           /* Its process has been no member, and remembers no lost split. */
+    uint32_t cluster;             /* Another life of its cluster, or its own index. */
+    bool is_given_up;             /* Some member has seen it down. */
+    bool is_voted_out;            /* The winning side of a split has downed it. */
+    bool has_lost_split;          /* It has stopped by its own decision. */
+    uint64_t given_up_running_ms; /* For how long it has run since. */
+    opinion_t opinions[RECORD_LIVES_MAX];
+
+    /* The workload's. */
+    troupe_ref_t worker;
+    troupe_proxy_t *proxy;
+    troupe_topic_t topics[RECORD_TOPICS];
+    bool is_subscribed[RECORD_TOPICS];
+    uint32_t requests_open;
+    stream_t streams[RECORD_LIVES_MAX]; /* To each other life. */
+    uint64_t published_stamp;           /* Of its latest publish. */
+} life_t;
+
+typedef struct host {
+    life_t *life; /* The latest, or NULL. */
+    bool is_running;
+    bool is_paused;
+    bool is_lost;
+    bool has_been_member; /* Its present process. */
+    bool remembers_split;
+    const life_t *remembered; /* The life that lost it. */
+} host_t;
+
+/* Shared with the parent process. */
+typedef struct outcome {
+    char invariant[32]; /* Empty: none is broken. */
+    char detail[256];
+    uint64_t virtual_ms;
+    uint64_t incarnations;
+    uint64_t messages;
+    troupe_sim_stats_t stats;
+} outcome_t;
+
+typedef struct record {
+    const plan_t *plan;
+    outcome_t *outcome;
+    troupe_sim_t *sim;
+    bool is_verbose;
+    bool is_quiet; /* The workload starts nothing new but publishes. */
+    bool is_over;  /* Nothing is checked any more. */
+    /* The last time at which a fault could keep two running nodes from talking. */
+    bool was_hindered;
+    uint64_t hindered_ms;
+    bool may_down; /* A fault has happened that can make a strategy stop a running node. */
+    host_t hosts[PLAN_NODES_MAX];
+    life_t *lives[RECORD_LIVES_MAX];
+    uint32_t lives_len;
+} record_t;
+
+extern record_t record;
+
+uint64_t record_now(void);
+life_t *record_add_life(uint32_t host);
+life_t *record_find_life(uint64_t uid);
+/* Whether a fault has hindered the network since that time, or shortly before. */
+bool record_is_hindered_since(uint64_t since_ms);
+
+/* Ends the process with the invariant broken, unless the run is over. */
+void record_fail(const char *invariant, const char *format, ...) TRP_PRINTF(2, 3);
+/* For calls that have no reason to fail. */
+#define MUST(call) record_must((call), #call)
+void record_must(troupe_err_t err, const char *text);
+
+#endif

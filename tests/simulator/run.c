@@ -1,0 +1,381 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The course of a run. Faults may overlap, so the state of the world is worked out anew from all
+ * faults whenever one begins or ends. */
+
+#include "simulator/run.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "simulator/membership.h"
+#include "simulator/workload.h"
+
+#define RUN_STEP_MS 250u
+#define RUN_AUDIT_MS 2000u
+#define RUN_CONVERGE_MS 90000u /* After the last fault. */
+#define RUN_OPERATOR_MS 30000u /* Then an operator notices that no cluster is left. */
+#define RUN_SETTLE_MS 6000u    /* The effects of a silenced connection take that long to show. */
+#define RUN_MILD_DELAY_MS 60   /* A probe still has its answer in time. */
+
+typedef struct run {
+    char addresses[PLAN_NODES_MAX][24];
+    const char *seeds[PLAN_NODES_MAX];
+    bool has_begun[PLAN_FAULTS_MAX];
+    bool is_active[PLAN_FAULTS_MAX];
+    uint32_t crashes;
+    uint32_t stops;
+    uint32_t audits;
+    uint64_t audited_ms;
+    const life_t *audited; /* Its node must not be destroyed just now. */
+} run_t;
+
+static run_t run;
+
+/* ---- the nodes' callbacks -------------------------------------------------------------------- */
+
+static void run_configure(uint32_t index, troupe_node_options_t *options, void *user)
+{
+    const plan_t *plan = record.plan;
+    host_t *host = &record.hosts[index];
+    life_t *life = record_add_life(index);
+    (void)user;
+    life->is_uninformed = !host->has_been_member && !host->remembers_split;
+    host->life = life;
+    options->seeds = (troupe_string_list_t){run.seeds, plan->seeds};
+    options->split_policy = (troupe_split_policy_t)plan->strategy;
+    options->quorum_len = plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan->nodes / 2 + 1 : 0;
+    options->form_quorum = plan->form_quorum;
+    options->dispatchers = plan->dispatchers;
+    options->offload_threads = 1;
+    options->peers_file = plan->peers_file ? "peers" : NULL;
+    options->on_state = membership_on_state;
+    options->on_state_user = life;
+    options->log = membership_on_log;
+    options->log_user = life;
+    options->log_level = TROUPE_LOG_DEBUG; /* Also without --log, which must not change the run. */
+}
+
+static troupe_err_t run_on_create(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)user;
+    record.hosts[index].life->uid = troupe_node_uid(node);
+    return TROUPE_OK;
+}
+
+static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user)
+{
+    (void)index;
+    (void)user;
+    workload_start(record_find_life(troupe_node_uid(node)), node);
+    return TROUPE_OK;
+}
+
+static void run_on_stop(uint32_t index, troupe_node_t *node, void *user)
+{
+    life_t *life = record_find_life(troupe_node_uid(node));
+    (void)index;
+    (void)user;
+    workload_stop(life);
+    while (run.audited == life) {
+        troupe_sim_sleep(record.sim, 1);
+    }
+}
+
+/* ---- what faults may cause ------------------------------------------------------------------- */
+
+static uint32_t count_up(void)
+{
+    uint32_t len = 0;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const life_t *life = record.hosts[i].life;
+        len += life != NULL && life->was_up && !life->has_ended;
+    }
+    return len;
+}
+
+static bool is_anybody_joining(void)
+{
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const life_t *life = record.hosts[i].life;
+        if (life != NULL && !life->has_ended &&
+            (!life->was_up || life->began_ms + 4000 > record_now())) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Notes what the faults that are active now can excuse. */
+static void run_judge_faults(void)
+{
+    int32_t delay_ms = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const fault_t *fault = &record.plan->faults[i];
+        if (!run.is_active[i]) {
+            continue;
+        }
+        delay_ms += fault->kind == FAULT_DELAY ? fault->value : 0;
+        bool is_severe = fault->kind == FAULT_PARTITION || fault->kind == FAULT_CUT ||
+                         fault->kind == FAULT_BANDWIDTH || fault->kind == FAULT_PAUSE ||
+                         delay_ms > RUN_MILD_DELAY_MS;
+        bool is_dns = fault->kind >= FAULT_DNS_SLOW;
+        if (is_severe || is_dns) {
+            record.was_hindered = true;
+            record.hindered_ms = record_now();
+        }
+        /* A name service matters only to a node that has still to find the others. */
+        record.may_down = record.may_down || is_severe || (is_dns && is_anybody_joining());
+    }
+}
+
+/* Only a majority strategy survives a crash for certain, and only while the others stay. */
+static void run_judge_end(bool is_crash)
+{
+    run.crashes += is_crash;
+    run.stops += !is_crash;
+    bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 &&
+                         run.stops == 0 && count_up() >= 3 && !is_anybody_joining();
+    record.may_down = record.may_down || (run.crashes > 0 && !is_survivable);
+    /* A newcomer goes down if the members that it has joined all leave. */
+    record.may_down = record.may_down || is_anybody_joining();
+}
+
+/* ---- applying faults ------------------------------------------------------------------------- */
+
+static bool has(uint32_t nodes, uint32_t index)
+{
+    return (nodes >> index & 1) != 0;
+}
+
+static void run_end_process(uint32_t index, fault_kind_t kind)
+{
+    host_t *host = &record.hosts[index];
+    host->is_lost = host->is_lost || kind == FAULT_LOSS;
+    troupe_err_t err = kind == FAULT_STOP ? troupe_sim_stop(record.sim, index)
+                                          : troupe_sim_crash(record.sim, index);
+    if (err == TROUPE_OK) {
+        run_judge_end(kind != FAULT_STOP);
+        host->life->has_ended = true;
+        host->is_running = false;
+        /* The memory of a split is certain to be in the file only after an orderly end. */
+        host->remembers_split = host->remembers_split && record.plan->peers_file &&
+                                (kind == FAULT_STOP || !host->life->was_up);
+    }
+}
+
+static void run_begin_fault(const fault_t *fault)
+{
+    if (record.is_verbose) {
+        printf("%8.3f ----- ", (double)record_now() / 1000);
+        plan_print_fault(fault, stdout);
+        printf("\n");
+    }
+    for (uint32_t from = 0; from < record.plan->nodes; from++) {
+        if (has(fault->from, from) && fault->kind >= FAULT_CRASH && fault->kind <= FAULT_LOSS) {
+            run_end_process(from, fault->kind);
+        }
+        for (uint32_t to = 0; to < record.plan->nodes && has(fault->from, from); to++) {
+            if (has(fault->to, to) && fault->kind == FAULT_BREAK) {
+                (void)!troupe_sim_break_connection(record.sim, from, to);
+            } else if (has(fault->to, to) && fault->kind == FAULT_SILENCE) {
+                record.may_down = true; /* It can take as long as a member may be silent. */
+                (void)!troupe_sim_silence_connection(record.sim, from, to);
+            }
+        }
+    }
+}
+
+/* The sum of the values of the active faults of that kind; with `count`, their number. */
+static int32_t run_sum(fault_kind_t kind, uint32_t from, uint32_t to, bool counts)
+{
+    int32_t sum = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const fault_t *fault = &record.plan->faults[i];
+        bool is_hit = has(fault->from, from) && (kind >= FAULT_PAUSE || has(fault->to, to));
+        if (kind == FAULT_PARTITION || kind == FAULT_DELAY) {
+            is_hit = is_hit || (has(fault->from, to) && has(fault->to, from));
+        }
+        if (run.is_active[i] && fault->kind == kind && is_hit) {
+            sum += counts ? 1 : fault->value;
+        }
+    }
+    return sum;
+}
+
+static bool run_has(fault_kind_t kind, uint32_t index)
+{
+    return run_sum(kind, index, index, true) > 0;
+}
+
+static void run_set_host(uint32_t i)
+{
+    troupe_sim_t *sim = record.sim;
+    for (uint32_t to = 0; to < record.plan->nodes; to++) {
+        int32_t cuts = run_sum(FAULT_PARTITION, i, to, true) + run_sum(FAULT_CUT, i, to, true);
+        MUST(troupe_sim_cut(sim, i, to, cuts > 0));
+        MUST(troupe_sim_delay(sim, i, to, (uint32_t)run_sum(FAULT_DELAY, i, to, false)));
+        MUST(troupe_sim_bandwidth(sim, i, to, (uint64_t)run_sum(FAULT_BANDWIDTH, i, to, false)));
+    }
+    int32_t lookup_ms = run_sum(FAULT_DNS_SLOW, i, i, false) + run_sum(FAULT_DNS_FAIL, i, i, false);
+    MUST(troupe_sim_name_service(sim, i, (uint32_t)lookup_ms, run_has(FAULT_DNS_FAIL, i)));
+    MUST(troupe_sim_drift(sim, i, run_sum(FAULT_DRIFT, i, i, false)));
+}
+
+/* Starts the process if it should run. One that is still stopping is tried again later. */
+static void run_keep_process(uint32_t index)
+{
+    host_t *host = &record.hosts[index];
+    if (!host->is_running && !host->is_lost && !run_has(FAULT_CRASH, index) &&
+        !run_has(FAULT_STOP, index) && !run_has(FAULT_LATE, index)) {
+        host->has_been_member = false;
+        host->remembers_split = host->remembers_split && record.plan->peers_file;
+        troupe_err_t err = troupe_sim_start(record.sim, index);
+        host->is_running = err == TROUPE_OK;
+        MUST(err == TROUPE_EBUSY ? TROUPE_OK : err);
+    }
+    host->is_paused = run_has(FAULT_PAUSE, index);
+    (void)!troupe_sim_pause(record.sim, index, host->is_paused);
+}
+
+/* Brings the world up to date. Returns when the next fault begins or ends, or UINT64_MAX. */
+static uint64_t run_apply(void)
+{
+    const uint64_t now = record_now();
+    uint64_t next = UINT64_MAX;
+    bool has_changed = false;
+    run_judge_faults();
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const fault_t *fault = &record.plan->faults[i];
+        const uint64_t end = (uint64_t)fault->at_ms + fault->duration_ms;
+        if (now >= fault->at_ms && !run.has_begun[i]) {
+            run.has_begun[i] = true;
+            run_begin_fault(fault);
+        }
+        const bool is_active = now >= fault->at_ms && now < end;
+        has_changed = has_changed || is_active != run.is_active[i];
+        run.is_active[i] = is_active;
+        const uint64_t change = now < fault->at_ms ? fault->at_ms : end;
+        next = change > now && change < next ? change : next;
+    }
+    for (uint32_t i = 0; i < record.plan->nodes && has_changed; i++) {
+        run_set_host(i);
+    }
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        run_keep_process(i);
+    }
+    run_judge_faults();
+    return next;
+}
+
+/* ---- the course ------------------------------------------------------------------------------ */
+
+static void run_audit(uint32_t index)
+{
+    troupe_node_t *node = troupe_sim_node(record.sim, index);
+    if (node != NULL && !record.hosts[index].is_paused) {
+        run.audited = record.hosts[index].life;
+        workload_audit(index, node);
+        run.audited = NULL;
+    }
+}
+
+/* Returns whether faults are still to begin or end. */
+static bool run_step(void)
+{
+    const uint64_t begin = record_now();
+    const uint64_t next = run_apply();
+    if (record_now() >= run.audited_ms + RUN_AUDIT_MS) {
+        run.audited_ms = record_now();
+        run_audit(run.audits++ % record.plan->nodes);
+    }
+    const uint64_t until = next < begin + RUN_STEP_MS ? next : begin + RUN_STEP_MS;
+    troupe_sim_sleep(record.sim, until > record_now() ? until - record_now() : 0);
+    membership_check(record_now() - begin);
+    return next != UINT64_MAX;
+}
+
+/* Nodes that lost a split wait for an operator if a member that they knew is gone for good. */
+static void run_call_operator(void)
+{
+    bool has_loss = false;
+    troupe_node_t *waiting = NULL;
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const host_t *host = &record.hosts[i];
+        has_loss = has_loss || host->is_lost;
+        if (!host->is_lost && host->remembers_split) {
+            waiting = troupe_sim_node(record.sim, i);
+        }
+    }
+    if (has_loss && waiting != NULL && count_up() == 0) {
+        (void)!troupe_cluster_found(waiting);
+    }
+}
+
+static void run_converge(void)
+{
+    const uint64_t begin = record_now();
+    bool has_called = false;
+    const char *problem = "";
+    while (problem != NULL) {
+        (void)run_step();
+        problem = membership_divergence();
+        record.is_quiet = record.is_quiet || problem == NULL;
+        problem = problem != NULL ? problem : workload_divergence();
+        if (problem != NULL && record_now() > begin + RUN_CONVERGE_MS) {
+            record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
+                        problem);
+        }
+        if (!has_called && record_now() > begin + RUN_OPERATOR_MS) {
+            has_called = true;
+            run_call_operator();
+        }
+    }
+}
+
+void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
+{
+    const troupe_sim_options_t options = {.size = sizeof(options),
+                                          .seed = plan->seed,
+                                          .nodes = plan->nodes,
+                                          .use_names = plan->names != 0,
+                                          .rejoin = true,
+                                          .configure = run_configure,
+                                          .on_create = run_on_create,
+                                          .on_start = run_on_start,
+                                          .on_stop = run_on_stop};
+    record.plan = plan;
+    record.outcome = outcome;
+    record.is_verbose = is_verbose;
+    uint64_t settled_ms = 0;
+    for (uint32_t i = 0; i < plan->nodes; i++) {
+        (void)snprintf(run.addresses[i], sizeof(run.addresses[i]),
+                       plan->names ? "node%u:7000" : "10.0.0.%u:7000", plan->names ? i : i + 1);
+        run.seeds[i] = run.addresses[i];
+    }
+    for (uint32_t i = 0; i < plan->faults_len; i++) {
+        const uint64_t at = (uint64_t)plan->faults[i].at_ms + RUN_SETTLE_MS;
+        settled_ms = plan->faults[i].kind == FAULT_SILENCE && at > settled_ms ? at : settled_ms;
+    }
+    MUST(troupe_sim_create(&options, &record.sim));
+    while (run_step() || record_now() < settled_ms) {
+    }
+    run_converge();
+    for (uint32_t i = 0; i < plan->nodes; i++) {
+        run_audit(i);
+    }
+    record.is_over = true;
+    outcome->virtual_ms = record_now();
+    outcome->incarnations = record.lives_len;
+    outcome->stats.size = sizeof(outcome->stats);
+    (void)!troupe_sim_stats(record.sim, &outcome->stats);
+}
+
+void run_clean_up(void)
+{
+    troupe_sim_destroy(&record.sim);
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        free(record.lives[i]);
+    }
+}

@@ -1,0 +1,40 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# A seed gives the same trace and the same bytes in another process, whatever its heap holds, with or without the log,
+# and when it is given as a plan. Wrong arguments are refused.
+
+set -euo pipefail
+readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
+seeds=8
+[ "${TROUPE_TEST_FULL:-0}" = 0 ] || seeds=200
+
+# hashes FILL ARGUMENT...: glibc fills a block only if it does not come from the thread's cache.
+hashes() {
+    GLIBC_TUNABLES=glibc.malloc.tcache_count=0:glibc.malloc.perturb=$1 "$program" "${@:2}" | grep '^trace='
+}
+
+previous=
+for ((seed = 1; seed <= seeds; seed++)); do
+    output=$("$program" --seed "$seed")
+    first=$(grep '^trace=' <<<"$output")
+    second=$(hashes $((seed % 255 + 1)) --log --plan "${output%%$'\n'*}")
+    echo "seed $seed: $first"
+    [ "$first" = "$second" ] || { echo "FAILED: the second run has $second" && exit 1; }
+    [ "$first" != "$previous" ] || { echo "FAILED: two seeds have one trace" && exit 1; }
+    previous=$first
+done
+
+readonly setup='seed=1 nodes=3 seeds=3 strategy=1 form_quorum=1 dispatchers=1 names=0 peers_file=0'
+for wrong in --seed=x --count=0 --jobs=1 --plans=/nonexistent --plan=nodes=3 "--plan=$setup crash@1+1:3/=0" \
+    "--plan=$setup flood@1+1:0/=0"; do
+    status=0
+    "$program" "$wrong" >/dev/null 2>&1 || status=$?
+    [ "$status" = 2 ] || { echo "FAILED: $wrong ends with $status" && exit 1; }
+done
+
+# With two of three seeds lost, the third cannot found a cluster. The report keeps only the faults that matter.
+report=$("$program" --plan "$setup loss@0+0:0/=0 pause@900+100:2/=0 loss@0+0:1/=0") && exit 1
+grep 'FAILED convergence' <<<"$report"
+grep -F "3 to 2 faults: scripts/sim --plan '$setup loss@0+0:0/=0 loss@0+0:1/=0'" <<<"$report"

@@ -1,0 +1,20 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# No invariant breaks with the first seeds, nor with the lists of faults that once broke one.
+
+set -euo pipefail
+readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
+seeds=100
+schedules=3
+if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
+    seeds=1000
+    schedules=30
+elif [ -n "${TROUPE_TEST_SANITIZER:-}" ]; then
+    seeds=16
+    schedules=1
+fi
+
+"$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
+"$program" --plans "$TROUPE_SOURCE_DIR/tests/simulator/regressions.txt" --count "$schedules"
