@@ -298,6 +298,24 @@ static void a_member_whose_answers_come_late_stays_up_with_a_warning(void)
     }
 }
 
+/* A node that hears nobody keeps its suspicion to itself, so gossip cannot bring a refutation. */
+static void a_short_deafness_makes_nobody_unreachable(void)
+{
+    world_t world;
+    start(&world, base_seed(), 60, 60);
+    for (size_t deaf = 0; deaf < check_count(10, 60); deaf++) {
+        for (size_t i = 0; i < 60; i++) {
+            trp_sim_cut(world.sim, i, deaf, true);
+        }
+        world_run(&world, 1050 * WORLD_MS);
+        trp_sim_heal(world.sim);
+        world_run(&world, 10 * WORLD_S);
+    }
+    CHECK_GT_U64(world.counts.notes[TRP_NOTE_SUSPECT], 0);
+    nobody_changed_state(&world);
+    world_fini(&world);
+}
+
 /* ---- small clusters --------------------------------------------------------------------------- */
 
 static bool both_see_unreachable(void *user)
@@ -343,6 +361,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(direct_probes_that_mostly_fail_give_one_state_and_one_warning_each),
     CHECK_CASE(a_member_whose_probes_all_fail_while_gossip_passes_stays_up_with_a_warning),
     CHECK_CASE(a_member_whose_answers_come_late_stays_up_with_a_warning),
+    CHECK_CASE(a_short_deafness_makes_nobody_unreachable),
     CHECK_CASE(three_idle_members_share_their_probes_and_find_a_crash_in_time),
 };
 

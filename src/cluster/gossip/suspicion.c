@@ -7,6 +7,7 @@
 #include "cluster/gossip/suspicion.h"
 
 #include "base/assert.h"
+#include "cluster/core/send.h"
 #include "cluster/core/view.h"
 
 #define SUSPICION_MAX_FACTOR 4 /* Longest time over shortest. */
@@ -54,6 +55,13 @@ static bool suspicion_is_confirmed_by(const trp_member_t *member, uint64_t by)
     return false;
 }
 
+/* When the next step of a suspicion is due: the ping at half of its time, or its end. */
+static uint64_t suspicion_due_at(const trp_member_t *member)
+{
+    uint64_t time = member->suspect_until - member->suspect_since;
+    return member->suspect_since + (member->was_asked ? time : time / 2);
+}
+
 /* Works all deadlines out anew: a new suspect is also one voice less for the others. */
 static void suspicion_reckon(trp_cluster_core_t *core)
 {
@@ -70,8 +78,8 @@ static void suspicion_reckon(trp_cluster_core_t *core)
         member->suspect_until =
             member->suspect_since + trp_suspicion_time(core->timings.suspicion, live_len,
                                                        reachable_len, member->confirmed_len);
-        if (member->suspect_until < core->detector.suspicion_at) {
-            core->detector.suspicion_at = member->suspect_until;
+        if (suspicion_due_at(member) < core->detector.suspicion_at) {
+            core->detector.suspicion_at = suspicion_due_at(member);
         }
     }
 }
@@ -80,6 +88,7 @@ static void suspicion_begin(trp_cluster_core_t *core, trp_member_t *member)
 {
     member->suspect_since = core->time.now;
     member->confirmed_len = 0;
+    member->was_asked = false;
     core->stats.suspicions++;
     trp_view_set_reach(core, member, TRP_SUSPECT);
     trp_view_note(core, TRP_NOTE_SUSPECT, member->uid, member->incarnation);
@@ -113,6 +122,19 @@ void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint3
     }
 }
 
+/* Gossip may not have brought the suspicion to the member, or its refutation back. Its next probe may
+ * be minutes away, so it is asked directly before the time runs out. */
+static void suspicion_ask(trp_cluster_core_t *core, trp_member_t *member)
+{
+    trp_wire_t ping = {.type = TRP_WIRE_PING,
+                       .seq = core->detector.next_seq,
+                       .uid = member->uid,
+                       .incarnation = member->incarnation};
+    core->detector.next_seq++;
+    member->was_asked = true;
+    (void)trp_gossip_send_news(core, member->uid, &ping, 0);
+}
+
 static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_view_set_reach(core, member, TRP_UNREACHABLE);
@@ -138,9 +160,12 @@ void trp_suspicion_tick(trp_cluster_core_t *core)
         }
         if (member->suspect_until <= core->time.now) {
             suspicion_expire(core, member);
-        } else if (member->suspect_until < next) {
-            next = member->suspect_until;
+            continue;
         }
+        if (suspicion_due_at(member) <= core->time.now) {
+            suspicion_ask(core, member);
+        }
+        next = suspicion_due_at(member) < next ? suspicion_due_at(member) : next;
     }
     core->detector.suspicion_at = next;
 }
