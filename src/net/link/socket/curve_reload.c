@@ -32,6 +32,12 @@ static bool reload_is_revoked(const trp_link_t *link, const trp_outbound_t *conn
 /* Closes the connections that were made with a key which is no longer in force. */
 static void reload_close(trp_link_t *link, bool has_new_key)
 {
+    TRP_LIST_FOREACH (at, &link->ins_order) {
+        const trp_in_t *in = TRP_CONTAINER_OF(at, trp_in_t, link);
+        if (in->session != 0 && !trp_curve_is_allowed(link, in->user_id)) {
+            trp_listener_refuse(&link->listener_fd, in->fd);
+        }
+    }
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         trp_dial_t *dial = conn->dial;
