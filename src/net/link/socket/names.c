@@ -13,6 +13,7 @@
 
 #include "actor/threads/detached_job.h"
 #include "base/address.h"
+#include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -160,6 +161,7 @@ void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
     names->now = now;
     for (uint32_t left = names->busy_len; left > 0; left--) {
         trp_node_link_t *first = trp_list_first(&names->busy);
+        TRP_ASSERT(first != NULL);
         (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link));
     }
 }
