@@ -339,13 +339,13 @@ static void split_brain_judge(trp_cluster_core_t *core)
     }
 }
 
-/* A set of the dead can't be changed any more: nobody in it could accept. */
+/* A set of the dead can't be changed any more, nor can an empty one: nobody in it could accept. */
 static bool split_brain_is_orphaned(trp_cluster_core_t *core)
 {
     trp_split_t *split = &core->split;
     /* Looked at in every step, so who is settled itself doesn't go through all the others. */
     if (trp_uids_has(&core->settle.settled, core->self->uid) || trp_voters_leader(core) != NULL ||
-        core->settle.settled.len == 0) {
+        core->self->state >= TROUPE_MEMBER_LEAVING) {
         split->orphan_since = TRP_CLOCK_NEVER;
         return false;
     }
