@@ -133,9 +133,10 @@ int trp_fake_bind(int fd, const struct sockaddr_in *address, socklen_t size)
     if (ip != INADDR_ANY && trp_world_host_at(host, ip) != host) {
         return trp_fail_with(EADDRNOTAVAIL);
     }
-    descriptor->port = address->sin_port != 0
-                           ? ntohs(address->sin_port)
-                           : (uint16_t)(SOCKET_FIRST_FREE_PORT + fd % SOCKET_FREE_PORTS);
+    descriptor->port = ntohs(address->sin_port);
+    if (descriptor->port == 0) {
+        descriptor->port = (uint16_t)(SOCKET_FIRST_FREE_PORT + fd % SOCKET_FREE_PORTS);
+    }
     return 0;
 }
 

@@ -33,7 +33,7 @@ static const struct {
     {"strategy", offsetof(plan_t, strategy), 1, TROUPE_SPLIT_KEEP_ALL},
     {"form_quorum", offsetof(plan_t, form_quorum), 1, PLAN_NODES_MAX},
     {"dispatchers", offsetof(plan_t, dispatchers), 1, 8},
-    {"names", offsetof(plan_t, names), 0, 1},
+    {"names", offsetof(plan_t, names), 0, PLAN_NAMES_SEEDS_DNS},
     {"peers_file", offsetof(plan_t, peers_file), 0, 1},
 };
 
@@ -115,6 +115,9 @@ static void draw_fault(trp_random_t *random, plan_t *plan, fault_kind_t kind)
         bool is_at_end = one_in(random, 2) && other->at_ms + other->duration_ms < 25000;
         fault.at_ms = other->at_ms + (is_at_end ? other->duration_ms : 0) + between(random, 0, 300);
     }
+    if (plan->faults_len > 0 && one_in(random, 5)) { /* While the split of the first is decided. */
+        fault.at_ms = plan->faults[0].at_ms + between(random, 4200, 5200);
+    }
     if (kind == FAULT_BREAK || kind == FAULT_SILENCE || kind == FAULT_LOSS) {
         fault.duration_ms = 0;
     }
@@ -139,7 +142,11 @@ plan_t plan_draw(uint64_t seed)
     plan.strategy = strategies[between(&random, 0, TRP_ARRAY_LEN(strategies) - 1)];
     plan.form_quorum = one_in(&random, 5) ? plan.seeds / 2 + 1 : 1;
     plan.dispatchers = between(&random, 1, 2);
-    plan.names = one_in(&random, 3);
+    plan.names = one_in(&random, 3) ? PLAN_NAMES_HOSTS : 0;
+    if (one_in(&random, 10)) {
+        plan.names = PLAN_NAMES_SEEDS_DNS;
+        plan.seeds = plan.nodes;
+    }
     plan.peers_file = one_in(&random, 2);
     /* A plan with few kinds reaches states that a mix of all kinds would hide. */
     fault_kind_t kinds[5];

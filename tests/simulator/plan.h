@@ -17,6 +17,8 @@
 
 #define PLAN_NODES_MAX 7u
 #define PLAN_FAULTS_MAX 32u
+#define PLAN_NAMES_HOSTS 1u     /* Nodes advertise host names, and list their seeds by them. */
+#define PLAN_NAMES_SEEDS_DNS 2u /* One name has the addresses of all nodes. */
 
 typedef enum fault_kind {
     FAULT_PARTITION, /* Both ways between FROM and TO. It is partial if a node is in neither. */
@@ -52,8 +54,8 @@ typedef struct plan {
     uint32_t strategy; /* troupe_split_policy_t */
     uint32_t form_quorum;
     uint32_t dispatchers;
-    uint32_t names;      /* Not 0: nodes advertise host names. */
-    uint32_t peers_file; /* Not 0: they have one. */
+    uint32_t names;      /* 0, or PLAN_NAMES_... */
+    uint32_t peers_file; /* Not 0: the nodes have one. */
     uint32_t faults_len;
     fault_t faults[PLAN_FAULTS_MAX];
 } plan_t;

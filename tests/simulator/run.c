@@ -44,6 +44,10 @@ static void run_configure(uint32_t index, troupe_node_options_t *options, void *
     life->is_uninformed = !host->has_been_member && !host->remembers_split;
     host->life = life;
     options->seeds = (troupe_string_list_t){run.seeds, plan->seeds};
+    if (plan->names == PLAN_NAMES_SEEDS_DNS) {
+        options->seeds.len = 0;
+        options->seeds_dns = "cluster:7000";
+    }
     options->split_policy = (troupe_split_policy_t)plan->strategy;
     options->quorum_len = plan->strategy == TROUPE_SPLIT_STATIC_QUORUM ? plan->nodes / 2 + 1 : 0;
     options->form_quorum = plan->form_quorum;
@@ -339,7 +343,7 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     const troupe_sim_options_t options = {.size = sizeof(options),
                                           .seed = plan->seed,
                                           .nodes = plan->nodes,
-                                          .use_names = plan->names != 0,
+                                          .use_names = plan->names == PLAN_NAMES_HOSTS,
                                           .rejoin = true,
                                           .configure = run_configure,
                                           .on_create = run_on_create,
