@@ -53,6 +53,10 @@ typedef struct trp_cluster_driver_options {
 troupe_err_t trp_cluster_create(const trp_cluster_driver_options_t *options,
                                 trp_cluster_t **ret_cluster);
 
+/* Spawns the subscription actor, unless it runs. Actors can subscribe from then on, even before
+ * trp_cluster_start. Not on a dispatcher. */
+troupe_err_t trp_subscribers_start(trp_cluster_t *cluster);
+
 /* Begins to seek. After runtime and link have started; not on a dispatcher. ENOMEM, EINVAL. */
 troupe_err_t trp_cluster_start(trp_cluster_t *cluster);
 

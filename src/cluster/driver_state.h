@@ -72,7 +72,4 @@ uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now);
 void trp_subscribers_tell(trp_cluster_t *cluster, trp_dispatcher_t *d,
                           const troupe_member_event_t *event);
 
-/* Spawns the subscription actor. Not on a dispatcher. */
-troupe_err_t trp_subscribers_start(trp_cluster_t *cluster);
-
 #endif

@@ -231,6 +231,9 @@ troupe_err_t trp_subscribers_start(trp_cluster_t *cluster)
 {
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     troupe_ref_t ref = troupe_ref_none();
+    if (!troupe_ref_is_none(trp_cluster_actor(cluster))) {
+        return TROUPE_OK;
+    }
     options.name = "cluster";
     options.args = &cluster;
     options.args_size = sizeof(trp_cluster_t *);

@@ -375,7 +375,8 @@ static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_
 
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
 {
-    troupe_err_t err = own->late_seed == NULL ? cluster_begin(own) : TROUPE_OK;
+    troupe_err_t err =
+        own->late_seed == NULL ? cluster_begin(own) : trp_subscribers_start(own->cluster);
     if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
         err = trp_seeds_seek(own->node, cluster_on_seeds);
     }
