@@ -119,12 +119,17 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     if (strcmp(line->event, "cluster.downed") == 0) {
         record_find_life(strtoull(line->fields[1].value, NULL, 16))->is_voted_out = true;
     }
-    if (strcmp(line->event, "cluster.stopped") == 0 && life->was_up) {
-        const char *reason = line->fields[0].value;
-        host_t *host = &record.hosts[life->host];
+    if (strcmp(line->event, "cluster.stopped") != 0) {
+        return;
+    }
+    const char *reason = line->fields[0].value;
+    host_t *host = &record.hosts[life->host];
+    const bool has_lost = strcmp(reason, "split") == 0 || strcmp(reason, "downed") == 0;
+    host->has_lost_once = host->has_lost_once || has_lost;
+    if (life->was_up) {
         life->has_lost_split = strcmp(reason, "split") == 0;
         host->remembered = life;
-        host->remembers_split = life->has_lost_split || strcmp(reason, "downed") == 0;
+        host->remembers_split = has_lost;
         host->has_been_member = host->remembers_split;
     }
 }

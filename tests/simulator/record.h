@@ -62,8 +62,9 @@ typedef struct host {
     bool is_running;
     bool is_paused;
     bool is_lost;
-    bool has_been_member; /* Its present process. */
-    bool remembers_split;
+    bool has_been_member;     /* Its present process. */
+    bool has_lost_once;       /* It may remember a split, */
+    bool remembers_split;     /* and it must. */
     const life_t *remembered; /* The life that lost it. */
 } host_t;
 

@@ -308,7 +308,7 @@ static void run_call_operator(void)
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         const host_t *host = &record.hosts[i];
         has_loss = has_loss || host->is_lost;
-        if (!host->is_lost && host->remembers_split) {
+        if (!host->is_lost && host->has_lost_once) {
             waiting = troupe_sim_node(record.sim, i);
         }
     }

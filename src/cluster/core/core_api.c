@@ -647,7 +647,9 @@ bool trp_cluster_core_next_seed(const trp_cluster_core_t *core, size_t *at_p,
 bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t *ret_view)
 {
     bool has_lost = core->stop_reason == TRP_STOP_SPLIT || core->stop_reason == TRP_STOP_DOWNED;
-    if (!has_lost || core->settle.settled.len == 0) {
+    /* Members without an address could never agree to a new cluster, so an earlier view stays. */
+    bool is_complete = core->self->is_settled || trp_voters_are_known(core);
+    if (!has_lost || core->settle.settled.len == 0 || !is_complete) {
         return false;
     }
     trp_founding_remember(core, ret_view);

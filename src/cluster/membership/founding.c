@@ -59,7 +59,9 @@ void trp_founding_remember(const trp_cluster_core_t *core, trp_last_view_t *ret_
         last->is_self = member == core->self;
         last->is_gone = !last->is_self && (member->flags & TRP_FLAG_GONE) != 0;
     }
-    ret_view->unlisted = (uint32_t)core->settle.settled.len - ret_view->len;
+    if (ret_view->len == TRP_LAST_VIEW_MAX) {
+        ret_view->unlisted = (uint32_t)core->settle.settled.len - ret_view->len;
+    }
 }
 
 static bool founding_is_present(const trp_cluster_core_t *core, const trp_last_member_t *member)

@@ -471,8 +471,11 @@ void trp_cluster_merge_on_announce(trp_cluster_core_t *core, uint64_t from, cons
     }
     uint64_t strength = cluster_merge_strength(core);
     bool is_weaker = strength != wire->to ? strength < wire->to : core->cluster < wire->cluster;
-    if (is_weaker && core->settle.epoch != 0) {
-        cluster_merge_yield(core);
+    if (is_weaker) {
+        /* A newcomer may only seem weak, and its whole cluster would give way with it. */
+        if (trp_voters_are_known(core)) {
+            cluster_merge_yield(core);
+        }
         return;
     }
     if (trp_view_is_connected(core, from)) {

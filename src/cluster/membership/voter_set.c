@@ -54,6 +54,18 @@ troupe_err_t trp_voters_form(trp_cluster_core_t *core)
     return TROUPE_OK;
 }
 
+bool trp_voters_are_known(const trp_cluster_core_t *core)
+{
+    for (size_t i = 0; i < core->settle.settled.len; i++) {
+        const uint64_t uid = core->settle.settled.items[i];
+        if (trp_members_find(&core->members, uid) == NULL &&
+            trp_tombstones_find(&core->tombstones, uid) == NULL) {
+            return false;
+        }
+    }
+    return core->settle.epoch != 0;
+}
+
 /* ---- adopting --------------------------------------------------------------------------------- */
 
 /* This node was settled out: at its own wish, or because it was given up. */

@@ -28,6 +28,9 @@ void trp_voters_init(trp_cluster_core_t *core);
 /* The first set of a new cluster: self alone. ENOMEM. */
 troupe_err_t trp_voters_form(trp_cluster_core_t *core);
 
+/* False for a newcomer that has not yet heard of the settled set, or of all of its members. */
+bool trp_voters_are_known(const trp_cluster_core_t *core);
+
 /* News of a change, from its proposer or passed on by `from`. */
 void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
                             const trp_member_change_t *change);
