@@ -131,7 +131,7 @@
 /* Who has proved nothing after so long is sent away and forgotten: its own attempt ended long before. */
 #define TRP_LINK_UNVERIFIED_PEER_MS (4u * TRP_LINK_HANDSHAKE_MS)
 #define TRP_LINK_PING_MS 1000u
-/* Service messages stand in for pings for so long, and up to so many bytes sent or frames answered. */
+/* Other frames stand in for pings for so long, and up to so many service bytes sent or frames answered. */
 #define TRP_LINK_PING_SPARED_MS 30000u
 #define TRP_LINK_PING_SPARED_MAX 4096u
 /* A lane may be silent for so long (peer/silence.h). It is checked once a second, so the third check finds it. */

@@ -202,14 +202,14 @@ static bool credit_check_lanes(trp_link_t *link, trp_peer_t *peer)
     return peer->session.is_up;
 }
 
-/* While membership probes pass both ways, a ping shows nothing new and only wakes threads. A node with a
+/* While frames arrive from the peer anyway, a ping shows nothing new and only wakes threads. A node with a
  * single peer wakes rarely enough anyway, and keeps its round-trip time current. */
 static bool credit_needs_ping(const trp_link_t *link, trp_peer_t *peer)
 {
     uint64_t unseen = atomic_load_explicit(&peer->service_sent, memory_order_relaxed) -
                       atomic_load_explicit(&peer->service_seen, memory_order_relaxed);
     const bool is_only_peer = link->conns.head.next == link->conns.head.prev;
-    return is_only_peer || unseen == 0 || unseen > TRP_LINK_PING_SPARED_MAX ||
+    return is_only_peer || unseen > TRP_LINK_PING_SPARED_MAX ||
            peer->session.answered > TRP_LINK_PING_SPARED_MAX ||
            link->now - peer->session.heard_ns > trp_clock_from_ms(TRP_LINK_PING_MS * 11 / 10) ||
            link->now - peer->ping_ns > trp_clock_from_ms(TRP_LINK_PING_SPARED_MS);
