@@ -378,6 +378,13 @@ void trp_view_cut(trp_cluster_core_t *core, const trp_member_t *member)
                            .uid = member->uid,
                            .who = trp_identity_ref(member->identity)};
     trp_outputs_push(&core->outputs, &output);
+    /* The link reports no end of a session that it is told to forget. If a seed still seemed connected,
+     * nobody would look for its next incarnation. */
+    trp_uids_remove(&core->connected, member->uid);
+    for (size_t i = 0; i < core->join.contacts_len; i++) {
+        trp_contact_t *contact = &core->join.contacts[i];
+        contact->uid = contact->uid == member->uid ? 0 : contact->uid;
+    }
 }
 
 void trp_view_remove(trp_cluster_core_t *core, trp_member_t *member)
