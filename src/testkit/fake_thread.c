@@ -22,7 +22,7 @@
 #define THREAD_PROCESSORS 2u
 #define THREAD_DESCRIPTORS_MAX 65536u
 
-/* The first byte of a mutex. */
+/* The first byte of a mutex. Its second byte tells whether it is a brief one (base/spin_lock.h). */
 enum { THREAD_MUTEX_FREE, THREAD_MUTEX_LOCKED, THREAD_MUTEX_CONTENDED };
 
 static uint64_t thread_deadline(const struct timespec *time)
@@ -91,8 +91,12 @@ TRP_FAKE_SUCCEEDS(pthread_sigmask);
 TRP_FAKE(pthread_mutex_init);
 int trp_fake_pthread_mutex_init(pthread_mutex_t *mutex, const pthread_mutexattr_t *attributes)
 {
-    (void)attributes;
-    *(unsigned char *)mutex = THREAD_MUTEX_FREE;
+    int type = PTHREAD_MUTEX_DEFAULT;
+    if (attributes != NULL) {
+        (void)pthread_mutexattr_gettype(attributes, &type);
+    }
+    ((unsigned char *)mutex)[0] = THREAD_MUTEX_FREE;
+    ((unsigned char *)mutex)[1] = type == PTHREAD_MUTEX_ADAPTIVE_NP;
     return 0;
 }
 
@@ -110,7 +114,11 @@ int trp_fake_pthread_mutex_trylock(pthread_mutex_t *mutex)
 TRP_FAKE(pthread_mutex_lock);
 int trp_fake_pthread_mutex_lock(pthread_mutex_t *mutex)
 {
-    trp_fiber_preempt();
+    /* The pools' brief locks are taken under locks that are chosen by the hash of an address
+     * (link/wire/object_codec.c). A switch there would make the run depend on addresses. */
+    if (((unsigned char *)mutex)[1] == 0) {
+        trp_fiber_preempt();
+    }
     while (trp_fake_pthread_mutex_trylock(mutex) != 0) {
         *(unsigned char *)mutex = THREAD_MUTEX_CONTENDED;
         (void)trp_fiber_wait(mutex, TRP_CLOCK_NEVER);
