@@ -5,7 +5,8 @@
  *
  * The answer comes back as a call of `on_reply` on the asker's own dispatcher, between two receives.
  * Exactly one call is made for each ask: with the reply, or with an error: ETIMEOUT, ENOACTOR (nobody
- * there), EUNREACHABLE / ENODE (its node), EFULL (its mailbox refused), ESTOPPED. An asker that stops
+ * there), EUNREACHABLE / ENODE (its node), EFULL (its mailbox refused), ESTOPPED, or the error
+ * with which its receive failed. An asker that stops
  * or restarts gets no more calls; late replies are counted as dead letters. Since 0.1. */
 
 #ifndef TROUPE_ASK_H
@@ -31,6 +32,10 @@ typedef troupe_err_t (*troupe_reply_fn)(troupe_actor_t *self, void *state,
 TROUPE_API troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
                                    const void *body, size_t size, uint32_t timeout_ms,
                                    troupe_reply_fn on_reply, void *context);
+
+/* Fails the ask or request being handled with that error. The actor itself goes on. EINVAL: `error` is no error;
+ * ENOENT: the sender is not asking. Since 0.2. */
+TROUPE_API troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error);
 
 TROUPE_END_DECLS
 

@@ -6,7 +6,7 @@
  * An inbox has a reference like any actor, so that actors can tell and answer it, and a file
  * descriptor that is readable while messages wait: put it into your own poll or epoll loop. Both may
  * be used from any thread; calls on the same inbox or port from several threads take turns. Close
- * every port and inbox before the node is destroyed. Since 0.1. */
+ * every port and inbox before the node is destroyed. <troupe/topics.h> lets them use topics. Since 0.1. */
 
 #ifndef TROUPE_INBOX_H
 #define TROUPE_INBOX_H
@@ -34,10 +34,12 @@ TROUPE_API void troupe_port_kill(troupe_port_t *port, troupe_ref_t who);
 /* ---- inboxes --------------------------------------------------------------------------------- */
 
 typedef struct troupe_inbox_options {
-    size_t size;            /* sizeof(troupe_inbox_options_t) */
-    const char *name;       /* Under /user; NULL: made from its id. */
-    uint32_t queue_len_max; /* 0: 65,536; more are dead letters ("mailbox full"). */
-    size_t queue_size_max;  /* Bytes of bodies at which the same happens; 0: 64 MiB. */
+    size_t size;      /* sizeof(troupe_inbox_options_t) */
+    const char *name; /* Under /user; NULL: made from its id. */
+    /* If both bounds are 0, the inbox holds 65,536 messages or 64 MiB, and then pushes back on its senders like an
+     * actor. If either is set, it drops what exceeds a bound, as "mailbox full". */
+    uint32_t queue_len_max;
+    size_t queue_size_max; /* Bytes of bodies. */
 } troupe_inbox_options_t;
 
 #define TROUPE_INBOX_OPTIONS_INIT                                                                  \
@@ -52,6 +54,8 @@ TROUPE_API void troupe_inbox_close(troupe_inbox_t **inbox);
 TROUPE_API troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox);
 /* Readable while a message waits. Owned by the inbox; poll it, don't read it. */
 TROUPE_API int troupe_inbox_fd(const troupe_inbox_t *inbox);
+/* How many messages were dropped because the inbox was full, or by a subscription's policy. Since 0.2. */
+TROUPE_API uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox);
 
 /* A received message that its receiver owns until troupe_letter_free, also when the inbox, or the node, is gone. */
 typedef struct troupe_letter troupe_letter_t;
@@ -59,11 +63,26 @@ typedef struct troupe_letter troupe_letter_t;
 TROUPE_API const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter);
 /* Frees and nulls. NULL is allowed. */
 TROUPE_API void troupe_letter_free(troupe_letter_t **letter);
+/* The same for an array of letters, which is faster than one by one. Since 0.2. */
+TROUPE_API void troupe_letters_free(troupe_letter_t **letters, size_t len);
 
 /* Takes the next message, waiting up to `timeout_ms`. EAGAIN when none waits and timeout_ms is 0,
  * ETIMEOUT, ESTOPPED when the node has stopped. */
 TROUPE_API troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                              troupe_letter_t **ret_letter);
+
+/* Waits for one message in the same way, then takes as many as wait, up to `*len`. Sets `*len` to their number.
+ * Since 0.2. */
+TROUPE_API troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_ms,
+                                                  troupe_letter_t **ret_letters, size_t *len);
+
+/* Returns whether to go on. The letter is valid for the call. May use the inbox, but not close it. */
+typedef bool (*troupe_letter_fn)(const troupe_letter_t *letter, void *context);
+
+/* Calls `fn` on the calling thread for each message, which is the fastest way to receive. Returns OK when `fn` returns
+ * false, or the error of troupe_inbox_receive when no message comes for `timeout_ms`. Since 0.2. */
+TROUPE_API troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms,
+                                         troupe_letter_fn fn, void *context);
 
 /* Asks and waits for the answer. Errors as given by on_reply of troupe_ask. ETIMEOUT comes in time, however
  * busy the inbox's dispatcher is. */

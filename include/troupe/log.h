@@ -84,6 +84,16 @@ TROUPE_API size_t troupe_log_format_text(const troupe_log_record_t *record, char
 TROUPE_API size_t troupe_log_format_json(const troupe_log_record_t *record, char *out,
                                          size_t capacity);
 
+typedef struct troupe_node troupe_node_t;
+
+/* Writes a record to the node's log, in the room `user`, if its level passes. Control characters become '?', and
+ * fields beyond TROUPE_LOG_FIELDS_MAX or 1 KiB are cut off. Since 0.2. */
+TROUPE_API void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event,
+                           const troupe_log_field_t *fields, size_t field_count);
+/* The same with one field, `text`, formatted as by printf. */
+TROUPE_API void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *event,
+                            const char *format, ...) __attribute__((format(printf, 4, 5)));
+
 TROUPE_END_DECLS
 
 #endif

@@ -204,8 +204,9 @@ TROUPE_API troupe_err_t troupe_node_start(troupe_node_t *node);
 TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms);
 
 /* Stops in order: end the sessions of clients (see troupe_listener_drain), answer what other nodes have called,
- * hand histories over, leave the cluster, stop /user, stop /system, flush the links, join the threads; each step has its share of `timeout_ms` (0: the steps
- * are gone through without waiting). ETIMEOUT when something was cut short; the node is stopped all the
+ * withdraw the node's subscriptions, work off the mailboxes, hand histories over, leave the cluster, stop /user, stop
+ * /system, flush the links, join the threads. Each step has its share of `timeout_ms` (0: no step waits). Mail that is
+ * left is counted as dropped. ETIMEOUT when something was cut short; the node is stopped all the
  * same. What can't be cut short is a callback that doesn't return, and offloaded work: the threads are joined,
  * however long that takes; the log names whose work it is. Twice is once. A start that is under way on another
  * thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback of the node. */

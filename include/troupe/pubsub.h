@@ -7,7 +7,8 @@
  * parsed. Opening it gives a handle, a small value by which it is published to without hashing a
  * string. Patterns are a thing of their own: only troupe_subscribe_pattern reads '.', '*' and '>'.
  *
- * Subscribers are actors. A plain subscriber gets every publish; of the members of a *group* one gets
+ * Subscribers are actors, or inboxes (<troupe/topics.h>). <troupe/publish.h> has headers and requests.
+ * A plain subscriber gets every publish; of the members of a *group* one gets
  * each publish that is made to groups. Messages of one publisher arrive at one subscriber in order
  * (those to groups within each topic), delivery is at most once, and whatever can't be delivered is
  * counted with its reason; publishing where nobody is subscribed makes a dead letter that names the
@@ -52,12 +53,16 @@ typedef enum troupe_slow_node {
 
 typedef struct troupe_topic_options {
     size_t size;                  /* sizeof(troupe_topic_options_t) */
-    troupe_slow_node_t slow_node; /* The last opener decides. */
+    troupe_slow_node_t slow_node; /* The last opener with options decides, as for `priority`. */
+    uint32_t reserved;            /* Ignored. */
+    /* This node's publishes to other nodes do not queue behind those of other topics, and keep their order only
+     * within the topic. For small, urgent messages: more than 64 KiB, with headers, is dropped as oversize. Since 0.2. */
+    bool priority;
 } troupe_topic_options_t;
 
 #define TROUPE_TOPIC_OPTIONS_INIT                                                                  \
     {                                                                                              \
-        sizeof(troupe_topic_options_t), TROUPE_SLOW_NODE_PARK                                      \
+        sizeof(troupe_topic_options_t), TROUPE_SLOW_NODE_PARK, 0, false                            \
     }
 
 /* Opens a topic; each open wants one close. `options` may be NULL. EINVAL: no bytes or too many;
@@ -160,12 +165,13 @@ typedef struct troupe_subscribe_options {
     uint32_t timeout_ms; /* Deadline of a cluster-wide answer; 0: 5,000. */
     troupe_slow_t slow;
     uint32_t queue_len_max; /* With `slow`; 0: 1,024. */
+    bool no_echo;           /* The subscriber's own publishes and requests pass it by. Since 0.2. */
 } troupe_subscribe_options_t;
 
 #define TROUPE_SUBSCRIBE_OPTIONS_INIT                                                              \
     {                                                                                              \
         sizeof(troupe_subscribe_options_t), 0, 0, 0, false, false, false, 0, TROUPE_SLOW_MAILBOX,  \
-            0                                                                                      \
+            0, false                                                                               \
     }
 
 #define TROUPE_PUBSUB_MISSING_MAX 16
@@ -203,7 +209,9 @@ TROUPE_API troupe_err_t troupe_unsubscribe(troupe_actor_t *self, troupe_topic_t 
 
 /* Subscribes to every topic that matches: tokens are separated by '.', `*` is any one token, `>` as
  * the last token is one or more. An actor whose topic and patterns match the same publish gets it once
- * for each. No groups. EINVAL: malformed, or deeper than TROUPE_PATTERN_DEPTH_MAX; as subscribe. */
+ * for each. In a group, it joins the group of that name of every matching topic; publishers on nodes of release 0.1 do
+ * not see it. EINVAL: malformed, deeper than TROUPE_PATTERN_DEPTH_MAX, or pattern and group together are longer than
+ * 2,045 bytes; otherwise as troupe_subscribe. */
 TROUPE_API troupe_err_t troupe_subscribe_pattern(troupe_actor_t *self, const void *pattern,
                                                  size_t pattern_size,
                                                  const troupe_subscribe_options_t *options);

@@ -38,6 +38,7 @@
 #include <troupe/node.h>
 #include <troupe/offload.h>
 #include <troupe/protocol.h>
+#include <troupe/publish.h>
 #include <troupe/pubsub.h>
 #include <troupe/redis.h>
 #include <troupe/ref.h>
@@ -50,6 +51,7 @@
 #include <troupe/testkit.h>
 #include <troupe/timer.h>
 #include <troupe/tls.h>
+#include <troupe/topics.h>
 #include <troupe/traffic.h>
 #include <troupe/type.h>
 #include <troupe/typed.h>

@@ -39,6 +39,8 @@ HEADER_LINES_MAX = 300
 PARAMETERS_MAX = 6
 # On the path of every message: a struct of options would have to be filled for each.
 PARAMETERS_ALLOWED = {"troupe_ask", "troupe_inbox_ask", "troupe_port_tell",
+                      "troupe_request", "troupe_inbox_request", "troupe_port_publish_with",
+                      "troupe_port_publish_confirmed", "troupe_port_history_append",
                       "tls_on_message"}  # OpenSSL says what it is called with.
 # Headers never include one another in a circle. Sources of one room may: a dispatcher runs activations,
 # which spawn, which asks the dispatcher. This is how many modules do; it may sink, never rise.
@@ -53,7 +55,7 @@ CALLS = re.compile(
     r"printf|puts|perror|exit|_exit|abort|signal|sigaction|rand|srand|random|time|gettimeofday|"
     r"clock_gettime|sleep|usleep|nanosleep|strtok|strerror|localtime|gmtime|setenv|putenv|"
     r"pthread_create)\s*\(")
-CALLS_ALLOWED = r"src/base/(memory|assert|clock|thread)\.c|src/testkit/world\.c"
+CALLS_ALLOWED = r"src/base/(memory|assert|clock|thread)\.c|src/testkit/world\.c|src/node/program/program\.c"
 
 INCLUDE = re.compile(r'^\s*#\s*include\s+([<"])([^>"]+)[>"]', re.M)
 

@@ -94,6 +94,41 @@ void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t le
     log->sink(&record, log->user);
 }
 
+/* Copies as much as fits behind `*used`. */
+static const char *log_copy(char text[TRP_LOG_TEXT_SIZE_MAX], size_t *used, const char *from)
+{
+    if (from == NULL || *used == TRP_LOG_TEXT_SIZE_MAX) {
+        return "";
+    }
+    char *to = text + *used;
+    size_t size = strnlen(from, TRP_LOG_TEXT_SIZE_MAX - *used - 1);
+    memcpy(to, from, size);
+    to[size] = '\0';
+    *used += size + 1;
+    log_make_printable(to);
+    return to;
+}
+
+void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record)
+{
+    char text[TRP_LOG_TEXT_SIZE_MAX];
+    troupe_log_field_t fields[TROUPE_LOG_FIELDS_MAX];
+    size_t used = 0;
+    troupe_log_record_t copy = {trp_clock_wall_ms(),
+                                record->level,
+                                record->room,
+                                log_copy(text, &used, record->event),
+                                fields,
+                                0};
+    while (copy.field_count < record->field_count && copy.field_count < TROUPE_LOG_FIELDS_MAX &&
+           used < sizeof(text)) {
+        const troupe_log_field_t *field = &record->fields[copy.field_count];
+        fields[copy.field_count].key = log_copy(text, &used, field->key);
+        fields[copy.field_count++].value = log_copy(text, &used, field->value);
+    }
+    log->sink(&copy, log->user);
+}
+
 bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns,
                         uint64_t *ret_suppressed)
 {

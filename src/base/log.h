@@ -52,6 +52,9 @@ static inline bool trp_log_is_on(trp_log_t *log, troupe_log_room_t room, troupe_
 void trp_log_write(trp_log_t *log, troupe_log_room_t room, troupe_log_level_t level,
                    const char *event, const char *format, ...) TRP_COLD TRP_PRINTF(5, 6);
 
+/* Gives the sink a printable copy of a record, with the present time. Its texts may be anything, or NULL. */
+void trp_log_write_record(trp_log_t *log, const troupe_log_record_t *record);
+
 /* Whether a record may pass now; how many were held back since the last goes to ret_suppressed. */
 bool trp_log_limit_pass(trp_log_limit_t *limit, uint64_t now_ns, uint64_t interval_ns,
                         uint64_t *ret_suppressed);

@@ -1,19 +1,24 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A thread inherits its mask of signals, so all are blocked while it is made. */
-
 #include "base/thread.h"
 
-#include <signal.h>
+void trp_signals_block(sigset_t *ret_before)
+{
+    static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS};
+    sigset_t blocked;
+    (void)sigfillset(&blocked);
+    for (size_t i = 0; i < sizeof(faults) / sizeof(faults[0]); i++) {
+        (void)sigdelset(&blocked, faults[i]);
+    }
+    (void)pthread_sigmask(SIG_SETMASK, &blocked, ret_before);
+}
 
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,
                               pthread_t *ret_thread)
 {
-    sigset_t all;
     sigset_t before;
-    (void)sigfillset(&all);
-    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    trp_signals_block(&before);
     int failed = pthread_create(ret_thread, NULL, run, context);
     (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
     if (failed != 0) {

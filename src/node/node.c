@@ -13,8 +13,10 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/thread.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
+#include "node/drain.h"
 #include "node/lookup.h"
 #include "node/node_cluster.h"
 #include "node/node_private.h"
@@ -22,20 +24,12 @@
 
 /* What each step of a stop may take of the time that is left then, in percent. */
 #define NODE_DRAIN_SHARE 50u
+#define NODE_WITHDRAW_SHARE 20u
 #define NODE_LEAVE_SHARE 50u
 #define NODE_USERS_SHARE 60u
 #define NODE_SYSTEM_SHARE 75u
 
 /* ---- signals ------------------------------------------------------------------------------------ */
-
-/* Threads that the rooms make, now or later from these, take over that all signals are blocked: they
- * are the program's. */
-static void node_block_signals(sigset_t *ret_before)
-{
-    sigset_t all;
-    sigfillset(&all);
-    pthread_sigmask(SIG_SETMASK, &all, ret_before);
-}
 
 static void node_restore_signals(const sigset_t *before)
 {
@@ -166,7 +160,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
     }
     troupe_node_t *made = &node->base;
     sigset_t signals;
-    node_block_signals(&signals);
+    trp_signals_block(&signals);
     err = node_make_rooms(node, inherited);
     node_restore_signals(&signals);
     if (err != TROUPE_OK) {
@@ -284,7 +278,7 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
     sigset_t signals;
-    node_block_signals(&signals);
+    trp_signals_block(&signals);
     err = node_start_rooms(node);
     node_restore_signals(&signals);
     node_end_start(node);
@@ -352,6 +346,13 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
         trp_rpc_begin_drain(node->rpc);
         node_note(node, &err, node_drain(node, end), "drain");
         node_note(node, &err, node_drain_services(node, end), "services");
+    }
+    troupe_node_state_t state = troupe_node_state(&node->base);
+    if (timeout_ms > 0 && state >= TROUPE_NODE_UP && state <= TROUPE_NODE_LEFT) {
+        node_note(node, &err, trp_node_withdraw(node, node_share(end, NODE_WITHDRAW_SHARE)),
+                  "subscriptions");
+        node_note(node, &err, trp_node_drain_mail(node, node_share(end, NODE_DRAIN_SHARE)),
+                  "mailboxes");
     }
     if (node->cluster != NULL && node->has_link_started) {
         node_note(node, &err, node_hand_over(node, end), "histories");

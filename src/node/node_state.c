@@ -49,6 +49,13 @@ static bool node_change_state(trp_node_t *node, troupe_node_state_t state, troup
     return is_changed;
 }
 
+static void node_withdraw(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)payload;
+    (void)size;
+    (void)trp_pubsub_withdraw(d);
+}
+
 /* The program is told under a lock of its own, which nothing else takes: otherwise it could hear of two
  * changes in the wrong order. */
 void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_t reason)
@@ -59,6 +66,11 @@ void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_
     if (node_change_state(node, state, reason)) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.state", "state=%s reason=%s",
                 troupe_node_state_name(state), troupe_err_name(reason));
+        if (state == TROUPE_NODE_LEAVING) { /* A stop has withdrawn already; a leave has not. */
+            trp_runtime_t *runtime = node->base.runtime;
+            (void)!trp_runtime_post(runtime, trp_runtime_system_index(runtime), node_withdraw,
+                                    &state, sizeof(state));
+        }
         if (options->on_state != NULL) {
             options->on_state(&node->base, state, reason, options->on_state_user);
         }

@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "pubsub/confirm/confirm.h"
 #include "pubsub/confirm/confirm_reply.h"
+#include "pubsub/eviction.h"
 #include "pubsub/link_hooks.h"
 #include "pubsub/publish/incoming.h"
 #include "pubsub/shard.h"
@@ -69,6 +70,7 @@ static void pubsub_detach(void *context, trp_dispatcher_t *d)
     trp_subscriptions_fini(&shard->cache);
     trp_route_cache_fini(&shard->cache);
     trp_map_fini(&shard->rotations);
+    trp_free(shard->scratch);
     trp_free(shard);
 }
 
@@ -121,6 +123,8 @@ static troupe_err_t pubsub_init(trp_pubsub_t *pubsub)
     }
     if (err == TROUPE_OK) {
         err = trp_directory_init(&pubsub->directory, &pubsub->names, seed);
+        pubsub->directory.on_crowded = trp_eviction_start;
+        pubsub->directory.crowded_context = pubsub;
     }
     if (err == TROUPE_OK) {
         err = trp_mediator_create(pubsub, &pubsub->mediator);
@@ -214,4 +218,10 @@ void trp_pubsub_node_reachable(trp_pubsub_t *pubsub, uint64_t uid, bool is_reach
 bool trp_pubsub_is_synced(trp_pubsub_t *pubsub)
 {
     return atomic_load_explicit(&pubsub->is_synced, memory_order_acquire);
+}
+
+bool trp_pubsub_withdraw(trp_dispatcher_t *d)
+{
+    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(d);
+    return shard == NULL || trp_mediator_withdraw(shard->pubsub->mediator);
 }

@@ -11,6 +11,7 @@
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
 #include "pubsub/publish/group.h"
+#include "pubsub/publish/headers.h"
 #include "pubsub/publish/incoming.h"
 #include "pubsub/subscribe/mediator.h"
 #include "pubsub/tasks.h"
@@ -52,6 +53,12 @@ static void pubsub_hooks_undefine(void *context, uint64_t uid, uint32_t id)
         (void)err;
     }
     trp_intern_unref(&pubsub->names, &atom);
+}
+
+static void pubsub_hooks_keep(void *context, uint32_t topic)
+{
+    trp_pubsub_t *pubsub = context;
+    trp_directory_keep(&pubsub->directory, topic);
 }
 
 /* The dispatcher that sees to a topic's groups: always the same, so that what comes through it keeps its
@@ -150,23 +157,32 @@ static bool pubsub_hooks_refuse(trp_pubsub_shard_t *shard, const trp_link_topic_
     return is_for;
 }
 
-/* The body as it came, or in a shared one when it is too large for cells; one reference then. */
+/* Parts a trailer into the keys of groups and the headers. False: it is malformed. */
+static bool pubsub_hooks_trailer(trp_view_t trailer, trp_view_t *ret_keys, trp_view_t *ret_headers)
+{
+    uint32_t len = 0;
+    if (trp_view_take_u32(&trailer, &len) != TROUPE_OK || len > TRP_PLACES_MAX ||
+        len > trailer.size / sizeof(uint64_t)) {
+        return false;
+    }
+    *ret_keys = trp_view_make(trailer.data, len * sizeof(uint64_t));
+    *ret_headers = trp_view_make(trailer.data + ret_keys->size, trailer.size - ret_keys->size);
+    return ret_headers->size <= TROUPE_PUBLISH_HEADERS_SIZE_MAX;
+}
+
+/* The body as it came, or in a shared one when it has headers or is too large for cells; one reference then. */
 static troupe_err_t pubsub_hooks_body(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
-                                      trp_publication_t *ret_what)
+                                      trp_view_t headers, trp_publication_t *ret_what)
 {
     ret_what->data = in->body.data;
-    ret_what->shared = in->shared != NULL ? trp_body_ref(in->shared) : NULL;
     ret_what->size = (uint32_t)(in->shared != NULL ? in->shared->size : in->body.size);
-    if (in->shared != NULL || in->body.size <= TRP_PUBLISH_INLINE_MAX) {
-        return TROUPE_OK;
+    if (in->shared != NULL && (headers.size == 0 || in->shared->is_object)) {
+        ret_what->shared = trp_body_ref(in->shared);
+    } else if (headers.size > 0 || in->body.size > TRP_PUBLISH_INLINE_MAX) {
+        ret_what->shared = trp_publish_headers_body_copy(&shard->d->channel_set.runtime->depot,
+                                                         in->type, in->body, headers);
+        return ret_what->shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
     }
-    trp_body_t *body = trp_body_new(&shard->d->channel_set.runtime->depot, in->body.size, false);
-    if (body == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
-    body->type = in->type;
-    memcpy(body->data, in->body.data, in->body.size);
-    ret_what->shared = body;
     return TROUPE_OK;
 }
 
@@ -197,7 +213,7 @@ static void pubsub_hooks_words(const trp_link_topic_in_t *in, trp_routing_words_
 
 /* True: taken, or accounted for otherwise. */
 static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_in_t *in,
-                                const trp_publication_t *what)
+                                const trp_publication_t *what, trp_view_t keys)
 {
     trp_route_cache_topic_t *topic = NULL;
     trp_routing_words_t words;
@@ -209,7 +225,9 @@ static bool pubsub_hooks_expand(trp_pubsub_shard_t *shard, const trp_link_topic_
         return false;
     }
     pubsub_hooks_words(in, &words);
-    if (is_group) {
+    if (is_group && keys.size > 0) {
+        trp_group_here_by_keys(shard, topic, what, &words, keys);
+    } else if (is_group) {
         trp_group_here(shard, topic, what, &words);
     } else if (in->route == TRP_ROUTE_PLAIN) {
         return pubsub_hooks_expand_plain(shard, in, topic, what);
@@ -232,14 +250,19 @@ static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_l
                                    in->is_dropped ? in->reason : TROUPE_DROP_NO_SUBSCRIBER);
     }
     what.sender_node = in->sender.node != d->uid ? in->sender.node : 0;
-    if (pubsub_hooks_body(shard, in, &what) != TROUPE_OK) {
+    trp_view_t keys = {NULL, 0};
+    trp_view_t headers = {NULL, 0};
+    if (TRP_UNLIKELY(in->trailer.size > 0) && !pubsub_hooks_trailer(in->trailer, &keys, &headers)) {
+        return pubsub_hooks_refuse(shard, in, TROUPE_DROP_BAD_BODY);
+    }
+    if (pubsub_hooks_body(shard, in, headers, &what) != TROUPE_OK) {
         return pubsub_hooks_refuse(shard, in, TROUPE_DROP_OVERLOAD);
     }
     if (in->is_first) {
         d->user.received++;
         d->user.taken++;
     }
-    bool is_seen = pubsub_hooks_expand(shard, in, &what);
+    bool is_seen = pubsub_hooks_expand(shard, in, &what, keys);
     if (what.shared != NULL) {
         trp_body_unref(what.shared);
     }
@@ -311,6 +334,7 @@ troupe_err_t trp_pubsub_hooks_register(trp_pubsub_t *pubsub)
         .deliver = pubsub_hooks_deliver,
         .unwanted = pubsub_hooks_unwanted,
         .direct = pubsub_hooks_direct,
+        .keep = pubsub_hooks_keep,
     };
     if (pubsub->link == NULL) {
         return TROUPE_OK;

@@ -23,6 +23,7 @@
 typedef struct trp_pubsub trp_pubsub_t;
 typedef struct trp_runtime trp_runtime_t;
 typedef struct trp_link trp_link_t;
+typedef struct trp_dispatcher trp_dispatcher_t;
 
 typedef struct trp_pubsub_options {
     trp_runtime_t *runtime;      /* Borrowed. */
@@ -51,5 +52,9 @@ void trp_pubsub_node_reachable(trp_pubsub_t *pubsub, uint64_t uid, bool is_reach
 /* Whether the registries of all reachable members were taken in once: what a node that joins waits
  * for. */
 bool trp_pubsub_is_synced(trp_pubsub_t *pubsub);
+
+/* Tells the other members that this node subscribes to nothing any more. Returns whether all that can be reached have
+ * applied it, and may be called until they have. On the system's dispatcher. */
+bool trp_pubsub_withdraw(trp_dispatcher_t *d);
 
 #endif

@@ -43,6 +43,7 @@ struct trp_pubsub {
 typedef struct trp_op {
     uint64_t token;
     uint64_t actor;
+    uint64_t reply_to; /* The actor, or an ask of it. */
     uint64_t tag;
     troupe_topic_t topic;
     trp_subscription_t *subscription; /* To turn active; NULL: none, or it is gone. */
@@ -60,6 +61,10 @@ struct trp_pubsub_shard {
     uint64_t next_token;
     uint64_t next_confirm;
     trp_map_t rotations; /* Round robin: topic id << 32 | group id -> next. */
+    uint64_t *scratch;   /* For a publish to many groups. */
+    uint32_t scratch_len;
+    /* Set around a call for a plain thread: the ask that gets the call's acknowledgement, instead of the actor. */
+    uint64_t reply_to;
 };
 
 /* The shard of a dispatcher; NULL when the node runs no pub/sub. */

@@ -7,13 +7,16 @@
 
 #include "pubsub/publish/incoming.h"
 
+#define TOPIC_OPTIONS_SIZE_0_1 offsetof(troupe_topic_options_t, priority)
+
 troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t name_size,
                                const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
 {
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
     if (name == NULL || ret_topic == NULL ||
-        (options != NULL && (options->size != sizeof(*options) ||
-                             (unsigned)options->slow_node > TROUPE_SLOW_NODE_DROP))) {
+        (options != NULL &&
+         ((options->size != sizeof(*options) && options->size != TOPIC_OPTIONS_SIZE_0_1) ||
+          (unsigned)options->slow_node > TROUPE_SLOW_NODE_DROP))) {
         return TROUPE_EINVAL;
     }
     if (pubsub == NULL) {
@@ -94,7 +97,6 @@ troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret
 troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topic)
 {
     trp_pubsub_shard_t *shard = NULL;
-    const trp_atom_t *name = NULL;
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);
     if (err != TROUPE_OK) {
         return err;
@@ -104,10 +106,15 @@ troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topi
         return TROUPE_ENOENT;
     }
     uint64_t word = trp_message_extension(message)[trp_message_words(message) - 1];
-    err = trp_intern_get(&shard->pubsub->names, (uint32_t)word, (uint32_t)(word >> 32), &name);
+    trp_route_cache_topic_t *topic =
+        trp_route_cache_at(&shard->cache, (uint32_t)word, (uint32_t)(word >> 32));
+    if (topic == NULL) {
+        trp_space_t space = TRP_SPACE_TOPIC;
+        trp_view_t name = trp_published_name(message, &space);
+        err = trp_route_cache_resolve(&shard->cache, space, name, &topic);
+    }
     if (err == TROUPE_OK) {
-        *ret_topic = trp_route_cache_handle(name);
-        trp_intern_unref(&shard->pubsub->names, &name);
+        *ret_topic = trp_route_cache_handle(topic->name);
     }
     return err;
 }

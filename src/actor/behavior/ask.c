@@ -151,6 +151,13 @@ void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
             return;
         }
         failure_unpack(message);
+        if (ask->kind != TRP_ASK_PLAIN && message->size == TROUPE_ENOACTOR) {
+            message->size = TROUPE_ENOSUBSCRIBER;
+        }
+    }
+    if (TRP_UNLIKELY(ask->kind == TRP_ASK_SURVEY) && !is_system) {
+        trp_mailbox_append_answer(d, ask->owner, message);
+        return;
     }
     ask_answered(d, ask, message);
 }
@@ -173,7 +180,9 @@ troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
     trp_ask_table_warm_later(&d->asks, ask);
-    ask_end(d, ask);
+    if (TRP_LIKELY(ask->kind != TRP_ASK_SURVEY) || is_failure) {
+        ask_end(d, ask);
+    }
     trp_dispatcher_flow(d, is_failure)->taken++;
     troupe_reply_t reply;
     if (TRP_UNLIKELY(is_failure)) {
@@ -326,4 +335,20 @@ TRP_FLATTEN troupe_err_t troupe_ask(troupe_actor_t *self, troupe_ref_t to, troup
     trp_letter_spec_t question = {to, 0, type, body, size};
     return trp_is_here(self) ? trp_ask(self, &question, timeout_ms, on_reply, context)
                              : trp_here_error(self);
+}
+
+troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    if (error <= TROUPE_OK || error > TROUPE_EINTERNAL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_ref_t asker = troupe_sender(self);
+    if (!trp_id_is_ask(asker.id)) {
+        return TROUPE_ENOENT;
+    }
+    trp_ask_reply_fail(self->dispatcher, asker, error);
+    return TROUPE_OK;
 }

@@ -41,6 +41,12 @@
 /* Ends what an ask's context stands for, when its actor stops or restarts and there is no reply any more. */
 typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
 
+typedef enum trp_ask_kind {
+    TRP_ASK_PLAIN,
+    TRP_ASK_REQUEST, /* Over a topic. */
+    TRP_ASK_SURVEY,  /* A request that takes answers until it fails. */
+} trp_ask_kind_t;
+
 typedef struct trp_ask {
     uint64_t id;           /* Present id; its generation moves on as the ask ends. */
     troupe_actor_t *owner; /* NULL: free. An actor that ends takes its asks with it. */
@@ -60,6 +66,7 @@ typedef struct trp_ask {
     uint32_t refusals; /* Of these. */
     uint16_t refusal;  /* The last; a troupe_err_t. */
     bool is_answered;  /* Its answer is in the asker's mailbox. */
+    uint8_t kind;      /* trp_ask_kind_t */
 } trp_ask_t;
 
 _Static_assert(sizeof(trp_ask_t) == 2 * TRP_CACHE_LINE, "an ask is two cache lines");

@@ -239,6 +239,9 @@ troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     bool is_paused = d->channel_set.runtime->system.congest(d, cell, message);
     if (mailbox_has_reached(cell, 1)) {
         if (!(is_paused && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
+            if (cell->extra != NULL) {
+                cell->extra->dropped++;
+            }
             return TROUPE_DROP_MAILBOX_FULL;
         }
     } else if (!mailbox_has_reached(cell, FULL_END_DIVISOR)) {

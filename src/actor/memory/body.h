@@ -29,7 +29,10 @@ struct troupe_body {
         troupe_free_fn free_object;
         _Atomic uint32_t clients; /* Of bytes: outputs of gateways that refer to them. */
     };
-    void *object;
+    union {
+        void *object;
+        size_t headers_size; /* Of bytes: a publish's headers, which follow them in `data`. */
+    };
     void (*release)(void *context); /* Not NULL: `external` is foreign memory, ended by this. */
     union {
         void *release_context;

@@ -109,6 +109,7 @@ struct trp_extra {
     struct trp_congestion *congestion;
     /* events.c */
     bool is_event_subscriber;
+    uint64_t dropped; /* For a full mailbox, or by a subscription's policy. An inbox reports it. */
 };
 
 /* Whether a mailbox with bounds of its own is below them, and nothing is put aside. */

@@ -258,30 +258,45 @@ static void depot_put_empty(trp_depot_t *depot, uint32_t class_index, trp_magazi
     pthread_mutex_unlock(&depot->mutex);
 }
 
-void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system)
+static uint32_t depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system,
+                           void **ret_blocks, uint32_t len)
 {
     TRP_ASSERT(class_index < TRP_POOL_CLASSES);
     size_t block = trp_pool_block_size(class_index);
-    if (!trp_depot_charge(depot, block, is_system)) {
-        return NULL;
+    if (!trp_depot_charge(depot, len * block, is_system)) {
+        return 0;
     }
     trp_depot_class_t *class = &depot->classes[class_index];
-    void *item = NULL;
+    uint32_t taken = 0;
     pthread_mutex_lock(&depot->mutex);
-    if (class->loose != NULL) {
-        item = class->loose;
-        class->loose = *(void **)item;
-    } else if (class->full != NULL || depot_grow(depot, class_index)) {
-        item = class->full->items[--class->full->len];
+    for (; taken < len && class->loose != NULL; taken++) {
+        ret_blocks[taken] = class->loose;
+        class->loose = *(void **)class->loose;
+    }
+    for (; taken < len && (class->full != NULL || depot_grow(depot, class_index)); taken++) {
+        ret_blocks[taken] = class->full->items[--class->full->len];
         if (class->full->len == 0) {
             magazines_push(&class->empty, magazines_pop(&class->full));
         }
     }
     pthread_mutex_unlock(&depot->mutex);
-    if (item == NULL) {
-        trp_depot_discharge(depot, block);
+    if (taken < len) {
+        trp_depot_discharge(depot, (len - taken) * block);
     }
-    return item;
+    return taken;
+}
+
+void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system)
+{
+    void *block = NULL;
+    (void)depot_take(depot, class_index, is_system, &block, 1);
+    return block;
+}
+
+uint32_t trp_depot_take_many(trp_depot_t *depot, uint32_t class_index, void **ret_blocks,
+                             uint32_t len)
+{
+    return depot_take(depot, class_index, true, ret_blocks, len);
 }
 
 void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
@@ -293,6 +308,28 @@ void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block)
     class->loose = block;
     pthread_mutex_unlock(&depot->mutex);
     trp_depot_discharge(depot, trp_pool_block_size(class_index));
+}
+
+/* The blocks go into magazines if there are any: a dispatcher that gathers loose ones misses the cache for each. */
+void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t len)
+{
+    size_t size = 0;
+    pthread_mutex_lock(&depot->mutex);
+    for (size_t i = 0; i < len; i++) {
+        trp_depot_class_t *class = &depot->classes[blocks[i].class_index];
+        size += trp_pool_block_size(blocks[i].class_index);
+        if (class->full == NULL || class->full->len == class->full->capacity) {
+            if (class->empty == NULL) {
+                *(void **)blocks[i].memory = class->loose;
+                class->loose = blocks[i].memory;
+                continue;
+            }
+            magazines_push(&class->full, magazines_pop(&class->empty));
+        }
+        class->full->items[class->full->len++] = blocks[i].memory;
+    }
+    pthread_mutex_unlock(&depot->mutex);
+    trp_depot_discharge(depot, size);
 }
 
 /* ---- pools ----------------------------------------------------------------------------------- */

@@ -116,6 +116,16 @@ size_t trp_depot_kept(trp_depot_t *depot);
 void *trp_depot_take(trp_depot_t *depot, uint32_t class_index, bool is_system);
 void trp_depot_put(trp_depot_t *depot, uint32_t class_index, void *block);
 
+typedef struct trp_block {
+    void *memory;
+    uint32_t class_index;
+} trp_block_t;
+
+/* The same for many under one lock. Taking may use the system's reserve, and returns how many it got. */
+uint32_t trp_depot_take_many(trp_depot_t *depot, uint32_t class_index, void **ret_blocks,
+                             uint32_t len);
+void trp_depot_put_many(trp_depot_t *depot, const trp_block_t *blocks, size_t len);
+
 /* ---- pools ----------------------------------------------------------------------------------- */
 
 troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot);

@@ -81,10 +81,15 @@ static TRP_NOINLINE void activation_take_other(trp_dispatcher_t *d, troupe_actor
     }
 }
 
-/* After a receive that has failed, or has other plans for its message. */
+/* After a receive that has failed, or has other plans for its message. A question fails with the receive, unless it
+ * was forwarded or stashed. */
 static TRP_NOINLINE void activation_settle(trp_dispatcher_t *d, troupe_actor_t *cell,
                                            trp_message_t *message, troupe_err_t err)
 {
+    if (err != TROUPE_OK && d->fate == TRP_FATE_FREE && trp_id_is_ask(message->sender)) {
+        trp_ask_reply_fail(d, trp_message_sender(d, message),
+                           err > TROUPE_OK && err <= TROUPE_EINTERNAL ? err : TROUPE_EFAILED);
+    }
     message_finish(d, cell, message);
     if (err != TROUPE_OK) {
         trp_fail(d, cell, err);
@@ -361,6 +366,17 @@ void trp_activation_run(trp_dispatcher_t *d)
     if (TRP_LIKELY(look_len > 0)) {
         activation_take_turn(d, cell, look_len);
     }
+    activation_leave(d, cell);
+}
+
+void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_park,
+                         void (*fn)(troupe_actor_t *self, void *context), void *context)
+{
+    TRP_ASSERT(d->current == NULL);
+    activation_enter(d, cell);
+    fn(cell, context);
+    activation_attend(d, cell);
+    d->park_on = may_park ? d->park_on : NULL;
     activation_leave(d, cell);
 }
 

@@ -18,6 +18,10 @@ void trp_activation_run(trp_dispatcher_t *d);
 
 /* ---- on the spot ------------------------------------------------------------------------------ */
 
+/* Runs `fn` as a callback of a living actor, whatever waits in its mailbox. In a task. */
+void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_park,
+                         void (*fn)(troupe_actor_t *self, void *context), void *context);
+
 /* A message that comes from outside is handled where it arrives, out of its reader's buffer, as long as
  * nothing waits before it: an activation without a mailbox. For the rooms that read sockets.
  *

@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#include <troupe/inbox.h>
-
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/send.h"
 #include "base/assert.h"
@@ -285,8 +283,8 @@ static void system_task(trp_dispatcher_t *d, void *payload, size_t size)
     trp_system_send(d, order.to, (trp_system_kind_t)order.kind, order.sender, NULL, 0);
 }
 
-static troupe_err_t system_post(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
-                                uint64_t sender)
+troupe_err_t trp_external_system_as(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
+                                    uint64_t sender)
 {
     system_order_t order = {to, sender, kind};
     bool is_local = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
@@ -296,57 +294,5 @@ static troupe_err_t system_post(trp_runtime_t *runtime, troupe_ref_t to, uint16_
 
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind)
 {
-    return system_post(runtime, to, kind, 0);
-}
-
-/* ---- ports ----------------------------------------------------------------------------------- */
-
-/* The sender of what a thread of the program asks for; 0 would be the node itself. */
-#define PORT_SENDER trp_id_make(TRP_CALLER_DISPATCHER, 0, 0)
-
-/* A port keeps nothing but the right to send: its messages take the receiver's injector, whose order is
- * that of the calls. */
-struct troupe_port {
-    trp_runtime_t *runtime;
-};
-
-troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
-{
-    if (node == NULL || ret_port == NULL) {
-        return TROUPE_EINVAL;
-    }
-    troupe_port_t *port = trp_calloc(1, sizeof(*port));
-    if (port == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    port->runtime = trp_node_runtime(node);
-    *ret_port = port;
-    return TROUPE_OK;
-}
-
-void troupe_port_close(troupe_port_t **port)
-{
-    if (port != NULL) {
-        trp_free(*port);
-        *port = NULL;
-    }
-}
-
-troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
-                              troupe_type_t type, const void *body, size_t size,
-                              uint32_t timeout_ms)
-{
-    uint64_t deadline = timeout_ms == 0 ? 0 : trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
-    trp_external_letter_t letter = {to, from, type, body, size, deadline};
-    return port == NULL ? TROUPE_EINVAL : trp_external_send(port->runtime, &letter);
-}
-
-void troupe_port_poison(troupe_port_t *port, troupe_ref_t who)
-{
-    (void)!system_post(port->runtime, who, TRP_SYSTEM_POISON, PORT_SENDER);
-}
-
-void troupe_port_kill(troupe_port_t *port, troupe_ref_t who)
-{
-    (void)!system_post(port->runtime, who, TRP_SYSTEM_KILL, PORT_SENDER);
+    return trp_external_system_as(runtime, to, kind, 0);
 }

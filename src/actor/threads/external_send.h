@@ -25,6 +25,9 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
                                uint64_t deadline_ns);
 /* Sends a system message without a body. ENOMEM, ESTOPPED. */
 troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
+/* The same with a sender. */
+troupe_err_t trp_external_system_as(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind,
+                                    uint64_t sender);
 /* True when the calling thread is one of the dispatchers. */
 bool trp_external_is_inside(const trp_runtime_t *runtime);
 

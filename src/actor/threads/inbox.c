@@ -1,8 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Inboxes: an actor that hands what it gets to a queue that plain threads read. The queue has a mutex,
- * and an eventfd that is readable while it is not empty. */
+/* Inboxes: an actor that moves its mail, in batches, to a queue that plain threads read.
+ *
+ *     mailbox --actor--> queue (a mutex; an eventfd that is readable while it is not empty) --> threads
+ *
+ * When the queue is full, the actor holds. Its mailbox fills, and flow control pauses the senders. A thread that has
+ * made room posts a task, which moves more. An inbox with bounds of its own drops instead. */
+
+#include "actor/threads/inbox.h"
 
 #include <poll.h>
 #include <sched.h>
@@ -10,150 +16,197 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include <troupe/events.h>
-#include <troupe/inbox.h>
-
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/deliver.h"
+#include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
-#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/activation.h"
 #include "actor/threads/external_send.h"
-#include "base/assert.h"
+#include "actor/threads/letter.h"
+#include "actor/threads/thread_ask.h"
 #include "base/clock.h"
-#include "base/latch.h"
 #include "base/memory.h"
 
-#define QUEUE_LEN_MAX_DEFAULT 65536u
+#define INBOX_LEN_MAX 65536u
+#define INBOX_MOVE_MAX                                                                             \
+    1024u /* Messages of one move, and the room for which a thread asks for one. */
+/* A thread that reads slowly asks sooner, or its senders would take the inbox for stalled. */
+#define INBOX_REFILL_NS (20 * TRP_NS_PER_MS)
 
-struct troupe_letter {
-    troupe_letter_t *next;
-    troupe_message_t view;
-    trp_message_t *message; /* Holds the body. */
-    trp_runtime_t *runtime; /* Whose memory that is: a reference. */
-};
+/* Messages, linked by `next`. */
+typedef struct inbox_list {
+    trp_message_t *first;
+    trp_message_t *last;
+    uint32_t len;
+    size_t size; /* Of the bodies; of objects what they weigh. */
+} inbox_list_t;
 
 struct troupe_inbox {
     trp_runtime_t *runtime;
     troupe_ref_t ref;
-    uint32_t len_max;
     size_t size_max;
+    bool is_dropping;
     int fd;
     pthread_mutex_t mutex;
     pthread_cond_t stopped; /* The actor is gone. */
-    troupe_letter_t *first;
-    troupe_letter_t *last;
-    uint32_t len;
-    size_t size; /* Of the bodies in the queue; of objects what they weigh. */
+    inbox_list_t queue;
+    uint32_t len_max;
+    uint64_t dropped;
+    uint64_t waits_since; /* Not 0: the actor waits for room, and no task is under way to it. */
     bool is_stopped;
+    uint32_t spare_len;
+    void *spares[TRP_LETTER_BATCH]; /* Blocks for letters. */
 };
 
-typedef struct inbox_state {
-    troupe_inbox_t *inbox;
-} inbox_state_t;
-
-/* ---- letters --------------------------------------------------------------------------------- */
-
-/* Takes over the message that is being handled, which counts as taken. NULL without memory. Owner dispatcher. */
-static troupe_letter_t *letter_take(trp_dispatcher_t *d, const troupe_message_t *view)
+static void list_push(inbox_list_t *list, trp_message_t *message)
 {
-    troupe_letter_t *letter = trp_alloc(sizeof(*letter));
-    if (letter == NULL) {
-        return NULL;
-    }
-    *letter = (troupe_letter_t){NULL, *view, d->message, trp_runtime_ref(d->channel_set.runtime)};
-    d->fate = TRP_FATE_KEPT;
-    return letter;
+    message->next = NULL;
+    *(list->first == NULL ? &list->first : &list->last->next) = message;
+    list->last = message;
+    list->len++;
+    list->size += message->size;
 }
 
-/* In the same callback: it is dropped after all. `letter` may be NULL. */
-static void letter_refuse(trp_dispatcher_t *d, troupe_letter_t *letter, troupe_ref_t receiver,
-                          const troupe_message_t *view, troupe_drop_t reason)
+static trp_message_t *list_pop(inbox_list_t *list)
 {
-    if (letter != NULL) { /* There was memory for it. */
-        trp_runtime_unref(letter->runtime);
-        trp_free(letter);
-    }
-    d->fate = TRP_FATE_FREE;
-    d->user.taken--;
-    trp_dispatcher_drop(d, reason, receiver, view->sender, view->type.id, NULL);
+    trp_message_t *message = list->first;
+    list->first = message->next;
+    list->len--;
+    list->size -= message->size;
+    trp_prefetch_some(list->first);
+    return message;
 }
 
-const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter)
+static inbox_list_t list_join(inbox_list_t front, inbox_list_t back)
 {
-    return &letter->view;
+    if (front.first == NULL || back.first == NULL) {
+        return front.first == NULL ? back : front;
+    }
+    front.last->next = back.first;
+    return (inbox_list_t){front.first, back.last, front.len + back.len, front.size + back.size};
 }
 
-void troupe_letter_free(troupe_letter_t **letter_p)
+/* With the mutex held. The descriptor stays readable once the actor has stopped, so that nobody waits for ever. */
+static void inbox_signal(const troupe_inbox_t *inbox, bool is_readable)
 {
-    troupe_letter_t *letter = letter_p == NULL ? NULL : *letter_p;
-    if (letter == NULL) {
-        return;
+    uint64_t count = 1;
+    if (is_readable) {
+        (void)!write(inbox->fd, &count, sizeof(count));
+    } else if (!inbox->is_stopped) {
+        (void)!read(inbox->fd, &count, sizeof(count));
     }
-    if ((letter->message->flags & TRP_MESSAGE_SHARED) != 0) {
-        trp_message_drop_body(letter->message);
-    }
-    trp_depot_put(&letter->runtime->depot, letter->message->shape & 15u, letter->message);
-    trp_runtime_unref(letter->runtime);
-    trp_free(letter);
-    *letter_p = NULL;
 }
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
+static troupe_inbox_t *inbox_of(const void *state)
+{
+    troupe_inbox_t *inbox = NULL;
+    memcpy(&inbox, state, sizeof(inbox));
+    return inbox;
+}
+
+static bool inbox_has_room(const troupe_inbox_t *inbox, uint32_t more_len, size_t more_size)
+{
+    return inbox->queue.len + more_len < inbox->len_max &&
+           inbox->queue.size + more_size < inbox->size_max;
+}
+
+/* Whether the next message in the mailbox is one for `receive`. */
+static bool inbox_has_mail(const troupe_actor_t *self)
+{
+    const trp_message_t *next = self->head;
+    return next != NULL && (next->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) == 0 &&
+           !trp_id_is_ask(next->target);
+}
+
+/* Moves `message`, which may be NULL, and the mail behind it as far as there is room. A hold that begins walks the
+ * mailbox, so the actor holds until that is empty. */
+static void inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_t *message)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    inbox_list_t batch = {NULL, NULL, 0, 0};
+    if (message != NULL) {
+        list_push(&batch, message);
+    }
+    pthread_mutex_lock(&inbox->mutex);
+    while (batch.len < INBOX_MOVE_MAX && inbox_has_mail(self) &&
+           inbox_has_room(inbox, batch.len, batch.size)) {
+        list_push(&batch, trp_mailbox_pop(d, self));
+        d->user.taken++;
+    }
+    if (inbox->queue.first == NULL && batch.first != NULL) {
+        inbox_signal(inbox, true);
+    }
+    inbox->queue = list_join(inbox->queue, batch);
+    inbox->dropped += self->extra->dropped;
+    self->extra->dropped = 0;
+    bool is_held = (self->flags & TRP_CELL_HELD) != 0;
+    bool must_wait =
+        !inbox->is_dropping && (!inbox_has_room(inbox, 0, 0) || (is_held && inbox_has_mail(self)));
+    inbox->waits_since = must_wait ? d->now : 0;
+    pthread_mutex_unlock(&inbox->mutex);
+    if (must_wait && !is_held) {
+        (void)!troupe_hold(self, UINT32_MAX);
+    } else if (!must_wait && is_held) {
+        troupe_release(self);
+    }
+}
+
 static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *args)
 {
     self->flags |= TRP_CELL_UNPAUSABLE;
-    memcpy(&((inbox_state_t *)state)->inbox, args, sizeof(troupe_inbox_t *));
-    return TROUPE_OK;
+    memcpy(state, args, sizeof(troupe_inbox_t *));
+    return trp_extra_get(self) != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-/* With the mutex held. */
-static void inbox_push(troupe_inbox_t *inbox, troupe_letter_t *letter)
+static bool inbox_refuses(troupe_inbox_t *inbox)
 {
-    uint64_t one = 1;
-    if (inbox->first == NULL) {
-        inbox->first = letter;
-        ssize_t written = write(inbox->fd, &one, sizeof(one));
-        (void)written;
-    } else {
-        inbox->last->next = letter;
-    }
-    inbox->last = letter;
-    inbox->len++;
-    inbox->size += letter->message->size;
+    pthread_mutex_lock(&inbox->mutex);
+    bool is_full = !inbox_has_room(inbox, 0, 0);
+    inbox->dropped += is_full ? 1 : 0;
+    pthread_mutex_unlock(&inbox->mutex);
+    return is_full;
 }
 
 static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
-    troupe_inbox_t *inbox = ((inbox_state_t *)state)->inbox;
+    troupe_inbox_t *inbox = inbox_of(state);
     trp_dispatcher_t *d = self->dispatcher;
-    troupe_letter_t *letter = letter_take(d, message);
-    bool is_full = letter == NULL;
-    if (!is_full) {
-        pthread_mutex_lock(&inbox->mutex);
-        is_full = inbox->len >= inbox->len_max || inbox->size >= inbox->size_max;
-        if (!is_full) {
-            inbox_push(inbox, letter);
-        }
-        pthread_mutex_unlock(&inbox->mutex);
-    }
-    if (is_full) {
-        letter_refuse(d, letter, troupe_self(self), message, TROUPE_DROP_MAILBOX_FULL);
+    if (inbox->is_dropping && inbox_refuses(inbox)) {
+        d->user.taken--;
+        trp_dispatcher_drop(d, TROUPE_DROP_MAILBOX_FULL, troupe_self(self), message->sender,
+                            message->type.id, NULL);
+    } else {
+        d->fate = TRP_FATE_KEPT;
+        inbox_move(self, inbox, d->message);
     }
     return TROUPE_OK;
+}
+
+static void inbox_refill(troupe_actor_t *self, void *context)
+{
+    (void)context;
+    inbox_move(self, inbox_of(self->state), NULL);
+}
+
+static void inbox_on_room(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint64_t id = 0;
+    memcpy(&id, payload, size);
+    troupe_actor_t *cell = trp_cell_find(d, id);
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, cell, false, inbox_refill, NULL);
+    }
 }
 
 static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     (void)self;
     (void)reason;
-    troupe_inbox_t *inbox = ((inbox_state_t *)state)->inbox;
-    uint64_t one = 1;
+    troupe_inbox_t *inbox = inbox_of(state);
     pthread_mutex_lock(&inbox->mutex);
     inbox->is_stopped = true;
-    ssize_t written = write(inbox->fd, &one, sizeof(one)); /* Whoever polls is to look. */
-    (void)written;
+    inbox_signal(inbox, true);
     pthread_cond_broadcast(&inbox->stopped);
     pthread_mutex_unlock(&inbox->mutex);
 }
@@ -161,7 +214,7 @@ static void inbox_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 static const troupe_behavior_t inbox_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "troupe.inbox",
-    .state_size = sizeof(inbox_state_t),
+    .state_size = sizeof(troupe_inbox_t *),
     .init = inbox_init,
     .receive = inbox_receive,
     .stop = inbox_stop,
@@ -171,10 +224,9 @@ static const troupe_behavior_t inbox_behavior = {
 
 static void inbox_free(troupe_inbox_t *inbox)
 {
-    while (inbox->first != NULL) {
-        troupe_letter_t *letter = inbox->first;
-        inbox->first = letter->next;
-        troupe_letter_free(&letter);
+    trp_messages_free(inbox->runtime, inbox->queue.first);
+    while (inbox->spare_len > 0) {
+        trp_depot_put(&inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
     }
     (void)close(inbox->fd);
     (void)pthread_cond_destroy(&inbox->stopped);
@@ -194,7 +246,8 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_opti
         return NULL;
     }
     inbox->runtime = runtime;
-    inbox->len_max = options->queue_len_max == 0 ? QUEUE_LEN_MAX_DEFAULT : options->queue_len_max;
+    inbox->is_dropping = options->queue_len_max != 0 || options->queue_size_max != 0;
+    inbox->len_max = options->queue_len_max == 0 ? INBOX_LEN_MAX : options->queue_len_max;
     inbox->size_max = options->queue_size_max == 0 ? TRP_MAILBOX_SIZE_MAX : options->queue_size_max;
     (void)pthread_mutex_init(&inbox->mutex, NULL);
     (void)pthread_cond_init(&inbox->stopped, NULL);
@@ -252,8 +305,7 @@ troupe_ref_t troupe_inbox_ref(const troupe_inbox_t *inbox)
     return inbox->ref;
 }
 
-/* Any thread. */
-static trp_runtime_t *inbox_runtime(const troupe_inbox_t *inbox)
+trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox)
 {
     return inbox->runtime;
 }
@@ -263,64 +315,160 @@ int troupe_inbox_fd(const troupe_inbox_t *inbox)
     return inbox->fd;
 }
 
-/* ---- receiving ------------------------------------------------------------------------------- */
-
-/* The descriptor stays readable once the actor has stopped, so that nobody waits for ever. */
-static troupe_letter_t *inbox_pop(troupe_inbox_t *inbox, bool *ret_is_stopped)
+uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
 {
     pthread_mutex_lock(&inbox->mutex);
-    troupe_letter_t *letter = inbox->first;
-    if (letter != NULL) {
-        inbox->first = letter->next;
-        inbox->len--;
-        inbox->size -= letter->message->size;
-        if (inbox->first == NULL && !inbox->is_stopped) {
-            uint64_t count = 0;
-            ssize_t got = read(inbox->fd, &count, sizeof(count));
-            (void)got;
-        }
-    }
-    *ret_is_stopped = inbox->is_stopped;
+    uint64_t dropped = inbox->dropped;
     pthread_mutex_unlock(&inbox->mutex);
-    return letter;
+    return dropped;
 }
 
-static void inbox_wait(const troupe_inbox_t *inbox, uint64_t deadline_ns)
+void trp_inbox_shorten(troupe_inbox_t *inbox, uint32_t len_max)
 {
-    uint64_t now = trp_clock_now();
-    struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
-    if (now < deadline_ns) {
-        uint64_t wait_ms = (deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    pthread_mutex_lock(&inbox->mutex);
+    inbox->len_max = !inbox->is_dropping && len_max < inbox->len_max ? len_max : inbox->len_max;
+    pthread_mutex_unlock(&inbox->mutex);
+}
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+/* With the mutex held: asks the actor for more, if it waits and there is enough room. False: there was no memory for
+ * the task, and the next call tries again. */
+static bool inbox_call_actor(troupe_inbox_t *inbox)
+{
+    if (TRP_LIKELY(inbox->waits_since == 0) || !inbox_has_room(inbox, 0, 0) ||
+        (inbox->queue.len > 0 && !inbox_has_room(inbox, INBOX_MOVE_MAX, inbox->size_max / 8) &&
+         trp_clock_coarse() < inbox->waits_since + INBOX_REFILL_NS)) {
+        return true;
+    }
+    troupe_err_t err = trp_runtime_post(inbox->runtime, trp_id_dispatcher(inbox->ref.id),
+                                        inbox_on_room, &inbox->ref.id, sizeof(inbox->ref.id));
+    inbox->waits_since = err == TROUPE_ENOMEM ? inbox->waits_since : 0;
+    return err != TROUPE_ENOMEM;
+}
+
+/* Returns OK with the mutex held and a message in the queue. */
+static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
+{
+    uint64_t deadline = 0;
+    for (;;) {
+        pthread_mutex_lock(&inbox->mutex);
+        if (TRP_LIKELY(inbox->queue.first != NULL)) {
+            return TROUPE_OK;
+        }
+        bool is_called = inbox_call_actor(inbox);
+        bool is_stopped = inbox->is_stopped;
+        pthread_mutex_unlock(&inbox->mutex);
+        if (is_stopped || timeout_ms == 0) {
+            return is_stopped ? TROUPE_ESTOPPED : TROUPE_EAGAIN;
+        }
+        uint64_t now = trp_clock_now();
+        deadline = deadline == 0 ? now + timeout_ms * TRP_NS_PER_MS : deadline;
+        if (now >= deadline) {
+            return TROUPE_ETIMEOUT;
+        }
+        uint64_t wait_ms = is_called ? (deadline - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS : 1;
+        struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
         (void)poll(&poll_fd, 1, wait_ms > INT32_MAX ? INT32_MAX : (int)wait_ms);
     }
+}
+
+/* Messages were taken out. Releases the mutex. */
+static void inbox_leave(troupe_inbox_t *inbox)
+{
+    if (inbox->queue.first == NULL) {
+        inbox_signal(inbox, false);
+    }
+    (void)inbox_call_actor(inbox);
+    pthread_mutex_unlock(&inbox->mutex);
+}
+
+troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_ms,
+                                       troupe_letter_t **ret_letters, size_t *len)
+{
+    if (inbox == NULL || ret_letters == NULL || len == NULL || *len == 0) {
+        return TROUPE_EINVAL;
+    }
+    size_t len_max = *len;
+    *len = 0;
+    troupe_err_t err = inbox_await(inbox, timeout_ms);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    uint32_t taken = 0;
+    for (; taken < len_max && inbox->queue.first != NULL; taken++) {
+        if (inbox->spare_len == 0) {
+            uint32_t wanted =
+                inbox->queue.len < TRP_LETTER_BATCH ? inbox->queue.len : TRP_LETTER_BATCH;
+            inbox->spare_len =
+                trp_depot_take_many(&inbox->runtime->depot, 0, inbox->spares, wanted);
+        }
+        if (inbox->spare_len == 0) {
+            break;
+        }
+        ret_letters[taken] = inbox->spares[--inbox->spare_len];
+        trp_letter_init(ret_letters[taken], inbox->runtime, list_pop(&inbox->queue));
+    }
+    inbox_leave(inbox);
+    /* Relaxed: the node holds a reference. */
+    atomic_fetch_add_explicit(&inbox->runtime->refs, taken, memory_order_relaxed);
+    *len = taken;
+    return taken > 0 ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
                                   troupe_letter_t **ret_letter)
 {
-    if (inbox == NULL || ret_letter == NULL) {
-        return TROUPE_EINVAL;
-    }
-    uint64_t deadline = trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
-    for (;;) {
-        bool is_stopped = false;
-        troupe_letter_t *letter = inbox_pop(inbox, &is_stopped);
-        if (letter != NULL) {
-            letter->next = NULL;
-            *ret_letter = letter;
-            return TROUPE_OK;
-        }
-        if (is_stopped) {
-            return TROUPE_ESTOPPED;
-        }
-        if (trp_clock_now() >= deadline) {
-            return timeout_ms == 0 ? TROUPE_EAGAIN : TROUPE_ETIMEOUT;
-        }
-        inbox_wait(inbox, deadline);
-    }
+    size_t len = 1;
+    return troupe_inbox_receive_many(inbox, timeout_ms, ret_letter, &len);
 }
 
-/* ---- telling --------------------------------------------------------------------------------- */
+/* Calls `fn` for a batch, and puts back what it has not wanted. Returns whether to go on. */
+static bool inbox_run_batch(troupe_inbox_t *inbox, inbox_list_t batch, troupe_letter_fn fn,
+                            void *context)
+{
+    inbox_list_t done = {NULL, NULL, 0, 0};
+    bool goes_on = true;
+    while (goes_on && batch.first != NULL) {
+        troupe_letter_t letter;
+        trp_letter_init(&letter, inbox->runtime, list_pop(&batch));
+        goes_on = fn(&letter, context);
+        list_push(&done, letter.message);
+    }
+    trp_messages_free(inbox->runtime, done.first);
+    if (batch.first != NULL) {
+        pthread_mutex_lock(&inbox->mutex);
+        inbox_signal(inbox, true);
+        inbox->queue = list_join(batch, inbox->queue);
+        pthread_mutex_unlock(&inbox->mutex);
+    }
+    return goes_on;
+}
+
+/* The batches grow while `fn` is quick, and shrink when it is slow: room must be made often to count as progress. */
+troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms, troupe_letter_fn fn,
+                              void *context)
+{
+    uint32_t len_max = 1;
+    troupe_err_t err = inbox != NULL && fn != NULL ? inbox_await(inbox, timeout_ms) : TROUPE_EINVAL;
+    while (err == TROUPE_OK) {
+        inbox_list_t batch = {NULL, NULL, 0, 0};
+        while (batch.len < len_max && inbox->queue.first != NULL) {
+            list_push(&batch, list_pop(&inbox->queue));
+        }
+        inbox_leave(inbox);
+        uint64_t began = trp_clock_coarse();
+        if (!inbox_run_batch(inbox, batch, fn, context)) {
+            break;
+        }
+        len_max = batch.len == len_max && len_max < TRP_LETTER_BATCH ? 2 * len_max : len_max;
+        len_max = trp_clock_coarse() - began >= INBOX_REFILL_NS ? 1 : len_max;
+        err = inbox_await(inbox, timeout_ms);
+    }
+    return err;
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
                                const void *body, size_t size, uint32_t timeout_ms)
@@ -333,177 +481,11 @@ troupe_err_t troupe_inbox_tell(troupe_inbox_t *inbox, troupe_ref_t to, troupe_ty
     return trp_external_send(inbox->runtime, &letter);
 }
 
-/* ---- asks ------------------------------------------------------------------------------------ */
-
-/* Plain threads ask through their inbox: its actor asks for them, on its dispatcher.
- *
- *     thread --task--> inbox's dispatcher --question--> whoever is asked
- *        sleeps until its own deadline <--latch-- answer, failure, end of the actor
- *
- * The thread does not rely on the dispatcher's timers: an actor may hold that one for longer than it wants to wait. So
- * the question may be open still when nobody waits any more, and what both know of it belongs to both. */
-
-typedef struct inbox_ask {
-    _Atomic uint32_t refs;   /* The thread's, and one of its task or its actor's ask. */
-    _Atomic bool is_settled; /* By the answer or by the thread's deadline, whichever was first. */
-    trp_latch_t latch;       /* The fields below are set. */
-    troupe_err_t err;
-    troupe_letter_t *reply;
-    /* The question. */
-    uint64_t inbox_id;
-    troupe_ref_t to;
-    trp_body_t *body;
-    uint64_t deadline_ns;
-} inbox_ask_t;
-
-static void ask_unref(inbox_ask_t *ask)
+static troupe_err_t inbox_send_question(troupe_actor_t *self, uint64_t ask_id, void *context)
 {
-    /* Acquire and release: whoever is last sees what the other did with it. */
-    if (atomic_fetch_sub_explicit(&ask->refs, 1, memory_order_acq_rel) == 1) {
-        trp_body_unref(ask->body);
-        trp_free(ask);
-    }
-}
-
-/* ---- on the inbox's dispatcher --------------------------------------------------------------- */
-
-/* Gives the thread its answer, and the dispatcher's reference away. False: it does not wait any more. */
-static bool ask_settle(inbox_ask_t *ask, troupe_err_t err, troupe_letter_t *reply)
-{
-    bool is_first = !atomic_exchange(&ask->is_settled, true);
-    if (is_first) {
-        ask->err = err;
-        ask->reply = reply;
-        if (trp_latch_set(&ask->latch)) {
-            trp_latch_wake(&ask->latch);
-        }
-    }
-    ask_unref(ask);
-    return is_first;
-}
-
-static troupe_err_t ask_replied(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
-                                void *context)
-{
-    (void)state;
-    if (reply->error != TROUPE_OK) {
-        (void)ask_settle(context, reply->error, NULL);
-        return TROUPE_OK;
-    }
-    trp_dispatcher_t *d = self->dispatcher;
-    troupe_letter_t *letter = letter_take(d, &reply->message);
-    if (!ask_settle(context, letter == NULL ? TROUPE_ENOMEM : TROUPE_OK, letter)) {
-        letter_refuse(d, letter, troupe_self(self), &reply->message, TROUPE_DROP_LATE_REPLY);
-    }
-    return TROUPE_OK;
-}
-
-/* The inbox's actor has stopped. */
-static void ask_abandoned(trp_dispatcher_t *d, void *context)
-{
-    (void)d;
-    (void)ask_settle(context, TROUPE_ESTOPPED, NULL);
-}
-
-/* A question whose time is over is not sent. */
-static troupe_err_t ask_send(trp_dispatcher_t *d, inbox_ask_t *ask)
-{
-    troupe_actor_t *cell = trp_cell_find(d, ask->inbox_id);
-    if (cell == NULL) {
-        return TROUPE_ESTOPPED;
-    }
-    uint64_t now = trp_dispatcher_now(d);
-    if (now >= ask->deadline_ns || atomic_load(&ask->is_settled)) {
-        return TROUPE_ETIMEOUT;
-    }
-    /* Its clock is that of the round, which may have begun before the thread's. */
-    uint64_t left_ms = (ask->deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    left_ms = left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
-    troupe_type_t type = {ask->body->type};
-    trp_letter_spec_t question = {ask->to, 0, type, ask->body->data, ask->body->size};
-    troupe_err_t err = trp_ask(cell, &question, (uint32_t)left_ms, ask_replied, ask);
-    if (err == TROUPE_OK) {
-        (void)trp_ask_on_abandon(cell, ask_abandoned);
-    }
-    return err;
-}
-
-static void ask_task(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    inbox_ask_t *ask = NULL;
-    TRP_ASSERT(size == sizeof(ask));
-    memcpy(&ask, payload, sizeof(ask));
-    troupe_err_t err = ask_send(d, ask);
-    if (err != TROUPE_OK) {
-        (void)ask_settle(ask, err, NULL);
-    }
-}
-
-/* The node ends. */
-static void ask_abandon(trp_dispatcher_t *d, void *payload, size_t size)
-{
-    inbox_ask_t *ask = NULL;
-    TRP_ASSERT(size == sizeof(ask));
-    memcpy(&ask, payload, sizeof(ask));
-    ask_abandoned(d, ask);
-}
-
-/* ---- the thread ------------------------------------------------------------------------------ */
-
-static troupe_err_t ask_new(trp_runtime_t *runtime, troupe_type_t type, const void *body,
-                            size_t size, inbox_ask_t **ret_ask)
-{
-    if (!trp_types_fits(&runtime->types, type, size)) {
-        return trp_types_check(&runtime->types, type, size);
-    }
-    inbox_ask_t *ask = trp_calloc(1, sizeof(*ask));
-    if (ask == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    ask->body = trp_body_new(&runtime->depot, size, false);
-    if (ask->body == NULL) {
-        trp_free(ask);
-        return TROUPE_EOVERLOAD;
-    }
-    ask->body->type = type.id;
-    if (size > 0) {
-        memcpy(ask->body->data, body, size);
-    }
-    atomic_init(&ask->refs, 1);
-    trp_latch_init(&ask->latch);
-    *ret_ask = ask;
-    return TROUPE_OK;
-}
-
-/* Gives the question to the inbox's dispatcher, once there is room for it. */
-static troupe_err_t ask_post(trp_runtime_t *runtime, inbox_ask_t *ask)
-{
-    uint32_t index = trp_id_dispatcher(ask->inbox_id);
-    troupe_err_t err = trp_external_wait(runtime, index, ask->to, ask->deadline_ns);
-    if (err != TROUPE_OK) {
-        return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
-    }
-    trp_task_t task = {ask_task, ask_abandon, &ask, sizeof(ask)};
-    atomic_fetch_add_explicit(&ask->refs, 1, memory_order_relaxed);
-    err = trp_runtime_post_task(runtime, index, &task);
-    if (err != TROUPE_OK) {
-        ask_unref(ask);
-    }
-    return err;
-}
-
-static troupe_err_t ask_wait(inbox_ask_t *ask, troupe_letter_t **ret_reply)
-{
-    if (!trp_latch_wait(&ask->latch, ask->deadline_ns)) {
-        if (!atomic_exchange(&ask->is_settled, true)) {
-            return TROUPE_ETIMEOUT;
-        }
-        (void)trp_latch_wait(&ask->latch, TRP_CLOCK_NEVER); /* The answer comes this moment. */
-    }
-    if (ask->err == TROUPE_OK) {
-        *ret_reply = ask->reply;
-    }
-    return ask->err;
+    trp_letter_spec_t *question = context;
+    question->sender = ask_id;
+    return trp_send(self->dispatcher, question);
 }
 
 troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_type_t type,
@@ -514,22 +496,25 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
         (body == NULL && size > 0) || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
         return TROUPE_EINVAL;
     }
-    trp_runtime_t *runtime = inbox_runtime(inbox);
+    trp_runtime_t *runtime = inbox->runtime;
     if (trp_external_is_inside(runtime)) {
         return TROUPE_ETHREAD;
     }
-    inbox_ask_t *ask = NULL;
-    troupe_err_t err = ask_new(runtime, type, body, size, &ask);
+    if (!trp_types_fits(&runtime->types, type, size)) {
+        return trp_types_check(&runtime->types, type, size);
+    }
+    trp_letter_spec_t question = {to, 0, type, body, size};
+    trp_thread_ask_t ask = {.actor = inbox->ref.id,
+                            .start = inbox_send_question,
+                            .context = &question,
+                            .node = to.node,
+                            .deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS,
+                            .replies = ret_reply,
+                            .replies_max = 1};
+    troupe_err_t err =
+        trp_external_wait(runtime, trp_id_dispatcher(ask.actor), to, ask.deadline_ns);
     if (err != TROUPE_OK) {
-        return err;
+        return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
     }
-    ask->inbox_id = troupe_inbox_ref(inbox).id;
-    ask->to = to;
-    ask->deadline_ns = trp_clock_now() + timeout_ms * TRP_NS_PER_MS;
-    err = ask_post(runtime, ask);
-    if (err == TROUPE_OK) {
-        err = ask_wait(ask, ret_reply);
-    }
-    ask_unref(ask);
-    return err;
+    return trp_thread_ask(runtime, &ask);
 }

@@ -134,6 +134,7 @@ typedef struct trp_received {
     uint32_t size;
     uint32_t credit; /* Bytes that the peer gets back for it: none on the control lane. */
     uint32_t first;  /* The dispatcher that counts what is nobody's. */
+    uint8_t turn;    /* See trp_ids_in_frame_posted. */
     uint8_t *data;
     zmq_msg_t message;
     struct trp_received *next_free;

@@ -64,6 +64,9 @@
 
 #define TRP_LINK_TYPES_MAX 4096u      /* Type numbers of a peer. */
 #define TRP_LINK_NAMES_MAX (1u << 23) /* Topic numbers of a peer. */
+/* The two highest are for publishes on the control lane (send/priority.h). */
+#define TRP_LINK_PRIORITY_TOPIC (TRP_LINK_NAMES_MAX - 2u)
+#define TRP_LINK_PRIORITY_GROUP (TRP_LINK_NAMES_MAX - 1u)
 /* Descriptions of a peer's types that are kept until the program registers these. */
 #define TRP_LINK_DESCRIPTIONS_MAX (1024u * 1024u)
 /* Descriptions of a peer's types that are compared with this node's, which the link thread does: 1 KiB for each type. */

@@ -27,6 +27,11 @@ typedef struct trp_link trp_link_t;
 
 #define TRP_LINK_ROUTES 16u /* `route` is a number below it, for the rooms above. */
 
+/* A route with the first bit and without the second says that the body ends in a trailer, and then in the trailer's
+ * size as 4 bytes. The receiving link takes both off the body, and the bit off the route. */
+#define TRP_LINK_ROUTE_TRAILER 4u
+#define TRP_LINK_ROUTE_NO_TRAILER 2u
+
 /* A name with this node's id for it. */
 typedef struct trp_link_name {
     uint32_t id;         /* Below TRP_LINK_NAMES_MAX. */
@@ -41,6 +46,7 @@ typedef struct trp_link_publish {
     trp_link_name_t group; /* id 0: none. */
     uint8_t route;
     bool has_token;
+    bool is_priority;
     uint64_t token;      /* For the receiving room. */
     trp_outgoing_t body; /* sender, data or shared, size, type; `to` is not used. */
 } trp_link_publish_t;
@@ -49,6 +55,11 @@ typedef struct trp_link_publish {
  * node. On d's thread. The verdict is as that of trp_remote_port_t.send. */
 trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uint64_t uid,
                                       const trp_link_publish_t *publish);
+
+/* Whether that node is known to take trailers. On d's thread. */
+bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid);
+/* Bytes of d's messages, and of others to the same nodes, that reachable nodes have not yet delivered. On d's thread. */
+uint64_t trp_link_undelivered(trp_dispatcher_t *d);
 
 /* A plain publish of few bytes by an actor of this node, to a topic that the peer has heard of. */
 typedef struct trp_link_brief {
@@ -80,6 +91,7 @@ typedef struct trp_link_topic_in {
     bool is_dropped; /* It can't be delivered: unknown type, bad body, lost ... (count a drop). */
     troupe_drop_t reason; /* Why. */
     trp_view_t body;      /* The bytes as they came. */
+    trp_view_t trailer;
     /* Borrowed; reference it to keep it. Not NULL for large bodies, and for types with a codec: then it
      * holds the object that was decoded. NULL: `body` is the body. */
     trp_body_t *shared;
@@ -92,7 +104,7 @@ typedef struct trp_link_topic_hooks {
     /* The id that this node gives the name; 0 when it has no room (publishes to it are dropped). On
      * the link thread; may lock shortly. */
     uint32_t (*define)(void *context, uint64_t uid, uint8_t space, trp_view_t name);
-    /* The peer has another name under that number now, or is gone: `id` is no longer used. */
+    /* The peer is gone, or has another name under that number and the frames with the old one are delivered. */
     void (*undefine)(void *context, uint64_t uid, uint32_t id);
     /* Sets the bits of the dispatchers that must see a publish; NULL: all. On the link thread. With no
      * bit set the first dispatcher gets it. */
@@ -107,6 +119,9 @@ typedef struct trp_link_topic_hooks {
      * mailbox: then the link puts them there, and counts them. 0: `deliver` sees to it. On d's thread. May
      * be NULL. */
     uint64_t (*direct)(void *context, trp_dispatcher_t *d, uint32_t topic);
+    /* A publish to the topic waits for a large body, so its id must stay valid beyond `undefine`. On a
+     * dispatcher's thread. May be NULL. */
+    void (*keep)(void *context, uint32_t topic);
 } trp_link_topic_hooks_t;
 
 /* Before start. */

@@ -64,9 +64,10 @@ static void confirm_finish(trp_confirm_t *confirm, bool is_late)
         published.error = TROUPE_ENOSUBSCRIBER;
     }
     uint64_t actor = confirm->actor;
+    uint64_t reply_to = confirm->reply_to;
     confirm_free(confirm);
     if (trp_cell_find(d, actor) != NULL) {
-        trp_letter_spec_t spec = {trp_dispatcher_ref(d, actor), 0, TROUPE_TYPE_PUBLISHED,
+        trp_letter_spec_t spec = {trp_dispatcher_ref(d, reply_to), 0, TROUPE_TYPE_PUBLISHED,
                                   &published, sizeof(published)};
         troupe_err_t err = trp_send(d, &spec);
         (void)err; /* At the ceiling it is counted as shed. */
@@ -262,6 +263,7 @@ static troupe_err_t confirm_create(trp_pubsub_shard_t *shard, const troupe_actor
     confirm->number = shard->next_confirm;
     confirm->shard = shard;
     confirm->actor = self->id;
+    confirm->reply_to = shard->reply_to != 0 ? shard->reply_to : self->id;
     confirm->tag = options->tag;
     confirm->to_groups = options->to_groups;
     confirm->choice.routing = options->routing;

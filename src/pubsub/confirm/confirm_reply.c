@@ -91,7 +91,7 @@ void trp_confirm_reply_hold(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *
     trp_message_t *message = NULL;
     trp_publish_reach_t reach = {0, 0};
     if (waiting != NULL && waiting->held_len < TRP_WAITING_MAX) {
-        message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS);
+        message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
         reach.found = 1; /* Without a cell it is counted as refused. */
     }
     if (message == NULL) {

@@ -22,6 +22,7 @@ struct trp_confirm {
     trp_pubsub_shard_t *shard;
     trp_body_t *body;
     uint64_t actor;
+    uint64_t reply_to; /* The actor, or an ask of it. */
     uint64_t tag;
     uint64_t number; /* Rises with each that begins on this dispatcher. */
     uint32_t key;    /* High half of its token: dispatcher << 24 | number. */

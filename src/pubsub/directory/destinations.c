@@ -215,7 +215,8 @@ troupe_err_t trp_directory_place(trp_directory_t *directory, const trp_placing_t
     memset(ret_change, 0, sizeof(*ret_change));
     pthread_mutex_lock(&directory->lock);
     troupe_err_t err = destinations_locked_place(directory, placing, ret_change);
-    pthread_mutex_unlock(&directory->lock);
+    trp_directory_unlock(directory, trp_directory_find_topic(directory, placing->name->id,
+                                                             placing->name->generation));
     return err;
 }
 
@@ -355,7 +356,6 @@ troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_p
                                          trp_change_fn on_change, void *context)
 {
     TRP_ASSERT(placing->name->space == TRP_SPACE_PATTERN);
-    TRP_ASSERT(placing->group == NULL);
     trp_pattern_t *pattern = NULL;
     destinations_touch_fn touch = NULL;
     pthread_mutex_lock(&directory->lock);
@@ -378,8 +378,11 @@ troupe_err_t trp_directory_place_pattern(trp_directory_t *directory, const trp_p
 static troupe_err_t destinations_touch_node(trp_topic_t *topic, void *context, bool *ret_changed)
 {
     const uint64_t *node = context;
-    for (uint32_t i = 0; i < topic->places.len && !*ret_changed; i++) {
-        *ret_changed = topic->places.items[i].node == *node;
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        for (uint32_t j = 0; j < places->len && !*ret_changed; j++) {
+            *ret_changed = places->items[j].node == *node;
+        }
     }
     return TROUPE_OK;
 }

@@ -13,8 +13,6 @@
 
 #define DIRECTORY_CAPACITY_MIN 64u
 
-static void directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic);
-
 troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names, uint64_t seed)
 {
     memset(directory, 0, sizeof(*directory));
@@ -34,6 +32,7 @@ troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names,
     }
     directory->names = names;
     trp_map_init(&directory->unreachable);
+    trp_list_init(&directory->unused);
     return TROUPE_OK;
 }
 
@@ -53,7 +52,7 @@ void trp_directory_fini(trp_directory_t *directory)
     }
     for (uint32_t id = 0; id < directory->topic_capacity; id++) {
         if (directory->topics[id] != NULL) {
-            directory_drop_topic(directory, directory->topics[id]);
+            trp_directory_drop_topic(directory, directory->topics[id]);
         }
     }
     trp_trie_visit(&directory->trie, directory_free_pattern, directory);
@@ -61,6 +60,7 @@ void trp_directory_fini(trp_directory_t *directory)
     trp_map_fini(&directory->unreachable);
     trp_snapshot_builder_destroy(&directory->builder);
     trp_free(directory->topics);
+    trp_free(directory->fingerprints);
     trp_dispatcher_masks_fini(&directory->masks);
     (void)pthread_mutex_destroy(&directory->lock);
     memset(directory, 0, sizeof(*directory));
@@ -141,6 +141,7 @@ troupe_err_t trp_directory_topic(trp_directory_t *directory, const trp_atom_t *n
     }
     directory->topics[name->id] = topic;
     directory->topic_len++;
+    trp_unused_created(directory, topic);
     trp_topic_mask(directory, topic);
     *ret_topic = topic;
     return TROUPE_OK;
@@ -154,11 +155,13 @@ trp_topic_t *trp_directory_find_topic(const trp_directory_t *directory, uint32_t
     return is_meant ? topic : NULL;
 }
 
-static void directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
+void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 {
     TRP_ASSERT(directory->topics[topic->name->id] == topic);
     directory->topics[topic->name->id] = NULL;
     directory->topic_len--;
+    directory->kept_len -= topic->is_kept ? 1 : 0;
+    trp_unused_remove(directory, topic);
     topic->pattern_len = 0;
     trp_topic_mask(directory, topic);
     directory_free_topic(directory, topic);
@@ -167,11 +170,14 @@ static void directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 /* ---- handles --------------------------------------------------------------------------------- */
 
 /* In effect at once: the route caches share the snapshot, or will be sent it. */
-static void directory_set_slow_node(trp_topic_t *topic, troupe_slow_node_t slow_node)
+static void directory_set_options(trp_topic_t *topic, const troupe_topic_options_t *options)
 {
-    topic->slow_node = (uint8_t)slow_node;
+    topic->slow_node = (uint8_t)options->slow_node;
+    topic->is_priority = options->size >= sizeof(*options) && options->priority;
     if (topic->targets != NULL) {
         atomic_store_explicit(&topic->targets->slow_node, topic->slow_node, memory_order_relaxed);
+        atomic_store_explicit(&topic->targets->is_priority, topic->is_priority,
+                              memory_order_relaxed);
     }
 }
 
@@ -190,7 +196,7 @@ troupe_err_t trp_directory_open(trp_directory_t *directory, trp_space_t space, t
         topic->handles++;
         topic->unused_since = 0;
         if (options != NULL) {
-            directory_set_slow_node(topic, options->slow_node);
+            directory_set_options(topic, options);
         }
         ret_topic->id = name->id;
         ret_topic->generation = name->generation;
@@ -209,7 +215,7 @@ troupe_err_t trp_directory_close(trp_directory_t *directory, troupe_topic_t hand
     if (is_open) {
         topic->handles--;
     }
-    pthread_mutex_unlock(&directory->lock);
+    trp_directory_unlock(directory, topic);
     return is_open ? TROUPE_OK : TROUPE_ENOENT;
 }
 
@@ -245,7 +251,7 @@ troupe_err_t trp_directory_resolve(trp_directory_t *directory, uint8_t cache, tr
     if (err == TROUPE_OK) {
         err = directory_locked_resolve(directory, cache, topic, ret_resolved);
     }
-    pthread_mutex_unlock(&directory->lock);
+    trp_directory_unlock(directory, topic);
     trp_intern_unref(directory->names, &name);
     return err;
 }
@@ -315,7 +321,7 @@ static bool directory_sweep_topic(trp_directory_t *directory, trp_topic_t *topic
         return false;
     }
     if (!trp_topic_has_interest(topic)) {
-        directory_drop_topic(directory, topic);
+        trp_directory_drop_topic(directory, topic);
         return false;
     }
     directory_change(topic, NULL, ret_change);
@@ -348,70 +354,53 @@ void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle
 
 /* ---- questions ------------------------------------------------------------------------------- */
 
-static bool directory_has_node(const trp_places_t *places, uint32_t len, uint64_t node)
+/* Whether a place before `place` has the same node, or the same group. */
+static bool directory_is_counted(const trp_topic_t *topic, const trp_place_t *place, bool by_group)
 {
-    for (uint32_t i = 0; i < len; i++) {
-        if (places->items[i].node == node) {
-            return true;
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        for (const trp_place_t *other = places->items;
+             places->len > 0 && other < places->items + places->len; other++) {
+            if (other == place) {
+                return false;
+            }
+            if (by_group ? other->group == place->group : other->node == place->node) {
+                return true;
+            }
         }
     }
     return false;
-}
-
-static bool directory_has_group(const trp_places_t *places, uint32_t len, const trp_atom_t *group)
-{
-    for (uint32_t i = 0; i < len; i++) {
-        if (places->items[i].group == group) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Whether the node was counted already: for the topic's own places, or for one of its first `len` patterns. */
-static bool directory_is_counted(const trp_topic_t *topic, uint32_t len, uint64_t node)
-{
-    bool is_counted = directory_has_node(&topic->places, topic->places.len, node);
-    for (uint32_t i = 0; i < len && !is_counted; i++) {
-        const trp_places_t *places = &topic->patterns[i]->places;
-        is_counted = directory_has_node(places, places->len, node);
-    }
-    return is_counted;
-}
-
-static void directory_add_weights(const trp_places_t *places, troupe_topic_info_t *info)
-{
-    for (uint32_t i = 0; i < places->len; i++) {
-        const trp_place_t *place = &places->items[i];
-        if (place->node == 0) {
-            info->subscribers_here += place->weight;
-        } else {
-            info->subscribers_others += place->weight;
-        }
-    }
 }
 
 static void directory_info(const trp_topic_t *topic, troupe_topic_info_t *ret_info)
 {
-    const trp_places_t *places = &topic->places;
     memset(ret_info, 0, sizeof(*ret_info));
-    directory_add_weights(places, ret_info);
-    for (uint32_t i = 0; i < places->len; i++) {
-        const trp_place_t *place = &places->items[i];
-        ret_info->nodes += directory_has_node(places, i, place->node) ? 0 : 1;
-        bool is_new = place->group != NULL && !directory_has_group(places, i, place->group);
-        ret_info->groups += is_new ? 1 : 0;
-    }
-    for (uint32_t i = 0; i < topic->pattern_len; i++) {
-        places = &topic->patterns[i]->places;
-        directory_add_weights(places, ret_info);
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
         for (uint32_t j = 0; j < places->len; j++) {
-            uint64_t node = places->items[j].node;
-            bool is_new =
-                !directory_has_node(places, j, node) && !directory_is_counted(topic, i, node);
-            ret_info->nodes += is_new ? 1 : 0;
+            const trp_place_t *place = &places->items[j];
+            *(place->node == 0 ? &ret_info->subscribers_here : &ret_info->subscribers_others) +=
+                place->weight;
+            ret_info->nodes += directory_is_counted(topic, place, false) ? 0 : 1;
+            ret_info->groups +=
+                place->group == NULL || directory_is_counted(topic, place, true) ? 0 : 1;
         }
     }
+}
+
+uint32_t trp_directory_subscribers(trp_directory_t *directory, uint32_t id)
+{
+    uint64_t sum = 0;
+    pthread_mutex_lock(&directory->lock);
+    const trp_topic_t *topic = trp_directory_find_topic(directory, id, 0);
+    for (uint32_t i = 0; topic != NULL && i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        for (uint32_t j = 0; j < places->len; j++) {
+            sum += places->items[j].group == NULL ? places->items[j].weight : 0;
+        }
+    }
+    pthread_mutex_unlock(&directory->lock);
+    return sum < INT32_MAX ? (uint32_t)sum : INT32_MAX;
 }
 
 troupe_err_t trp_directory_count(trp_directory_t *directory, troupe_topic_t handle,

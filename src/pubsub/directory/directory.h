@@ -76,10 +76,32 @@ void trp_directory_retry(trp_directory_t *directory, uint32_t id, uint32_t gener
 void trp_directory_sweep(trp_directory_t *directory, uint64_t now, uint64_t idle_ns,
                          uint32_t budget, trp_change_fn on_change, void *context);
 
+/* ---- eviction: any thread -------------------------------------------------------------------- */
+
+#define TRP_EVICTED_MAX 1024u
+
+typedef struct trp_evicted {
+    uint64_t interest[TRP_ROUTE_CACHE_WORDS]; /* The route caches that have any of the names. */
+    uint32_t len;
+    struct {
+        uint32_t id;
+        uint32_t generation;
+    } names[TRP_EVICTED_MAX];
+} trp_evicted_t;
+
+/* Fills a zeroed batch with the records that have been unused for longest. */
+void trp_directory_evict_begin(trp_directory_t *directory, trp_evicted_t *ret_batch);
+/* Drops those that are still unused and in no route cache. The others are queued again. */
+void trp_directory_evict_end(trp_directory_t *directory, const trp_evicted_t *batch, bool may_drop);
+/* Exempts a record from eviction. */
+void trp_directory_keep(trp_directory_t *directory, uint32_t id);
+
 /* ---- questions: any thread ------------------------------------------------------------------- */
 
 troupe_err_t trp_directory_count(trp_directory_t *directory, troupe_topic_t topic,
                                  troupe_topic_info_t *ret_info);
+/* Plain and pattern subscribers of the topic on all nodes. */
+uint32_t trp_directory_subscribers(trp_directory_t *directory, uint32_t id);
 void trp_directory_visit(trp_directory_t *directory, troupe_topic_visit_fn visit, void *context);
 uint32_t trp_directory_len(trp_directory_t *directory);
 

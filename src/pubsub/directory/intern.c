@@ -52,6 +52,15 @@ uint64_t trp_intern_hash(const trp_intern_t *atoms, trp_space_t space, trp_view_
     return trp_hash_bytes(bytes.data, bytes.size, atoms->seed + (uint64_t)space);
 }
 
+uint64_t trp_intern_wire_hash(trp_view_t bytes)
+{
+    uint64_t hash = bytes.size;
+    for (size_t i = 0; i < bytes.size; i++) {
+        hash = trp_hash_u64(hash ^ bytes.data[i]);
+    }
+    return hash;
+}
+
 /* ---- buckets --------------------------------------------------------------------------------- */
 
 typedef struct intern_key {

@@ -49,6 +49,7 @@ troupe_err_t trp_snapshot_create(const trp_snapshot_parts_t *parts, trp_snapshot
     targets->cache_len = parts->cache_len;
     targets->reachable_len = parts->reachable_len;
     atomic_init(&targets->slow_node, parts->slow_node);
+    atomic_init(&targets->is_priority, parts->is_priority);
     *ret_targets = targets;
     return TROUPE_OK;
 }

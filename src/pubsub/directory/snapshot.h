@@ -10,7 +10,7 @@
  * The directory builds a new one when the topic changes and sends it to the dispatchers that use the
  * topic; each holds a reference. Reference counts are touched at changes only, never by a publish.
  *
- * Thread rule: immutable after build, but for slow_node, which whoever opens the topic may change on any
+ * Thread rule: immutable after build, but for slow_node and is_priority, which whoever opens the topic may change on any
  * thread; references may be dropped on any thread. */
 
 #ifndef TROUPE_PUBSUB_DIRECTORY_SNAPSHOT_H
@@ -38,6 +38,7 @@ typedef struct trp_target_member {
 } trp_target_member_t;
 
 typedef struct trp_target_group {
+    uint64_t key;          /* trp_intern_wire_hash of its name. */
     uint32_t id;           /* Of the group's name. */
     uint32_t member_first; /* In members. */
     uint32_t member_len;
@@ -60,6 +61,7 @@ typedef struct trp_snapshot {
     uint32_t cache_len;
     uint32_t reachable_len;    /* The nodes that are reachable come first. */
     _Atomic uint8_t slow_node; /* troupe_slow_node_t */
+    _Atomic bool is_priority;
 } trp_snapshot_t;
 
 /* What a snapshot is built from; arrays are borrowed and copied. */
@@ -72,6 +74,7 @@ typedef struct trp_snapshot_parts {
     const uint8_t *caches;
     uint32_t node_len, member_len, group_len, pattern_len, cache_len, reachable_len;
     uint8_t slow_node;
+    bool is_priority;
 } trp_snapshot_parts_t;
 
 /* A snapshot with one reference. TROUPE_ENOMEM. */

@@ -176,33 +176,54 @@ static snapshot_builder_pick_t snapshot_builder_class(const trp_directory_t *dir
                                                                  : SNAPSHOT_BUILDER_UNREACHABLE;
 }
 
+/* A node or dispatcher is one member, also if it has joined the group by several patterns. */
+static void snapshot_builder_add_member(trp_builder_t *builder, const trp_place_t *place,
+                                        bool may_repeat)
+{
+    trp_target_group_t *group = &builder->groups[builder->parts.group_len];
+    trp_target_member_t *members = &builder->members[group->member_first];
+    uint32_t room = UINT32_MAX - group->weight;
+    uint32_t weight = place->weight < room ? place->weight : room;
+    uint32_t at = may_repeat ? 0 : group->member_len;
+    while (at < group->member_len &&
+           (members[at].node != place->node || members[at].cache != place->cache)) {
+        at++;
+    }
+    if (at == group->member_len) {
+        members[at] = (trp_target_member_t){place->node, group->weight, place->cache};
+        group->member_len++;
+        builder->parts.member_len++;
+    }
+    for (; at < group->member_len; at++) {
+        members[at].through += weight;
+    }
+    group->weight += weight;
+}
+
 static void snapshot_builder_add_members(trp_builder_t *builder, const trp_directory_t *directory,
                                          const trp_topic_t *topic, snapshot_builder_pick_t pick)
 {
-    trp_target_group_t *group = &builder->groups[builder->parts.group_len];
-    for (uint32_t i = 0; i < topic->places.len; i++) {
-        const trp_place_t *place = &topic->places.items[i];
-        if (place->group == NULL || place->group->id != group->id ||
-            snapshot_builder_class(directory, place) != pick) {
-            continue;
+    uint32_t group_id = builder->groups[builder->parts.group_len].id;
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        for (uint32_t j = 0; j < places->len; j++) {
+            const trp_place_t *place = &places->items[j];
+            if (place->group != NULL && place->group->id == group_id &&
+                snapshot_builder_class(directory, place) == pick) {
+                snapshot_builder_add_member(builder, place, i > 0);
+            }
         }
-        uint32_t room = UINT32_MAX - group->weight;
-        group->weight += place->weight < room ? place->weight : room;
-        trp_target_member_t *member = &builder->members[builder->parts.member_len++];
-        member->node = place->node;
-        member->through = group->weight;
-        member->cache = place->cache;
-        group->member_len++;
     }
 }
 
 /* Local members first, then those that can be reached; the others only when there is nobody else. */
 static void snapshot_builder_add_group(trp_builder_t *builder, const trp_directory_t *directory,
-                                       const trp_topic_t *topic, uint32_t group_id)
+                                       const trp_topic_t *topic, const trp_atom_t *name)
 {
     trp_target_group_t *group = &builder->groups[builder->parts.group_len];
     memset(group, 0, sizeof(*group));
-    group->id = group_id;
+    group->id = name->id;
+    group->key = trp_intern_wire_hash(trp_atom_view(name));
     group->member_first = builder->parts.member_len;
     snapshot_builder_add_members(builder, directory, topic, SNAPSHOT_BUILDER_LOCAL);
     group->local_weight = group->weight;
@@ -226,10 +247,13 @@ static bool snapshot_builder_has_group(const trp_builder_t *builder, uint32_t gr
 static void snapshot_builder_add_groups(trp_builder_t *builder, const trp_directory_t *directory,
                                         const trp_topic_t *topic)
 {
-    for (uint32_t i = 0; i < topic->places.len; i++) {
-        const trp_atom_t *group = topic->places.items[i].group;
-        if (group != NULL && !snapshot_builder_has_group(builder, group->id)) {
-            snapshot_builder_add_group(builder, directory, topic, group->id);
+    for (uint32_t i = 0; i <= topic->pattern_len; i++) {
+        const trp_places_t *places = trp_topic_places(topic, i);
+        for (uint32_t j = 0; j < places->len; j++) {
+            const trp_atom_t *group = places->items[j].group;
+            if (group != NULL && !snapshot_builder_has_group(builder, group->id)) {
+                snapshot_builder_add_group(builder, directory, topic, group);
+            }
         }
     }
 }
@@ -264,6 +288,7 @@ troupe_err_t trp_snapshot_builder_build(trp_directory_t *directory, trp_topic_t 
     builder->parts.patterns = builder->patterns;
     builder->parts.caches = builder->caches;
     builder->parts.slow_node = topic->slow_node;
+    builder->parts.is_priority = topic->is_priority;
     trp_snapshot_t *targets = NULL;
     err = trp_snapshot_create(&builder->parts, &targets);
     if (err == TROUPE_OK) {

@@ -16,6 +16,7 @@
 
 #include <troupe/error.h>
 
+#include "base/list.h"
 #include "base/map.h"
 #include "pubsub/directory/intern.h"
 #include "pubsub/directory/snapshot.h"
@@ -37,6 +38,15 @@ typedef struct trp_directory {
     trp_map_t unreachable;        /* Uids of members that can't be reached now. */
     trp_builder_t *builder;       /* Scratch memory, reused. */
     trp_dispatcher_masks_t masks; /* For the link thread; see there. */
+    /* unused.c */
+    trp_list_t
+        unused; /* Oldest first. A record that is in use again is skipped when its turn comes. */
+    uint32_t unused_len;
+    uint32_t kept_len;
+    uint16_t *fingerprints; /* Of evicted names; NULL: none yet. */
+    /* Called without the lock when too many records are unused. May be NULL. */
+    void (*on_crowded)(void *context);
+    void *crowded_context;
 } trp_directory_t;
 
 /* Where somebody wants a topic: on a dispatcher of this node, or on another node. */
@@ -75,7 +85,7 @@ typedef struct trp_places {
 
 struct trp_pattern {
     const trp_atom_t *name; /* Referenced. */
-    trp_places_t places;    /* All plain. */
+    trp_places_t places;
 };
 
 struct trp_topic {
@@ -87,10 +97,20 @@ struct trp_topic {
     uint32_t pattern_capacity;
     uint32_t handles;
     uint8_t slow_node;
+    bool is_priority;
     bool is_dirty; /* A change could not be built for want of memory; the sweep tries again. */
+    bool is_kept;  /* Never evicted; only the sweep drops it. */
+    bool is_evicting;
+    trp_node_link_t unused_link;
     uint64_t interest[TRP_ROUTE_CACHE_WORDS];
     uint64_t unused_since; /* 0: in use when last looked at. */
 };
+
+/* The topic's own places at index 0, then those of each matching pattern, up to index `pattern_len`. */
+static inline const trp_places_t *trp_topic_places(const trp_topic_t *topic, uint32_t index)
+{
+    return index == 0 ? &topic->places : &topic->patterns[index - 1]->places;
+}
 
 void trp_destinations_fini(trp_places_t *places, trp_intern_t *names);
 
@@ -105,6 +125,24 @@ troupe_err_t trp_directory_topic(trp_directory_t *directory, const trp_atom_t *n
 /* Generation 0: whichever has the id. */
 trp_topic_t *trp_directory_find_topic(const trp_directory_t *directory, uint32_t id,
                                       uint32_t generation);
+
+void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic);
+
+/* Keeps a new record if its name was evicted lately. */
+void trp_unused_created(trp_directory_t *directory, trp_topic_t *topic);
+/* Queues the record for eviction if it is unused. True: the queue is too long. */
+bool trp_unused_add(trp_directory_t *directory, trp_topic_t *topic);
+void trp_unused_remove(trp_directory_t *directory, trp_topic_t *topic);
+
+/* Releases the lock, after a change that may have left the record unused. `topic` may be NULL. */
+static inline void trp_directory_unlock(trp_directory_t *directory, trp_topic_t *topic)
+{
+    bool is_crowded = topic != NULL && trp_unused_add(directory, topic);
+    pthread_mutex_unlock(&directory->lock);
+    if (is_crowded && directory->on_crowded != NULL) {
+        directory->on_crowded(directory->crowded_context);
+    }
+}
 
 static inline bool trp_topic_has_interest(const trp_topic_t *topic)
 {

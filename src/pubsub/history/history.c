@@ -158,14 +158,15 @@ static troupe_type_t history_find_type(trp_types_t *types, const trp_history_ent
     return is_same && trp_types_fits(types, type, entry->body.size) ? type : (troupe_type_t){0};
 }
 
-bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *message,
-                         troupe_history_event_t *ret_event)
+bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *message,
+                      troupe_history_event_t *ret_event)
 {
-    trp_pubsub_shard_t *shard = NULL;
     trp_history_note_t note;
     trp_history_entry_t entry;
-    if (message == NULL || ret_event == NULL || trp_pubsub_shard_get(self, &shard) != TROUPE_OK ||
-        trp_history_unpack(self, message, &note) != TROUPE_OK || note.kind > TRP_NOTE_CAUGHT_UP) {
+    if (message == NULL || ret_event == NULL ||
+        message->type.id != pubsub->history_owner->type.id ||
+        trp_note_read(trp_view_make(message->body, message->size), &note) != TROUPE_OK ||
+        note.kind > TRP_NOTE_CAUGHT_UP) {
         return false;
     }
     *ret_event = (troupe_history_event_t){
@@ -178,7 +179,7 @@ bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *mes
     if (trp_history_entry_take(&note.entries, &entry)) {
         ret_event->type_name = history_text(entry.type_name);
         ret_event->type_version = entry.type_version;
-        ret_event->type = history_find_type(self->dispatcher->types, &entry);
+        ret_event->type = history_find_type(&pubsub->runtime->types, &entry);
         ret_event->body = entry.body.data;
         ret_event->size = entry.body.size;
     }
@@ -205,4 +206,12 @@ troupe_err_t troupe_history_stats(troupe_node_t *node, troupe_history_stats_t *r
     ret_stats->conflicts = atomic_load_explicit(&counts->conflicts, memory_order_relaxed);
     ret_stats->dropped = atomic_load_explicit(&counts->dropped, memory_order_relaxed);
     return TROUPE_OK;
+}
+
+bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *message,
+                         troupe_history_event_t *ret_event)
+{
+    trp_pubsub_shard_t *shard = NULL;
+    return trp_pubsub_shard_get(self, &shard) == TROUPE_OK &&
+           trp_history_read(shard->pubsub, message, ret_event);
 }

@@ -10,6 +10,7 @@
 #define TROUPE_PUBSUB_HISTORY_HISTORY_H
 
 #include "pubsub/history/store.h"
+#include "pubsub/pubsub.h"
 
 /* What public functions begin with, on any thread. ETHREAD; ENOTREADY; EINVAL: it is no name. */
 troupe_err_t trp_history_check(const troupe_actor_t *self, troupe_text_t topic);
@@ -29,5 +30,9 @@ troupe_err_t trp_history_tell(troupe_actor_t *self, troupe_ref_t to, const trp_h
  * entries that the history owner publishes. Either may be lost: ask again. Errors as troupe_tell. */
 troupe_err_t trp_history_ask(troupe_actor_t *self, trp_view_t topic,
                              const troupe_history_options_t *options);
+
+/* troupe_history_read, on any thread. */
+bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *message,
+                      troupe_history_event_t *ret_event);
 
 #endif

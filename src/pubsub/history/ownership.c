@@ -39,11 +39,7 @@ static troupe_err_t ownership_resolve(trp_history_owner_t *history_owner, trp_vi
 /* Not trp_hash_bytes: other implementations must come to the same, from a line of the docs. */
 static uint32_t ownership_hash(trp_view_t topic)
 {
-    uint64_t hash = topic.size;
-    for (size_t i = 0; i < topic.size; i++) {
-        hash = trp_hash_u64(hash ^ topic.data[i]);
-    }
-    return (uint32_t)hash;
+    return (uint32_t)trp_intern_wire_hash(topic);
 }
 
 /* A place without a subscription: nothing is sent to a claim. */

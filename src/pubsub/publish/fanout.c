@@ -36,6 +36,18 @@ TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_ca
     return false;
 }
 
+bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *subscription,
+                        const trp_publication_t *what)
+{
+    if (!subscription->no_echo || what->sender_node != 0) {
+        return false;
+    }
+    const trp_ask_t *ask = trp_id_is_ask(what->sender)
+                               ? trp_ask_table_find(&shard->d->asks, what->sender & ~TRP_ASK_MARKS)
+                               : NULL;
+    return (ask != NULL ? ask->owner->id : what->sender) == subscription->actor;
+}
+
 /* Pending, with a policy, or wanting to know the topic. */
 static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
                                                     const trp_route_cache_topic_t *topic,
@@ -45,14 +57,16 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
     trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
     trp_dispatcher_t *d = shard->d;
     troupe_actor_t *cell = trp_cell_find(d, subscriber->actor);
-    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE || cell == NULL) {
+    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE || cell == NULL ||
+        trp_fanout_is_echo(shard, subscription, what)) {
         return FANOUT_ABSENT;
     }
     if (subscription->slow != TROUPE_SLOW_MAILBOX &&
         !trp_slow_subscriber_make_room(shard, topic, subscription, what)) {
         return FANOUT_MISSED;
     }
-    trp_message_t *message = trp_publish_cell(shard, what, trp_slow_subscriber_words(subscription));
+    trp_message_t *message = trp_publish_cell(shard, what, trp_slow_subscriber_words(subscription),
+                                              TRP_PUBLISHED_NAME_EXTRA + topic->name->size);
     if (message == NULL) {
         return FANOUT_MISSED;
     }
@@ -71,7 +85,7 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
     if (TRP_UNLIKELY((subscriber->tagged & TRP_SUBSCRIBER_DIRECT) == 0)) {
         return fanout_special(shard, topic, subscriber, what);
     }
-    trp_message_t *message = trp_publish_cell(shard, what, 0);
+    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
     if (TRP_UNLIKELY(message == NULL)) {
         return FANOUT_MISSED;
     }
@@ -147,14 +161,21 @@ static bool fanout_list_is_pending(trp_subscribers_t *list)
     return false;
 }
 
+trp_route_cache_group_t *trp_fanout_group(trp_pubsub_shard_t *shard,
+                                          const trp_route_cache_topic_t *topic, uint32_t group,
+                                          uint32_t index)
+{
+    uint64_t id = index == 0 ? topic->id : topic->targets->patterns[index - 1];
+    const uint64_t *value = trp_map_find(&shard->cache.groups, id << 32 | group);
+    return value != NULL ? (trp_route_cache_group_t *)(uintptr_t)*value : NULL;
+}
+
 bool trp_fanout_is_pending(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                            uint32_t group)
 {
     if (group == 0) {
         return fanout_list_is_pending(&topic->subscribers);
     }
-    const uint64_t *value =
-        trp_map_find(&shard->cache.groups, (uint64_t)topic->name->id << 32 | group);
-    return value != NULL &&
-           fanout_list_is_pending(&((trp_route_cache_group_t *)(uintptr_t)*value)->members);
+    trp_route_cache_group_t *own = trp_fanout_group(shard, topic, group, 0);
+    return own != NULL && fanout_list_is_pending(&own->members);
 }

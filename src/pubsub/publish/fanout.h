@@ -10,6 +10,15 @@
 
 #include "pubsub/publish/outgoing.h"
 
+/* Whether the subscriber has asked not to get this publication, which is its own. */
+bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *subscription,
+                        const trp_publication_t *what);
+/* The members of a group here: at index 0 those of the topic itself, then those of each of the snapshot's patterns.
+ * NULL: there are none. */
+trp_route_cache_group_t *trp_fanout_group(trp_pubsub_shard_t *shard,
+                                          const trp_route_cache_topic_t *topic, uint32_t group,
+                                          uint32_t index);
+
 /* To the plain and pattern subscribers of this dispatcher. */
 trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                      const trp_publication_t *what);

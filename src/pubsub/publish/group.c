@@ -10,6 +10,7 @@
 
 #include "base/assert.h"
 #include "base/hash.h"
+#include "base/memory.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/publish/fanout.h"
 
@@ -90,46 +91,74 @@ bool trp_group_send(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 
 /* ---- the member ------------------------------------------------------------------------------ */
 
-/* Whether it takes messages: one that is stopping does not, though its subscription is still there. */
-static bool group_is_active(const trp_pubsub_shard_t *shard, const trp_subscriber_t *subscriber)
+/* Whether it takes the message: one that is stopping does not, though its subscription is still there. */
+static bool group_is_active(trp_pubsub_shard_t *shard, const trp_subscriber_t *subscriber,
+                            const trp_publication_t *what)
 {
-    if (trp_subscriber_subscription(subscriber)->state != TRP_SUBSCRIPTION_ACTIVE) {
+    const trp_subscription_t *subscription = trp_subscriber_subscription(subscriber);
+    if (subscription->state != TRP_SUBSCRIPTION_ACTIVE ||
+        trp_fanout_is_echo(shard, subscription, what)) {
         return false;
     }
     const troupe_actor_t *cell = trp_cell_find(shard->d, subscriber->actor);
     return cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0;
 }
 
-static const trp_subscriber_t *group_pick_hash(const trp_pubsub_shard_t *shard,
-                                               trp_subscribers_t *members, uint32_t hash)
+static const trp_subscriber_t *group_pick_hash(trp_pubsub_shard_t *shard,
+                                               const trp_route_cache_topic_t *topic,
+                                               const trp_publication_t *what,
+                                               const trp_routing_words_t *words)
 {
-    const trp_subscriber_t *items = trp_subscribers_items(members);
     const trp_subscriber_t *best = NULL;
     uint64_t best_score = 0;
-    for (uint32_t i = 0; i < members->len; i++) {
-        uint64_t score = trp_choose_score(hash, items[i].actor, 1);
-        if ((best == NULL || score > best_score) && group_is_active(shard, &items[i])) {
-            best = &items[i];
-            best_score = score;
+    for (uint32_t list = 0; list <= topic->targets->pattern_len; list++) {
+        trp_route_cache_group_t *group = trp_fanout_group(shard, topic, words->group, list);
+        for (uint32_t i = 0; group != NULL && i < group->members.len; i++) {
+            const trp_subscriber_t *member = &trp_subscribers_items(&group->members)[i];
+            uint64_t score = trp_choose_score((uint32_t)words->token, member->actor, 1);
+            if ((best == NULL || score > best_score) && group_is_active(shard, member, what)) {
+                best = member;
+                best_score = score;
+            }
         }
     }
     return best;
 }
 
-/* An active member, in turn or by the key; NULL when there is none. */
-static const trp_subscriber_t *group_pick(const trp_pubsub_shard_t *shard,
-                                          trp_route_cache_group_t *group,
-                                          const trp_routing_words_t *words)
+/* Which of the group's lists is tried first: each in proportion to its members. */
+static uint32_t group_first_list(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                                 uint32_t group_id)
 {
-    const trp_subscriber_t *items = trp_subscribers_items(&group->members);
-    if ((words->route & TRP_ROUTE_HASHED) != 0) {
-        return group_pick_hash(shard, &group->members, (uint32_t)words->token);
+    uint32_t first = 0;
+    uint64_t seen = 0;
+    for (uint32_t list = 0; topic->targets->pattern_len > 0 && list <= topic->targets->pattern_len;
+         list++) {
+        const trp_route_cache_group_t *group = trp_fanout_group(shard, topic, group_id, list);
+        if (group != NULL) {
+            seen += group->members.len;
+            first = trp_random_below(&shard->d->random, seen) < group->members.len ? list : first;
+        }
     }
-    for (uint32_t i = 0; i < group->members.len; i++) {
-        uint32_t at = group->next % group->members.len;
-        group->next = at + 1;
-        if (group_is_active(shard, &items[at])) {
-            return &items[at];
+    return first;
+}
+
+/* An active member, in turn; NULL when there is none. */
+static const trp_subscriber_t *group_pick_next(trp_pubsub_shard_t *shard,
+                                               const trp_route_cache_topic_t *topic,
+                                               const trp_publication_t *what, uint32_t group_id)
+{
+    uint32_t lists = topic->targets->pattern_len + 1;
+    uint32_t first = group_first_list(shard, topic, group_id);
+    for (uint32_t list = 0; list < lists; list++) {
+        trp_route_cache_group_t *group =
+            trp_fanout_group(shard, topic, group_id, (first + list) % lists);
+        for (uint32_t i = 0; group != NULL && i < group->members.len; i++) {
+            uint32_t at = group->next % group->members.len;
+            const trp_subscriber_t *member = &trp_subscribers_items(&group->members)[at];
+            group->next = at + 1;
+            if (group_is_active(shard, member, what)) {
+                return member;
+            }
         }
     }
     return NULL;
@@ -207,11 +236,9 @@ static void group_nobody(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *top
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words)
 {
-    const uint64_t *value =
-        trp_map_find(&shard->cache.groups, (uint64_t)topic->name->id << 32 | words->group);
-    const trp_subscriber_t *member =
-        value != NULL ? group_pick(shard, (trp_route_cache_group_t *)(uintptr_t)*value, words)
-                      : NULL;
+    const trp_subscriber_t *member = (words->route & TRP_ROUTE_HASHED) != 0
+                                         ? group_pick_hash(shard, topic, what, words)
+                                         : group_pick_next(shard, topic, what, words->group);
     if (member == NULL) {
         group_nobody(shard, topic, what, words);
         return;
@@ -245,6 +272,90 @@ void trp_group_here(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
     (void)trp_group_send(shard, topic, member, what, words);
 }
 
+/* ---- all groups of a topic ------------------------------------------------------------------- */
+
+void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                            const trp_publication_t *what, trp_routing_words_t *words,
+                            trp_view_t keys)
+{
+    const trp_snapshot_t *targets = topic->targets;
+    uint64_t key = 0;
+    uint32_t at = 0; /* Both nodes mostly list the groups in the same order. */
+    while (trp_view_take_u64(&keys, &key) == TROUPE_OK) {
+        uint32_t tried = 0;
+        while (tried < targets->group_len && targets->groups[at].key != key) {
+            at = (at + 1) % targets->group_len;
+            tried++;
+        }
+        words->group = tried < targets->group_len ? targets->groups[at].id : 0;
+        trp_group_here(shard, topic, what, words);
+    }
+}
+
+/* Room for a node and a key of each group. NULL without memory. */
+static uint64_t *group_scratch(trp_pubsub_shard_t *shard, uint32_t len)
+{
+    if (len > shard->scratch_len) {
+        trp_free(shard->scratch);
+        shard->scratch = trp_calloc(len, 2 * sizeof(*shard->scratch));
+        shard->scratch_len = shard->scratch != NULL ? len : 0;
+    }
+    return shard->scratch;
+}
+
+/* Sends one envelope to each node in `nodes`, which has an entry for each group; 0: that group is served. */
+static void group_send_by_node(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                               const trp_publication_t *what, trp_routing_words_t *words,
+                               uint64_t *nodes)
+{
+    const trp_snapshot_t *targets = topic->targets;
+    uint8_t *keys = (uint8_t *)(nodes + targets->group_len);
+    for (uint32_t first = 0; first < targets->group_len; first++) {
+        uint64_t node = nodes[first];
+        size_t size = 0;
+        for (uint32_t i = first; node != 0 && i < targets->group_len; i++) {
+            if (nodes[i] == node) {
+                nodes[i] = 0;
+                trp_store_le64(keys + size, targets->groups[i].key);
+                size += sizeof(uint64_t);
+            }
+        }
+        words->group = targets->groups[first].id;
+        if (size > sizeof(uint64_t)) {
+            trp_publish_remote_groups(shard, topic, node, what, words, trp_view_make(keys, size));
+        } else if (size > 0) {
+            (void)trp_publish_remote(shard, topic, node, what, words);
+        }
+    }
+}
+
+void trp_group_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                       const trp_publication_t *what, const trp_choice_t *choice)
+{
+    const trp_snapshot_t *targets = topic->targets;
+    bool is_object = what->shared != NULL && what->shared->is_object;
+    uint64_t *nodes =
+        targets->group_len > 1 && !is_object ? group_scratch(shard, targets->group_len) : NULL;
+    trp_routing_words_t words;
+    trp_group_words(shard, choice, &words);
+    for (uint32_t i = 0; i < targets->group_len; i++) {
+        const trp_target_member_t *member =
+            trp_group_choose(shard, topic, &targets->groups[i], choice);
+        bool is_shared =
+            nodes != NULL && member->node != 0 && trp_link_takes_trailers(shard->d, member->node);
+        if (nodes != NULL) {
+            nodes[i] = is_shared ? member->node : 0;
+        }
+        if (!is_shared) {
+            words.group = targets->groups[i].id;
+            (void)trp_group_send(shard, topic, member, what, &words);
+        }
+    }
+    if (nodes != NULL) {
+        group_send_by_node(shard, topic, what, &words, nodes);
+    }
+}
+
 /* ---- public ---------------------------------------------------------------------------------- */
 
 troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handle,
@@ -263,17 +374,10 @@ troupe_err_t troupe_publish_to_groups(troupe_actor_t *self, troupe_topic_t handl
     }
     trp_publication_t what = {self->id, 0, NULL, body, (uint32_t)body->size, body->type};
     trp_choice_t choice = {routing, key};
-    trp_routing_words_t words;
-    trp_group_words(shard, &choice, &words);
     if (topic->targets->group_len == 0) {
         trp_publish_drop(shard, topic->name, &what, TROUPE_DROP_NO_SUBSCRIBER);
     }
-    for (uint32_t i = 0; i < topic->targets->group_len; i++) {
-        const trp_target_group_t *group = &topic->targets->groups[i];
-        words.group = group->id;
-        (void)trp_group_send(shard, topic, trp_group_choose(shard, topic, group, &choice), &what,
-                             &words);
-    }
+    trp_group_publish(shard, topic, &what, &choice);
     return TROUPE_OK;
 }
 

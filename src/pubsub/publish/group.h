@@ -41,6 +41,13 @@ uint64_t trp_choose_score(uint32_t hash, uint64_t who, uint32_t weight);
 
 /* ---- group ----------------------------------------------------------------------------------- */
 
+/* To one member of each of the topic's groups. */
+void trp_group_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                       const trp_publication_t *what, const trp_choice_t *choice);
+/* The same has come from another node, for the groups with these keys. */
+void trp_group_here_by_keys(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                            const trp_publication_t *what, trp_routing_words_t *words,
+                            trp_view_t keys);
 /* Gives it to a member of a group on this dispatcher, or to another that is there. */
 void trp_group_take(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                     const trp_publication_t *what, const trp_routing_words_t *words);

@@ -7,9 +7,11 @@
 
 #include <string.h>
 
+#include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
 #include "base/assert.h"
 #include "base/text.h"
+#include "pubsub/publish/headers.h"
 
 /* ---- cells ----------------------------------------------------------------------------------- */
 
@@ -48,7 +50,7 @@ void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                       const trp_publication_t *what)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
-    trp_message_t *message = trp_publish_cell(shard, what, 0);
+    trp_message_t *message = trp_publish_cell(shard, what, 0, 0);
     if (TRP_LIKELY(message != NULL)) {
         trp_publish_put(shard, topic, cache, message);
     }
@@ -59,7 +61,7 @@ bool trp_publish_routed(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         const trp_routing_words_t *words)
 {
     TRP_ASSERT_DEBUG(cache != shard->d->index);
-    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS);
+    trp_message_t *message = trp_publish_cell(shard, what, TRP_ROUTING_WORDS, 0);
     if (message == NULL) {
         return false;
     }
@@ -98,10 +100,12 @@ void trp_publish_drop(trp_pubsub_shard_t *shard, const trp_atom_t *name,
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = shard->d;
     d->user.made++;
-    bool is_wanted = trp_dead_letters_are_told(d) || trp_id_is_ask(what->sender);
-    if (!is_wanted ||
+    if (!trp_dead_letters_are_told(d) ||
         (reason == TROUPE_DROP_NO_SUBSCRIBER && shard->pubsub->options.no_dead_letters)) {
         d->user.dropped[reason]++;
+        if (trp_id_is_ask(what->sender)) {
+            trp_ask_reply_fail(d, trp_publication_sender(shard, what), trp_drop_error(reason));
+        }
         return;
     }
     trp_publish_text(NULL, name, text);
@@ -147,15 +151,42 @@ static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic
     return true;
 }
 
+/*     | body | number of keys u32 | keys | headers | size of these three u32 |      NULL at the ceiling. */
+static trp_body_t *outgoing_with_trailer(trp_dispatcher_t *d, const trp_publication_t *what,
+                                         trp_view_t keys)
+{
+    trp_view_t headers = trp_publish_headers_of(what->shared);
+    size_t size = sizeof(uint32_t) + keys.size + headers.size;
+    trp_body_t *body =
+        trp_body_new(&d->channel_set.runtime->depot, what->size + size + sizeof(uint32_t), false);
+    if (body != NULL) {
+        uint8_t *at = body->data + what->size;
+        body->type = what->type;
+        trp_copy(body->data, what->shared != NULL ? trp_body_bytes(what->shared) : what->data,
+                 what->size);
+        trp_store_le32(at, (uint32_t)(keys.size / sizeof(uint64_t)));
+        trp_copy(at + sizeof(uint32_t), keys.data, keys.size);
+        trp_copy(at + sizeof(uint32_t) + keys.size, headers.data, headers.size);
+        trp_store_le32(at + size, (uint32_t)size);
+    }
+    return body;
+}
+
+static bool outgoing_is_priority(const trp_route_cache_topic_t *topic)
+{
+    return atomic_load_explicit(&topic->targets->is_priority, memory_order_relaxed);
+}
+
 /* The long way: any body, sender and route. */
 static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
                                       const trp_route_cache_topic_t *topic, uint64_t node,
                                       const trp_publication_t *what,
-                                      const trp_routing_words_t *words)
+                                      const trp_routing_words_t *words, trp_view_t keys)
 {
     trp_remote_verdict_t verdict = {false, TROUPE_DROP_UNKNOWN_NODE, NULL};
     const trp_atom_t *group = NULL;
-    trp_link_publish_t publish = {.group = {0}};
+    trp_link_publish_t publish = {.is_priority = outgoing_is_priority(topic)};
+    trp_body_t *extended = NULL;
     trp_link_t *link = shard->pubsub->link;
     outgoing_name(topic->name, &publish.topic);
     if (words != NULL) {
@@ -165,7 +196,7 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
             publish.token |= (uint64_t)words->hops << 32;
         }
         publish.has_token = publish.token != 0 || (words->route & TRP_ROUTE_HASHED) != 0;
-        if ((words->route & TRP_ROUTE_GROUP) != 0 &&
+        if ((words->route & TRP_ROUTE_GROUP) != 0 && keys.size == 0 &&
             !outgoing_group(shard, words->group, &publish.group, &group)) {
             verdict.reason = TROUPE_DROP_NO_SUBSCRIBER;
             link = NULL;
@@ -176,9 +207,19 @@ static TRP_NOINLINE bool outgoing_any(trp_pubsub_shard_t *shard,
     publish.body.shared = what->shared;
     publish.body.size = what->size;
     publish.body.type = what->type;
+    if (TRP_UNLIKELY(keys.size + trp_publish_headers_of(what->shared).size > 0) && link != NULL &&
+        (publish.route & TRP_ROUTE_CONFIRM) == 0 && trp_link_takes_trailers(shard->d, node)) {
+        extended = outgoing_with_trailer(shard->d, what, keys);
+        publish.route |= TRP_LINK_ROUTE_TRAILER;
+        publish.body.shared = extended;
+        publish.body.size = extended != NULL ? extended->size : 0;
+        verdict.reason = TROUPE_DROP_OVERLOAD;
+        link = extended != NULL ? link : NULL;
+    }
     if (TRP_LIKELY(link != NULL)) {
         verdict = trp_link_publish(link, shard->d, node, &publish);
     }
+    troupe_body_unref(&extended);
     trp_intern_unref(&shard->pubsub->names, &group);
     return outgoing_done(shard, topic, what, verdict);
 }
@@ -187,7 +228,8 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
                         uint64_t node, const trp_publication_t *what,
                         const trp_routing_words_t *words)
 {
-    if (TRP_LIKELY(words == NULL && what->shared == NULL && what->sender_node == 0)) {
+    if (TRP_LIKELY(words == NULL && what->shared == NULL && what->sender_node == 0 &&
+                   !outgoing_is_priority(topic))) {
         const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
                                         what->data, what->size,        what->type};
         if (TRP_LIKELY(trp_link_publish_brief(shard->d, node, &brief))) {
@@ -195,5 +237,12 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
             return true;
         }
     }
-    return outgoing_any(shard, topic, node, what, words);
+    return outgoing_any(shard, topic, node, what, words, trp_view_make(NULL, 0));
+}
+
+void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                               uint64_t node, const trp_publication_t *what,
+                               const trp_routing_words_t *words, trp_view_t keys)
+{
+    (void)outgoing_any(shard, topic, node, what, words, keys);
 }

@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "base/bytes.h"
 #include "base/copy.h"
 #include "pubsub/shard.h"
 
@@ -46,6 +47,10 @@ typedef enum trp_route {
     TRP_ROUTE_HASHED = 1 << 3,  /* The member is chosen by the low half of the token. */
 } trp_route_t;
 
+_Static_assert(TRP_ROUTE_WAIT == TRP_LINK_ROUTE_TRAILER &&
+                   TRP_ROUTE_CONFIRM == TRP_LINK_ROUTE_NO_TRAILER,
+               "only a confirmed publish waits, so WAIT alone is free to announce a trailer");
+
 /* The extension words of a routed cell. */
 typedef struct trp_routing_words {
     uint32_t group; /* Id of its name. */
@@ -62,9 +67,29 @@ typedef struct trp_routing_words {
 _Static_assert(sizeof(trp_routing_words_t) == 24, "whole words");
 #define TRP_ROUTE_HOPS_MAX 3u
 
+/* A message with TRP_MESSAGE_PUBLISHED carries its topic's name behind its body, because the name may be evicted
+ * while the message waits:
+ *
+ *     | size u16 | space u8 | name | 0 |                                                                          */
+#define TRP_PUBLISHED_NAME_EXTRA 4u
+
+static inline uint8_t *trp_published_name_at(trp_message_t *message)
+{
+    bool is_shared = (message->flags & TRP_MESSAGE_SHARED) != 0;
+    return (uint8_t *)trp_message_payload(message) + (is_shared ? sizeof(void *) : message->size);
+}
+
+static inline trp_view_t trp_published_name(trp_message_t *message, trp_space_t *ret_space)
+{
+    const uint8_t *at = trp_published_name_at(message);
+    *ret_space = (trp_space_t)at[2];
+    return trp_view_make(at + 3, trp_load_le16(at));
+}
+
 /* The largest body that lies in its cell, whatever extension the cell has. */
 #define TRP_PUBLISH_INLINE_MAX                                                                     \
-    (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 2) * sizeof(uint64_t))
+    (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - (TRP_ROUTING_WORDS + 2) * sizeof(uint64_t) -     \
+     TRP_PUBLISHED_NAME_EXTRA - TRP_ATOM_SIZE_MAX)
 
 /* The publication that a cell holds, and its routing words (all 0 for a plain one). */
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
@@ -82,17 +107,18 @@ static inline uint32_t trp_topic_word(const trp_route_cache_topic_t *topic)
 /* Counts and reports a cell that the ceiling refused. */
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what) TRP_COLD;
 
-/* A cell with the publication's body, of `words` extension words behind the sender's; target
- * not set. NULL at the ceiling, which is counted as a drop. The caller counts it as made, unless it is
+/* A cell with the publication's body, `words` extension words behind the sender's, and `spare` bytes behind
+ * the body; target not set. NULL at the ceiling, which is counted as a drop. The caller counts it as made, unless it is
  * for a dispatcher: such a cell counts where it is expanded. */
-static TRP_ALWAYS_INLINE trp_message_t *
-trp_publish_cell(trp_pubsub_shard_t *shard, const trp_publication_t *what, uint32_t words)
+static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *shard,
+                                                         const trp_publication_t *what,
+                                                         uint32_t words, size_t spare)
 {
     trp_dispatcher_t *d = shard->d;
     bool is_foreign = what->sender_node != 0;
     size_t room = what->shared != NULL ? sizeof(what->shared) : what->size;
     trp_message_t *message =
-        trp_message_take(&d->channel_set.pool, words + (is_foreign ? 1 : 0), room, false);
+        trp_message_take(&d->channel_set.pool, words + (is_foreign ? 1 : 0), room + spare, false);
     if (TRP_UNLIKELY(message == NULL)) {
         trp_publish_refused(d, what);
         return NULL;
@@ -136,6 +162,11 @@ void trp_publish_near(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                         uint64_t node, const trp_publication_t *what,
                         const trp_routing_words_t *words);
+/* To one member of each of several groups on another node, which takes trailers. The body is no object. `keys` are
+ * the groups', 8 bytes each, little-endian. */
+void trp_publish_remote_groups(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
+                               uint64_t node, const trp_publication_t *what,
+                               const trp_routing_words_t *words, trp_view_t keys);
 /* What a dead letter says of a publish: the subscriber's path, if there is one, and the topic. */
 void trp_publish_text(const troupe_actor_t *cell, const trp_atom_t *name,
                       char ret_text[TROUPE_EVENT_TEXT_SIZE]);

@@ -37,6 +37,10 @@ static void slow_subscriber_dropped(trp_dispatcher_t *d, trp_subscription_t *sub
                                     const slow_subscriber_loss_t *loss)
 {
     d->user.dropped[TROUPE_DROP_SLOW_SUBSCRIBER]++;
+    troupe_actor_t *cell = trp_cell_find(d, subscription->actor);
+    if (cell->extra != NULL) {
+        cell->extra->dropped++;
+    }
     if (loss->type == TROUPE_TYPE_EVENT.id) {
         return; /* A notice never makes another. */
     }
@@ -84,6 +88,11 @@ void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_c
     if (subscription->slow != TROUPE_SLOW_MAILBOX) {
         end[-2] = mark.subscription;
     }
+    uint8_t *name = trp_published_name_at(message);
+    trp_store_le16(name, topic->name->size);
+    name[2] = topic->name->space;
+    memcpy(name + 3, topic->name->bytes, topic->name->size);
+    name[3 + topic->name->size] = 0;
 }
 
 static bool slow_subscriber_is_marked(trp_message_t *message, const slow_subscriber_mark_t *mark)

@@ -24,7 +24,7 @@ static inline uint32_t trp_slow_subscriber_words(const trp_subscription_t *subsc
     return subscription->slow != TROUPE_SLOW_MAILBOX ? 2 : 1;
 }
 
-/* Writes them. */
+/* Writes these words, and the topic's name behind the body. */
 void trp_slow_subscriber_mark(const trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                               const trp_subscription_t *subscription, trp_message_t *message);
 

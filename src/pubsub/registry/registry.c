@@ -4,6 +4,7 @@
 /* The registry's members, messages, time and version vectors. */
 
 #include "pubsub/registry/registry.h"
+#include "pubsub/registry/pattern_group.h"
 
 #include <string.h>
 
@@ -578,5 +579,17 @@ static void registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *pe
     }
     if (is_news && !vector->is_reply) {
         vector_send(registry, peer, true, vector->mask);
+    }
+}
+
+/* A removed entry stays in the map as a tombstone, so the map can be walked meanwhile. */
+void trp_registry_withdraw(trp_registry_t *registry, uint64_t now)
+{
+    TRP_MAP_FOREACH(item, &registry->own.map)
+    {
+        const trp_registry_entry_t *entry = trp_node_entries_entry(item);
+        if (entry->name->space != TRP_SPACE_PATH || trp_pattern_group_is(entry->name)) {
+            (void)!trp_registry_set(registry, entry->name, entry->group, 0, now);
+        }
     }
 }

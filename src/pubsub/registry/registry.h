@@ -45,6 +45,8 @@ void trp_registry_fini(trp_registry_t *registry);
 /* Sets the weight of an entry of this node; spread by the next flush. TROUPE_ENOMEM. */
 troupe_err_t trp_registry_set(trp_registry_t *registry, const trp_atom_t *name,
                               const trp_atom_t *group, uint32_t weight, uint64_t now);
+/* Removes every entry of this node but its paths. */
+void trp_registry_withdraw(trp_registry_t *registry, uint64_t now);
 /* The version that the changes made so far have. */
 static inline uint64_t trp_registry_version(const trp_registry_t *registry)
 {

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "pubsub/registry/codec.h"
+#include "pubsub/registry/pattern_group.h"
 #include "pubsub/registry/registry.h"
 #include "pubsub/subscribe/acks.h"
 #include "pubsub/tasks.h"
@@ -31,6 +32,8 @@ struct trp_mediator {
     uint64_t flushed_at;
     uint64_t sweep_at;
     uint64_t stats_at;
+    bool is_withdrawn;          /* Other nodes are told of no subscriber any more. */
+    uint64_t withdrawn_version; /* Of the registry; 0: there was nothing to withdraw. */
     trp_log_limit_t refused_limit;
 };
 
@@ -108,6 +111,24 @@ static void mediator_flush(trp_mediator_t *mediator)
     trp_registry_flush(&mediator->registry, d->now);
 }
 
+/* Tells the other nodes how many subscribers there are here. */
+static troupe_err_t mediator_announce(trp_mediator_t *mediator, const trp_atom_t *name,
+                                      const trp_atom_t *group, uint32_t weight)
+{
+    trp_intern_t *names = &mediator->pubsub->names;
+    weight = mediator->is_withdrawn && name->space != TRP_SPACE_PATH ? 0 : weight;
+    if (name->space != TRP_SPACE_PATTERN || group == NULL) {
+        return trp_registry_set(&mediator->registry, name, group, weight, mediator->d->now);
+    }
+    const trp_atom_t *joined = NULL;
+    troupe_err_t err = trp_pattern_group_join(names, name, group, &joined);
+    if (err == TROUPE_OK) {
+        err = trp_registry_set(&mediator->registry, joined, NULL, weight, mediator->d->now);
+    }
+    trp_intern_unref(names, &joined);
+    return err;
+}
+
 static troupe_err_t mediator_place(trp_mediator_t *mediator, const trp_place_message_t *place)
 {
     trp_placing_t placing = {.name = place->name,
@@ -119,7 +140,7 @@ static troupe_err_t mediator_place(trp_mediator_t *mediator, const trp_place_mes
         return err;
     }
     uint32_t here = trp_directory_here(&mediator->pubsub->directory, place->name, place->group);
-    err = trp_registry_set(&mediator->registry, place->name, place->group, here, mediator->d->now);
+    err = mediator_announce(mediator, place->name, place->group, here);
     mediator_flush(mediator);
     return err;
 }
@@ -204,7 +225,17 @@ static void mediator_entry(void *context, uint64_t owner, const trp_atom_t *name
 {
     trp_mediator_t *mediator = context;
     trp_placing_t placing = {.name = name, .group = group, .node = owner, .weight = weight};
-    troupe_err_t err = mediator_directory(mediator, &placing);
+    trp_intern_t *names = &mediator->pubsub->names;
+    const trp_atom_t *parts[2] = {NULL, NULL};
+    troupe_err_t err = TROUPE_OK;
+    if (trp_pattern_group_is(name)) {
+        err = trp_pattern_group_split(names, name, &parts[0], &parts[1]);
+        placing.name = parts[0];
+        placing.group = parts[1];
+    }
+    err = err == TROUPE_OK ? mediator_directory(mediator, &placing) : err;
+    trp_intern_unref(names, &parts[0]);
+    trp_intern_unref(names, &parts[1]);
     if (err != TROUPE_OK) {
         TRP_LOG(mediator->pubsub->options.log, TROUPE_LOG_PUBSUB, TROUPE_LOG_ERROR,
                 "registry.entry_lost", "owner=%llx error=%s", (unsigned long long)owner,
@@ -300,6 +331,26 @@ void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid)
     if (mediator->d != NULL) {
         trp_registry_on_session(&mediator->registry, uid, mediator->d->now);
     }
+}
+
+bool trp_mediator_withdraw(trp_mediator_t *mediator)
+{
+    trp_registry_t *registry = &mediator->registry;
+    uint64_t missing = 0;
+    uint32_t missing_len = 0;
+    if (mediator->d == NULL) {
+        return true;
+    }
+    if (!mediator->is_withdrawn) {
+        mediator->is_withdrawn = true;
+        uint64_t before = trp_registry_version(registry);
+        trp_registry_withdraw(registry, mediator->d->now);
+        mediator->withdrawn_version =
+            trp_registry_version(registry) != before ? trp_registry_version(registry) : 0;
+        mediator_flush(mediator);
+    }
+    (void)trp_registry_acked(registry, mediator->withdrawn_version, &missing, 1, &missing_len);
+    return missing_len == 0 || mediator->withdrawn_version == 0;
 }
 
 /* ---- time --------------------------------------------------------------------------------------- */

@@ -24,4 +24,8 @@ void trp_mediator_receive(trp_mediator_t *mediator, uint64_t uid, trp_view_t byt
 /* A session with that node has begun. */
 void trp_mediator_on_session(trp_mediator_t *mediator, uint64_t uid);
 
+/* Takes the node's subscriptions to topics and patterns out of the registry for good. Paths stay. Returns whether
+ * all reachable members have applied that, and may be called until they have. */
+bool trp_mediator_withdraw(trp_mediator_t *mediator);
+
 #endif

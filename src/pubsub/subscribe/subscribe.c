@@ -12,10 +12,10 @@
 #include "base/memory.h"
 #include "pubsub/confirm/confirm.h"
 #include "pubsub/publish/slow_subscriber.h"
+#include "pubsub/registry/pattern_group.h"
 #include "pubsub/tasks.h"
 
-#define SUBSCRIBE_TIMEOUT_MS 5000u
-#define SUBSCRIBE_QUEUE_LEN 1024u
+#define SUBSCRIBE_OPTIONS_SIZE_0_1 offsetof(troupe_subscribe_options_t, no_echo)
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
@@ -50,7 +50,7 @@ static void subscribe_tell(trp_pubsub_shard_t *shard, const trp_op_t *op,
     ack.nodes = acked->nodes;
     ack.missing_len = acked->missing_len;
     memcpy(ack.missing, acked->missing, sizeof(ack.missing));
-    trp_letter_spec_t spec = {trp_dispatcher_ref(shard->d, op->actor), 0, TROUPE_TYPE_PUBSUB_ACK,
+    trp_letter_spec_t spec = {trp_dispatcher_ref(shard->d, op->reply_to), 0, TROUPE_TYPE_PUBSUB_ACK,
                               &ack, sizeof(ack)};
     troupe_err_t err = trp_send(shard->d, &spec);
     (void)err; /* At the ceiling it is counted as shed. */
@@ -213,7 +213,7 @@ void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id)
 typedef struct subscribe_call {
     trp_pubsub_shard_t *shard;
     const troupe_actor_t *self;
-    const troupe_subscribe_options_t *options;
+    troupe_subscribe_options_t options;
     const trp_atom_t *name;
     const trp_atom_t *group;
     troupe_pubsub_answer_t answer;
@@ -224,23 +224,26 @@ static void subscribe_make_op(const subscribe_call_t *call, trp_op_t *ret_op)
 {
     memset(ret_op, 0, sizeof(*ret_op));
     ret_op->actor = call->self->id;
-    ret_op->tag = call->options->tag;
+    ret_op->reply_to = call->shard->reply_to != 0 ? call->shard->reply_to : call->self->id;
+    ret_op->tag = call->options.tag;
     ret_op->topic = trp_route_cache_handle(call->name);
     ret_op->answer = (uint32_t)call->answer;
-    ret_op->is_silent = call->options->no_ack;
+    ret_op->is_silent = call->options.no_ack;
 }
 
 static troupe_err_t subscribe_add(const subscribe_call_t *call, trp_subscription_t **ret_found,
                                   bool *ret_is_new)
 {
-    const troupe_subscribe_options_t *options = call->options;
+    const troupe_subscribe_options_t *options = &call->options;
     trp_subscribing_t subscribing = {
         .actor = call->self->id,
         .name = call->name,
         .group = call->group,
         .slow = (uint8_t)options->slow,
         .with_topic = call->with_topic,
-        .queue_len_max = options->queue_len_max != 0 ? options->queue_len_max : SUBSCRIBE_QUEUE_LEN,
+        .no_echo = options->no_echo,
+        .queue_len_max =
+            options->queue_len_max != 0 ? options->queue_len_max : TRP_SUBSCRIBE_QUEUE_LEN,
     };
     troupe_err_t err = trp_subscription_add(&call->shard->cache, &subscribing, ret_found);
     *ret_is_new = err == TROUPE_OK;
@@ -262,9 +265,9 @@ static troupe_err_t subscribe_enter(const subscribe_call_t *call)
     wish.subscription = is_new ? subscription : NULL;
     err = op_create(shard, &wish, &op);
     if (err == TROUPE_OK) {
-        trp_place_message_t place = {.token = op->token, .is_cluster = call->options->cluster};
+        trp_place_message_t place = {.token = op->token, .is_cluster = call->options.cluster};
         place.timeout_ms =
-            call->options->timeout_ms != 0 ? call->options->timeout_ms : SUBSCRIBE_TIMEOUT_MS;
+            call->options.timeout_ms != 0 ? call->options.timeout_ms : TRP_SUBSCRIBE_TIMEOUT_MS;
         err = subscribe_place(shard, call->name, call->group, &place);
     }
     if (err != TROUPE_OK) {
@@ -297,7 +300,7 @@ static troupe_err_t subscribe_leave(const subscribe_call_t *call)
 
 static troupe_err_t subscribe_run(subscribe_call_t *call)
 {
-    const troupe_subscribe_options_t *options = call->options;
+    const troupe_subscribe_options_t *options = &call->options;
     trp_intern_t *names = &call->shard->pubsub->names;
     if (options->group != NULL) {
         troupe_err_t err =
@@ -316,7 +319,20 @@ static troupe_err_t subscribe_run(subscribe_call_t *call)
 
 /* ---- public ---------------------------------------------------------------------------------- */
 
-static const troupe_subscribe_options_t subscribe_defaults = TROUPE_SUBSCRIBE_OPTIONS_INIT;
+bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
+                                troupe_subscribe_options_t *ret_options)
+{
+    *ret_options = (troupe_subscribe_options_t)TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    if (options == NULL) {
+        return true;
+    }
+    if (options->size != sizeof(*options) && options->size != SUBSCRIBE_OPTIONS_SIZE_0_1) {
+        return false;
+    }
+    memcpy(ret_options, options, options->size);
+    ret_options->size = sizeof(*options);
+    return (unsigned)ret_options->slow <= TROUPE_SLOW_KEEP_LATEST;
+}
 
 static troupe_err_t subscribe_begin(const troupe_actor_t *self,
                                     const troupe_subscribe_options_t *options,
@@ -324,13 +340,11 @@ static troupe_err_t subscribe_begin(const troupe_actor_t *self,
 {
     memset(ret_call, 0, sizeof(*ret_call));
     ret_call->self = self;
-    ret_call->options = options != NULL ? options : &subscribe_defaults;
     ret_call->answer = answer;
-    ret_call->with_topic = ret_call->options->with_topic;
-    if (ret_call->options->size != sizeof(*options) ||
-        (unsigned)ret_call->options->slow > TROUPE_SLOW_KEEP_LATEST) {
+    if (!trp_subscribe_options_read(options, &ret_call->options)) {
         return TROUPE_EINVAL;
     }
+    ret_call->with_topic = ret_call->options.with_topic;
     return trp_pubsub_shard_get(self, &ret_call->shard);
 }
 
@@ -372,8 +386,9 @@ static troupe_err_t subscribe_pattern(const troupe_actor_t *self, trp_view_t pat
     subscribe_call_t call;
     troupe_err_t err = subscribe_begin(self, options, answer, &call);
     if (err == TROUPE_OK) {
-        err = call.options->group != NULL || pattern.data == NULL ? TROUPE_EINVAL
-                                                                  : trp_pattern_check(pattern);
+        bool is_long = call.options.group != NULL &&
+                       !trp_pattern_group_fits(pattern.size, call.options.group_size);
+        err = is_long || pattern.data == NULL ? TROUPE_EINVAL : trp_pattern_check(pattern);
     }
     if (err == TROUPE_OK) {
         err = trp_intern_add(&call.shard->pubsub->names, TRP_SPACE_PATTERN, pattern, &call.name);
@@ -411,7 +426,7 @@ static troupe_err_t subscribe_path(const troupe_actor_t *self,
     subscribe_call_t call;
     trp_route_cache_topic_t *topic = NULL;
     troupe_err_t err = subscribe_begin(self, options, answer, &call);
-    if (err == TROUPE_OK && call.options->group != NULL) {
+    if (err == TROUPE_OK && call.options.group != NULL) {
         err = TROUPE_EINVAL;
     }
     if (err == TROUPE_OK) {

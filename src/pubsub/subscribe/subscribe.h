@@ -10,7 +10,13 @@
 
 #include "pubsub/shard.h"
 
+#define TRP_SUBSCRIBE_TIMEOUT_MS 5000u
+#define TRP_SUBSCRIBE_QUEUE_LEN 1024u
 #define TRP_PUBSUB_OPS_MAX (1u << 20) /* Acknowledgements under way on one dispatcher. */
+
+/* Copies a program's options, which may be NULL or of an earlier release. False: they are not valid. Any thread. */
+bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
+                                troupe_subscribe_options_t *ret_options);
 
 /* The runtime's: an actor of this dispatcher has ended. */
 void trp_pubsub_shard_ended_fn(void *context, trp_dispatcher_t *d, uint64_t id);

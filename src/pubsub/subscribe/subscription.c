@@ -210,6 +210,7 @@ static trp_subscription_t *subscription_new(trp_intern_t *names,
         subscription->state = TRP_SUBSCRIPTION_PENDING;
         subscription->slow = subscribing->slow;
         subscription->with_topic = subscribing->with_topic;
+        subscription->no_echo = subscribing->no_echo;
         subscription->queue_len_max = subscribing->queue_len_max;
     }
     return subscription;
@@ -262,7 +263,8 @@ void trp_subscription_activate(trp_route_cache_t *cache, trp_subscription_t *sub
     trp_subscriber_t *subscriber = &trp_subscribers_items(list)[subscription->at];
     TRP_ASSERT(trp_subscriber_subscription(subscriber) == subscription);
     subscription->state = TRP_SUBSCRIPTION_ACTIVE;
-    if (subscription->slow == TROUPE_SLOW_MAILBOX && !subscription->with_topic) {
+    if (subscription->slow == TROUPE_SLOW_MAILBOX && !subscription->with_topic &&
+        !subscription->no_echo) {
         subscriber->tagged |= TRP_SUBSCRIBER_DIRECT;
     }
 }

@@ -37,6 +37,7 @@ struct trp_subscription {
     uint8_t state;          /* trp_subscription_state_t */
     uint8_t slow;           /* troupe_slow_t */
     bool with_topic;
+    bool no_echo;
     bool is_slow_told; /* In an episode of being too slow. */
 };
 
@@ -52,6 +53,7 @@ typedef struct trp_subscribing {
     const trp_atom_t *group; /* NULL: plain. */
     uint8_t slow;
     bool with_topic;
+    bool no_echo;
     uint32_t queue_len_max;
 } trp_subscribing_t;
 

@@ -94,6 +94,7 @@ struct trp_peer {
     _Atomic bool is_terse, was_described; /* It takes no descriptions of types; was sent one. */
     _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
     _Atomic bool takes_notices;           /* TRP_LINK_CAP_NOTICES. */
+    _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
     _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
     _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
     trp_work_item_t forget;               /* With a reference. */
@@ -178,6 +179,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->is_terse, (capabilities & TRP_LINK_CAP_DESCRIPTIONS) == 0);
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_notices, (capabilities & TRP_LINK_CAP_NOTICES) != 0);
+    atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
 }
 
 static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)

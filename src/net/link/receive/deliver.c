@@ -349,6 +349,7 @@ void trp_deliver_returned(trp_link_t *link, trp_received_t *received)
     } else {
         trp_credit_let_go(peer, received_cost(received));
     }
+    trp_ids_in_frame_returned(&peer->numbers, received->turn);
     (void)zmq_msg_close(&received->message);
     trp_peer_unref(&received->peer);
     TRP_ASSERT(link->received_out > 0);
@@ -403,8 +404,9 @@ static trp_message_t *dispatch_make(trp_link_t *link, const uint64_t mask[TRP_LI
     return first;
 }
 
+/* Priority publishes take the injector, which passes the frames that wait in the channel. */
 static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WORDS],
-                         trp_message_t *first)
+                         trp_message_t *first, bool is_priority)
 {
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         for (uint64_t bits = mask[word]; bits != 0; bits &= bits - 1) {
@@ -412,7 +414,11 @@ static void dispatch_put(trp_link_t *link, const uint64_t mask[TRP_LINK_MASK_WOR
             first = message->next;
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(bits);
             message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
-            (void)trp_channel_set_put(&link->channel_set, index, message);
+            if (TRP_UNLIKELY(is_priority)) {
+                trp_runtime_inject(link->runtime, message);
+            } else {
+                (void)trp_channel_set_put(&link->channel_set, index, message);
+            }
         }
     }
     TRP_ASSERT(first == NULL);
@@ -475,6 +481,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     received->link = link;
     received->peer = trp_peer_ref(peer);
     received->session_id = peer->session.id;
+    received->turn = trp_ids_in_frame_posted(&peer->numbers);
     received->first = trp_frame_scan_first(mask);
     trp_seen_init(&received->seen, scan->topics);
     received->objects = (trp_object_row_t){NULL, received->seen.len};
@@ -485,7 +492,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     }
     received->data = zmq_msg_data(&received->message);
     link->received_out++;
-    dispatch_put(link, mask, tasks);
+    dispatch_put(link, mask, tasks, lane == TRP_LANE_CONTROL && scan->has_publishes);
     return TROUPE_OK;
 }
 

@@ -131,12 +131,35 @@ trp_link_topic_in_t trp_envelope_in_topic(const trp_envelope_in_t *incoming)
     };
 }
 
-/* True: somebody here has taken it, or it is accounted for otherwise. */
-static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *incoming)
+/* False: the body is too short for its trailer. */
+static bool incoming_split(trp_envelope_in_t *incoming, trp_view_t *ret_trailer)
 {
+    trp_view_t *body = &incoming->body;
+    size_t size = body->size >= sizeof(uint32_t) ? body->size - sizeof(uint32_t) : 0;
+    if (size == 0 || trp_load_le32(body->data + size) > size) {
+        return incoming->is_lost;
+    }
+    body->size = size - trp_load_le32(body->data + size);
+    *ret_trailer = trp_view_make(body->data + body->size, size - body->size);
+    incoming->shared = NULL;
+    return true;
+}
+
+/* True: somebody here has taken it, or it is accounted for otherwise. */
+static bool incoming_topic(trp_outbox_t *outbox, const trp_envelope_in_t *whole)
+{
+    trp_envelope_in_t incoming = *whole;
+    trp_link_topic_in_t in = trp_envelope_in_topic(whole);
+    bool is_sound = true;
+    if (TRP_UNLIKELY((in.route & (TRP_LINK_ROUTE_TRAILER | TRP_LINK_ROUTE_NO_TRAILER)) ==
+                     TRP_LINK_ROUTE_TRAILER)) {
+        is_sound = incoming_split(&incoming, &in.trailer);
+        in.body = incoming.body;
+        in.route &= (uint8_t)~TRP_LINK_ROUTE_TRAILER;
+    }
     trp_body_t *body = NULL;
-    troupe_drop_t reason = incoming_body(outbox, incoming, &body);
-    trp_link_topic_in_t in = trp_envelope_in_topic(incoming);
+    troupe_drop_t reason =
+        is_sound ? incoming_body(outbox, &incoming, &body) : TROUPE_DROP_BAD_BODY;
     in.is_dropped = reason != TROUPE_DROP_LEN;
     in.reason = reason;
     in.shared = body;
@@ -239,6 +262,11 @@ bool trp_envelope_in_deliver(trp_outbox_t *outbox, const trp_envelope_in_t *inco
         TRP_UNLIKELY(outbox->holds.len > 0)
             ? trp_reorder_match(&outbox->holds, incoming->uid, incoming->envelope)
             : NULL;
+    const trp_link_topic_hooks_t *hooks = &outbox->link->topics;
+    if (TRP_UNLIKELY(hold != NULL || (incoming->envelope->flags & TRP_ENVELOPE_STANDIN) != 0) &&
+        incoming->envelope->kind == TRP_ENVELOPE_TOPIC && hooks->keep != NULL) {
+        hooks->keep(hooks->context, (uint32_t)incoming->envelope->target);
+    }
     if (TRP_UNLIKELY(hold != NULL)) {
         incoming_hold(outbox, incoming, hold);
         return true;

@@ -131,6 +131,7 @@ static void frame_scan_topic(trp_frame_scan_t *scan, uint8_t *at)
     uint64_t target = trp_load_le64(at + 8);
     uint32_t topic = trp_ids_in_name(scan->numbers, (uint32_t)target);
     uint32_t group = (uint32_t)(target >> 32);
+    scan->has_publishes = true;
     uint32_t our_group = group != 0 ? trp_ids_in_name(scan->numbers, group) : 0;
     if (topic == 0 || (group != 0 && our_group == 0) || scan->numbers->hooks->deliver == NULL) {
         scan->numbered++;

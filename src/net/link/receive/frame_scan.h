@@ -36,6 +36,7 @@ typedef struct trp_frame_scan {
     uint32_t unknown_types;
     uint32_t topics;  /* Publishes for dispatchers. */
     uint32_t callers; /* Answers for callers, who have none. */
+    bool has_publishes;
     bool has_standins;
     /* The last publish that was placed, for the next of its topic: its target as the peer has it and as it
      * is here (0: there was none). */

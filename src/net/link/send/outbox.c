@@ -111,6 +111,14 @@ TRP_NOINLINE void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp
     trp_work_queue_push(&outbox->link->work_queue, &frame->item);
 }
 
+void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out)
+{
+    if (out->priority != NULL) {
+        trp_outbox_hand_over(outbox, out, out->priority);
+        out->priority = NULL;
+    }
+}
+
 /* Takes the open frame, which is complete. */
 static trp_frame_t *outbox_seal(trp_out_t *out)
 {
@@ -374,6 +382,8 @@ troupe_err_t trp_outbox_attach(void *context, trp_dispatcher_t *d)
 
 static void outbox_part(trp_outbox_t *outbox, trp_out_t *out)
 {
+    trp_outbox_seal_priority(outbox, out);
+    memset(out->priority_types, 0, sizeof(out->priority_types));
     trp_link_peer_table_t *registry = &outbox->link->registry;
     outbox_renew(out, 0);
     outbox_end_frame(outbox, out);

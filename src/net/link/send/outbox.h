@@ -34,6 +34,10 @@ struct trp_out {
     _Atomic uint32_t open_system;
     uint64_t types[TRP_LINK_TYPES_MAX / 64]; /* Defined for the peer, a bit each. */
     uint32_t *names[TRP_LINK_NAMES_MAX / TRP_OUTBOX_NAME_PAGE]; /* Generations defined, by id. */
+    /* See priority.h. */
+    trp_frame_t *priority; /* Open; NULL: none. */
+    uint32_t priority_epoch;
+    uint64_t priority_types[TRP_LINK_TYPES_MAX / 64];
 };
 
 typedef struct trp_outbox {
@@ -91,6 +95,9 @@ trp_frame_t *trp_outbox_open(trp_outbox_t *outbox, trp_out_t *out);
 void trp_outbox_wrote(trp_outbox_t *outbox, trp_out_t *out, size_t size, bool is_system);
 /* Gives a frame to the link thread. */
 void trp_outbox_hand_over(trp_outbox_t *outbox, trp_out_t *out, trp_frame_t *frame);
+
+/* Hands the open frame of priority publishes over, if there is one. */
+void trp_outbox_seal_priority(trp_outbox_t *outbox, trp_out_t *out);
 
 /* A dispatcher's task: what was sent last to the node of that uid is lost, though it lives. */
 void trp_outbox_on_reset(trp_dispatcher_t *d, void *uid, size_t size);

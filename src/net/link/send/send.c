@@ -7,10 +7,10 @@
 
 #include "actor/memory/body.h"
 #include "base/assert.h"
-#include "base/copy.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
 #include "net/link/send/outbox.h"
+#include "net/link/send/priority.h"
 #include "net/link/wire/ids_out.h"
 #include "net/link/wire/system_code.h"
 
@@ -207,22 +207,13 @@ static troupe_drop_t send_bulk(trp_outbox_t *outbox, trp_out_t *out, const send_
 
 /* ---- envelopes ------------------------------------------------------------------------------- */
 
-/* Copies a body and zeroes its padding: what was in the frame before is nobody's business. */
-static inline void send_copy(uint8_t *to, trp_view_t from)
-{
-    if (from.size > 0) {
-        trp_store_le64(to + (trp_wire_pad(from.size) - TRP_WIRE_ALIGN), 0);
-        trp_copy(to, from.data, from.size);
-    }
-}
-
 /* Writes the envelope behind `at`, which is in the open frame, and counts it. */
 static void send_finish(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, trp_envelope_t *envelope,
                         trp_view_t body)
 {
     envelope->size = (uint32_t)body.size;
     uint8_t *to = trp_wire_put_envelope(at, envelope);
-    send_copy(to, body);
+    trp_wire_put_body(to, body);
     uint8_t *end = at + trp_wire_envelope_size(envelope->flags, body.size);
     trp_outbox_wrote(outbox, out, (size_t)(end - (out->frame->data + out->frame->size)),
                      envelope->kind == TRP_ENVELOPE_SYSTEM);
@@ -248,7 +239,7 @@ static void send_write(trp_outbox_t *outbox, trp_out_t *out, const trp_link_publ
         at += trp_ids_out_name(out, at, &publish->group);
     }
     if (envelope->kind != TRP_ENVELOPE_SYSTEM) {
-        at += trp_ids_out_type(outbox, out, at, envelope->type);
+        at += trp_ids_out_type(outbox, out, out->types, at, envelope->type);
     }
     send_finish(outbox, out, at, envelope, body);
 }
@@ -299,7 +290,7 @@ static TRP_NOINLINE troupe_drop_t send_urgent(trp_outbox_t *outbox, trp_out_t *o
     }
     frame->lane = TRP_LANE_CONTROL;
     frame->epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
-    send_copy(trp_wire_put_envelope(frame->data + frame->size, envelope), body);
+    trp_wire_put_body(trp_wire_put_envelope(frame->data + frame->size, envelope), body);
     frame->size += (uint32_t)trp_wire_envelope_size(envelope->flags, body.size);
     frame->system_len = 1;
     trp_outbox_hand_over(outbox, out, frame);
@@ -347,7 +338,7 @@ trp_remote_verdict_t trp_outbox_put(trp_outbox_t *outbox, const trp_outgoing_t *
         trp_wire_put_fixed(at, (uint32_t)what->size,
                            trp_wire_kind_word(TRP_ENVELOPE_USER, 0, what->type), what->to.id,
                            what->sender.id);
-        send_copy(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(what->data, what->size));
+        trp_wire_put_body(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(what->data, what->size));
         trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, what->size), false);
         return verdict;
     }
@@ -418,6 +409,52 @@ static inline bool send_is_plain_publish(const trp_out_t *out, const trp_link_pu
            trp_ids_out_knows_type(out, body->type);
 }
 
+/* A flood keeps the peer at the mark where its senders are parked, so these are parked only well above it. */
+static TRP_NOINLINE trp_remote_verdict_t send_priority(trp_outbox_t *outbox, trp_out_t *out,
+                                                       const trp_link_publish_t *publish,
+                                                       trp_envelope_t *envelope,
+                                                       trp_remote_verdict_t verdict)
+{
+    const trp_link_t *link = outbox->link;
+    send_bytes_t bytes;
+    troupe_drop_t reason = send_gather(outbox, &publish->body, &bytes);
+    if (reason == TROUPE_DROP_LEN) {
+        reason = trp_priority_write(outbox, out, publish, envelope, bytes.view);
+    }
+    troupe_body_unref(&bytes.body);
+    if (atomic_load(&out->peer->outstanding) < (link->park_mark + link->queue_max) / 2) {
+        verdict.parking = NULL;
+    }
+    return reason == TROUPE_DROP_LEN ? verdict : send_refused(reason);
+}
+
+bool trp_link_takes_trailers(trp_dispatcher_t *d, uint64_t uid)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    troupe_drop_t reason = TROUPE_DROP_UNKNOWN_NODE;
+    const trp_out_t *out = outbox != NULL ? trp_outbox_find(outbox, uid, &reason) : NULL;
+    return out != NULL && atomic_load(&out->peer->takes_trailers);
+}
+
+uint64_t trp_link_undelivered(trp_dispatcher_t *d)
+{
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    uint64_t size = 0;
+    if (outbox == NULL) {
+        return 0;
+    }
+    TRP_MAP_FOREACH(entry, &outbox->outs)
+    {
+        const trp_out_t *out = (const trp_out_t *)(uintptr_t)entry->value;
+        if (trp_peer_state(out->peer) == TRP_LINK_UP && !trp_credit_is_stalled(out->peer)) {
+            size += atomic_load(&out->peer->outstanding) +
+                    atomic_load(&out->peer->bulk_outstanding) +
+                    (out->frame != NULL ? out->frame->size - TRP_WIRE_FRAME_SIZE : 0);
+        }
+    }
+    return size;
+}
+
 trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uint64_t uid,
                                       const trp_link_publish_t *publish)
 {
@@ -445,6 +482,9 @@ trp_remote_verdict_t trp_link_publish(trp_link_t *link, trp_dispatcher_t *d, uin
         .token = publish->token,
     };
     send_set_sender(outbox, &envelope, publish->body.sender);
+    if (TRP_UNLIKELY(publish->is_priority)) {
+        return send_priority(outbox, out, publish, &envelope, verdict);
+    }
     trp_view_t bytes;
     if (TRP_LIKELY(send_is_plain_publish(out, publish, &bytes))) {
         send_finish(outbox, out, out->frame->data + out->frame->size, &envelope, bytes);
@@ -470,7 +510,7 @@ bool trp_link_publish_brief(trp_dispatcher_t *d, uint64_t uid, const trp_link_br
     uint8_t *at = out->frame->data + out->frame->size;
     trp_wire_put_fixed(at, brief->size, trp_wire_kind_word(TRP_ENVELOPE_TOPIC, 0, brief->type),
                        brief->topic, brief->sender);
-    send_copy(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(brief->data, brief->size));
+    trp_wire_put_body(at + TRP_WIRE_ENVELOPE_SIZE, trp_view_make(brief->data, brief->size));
     trp_outbox_wrote(outbox, out, trp_wire_envelope_size(0, brief->size), false);
     return true;
 }

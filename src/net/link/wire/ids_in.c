@@ -16,6 +16,9 @@
 #include "contract/compatible.h"
 #include "net/link/limits.h"
 
+/* Only a dispatcher that hangs lets so many wait. Names are then released at once. */
+#define IDS_IN_RETIRED_MAX (1u << 20)
+
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
                      const trp_link_topic_hooks_t *hooks)
 {
@@ -36,8 +39,22 @@ static void ids_in_forget_page(trp_ids_in_t *numbers, uint32_t *page)
     trp_free(page);
 }
 
+static void ids_in_release(trp_ids_in_t *numbers, trp_ids_in_turn_t *turn)
+{
+    for (uint32_t i = 0; i < turn->len; i++) {
+        numbers->hooks->undefine(numbers->hooks->context, numbers->uid, turn->ids[i]);
+    }
+    turn->len = 0;
+}
+
 void trp_ids_in_fini(trp_ids_in_t *numbers)
 {
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(numbers->turns); i++) {
+        ids_in_release(numbers, &numbers->turns[i]);
+        trp_free(numbers->turns[i].ids);
+        numbers->turns[i].ids = NULL;
+        numbers->turns[i].capacity = 0;
+    }
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(numbers->pages); i++) {
         if (numbers->pages[i] != NULL) {
             ids_in_forget_page(numbers, numbers->pages[i]);
@@ -199,6 +216,33 @@ static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
     return *page != NULL ? &(*page)[number % TRP_IDS_IN_PAGE] : NULL;
 }
 
+/* False: there is no room. */
+static bool ids_in_retire(trp_ids_in_turn_t *turn, uint32_t id)
+{
+    if (turn->len == turn->capacity) {
+        uint32_t capacity = turn->capacity == 0 ? TRP_IDS_IN_PAGE : 2 * turn->capacity;
+        uint32_t *ids =
+            capacity <= IDS_IN_RETIRED_MAX ? trp_realloc(turn->ids, capacity * sizeof(*ids)) : NULL;
+        if (ids == NULL) {
+            return false;
+        }
+        turn->ids = ids;
+        turn->capacity = capacity;
+    }
+    turn->ids[turn->len++] = id;
+    return true;
+}
+
+void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn)
+{
+    /* The table may have been made anew while the frame was away. */
+    numbers->turns[turn].frames -= numbers->turns[turn].frames > 0 ? 1 : 0;
+    for (uint32_t i = 0; i < 2 && numbers->turns[numbers->turn ^ 1].frames == 0; i++) {
+        numbers->turn ^= 1;
+        ids_in_release(numbers, &numbers->turns[numbers->turn]);
+    }
+}
+
 troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_view_t body)
 {
     uint32_t generation = 0;
@@ -217,7 +261,8 @@ troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_
     }
     /* Define first: when it is the same name again, its count never falls to nothing. */
     uint32_t id = numbers->hooks->define(numbers->hooks->context, numbers->uid, space, body);
-    if (*slot != 0 && numbers->hooks->undefine != NULL) {
+    if (*slot != 0 && numbers->hooks->undefine != NULL &&
+        (*slot == id || !ids_in_retire(&numbers->turns[numbers->turn], *slot))) {
         numbers->hooks->undefine(numbers->hooks->context, numbers->uid, *slot);
     }
     *slot = id;

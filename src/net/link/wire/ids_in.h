@@ -33,6 +33,15 @@ typedef struct trp_unknown_type {
 
 #define TRP_IDS_IN_PAGE 4096u /* Topic numbers a page. */
 
+/* Names whose number the peer has reused. Frames at the dispatchers may still carry their ids, so frames and names
+ * are collected in turns. A turn's names are released when it is over and its frames are back. */
+typedef struct trp_ids_in_turn {
+    uint32_t frames;
+    uint32_t len;
+    uint32_t capacity;
+    uint32_t *ids;
+} trp_ids_in_turn_t;
+
 typedef struct trp_ids_in {
     uint64_t uid;       /* The peer's. */
     trp_types_t *types; /* Borrowed; NULL: no type is known. */
@@ -44,7 +53,8 @@ typedef struct trp_ids_in {
     size_t described_size; /* Of their descriptions: TRP_LINK_DESCRIPTIONS_MAX at most. */
     size_t compared_size;  /* Of all that were compared: TRP_LINK_COMPARED_MAX at most. */
     uint32_t *pages[TRP_LINK_NAMES_MAX / TRP_IDS_IN_PAGE]; /* Ids of names; made when used. */
-    uint32_t names_len;
+    trp_ids_in_turn_t turns[2];
+    uint8_t turn; /* The present one. */
 } trp_ids_in_t;
 
 void trp_ids_in_init(trp_ids_in_t *numbers, uint64_t uid, trp_types_t *types,
@@ -56,6 +66,15 @@ void trp_ids_in_fini(trp_ids_in_t *numbers);
  * bounds, or a type's name has another number; ENOMEM. */
 troupe_err_t trp_ids_in_define_type(trp_ids_in_t *numbers, uint16_t number, trp_view_t body);
 troupe_err_t trp_ids_in_define_name(trp_ids_in_t *numbers, uint64_t number, trp_view_t body);
+
+/* A frame goes to dispatchers. Returns what trp_ids_in_frame_returned needs when it is back. */
+static inline uint8_t trp_ids_in_frame_posted(trp_ids_in_t *numbers)
+{
+    numbers->turns[numbers->turn].frames++;
+    return numbers->turn;
+}
+
+void trp_ids_in_frame_returned(trp_ids_in_t *numbers, uint8_t turn);
 
 /* The long way, for numbers that don't resolve at once. 0: not known here. */
 uint16_t trp_ids_in_type_slow(trp_ids_in_t *numbers, uint16_t number);

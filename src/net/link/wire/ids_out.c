@@ -34,9 +34,10 @@ static troupe_err_t ids_out_describe(trp_out_t *out, const trp_type_t *type, uin
     return trp_version_describe(type->layout, at, ret_size);
 }
 
-size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, uint16_t id)
+size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, uint8_t *at,
+                        uint16_t id)
 {
-    if (TRP_LIKELY(trp_ids_out_knows_type(out, id))) {
+    if (TRP_LIKELY(id < TRP_LINK_TYPES_MAX && (known[id / 64u] >> (id % 64u) & 1u) != 0)) {
         return 0;
     }
     const trp_type_t *type = trp_types_at(outbox->types, id);
@@ -51,7 +52,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, uint1
     if (ids_out_describe(out, type, end + 1, &more) == TROUPE_ENOMEM) {
         return 0; /* Defined with the next one: the peer would stay with what it is told now. */
     }
-    out->types[id / 64u] |= UINT64_C(1) << (id % 64u);
+    known[id / 64u] |= UINT64_C(1) << (id % 64u);
     more += more > 0 ? 1 : 0;
     trp_envelope_t envelope = {
         .kind = TRP_ENVELOPE_TYPE, .type = id, .size = (uint32_t)(sizeof(head) + name.size + more)};
@@ -65,7 +66,7 @@ size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, uint1
 /* The generation that the peer knows under the id; NULL without memory or out of bounds. */
 static uint32_t *ids_out_known_name(trp_out_t *out, uint32_t id)
 {
-    if (id >= TRP_LINK_NAMES_MAX) {
+    if (id >= TRP_LINK_PRIORITY_TOPIC) {
         return NULL;
     }
     uint32_t **page = &out->names[id / TRP_OUTBOX_NAME_PAGE];
@@ -88,11 +89,16 @@ size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name
         return 0;
     }
     *known = name->generation;
+    return trp_ids_out_define(at, name->id, name);
+}
+
+size_t trp_ids_out_define(uint8_t *at, uint32_t number, const trp_link_name_t *name)
+{
     uint8_t head[TRP_WIRE_NAME_DEFINITION_SIZE];
     trp_store_le32(head, name->generation);
     head[4] = name->space;
     trp_envelope_t envelope = {.kind = TRP_ENVELOPE_NAME,
-                               .target = name->id,
+                               .target = number,
                                .size = (uint32_t)(sizeof(head) + name->bytes.size)};
     return ids_out_write(at, &envelope, head, sizeof(head), name->bytes);
 }

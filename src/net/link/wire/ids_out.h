@@ -26,9 +26,13 @@ static inline bool trp_ids_out_knows_name(const trp_out_t *out, uint32_t id, uin
 bool trp_ids_out_can_name(trp_out_t *out, const trp_link_name_t *name);
 
 /* Write the definition at `at` if the peer doesn't know it yet, and return its size. Without memory to describe a type it is
- * left for the next message: this one is dropped there, unless another dispatcher has defined it. */
-size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint8_t *at, uint16_t id);
+ * left for the next message: this one is dropped there, unless another dispatcher has defined it. `known` is
+ * the lane's bit set of types. */
+size_t trp_ids_out_type(trp_outbox_t *outbox, trp_out_t *out, uint64_t *known, uint8_t *at,
+                        uint16_t id);
 /* It can be defined. */
 size_t trp_ids_out_name(trp_out_t *out, uint8_t *at, const trp_link_name_t *name);
+/* Writes a definition in any case. */
+size_t trp_ids_out_define(uint8_t *at, uint32_t number, const trp_link_name_t *name);
 
 #endif

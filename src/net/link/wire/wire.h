@@ -19,6 +19,7 @@
 #include <troupe/error.h>
 
 #include "base/bytes.h"
+#include "base/copy.h"
 #include "base/view.h"
 #include "net/link/limits.h"
 
@@ -162,6 +163,15 @@ static inline uint32_t trp_wire_kind_word(uint8_t kind, uint8_t flags, uint16_t 
 
 /* Writes header and optional words; returns where the body goes. The caller has made sure of room. */
 uint8_t *trp_wire_put_envelope(uint8_t *out, const trp_envelope_t *envelope);
+
+/* Copies a body and zeroes its padding, which would carry old bytes of the frame. */
+static inline void trp_wire_put_body(uint8_t *to, trp_view_t from)
+{
+    if (from.size > 0) {
+        trp_store_le64(to + (trp_wire_pad(from.size) - TRP_WIRE_ALIGN), 0);
+        trp_copy(to, from.data, from.size);
+    }
+}
 
 /* Takes an envelope off the view; the body is borrowed. EPROTOCOL: cut off, or of an unknown kind. */
 troupe_err_t trp_wire_take_envelope(trp_view_t *view, trp_envelope_t *ret_envelope,

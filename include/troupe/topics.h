@@ -1,0 +1,107 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Topics from any thread: a port publishes, and an inbox subscribes.
+ *
+ *     err = troupe_inbox_subscribe(inbox, "news", NULL);
+ *     err = troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "hello", 5, 1000);
+ *     err = troupe_inbox_receive(inbox, 1000, &letter);
+ *
+ * The rules of <troupe/pubsub.h> hold. Names are zero-terminated; for other names, open a handle. The functions may
+ * block, so an actor's callback gets ETHREAD, and uses <troupe/pubsub.h> instead. They return ESTOPPED when the node
+ * has stopped or is down, and ENOTREADY when it runs no pub/sub. Since 0.2. */
+
+#ifndef TROUPE_TOPICS_H
+#define TROUPE_TOPICS_H
+
+#include <troupe/history.h>
+#include <troupe/inbox.h>
+#include <troupe/publish.h>
+
+TROUPE_BEGIN_DECLS
+
+/* ---- publishing ------------------------------------------------------------------------------ */
+
+/* Publishes a copy of the body, and allocates nothing in steady state for bodies below 64 KiB. A port's publishes stay
+ * in order with each other, but not with its tells. If a subscriber or a link is behind, the call waits up to
+ * `timeout_ms` (0: not at all), and then returns EFULL without having sent anything. Other errors as troupe_tell. */
+TROUPE_API troupe_err_t troupe_port_publish(troupe_port_t *port, const char *topic,
+                                            troupe_type_t type, const void *body, size_t size,
+                                            uint32_t timeout_ms);
+/* The same by handle, and with options, which may be NULL. ENOENT: the handle is closed. */
+TROUPE_API troupe_err_t troupe_port_publish_with(troupe_port_t *port, troupe_topic_t topic,
+                                                 const troupe_publish_options_t *options,
+                                                 troupe_type_t type, const void *body, size_t size,
+                                                 uint32_t timeout_ms);
+
+/* Publishes as troupe_publish_confirmed, and waits for the answer. Returns the answer's error: OK, ENOSUBSCRIBER or
+ * ETIMEOUT. `options` and `ret_published` may be NULL. */
+TROUPE_API troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t topic,
+                                                      const troupe_confirm_options_t *options,
+                                                      troupe_type_t type, const void *body,
+                                                      size_t size,
+                                                      troupe_published_t *ret_published);
+
+/* Waits until the port's publishes have left it for mailboxes and links. ETIMEOUT. Closing a port loses nothing, so
+ * this is needed only to order the publishes of different ports. */
+TROUPE_API troupe_err_t troupe_port_flush(troupe_port_t *port, uint32_t timeout_ms);
+
+/* As troupe_history_append. Waits up to `timeout_ms`, which is not 0, for the port's dispatcher. ETIMEOUT. */
+TROUPE_API troupe_err_t troupe_port_history_append(troupe_port_t *port, const char *topic,
+                                                   const troupe_history_retention_t *retention,
+                                                   troupe_type_t type, const void *body,
+                                                   size_t size, uint32_t timeout_ms);
+
+/* ---- subscribing ----------------------------------------------------------------------------- */
+
+/* Subscribes by name, handle or pattern, and returns when the subscription is in effect. No acknowledgement enters the
+ * inbox. `options` may be NULL. ETIMEOUT: a member did not answer within `options->timeout_ms`, or the inbox's
+ * dispatcher is stuck; the subscription may stand. Other errors as troupe_subscribe.
+ *
+ * With a `slow` policy, up to `queue_len_max` messages wait in the inbox, and as many before it. The inbox then holds no
+ * more than that for its other subscriptions either. */
+TROUPE_API troupe_err_t troupe_inbox_subscribe(troupe_inbox_t *inbox, const char *topic,
+                                               const troupe_subscribe_options_t *options);
+TROUPE_API troupe_err_t troupe_inbox_subscribe_topic(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                                     const troupe_subscribe_options_t *options);
+TROUPE_API troupe_err_t troupe_inbox_subscribe_pattern(troupe_inbox_t *inbox, const char *pattern,
+                                                       const troupe_subscribe_options_t *options);
+
+/* Messages that were waiting can still be received. ENOENT: there was no such subscription. */
+TROUPE_API troupe_err_t troupe_inbox_unsubscribe(troupe_inbox_t *inbox, const char *topic,
+                                                 const troupe_subscribe_options_t *options);
+TROUPE_API troupe_err_t troupe_inbox_unsubscribe_topic(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                                       const troupe_subscribe_options_t *options);
+TROUPE_API troupe_err_t troupe_inbox_unsubscribe_pattern(troupe_inbox_t *inbox, const char *pattern,
+                                                         const troupe_subscribe_options_t *options);
+
+/* As troupe_history_subscribe and troupe_history_read. End the follower with troupe_port_kill. */
+TROUPE_API troupe_err_t troupe_inbox_history_subscribe(troupe_inbox_t *inbox, const char *topic,
+                                                       const troupe_history_options_t *options,
+                                                       troupe_ref_t *ret_follower);
+TROUPE_API bool troupe_inbox_history_read(const troupe_inbox_t *inbox,
+                                          const troupe_message_t *message,
+                                          troupe_history_event_t *ret_event);
+
+/* Sends a request as troupe_request does, and waits for up to `*len` answers; `options->many` is ignored. Sets `*len` to
+ * the number of letters in `ret_replies`. Returns OK if there is at least one, else the request's error. */
+TROUPE_API troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
+                                             const troupe_request_options_t *options,
+                                             troupe_type_t type, const void *body, size_t size,
+                                             uint32_t timeout_ms, troupe_letter_t **ret_replies,
+                                             size_t *len);
+
+/* ---- letters --------------------------------------------------------------------------------- */
+
+/* The zero-terminated name of the topic, valid as long as the letter. NULL unless the letter came by a pattern, or by a
+ * subscription `with_topic`. `ret_size` may be NULL. */
+TROUPE_API const char *troupe_letter_topic(const troupe_letter_t *letter, size_t *ret_size);
+/* As troupe_message_header and troupe_message_header_at. */
+TROUPE_API bool troupe_letter_header(const troupe_letter_t *letter, const char *name,
+                                     troupe_text_t *ret_value);
+TROUPE_API bool troupe_letter_header_at(const troupe_letter_t *letter, size_t index,
+                                        troupe_header_t *ret_header);
+
+TROUPE_END_DECLS
+
+#endif

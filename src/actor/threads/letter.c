@@ -1,0 +1,77 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/threads/letter.h"
+
+#include "actor/delivery/send.h"
+
+_Static_assert(sizeof(troupe_letter_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
+               "a letter is a smallest block");
+
+void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message)
+{
+    trp_message_show(runtime->dispatchers[0], message,
+                     &letter->view); /* It reads only the node's uid. */
+    letter->message = message;
+    letter->runtime = runtime;
+}
+
+static trp_block_t letter_release(trp_message_t *message)
+{
+    if ((message->flags & TRP_MESSAGE_SHARED) != 0) {
+        trp_message_drop_body(message);
+    }
+    return (trp_block_t){message, message->shape & 15u};
+}
+
+void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first)
+{
+    trp_block_t blocks[TRP_LETTER_BATCH];
+    while (first != NULL) {
+        size_t len = 0;
+        for (; first != NULL && len < TRP_LETTER_BATCH; first = first->next) {
+            blocks[len++] = letter_release(first);
+        }
+        trp_depot_put_many(&runtime->depot, blocks, len);
+    }
+}
+
+const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter)
+{
+    return &letter->view;
+}
+
+void troupe_letters_free(troupe_letter_t **letters, size_t len)
+{
+    trp_block_t blocks[TRP_LETTER_BATCH];
+    size_t at = 0;
+    while (letters != NULL && at < len) {
+        trp_runtime_t *runtime = NULL;
+        uint32_t used = 0;
+        for (; at < len && used < TRP_LETTER_BATCH; at++) {
+            troupe_letter_t *letter = letters[at];
+            if (letter == NULL) {
+                continue;
+            }
+            if (runtime != NULL && letter->runtime != runtime) {
+                break;
+            }
+            runtime = letter->runtime;
+            blocks[used++] = letter_release(letter->message);
+            blocks[used++] = (trp_block_t){letter, 0};
+            letters[at] = NULL;
+        }
+        if (runtime != NULL) {
+            trp_depot_put_many(&runtime->depot, blocks, used);
+            if (used > 2) { /* Relaxed: the reference that is dropped last orders these too. */
+                atomic_fetch_sub_explicit(&runtime->refs, used / 2 - 1, memory_order_relaxed);
+            }
+            trp_runtime_unref(runtime);
+        }
+    }
+}
+
+void troupe_letter_free(troupe_letter_t **letter)
+{
+    troupe_letters_free(letter, 1);
+}

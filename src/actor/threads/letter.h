@@ -1,0 +1,31 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Letters: received messages that a plain thread owns. A letter is one block of the depot, and refers to the message's
+ * own cell.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_ACTOR_THREADS_LETTER_H
+#define TROUPE_ACTOR_THREADS_LETTER_H
+
+#include <troupe/inbox.h>
+
+#include "actor/runtime.h"
+
+#define TRP_LETTER_BATCH                                                                           \
+    256u /* Blocks that are taken from the depot, or given back, under one lock. */
+
+struct troupe_letter {
+    troupe_message_t view;
+    trp_message_t *message;
+    trp_runtime_t *runtime; /* A reference, which keeps the depot. */
+};
+
+/* Fills a letter that is a block of the smallest class, or lies on the stack. Takes no reference. */
+void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message);
+
+/* Frees messages that are linked by `next`. */
+void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first);
+
+#endif

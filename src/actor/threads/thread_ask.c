@@ -1,0 +1,205 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "actor/threads/thread_ask.h"
+
+#include <string.h>
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/scheduler/activation.h"
+#include "actor/threads/external_send.h"
+#include "actor/threads/letter.h"
+#include "base/clock.h"
+#include "base/latch.h"
+#include "base/memory.h"
+
+#define ASKER_CANCEL_NS (100 * TRP_NS_PER_MS)
+
+/* What the thread and the dispatcher share. Either may leave first. */
+typedef struct ask_wait {
+    _Atomic uint32_t refs;
+    pthread_mutex_t mutex;
+    trp_thread_ask_t *ask; /* NULL: settled, or the thread has given up. */
+    troupe_err_t err;
+    trp_latch_t latch;
+    uint64_t ask_id;
+} ask_wait_t;
+
+static void asker_unref(ask_wait_t *asker)
+{
+    if (atomic_fetch_sub(&asker->refs, 1) == 1) {
+        (void)pthread_mutex_destroy(&asker->mutex);
+        trp_free(asker);
+    }
+}
+
+/* ---- on the actor's dispatcher --------------------------------------------------------------- */
+
+/* Wakes the thread, and drops the dispatcher's reference. */
+static void asker_settle(ask_wait_t *asker, troupe_err_t err)
+{
+    pthread_mutex_lock(&asker->mutex);
+    if (asker->ask != NULL) {
+        asker->ask = NULL;
+        asker->err = err;
+    }
+    pthread_mutex_unlock(&asker->mutex);
+    if (trp_latch_set(&asker->latch)) {
+        trp_latch_wake(&asker->latch);
+    }
+    asker_unref(asker);
+}
+
+/* Makes a letter of the answer being handled. With the mutex held. */
+static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
+                               const troupe_message_t *view)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_thread_ask_t *ask = asker->ask;
+    troupe_letter_t *letter = ask != NULL ? trp_pool_take(&d->channel_set.pool, 0, true) : NULL;
+    if (letter == NULL) {
+        d->user.taken--;
+        trp_dispatcher_drop(d, ask != NULL ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_LATE_REPLY,
+                            troupe_self(self), view->sender, view->type.id, NULL);
+        return TROUPE_ENOMEM;
+    }
+    trp_letter_init(letter, trp_runtime_ref(d->channel_set.runtime), d->message);
+    d->fate = TRP_FATE_KEPT;
+    ask->replies[ask->replies_len++] = letter;
+    return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;
+}
+
+static troupe_err_t asker_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                   void *context)
+{
+    (void)state;
+    ask_wait_t *asker = context;
+    troupe_err_t err = reply->error;
+    if (err == TROUPE_OK) {
+        pthread_mutex_lock(&asker->mutex);
+        err = asker_take(asker, self, &reply->message);
+        pthread_mutex_unlock(&asker->mutex);
+        if (err == TROUPE_EAGAIN) {
+            return TROUPE_OK;
+        }
+        trp_ask_cancel(self->dispatcher, asker->ask_id);
+    }
+    asker_settle(asker, err);
+    return TROUPE_OK;
+}
+
+static void asker_on_abandon(trp_dispatcher_t *d, void *context)
+{
+    (void)d;
+    asker_settle(context, TROUPE_ESTOPPED);
+}
+
+typedef struct asker_start {
+    ask_wait_t *asker;
+    troupe_err_t err;
+} asker_start_t;
+
+/* With the mutex held. The ask's own timer is rounded up, so that the thread's deadline comes first. */
+static void asker_start(troupe_actor_t *self, void *context)
+{
+    asker_start_t *start = context;
+    ask_wait_t *asker = start->asker;
+    const trp_thread_ask_t *ask = asker->ask;
+    uint64_t now = trp_dispatcher_now(self->dispatcher);
+    if (now >= ask->deadline_ns) {
+        return;
+    }
+    uint64_t left_ms = (ask->deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    left_ms = left_ms < TROUPE_ASK_TIMEOUT_MAX_MS ? left_ms : TROUPE_ASK_TIMEOUT_MAX_MS;
+    start->err = ask->replies_max == 0 ? TROUPE_OK
+                                       : trp_ask_open(self, ask->node, (uint32_t)left_ms,
+                                                      asker_on_reply, asker, &asker->ask_id);
+    if (start->err != TROUPE_OK) {
+        return;
+    }
+    if (asker->ask_id != 0) {
+        (void)trp_ask_on_abandon(self, asker_on_abandon);
+    }
+    start->err = ask->start(self, asker->ask_id, ask->context);
+    if (start->err != TROUPE_OK && asker->ask_id != 0) {
+        trp_ask_cancel(self->dispatcher, asker->ask_id);
+    }
+}
+
+static void asker_on_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    asker_start_t start = {NULL, TROUPE_ETIMEOUT};
+    memcpy(&start.asker, payload, size);
+    ask_wait_t *asker = start.asker;
+    pthread_mutex_lock(&asker->mutex);
+    troupe_actor_t *cell = asker->ask != NULL ? trp_cell_find(d, asker->ask->actor) : NULL;
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, cell, false, asker_start, &start);
+    } else {
+        start.err = TROUPE_ESTOPPED;
+    }
+    bool is_done = start.err != TROUPE_OK || asker->ask_id == 0;
+    if (is_done &&
+        asker->ask != NULL) { /* At once: a timeout must not hide what `start` has done. */
+        asker->ask = NULL;
+        asker->err = start.err;
+    }
+    pthread_mutex_unlock(&asker->mutex);
+    if (is_done) {
+        asker_settle(asker, start.err);
+    }
+}
+
+static void asker_on_task_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    ask_wait_t *asker = NULL;
+    memcpy(&asker, payload, size);
+    asker_on_abandon(d, asker);
+}
+
+/* ---- the thread ------------------------------------------------------------------------------ */
+
+/* False: canceled. */
+static bool asker_wait(ask_wait_t *asker, const trp_thread_ask_t *ask)
+{
+    while (ask->cancel.is_canceled != NULL &&
+           trp_clock_now() + ASKER_CANCEL_NS < ask->deadline_ns &&
+           !trp_latch_wait(&asker->latch, trp_clock_now() + ASKER_CANCEL_NS)) {
+        if (ask->cancel.is_canceled(ask->cancel.context)) {
+            return false;
+        }
+    }
+    (void)trp_latch_wait(&asker->latch, ask->deadline_ns);
+    return true;
+}
+
+troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask)
+{
+    ask->replies_len = 0;
+    if (trp_external_is_inside(runtime)) {
+        return TROUPE_ETHREAD;
+    }
+    ask_wait_t *asker = trp_calloc(1, sizeof(*asker));
+    if (asker == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    atomic_init(&asker->refs, 2);
+    (void)pthread_mutex_init(&asker->mutex, NULL);
+    trp_latch_init(&asker->latch);
+    asker->ask = ask;
+    asker->err = TROUPE_ETIMEOUT;
+    const trp_task_t task = {asker_on_task, asker_on_task_abandon, &asker, sizeof(asker)};
+    troupe_err_t err = trp_runtime_post_task(runtime, trp_id_dispatcher(ask->actor), &task);
+    if (err == TROUPE_OK) {
+        bool is_canceled = !asker_wait(asker, ask);
+        pthread_mutex_lock(&asker->mutex);
+        asker->err = is_canceled && asker->ask != NULL ? TROUPE_ECANCELED : asker->err;
+        asker->ask = NULL;
+        err = ask->replies_len > 0 ? TROUPE_OK : asker->err;
+        pthread_mutex_unlock(&asker->mutex);
+    } else {
+        atomic_store(&asker->refs, 1);
+    }
+    asker_unref(asker);
+    return err;
+}

@@ -1,0 +1,67 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "net/link/send/priority.h"
+
+#include <string.h>
+
+#include "net/link/wire/ids_out.h"
+
+static void priority_on_task(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint64_t uid = 0;
+    memcpy(&uid, payload, size);
+    trp_outbox_t *outbox = trp_outbox_of(d);
+    const uint64_t *out = outbox != NULL ? trp_map_find(&outbox->outs, uid) : NULL;
+    if (out != NULL) {
+        trp_outbox_seal_priority(outbox, (trp_out_t *)(uintptr_t)*out);
+    }
+}
+
+static trp_frame_t *priority_open(trp_outbox_t *outbox, trp_out_t *out)
+{
+    trp_frame_t *frame = trp_frame_take(&outbox->link->frames);
+    if (frame == NULL) {
+        return NULL;
+    }
+    frame->lane = TRP_LANE_CONTROL;
+    frame->epoch = atomic_load_explicit(&out->peer->epoch, memory_order_relaxed);
+    if (frame->epoch != out->priority_epoch) {
+        out->priority_epoch = frame->epoch;
+        memset(out->priority_types, 0, sizeof(out->priority_types));
+    }
+    return frame;
+}
+
+troupe_drop_t trp_priority_write(trp_outbox_t *outbox, trp_out_t *out,
+                                 const trp_link_publish_t *publish, trp_envelope_t *envelope,
+                                 trp_view_t body)
+{
+    if (body.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+        return TROUPE_DROP_OVERSIZE;
+    }
+    bool is_first = out->priority == NULL;
+    trp_frame_t *frame = is_first ? priority_open(outbox, out) : out->priority;
+    if (frame == NULL) {
+        return TROUPE_DROP_NO_MEMORY;
+    }
+    uint8_t *at = frame->data + frame->size;
+    at += trp_ids_out_define(at, TRP_LINK_PRIORITY_TOPIC, &publish->topic);
+    envelope->target = TRP_LINK_PRIORITY_TOPIC;
+    if (publish->group.id != 0) {
+        at += trp_ids_out_define(at, TRP_LINK_PRIORITY_GROUP, &publish->group);
+        envelope->target |= (uint64_t)TRP_LINK_PRIORITY_GROUP << 32;
+    }
+    at += trp_ids_out_type(outbox, out, out->priority_types, at, envelope->type);
+    envelope->size = (uint32_t)body.size;
+    trp_wire_put_body(trp_wire_put_envelope(at, envelope), body);
+    frame->size = (uint32_t)(at + trp_wire_envelope_size(envelope->flags, body.size) - frame->data);
+    frame->user_len++;
+    out->priority = frame;
+    if (frame->size >= TRP_LINK_BATCH_SIZE ||
+        (is_first && trp_dispatcher_post(outbox->d, outbox->index, priority_on_task, &out->uid,
+                                         sizeof(out->uid)) != TROUPE_OK)) {
+        trp_outbox_seal_priority(outbox, out);
+    }
+    return TROUPE_DROP_LEN;
+}

@@ -1,0 +1,41 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A program's own records in the node's log. */
+
+#include <stdarg.h>
+#include <stdio.h>
+
+#include "node/node_private.h"
+
+static trp_log_t *user_log(troupe_node_t *node, troupe_log_level_t level)
+{
+    trp_log_t *log = node != NULL ? &trp_node_of(node)->log : NULL;
+    return level < TROUPE_LOG_OFF && trp_log_is_on(log, TROUPE_LOG_USER, level) ? log : NULL;
+}
+
+void troupe_log(troupe_node_t *node, troupe_log_level_t level, const char *event,
+                const troupe_log_field_t *fields, size_t field_count)
+{
+    trp_log_t *log = user_log(node, level);
+    if (log != NULL) {
+        const troupe_log_record_t record = {0,     level,  TROUPE_LOG_USER,
+                                            event, fields, fields != NULL ? field_count : 0};
+        trp_log_write_record(log, &record);
+    }
+}
+
+void troupe_logf(troupe_node_t *node, troupe_log_level_t level, const char *event,
+                 const char *format, ...)
+{
+    char text[TRP_LOG_TEXT_SIZE_MAX] = "";
+    if (user_log(node, level) == NULL || format == NULL) {
+        return;
+    }
+    va_list args;
+    va_start(args, format);
+    (void)vsnprintf(text, sizeof(text), format, args);
+    va_end(args);
+    const troupe_log_field_t field = {"text", text};
+    troupe_log(node, level, event, &field, 1);
+}

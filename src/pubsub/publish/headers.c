@@ -1,0 +1,124 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "pubsub/publish/headers.h"
+
+#include <string.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/bytes.h"
+#include "base/copy.h"
+
+#define HEADER_FIXED_SIZE 3u
+
+static trp_body_t *headers_body(trp_depot_t *depot, uint16_t type, trp_view_t bytes, size_t size)
+{
+    trp_body_t *body = trp_body_new(depot, bytes.size + size, false);
+    if (body != NULL) {
+        body->type = type;
+        body->size = bytes.size;
+        body->headers_size = size;
+        trp_copy(body->data, bytes.data, bytes.size);
+    }
+    return body;
+}
+
+trp_body_t *trp_publish_headers_body_copy(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
+                                          trp_view_t headers)
+{
+    trp_body_t *body = headers_body(depot, type, bytes, headers.size);
+    if (body != NULL) {
+        trp_copy(body->data + bytes.size, headers.data, headers.size);
+    }
+    return body;
+}
+
+static troupe_err_t headers_measure(const troupe_header_t *headers, size_t len, size_t *ret_size)
+{
+    *ret_size = 0;
+    for (size_t i = 0; i < len; i++) {
+        if (headers == NULL || headers[i].name.data == NULL || headers[i].name.size == 0 ||
+            headers[i].name.size > UINT8_MAX ||
+            (headers[i].value.data == NULL && headers[i].value.size > 0)) {
+            return TROUPE_EINVAL;
+        }
+        *ret_size += HEADER_FIXED_SIZE + headers[i].name.size + headers[i].value.size;
+        if (headers[i].value.size > TROUPE_PUBLISH_HEADERS_SIZE_MAX ||
+            *ret_size > TROUPE_PUBLISH_HEADERS_SIZE_MAX) {
+            return TROUPE_ETOOBIG;
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_publish_headers_body_new(trp_depot_t *depot, uint16_t type, trp_view_t bytes,
+                                          const troupe_header_t *headers, size_t len,
+                                          trp_body_t **ret_body)
+{
+    size_t size = 0;
+    troupe_err_t err = headers_measure(headers, len, &size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_body_t *body = headers_body(depot, type, bytes, size);
+    if (body == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    uint8_t *at = body->data + bytes.size;
+    for (size_t i = 0; i < len; i++) {
+        const troupe_header_t *header = &headers[i];
+        at[0] = (uint8_t)header->name.size;
+        trp_store_le16(at + 1, (uint16_t)header->value.size);
+        at += HEADER_FIXED_SIZE;
+        trp_copy(at, header->name.data, header->name.size);
+        trp_copy(at + header->name.size, header->value.data, header->value.size);
+        at += header->name.size + header->value.size;
+    }
+    *ret_body = body;
+    return TROUPE_OK;
+}
+
+bool trp_publish_headers_find(trp_message_t *message, const char *name, size_t index,
+                              troupe_header_t *ret_header)
+{
+    const trp_body_t *body = NULL;
+    if (message != NULL && (message->flags & TRP_MESSAGE_SHARED) != 0) {
+        memcpy(&body, trp_message_payload(message), sizeof(body));
+    }
+    trp_view_t rest = trp_publish_headers_of(body);
+    for (size_t i = 0; rest.size >= HEADER_FIXED_SIZE; i++) {
+        const char *text = (const char *)rest.data + HEADER_FIXED_SIZE;
+        size_t name_size = rest.data[0];
+        size_t value_size = trp_load_le16(rest.data + 1);
+        size_t size = HEADER_FIXED_SIZE + name_size + value_size;
+        if (size > rest.size) {
+            break;
+        }
+        if (name != NULL
+                ? trp_view_equal(trp_view_make(text, name_size), trp_view_from_string(name))
+                : i == index) {
+            *ret_header = (troupe_header_t){{text, name_size}, {text + name_size, value_size}};
+            return true;
+        }
+        rest = trp_view_make(rest.data + size, rest.size - size);
+    }
+    return false;
+}
+
+bool troupe_message_header(const troupe_actor_t *self, const char *name, troupe_text_t *ret_value)
+{
+    troupe_header_t header;
+    bool is_found = trp_is_here(self) && name != NULL && ret_value != NULL &&
+                    trp_publish_headers_find(self->dispatcher->message, name, 0, &header);
+    if (is_found) {
+        *ret_value = header.value;
+    }
+    return is_found;
+}
+
+bool troupe_message_header_at(const troupe_actor_t *self, size_t index, troupe_header_t *ret_header)
+{
+    return trp_is_here(self) && ret_header != NULL &&
+           trp_publish_headers_find(self->dispatcher->message, NULL, index, ret_header);
+}

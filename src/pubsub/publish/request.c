@@ -1,0 +1,132 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "pubsub/publish/request.h"
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/events.h"
+#include "pubsub/publish/headers.h"
+#include "pubsub/publish/publish.h"
+
+void trp_publish_to(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                    const trp_publication_t *what, troupe_publish_to_t to,
+                    const trp_choice_t *choice)
+{
+    const trp_snapshot_t *targets = topic->targets;
+    bool has_plain = to != TROUPE_TO_GROUPS && targets->node_len + targets->cache_len > 0;
+    bool has_groups = to != TROUPE_TO_SUBSCRIBERS && targets->group_len > 0;
+    if (has_plain) {
+        trp_publish_all(shard, topic, what, TRP_SCOPE_ALL);
+    }
+    if (has_groups) {
+        trp_group_publish(shard, topic, what, choice);
+    }
+    if (!has_plain && !has_groups) {
+        trp_publish_drop(shard, topic->name, what, TROUPE_DROP_NO_SUBSCRIBER);
+    }
+}
+
+/* Checks the body, and copies it into a shared one if it has headers or is large. */
+static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
+                                    const troupe_publish_options_t *options,
+                                    const trp_letter_spec_t *spec)
+{
+    trp_dispatcher_t *d = shard->d;
+    if (!trp_types_fits(d->types, spec->type, spec->size) ||
+        (spec->body == NULL && spec->size > 0)) {
+        return trp_send_misfit(d, spec);
+    }
+    const trp_choice_t choice = {options->routing, options->key};
+    trp_publication_t what = {spec->sender, 0, spec->body, NULL, (uint32_t)spec->size,
+                              spec->type.id};
+    if (options->headers_len > 0 || spec->size > TRP_PUBLISH_INLINE_MAX) {
+        troupe_err_t err = trp_publish_headers_body_new(
+            &d->channel_set.runtime->depot, what.type, trp_view_make(spec->body, spec->size),
+            options->headers, options->headers_len, &what.shared);
+        if (err == TROUPE_EOVERLOAD) {
+            trp_events_overload(d);
+        }
+        if (err != TROUPE_OK) {
+            return err;
+        }
+    }
+    trp_publish_to(shard, topic, &what, options->to, &choice);
+    troupe_body_unref(&what.shared);
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
+                                 const troupe_publish_options_t *options, troupe_type_t type,
+                                 const void *body, size_t size)
+{
+    static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
+    trp_pubsub_shard_t *shard = NULL;
+    trp_route_cache_topic_t *topic = NULL;
+    options = options != NULL ? options : &defaults;
+    troupe_err_t err = trp_publish_options_are_valid(options) && troupe_ref_is_none(options->from)
+                           ? trp_pubsub_shard_get(self, &shard)
+                           : TROUPE_EINVAL;
+    if (err == TROUPE_OK) {
+        err = handle.generation == 0
+                  ? TROUPE_ENOENT
+                  : trp_route_cache_resolve_id(&shard->cache, handle.id, handle.generation, &topic);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_letter_spec_t spec = {troupe_ref_none(), self->id, type, body, size};
+    return request_publish(shard, topic, options, &spec);
+}
+
+/* The request fails only when each of its receivers has refused it, as after a router's broadcast. */
+troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
+                                    const trp_topic_request_t *request)
+{
+    trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
+    trp_route_cache_topic_t *topic = NULL;
+    if (request->topic.data == NULL || request->options->size != sizeof(*request->options)) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = shard != NULL ? trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
+                                                               request->topic, &topic)
+                                     : TROUPE_ENOTREADY;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    uint32_t copies =
+        topic->targets->group_len + trp_directory_subscribers(&shard->pubsub->directory, topic->id);
+    trp_ask_t *ask = trp_ask_table_find(&shard->d->asks, ask_id);
+    ask->copies = copies > 0 ? copies : 1;
+    ask->kind = request->options->many ? TRP_ASK_SURVEY : TRP_ASK_REQUEST;
+    troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
+    options.to = TROUPE_TO_ALL;
+    options.headers = request->options->headers;
+    options.headers_len = request->options->headers_len;
+    const trp_letter_spec_t spec = {troupe_ref_none(), ask_id | TRP_ASK_COPY, request->type,
+                                    request->body.data, request->body.size};
+    return request_publish(shard, topic, &options, &spec);
+}
+
+troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
+                            const troupe_request_options_t *options, troupe_type_t type,
+                            const void *body, size_t size, uint32_t timeout_ms,
+                            troupe_reply_fn on_reply, void *context)
+{
+    static const troupe_request_options_t defaults = TROUPE_REQUEST_OPTIONS_INIT;
+    uint64_t ask_id = 0;
+    if (!trp_is_here(self) || topic == NULL) {
+        return topic == NULL ? TROUPE_EINVAL : trp_here_error(self);
+    }
+    const trp_topic_request_t request = {trp_view_from_string(topic),
+                                         options != NULL ? options : &defaults, type,
+                                         trp_view_make(body, size)};
+    troupe_err_t err = trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask_id);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_topic_request_send(self, ask_id, &request);
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(self->dispatcher, ask_id);
+    }
+    return err;
+}

@@ -1,0 +1,236 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Subscriptions and requests of inboxes. Each is the actor's own call, made by the inbox's actor for the thread. */
+
+#include <troupe/topics.h>
+
+#include "actor/threads/inbox.h"
+#include "actor/threads/letter.h"
+#include "actor/threads/thread_ask.h"
+#include "pubsub/history/history.h"
+#include "pubsub/publish/headers.h"
+#include "pubsub/publish/request.h"
+#include "pubsub/subscribe/subscribe.h"
+
+/* Beyond the acknowledgement's own deadline, since that says more. */
+#define TOPICS_GRACE_MS 1000u
+
+static trp_thread_ask_t topics_ask(const troupe_inbox_t *inbox, uint64_t timeout_ms)
+{
+    return (trp_thread_ask_t){.actor = troupe_inbox_ref(inbox).id,
+                              .deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms)};
+}
+
+/* ---- subscribing ----------------------------------------------------------------------------- */
+
+typedef struct topics_call {
+    const char *name;
+    const char *pattern;
+    troupe_topic_t topic; /* Without either. */
+    bool is_leaving;
+    troupe_subscribe_options_t options;
+} topics_call_t;
+
+static troupe_err_t topics_call_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    topics_call_t *call = context;
+    trp_pubsub_shard_t *shard = NULL;
+    trp_route_cache_topic_t *topic = NULL;
+    troupe_err_t err = trp_pubsub_shard_get(self, &shard);
+    if (err == TROUPE_OK && call->name != NULL) {
+        err = trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
+                                      trp_view_from_string(call->name), &topic);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    shard->reply_to = ask_id;
+    if (call->pattern != NULL) {
+        err = (call->is_leaving ? troupe_unsubscribe_pattern : troupe_subscribe_pattern)(
+            self, call->pattern, strlen(call->pattern), &call->options);
+    } else {
+        err = (call->is_leaving ? troupe_unsubscribe : troupe_subscribe)(
+            self, topic != NULL ? trp_route_cache_handle(topic->name) : call->topic,
+            &call->options);
+    }
+    shard->reply_to = 0;
+    return err;
+}
+
+static troupe_err_t topics_call(troupe_inbox_t *inbox, topics_call_t call,
+                                const troupe_subscribe_options_t *given)
+{
+    const troupe_subscribe_options_t *options = &call.options;
+    if (inbox == NULL || !trp_subscribe_options_read(given, &call.options)) {
+        return TROUPE_EINVAL;
+    }
+    if (!call.is_leaving && options->slow != TROUPE_SLOW_MAILBOX) {
+        uint32_t len_max =
+            options->queue_len_max != 0 ? options->queue_len_max : TRP_SUBSCRIBE_QUEUE_LEN;
+        trp_inbox_shorten(inbox, options->slow == TROUPE_SLOW_KEEP_LATEST ? 1 : len_max);
+    }
+    uint64_t timeout_ms = options->timeout_ms != 0 ? options->timeout_ms : TRP_SUBSCRIBE_TIMEOUT_MS;
+    troupe_letter_t *letter = NULL;
+    trp_thread_ask_t ask = topics_ask(inbox, timeout_ms + TOPICS_GRACE_MS);
+    ask.start = topics_call_start;
+    ask.context = &call;
+    ask.replies = &letter;
+    ask.replies_max = options->no_ack ? 0 : 1;
+    troupe_err_t err = trp_thread_ask(trp_inbox_runtime(inbox), &ask);
+    if (letter != NULL) {
+        bool is_ack = letter->view.type.id == TROUPE_TYPE_PUBSUB_ACK.id;
+        err = is_ack ? (troupe_err_t)((const troupe_pubsub_ack_t *)letter->view.body)->error
+                     : TROUPE_EPROTOCOL;
+    }
+    troupe_letter_free(&letter);
+    return err;
+}
+
+troupe_err_t troupe_inbox_subscribe(troupe_inbox_t *inbox, const char *topic,
+                                    const troupe_subscribe_options_t *options)
+{
+    return topic != NULL ? topics_call(inbox, (topics_call_t){.name = topic}, options)
+                         : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_inbox_subscribe_topic(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                          const troupe_subscribe_options_t *options)
+{
+    return topics_call(inbox, (topics_call_t){.topic = topic}, options);
+}
+
+troupe_err_t troupe_inbox_subscribe_pattern(troupe_inbox_t *inbox, const char *pattern,
+                                            const troupe_subscribe_options_t *options)
+{
+    return pattern != NULL ? topics_call(inbox, (topics_call_t){.pattern = pattern}, options)
+                           : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_inbox_unsubscribe(troupe_inbox_t *inbox, const char *topic,
+                                      const troupe_subscribe_options_t *options)
+{
+    const topics_call_t call = {.name = topic, .is_leaving = true};
+    return topic != NULL ? topics_call(inbox, call, options) : TROUPE_EINVAL;
+}
+
+troupe_err_t troupe_inbox_unsubscribe_topic(troupe_inbox_t *inbox, troupe_topic_t topic,
+                                            const troupe_subscribe_options_t *options)
+{
+    return topics_call(inbox, (topics_call_t){.topic = topic, .is_leaving = true}, options);
+}
+
+troupe_err_t troupe_inbox_unsubscribe_pattern(troupe_inbox_t *inbox, const char *pattern,
+                                              const troupe_subscribe_options_t *options)
+{
+    const topics_call_t call = {.pattern = pattern, .is_leaving = true};
+    return pattern != NULL ? topics_call(inbox, call, options) : TROUPE_EINVAL;
+}
+
+/* ---- histories ------------------------------------------------------------------------------- */
+
+typedef struct topics_follow {
+    troupe_text_t topic;
+    const troupe_history_options_t *options;
+    troupe_ref_t follower;
+} topics_follow_t;
+
+static troupe_err_t topics_follow_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    topics_follow_t *follow = context;
+    (void)ask_id;
+    return troupe_history_subscribe(self, follow->topic, follow->options, &follow->follower);
+}
+
+troupe_err_t troupe_inbox_history_subscribe(troupe_inbox_t *inbox, const char *topic,
+                                            const troupe_history_options_t *options,
+                                            troupe_ref_t *ret_follower)
+{
+    if (inbox == NULL || topic == NULL) {
+        return TROUPE_EINVAL;
+    }
+    topics_follow_t follow = {{topic, strlen(topic)}, options, troupe_ref_none()};
+    trp_thread_ask_t ask = topics_ask(inbox, TRP_SUBSCRIBE_TIMEOUT_MS);
+    ask.start = topics_follow_start;
+    ask.context = &follow;
+    troupe_err_t err = trp_thread_ask(trp_inbox_runtime(inbox), &ask);
+    if (err == TROUPE_OK && ret_follower != NULL) {
+        *ret_follower = follow.follower;
+    }
+    return err;
+}
+
+bool troupe_inbox_history_read(const troupe_inbox_t *inbox, const troupe_message_t *message,
+                               troupe_history_event_t *ret_event)
+{
+    const trp_pubsub_t *pubsub = inbox != NULL ? trp_inbox_runtime(inbox)->topic_context : NULL;
+    return pubsub != NULL && trp_history_read(pubsub, message, ret_event);
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+static troupe_err_t topics_request_start(troupe_actor_t *self, uint64_t ask_id, void *context)
+{
+    return trp_topic_request_send(self, ask_id, context);
+}
+
+troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
+                                  const troupe_request_options_t *options, troupe_type_t type,
+                                  const void *body, size_t size, uint32_t timeout_ms,
+                                  troupe_letter_t **ret_replies, size_t *len)
+{
+    troupe_request_options_t used = TROUPE_REQUEST_OPTIONS_INIT;
+    size_t len_max = len != NULL ? *len : 0;
+    if (len != NULL) {
+        *len = 0;
+    }
+    if (inbox == NULL || topic == NULL || ret_replies == NULL || len_max == 0 || timeout_ms == 0 ||
+        timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS ||
+        (options != NULL && options->size != sizeof(used))) {
+        return TROUPE_EINVAL;
+    }
+    used = options != NULL ? *options : used;
+    used.many = len_max > 1;
+    trp_topic_request_t request = {trp_view_from_string(topic), &used, type,
+                                   trp_view_make(body, size)};
+    trp_thread_ask_t ask = topics_ask(inbox, timeout_ms);
+    ask.start = topics_request_start;
+    ask.context = &request;
+    ask.replies = ret_replies;
+    ask.replies_max = len_max;
+    troupe_err_t err = trp_thread_ask(trp_inbox_runtime(inbox), &ask);
+    *len = ask.replies_len;
+    return err;
+}
+
+/* ---- letters --------------------------------------------------------------------------------- */
+
+const char *troupe_letter_topic(const troupe_letter_t *letter, size_t *ret_size)
+{
+    trp_space_t space = TRP_SPACE_TOPIC;
+    bool has_topic = letter != NULL && (letter->message->flags & TRP_MESSAGE_PUBLISHED) != 0;
+    trp_view_t name =
+        has_topic ? trp_published_name(letter->message, &space) : trp_view_make(NULL, 0);
+    if (ret_size != NULL) {
+        *ret_size = name.size;
+    }
+    return (const char *)name.data;
+}
+
+bool troupe_letter_header(const troupe_letter_t *letter, const char *name, troupe_text_t *ret_value)
+{
+    troupe_header_t header;
+    bool is_found = letter != NULL && name != NULL && ret_value != NULL &&
+                    trp_publish_headers_find(letter->message, name, 0, &header);
+    if (is_found) {
+        *ret_value = header.value;
+    }
+    return is_found;
+}
+
+bool troupe_letter_header_at(const troupe_letter_t *letter, size_t index,
+                             troupe_header_t *ret_header)
+{
+    return letter != NULL && ret_header != NULL &&
+           trp_publish_headers_find(letter->message, NULL, index, ret_header);
+}
