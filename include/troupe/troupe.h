@@ -35,6 +35,7 @@
 #include <troupe/layout.h>
 #include <troupe/log.h>
 #include <troupe/lookup.h>
+#include <troupe/main.h>
 #include <troupe/node.h>
 #include <troupe/offload.h>
 #include <troupe/protocol.h>

@@ -8,10 +8,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <troupe/config.h>
-
 #include "base/text.h"
 #include "node/admin/admin_request.h"
+#include "node/program/program_config.h"
 #include "tool.h"
 
 #define ARGS_TIMEOUT_MS 5000u
@@ -262,20 +261,6 @@ static void help_flags(const tool_flag_t *flags)
     }
 }
 
-static void help_option(const troupe_config_option_t *option)
-{
-    char variable[128] = "";
-    if (troupe_config_variable(option->key, variable, sizeof(variable)) != TROUPE_OK) {
-        variable[0] = '\0';
-    }
-    printf("\n  --%s=%s\n      %s\n      %s", option->key,
-           option->choices[0] != '\0' ? option->choices : option->kind, option->help, variable);
-    if (option->default_text[0] != '\0') {
-        printf("; default %s", option->default_text);
-    }
-    putchar('\n');
-}
-
 void tool_help(const tool_command_t *command)
 {
     printf("troupe %s%s%s %s\n\n%c%s.\n", command->name, command->items[0] != '\0' ? " " : "",
@@ -295,10 +280,7 @@ void tool_help(const tool_command_t *command)
                "3 no node answers, 4 timed out.\n");
     }
     if (command->has_options) {
-        printf("\nOptions of the node, each also a key of the file and a variable:\n");
-        for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
-            help_option(troupe_config_option(i));
-        }
+        trp_program_config_help();
     }
 }
 

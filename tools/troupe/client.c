@@ -10,47 +10,17 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
-#include <sys/stat.h>
 #include <sys/un.h>
 #include <unistd.h>
 
 #include "base/clock.h"
 #include "base/text.h"
 #include "node/admin/admin_frame.h"
+#include "node/program/program_config.h"
 
 #define CLIENT_GRACE_MS 1000u /* The node's own deadline comes first: its answer says more. */
 
 /* ---- where ------------------------------------------------------------------------------------- */
-
-/* In /tmp anybody could have made the folder: it must be a folder, ours, and closed to others. */
-static bool client_folder_is_ours(const char *path)
-{
-    struct stat about;
-    return lstat(path, &about) == 0 && S_ISDIR(about.st_mode) && about.st_uid == geteuid() &&
-           (about.st_mode & (S_IRWXG | S_IRWXO)) == 0;
-}
-
-bool tool_socket_default(char *ret_path, size_t capacity, bool make_folder)
-{
-    /* The environment is read before there are threads, and written nowhere. */
-    const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
-    const char *runtime = getenv("XDG_RUNTIME_DIR");   /* NOLINT(concurrency-mt-unsafe) */
-    char folder[64];
-    if (given != NULL && given[0] != '\0') {
-        return (size_t)snprintf(ret_path, capacity, "%s", given) < capacity;
-    }
-    if (runtime != NULL && runtime[0] == '/') {
-        return (size_t)snprintf(ret_path, capacity, "%s/troupe.sock", runtime) < capacity;
-    }
-    snprintf(folder, sizeof(folder), "/tmp/troupe-%u", (unsigned)geteuid());
-    if (make_folder && mkdir(folder, S_IRWXU) != 0 && errno != EEXIST) {
-        return false;
-    }
-    if (make_folder && !client_folder_is_ours(folder)) {
-        return false;
-    }
-    return (size_t)snprintf(ret_path, capacity, "%s/troupe.sock", folder) < capacity;
-}
 
 static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_address)
 {
@@ -58,7 +28,7 @@ static bool client_address(const tool_args_t *args, struct sockaddr_un *ret_addr
     ret_address->sun_family = AF_UNIX;
     size_t capacity = sizeof(ret_address->sun_path);
     if (args->socket == NULL) {
-        return tool_socket_default(ret_address->sun_path, capacity, false);
+        return trp_program_socket_default(ret_address->sun_path, capacity, false);
     }
     return (size_t)snprintf(ret_address->sun_path, capacity, "%s", args->socket) < capacity;
 }

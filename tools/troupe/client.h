@@ -21,10 +21,6 @@ typedef struct tool_client {
     trp_buf_t in;
 } tool_client_t;
 
-/* Writes the path that is used when none is given; `make_folder` makes its folder, for us alone. False
- * when it does not fit, or the folder is somebody else's. */
-bool tool_socket_default(char *ret_path, size_t capacity, bool make_folder);
-
 /* Connects. UNREACHABLE; TIMEOUT: it takes no more clients for now. Says nothing: see tool_client_complain. */
 tool_exit_t tool_client_open(tool_client_t *client, const tool_args_t *args);
 void tool_client_close(tool_client_t *client);

@@ -54,6 +54,8 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
+    {TOOL_FLAG_BOOL, "lines", "", "publish each line of the input as a message"},
+    {TOOL_FLAG_TEXT, "file", "FILE", "read the input from this file"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
@@ -63,6 +65,8 @@ static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},
     {TOOL_FLAG_BOOL, "raw", "", "print bodies only"},
+    {TOOL_FLAG_BOOL, "no-newline", "",
+     "print bodies only, byte for byte, with nothing between them"},
     {TOOL_FLAG_END, "", "", ""},
 };
 

@@ -14,10 +14,4 @@
  * troupe_config_destroy. */
 tool_exit_t tool_load_config(const tool_args_t *args, troupe_config_t **ret_config);
 
-/* The value of an option as text, "" when there is none; into the caller's memory. */
-const char *tool_config_text(const troupe_config_t *config, const char *key, char *out,
-                             size_t capacity);
-uint32_t tool_config_number(const troupe_config_t *config, const char *key);
-bool tool_config_is_on(const troupe_config_t *config, const char *key);
-
 #endif

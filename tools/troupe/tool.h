@@ -10,15 +10,17 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include "node/program/program.h"
+
 /* Documented in docs/configuration.md; scripts rely on them. */
 typedef enum tool_exit {
-    TOOL_OK = 0,
-    TOOL_FAILED = 1,      /* The node said no, or something went wrong. */
-    TOOL_USAGE = 2,       /* Wrong arguments, or a configuration that isn't valid. */
-    TOOL_UNREACHABLE = 3, /* No node answers at the admin socket. */
-    TOOL_TIMEOUT = 4,     /* The deadline passed. */
-    TOOL_REFUSED = 5,     /* The cluster refused the node: its name, version or key. */
-    TOOL_DOWNED = 6,      /* The cluster downed the node, and it was not to come back. */
+    TOOL_OK = TRP_EXIT_OK,
+    TOOL_FAILED = TRP_EXIT_FAILED,   /* The node said no, or something went wrong. */
+    TOOL_USAGE = TRP_EXIT_USAGE,     /* Wrong arguments, or a configuration that isn't valid. */
+    TOOL_UNREACHABLE = 3,            /* No node answers at the admin socket. */
+    TOOL_TIMEOUT = TRP_EXIT_TIMEOUT, /* The deadline passed. */
+    TOOL_REFUSED = TRP_EXIT_REFUSED, /* The cluster refused the node: its name, version or key. */
+    TOOL_DOWNED = TRP_EXIT_DOWNED,   /* The cluster downed the node, and it was not to come back. */
 } tool_exit_t;
 
 #define TOOL_FLAGS_MAX 16

@@ -9,7 +9,6 @@
 
 #include <troupe/ask.h>
 #include <troupe/lookup.h>
-#include <troupe/pubsub.h>
 
 #include "actor/runtime.h"
 #include "base/assert.h"
@@ -26,7 +25,6 @@ typedef struct agent_args {
 
 typedef struct agent {
     agent_args_t given;
-    uint64_t messages; /* Passed on so far. */
     trp_buf_t out;
 } agent_t;
 
@@ -111,73 +109,6 @@ static troupe_err_t agent_note_message(troupe_actor_t *self, agent_t *agent,
 
 /* ---- orders ------------------------------------------------------------------------------------ */
 
-static troupe_err_t agent_publish_confirmed(troupe_actor_t *self, const trp_admin_order_t *order,
-                                            troupe_topic_t topic, troupe_body_t *body)
-{
-    troupe_confirm_options_t options = TROUPE_CONFIRM_OPTIONS_INIT;
-    options.timeout_ms = order->timeout_ms;
-    options.wait_ms = order->wait_ms;
-    options.to_groups = (order->flags & TRP_ADMIN_FLAG_GROUPS) != 0;
-    return troupe_publish_confirmed(self, topic, &options, body);
-}
-
-static troupe_err_t agent_publish_body(troupe_actor_t *self, const trp_admin_order_t *order,
-                                       troupe_topic_t topic)
-{
-    troupe_body_t *body = NULL;
-    troupe_type_t type = {order->type};
-    troupe_err_t err = troupe_body_create(self, type, order->body.data, order->body.size, &body);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    if ((order->flags & TRP_ADMIN_FLAG_CONFIRM) != 0) {
-        err = agent_publish_confirmed(self, order, topic, body);
-    } else if ((order->flags & TRP_ADMIN_FLAG_GROUPS) != 0) {
-        err = troupe_publish_to_groups(self, topic, TROUPE_ROUTING_DEFAULT, 0, body);
-    } else {
-        err = troupe_publish_shared(self, topic, body);
-    }
-    troupe_body_unref(&body);
-    return err;
-}
-
-static troupe_err_t agent_publish(troupe_actor_t *self, const trp_admin_order_t *order)
-{
-    troupe_node_t *node = troupe_actor_node(self);
-    troupe_topic_t topic;
-    troupe_err_t err = troupe_topic_open(node, order->topic.data, order->topic.size, NULL, &topic);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = agent_publish_body(self, order, topic);
-    troupe_topic_close(node, &topic);
-    return err;
-}
-
-static troupe_err_t agent_subscribe(troupe_actor_t *self, const trp_admin_order_t *order)
-{
-    troupe_node_t *node = troupe_actor_node(self);
-    troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
-    troupe_topic_t topic;
-    options.with_topic = true;
-    options.cluster = true;
-    options.timeout_ms = order->timeout_ms;
-    if (order->group.size > 0) {
-        options.group = order->group.data;
-        options.group_size = order->group.size;
-    }
-    if ((order->flags & TRP_ADMIN_FLAG_PATTERN) != 0) {
-        return troupe_subscribe_pattern(self, order->topic.data, order->topic.size, &options);
-    }
-    troupe_err_t err = troupe_topic_open(node, order->topic.data, order->topic.size, NULL, &topic);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    err = troupe_subscribe(self, topic, &options);
-    troupe_topic_close(node, &topic);
-    return err;
-}
-
 static troupe_err_t agent_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
                                    void *context)
 {
@@ -246,12 +177,6 @@ static troupe_err_t agent_obey(troupe_actor_t *self, const trp_admin_order_t *or
     troupe_type_t type = {order->type};
     *ret_is_done = true;
     switch (order->kind) {
-    case TRP_ADMIN_ORDER_PUB:
-        *ret_is_done = (order->flags & TRP_ADMIN_FLAG_CONFIRM) == 0;
-        return agent_publish(self, order);
-    case TRP_ADMIN_ORDER_SUB:
-        *ret_is_done = false;
-        return agent_subscribe(self, order);
     case TRP_ADMIN_ORDER_TELL:
         return troupe_tell(self, order->to, type, order->body.data, order->body.size);
     case TRP_ADMIN_ORDER_LOOKUP:
@@ -287,38 +212,7 @@ static void agent_take_order(troupe_actor_t *self, agent_t *agent, const troupe_
 
 /* ---- receiving ---------------------------------------------------------------------------------- */
 
-static void agent_take_published(troupe_actor_t *self, agent_t *agent,
-                                 const troupe_published_t *published)
-{
-    trp_admin_note_t note;
-    memset(&note, 0, sizeof(note));
-    note.kind = TRP_ADMIN_NOTE_DONE;
-    /* That nobody took it is an answer, not an error. */
-    note.error = published->error == TROUPE_ENOSUBSCRIBER ? TROUPE_OK : published->error;
-    note.subscribers = published->subscribers;
-    note.nodes = published->nodes;
-    agent_note(self, agent, &note);
-}
-
-static void agent_take_message(troupe_actor_t *self, agent_t *agent,
-                               const troupe_message_t *message)
-{
-    char name[TROUPE_TOPIC_SIZE_MAX];
-    troupe_topic_t topic;
-    trp_admin_note_t note;
-    size_t size = 0;
-    memset(&note, 0, sizeof(note));
-    note.kind = TRP_ADMIN_NOTE_MESSAGE;
-    agent->messages += 1;
-    note.number = agent->messages;
-    if (troupe_message_topic(self, &topic) == TROUPE_OK &&
-        troupe_topic_name(troupe_actor_node(self), topic, name, sizeof(name), &size) == TROUPE_OK) {
-        note.topic = trp_view_make(name, size);
-    }
-    /* Without memory it is a gap in the numbers, which the client is told of. */
-    (void)!agent_note_message(self, agent, message, &note);
-}
-
+/* Answers to tells are ignored, since nobody waits for them. */
 static troupe_err_t agent_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
@@ -327,17 +221,6 @@ static troupe_err_t agent_receive(troupe_actor_t *self, void *state,
                     troupe_ref_equal(message->sender, agent->given.inbox);
     if (is_order) {
         agent_take_order(self, agent, message);
-    } else if (message->type.id == TROUPE_TYPE_PUBLISHED.id &&
-               message->size == sizeof(troupe_published_t)) {
-        agent_take_published(self, agent, message->body);
-    } else if (message->type.id == TROUPE_TYPE_PUBSUB_ACK.id &&
-               message->size == sizeof(troupe_pubsub_ack_t)) {
-        const troupe_pubsub_ack_t *ack = message->body;
-        /* Members that were slow to answer hear of the subscription by gossip all the same. */
-        troupe_err_t err = (troupe_err_t)ack->error;
-        agent_note_done(self, agent, err == TROUPE_ETIMEOUT ? TROUPE_OK : err);
-    } else {
-        agent_take_message(self, agent, message);
     }
     return TROUPE_OK;
 }

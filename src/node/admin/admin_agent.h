@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The agent: an actor that publishes, subscribes, tells and asks for one admin client. It takes orders
+/* The agent: an actor that tells and asks for one admin client. It takes orders
  * from the client's inbox and sends notes to it (admin_wire.h). It ends by itself when its client has
  * given the order, and with the node at the latest.
  *

@@ -87,6 +87,8 @@ typedef struct trp_admin_request {
     bool to_groups;
     bool is_pattern;
     bool is_off;
+    bool
+        has_parts; /* Of `pub`: the body goes on in the next request. Of `sub`: long bodies may come in parts. */
 } trp_admin_request_t;
 
 const char *trp_admin_op_name(trp_admin_op_t op);

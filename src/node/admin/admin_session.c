@@ -32,8 +32,9 @@ void trp_admin_reply_begin(trp_admin_session_t *session)
 static troupe_err_t session_write(trp_admin_session_t *session)
 {
     return trp_admin_frame_write(session->fd, session->stop_fd,
-                                 session_deadline(TRP_ADMIN_WRITE_MS), session->out.data,
-                                 session->out.size);
+                                 session->is_patient ? TRP_CLOCK_NEVER
+                                                     : session_deadline(TRP_ADMIN_WRITE_MS),
+                                 session->out.data, session->out.size);
 }
 
 troupe_err_t trp_admin_reply_send(trp_admin_session_t *session, bool has_more)
@@ -141,14 +142,14 @@ troupe_err_t trp_admin_order(trp_admin_session_t *session, const trp_admin_order
     return err == TROUPE_OK ? session_send_order(session, order) : err;
 }
 
-/* Waits until the inbox has something, the client goes or the node stops. */
-static troupe_err_t session_poll(const trp_admin_session_t *session, uint64_t deadline_ns)
+troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
+                            uint64_t deadline_ns)
 {
     for (;;) {
         uint64_t now = trp_clock_now();
         uint64_t left = deadline_ns > now ? deadline_ns - now : 0;
         struct timespec wait = {(time_t)(left / TRP_NS_PER_S), (long)(left % TRP_NS_PER_S)};
-        struct pollfd fds[3] = {{troupe_inbox_fd(session->inbox), POLLIN, 0},
+        struct pollfd fds[3] = {{troupe_inbox_fd(inbox), POLLIN, 0},
                                 {session->fd, POLLRDHUP, 0},
                                 {session->stop_fd, POLLIN, 0}};
         int len = ppoll(fds, 3, deadline_ns == TRP_CLOCK_NEVER ? NULL : &wait, NULL);
@@ -173,7 +174,7 @@ troupe_err_t trp_admin_await(trp_admin_session_t *session, uint64_t deadline_ns,
         troupe_letter_t *letter = NULL;
         troupe_err_t err = troupe_inbox_receive(session->inbox, 0, &letter);
         if (err == TROUPE_EAGAIN) {
-            err = session_poll(session, deadline_ns);
+            err = trp_admin_poll(session, session->inbox, deadline_ns);
             if (err != TROUPE_OK) {
                 return err;
             }
@@ -212,11 +213,6 @@ troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_or
     troupe_letter_t *letter = NULL;
     troupe_err_t err = trp_admin_order(session, order);
     if (err == TROUPE_OK) {
-        err = trp_admin_await(session, deadline_ns, ret_note, &letter);
-    }
-    while (err == TROUPE_OK && ret_note->kind == TRP_ADMIN_NOTE_MESSAGE) {
-        /* The answer to an earlier tell, for which nobody waits. */
-        troupe_letter_free(&letter);
         err = trp_admin_await(session, deadline_ns, ret_note, &letter);
     }
     if (err == TROUPE_ETIMEOUT) {

@@ -26,6 +26,9 @@
 #define TRP_ADMIN_PAGE_SIZE                                                                        \
     65536u /* Bytes of rows at which a reply is sent and another one begun. */
 
+#define TRP_ADMIN_NO_TYPE_TEXT                                                                     \
+    "no such message type is registered on the node, or the body doesn't fit it"
+
 typedef struct trp_admin_session {
     trp_node_t *node;
     troupe_type_t type; /* Of orders and notes. */
@@ -36,6 +39,9 @@ typedef struct trp_admin_session {
     trp_json_t json;
     troupe_inbox_t *inbox; /* With the agent: made when first needed. */
     troupe_ref_t agent;
+    troupe_port_t *port; /* Made when first needed. */
+    trp_buf_t parts;     /* The body that `pub` is receiving, or that `sub` has encoded. */
+    bool is_patient;     /* The client may take any time to read. */
 } trp_admin_session_t;
 
 /* ---- answering: all return OK, or the error that ends the session ------------------------------ */
@@ -75,6 +81,9 @@ troupe_err_t trp_admin_exchange(trp_admin_session_t *session, const trp_admin_or
 troupe_err_t trp_admin_resolve(trp_admin_session_t *session, const char *target,
                                uint32_t timeout_ms, troupe_ref_t *ret_ref);
 
+/* Waits until the inbox has something. ETIMEOUT; ECANCELED: the node stops, or the client has gone. */
+troupe_err_t trp_admin_poll(const trp_admin_session_t *session, const troupe_inbox_t *inbox,
+                            uint64_t deadline_ns);
 /* Whether the client has gone or the node stops: then nobody waits for what the thread does. */
 bool trp_admin_is_deserted(const trp_admin_session_t *session);
 /* True when the error ends the session, rather than the operation. */

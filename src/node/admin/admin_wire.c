@@ -59,9 +59,9 @@ static troupe_err_t admin_take_numbers(trp_view_t *data, uint64_t *numbers, size
 troupe_err_t trp_admin_order_write(const trp_admin_order_t *order, trp_buf_t *out)
 {
     TRP_ASSERT(order != NULL);
-    const uint64_t numbers[] = {order->kind,    order->flags,   order->type, order->timeout_ms,
-                                order->wait_ms, order->to.node, order->to.id};
-    const trp_view_t blocks[] = {order->topic, order->group, order->body};
+    const uint64_t numbers[] = {order->kind, order->type, order->timeout_ms, order->to.node,
+                                order->to.id};
+    const trp_view_t blocks[] = {order->topic, order->body};
     trp_buf_clear(out);
     troupe_err_t err = admin_append_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     return err == TROUPE_OK ? admin_append_blocks(out, blocks, TRP_ARRAY_LEN(blocks)) : err;
@@ -69,10 +69,10 @@ troupe_err_t trp_admin_order_write(const trp_admin_order_t *order, trp_buf_t *ou
 
 troupe_err_t trp_admin_order_read(trp_view_t data, trp_admin_order_t *ret_order)
 {
-    uint64_t numbers[7];
+    uint64_t numbers[5];
     trp_admin_order_t order;
     memset(&order, 0, sizeof(order));
-    trp_view_t *const blocks[] = {&order.topic, &order.group, &order.body};
+    trp_view_t *const blocks[] = {&order.topic, &order.body};
     troupe_err_t err = admin_take_numbers(&data, numbers, TRP_ARRAY_LEN(numbers));
     if (err == TROUPE_OK) {
         err = admin_take_blocks(&data, blocks, TRP_ARRAY_LEN(blocks));
@@ -81,11 +81,9 @@ troupe_err_t trp_admin_order_read(trp_view_t data, trp_admin_order_t *ret_order)
         return err;
     }
     order.kind = (uint8_t)numbers[0];
-    order.flags = (uint8_t)numbers[1];
-    order.type = (uint16_t)numbers[2];
-    order.timeout_ms = (uint32_t)numbers[3];
-    order.wait_ms = (uint32_t)numbers[4];
-    order.to = (troupe_ref_t){numbers[5], numbers[6]};
+    order.type = (uint16_t)numbers[1];
+    order.timeout_ms = (uint32_t)numbers[2];
+    order.to = (troupe_ref_t){numbers[3], numbers[4]};
     *ret_order = order;
     return TROUPE_OK;
 }
@@ -93,10 +91,9 @@ troupe_err_t trp_admin_order_read(trp_view_t data, trp_admin_order_t *ret_order)
 troupe_err_t trp_admin_note_write(const trp_admin_note_t *note, trp_buf_t *out)
 {
     TRP_ASSERT(note != NULL);
-    const uint64_t numbers[] = {note->kind,        note->is_cut,      note->error,
-                                note->number,      note->subscribers, note->nodes,
-                                note->sender.node, note->sender.id};
-    const trp_view_t blocks[] = {note->topic, note->type, note->body};
+    const uint64_t numbers[] = {note->kind, note->is_cut, note->error, note->sender.node,
+                                note->sender.id};
+    const trp_view_t blocks[] = {note->type, note->body};
     trp_buf_clear(out);
     troupe_err_t err = admin_append_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
     return err == TROUPE_OK ? admin_append_blocks(out, blocks, TRP_ARRAY_LEN(blocks)) : err;
@@ -104,10 +101,10 @@ troupe_err_t trp_admin_note_write(const trp_admin_note_t *note, trp_buf_t *out)
 
 troupe_err_t trp_admin_note_read(trp_view_t data, trp_admin_note_t *ret_note)
 {
-    uint64_t numbers[8];
+    uint64_t numbers[5];
     trp_admin_note_t note;
     memset(&note, 0, sizeof(note));
-    trp_view_t *const blocks[] = {&note.topic, &note.type, &note.body};
+    trp_view_t *const blocks[] = {&note.type, &note.body};
     troupe_err_t err = admin_take_numbers(&data, numbers, TRP_ARRAY_LEN(numbers));
     if (err == TROUPE_OK) {
         err = admin_take_blocks(&data, blocks, TRP_ARRAY_LEN(blocks));
@@ -118,10 +115,7 @@ troupe_err_t trp_admin_note_read(trp_view_t data, trp_admin_note_t *ret_note)
     note.kind = (uint8_t)numbers[0];
     note.is_cut = numbers[1] != 0;
     note.error = (uint32_t)numbers[2];
-    note.number = numbers[3];
-    note.subscribers = numbers[4];
-    note.nodes = numbers[5];
-    note.sender = (troupe_ref_t){numbers[6], numbers[7]};
+    note.sender = (troupe_ref_t){numbers[3], numbers[4]};
     *ret_note = note;
     return TROUPE_OK;
 }

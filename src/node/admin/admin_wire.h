@@ -24,48 +24,32 @@
 
 /* What the agent is to do. */
 typedef enum trp_admin_order_kind {
-    TRP_ADMIN_ORDER_PUB = 1,
-    TRP_ADMIN_ORDER_SUB,
-    TRP_ADMIN_ORDER_TELL,
+    TRP_ADMIN_ORDER_TELL = 1,
     TRP_ADMIN_ORDER_ASK,
     TRP_ADMIN_ORDER_LOOKUP, /* Of `topic`, an address; the answer's sender is what was found. */
     TRP_ADMIN_ORDER_SELECT, /* Tell all whose path matches. */
     TRP_ADMIN_ORDER_END,    /* The client has gone. */
 } trp_admin_order_kind_t;
 
-enum {
-    TRP_ADMIN_FLAG_CONFIRM = 1 << 0,
-    TRP_ADMIN_FLAG_GROUPS = 1 << 1,
-    TRP_ADMIN_FLAG_PATTERN = 1 << 2,
-};
-
 typedef struct trp_admin_order {
     uint8_t kind;
-    uint8_t flags;
     uint16_t type;
     uint32_t timeout_ms;
-    uint32_t wait_ms;
     troupe_ref_t to;
     trp_view_t topic; /* Or the pattern of SELECT. */
-    trp_view_t group;
     trp_view_t body;
 } trp_admin_order_t;
 
 /* What the agent answers. */
 typedef enum trp_admin_note_kind {
-    TRP_ADMIN_NOTE_DONE = 1, /* The order's end; `error`, and what was counted. */
+    TRP_ADMIN_NOTE_DONE = 1, /* The order's end, with `error`. */
     TRP_ADMIN_NOTE_REPLY,    /* The answer to an ask. */
-    TRP_ADMIN_NOTE_MESSAGE,  /* Something published. */
 } trp_admin_note_kind_t;
 
 typedef struct trp_admin_note {
     uint8_t kind;
     bool is_cut;     /* The body was longer. */
     uint32_t error;  /* troupe_err_t */
-    uint64_t number; /* Of messages: in order, so that a gap is seen. */
-    uint64_t subscribers;
-    uint64_t nodes;
-    trp_view_t topic;
     trp_view_t type; /* Name. */
     trp_view_t body;
     troupe_ref_t sender;

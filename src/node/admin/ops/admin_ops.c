@@ -68,6 +68,7 @@ void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int sto
     session.stop_fd = stop_fd;
     trp_buf_init(&session.in, TRP_ADMIN_REQUEST_SIZE_MAX);
     trp_buf_init(&session.out, TRP_ADMIN_REPLY_SIZE_MAX);
+    trp_buf_init(&session.parts, TROUPE_BULK_SIZE_MAX);
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
         err = ops_serve_one(&session);
@@ -76,6 +77,8 @@ void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int sto
         (void)!trp_admin_refuse(&session, err, "the request is larger than 262144 bytes, or empty");
     }
     trp_admin_close_agent(&session);
+    troupe_port_close(&session.port);
+    trp_buf_fini(&session.parts);
     trp_buf_fini(&session.in);
     trp_buf_fini(&session.out);
 }

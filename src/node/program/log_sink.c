@@ -4,7 +4,7 @@
 /* Writes log records. A record is one write, so that records of several threads don't mix and no lock
  * is needed. */
 
-#include "log_sink.h"
+#include "node/program/log_sink.h"
 
 #include <fcntl.h>
 #include <unistd.h>
@@ -16,7 +16,7 @@ static int sink_open_file(const char *path)
     return open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC | O_NOCTTY, 0640);
 }
 
-bool log_sink_open(log_sink_t *sink, const char *path, bool is_json)
+bool trp_log_sink_open(trp_log_sink_t *sink, const char *path, bool is_json)
 {
     sink->is_json = is_json;
     sink->path = path;
@@ -24,7 +24,7 @@ bool log_sink_open(log_sink_t *sink, const char *path, bool is_json)
     return sink->fd >= 0;
 }
 
-bool log_sink_reopen(log_sink_t *sink)
+bool trp_log_sink_reopen(trp_log_sink_t *sink)
 {
     if (sink->path == NULL) {
         return true;
@@ -39,7 +39,7 @@ bool log_sink_reopen(log_sink_t *sink)
     return is_moved;
 }
 
-void log_sink_close(log_sink_t *sink)
+void trp_log_sink_close(trp_log_sink_t *sink)
 {
     if (sink->path != NULL && sink->fd >= 0) {
         close(sink->fd);
@@ -47,9 +47,9 @@ void log_sink_close(log_sink_t *sink)
     sink->fd = -1;
 }
 
-void log_sink_write(const troupe_log_record_t *record, void *user)
+void trp_log_sink_write(const troupe_log_record_t *record, void *user)
 {
-    const log_sink_t *sink = user;
+    const trp_log_sink_t *sink = user;
     char line[LOG_LINE_SIZE];
     size_t size = sink->is_json ? troupe_log_format_json(record, line, sizeof(line) - 1)
                                 : troupe_log_format_text(record, line, sizeof(line) - 1);

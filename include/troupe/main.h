@@ -1,0 +1,38 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A main function for a program that is one node. It has what `troupe node` has: flags, a configuration file and
+ * variables, logging, the admin socket, signals, an orderly stop, and rejoining after the cluster has downed the node.
+ *
+ *     static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
+ *     {
+ *         return troupe_node_spawn(node, &worker, NULL, NULL);
+ *     }
+ *
+ *     int main(int argc, char **argv)
+ *     {
+ *         return troupe_main(argc, argv, setup, NULL);
+ *     }
+ *
+ * Unlike the rest of the library, it owns the process: it takes SIGTERM, SIGINT and SIGHUP, prints to standard error,
+ * raises the limit of open files, and ends the process at a second signal. Call it before creating threads. Since 0.2. */
+
+#ifndef TROUPE_MAIN_H
+#define TROUPE_MAIN_H
+
+#include <troupe/config.h>
+
+TROUPE_BEGIN_DECLS
+
+/* Registers types and spawns actors. Called on the main thread when the node has started and is joining, and again for
+ * each new node after a rejoin. `config` is for troupe_config_serve. An error ends the program with exit code 1. */
+typedef troupe_err_t (*troupe_setup_fn)(troupe_node_t *node, troupe_config_t *config, void *user);
+
+/* Runs until a signal or `troupe leave`, and returns an exit code of `troupe node` (docs/configuration.md). It takes
+ * --config FILE, --check, --help and --KEY=VALUE for each option. Arguments after `--` are left to the program.
+ * `setup` may be NULL. */
+TROUPE_API int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user);
+
+TROUPE_END_DECLS
+
+#endif

@@ -1,0 +1,93 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The command line of troupe_main. */
+
+#include <troupe/main.h>
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "node/program/program.h"
+#include "node/program/program_config.h"
+
+typedef struct main_args {
+    const char *name;
+    const char *path;
+    const char **flags;
+    size_t flags_len;
+    bool is_check;
+    bool is_help;
+} main_args_t;
+
+static bool main_parse(int argc, char **argv, main_args_t *args)
+{
+    static const char config[] = "--config=";
+    for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++) {
+        const char *word = argv[i];
+        size_t key_size = strcspn(word, "=");
+        char shown[128];
+        if (strcmp(word, "--help") == 0 || strcmp(word, "-h") == 0) {
+            args->is_help = true;
+        } else if (strcmp(word, "--check") == 0) {
+            args->is_check = true;
+        } else if (strcmp(word, "--config") == 0 && i + 1 < argc) {
+            args->path = argv[++i];
+        } else if (strncmp(word, config, sizeof(config) - 1) == 0) {
+            args->path = word + sizeof(config) - 1;
+        } else if (strncmp(word, "--", 2) == 0 && word[key_size] == '=') {
+            args->flags[args->flags_len++] = word + 2;
+        } else {
+            trp_program_complain(args->name,
+                                 "%s: expected --KEY=VALUE, --config FILE, --check or --help",
+                                 trp_text_escape(shown, sizeof(shown), word, strlen(word)));
+            return false;
+        }
+    }
+    return true;
+}
+
+static trp_exit_t main_run(const main_args_t *args, troupe_setup_fn setup, void *user)
+{
+    if (args->is_help) {
+        (void)fprintf(stdout,
+                      "%s [flags]\n\nRuns a node of a Troupe cluster.\n\nFlags:\n"
+                      "  --config FILE          read options from this YAML file\n"
+                      "  --check                check the configuration, and exit\n"
+                      "  --help                 this text\n",
+                      args->name);
+        trp_program_config_help();
+        return TRP_EXIT_OK;
+    }
+    troupe_config_t *config = NULL;
+    troupe_err_t err =
+        trp_program_config_load(args->name, args->path, args->flags, args->flags_len, &config);
+    if (err != TROUPE_OK) {
+        return err == TROUPE_ECONFIG ? TRP_EXIT_USAGE : TRP_EXIT_FAILED;
+    }
+    trp_exit_t code = TRP_EXIT_OK;
+    if (args->is_check) {
+        (void)fputs("the configuration is good\n", stdout);
+    } else {
+        code = trp_program_run(args->name, config, setup, user);
+    }
+    troupe_config_destroy(&config);
+    return code;
+}
+
+int troupe_main(int argc, char **argv, troupe_setup_fn setup, void *user)
+{
+    const char *path = argc > 0 && argv != NULL ? argv[0] : "troupe";
+    const char *slash = strrchr(path, '/');
+    main_args_t args = {.name = slash != NULL ? slash + 1 : path};
+    args.flags = trp_calloc(argc > 0 ? (size_t)argc : 1, sizeof(*args.flags));
+    trp_exit_t code = TRP_EXIT_FAILED;
+    if (args.flags != NULL) {
+        code = main_parse(argv != NULL ? argc : 0, argv, &args) ? main_run(&args, setup, user)
+                                                                : TRP_EXIT_USAGE;
+    }
+    trp_free((void *)args.flags);
+    return (int)code;
+}

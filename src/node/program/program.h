@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A process that is one node: what `troupe node` and troupe_main share.
+ *
+ * Thread rule: the main thread, before there are others. */
+
+#ifndef TROUPE_NODE_PROGRAM_PROGRAM_H
+#define TROUPE_NODE_PROGRAM_PROGRAM_H
+
+#include <troupe/main.h>
+
+/* Documented in docs/configuration.md; scripts rely on them. */
+typedef enum trp_exit {
+    TRP_EXIT_OK = 0,
+    TRP_EXIT_FAILED = 1,
+    TRP_EXIT_USAGE = 2, /* Wrong arguments, or a configuration that is not valid. */
+    TRP_EXIT_TIMEOUT = 4,
+    TRP_EXIT_REFUSED = 5, /* The cluster refused the node: its name, version or key. */
+    TRP_EXIT_DOWNED = 6,  /* The cluster downed the node, and it was not to come back. */
+} trp_exit_t;
+
+/* Runs a node until it is told to stop. `name` begins each message on standard error. `setup` may be NULL. */
+trp_exit_t trp_program_run(const char *name, troupe_config_t *config, troupe_setup_fn setup,
+                           void *user);
+
+#endif

@@ -1,0 +1,151 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "node/program/program_config.h"
+
+#include <errno.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "base/text.h"
+
+void trp_program_complain(const char *name, const char *format, ...)
+{
+    va_list args;
+    va_start(args, format);
+    (void)fprintf(stderr, "%s: ", name);
+    (void)vfprintf(stderr, format, args);
+    (void)fputc('\n', stderr);
+    va_end(args);
+}
+
+/* ---- loading --------------------------------------------------------------------------------- */
+
+/* Passes a source's errors and warnings on to standard error. Returns whether it was good. */
+static bool config_report(const char *name, const troupe_config_t *config, troupe_err_t err)
+{
+    (void)fputs(troupe_config_warnings(config), stderr);
+    (void)fputs(troupe_config_errors(config), stderr);
+    if (err != TROUPE_OK && err != TROUPE_ECONFIG) {
+        trp_program_complain(name, "the configuration can't be loaded: %s", troupe_err_text(err));
+    }
+    return err == TROUPE_OK;
+}
+
+static troupe_err_t config_set_flag(troupe_config_t *config, const char *pair)
+{
+    char key[128];
+    size_t size = strcspn(pair, "=");
+    (void)snprintf(key, sizeof(key), "%.*s", (int)(size < sizeof(key) ? size : sizeof(key) - 1),
+                   pair);
+    return troupe_config_set(config, TROUPE_CONFIG_FLAG, key, pair + size + 1);
+}
+
+/* It goes on after an error, so that all errors are reported at once. */
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
+                                     size_t flags_len, troupe_config_t **ret_config)
+{
+    troupe_config_t *config = NULL;
+    troupe_err_t err = troupe_config_create(&config);
+    if (err != TROUPE_OK) {
+        trp_program_complain(name, "%s", troupe_err_text(err));
+        return err;
+    }
+    bool is_good = true;
+    for (size_t i = 0; i < flags_len; i++) {
+        is_good = config_report(name, config, config_set_flag(config, flags[i])) && is_good;
+    }
+    err = troupe_config_load_environment(config, (const char *const *)environ);
+    is_good = config_report(name, config, err) && is_good;
+    if (path != NULL) {
+        is_good = config_report(name, config, troupe_config_load_file(config, path)) && is_good;
+    }
+    if (!is_good || !config_report(name, config, troupe_config_check(config))) {
+        troupe_config_destroy(&config);
+        return TROUPE_ECONFIG;
+    }
+    *ret_config = config;
+    return TROUPE_OK;
+}
+
+const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,
+                                    size_t capacity)
+{
+    if (troupe_config_get(config, key, out, capacity, NULL) != TROUPE_OK) {
+        out[0] = '\0';
+    }
+    return out;
+}
+
+uint32_t trp_program_config_number(const troupe_config_t *config, const char *key)
+{
+    char text[32];
+    uint64_t number = 0;
+    trp_program_config_text(config, key, text, sizeof(text));
+    return trp_text_parse_u64(text, UINT32_MAX, &number) == TROUPE_OK ? (uint32_t)number : 0;
+}
+
+bool trp_program_config_is_on(const troupe_config_t *config, const char *key)
+{
+    char text[8];
+    return strcmp(trp_program_config_text(config, key, text, sizeof(text)), "true") == 0;
+}
+
+static void help_option(const troupe_config_option_t *option)
+{
+    char variable[128] = "";
+    if (troupe_config_variable(option->key, variable, sizeof(variable)) != TROUPE_OK) {
+        variable[0] = '\0';
+    }
+    (void)fprintf(stdout, "\n  --%s=%s\n      %s\n      %s", option->key,
+                  option->choices[0] != '\0' ? option->choices : option->kind, option->help,
+                  variable);
+    if (option->default_text[0] != '\0') {
+        (void)fprintf(stdout, "; default %s", option->default_text);
+    }
+    (void)fputc('\n', stdout);
+}
+
+void trp_program_config_help(void)
+{
+    (void)fputs("\nOptions of the node, each also a key of the file and a variable:\n", stdout);
+    for (size_t i = 0; troupe_config_option(i) != NULL; i++) {
+        help_option(troupe_config_option(i));
+    }
+}
+
+/* ---- the admin socket ------------------------------------------------------------------------ */
+
+/* In /tmp anybody could have made the folder: it must be a folder, ours, and closed to others. */
+static bool config_folder_is_ours(const char *path)
+{
+    struct stat about;
+    return lstat(path, &about) == 0 && S_ISDIR(about.st_mode) && about.st_uid == geteuid() &&
+           (about.st_mode & (S_IRWXG | S_IRWXO)) == 0;
+}
+
+bool trp_program_socket_default(char *ret_path, size_t capacity, bool make_folder)
+{
+    /* The environment is read before there are threads, and written nowhere. */
+    const char *given = getenv("TROUPE_ADMIN_SOCKET"); /* NOLINT(concurrency-mt-unsafe) */
+    const char *runtime = getenv("XDG_RUNTIME_DIR");   /* NOLINT(concurrency-mt-unsafe) */
+    char folder[64];
+    if (given != NULL && given[0] != '\0') {
+        return (size_t)snprintf(ret_path, capacity, "%s", given) < capacity;
+    }
+    if (runtime != NULL && runtime[0] == '/') {
+        return (size_t)snprintf(ret_path, capacity, "%s/troupe.sock", runtime) < capacity;
+    }
+    (void)snprintf(folder, sizeof(folder), "/tmp/troupe-%u", (unsigned)geteuid());
+    if (make_folder && mkdir(folder, S_IRWXU) != 0 && errno != EEXIST) {
+        return false;
+    }
+    if (make_folder && !config_folder_is_ours(folder)) {
+        return false;
+    }
+    return (size_t)snprintf(ret_path, capacity, "%s/troupe.sock", folder) < capacity;
+}

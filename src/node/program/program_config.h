@@ -1,0 +1,36 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A program's configuration, from flags, the environment and a file.
+ *
+ * Thread rule: the main thread, before there are others. */
+
+#ifndef TROUPE_NODE_PROGRAM_PROGRAM_CONFIG_H
+#define TROUPE_NODE_PROGRAM_PROGRAM_CONFIG_H
+
+#include <troupe/config.h>
+
+#include "base/attr.h"
+
+/* Writes a line to standard error, after "name: ". */
+void trp_program_complain(const char *name, const char *format, ...) TRP_PRINTF(2, 3);
+
+/* Loads and checks all sources, and writes what is wrong to standard error. Each flag is "key=value". `path` may be
+ * NULL. ECONFIG, ENOMEM. */
+troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
+                                     size_t flags_len, troupe_config_t **ret_config);
+
+/* Lists the options on standard output. */
+void trp_program_config_help(void);
+
+/* The value of an option as text, "" when there is none; into the caller's memory. */
+const char *trp_program_config_text(const troupe_config_t *config, const char *key, char *out,
+                                    size_t capacity);
+uint32_t trp_program_config_number(const troupe_config_t *config, const char *key);
+bool trp_program_config_is_on(const troupe_config_t *config, const char *key);
+
+/* Writes the path of the admin socket that is used when none is given; `make_folder` makes its folder, for this user
+ * alone. False when it does not fit, or the folder is somebody else's. */
+bool trp_program_socket_default(char *ret_path, size_t capacity, bool make_folder);
+
+#endif
