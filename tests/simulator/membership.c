@@ -137,7 +137,7 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
 static void on_member_down(life_t *life, life_t *member)
 {
     life->opinions[member->index].is_down = true;
-    member->is_given_up = true;
+    member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
     if (member != life && member->opinions[life->index].is_down && !member->has_ended &&
         !life->has_ended) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
@@ -164,7 +164,9 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         record_fail("membership", "node %u takes node %u back after it was down", life->host,
                     member->host);
     }
-    record.lives[cluster_of(life)]->cluster = cluster_of(member);
+    if (event->kind == TROUPE_MEMBER_EVENT_UP) { /* A joining node may not hear its welcome. */
+        record.lives[cluster_of(life)]->cluster = cluster_of(member);
+    }
     opinion->is_member = true;
     opinion->is_up =
         event->kind == TROUPE_MEMBER_EVENT_UP || event->kind == TROUPE_MEMBER_EVENT_LEAVING;

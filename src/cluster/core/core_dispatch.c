@@ -41,12 +41,33 @@ bool trp_core_fence(trp_cluster_core_t *core, uint64_t uid)
     return true;
 }
 
+/* A stranger has removed this node: its cluster admitted the node, but the welcome never arrived. It may
+ * refuse every member here, and then the two clusters could never meet. So the youngest member rejoins
+ * under a new uid, which the stranger lets in. */
+static bool dispatch_must_renew(const trp_cluster_core_t *core, uint64_t stranger)
+{
+    if (!core->self->is_settled || core->self->state != TROUPE_MEMBER_UP ||
+        trp_tombstones_find(&core->tombstones, stranger) != NULL ||
+        core->time.now - core->changed_at < core->timings.stable_after) {
+        return false;
+    }
+    for (size_t i = 0; i < core->members.len; i++) {
+        if (core->members.items[i]->up_number > core->self->up_number) {
+            return false;
+        }
+    }
+    return true;
+}
+
 void trp_core_given_up(trp_cluster_core_t *core, uint64_t from)
 {
     const trp_member_t *member = trp_members_find(&core->members, from);
     bool is_member = member != NULL && member->state < TROUPE_MEMBER_DOWN;
     if (core->phase == TRP_PHASE_MEMBER && !is_member) {
         trp_keep_all_on_removed_alive(core, from);
+        if (member == NULL && dispatch_must_renew(core, from)) {
+            trp_gossip_send_stop(core, TRP_STOP_DOWNED);
+        }
         return;
     }
     bool has_left =
