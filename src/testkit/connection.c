@@ -79,6 +79,12 @@ static uint64_t connection_size(const trp_mock_packet_t *packet)
     return CONNECTION_HEADER_SIZE + (packet->part.bytes != NULL ? packet->part.bytes->size : 0);
 }
 
+static uint64_t connection_duration(const trp_world_route_t *route, const trp_mock_packet_t *packet)
+{
+    return route->bytes_per_s != 0 ? connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s
+                                   : 0;
+}
+
 static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
 {
     end->counts.sent += connection_size(packet);
@@ -92,9 +98,7 @@ static void connection_put(connection_end_t *end, trp_mock_packet_t *packet)
         at = end->socket->context->busy_until;
     }
     packet->begins_at = at;
-    if (route->bytes_per_s != 0) {
-        at += connection_size(packet) * TRP_NS_PER_S / route->bytes_per_s;
-    }
+    at += connection_duration(route, packet);
     end->busy_until = at;
     packet->leaves_at = at;
     packet->arrives_at = at + route->delay_ns + CONNECTION_DELAY_NS +
@@ -506,6 +510,44 @@ void trp_connections_select(trp_mock_socket_t *router, const void *routing_id, s
 }
 
 /* ---- faults ---------------------------------------------------------------------------------- */
+
+static void connection_retime(connection_end_t *end)
+{
+    end->busy_until = trp_world.now;
+    TRP_LIST_FOREACH (at, &end->under_way) {
+        trp_mock_packet_t *packet = TRP_CONTAINER_OF(at, trp_mock_packet_t, link);
+        if (packet->leaves_at <= trp_world.now || packet->leaves_at == packet->begins_at) {
+            continue;
+        }
+        const uint64_t flight = packet->arrives_at - packet->leaves_at;
+        const uint64_t duration = connection_duration(connection_route(end), packet);
+        const double share_left = (double)(packet->leaves_at - trp_world.now) /
+                                  (double)(packet->leaves_at - packet->begins_at);
+        end->busy_until += share_left < 1 ? (uint64_t)(share_left * (double)duration) : duration;
+        packet->leaves_at = end->busy_until;
+        packet->begins_at = packet->leaves_at > duration ? packet->leaves_at - duration : 0;
+        packet->arrives_at = packet->leaves_at + flight;
+        if (at == trp_list_first(&end->under_way)) {
+            trp_sim_alarm_set(&end->arrival, packet->arrives_at, connection_on_arrival);
+        }
+    }
+}
+
+void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_s)
+{
+    if (route->bytes_per_s == bytes_per_s) {
+        return;
+    }
+    route->bytes_per_s = bytes_per_s;
+    TRP_LIST_FOREACH (at, &connection_table.all) {
+        connection_t *connection = TRP_CONTAINER_OF(at, connection_t, link);
+        if (!connection->is_silenced && connection_route(&connection->client) == route) {
+            connection_retime(&connection->client);
+        } else if (!connection->is_silenced && connection_route(&connection->server) == route) {
+            connection_retime(&connection->server);
+        }
+    }
+}
 
 bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently)
 {

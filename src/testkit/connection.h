@@ -44,6 +44,9 @@ typedef struct trp_connection_counts {
 trp_connection_counts_t trp_connections_count(struct trp_mock_connection_end *end);
 void trp_connections_shut_down(struct trp_mock_connection_end *end);
 
+/* Also for the packets that have not left yet. */
+void trp_connections_set_bandwidth(trp_world_route_t *route, uint64_t bytes_per_s);
+
 /* Resets or silences one open connection between those hosts; NULL is any host. False: there is none. */
 bool trp_connections_harm(const trp_world_host_t *from, const trp_world_host_t *to, bool silently);
 

@@ -65,7 +65,7 @@ static void faults_set(trp_world_route_t *route, faults_field_t field, uint64_t 
         route->delay_ns = value;
         break;
     case FAULTS_BANDWIDTH:
-        route->bytes_per_s = value;
+        trp_connections_set_bandwidth(route, value);
         break;
     case FAULTS_CUT:
         route->is_cut = value != 0;

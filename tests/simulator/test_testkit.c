@@ -154,6 +154,10 @@ static void delay_bandwidth_and_cuts_affect_one_direction(void)
     CHECK_OK(troupe_sim_bandwidth(sim, 0, 1, 100000));
     CHECK_NEAR((double)latency_ms(0, 1, 50000), 520, 30);
     CHECK_LT_U64(latency_ms(1, 0, 50000), 20);
+    tell(0, 1, 50000);
+    CHECK_OK(troupe_probe_expect_silence(scene.probes[1], 100));
+    CHECK_OK(troupe_sim_bandwidth(sim, 0, 1, 0));
+    CHECK_OK(troupe_probe_expect(scene.probes[1], 5, NULL));
     CHECK_OK(troupe_sim_cut(sim, 0, 1, true));
     tell(0, 1, 1);
     CHECK_LT_U64(latency_ms(1, 0, 1), 5);
