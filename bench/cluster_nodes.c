@@ -69,7 +69,7 @@ static void fleet_kill(fleet_t *fleet)
     }
 }
 
-/* A row whose runs are the values. */
+/* Adds a row with one run for each sample. */
 static bool fleet_report(bench_context_t *context, const char *name, const char *unit, size_t nodes,
                          const bench_sample_t *samples, size_t len)
 {
@@ -137,6 +137,7 @@ static bool fleet_count_switches(pid_t pid, fleet_switches_t *ret_switches)
         bench_complain("%s can't be read", path);
         return false;
     }
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): no other thread reads this directory stream. */
     for (const struct dirent *task = readdir(tasks); task != NULL; task = readdir(tasks)) {
         (void)snprintf(path, sizeof(path), "/proc/%d/task/%s/status", (int)pid, task->d_name);
         FILE *status = task->d_name[0] == '.' ? NULL : fopen(path, "re");

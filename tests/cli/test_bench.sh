@@ -133,6 +133,18 @@ if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then # It takes seconds, however few they 
     has_cases gateway stalled stalled-gap stalled-kept
 fi
 
+# ---- membership in simulated nodes; the real ones take ten seconds
+run 0 "$BENCH" cluster --case scale --nodes 5,12 --json
+has_cases cluster start-cpu start-time join-time crash-time crash-bytes idle-bytes
+if command -v gnuplot >/dev/null; then
+    run 0 "$BENCH" cluster --case scale --nodes 5,12 --plot "$WORK/scale.svg"
+    grep -q "one crashes" "$WORK/scale.svg"
+fi
+if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
+    run 0 "$BENCH" cluster --case mesh --processes 3 --json
+    has OUT '"unit":"messages","median":120,'
+fi
+
 # ---- the codec, by way of the command line, which passes on arguments and status
 run 0 "$TROUPE" bench rpc --case codec --runs 1 --messages 100 --json
 has_cases rpc codec

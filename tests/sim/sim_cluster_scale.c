@@ -346,7 +346,7 @@ static void three_idle_members_share_their_probes_and_find_a_crash_in_time(void)
         world_fini(&world);
     }
     /* Without shared probes, the mean is 1.86 s and the worst of 200 runs 2.9 s. */
-    CHECK_LE_U64(total / runs, 1900 * WORLD_MS);
+    CHECK_LE_U64(total, runs * 1900 * WORLD_MS);
     CHECK_LE_U64(worst, 2700 * WORLD_MS);
 }
 
