@@ -62,9 +62,18 @@ def read_figures(path):
     return figures
 
 
+def command_words(program: str, command: str) -> list[str]:
+    """What to run for a command of the table. `peers` is a script, whose programs lie beside the benchmark."""
+    first, *rest = command.split()
+    if first != "peers":
+        return [program, first, *rest]
+    script = os.path.join(HERE, "peers", "topics", "compare.py")
+    return [sys.executable, script, "--programs", os.path.dirname(program) or ".", *rest]
+
+
 def run_command(program, command):
     """The rows of one run of the benchmark, or an error text."""
-    words = [program, *command.split(), "--json"]
+    words = [*command_words(program, command), "--json"]
     try:
         done = subprocess.run(
             words, stdout=subprocess.PIPE, timeout=COMMAND_SECONDS_MAX, check=False
@@ -90,6 +99,15 @@ def matches(row, wanted):
     """Whether a row was measured and has these values."""
     values = {**row["params"], "case": row["case"], "bench": row["bench"]}
     return row["runs"] > 0 and all(str(values.get(key)) == value for key, value in wanted.items())
+
+
+def skip_reason(figure: dict, rows: list[dict]) -> str | None:
+    """Why the figure cannot be measured on this machine, if that is so."""
+    for wanted in selections(figure["select"]):
+        for row in rows:
+            if matches(row, wanted) and row.get("skipped"):
+                return row["skipped"]
+    return None
 
 
 def box_scale(rows):
@@ -195,19 +213,23 @@ def run_figures(program, figures):
     """Runs each command once and judges its figures. None holds of a command that failed: what it lost, or
     could not measure, may be missing in the very rows that a figure is read from."""
     start = time.monotonic()
-    short = 0
+    short = judged = 0
     print(f"{'name':<64} {'bound':>12}  {'measured (median, min, max)':<38} {'ratio':>7}")
     for command in dict.fromkeys(figure["command"] for figure in figures):
         rows, error = run_command(program, command)
         if error:
             print(f"troupe-bench {command}: {error}", file=sys.stderr)
         for figure in figures:
-            if figure["command"] == command:
-                holds, bound, worst = judge(figure, rows or [])
-                holds = holds and not error
-                show(figure, holds, bound, worst)
-                short += figure["is_judged"] and not holds
-    judged = sum(figure["is_judged"] for figure in figures)
+            if figure["command"] != command:
+                continue
+            if reason := skip_reason(figure, rows or []):
+                print(f"{figure['name']:<64} skipped: {reason}", flush=True)
+                continue
+            holds, bound, worst = judge(figure, rows or [])
+            holds = holds and not error
+            show(figure, holds, bound, worst)
+            judged += figure["is_judged"]
+            short += figure["is_judged"] and not holds
     print(f"{judged - short} of {judged} figures hold; "
           f"{time.monotonic() - start:.0f} s")
     return 1 if short else 0

@@ -49,6 +49,18 @@ configure_and_build() {
     configure "$1" "$2" && build_targets "${@:2}"
 }
 
+# export_release: puts the source of release 0.1.0 into build/0.1.0, unless it is there.
+export_release() {
+    local commit=1b27b07
+    [ ! -d build/0.1.0 ] || return 0
+    if ! git cat-file -e "$commit^{commit}"; then
+        echo "commit $commit (release 0.1.0) is missing: it needs a clone with the whole history"
+        return 1
+    fi
+    mkdir -p build
+    git archive --prefix=0.1.0/ "$commit" | tar -x -C build
+}
+
 # The value of an attribute of a JUnit file's first element.
 junit_attribute() {
     sed -n "s/.*<testsuite[^>]*[ \t]$2=\"\([0-9]*\)\".*/\1/p;t;s/^[ \t]*$2=\"\([0-9]*\)\".*/\1/p" "$1" |

@@ -26,7 +26,8 @@ TABLE = figures.read_figures(os.path.join(SOURCE, "bench", "figures.tsv"))
 def rows_by_case(command):
     """The rows that each case adds: those of its own name, or a list below it. The help has them, which is printed
     when the program has read the whole command, and taken it."""
-    done = subprocess.run([PROGRAM, *command.split(), "--help"], capture_output=True, text=True, check=False)
+    done = subprocess.run([*figures.command_words(PROGRAM, command), "--help"], capture_output=True, text=True,
+                          check=False)
     assert done.returncode == 0, f"troupe-bench {command}: {done.stderr}"
     rows = {}
     for line in done.stdout.split("\nCases:\n")[1].split("\n\n")[0].splitlines():
@@ -139,6 +140,12 @@ def a_figure_without_a_bound_is_reported_and_not_judged():
     assert "4 (4, 3, 5)" in lines[1] and lines[1].endswith("reported"), lines
 
 
+def a_figure_whose_peer_is_missing_is_skipped_with_a_note():
+    status, lines = bench_figures_of([row(4, 4, 4, skipped="Zenoh is not installed")], 0)
+    assert status == 0 and lines[-1].startswith("0 of 0 figures hold"), lines
+    assert lines[1].endswith("skipped: Zenoh is not installed"), lines
+
+
 def no_rate_is_judged_that_has_a_ratio_beside_it():
     def rows_of(figure):
         return figure["command"], set(figure["select"].split())
@@ -200,6 +207,7 @@ CASES = [
     one_malloc_in_ten_thousand_messages_is_one_too_many,
     the_exit_status_tells_whether_all_figures_hold,
     a_figure_without_a_bound_is_reported_and_not_judged,
+    a_figure_whose_peer_is_missing_is_skipped_with_a_note,
     no_rate_is_judged_that_has_a_ratio_beside_it,
     no_figure_holds_of_a_benchmark_that_failed_midway,
     what_never_arrives_is_lost,

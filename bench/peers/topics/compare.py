@@ -1,0 +1,390 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+"""Compares Troupe's topics with other systems, between two processes on loopback.
+
+A case runs Troupe and its peers in turn, in new processes, for several rounds. A ratio is the median of the rounds'
+ratios. harness.c describes the programs that this script starts, and docs/benchmarks.md the loads.
+"""
+
+import argparse
+import contextlib
+import dataclasses
+import functools
+import json
+import os
+import select
+import shutil
+import signal
+import socket
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from collections.abc import Callable, Iterator
+
+Counters = dict[str, int]
+Results = dict[str, float]
+
+PATTERNS = 10_000  # As in harness.h.
+ENDLESS = 1 << 60
+PATIENCE_S = 30
+SILENCE_S = 3  # What has not arrived after so long without progress is lost.
+ACTOR_SIZES = (32, 256, 1024, 16384)
+NATS_SERVER = shutil.which("nats-server", path=os.environ.get("PATH", "") + ":/usr/sbin")
+MISSING = {
+    "troupe": "its program is not built",
+    "0.1.0": "release 0.1.0 is not built; that needs the git history",
+    "zenoh": "Zenoh is not installed; set ZENOH_PREFIX",
+    "nats": "libnats or nats-server is not installed",
+    "zeromq": "its program is not built",
+    "tcp": "its program is not built",
+}
+
+
+class RunError(Exception):
+    """A run could not be measured."""
+
+
+def wait_until(condition: Callable[[], object], what: str, seconds: float = PATIENCE_S) -> None:
+    deadline = time.monotonic() + seconds
+    while not condition():
+        if time.monotonic() > deadline:
+            raise RunError(f"timed out waiting until {what}")
+        time.sleep(0.02)
+
+
+class Program:
+    """A publisher or a subscriber."""
+
+    def __init__(self, process: subprocess.Popen[bytes]) -> None:
+        self.process = process
+        self.command("report", 0)
+
+    def command(self, verb: str, *numbers: int) -> Counters:
+        assert self.process.stdin and self.process.stdout
+        with contextlib.suppress(BrokenPipeError):
+            os.write(self.process.stdin.fileno(), f"{verb} {' '.join(map(str, numbers))}\n".encode())
+        is_ready = select.select([self.process.stdout], [], [], PATIENCE_S)[0]
+        line = self.process.stdout.readline() if is_ready else b""
+        if not line:
+            raise RunError(f"no answer to '{verb}'")
+        counters: Counters = json.loads(line)
+        return counters
+
+    def memory_mib(self, field: str) -> float:
+        with open(f"/proc/{self.process.pid}/status", encoding="utf-8") as status:
+            return next(int(line.split()[1]) for line in status if line.startswith(field)) / 1024
+
+
+@dataclasses.dataclass
+class Stream:
+    """One topic from the publisher to the subscriber."""
+
+    publisher: Program
+    subscriber: Program
+    index: int
+    missing: int = 0  # Messages of earlier runs that never arrived.
+
+    def send(self, size: int, rate: int = 0, count: int = ENDLESS, work_ns: int = 0, is_timed: bool = False) -> None:
+        self.publisher.command("send", self.index, size, rate, count, work_ns, int(is_timed))
+
+    def source(self) -> Counters:
+        return self.publisher.command("report", self.index)
+
+    def sink(self) -> Counters:
+        return self.subscriber.command("report", self.index)
+
+    def stop(self) -> None:
+        self.publisher.command("stop", self.index)
+
+    def finish(self, seconds: float = PATIENCE_S, silence_s: float = SILENCE_S) -> int:
+        """Waits for the end of the run and for its last message. Returns how many were refused or lost."""
+        wait_until(lambda: not self.source()["running"], "all is sent", seconds)
+        sent, sink = self.source()["sent"], self.sink()
+        progress_at = time.monotonic()
+        while sink["next"] < sent and time.monotonic() < progress_at + silence_s:
+            time.sleep(0.01)
+            before, sink = sink, self.sink()
+            if sink["received"] > before["received"]:
+                progress_at = time.monotonic()
+        if sink["damaged"]:
+            raise RunError(f"{sink['damaged']} messages were damaged, repeated or out of order")
+        earlier, self.missing = self.missing, sent - sink["received"]
+        return self.missing - earlier
+
+    def connect(self, count: int = 10) -> None:
+        """Sends until `count` messages in a row arrive, which shows that the subscriptions are known."""
+        def is_complete() -> bool:
+            self.send(32, count=count)
+            return self.finish(silence_s=0.3) == 0
+        wait_until(is_complete, "messages arrive")
+
+    def connect_patterns(self) -> None:
+        self.connect()
+        self.connect(PATTERNS)
+
+
+Streams = tuple[Stream, Stream]
+
+
+def free_ports() -> list[int]:
+    with socket.socket() as first, socket.socket() as second:
+        first.bind(("127.0.0.1", 0))
+        second.bind(("127.0.0.1", 0))
+        return [first.getsockname()[1], second.getsockname()[1]]
+
+
+def is_listening(port: int) -> bool:
+    with socket.socket() as probe:
+        return probe.connect_ex(("127.0.0.1", port)) == 0
+
+
+def program_path(folder: str, system: str) -> str:
+    return os.path.join(folder, f"troupe-peer-{system}")
+
+
+@contextlib.contextmanager
+def started(folder: str, system: str, flags: list[str]) -> Iterator[Streams]:
+    """The processes of one run."""
+    ports = free_ports()
+    with contextlib.ExitStack() as stack:
+        def start(*words: str, stderr: int | None = None) -> subprocess.Popen[bytes]:
+            process = stack.enter_context(
+                subprocess.Popen(words, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=stderr))
+            stack.callback(process.kill)
+            return process
+
+        if system == "nats" and NATS_SERVER:
+            # With the default of 64 MB, the server disconnects a subscriber that falls behind a flood.
+            config = stack.enter_context(tempfile.NamedTemporaryFile("w", suffix=".conf"))
+            print(f"listen: 127.0.0.1:{ports[0]}\nmax_pending: 1GB", file=config, flush=True)
+            start(NATS_SERVER, "--config", config.name, stderr=subprocess.DEVNULL)
+            wait_until(lambda: is_listening(ports[0]), "nats-server listens")
+        subscriber, publisher = (Program(start(program_path(folder, system), role, *map(str, ports), *flags))
+                                 for role in ("subscriber", "publisher"))
+        try:
+            yield Stream(publisher, subscriber, 0), Stream(publisher, subscriber, 1)
+        finally:
+            publisher.process.kill()  # First, so that it does not complain of the subscriber's end.
+
+
+# ---- Loads ----
+
+def rate_between(before: Counters, after: Counters) -> float:
+    return (after["received"] - before["received"]) * 1e9 / (after["now_ns"] - before["now_ns"])
+
+
+def flood(stream: Stream, size: int, seconds: float) -> Results:
+    stream.send(size)
+    time.sleep(0.3)
+    source_before, before = stream.source(), stream.sink()
+    time.sleep(seconds)
+    source_after, after = stream.source(), stream.sink()
+    stream.stop()
+    mallocs = after["mallocs"] - before["mallocs"] + source_after["mallocs"] - source_before["mallocs"]
+    return {"msg/s": rate_between(before, after), "lost": stream.finish(),
+            "mallocs/msg": mallocs / max(1, after["received"] - before["received"])}
+
+
+def paced(stream: Stream, rate: int, seconds: float) -> Results:
+    stream.send(32, rate, int(rate * seconds), is_timed=True)
+    time.sleep(seconds)
+    lost = stream.finish()
+    sink = stream.subscriber.command("latency", stream.index)
+    return {"p50-us": sink["p50_ns"] / 1e3, "p99-us": sink["p99_ns"] / 1e3, "lost": lost}
+
+
+def load_flood(streams: Streams, size: int) -> Results:
+    streams[0].connect()
+    return flood(streams[0], size, 1.5)
+
+
+def load_new_names(streams: Streams) -> Results:
+    streams[0].connect_patterns()
+    return flood(streams[0], 32, 1.5)
+
+
+def load_sizes(streams: Streams) -> Results:
+    streams[0].connect()
+    floods = {size: flood(streams[0], size, 0.6) for size in ACTOR_SIZES}
+    return {**{f"msg/s-{size}": results["msg/s"] for size, results in floods.items()},
+            "lost": sum(results["lost"] for results in floods.values())}
+
+
+def load_chain(streams: Streams) -> Results:
+    streams[0].connect()
+    streams[0].send(1024, count=200_000, work_ns=5000)
+    return {"lost": streams[0].finish()}
+
+
+def load_paced(streams: Streams) -> Results:
+    streams[0].connect()
+    return paced(streams[0], 50_000, 2)
+
+
+def load_neighbour(streams: Streams, size: int, rate: int, work_ns: int) -> Results:
+    quiet, busy = streams
+    quiet.connect()
+    busy.connect()
+    busy.send(size, rate, work_ns=work_ns)
+    time.sleep(0.5)
+    before = busy.sink()
+    results = paced(quiet, 1000, 2)
+    return {**results, "other-msg/s": rate_between(before, busy.sink())}
+
+
+def load_names_once(streams: Streams) -> Results:
+    stream = streams[0]
+    programs = (stream.publisher, stream.subscriber)
+    stream.connect_patterns()
+    before = sum(program.memory_mib("VmRSS") for program in programs)
+    stream.send(32, count=10_000_000)
+    lost = stream.finish(seconds=120)
+    return {"growth-MiB": sum(program.memory_mib("VmHWM") for program in programs) - before, "lost": lost,
+            "refused": stream.source()["refused"]}
+
+
+@dataclasses.dataclass
+class Case:
+    summary: str
+    load: Callable[[Streams], Results]
+    troupe: list[str]  # Troupe's flags.
+    peers: dict[str, list[str]]  # Each peer's flags.
+
+
+BESIDE_FLOOD = functools.partial(load_neighbour, size=32, rate=0, work_ns=0)
+CASES = {
+    "threads": Case("a flood of 32 B from a plain thread to a plain thread",
+                    functools.partial(load_flood, size=32), ["threads"], {"zeromq": [], "tcp": []}),
+    "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
+    "chain-out": Case("back-pressure along thread, actor, link, slow actor", load_chain, ["relay-out"], {}),
+    "beside-overload": Case("a quiet topic beside an overloaded subscriber",
+                            functools.partial(load_neighbour, size=1024, rate=20_000, work_ns=1_000_000),
+                            [], {"nats": ["at-once"]}),
+    "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": []}),
+    "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
+    "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [], {"0.1.0": [], "zenoh": []}),
+    "large": Case("a flood of 1 MiB bodies", functools.partial(load_flood, size=1 << 20), [],
+                  {"zeromq": [], "tcp": []}),
+    "latency": Case("one-way latency at 50,000 msg/s", load_paced, ["from-call"],
+                    {"zenoh": ["from-call"], "tcp": ["from-call"]}),
+    "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
+                      {"nats": ["patterns"]}),
+    "names-once": Case("10 M names that are used once", load_names_once, ["patterns"], {}),
+}
+
+
+# ---- Rounds and results ----
+
+def is_installed(folder: str, system: str) -> bool:
+    return os.access(program_path(folder, system), os.X_OK) and (system != "nats" or NATS_SERVER is not None)
+
+
+def measure(folder: str, case: Case, rounds: int) -> dict[str, list[Results]]:
+    """The results of each round, for Troupe and every peer that is installed."""
+    if not is_installed(folder, "troupe"):
+        raise RunError(f"{program_path(folder, 'troupe')} is not built")
+    systems = {name: flags for name, flags in {"troupe": case.troupe, **case.peers}.items()
+               if is_installed(folder, name)}
+    runs: dict[str, list[Results]] = {system: [] for system in systems}
+    for _ in range(rounds):
+        for system, flags in systems.items():
+            try:
+                with started(folder, system, flags) as streams:
+                    runs[system].append(case.load(streams))
+            except RunError as error:
+                raise RunError(f"{system}: {error}") from None
+    return runs
+
+
+def median(runs: list[Results], metric: str) -> float:
+    return statistics.median(results[metric] for results in runs)
+
+
+def ratio(own: list[Results], other: list[Results], metric: str) -> float | None:
+    if not all(results[metric] for results in other):
+        return None
+    return statistics.median(mine[metric] / theirs[metric] for mine, theirs in zip(own, other))
+
+
+def json_rows(name: str, runs: dict[str, list[Results]]) -> Iterator[dict[str, object]]:
+    """Rows like those of troupe-bench: one for each metric alone, and one for each metric and peer."""
+    own = runs["troupe"]
+    for metric in own[0]:
+        values = [results[metric] for results in own]
+        for peer in ("none", *CASES[name].peers):
+            yield {
+                "bench": "peers", "case": name, "params": {"metric": metric, "peer": peer}, "runs": len(own),
+                "median": statistics.median(values), "min": min(values), "max": max(values),
+                "baseline": median(runs[peer], metric) if peer in runs else None,
+                "ratio": ratio(own, runs[peer], metric) if peer in runs else None,
+                "lost": sum(results["lost"] for results in own),
+                "allocs_per_msg": median(own, "mallocs/msg") if "mallocs/msg" in own[0] else None,
+                "skipped": None if peer in (*runs, "none") else MISSING[peer],
+            }
+
+
+def print_table(name: str, runs: dict[str, list[Results]]) -> None:
+    own = runs["troupe"]
+    print(f"\n{name}: {CASES[name].summary}")
+    print(f"{'':<14}" + "".join(f"{system:>24}" for system in runs))
+    for metric in own[0]:
+        cells = []
+        for system, results in runs.items():
+            value, factor = median(results, metric), ratio(own, results, metric)
+            cell = f"{value:,.0f}" if value >= 100 else f"{value:.3g}"
+            if metric == "mallocs/msg" and system != "troupe":
+                cell = "-"  # Only Troupe's calls are counted.
+            elif system != "troupe" and factor:
+                cell += f" ({factor:.2f})"
+            cells.append(f"{cell:>24}")
+        print(f"{metric:<14}" + "".join(cells), flush=True)
+    for peer in CASES[name].peers:
+        if peer not in runs:
+            print(f"{peer} is skipped: {MISSING[peer]}")
+
+
+def parse_arguments() -> argparse.Namespace:
+    parser = argparse.ArgumentParser(
+        prog="scripts/bench peers", formatter_class=argparse.RawDescriptionHelpFormatter,
+        description="Compares topics with other systems. Prints medians, and in brackets Troupe's over the peer's.",
+        epilog="Cases:\n" + "\n".join(f"  {name:<16} {case.summary}" for name, case in CASES.items()))
+    parser.add_argument("--programs", required=True, metavar="FOLDER", help="where the troupe-peer-* programs are")
+    parser.add_argument("--case", default=",".join(CASES), metavar="NAME,...", help="the cases to run (all)")
+    parser.add_argument("--runs", type=int, default=3, help="the number of rounds (3)")
+    parser.add_argument("--json", action="store_true", help="print an array of objects")
+    arguments = parser.parse_args()
+    for name in arguments.case.split(","):
+        if name not in CASES:
+            parser.error(f"no case '{name}'; there are: {', '.join(CASES)}")
+    if arguments.runs < 1:
+        parser.error("--runs must be at least 1")
+    return arguments
+
+
+def main() -> int:
+    """Returns 1 if a run failed, or if Troupe lost a message."""
+    arguments = parse_arguments()
+    signal.signal(signal.SIGTERM, lambda *_: sys.exit(1))  # Unwinding ends the child processes.
+    rows: list[dict[str, object]] = []
+    has_failed = False
+    for name in arguments.case.split(","):
+        try:
+            runs = measure(arguments.programs, CASES[name], arguments.runs)
+        except RunError as error:
+            print(f"peers {name}: {error}", file=sys.stderr)
+            has_failed = True
+            continue
+        has_failed |= any(results["lost"] for results in runs["troupe"])
+        rows += json_rows(name, runs)
+        if not arguments.json:
+            print_table(name, runs)
+    if arguments.json:
+        print(json.dumps(rows))
+    return int(has_failed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,96 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Zenoh as a transport: two peers over TCP, without scouting, gossip or shared memory. A publisher blocks when the
+ * connection is congested, and a subscriber is a callback on Zenoh's own thread, which is its fastest way. */
+
+#include <stdio.h>
+
+#include "harness.h"
+
+/* The build leaves this program out where Zenoh is missing, but the linters read every file. */
+#if __has_include(<zenoh.h>)
+#include <zenoh.h>
+
+static z_owned_session_t transport_session;
+static z_owned_publisher_t transport_publishers[PEER_STREAMS];
+
+/* A large payload arrives in fragments. Reading its two ends spares Zenoh a copy. */
+static void transport_take(z_loaned_sample_t *sample, void *context)
+{
+    const z_loaned_bytes_t *payload = z_sample_payload(sample);
+    const size_t size = z_bytes_len(payload);
+    z_bytes_reader_t reader = z_bytes_get_reader(payload);
+    peer_head_t head;
+    uint8_t last_byte = 0;
+    (void)context;
+    peer_require(z_bytes_reader_read(&reader, (uint8_t *)&head, sizeof(head)) == sizeof(head),
+                 "a message is too short");
+    if (size > sizeof(head) && z_bytes_reader_seek(&reader, -1, SEEK_END) == Z_OK) {
+        (void)z_bytes_reader_read(&reader, &last_byte, 1);
+    }
+    peer_sink_take_parts(&head, size, last_byte);
+}
+
+static void transport_open_session(const peer_setup_t *setup)
+{
+    char endpoint[PEER_NAME_SIZE];
+    z_owned_config_t config;
+    const char *const settings[][2] = {
+        {"mode", "'peer'"},
+        {"listen/endpoints", setup->is_publisher ? "[]" : endpoint},
+        {"connect/endpoints", setup->is_publisher ? endpoint : "[]"},
+        {"scouting/multicast/enabled", "false"},
+        {"scouting/gossip/enabled", "false"},
+        {"scouting/delay", "0"},
+        {"transport/shared_memory/enabled", "false"},
+    };
+    (void)snprintf(endpoint, sizeof(endpoint), "['tcp/127.0.0.1:%u']", setup->ports[0]);
+    peer_require(z_config_default(&config) == Z_OK, "z_config_default");
+    for (size_t i = 0; i < sizeof(settings) / sizeof(settings[0]); i++) {
+        peer_require(zc_config_insert_json5(z_config_loan_mut(&config), settings[i][0],
+                                            settings[i][1]) == Z_OK,
+                     settings[i][0]);
+    }
+    peer_require(z_open(&transport_session, z_config_move(&config), NULL) == Z_OK, "z_open");
+}
+
+void peer_transport_open(const peer_setup_t *setup)
+{
+    transport_open_session(setup);
+    const z_loaned_session_t *session = z_session_loan(&transport_session);
+    for (uint32_t i = 0; i < PEER_STREAMS; i++) {
+        z_view_keyexpr_t key;
+        z_result_t result;
+        z_view_keyexpr_from_str_unchecked(&key, peer_stream_topic(i));
+        if (setup->is_publisher) {
+            z_publisher_options_t options;
+            z_publisher_options_default(&options);
+            options.congestion_control = Z_CONGESTION_CONTROL_BLOCK;
+            result = z_declare_publisher(session, &transport_publishers[i],
+                                         z_view_keyexpr_loan(&key), &options);
+        } else {
+            z_owned_closure_sample_t callback;
+            z_closure_sample(&callback, transport_take, NULL, NULL);
+            result = z_declare_background_subscriber(session, z_view_keyexpr_loan(&key),
+                                                     z_closure_sample_move(&callback), NULL);
+        }
+        peer_require(result == Z_OK, "declaring a stream");
+    }
+}
+
+bool peer_transport_publish(peer_source_t *source)
+{
+    z_owned_bytes_t payload;
+    return z_bytes_copy_from_buf(&payload, source->body, source->head.size) == Z_OK &&
+           z_publisher_put(z_publisher_loan(&transport_publishers[source->head.stream]),
+                           z_bytes_move(&payload), NULL) == Z_OK;
+}
+
+bool peer_transport_flood(peer_source_t *source)
+{
+    (void)source;
+    return false;
+}
+
+#endif
