@@ -244,6 +244,13 @@ static bool table_measure(const bench_context_t *context, const table_t *table, 
     return ok;
 }
 
+/* On one node, the default placement keeps each pair on one dispatcher or splits it, depending on the number of
+ * clients. So it is measured there only on request, and the two explicit placements are the main ones. */
+static bool table_has_main_placement(const table_t *table)
+{
+    return (table->placement == BENCH_PLACEMENT_DEFAULT) != (table->shape == BENCH_SHAPE_NODE);
+}
+
 /* The rate with 30 clients over that with 5: how well the stress scales. */
 static void table_add_scaling(const bench_context_t *context, const table_t *table, size_t first)
 {
@@ -257,7 +264,7 @@ static void table_add_scaling(const bench_context_t *context, const table_t *tab
             thirty = bench_runs_values(&row->runs).median;
         }
     }
-    if (five > 0.0 && thirty > 0.0) {
+    if (five > 0.0 && thirty > 0.0 && table_has_main_placement(table)) {
         char name[BENCH_NAME_SIZE_MAX];
         const bench_place_setup_t setup = {.clients = 30,
                                            .nodes = table_nodes(context->options, table)};
@@ -271,8 +278,7 @@ static void table_add_scaling(const bench_context_t *context, const table_t *tab
 /* Whether nobody asked for the table: it is shown beside a main one, with fewer client counts. */
 static bool table_is_beside(const bench_options_t *options, const table_t *table)
 {
-    return (options->by == 0 && table->by != BENCH_BY_HANDLE) ||
-           (options->placement == 0 && table->placement != BENCH_PLACEMENT_DEFAULT);
+    return options->by == 0 && table->by != BENCH_BY_HANDLE;
 }
 
 static bool table_run(const bench_context_t *context, const table_t *table)
@@ -297,7 +303,6 @@ static bool table_is_wanted(const bench_options_t *options, const table_t *table
 {
     const bool by_open = options->by == 0, placement_open = options->placement == 0;
     const bool by_main = table->by == BENCH_BY_HANDLE;
-    const bool placement_main = table->placement == BENCH_PLACEMENT_DEFAULT;
     const bool node = table->shape == BENCH_SHAPE_NODE;
     const bool oneway = table->load == BENCH_LOAD_ONEWAY;
     if ((options->shape != 0 && (options->shape & table->shape) == 0) ||
@@ -309,10 +314,10 @@ static bool table_is_wanted(const bench_options_t *options, const table_t *table
     if (table->shape == BENCH_SHAPE_BROADCAST && !oneway) {
         return false; /* Several subscribers would answer each message. */
     }
-    if (by_open && !by_main && !(node && oneway && placement_main)) {
+    if (by_open && !by_main && !(node && oneway && table->placement == BENCH_PLACEMENT_CROSS)) {
         return false;
     }
-    return !placement_open || placement_main || (node && by_main);
+    return !placement_open || table_has_main_placement(table);
 }
 
 bool bench_pubsub_clients(bench_context_t *context)
