@@ -70,18 +70,34 @@ run 4 "$TROUPE" sub quiet --timeout 100 "${S[@]}"
 has ERR "no message came for 100 ms"
 run 4 "$TROUPE" sub quiet --count 1 --timeout 100 "${S[@]}"
 
-# ---- who is too slow is told what is missing
-"$TROUPE" sub flood "${P[@]}" >"$WORK/flood" 2>&1 &
+# ---- a reader that pauses misses nothing
+"$TROUPE" sub flood --raw --count 30000 --timeout 20000 "${P[@]}" >"$WORK/flood" 2>"$WORK/sub" &
 SUB=$!
-wait_line "$WORK/flood" subscribed
-kill -STOP "$SUB"
+wait_line "$WORK/sub" subscribed
+halt "$SUB"
 echo "3 publish deaf $(hex flood) 30000" >&4
 wait_line "$WORK/said" '"event":"sent","puppet":"deaf"'
 kill -CONT "$SUB"
-until grep -q "messages are missing here" "$WORK/flood" || ! kill -0 "$SUB"; do
-    "$TROUPE" pub flood more "${P[@]}"
-done
-kill "$SUB"
+ended 0 "$SUB"
+
+# ---- lines and files go through byte for byte, from node to node
+printf 'one\n\n\0\377\r\nlast' >"$WORK/lines"
+head -c 65536 /dev/zero | tr '\0' '\001' >"$WORK/file"
+"$TROUPE" sub 'pipe.>' --pattern --no-newline --count 5 --timeout 20000 "${P[@]}" >"$WORK/piped" 2>"$WORK/sub2" &
+SUB=$!
+wait_line "$WORK/sub2" subscribed
+"$TROUPE" pub pipe.lines --lines --confirm "${S[@]}" <"$WORK/lines" >/dev/null || fail "pub --lines"
+run 0 "$TROUPE" pub pipe.file --file "$WORK/file" --type troupe.bytes "${S[@]}"
+ended 0 "$SUB"
+tr -d '\n' <"$WORK/lines" | cat - "$WORK/file" | cmp - "$WORK/piped" || fail "other bytes came out"
+echo >>"$WORK/file"
+run 1 "$TROUPE" pub pipe.file --file "$WORK/file" "${S[@]}"
+has ERR "larger than its type allows"
+run 1 "$TROUPE" pub pipe.file --file "$WORK/none" "${S[@]}"
+has ERR "can't be read"
+run 2 "$TROUPE" pub pipe.file body --file "$WORK/file" "${S[@]}"
+run 4 "$TROUPE" sub 'orders.>' --timeout 100 "${S[@]}"
+has ERR "add --pattern"
 
 # ---- topics are any bytes
 for topic in 'two words' $'\377\376' $'two\nlines' '*' -x; do

@@ -3,7 +3,7 @@
 # SPDX-License-Identifier: Apache-2.0
 
 # What the documents say is so: the first program of the README compiles, runs and prints what it is said
-# to print; late answers of a protocol arrive; links lead somewhere; the table of drop reasons is that of the header.
+# to print; so does the tutorial; late answers of a protocol arrive; links lead somewhere; the table of drop reasons is that of the header.
 
 set -euo pipefail
 readonly source=${TROUPE_SOURCE_DIR:-$(cd "$(dirname "$0")/../.." && pwd)}
@@ -25,20 +25,33 @@ between() {
     sed -n "/<!-- $2: begin/,/<!-- $2: end/p" "$1" | sed '1d;$d'
 }
 
+# compile FILE MARK NAME: the program of that page, as $scratch/NAME. Fails if there is none to run.
+compile() {
+    between "$1" "$2" | sed '/^```/d' >"$scratch/$3.c"
+    local link=(-fsyntax-only)
+    [ ! -e "$build/libtroupe.so" ] || link=(-o "$scratch/$3" -L"$build" -ltroupe "-Wl,-rpath,$build")
+    cc -std=c11 -Wall -Wextra $werror -Iinclude "$scratch/$3.c" "${link[@]}" || fail "$3.c does not compile"
+    [ -x "$scratch/$3" ]
+}
+
+# Beside a node that subscribes too, which shows that it has joined.
 the_first_program_does_what_it_says() {
-    between README.md "first program" | sed '/^```/d' >"$scratch/first.c"
+    compile README.md "first program" first && [ -x "$build/troupe" ] || return 0
+    [ "$(wc -l <"$scratch/first.c")" -le 25 ] || fail "the first program has more than 25 lines"
     between README.md "first output" | sed 's/^    //' >"$scratch/expected"
-    local lines
-    lines=$(wc -l <"$scratch/first.c")
-    [ "$lines" -gt 20 ] && [ "$lines" -le 41 ] || fail "the first program has $lines lines"
-    if [ ! -e "$build/libtroupe.so" ]; then
-        cc -std=c11 -Wall -Wextra $werror -fsyntax-only -Iinclude "$scratch/first.c" || fail "first.c does not compile"
-        return
-    fi
-    cc -std=c11 -Wall -Wextra $werror -Iinclude "$scratch/first.c" -o "$scratch/first" \
-        -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "first.c does not compile" && return; }
-    "$scratch/first" >"$scratch/printed" || fail "first ended with $?"
+    local socket=$scratch/seed.sock node sub
+    "$build/troupe" node --node.bind=127.0.0.1:0 "--admin.socket=$socket" --log.level=error &
+    node=$!
+    "$build/troupe" ping --up --timeout 20000 --socket "$socket" >/dev/null
+    "$build/troupe" sub news --raw --count 1 --timeout 20000 --socket "$socket" >"$scratch/heard" 2>"$scratch/said" &
+    sub=$!
+    until grep -q subscribed "$scratch/said" || ! kill -0 "$sub"; do sleep 0.05; done
+    "$scratch/first" 127.0.0.1:0 "$("$build/troupe" info --socket "$socket" | sed -n 's/^address *//p')" \
+        >"$scratch/printed" || fail "first ended with $?"
+    wait "$sub" || fail "the other node has not heard the first program"
+    kill "$node" && wait "$node"
     diff -u "$scratch/expected" "$scratch/printed" || fail "first does not print what the README says"
+    diff -u "$scratch/expected" "$scratch/heard" || fail "the other node has heard something else"
 }
 
 free_ports() {
@@ -59,6 +72,28 @@ the_shell_session_works() {
     echo wait >>"$scratch/session"
     PATH=$build:$PATH XDG_RUNTIME_DIR=$scratch timeout 50 bash -e "$scratch/session" >"$scratch/printed" 2>&1 ||
         fail "the shell session ended with $?: $(cat "$scratch/printed")"
+}
+
+the_tutorial_works() {
+    local name first second
+    for name in counter worker client; do
+        compile docs/tutorial.md "$name" "$name" || return 0
+    done
+    [ "$("$scratch/counter")" = 'word 1 is "hello"' ] || fail "the counter does not print what the tutorial says"
+    "$scratch/worker" --help | grep -- --cluster.seeds >/dev/null || fail "troupe_main does not list the options"
+    "$scratch/worker" --check >/dev/null || fail "troupe_main does not accept the defaults"
+    for name in --cluster.sedes=x stray --config; do
+        [ "$("$scratch/worker" "$name" 2>/dev/null; echo $?)" = 2 ] || fail "troupe_main does not refuse $name"
+    done
+    [ -x "$build/troupe" ] || return 0
+    read -r first second < <(free_ports)
+    between docs/tutorial.md "three nodes" | sed -n 's/^    \$ //p' |
+        sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g; s/ && /; /" >"$scratch/session"
+    sed -i "1i trap 'jobs -p | xargs -r kill || true' EXIT" "$scratch/session"
+    (cd "$scratch" && PATH=$build:$PATH timeout 80 bash -e session >printed 2>logged) ||
+        fail "the tutorial's session ended with $?: $(cat "$scratch/printed" "$scratch/logged")"
+    [ "$(grep -c '^[a-z]*.png done at' "$scratch/printed")" = 4 ] || fail "jobs are missing: $(cat "$scratch/printed")"
+    grep -q "user job.done.*fox.png done at 127.0.0.1:$second" "$scratch/logged" || fail "the job is not in the log"
 }
 
 # The program around it asks both questions as a client would.
@@ -114,6 +149,7 @@ headers_are_all_listed() {
 
 the_first_program_does_what_it_says
 the_shell_session_works
+the_tutorial_works
 late_answers_arrive
 the_first_hub_compiles
 links_lead_somewhere

@@ -180,7 +180,8 @@ static void main_counts(const char *id, const puppet_t *puppet)
 /* ---- orders ----------------------------------------------------------------------------------- */
 
 /* For topics that are to be published without regard to slow nodes. */
-static const troupe_topic_options_t main_drop = {sizeof(main_drop), TROUPE_SLOW_NODE_DROP};
+static const troupe_topic_options_t main_drop = {.size = sizeof(main_drop),
+                                                 .slow_node = TROUPE_SLOW_NODE_DROP};
 
 /* How the third word is read. */
 typedef enum main_target {

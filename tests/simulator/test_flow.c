@@ -328,6 +328,34 @@ static void a_topic_that_may_drop_is_not_paused_by_another_node(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The hog's callback does not return, so the link has no credit left. */
+static void a_priority_topic_passes_a_link_that_is_full(void)
+{
+    part_t hog = {.name = "hog", .subscribes = "flood", .work_ms = 500};
+    part_t flood = {.name = "flood", .publishes = "flood", .floods = 700};
+    part_t sinks[] = {{.name = "a", .subscribes = "plain"}, {.name = "b", .subscribes = "urgent"}};
+    part_t sources[] = {{.name = "a", .publishes = "plain", .floods = 1},
+                        {.name = "b", .publishes = "urgent", .floods = 1}};
+    troupe_topic_options_t options = TROUPE_TOPIC_OPTIONS_INIT;
+    troupe_topic_t topic;
+    options.priority = true;
+    start();
+    REQUIRE_OK(troupe_topic_open(troupe_sim_node(sim, 0), "urgent", 6, &options, &topic));
+    spawn(&hog, 1, 0);
+    spawn(&sinks[0], 1, 1);
+    spawn(&sinks[1], 1, 1);
+    spawn(&flood, 0, 0);
+    troupe_sim_sleep(sim, 100);
+    spawn(&sources[0], 0, 0);
+    spawn(&sources[1], 0, 0);
+    troupe_sim_sleep(sim, 50);
+    CHECK_EQ_U64(sinks[0].received, 0);
+    CHECK_EQ_U64(sinks[1].received, 1);
+    hog.work_ms = 0;
+    await(&sinks[0].received, 1);
+    troupe_sim_destroy(&sim);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_link_and_a_relay_lose_nothing_before_a_slow_actor),
     CHECK_CASE(a_thread_waits_behind_a_relay_and_a_link),
@@ -338,6 +366,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_receiver_without_progress_is_reported_and_lets_its_senders_go),
     CHECK_CASE(a_hung_dispatcher_holds_its_senders_for_a_bounded_time),
     CHECK_CASE(a_topic_that_may_drop_is_not_paused_by_another_node),
+    CHECK_CASE(a_priority_topic_passes_a_link_that_is_full),
 };
 
 CHECK_MAIN("simulator.flow", cases)

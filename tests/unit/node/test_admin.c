@@ -465,9 +465,30 @@ static void paths_that_can_not_be_are_refused(void)
     }
 }
 
+static void a_long_body_passes_pub_and_sub_whole(void)
+{
+    fixture_t f;
+    char command[1024];
+    troupe_type_t type;
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = "image";
+    options.size_max = 1u << 20;
+    fixture_init(&f, 4);
+    REQUIRE_OK(troupe_type_register(f.node, &options, &type));
+    snprintf(command, sizeof(command),
+             "T=%s; S='--socket %s --timeout 60000'; body() { seq 50000 | tr 12 '\\0\\377'; }; "
+             "body | $T pub t --type image --wait 60000 $S >/dev/null & "
+             "[ \"$($T sub t --no-newline --count 1 $S 2>/dev/null | cksum)\" = \"$(body | "
+             "cksum)\" ] && wait $!",
+             TROUPE_TOOL, f.path);
+    CHECK_EQ_I64(system(command), 0); /* NOLINT(cert-env33-c): words of this file. */
+    fixture_fini(&f);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_socket_is_for_its_owner_alone),
     CHECK_CASE(one_client_may_ask_many_things),
+    CHECK_CASE(a_long_body_passes_pub_and_sub_whole),
     CHECK_CASE(a_client_that_has_gone_is_let_go_before_the_next_one_comes),
     CHECK_CASE(what_is_published_is_passed_on),
     CHECK_CASE(an_answer_belongs_to_its_own_request),

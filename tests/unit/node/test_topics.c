@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Topics from plain threads, and what else two real nodes do with topics, through the public API. */
+/* Topics from plain threads, and what else two real nodes do with topics. */
 
 #include <pthread.h>
 #include <signal.h>
@@ -12,6 +12,8 @@
 #include <troupe/troupe.h>
 
 #include "base/memory.h"
+#include "net/link/topic_hooks.h"
+#include "node/node_private.h"
 #include "support/check.h"
 
 #define WAIT_MS ((uint32_t)(10000 * check_slowness()))
@@ -360,6 +362,37 @@ static void headers_arrive_with_bodies_of_any_size(void)
     finish();
 }
 
+/* Bodies whose trailer is missing, too long, without a count, or with more keys than bytes. */
+static void send_bad_trailers(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    static const troupe_text_t bodies[] = {TROUPE_TEXT("ab"), TROUPE_TEXT("a\x09\0\0\0"),
+                                           TROUPE_TEXT("ab\2\0\0\0"),
+                                           TROUPE_TEXT("\1\0\0\0\4\0\0\0")};
+    troupe_topic_t topic;
+    memcpy(&topic, payload, size);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(bodies); i++) {
+        const trp_link_publish_t bad = {
+            .topic = {topic.id, topic.generation, 0, trp_view_make("t", 1)},
+            .route = TRP_LINK_ROUTE_TRAILER,
+            .body = {.data = bodies[i].data, .size = bodies[i].size, .type = TROUPE_TYPE_BYTES.id}};
+        CHECK(trp_link_publish(trp_node_of(nodes[0])->link, d, troupe_node_uid(nodes[1]), &bad)
+                  .is_sent);
+    }
+}
+
+static void a_malformed_trailer_is_dropped_and_counted(void)
+{
+    start(2);
+    subscribe(inbox, "t", NULL);
+    troupe_topic_t topic = topic_of("t");
+    REQUIRE_OK(
+        trp_runtime_post(trp_node_runtime(nodes[0]), 0, send_bad_trailers, &topic, sizeof(topic)));
+    CHECK(CHECK_WAIT(stats_of(nodes[1]).user.dropped[TROUPE_DROP_BAD_BODY] == 4, 10000));
+    publish("t", "good");
+    expect(inbox, "good");
+    finish();
+}
+
 static void no_echo_skips_only_the_subscribers_own_publishes(void)
 {
     troupe_subscribe_options_t options = TROUPE_SUBSCRIBE_OPTIONS_INIT;
@@ -570,6 +603,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(one_publish_reaches_subscribers_and_groups_on_patterns),
     CHECK_CASE(a_publish_to_many_groups_crosses_the_link_once),
     CHECK_CASE(headers_arrive_with_bodies_of_any_size),
+    CHECK_CASE(a_malformed_trailer_is_dropped_and_counted),
     CHECK_CASE(no_echo_skips_only_the_subscribers_own_publishes),
     CHECK_CASE(priority_topics_keep_their_order_beside_others),
     CHECK_CASE(a_request_gets_one_answer_or_many_or_an_error_at_once),
