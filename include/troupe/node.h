@@ -161,6 +161,7 @@ typedef struct troupe_node_options {
     /* Bounds of the histories that this node keeps (<troupe/history.h>). */
     uint64_t pubsub_history_size_max;
     uint32_t pubsub_histories_max;
+    unsigned : 32; /* Padding in release 0.1, which a program may have left unset. */
 
     /* With TROUPE_SPLIT_KEEP_ALL, how long a member may be unreachable; 0: a day. Since 0.2. */
     uint32_t remove_after_ms;

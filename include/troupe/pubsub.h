@@ -54,7 +54,7 @@ typedef enum troupe_slow_node {
 typedef struct troupe_topic_options {
     size_t size;                  /* sizeof(troupe_topic_options_t) */
     troupe_slow_node_t slow_node; /* The last opener with options decides, as for `priority`. */
-    uint32_t reserved;            /* Ignored. */
+    unsigned : 32;                /* Padding in release 0.1, which a program may have left unset. */
     /* This node's publishes to other nodes do not queue behind those of other topics, and keep their order only
      * within the topic. For small, urgent messages: more than 64 KiB, with headers, is dropped as oversize. Since 0.2. */
     bool priority;
@@ -62,7 +62,7 @@ typedef struct troupe_topic_options {
 
 #define TROUPE_TOPIC_OPTIONS_INIT                                                                  \
     {                                                                                              \
-        sizeof(troupe_topic_options_t), TROUPE_SLOW_NODE_PARK, 0, false                            \
+        sizeof(troupe_topic_options_t), TROUPE_SLOW_NODE_PARK, false                               \
     }
 
 /* Opens a topic; each open wants one close. `options` may be NULL. EINVAL: no bytes or too many;

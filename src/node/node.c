@@ -348,7 +348,8 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
         node_note(node, &err, node_drain_services(node, end), "services");
     }
     troupe_node_state_t state = troupe_node_state(&node->base);
-    if (timeout_ms > 0 && state >= TROUPE_NODE_UP && state <= TROUPE_NODE_LEFT) {
+    if (timeout_ms > 0 && node->has_runtime_started && state >= TROUPE_NODE_UP &&
+        state <= TROUPE_NODE_LEFT) {
         node_note(node, &err, trp_node_withdraw(node, node_share(end, NODE_WITHDRAW_SHARE)),
                   "subscriptions");
         node_note(node, &err, trp_node_drain_mail(node, node_share(end, NODE_DRAIN_SHARE)),

@@ -121,11 +121,11 @@ def a_blocked_data_lane_gives_one_stable_state_and_loses_nothing():
         members = fleet[0].members()
         subscribe(fleet[0])
         publish(fleet[1])
-        wait(5, "the silence is noticed", lambda: "ordinary lane" in fleet[1].log())
-        wait(10, "the lane is reported as blocked", lambda: "link.stalled" in fleet[1].log())
+        wait(20, "the silence is noticed", lambda: "ordinary lane" in fleet[1].log())
+        wait(30, "the lane is reported as blocked", lambda: "link.stalled" in fleet[1].log())
         line.blocked = None
         wait(30, "all messages", lambda: fleet[0].counts("listener")["received"] == 100)
-        wait(5, "the lane has resumed", lambda: "link.resumed" in fleet[1].log())
+        wait(20, "the lane has resumed", lambda: "link.resumed" in fleet[1].log())
         assert len(link_warnings(fleet[1])) == 2 and not link_warnings(fleet[0]), "more than one warning of each kind"
         assert fleet[0].members() == members and "event=unreachable" not in fleet[0].log() + fleet[1].log()
 

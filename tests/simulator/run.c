@@ -9,6 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "simulator/flood.h"
 #include "simulator/membership.h"
 #include "simulator/workload.h"
 
@@ -73,6 +74,7 @@ static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user
     (void)index;
     (void)user;
     workload_start(record_find_life(troupe_node_uid(node)), node);
+    flood_start(record_find_life(troupe_node_uid(node)), node);
     return TROUPE_OK;
 }
 
