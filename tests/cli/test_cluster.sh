@@ -162,6 +162,7 @@ members b 2
 members a 2
 
 # ---- SIGTERM is a graceful leave: the other sees it leave, not fail
+run 0 "$TROUPE" log debug --room cluster --socket "$WORK/a.sock"
 kill -TERM "$B"
 ended 0 "$B"
 members a 1
