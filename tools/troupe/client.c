@@ -134,7 +134,9 @@ static void request_add_hex(cJSON *request, const char *key, const unsigned char
 
 void tool_request_add(cJSON *request, const char *key, const void *data, size_t size)
 {
-    if (size > 0 && (memchr(data, '\0', size) != NULL || !trp_text_is_utf8(data, size))) {
+    bool is_long = size > TRP_ADMIN_REQUEST_SIZE_MAX / 8; /* JSON may take six bytes for one. */
+    if (size > 0 &&
+        (is_long || memchr(data, '\0', size) != NULL || !trp_text_is_utf8(data, size))) {
         request_add_hex(request, key, data, size);
         return;
     }
