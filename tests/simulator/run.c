@@ -18,13 +18,15 @@
 #define RUN_CONVERGE_MS 90000u /* After the last fault. */
 #define RUN_OPERATOR_MS 30000u /* Then an operator notices that no cluster is left. */
 #define RUN_SETTLE_MS 6000u    /* The effects of a silenced connection take that long to show. */
-#define RUN_MILD_DELAY_MS 60   /* A probe still has its answer in time. */
+#define RUN_REPEATED_SILENCE_MS 20000u
+#define RUN_MILD_DELAY_MS 60 /* A probe still has its answer in time. */
 
 typedef struct run {
     char addresses[PLAN_NODES_MAX][24];
     const char *seeds[PLAN_NODES_MAX];
     bool has_begun[PLAN_FAULTS_MAX];
     bool is_active[PLAN_FAULTS_MAX];
+    bool was_silenced[PLAN_NODES_MAX][PLAN_NODES_MAX];
     uint32_t crashes;
     uint32_t stops;
     uint32_t audits;
@@ -113,6 +115,23 @@ static bool is_anybody_joining(void)
     return false;
 }
 
+static void run_hinder(uint64_t until_ms)
+{
+    record.was_hindered = true;
+    record.hindered_ms = until_ms > record.hindered_ms ? until_ms : record.hindered_ms;
+}
+
+/* Noticing it can take as long as a member may be silent, and longer if the same link was silent before. */
+static void run_judge_silence(uint32_t a, uint32_t b)
+{
+    bool *was_silenced = a < b ? &run.was_silenced[a][b] : &run.was_silenced[b][a];
+    record.may_down = true;
+    if (*was_silenced) {
+        run_hinder(record_now() + RUN_REPEATED_SILENCE_MS);
+    }
+    *was_silenced = true;
+}
+
 /* Notes what the faults that are active now can excuse. */
 static void run_judge_faults(void)
 {
@@ -128,8 +147,7 @@ static void run_judge_faults(void)
                          delay_ms > RUN_MILD_DELAY_MS;
         bool is_dns = fault->kind >= FAULT_DNS_SLOW;
         if (is_severe || is_dns) {
-            record.was_hindered = true;
-            record.hindered_ms = record_now();
+            run_hinder(record_now());
         }
         /* A name service matters only to a node that has still to find the others. */
         record.may_down = record.may_down || is_severe || (is_dns && is_anybody_joining());
@@ -186,7 +204,7 @@ static void run_begin_fault(const fault_t *fault)
             if (has(fault->to, to) && fault->kind == FAULT_BREAK) {
                 (void)!troupe_sim_break_connection(record.sim, from, to);
             } else if (has(fault->to, to) && fault->kind == FAULT_SILENCE) {
-                record.may_down = true; /* It can take as long as a member may be silent. */
+                run_judge_silence(from, to);
                 (void)!troupe_sim_silence_connection(record.sim, from, to);
             }
         }
