@@ -56,7 +56,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
         TRP_ASSERT(hits[i] == want);
         TRP_ASSERT(trp_trie_remove(&trie, patterns[i]) == &hits[i]);
     }
-    TRP_ASSERT(trp_table_len(&trie.children) == 0);
+    TRP_ASSERT(trie.children.len == 0);
     trp_trie_fini(&trie);
     return 0;
 }

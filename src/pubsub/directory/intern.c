@@ -63,6 +63,12 @@ uint64_t trp_intern_wire_hash(trp_view_t bytes)
 
 /* ---- buckets --------------------------------------------------------------------------------- */
 
+/* With part of the hash in the bucket, probing and removing touch no other name. */
+typedef struct intern_bucket {
+    uint32_t id; /* 0: free. */
+    uint32_t hash;
+} intern_bucket_t;
+
 typedef struct intern_key {
     const trp_intern_t *atoms;
     uint64_t hash;
@@ -70,29 +76,31 @@ typedef struct intern_key {
     trp_view_t bytes;
 } intern_key_t;
 
-static trp_atom_t *intern_name_in(const trp_intern_t *atoms, const uint32_t *bucket)
+static trp_atom_t *intern_name_in(const trp_intern_t *atoms, const intern_bucket_t *bucket)
 {
-    return bucket != NULL ? atoms->entries[*bucket].name : NULL;
+    return bucket != NULL ? atoms->entries[bucket->id].name : NULL;
 }
 
-static uint64_t intern_bucket_hash(const void *bucket, const void *atoms)
+static uint64_t intern_bucket_hash(const void *bucket, const void *context)
 {
-    return ((const trp_intern_t *)atoms)->entries[*(const uint32_t *)bucket].name->hash;
+    (void)context;
+    return ((const intern_bucket_t *)bucket)->hash;
 }
 
-static const trp_hash_kind_t intern_kind = {sizeof(uint32_t), sizeof(uint32_t), intern_bucket_hash,
-                                            false};
+static const trp_hash_kind_t intern_kind = {sizeof(intern_bucket_t), sizeof(uint32_t),
+                                            intern_bucket_hash, false};
 
-static bool intern_matches(const void *bucket, const void *wanted)
+static bool intern_matches(const void *used, const void *wanted)
 {
+    const intern_bucket_t *bucket = used;
     const intern_key_t *key = wanted;
-    const trp_atom_t *name = key->atoms->entries[*(const uint32_t *)bucket].name;
-    return name->hash == key->hash && trp_atom_is(name, key->space, key->bytes);
+    return bucket->hash == (uint32_t)key->hash &&
+           trp_atom_is(key->atoms->entries[bucket->id].name, key->space, key->bytes);
 }
 
 /* The bucket that holds the name's id; NULL if there is none. */
-static uint32_t *intern_bucket(const trp_intern_t *atoms, uint64_t hash, trp_space_t space,
-                               trp_view_t bytes)
+static intern_bucket_t *intern_bucket(const trp_intern_t *atoms, uint64_t hash, trp_space_t space,
+                                      trp_view_t bytes)
 {
     const intern_key_t key = {atoms, hash, space, bytes};
     return trp_hash_table_find(&atoms->buckets, &intern_kind, hash, intern_matches, &key);
@@ -146,7 +154,7 @@ static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t 
     if (atoms->buckets.len >= atoms->len_max) {
         return TROUPE_EFULL;
     }
-    if (trp_hash_table_reserve(&atoms->buckets, &intern_kind, atoms->buckets.len + 1, atoms) !=
+    if (trp_hash_table_reserve(&atoms->buckets, &intern_kind, atoms->buckets.len + 1, NULL) !=
         TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
@@ -168,7 +176,8 @@ static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t 
     name->size = (uint16_t)bytes.size;
     name->space = (uint8_t)space;
     memcpy(name->bytes, bytes.data, bytes.size);
-    *(uint32_t *)trp_hash_table_add(&atoms->buckets, &intern_kind, hash) = id;
+    *(intern_bucket_t *)trp_hash_table_add(&atoms->buckets, &intern_kind, hash) =
+        (intern_bucket_t){id, (uint32_t)hash};
     entry->name = name;
     *ret_name = name;
     return TROUPE_OK;
@@ -176,10 +185,10 @@ static troupe_err_t intern_make(trp_intern_t *atoms, uint64_t hash, trp_space_t 
 
 static void intern_drop(trp_intern_t *atoms, trp_atom_t *name)
 {
-    uint32_t *bucket =
+    intern_bucket_t *bucket =
         intern_bucket(atoms, name->hash, (trp_space_t)name->space, trp_atom_view(name));
     TRP_ASSERT(intern_name_in(atoms, bucket) == name);
-    trp_hash_table_remove(&atoms->buckets, &intern_kind, bucket, atoms);
+    trp_hash_table_remove(&atoms->buckets, &intern_kind, bucket, NULL);
     atoms->entries[name->id].name = NULL;
     intern_give_id(atoms, name->id);
     trp_free(name);

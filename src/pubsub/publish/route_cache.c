@@ -98,12 +98,12 @@ static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
 
 static uint32_t cache_hash(uint64_t hash)
 {
-    return (uint32_t)(hash >> 32);
+    return (uint32_t)hash;
 }
 
 typedef struct cache_slot {
     uint32_t id;   /* 0: free. */
-    uint32_t hash; /* High half of the name's. */
+    uint32_t hash; /* Low half of the name's, which also gives the slot's home. */
 } cache_slot_t;
 
 typedef struct cache_key {
@@ -118,9 +118,10 @@ static trp_route_cache_topic_t *cache_line(const trp_route_cache_t *cache, uint3
     return &cache->chunks[id >> TRP_ROUTE_CACHE_CHUNK_BITS][id & (TRP_ROUTE_CACHE_CHUNK_LEN - 1)];
 }
 
-static uint64_t cache_slot_hash(const void *slot, const void *cache)
+static uint64_t cache_slot_hash(const void *slot, const void *context)
 {
-    return cache_line(cache, ((const cache_slot_t *)slot)->id)->name->hash;
+    (void)context;
+    return ((const cache_slot_t *)slot)->hash;
 }
 
 static const trp_hash_kind_t cache_kind = {sizeof(cache_slot_t), sizeof(uint32_t), cache_slot_hash,
@@ -181,7 +182,7 @@ static troupe_err_t cache_enter(trp_route_cache_t *cache, trp_resolved_t *resolv
     const trp_atom_t *name = resolved->name;
     troupe_err_t err = cache_reserve(cache, name->id);
     if (err == TROUPE_OK) {
-        err = trp_hash_table_reserve(&cache->index, &cache_kind, cache->index.len + 1, cache);
+        err = trp_hash_table_reserve(&cache->index, &cache_kind, cache->index.len + 1, NULL);
     }
     if (err != TROUPE_OK) {
         trp_directory_forgotten(cache->directory, cache->number, name->id, name->generation);
@@ -261,7 +262,7 @@ bool trp_route_cache_forget(trp_route_cache_t *cache, uint32_t id, uint32_t gene
     }
     const cache_key_t key = {cache, topic->name->hash, (trp_space_t)topic->name->space,
                              trp_atom_view(topic->name)};
-    trp_hash_table_remove(&cache->index, &cache_kind, cache_look_up(&key), cache);
+    trp_hash_table_remove(&cache->index, &cache_kind, cache_look_up(&key), NULL);
     cache_drop(cache, topic);
     return true;
 }

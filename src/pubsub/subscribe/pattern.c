@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/assert.h"
+#include "base/hash.h"
 #include "base/memory.h"
 #include "pubsub/directory/intern.h"
 
@@ -16,14 +17,27 @@
 #define PATTERN_REST '>'
 
 struct trp_trie_node {
-    trp_table_entry_t entry;
-    trp_trie_node_t *parent;
-    uint64_t number; /* Stands for the node in its children's keys. */
-    uint32_t child_count;
+    /* The children `*` and `>`. Every match asks for them, so they need no lookup. */
+    trp_trie_node_t *one, *rest;
     void *value; /* Of the pattern that ends here, or NULL. */
-    size_t key_size;
-    uint8_t key[]; /* The parent's number, then the token. */
+    trp_trie_node_t *parent;
+    uint64_t number; /* Stands for the node in its children's hashes. */
+    uint32_t child_count;
+    uint32_t token_size;
+    uint8_t token[];
 };
+
+/* With the hash in the slot, a lookup touches no other node than the one that it finds. */
+typedef struct trie_slot {
+    trp_trie_node_t *node;
+    uint64_t hash;
+} trie_slot_t;
+
+typedef struct trie_key {
+    const trp_trie_node_t *parent;
+    trp_view_t token;
+    uint64_t hash;
+} trie_key_t;
 
 /* ---- tokens ---------------------------------------------------------------------------------- */
 
@@ -101,44 +115,81 @@ bool trp_pattern_matches(trp_view_t pattern, trp_view_t name)
 
 /* ---- nodes ----------------------------------------------------------------------------------- */
 
-static size_t trie_key(uint8_t *key, const trp_trie_node_t *parent, trp_view_t token)
+static uint64_t trie_slot_hash(const void *slot, const void *context)
 {
-    memcpy(key, &parent->number, sizeof(parent->number));
-    if (token.size > 0) {
-        memcpy(key + sizeof(parent->number), token.data, token.size);
-    }
-    return sizeof(parent->number) + token.size;
+    (void)context;
+    return ((const trie_slot_t *)slot)->hash;
 }
 
-/* Not inlined: the key must not lie in each frame of the walk. */
-static TRP_NOINLINE trp_trie_node_t *trie_child(const trp_trie_t *trie,
-                                                const trp_trie_node_t *parent, trp_view_t token)
+static const trp_hash_kind_t trie_kind = {sizeof(trie_slot_t), sizeof(trp_trie_node_t *),
+                                          trie_slot_hash, false};
+
+static trp_view_t trie_token(const trp_trie_node_t *node)
 {
-    uint8_t key[sizeof(uint64_t) + TRP_ATOM_SIZE_MAX];
-    if (parent->child_count == 0 || token.size > TRP_ATOM_SIZE_MAX) {
-        return NULL;
+    return trp_view_make(node->token, node->token_size);
+}
+
+static uint64_t trie_hash(const trp_trie_t *trie, const trp_trie_node_t *parent, trp_view_t token)
+{
+    return trp_hash_bytes(token.data, token.size, trie->seed + parent->number);
+}
+
+static bool trie_matches(const void *used, const void *wanted)
+{
+    const trie_slot_t *slot = used;
+    const trie_key_t *key = wanted;
+    return slot->hash == key->hash && slot->node->parent == key->parent &&
+           trp_view_equal(trie_token(slot->node), key->token);
+}
+
+static trie_slot_t *trie_slot(const trp_trie_t *trie, const trp_trie_node_t *parent,
+                              trp_view_t token)
+{
+    const trie_key_t key = {parent, token, trie_hash(trie, parent, token)};
+    return trp_hash_table_find(&trie->children, &trie_kind, key.hash, trie_matches, &key);
+}
+
+static trp_trie_node_t *trie_child(const trp_trie_t *trie, const trp_trie_node_t *parent,
+                                   trp_view_t token)
+{
+    const trie_slot_t *slot = trie_slot(trie, parent, token);
+    return slot != NULL ? slot->node : NULL;
+}
+
+/* The node at that index of the table, or NULL. */
+static trp_trie_node_t *trie_node_at(const trp_trie_t *trie, size_t index)
+{
+    return ((const trie_slot_t *)trp_hash_table_at(&trie->children, &trie_kind, index))->node;
+}
+
+static void trie_set_wildcard(trp_trie_node_t *parent, trp_view_t token, trp_trie_node_t *child)
+{
+    if (pattern_is(token, PATTERN_ONE)) {
+        parent->one = child;
+    } else if (pattern_is(token, PATTERN_REST)) {
+        parent->rest = child;
     }
-    size_t size = trie_key(key, parent, token);
-    trp_table_entry_t *entry = trp_table_find(&trie->children, key, size);
-    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_trie_node_t, entry) : NULL;
 }
 
 static troupe_err_t trie_make_child(trp_trie_t *trie, trp_trie_node_t *parent, trp_view_t token,
                                     trp_trie_node_t **ret_node)
 {
-    trp_trie_node_t *node = trp_calloc(1, sizeof(*node) + sizeof(uint64_t) + token.size);
+    if (trie->children.len >= TRP_PATTERN_NODES_MAX) {
+        return TROUPE_EFULL;
+    }
+    troupe_err_t err =
+        trp_hash_table_reserve(&trie->children, &trie_kind, trie->children.len + 1, NULL);
+    trp_trie_node_t *node = err == TROUPE_OK ? trp_calloc(1, sizeof(*node) + token.size) : NULL;
     if (node == NULL) {
         return TROUPE_ENOMEM;
     }
     node->parent = parent;
-    node->number = trie->next_number;
-    node->key_size = trie_key(node->key, parent, token);
-    troupe_err_t err = trp_table_add(&trie->children, &node->entry, node->key, node->key_size);
-    if (err != TROUPE_OK) {
-        trp_free(node);
-        return err;
-    }
-    trie->next_number++;
+    node->number = trie->next_number++;
+    node->token_size = (uint32_t)token.size;
+    memcpy(node->token, token.data, token.size);
+    const trie_slot_t slot = {node, trie_hash(trie, parent, token)};
+    *(trie_slot_t *)trp_hash_table_add(&trie->children, &trie_kind, slot.hash) = slot;
+    trie_set_wildcard(parent, token, node);
     parent->child_count++;
     *ret_node = node;
     return TROUPE_OK;
@@ -149,11 +200,16 @@ static void trie_prune(trp_trie_t *trie, trp_trie_node_t *node)
 {
     while (node != trie->root && node->value == NULL && node->child_count == 0) {
         trp_trie_node_t *parent = node->parent;
-        TRP_ASSERT(parent->child_count > 0);
+        trie_slot_t *slot = trie_slot(trie, parent, trie_token(node));
+        TRP_ASSERT(slot != NULL && parent->child_count > 0);
         parent->child_count--;
-        trp_table_remove(&trie->children, &node->entry);
+        trie_set_wildcard(parent, trie_token(node), NULL);
+        trp_hash_table_remove(&trie->children, &trie_kind, slot, NULL);
         trp_free(node);
         node = parent;
+    }
+    if (trie->children.len == 0) {
+        trp_hash_table_fini(&trie->children);
     }
 }
 
@@ -167,7 +223,7 @@ troupe_err_t trp_trie_init(trp_trie_t *trie, uint64_t seed)
         return TROUPE_ENOMEM;
     }
     trie->next_number = 1;
-    trp_table_init(&trie->children, seed, TRP_PATTERN_NODES_MAX);
+    trie->seed = seed;
     return TROUPE_OK;
 }
 
@@ -176,11 +232,10 @@ void trp_trie_fini(trp_trie_t *trie)
     if (trie->root == NULL) {
         return;
     }
-    TRP_TABLE_FOREACH (entry, &trie->children) {
-        trp_table_remove(&trie->children, entry);
-        trp_free(TRP_CONTAINER_OF(entry, trp_trie_node_t, entry));
+    for (size_t i = 0; i < trp_hash_table_capacity(&trie->children); i++) {
+        trp_free(trie_node_at(trie, i));
     }
-    trp_table_fini(&trie->children);
+    trp_hash_table_fini(&trie->children);
     trp_free(trie->root);
     memset(trie, 0, sizeof(*trie));
 }
@@ -243,9 +298,9 @@ void *trp_trie_remove(trp_trie_t *trie, trp_view_t pattern)
 
 void trp_trie_visit(const trp_trie_t *trie, trp_trie_visit_fn visit, void *context)
 {
-    TRP_TABLE_FOREACH (entry, &trie->children) {
-        const trp_trie_node_t *node = TRP_CONTAINER_OF(entry, trp_trie_node_t, entry);
-        if (node->value != NULL) {
+    for (size_t i = 0; i < trp_hash_table_capacity(&trie->children); i++) {
+        const trp_trie_node_t *node = trie_node_at(trie, i);
+        if (node != NULL && node->value != NULL) {
             visit(context, node->value);
         }
     }
@@ -257,25 +312,11 @@ typedef struct trie_walk {
     void *context;
 } trie_walk_t;
 
-static void trie_walk(const trie_walk_t *walk, const trp_trie_node_t *node, trp_view_t rest,
-                      bool is_done);
-
-static void trie_walk_child(const trie_walk_t *walk, const trp_trie_node_t *node, trp_view_t token,
-                            trp_view_t rest, bool is_done)
-{
-    const trp_trie_node_t *child = trie_child(walk->trie, node, token);
-    if (child != NULL) {
-        trie_walk(walk, child, rest, is_done);
-    }
-}
-
 /* Recursion ends with the trie's depth, which TRP_PATTERN_DEPTH_MAX bounds. A literal `*` or `>` in a
  * name must not take the wildcard's branch a second time. */
 static void trie_walk(const trie_walk_t *walk, const trp_trie_node_t *node, trp_view_t rest,
                       bool is_done)
 {
-    static const uint8_t one[] = {PATTERN_ONE};
-    static const uint8_t many[] = {PATTERN_REST};
     trp_view_t token;
     if (is_done) {
         if (node->value != NULL) {
@@ -286,13 +327,20 @@ static void trie_walk(const trie_walk_t *walk, const trp_trie_node_t *node, trp_
     if (node->child_count == 0 || !pattern_next(&rest, &is_done, &token)) {
         return;
     }
-    const trp_trie_node_t *end = trie_child(walk->trie, node, trp_view_make(many, 1));
-    if (end != NULL) {
-        walk->visit(walk->context, end->value);
+    uint32_t literals = node->child_count;
+    if (node->rest != NULL) {
+        literals--;
+        walk->visit(walk->context, node->rest->value);
     }
-    trie_walk_child(walk, node, trp_view_make(one, 1), rest, is_done);
-    if (!pattern_is(token, PATTERN_ONE) && !pattern_is(token, PATTERN_REST)) {
-        trie_walk_child(walk, node, token, rest, is_done);
+    if (node->one != NULL) {
+        literals--;
+        trie_walk(walk, node->one, rest, is_done);
+    }
+    if (literals > 0 && !pattern_is(token, PATTERN_ONE) && !pattern_is(token, PATTERN_REST)) {
+        const trp_trie_node_t *child = trie_child(walk->trie, node, token);
+        if (child != NULL) {
+            trie_walk(walk, child, rest, is_done);
+        }
     }
 }
 

@@ -17,10 +17,11 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <stdint.h>
 
 #include <troupe/error.h>
 
-#include "base/table.h"
+#include "base/hash_table.h"
 #include "base/view.h"
 
 #define TRP_PATTERN_DEPTH_MAX 32u
@@ -30,7 +31,8 @@ typedef struct trp_trie_node trp_trie_node_t;
 
 typedef struct trp_trie {
     trp_trie_node_t *root;
-    trp_table_t children; /* {parent's number, token} -> node */
+    trp_hash_table_t children; /* {parent's number, token} -> node */
+    uint64_t seed;
     uint64_t next_number;
     size_t len; /* Patterns. */
 } trp_trie_t;

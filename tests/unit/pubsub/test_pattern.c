@@ -131,7 +131,7 @@ static void the_trie_agrees_with_matching_one_by_one(void)
             CHECK_EQ_PTR(trp_trie_remove(&trie, text(patterns[i])), &values[i]);
         }
     }
-    CHECK_EQ_U64(trp_table_len(&trie.children), 0);
+    CHECK_EQ_U64(trie.children.len, 0);
     trp_trie_fini(&trie);
 }
 
@@ -170,7 +170,7 @@ static troupe_err_t step_trie(void *user)
     if (err == TROUPE_OK) {
         err = trp_trie_add(&trie, text("a.*.>"), &value);
     } else if (trie.root != NULL) {
-        CHECK_EQ_U64(trp_table_len(&trie.children), 0);
+        CHECK_EQ_U64(trie.children.len, 0);
     }
     trp_trie_fini(&trie);
     return err;
