@@ -28,6 +28,8 @@
 #define TRP_LINK_FRAME_SIZE_MAX (TRP_LINK_BATCH_SIZE + 72u * 1024u + TRP_LINK_DESCRIPTION_SIZE_MAX)
 /* One chunk of a bulk body: large enough to cost little, small enough not to delay other lanes. */
 #define TRP_LINK_CHUNK_SIZE (64u * 1024u)
+/* The same on a fast lane without encryption, where each chunk's system calls and wake-ups are half of the work. */
+#define TRP_LINK_LARGE_CHUNK_SIZE (512u * 1024u)
 /* The largest message of a control service. */
 #define TRP_LINK_SERVICE_SIZE_MAX (1024u * 1024u)
 /* What a peer may send as one ZeroMQ message (service message, frame or chunk, with headers). */
@@ -88,6 +90,12 @@
 #define TRP_LINK_WINDOW (4096u * 1024u)
 /* Bytes of bulk chunks under way to a peer. */
 #define TRP_LINK_BULK_WINDOW (1024u * 1024u)
+/* The same with large chunks. They are used while the peer releases TRP_LINK_BULK_WINDOW within that time: on a slower
+ * lane, credit for them would come so rarely that the peer could seem stalled. */
+#define TRP_LINK_LARGE_BULK_WINDOW (4u * TRP_LINK_LARGE_CHUNK_SIZE)
+#define TRP_LINK_BULK_FAST_MS 50u
+/* A peer with a shorter round trip is near: half a window in flight keeps it busy. */
+#define TRP_LINK_NEAR_US 1000u
 /* Bytes a stalled peer's queue may hold; more is dropped as "link queue full". */
 #define TRP_LINK_QUEUE_SIZE_MAX (16u * 1024u * 1024u)
 /* Bytes that may wait beyond that, of what a peer's actors wait for and nobody says twice: 10 million ends of

@@ -23,6 +23,7 @@ typedef struct puppet_frame {
     uint64_t size;         /* Bytes with the header. */
     trp_hello_pair_t pair; /* Of a HELLO or WELCOME. */
     uint32_t padding_set;  /* Of DATA: bytes of padding that are not zero. */
+    uint64_t chunk_size;   /* Of a CHUNK: bytes of its second part. */
 } puppet_frame_t;
 
 typedef struct puppet {
@@ -199,6 +200,9 @@ static inline bool puppet_listen(puppet_t *puppet, puppet_frame_t *ret_frame)
     if (is_there) {
         (void)zmq_msg_recv(&part, puppet->router, 0);
         *ret_frame = puppet_read(&part);
+        if (zmq_msg_more(&part) != 0 && zmq_msg_recv(&part, puppet->router, 0) >= 0) {
+            ret_frame->chunk_size = zmq_msg_size(&part);
+        }
     }
     (void)zmq_msg_close(&part);
     return is_there;

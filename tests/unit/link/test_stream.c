@@ -162,7 +162,7 @@ static void bulk_close(bulk_bench_t *bench)
 static troupe_err_t bulk_chunk(bulk_bench_t *bench, uint64_t id, uint64_t size, uint64_t offset,
                                size_t len, trp_bulk_in_t **ret_bulk)
 {
-    static uint8_t bytes[TRP_LINK_CHUNK_SIZE + 1];
+    static uint8_t bytes[TRP_LINK_LARGE_CHUNK_SIZE + 1];
     for (size_t i = 0; i < len && i < sizeof(bytes); i++) {
         bytes[i] = (uint8_t)(offset + i);
     }
@@ -209,7 +209,8 @@ static void contradictions_of_chunks_are_refused(void)
     CHECK_ERR(bulk_chunk(&bench, 1, 1000, 0, 0, &bulk), TROUPE_EPROTOCOL);
     CHECK_ERR(bulk_chunk(&bench, 1, 10, 0, 11, &bulk), TROUPE_EPROTOCOL);
     CHECK_ERR(bulk_chunk(&bench, 1, 1000, UINT64_MAX, 11, &bulk), TROUPE_EPROTOCOL);
-    CHECK_ERR(bulk_chunk(&bench, 1, 1u << 30, 0, TRP_LINK_CHUNK_SIZE + 1, &bulk), TROUPE_EPROTOCOL);
+    CHECK_ERR(bulk_chunk(&bench, 1, 1u << 30, 0, TRP_LINK_LARGE_CHUNK_SIZE + 1, &bulk),
+              TROUPE_EPROTOCOL);
     CHECK_OK(bulk_chunk(&bench, 1, 1000, 0, 100, &bulk));
     CHECK_ERR(bulk_chunk(&bench, 1, 1000, 101, 100, &bulk), TROUPE_EPROTOCOL);
     CHECK_ERR(bulk_chunk(&bench, 1, 999, 100, 100, &bulk), TROUPE_EPROTOCOL);
@@ -264,15 +265,15 @@ static void bodies_take_turns_and_start_again_after_a_rewind(void)
     trp_chunk_t chunk;
     uint32_t size = 0;
     for (uint32_t i = 0; i < 6; i++) {
-        CHECK_TRUE(trp_bulk_queue_next(&queue, &out, &chunk, &size));
+        CHECK_TRUE(trp_bulk_queue_next(&queue, TRP_LINK_CHUNK_SIZE, &out, &chunk, &size));
         CHECK_EQ_U64(chunk.bulk_id, order[i]);
         CHECK_EQ_U64(chunk.offset, i / 2 * TRP_LINK_CHUNK_SIZE);
         CHECK_EQ_U64(size, i < 4 ? TRP_LINK_CHUNK_SIZE : 1);
         CHECK_EQ_U64(chunk.floor, 1);
     }
-    CHECK_FALSE(trp_bulk_queue_next(&queue, &out, &chunk, &size));
+    CHECK_FALSE(trp_bulk_queue_next(&queue, TRP_LINK_CHUNK_SIZE, &out, &chunk, &size));
     trp_bulk_queue_rewind(&queue);
-    CHECK_TRUE(trp_bulk_queue_next(&queue, &out, &chunk, &size));
+    CHECK_TRUE(trp_bulk_queue_next(&queue, TRP_LINK_CHUNK_SIZE, &out, &chunk, &size));
     CHECK_EQ_U64(chunk.offset, 0);
     CHECK_EQ_PTR(trp_bulk_queue_end(&queue, 1), &outs[0]);
     CHECK_NULL(trp_bulk_queue_end(&queue, 1));

@@ -18,6 +18,8 @@
 #define CREDIT_SHARE 4u
 /* Of the stall time: how often a peer without credit is looked at. */
 #define CREDIT_LOOKS 4u
+/* A lower mark would leave too few frames in flight. */
+#define CREDIT_NEAR_MARK_MIN (8u * TRP_LINK_BATCH_SIZE)
 
 /* ---- sending --------------------------------------------------------------------------------- */
 
@@ -124,8 +126,9 @@ troupe_err_t trp_credit_chunk_came(trp_link_t *link, trp_peer_t *peer, uint32_t 
     peer->late.kept += size;
     credit_release_chunks(link, peer);
     /* The last chunk may go beyond the window. */
-    return peer->late.kept <= TRP_LINK_BULK_WINDOW + TRP_LINK_CHUNK_SIZE ? TROUPE_OK
-                                                                         : TROUPE_EPROTOCOL;
+    return peer->late.kept <= TRP_LINK_LARGE_BULK_WINDOW + TRP_LINK_LARGE_CHUNK_SIZE
+               ? TROUPE_OK
+               : TROUPE_EPROTOCOL;
 }
 
 void trp_credit_bulk_taken(trp_peer_t *peer, uint64_t size)
@@ -221,6 +224,9 @@ static void credit_on_ping_timer(trp_link_t *link, void *owner)
     if (!credit_check_lanes(link, peer)) {
         return;
     }
+    if (atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer)) {
+        trp_credit_wait(link, peer); /* The last answer may have lowered the marks. */
+    }
     if (credit_needs_ping(link, peer)) {
         peer->ping_ns = link->now;
         peer->ping_service = atomic_load_explicit(&peer->service_sent, memory_order_relaxed);
@@ -244,16 +250,28 @@ troupe_err_t trp_credit_on_ping(trp_link_t *link, trp_peer_t *peer, uint64_t mar
     return trp_credit_answered(peer);
 }
 
+/* Bytes beyond those that keep a peer busy only wait in queues, and every other message waits behind them. So the
+ * senders to a near peer are parked at half of its window. A slower answer later does not undo that, because load
+ * causes those. */
+static void credit_note_round_trip(const trp_link_t *link, trp_peer_t *peer, uint64_t rtt_ns)
+{
+    const uint64_t mark = peer->session.window / 2;
+    atomic_store_explicit(&peer->rtt_ns, rtt_ns, memory_order_relaxed);
+    if (rtt_ns < TRP_LINK_NEAR_US * TRP_NS_PER_US && mark >= CREDIT_NEAR_MARK_MIN &&
+        mark < link->park_mark) {
+        atomic_store(&peer->near_mark, mark);
+    }
+}
+
 void trp_credit_on_pong(trp_link_t *link, trp_peer_t *peer, uint64_t mark)
 {
     if (mark != peer->ping_ns || mark == 0) {
         return;
     }
     peer->session.answered = 0;
-    atomic_store_explicit(&peer->rtt_ns, trp_clock_now() - mark, memory_order_relaxed);
+    credit_note_round_trip(link, peer, trp_clock_now() - mark);
     /* Release: pairs with the acquire in service_admit. */
     atomic_store_explicit(&peer->service_seen, peer->ping_service, memory_order_release);
-    (void)link;
 }
 
 /* ---- stalls ---------------------------------------------------------------------------------- */
@@ -273,7 +291,7 @@ static bool credit_owes(const trp_link_t *link, trp_peer_t *peer, trp_park_t wai
         return session->bulk_sent > session->bulk_released &&
                trp_credit_is_short(link, peer, TRP_PARK_BULK);
     }
-    bool is_waited_for = atomic_load(&peer->outstanding) > link->park_low ||
+    bool is_waited_for = atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer) ||
                          (peer->ordinary.waiting_size > 0 && !trp_credit_has(session));
     return session->sent > session->released && is_waited_for;
 }
@@ -355,6 +373,19 @@ static void credit_moves(trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
     }
 }
 
+static void credit_grant_bulk(trp_link_t *link, trp_peer_t *peer, uint64_t released)
+{
+    trp_session_t *session = &peer->session;
+    const uint64_t fast_ns = trp_clock_from_ms(TRP_LINK_BULK_FAST_MS);
+    session->bulk_released = released;
+    if (released - session->lap_released >= TRP_LINK_BULK_WINDOW) {
+        session->bulk_fast_ns = link->now - session->lap_ns < fast_ns ? link->now + fast_ns : 0;
+        session->lap_released = released;
+        session->lap_ns = link->now;
+    }
+    credit_moves(link, peer, TRP_PARK_BULK);
+}
+
 static void credit_grant(trp_link_t *link, trp_peer_t *peer, uint64_t released)
 {
     trp_session_t *session = &peer->session;
@@ -383,8 +414,7 @@ troupe_err_t trp_credit_on_ack(trp_link_t *link, trp_peer_t *peer, const trp_lin
     }
     session->keeps_bulk = ack->keeps_bulk;
     if (ack->bulk_released > session->bulk_released) {
-        session->bulk_released = ack->bulk_released;
-        credit_moves(link, peer, TRP_PARK_BULK);
+        credit_grant_bulk(link, peer, ack->bulk_released);
     }
     if (ack->released > session->released) {
         credit_grant(link, peer, ack->released);
@@ -422,7 +452,7 @@ void trp_credit_unpark(trp_link_t *link, trp_peer_t *peer)
     /* Sequentially consistent, as are the changes of what is looked at: either the dispatcher that has
      * just set its bit sees the room, or we see the bit (see send_park). */
     if (atomic_load(&peer->is_stalled[TRP_PARK_FRAMES]) ||
-        atomic_load(&peer->outstanding) <= link->park_low) {
+        atomic_load(&peer->outstanding) <= trp_credit_park_low(link, peer)) {
         trp_space_wait_tell(&link->room);
         credit_release(link, peer, TRP_PARK_FRAMES);
     }
@@ -460,6 +490,7 @@ void trp_credit_begin(trp_link_t *link, trp_peer_t *peer)
     atomic_store_explicit(&peer->service_seen,
                           atomic_load_explicit(&peer->service_sent, memory_order_relaxed),
                           memory_order_release);
+    atomic_store(&peer->near_mark, 0); /* The new connections may take another route. */
     trp_silence_begin_session(&peer->silence);
     credit_on_ping_timer(link, peer);
 }

@@ -94,11 +94,27 @@ void trp_credit_look_for_room(trp_link_t *link, trp_peer_t *peer);
 
 /* ---- parked senders -------------------------------------------------------------------------- */
 
+/* The outstanding bytes at which senders are parked. Any thread. */
+static inline uint64_t trp_credit_park_mark(const trp_link_t *link, trp_peer_t *peer)
+{
+    /* Sequentially consistent, like `outstanding`: see trp_credit_unpark. */
+    const uint64_t near_mark = atomic_load(&peer->near_mark);
+    return near_mark != 0 ? near_mark : link->park_mark;
+}
+
+/* The outstanding bytes at which parked senders continue. It is above the quarter of a window that the peer may release
+ * without saying so at once. Any thread. */
+static inline uint64_t trp_credit_park_low(const trp_link_t *link, trp_peer_t *peer)
+{
+    const uint64_t near_mark = atomic_load(&peer->near_mark);
+    return near_mark != 0 ? near_mark / 4 * 3 : link->park_low;
+}
+
 /* Whether a dispatcher must park who sends what takes such room. Any thread. */
 static inline bool trp_credit_is_short(const trp_link_t *link, trp_peer_t *peer, trp_park_t wait)
 {
     return wait == TRP_PARK_FRAMES
-               ? atomic_load(&peer->outstanding) >= link->park_mark
+               ? atomic_load(&peer->outstanding) >= trp_credit_park_mark(link, peer)
                : atomic_load(&peer->bulk_outstanding) >= TRP_LINK_BULK_QUEUE_MARK;
 }
 

@@ -71,9 +71,12 @@ typedef struct trp_session {
     uint64_t window;         /* What the peer grants. */
     uint64_t sent, released; /* Bytes of frames sent on it, and of these released by the peer. */
     uint64_t bulk_sent, bulk_released;
-    bool keeps_bulk;   /* The peer gives no credit for chunks: its dispatchers are late. */
-    uint64_t heard_ns; /* When the last frame came on the control lane. */
-    int control_fd;    /* Of the connection on which it came. */
+    uint64_t lap_released,
+        lap_ns;            /* `bulk_released` and the time when its last window was complete. */
+    uint64_t bulk_fast_ns; /* Until then the bulk lane counts as fast. */
+    bool keeps_bulk;       /* The peer gives no credit for chunks: its dispatchers are late. */
+    uint64_t heard_ns;     /* When the last frame came on the control lane. */
+    int control_fd;        /* Of the connection on which it came. */
     uint64_t credit_ns[TRP_PARK_LEN]; /* When the peer last released something, or owed nothing. */
     /* What we owe the peer. */
     uint64_t frame_bytes, chunk_bytes;           /* Released by our dispatchers. */
@@ -95,6 +98,7 @@ struct trp_peer {
     _Atomic bool counts_copies;           /* Of its questions: TRP_LINK_CAP_COPIES. */
     _Atomic bool takes_notices;           /* TRP_LINK_CAP_NOTICES. */
     _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
+    _Atomic bool takes_large_chunks;      /* TRP_LINK_CAP_LARGE_CHUNKS. */
     _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
     _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
     trp_work_item_t forget;               /* With a reference. */
@@ -103,6 +107,8 @@ struct trp_peer {
     /* Bytes accepted from dispatchers and not yet released by the peer or dropped. */
     TRP_ALIGNED(TRP_CACHE_LINE) _Atomic uint64_t outstanding;
     _Atomic uint64_t bulk_outstanding;
+    _Atomic uint64_t
+        near_mark; /* Not 0: replaces the link's `park_mark`. The link thread writes. */
     _Atomic bool is_stalled[TRP_PARK_LEN]; /* Nobody is parked for it any more. */
     /* Dispatchers with actors that are parked on it, by what they wait for. */
     _Atomic uint64_t parked[TRP_PARK_LEN][TRP_LINK_MASK_WORDS];
@@ -180,6 +186,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->counts_copies, (capabilities & TRP_LINK_CAP_COPIES) != 0);
     atomic_store(&peer->takes_notices, (capabilities & TRP_LINK_CAP_NOTICES) != 0);
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
+    atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
 }
 
 static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)

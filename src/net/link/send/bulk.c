@@ -60,15 +60,15 @@ static uint64_t bulk_queue_floor(const trp_bulk_queue_t *queue)
     return floor;
 }
 
-bool trp_bulk_queue_next(trp_bulk_queue_t *queue, trp_bulk_out_t **ret_bulk, trp_chunk_t *ret_chunk,
-                         uint32_t *ret_size)
+bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_out_t **ret_bulk,
+                         trp_chunk_t *ret_chunk, uint32_t *ret_size)
 {
     trp_bulk_out_t *out = bulk_queue_turn(queue);
     if (out == NULL) {
         return false;
     }
     uint64_t left = out->body->size - out->offset;
-    uint32_t size = left < TRP_LINK_CHUNK_SIZE ? (uint32_t)left : TRP_LINK_CHUNK_SIZE;
+    uint32_t size = left < size_max ? (uint32_t)left : size_max;
     *ret_chunk = (trp_chunk_t){out->id, out->body->size, out->offset, bulk_queue_floor(queue)};
     *ret_bulk = out;
     *ret_size = size;
@@ -241,7 +241,7 @@ troupe_err_t trp_bulk_set_chunk(trp_bulk_set_t *set, trp_bulk_budget_t *budget,
                                 trp_bulk_in_t **ret_bulk)
 {
     *ret_bulk = NULL;
-    if (bytes.size == 0 || bytes.size > TRP_LINK_CHUNK_SIZE || bytes.size > chunk->size ||
+    if (bytes.size == 0 || bytes.size > TRP_LINK_LARGE_CHUNK_SIZE || bytes.size > chunk->size ||
         chunk->offset > chunk->size - bytes.size) {
         return TROUPE_EPROTOCOL;
     }

@@ -48,9 +48,9 @@ typedef struct trp_bulk_queue {
 void trp_bulk_queue_init(trp_bulk_queue_t *queue);
 void trp_bulk_queue_push(trp_bulk_queue_t *queue, trp_bulk_out_t *out);
 
-/* A chunk to send: `ret_bulk` and the header with the offset it has; the body's offset is moved on. */
-bool trp_bulk_queue_next(trp_bulk_queue_t *queue, trp_bulk_out_t **ret_bulk, trp_chunk_t *ret_chunk,
-                         uint32_t *ret_size);
+/* A chunk of up to `size_max` bytes: `ret_bulk` and the header with the offset it has; the body's offset is moved on. */
+bool trp_bulk_queue_next(trp_bulk_queue_t *queue, uint32_t size_max, trp_bulk_out_t **ret_bulk,
+                         trp_chunk_t *ret_chunk, uint32_t *ret_size);
 
 /* Takes out the body of that id, which the receiver is done with; NULL: there is none. */
 trp_bulk_out_t *trp_bulk_queue_end(trp_bulk_queue_t *queue, uint64_t id);

@@ -39,16 +39,21 @@ void trp_bulk_lane_push(trp_link_t *link, trp_bulk_out_t *out)
     trp_transmit_add(link, peer);
 }
 
-static bool bulk_lane_has_credit(const trp_session_t *session)
+/* With keys, ZeroMQ's only I/O thread would hold up all lanes while it encrypts a large chunk. */
+static bool bulk_lane_takes_large_chunks(const trp_link_t *link, trp_peer_t *peer)
 {
-    return session->bulk_sent - session->bulk_released < TRP_LINK_BULK_WINDOW;
+    return link->now < peer->session.bulk_fast_ns && !link->has_curve &&
+           atomic_load(&peer->takes_large_chunks);
 }
 
 /* Sends what there is and credit for, up to some turns. */
 static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
 {
     trp_session_t *session = &peer->session;
-    for (uint32_t turns = 0; bulk_lane_has_credit(session); turns++) {
+    const bool is_large = bulk_lane_takes_large_chunks(link, peer);
+    const uint32_t size_max = is_large ? TRP_LINK_LARGE_CHUNK_SIZE : TRP_LINK_CHUNK_SIZE;
+    const uint64_t window = is_large ? TRP_LINK_LARGE_BULK_WINDOW : TRP_LINK_BULK_WINDOW;
+    for (uint32_t turns = 0; session->bulk_sent - session->bulk_released < window; turns++) {
         if (turns == BULK_LANE_TURNS) {
             trp_transmit_add(link, peer);
             return;
@@ -56,7 +61,7 @@ static void bulk_lane_send(trp_link_t *link, trp_peer_t *peer)
         trp_bulk_out_t *out = NULL;
         trp_chunk_t chunk;
         uint32_t size = 0;
-        if (!trp_bulk_queue_next(&peer->bulk_out, &out, &chunk, &size)) {
+        if (!trp_bulk_queue_next(&peer->bulk_out, size_max, &out, &chunk, &size)) {
             return;
         }
         trp_socket_t *socket = trp_transmit_lane(link, peer, TRP_LANE_BULK);

@@ -116,6 +116,10 @@ static bool transmit_gathers(const trp_peer_t *peer)
 
 static bool transmit_ordinary(trp_link_t *link, trp_peer_t *peer)
 {
+    /* Senders to a near peer are parked before its credit is used up. */
+    if (atomic_load(&peer->outstanding) > trp_credit_park_low(link, peer)) {
+        trp_credit_wait(link, peer);
+    }
     while (peer->ordinary.unsent != NULL) {
         if (!trp_credit_has(&peer->session)) {
             trp_credit_wait(link, peer);
@@ -152,12 +156,13 @@ static bool transmit_is_next(trp_link_t *link)
 
 /* Whether sending the frame at once does all that a run of the transmitter would do for its peer: nothing is
  * before it, and nothing has to be opened, waited for or told. */
-static bool transmit_is_clear(const trp_peer_t *peer, const trp_frame_t *frame)
+static bool transmit_is_clear(const trp_link_t *link, trp_peer_t *peer, const trp_frame_t *frame)
 {
     const trp_session_t *session = &peer->session;
     return session->is_up && !session->is_broken &&
            session->conn->lanes[TRP_LANE_ORDINARY].dealer != NULL &&
            peer->ordinary.unsent == NULL && !transmit_is_behind(peer) && trp_credit_has(session) &&
+           atomic_load(&peer->outstanding) + frame->size <= trp_credit_park_low(link, peer) &&
            peer->bulk_out.first == NULL && frame->lane == TRP_LANE_ORDINARY &&
            frame->epoch == atomic_load_explicit(&peer->epoch, memory_order_relaxed);
 }
@@ -179,7 +184,7 @@ bool trp_transmit_at_once(trp_link_t *link, trp_peer_t *peer, trp_frame_t *frame
     if (frame->size > TRP_LINK_TURN_SIZE_MAX || !trp_thread_lock_try(&link->thread_lock)) {
         return false;
     }
-    bool is_sent = transmit_is_next(link) && transmit_is_clear(peer, frame);
+    bool is_sent = transmit_is_next(link) && transmit_is_clear(link, peer, frame);
     if (is_sent) {
         link->now = trp_clock_now(); /* It was set when the link thread began to wait. */
         transmit_at_once(link, peer, frame);

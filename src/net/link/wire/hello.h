@@ -25,13 +25,15 @@
 #define TRP_LINK_CAP_BULK UINT64_C(1)
 #define TRP_LINK_CAP_TOPICS UINT64_C(2)
 #define TRP_LINK_CAP_TRACE UINT64_C(4)
-#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8) /* Takes them with definitions of types. */
-#define TRP_LINK_CAP_COPIES UINT64_C(16)      /* Takes the number of copies of its questions. */
-#define TRP_LINK_CAP_NOTICES UINT64_C(32)     /* Takes the notices of flow control. */
-#define TRP_LINK_CAP_TRAILERS UINT64_C(64)    /* Takes publishes with trailers. */
+#define TRP_LINK_CAP_DESCRIPTIONS UINT64_C(8)   /* Takes them with definitions of types. */
+#define TRP_LINK_CAP_COPIES UINT64_C(16)        /* Takes the number of copies of its questions. */
+#define TRP_LINK_CAP_NOTICES UINT64_C(32)       /* Takes the notices of flow control. */
+#define TRP_LINK_CAP_TRAILERS UINT64_C(64)      /* Takes publishes with trailers. */
+#define TRP_LINK_CAP_LARGE_CHUNKS UINT64_C(128) /* Takes large chunks, and their window. */
 #define TRP_LINK_CAPS                                                                              \
     (TRP_LINK_CAP_BULK | TRP_LINK_CAP_TOPICS | TRP_LINK_CAP_TRACE | TRP_LINK_CAP_DESCRIPTIONS |    \
-     TRP_LINK_CAP_TRAILERS | TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES)
+     TRP_LINK_CAP_TRAILERS | TRP_LINK_CAP_NOTICES | TRP_LINK_CAP_COPIES |                          \
+     TRP_LINK_CAP_LARGE_CHUNKS)
 
 typedef struct trp_hello_section {
     trp_view_t name;

@@ -1,0 +1,103 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a link adapts to its peer: the size of chunks, and the mark at which senders are parked. */
+
+#include "base/clock.h"
+#include "net/link/peer/credit.h"
+#include "puppeteer.h"
+#include "scene.h"
+
+#define NODE UINT64_C(0xa1a1a1a1a1)
+#define PEER UINT64_C(0xb2b2b2b2b2)
+#define NONCE UINT64_C(77)
+#define NOBODY UINT64_C(0x0000000500000001) /* An actor's id, on the peer. */
+#define BODY_SIZE (48u << 20)
+
+static scene_t node;
+static troupe_type_t type;
+
+static troupe_err_t act_send(troupe_actor_t *self, probe_t *own, void *argument)
+{
+    static uint8_t body[BODY_SIZE];
+    (void)own;
+    (void)argument;
+    return troupe_tell(self, (troupe_ref_t){PEER, NOBODY}, type, body, sizeof(body));
+}
+
+/* Sends a body to a peer that releases each chunk at once, and returns the size of the largest. */
+static uint64_t largest_chunk(uint64_t lacks)
+{
+    static puppet_t puppet;
+    static probe_t probe;
+    uint64_t nonce = 0;
+    uint64_t largest = 0;
+    memset(&probe, 0, sizeof(probe));
+    scene_open(&node, NODE);
+    type = scene_type(&node, "large", BODY_SIZE);
+    const troupe_ref_t actor = stage_puppet_at(&node.stage, &probe, 0);
+    puppet_open(&puppet, PEER);
+    puppet.lacks = lacks;
+    const uint32_t conn = puppet_meet(&puppet, &node.end, NONCE, &nonce);
+    CHECK_OK(stage_do(&node.stage, actor, act_send, NULL));
+    trp_link_ack_t ack = {0};
+    puppet_frame_t frame;
+    while (ack.bulk_released < BODY_SIZE && puppet_listen(&puppet, &frame)) {
+        uint8_t bytes[TRP_WIRE_ACK_SIZE];
+        if (ack.bulk_released < TRP_LINK_BULK_WINDOW) { /* The lane's speed is not known yet. */
+            CHECK_LE_U64(frame.chunk_size, TRP_LINK_CHUNK_SIZE);
+        }
+        largest = frame.chunk_size > largest ? frame.chunk_size : largest;
+        ack.bulk_released += frame.chunk_size;
+        ack.taken_ordinary += frame.kind == TRP_FRAME_DATA ? frame.count : 0;
+        trp_wire_put_ack(bytes, &ack);
+        CHECK_EQ_I64(zmq_send(puppet.conns[conn], bytes, sizeof(bytes), 0), sizeof(bytes));
+    }
+    CHECK_EQ_U64(ack.bulk_released, BODY_SIZE);
+    scene_close(&node);
+    puppet_close(&puppet);
+    return largest;
+}
+
+static void a_fast_peer_gets_large_chunks(void)
+{
+    CHECK_EVENTUALLY(largest_chunk(0) == TRP_LINK_LARGE_CHUNK_SIZE, PAIR_WAIT_MS);
+}
+
+static void an_older_peer_gets_only_small_chunks(void)
+{
+    CHECK_EQ_U64(largest_chunk(TRP_LINK_CAP_LARGE_CHUNKS), TRP_LINK_CHUNK_SIZE);
+}
+
+/* The mark of a peer with that window, after a ping that has taken at least that long. */
+static uint64_t mark_after_ping(uint64_t window, uint64_t rtt_us)
+{
+    trp_link_t *link = node.end.link;
+    trp_peer_t *peer = trp_peer_new(link, PEER, 1);
+    REQUIRE(peer != NULL);
+    peer->session.window = window;
+    peer->ping_ns = trp_clock_now() - rtt_us * TRP_NS_PER_US;
+    trp_credit_on_pong(link, peer, peer->ping_ns);
+    const uint64_t mark = trp_credit_park_mark(link, peer);
+    trp_peer_unref(&peer);
+    return mark;
+}
+
+static void only_senders_to_a_near_peer_are_parked_at_half_its_window(void)
+{
+    scene_open(&node, NODE);
+    const uint64_t usual = node.end.link->park_mark;
+    CHECK_EVENTUALLY(mark_after_ping(TRP_LINK_WINDOW, 0) == TRP_LINK_WINDOW / 2, PAIR_WAIT_MS);
+    CHECK_EQ_U64(mark_after_ping(TRP_LINK_WINDOW, TRP_LINK_NEAR_US), usual);
+    CHECK_EQ_U64(mark_after_ping(TRP_LINK_BATCH_SIZE, 0), usual);
+    CHECK_EQ_U64(mark_after_ping(4 * usual, 0), usual);
+    scene_close(&node);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_fast_peer_gets_large_chunks),
+    CHECK_CASE(an_older_peer_gets_only_small_chunks),
+    CHECK_CASE(only_senders_to_a_near_peer_are_parked_at_half_its_window),
+};
+
+CHECK_MAIN("link.pace", cases)
