@@ -89,6 +89,28 @@ static void a_majority_founds_again_after_every_side_lost(void)
     }
 }
 
+/* The last node hears the others, and they do not hear it. It must not take them for gone. */
+static void a_minority_does_not_outlive_a_majority_that_lost(void)
+{
+    for (uint64_t i = 0; i < check_count(40, 500); i++) {
+        world_t world;
+        start_whole(&world, (world_options_t){.seed = base_seed() + i,
+                                              .len = 5,
+                                              .seeds_len = 2,
+                                              .strategy = TRP_QUORUM_DOWN_ALL});
+        trp_sim_partition(world.sim, (uint32_t[]){0, 0, 0, 0, 1});
+        world_run(&world, i % 5 * WORLD_S);
+        trp_sim_heal(world.sim);
+        for (size_t to = 0; to < 4; to++) {
+            trp_sim_cut(world.sim, 4, to, true);
+        }
+        world_run(&world, 60 * WORLD_S);
+        CHECK_EQ_U64(world_up_in(&world, 0, 4), 4);
+        CHECK_EQ_U64(world_up_in(&world, 4, 1), 0);
+        world_fini(&world);
+    }
+}
+
 static void an_operator_lets_the_survivors_found(void)
 {
     world_t world;
@@ -188,6 +210,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_node_that_lost_a_split_stops_a_seed_that_forgot_it),
     CHECK_CASE(a_majority_that_lost_to_the_oldest_founds_nothing),
     CHECK_CASE(a_majority_founds_again_after_every_side_lost),
+    CHECK_CASE(a_minority_does_not_outlive_a_majority_that_lost),
     CHECK_CASE(an_operator_lets_the_survivors_found),
     CHECK_CASE(a_majority_of_the_seeds_founds_without_the_first),
     CHECK_CASE(the_established_cluster_wins_a_tie),

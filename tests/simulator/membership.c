@@ -54,8 +54,8 @@ static bool may_not_know(const life_t *founder)
     return has_uninformed && record_is_hindered_since(founder->began_ms);
 }
 
-/* Members that stop say goodbye, and then count on no side. A minority that hears them may live on
- * without a vote, and the majority cannot know that. */
+/* Members that stop count on no side. A minority that learns of it by gossip may win among the rest,
+ * and the majority cannot know that. With down-all, the last one to stop still makes it lose. */
 static bool has_majority_stopped(const life_t *founder)
 {
     const life_t *before = record.hosts[founder->host].remembered;
@@ -68,7 +68,7 @@ static bool has_majority_stopped(const life_t *founder)
         members += counts;
         stopped += counts && has_stopped;
     }
-    return 2 * stopped > members;
+    return 2 * stopped > members && record.plan->strategy != TROUPE_SPLIT_DOWN_ALL;
 }
 
 static void check_founding(const life_t *founder)

@@ -299,9 +299,18 @@ static void split_brain_ask(trp_cluster_core_t *core)
     split_brain_count(core);
 }
 
+/* Only this side gets a goodbye. Another side that heard it across a one-way cut would leave this node
+ * out of its count and might live on, while this side founds a new cluster. */
 static void split_brain_give_up(trp_cluster_core_t *core)
 {
-    trp_gossip_send_stop(core, TRP_STOP_SPLIT);
+    for (size_t i = 0; i < core->members.len; i++) {
+        const trp_member_t *member = core->members.items[i];
+        if (member != core->self && split_brain_on_side(core, member, SPLIT_BRAIN_HOPED) &&
+            trp_view_is_connected(core, member->uid)) {
+            (void)trp_gossip_send_plain(core, member->uid, TRP_WIRE_BYE);
+        }
+    }
+    trp_view_stop(core, TRP_STOP_SPLIT);
 }
 
 /* Whoever isn't settled yet has no say; it goes when nobody settled is left to follow. */
