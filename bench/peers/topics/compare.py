@@ -176,9 +176,9 @@ def rate_between(before: Counters, after: Counters) -> float:
     return (after["received"] - before["received"]) * 1e9 / (after["now_ns"] - before["now_ns"])
 
 
-def flood(stream: Stream, size: int, seconds: float) -> Results:
+def flood(stream: Stream, size: int, seconds: float, warm_up_s: float = 0.3) -> Results:
     stream.send(size)
-    time.sleep(0.3)
+    time.sleep(warm_up_s)
     source_before, before = stream.source(), stream.sink()
     time.sleep(seconds)
     source_after, after = stream.source(), stream.sink()
@@ -196,9 +196,14 @@ def paced(stream: Stream, rate: int, seconds: float) -> Results:
     return {"p50-us": sink["p50_ns"] / 1e3, "p99-us": sink["p99_ns"] / 1e3, "lost": lost}
 
 
-def load_flood(streams: Streams, size: int) -> Results:
+def load_threads(streams: Streams) -> Results:
     streams[0].connect()
-    return flood(streams[0], size, 1.5)
+    return flood(streams[0], 32, 2, warm_up_s=4)  # Pools grow for some seconds, and their mallocs are not per message.
+
+
+def load_large(streams: Streams) -> Results:
+    streams[0].connect()
+    return flood(streams[0], 1 << 20, 1.5)
 
 
 def load_new_names(streams: Streams) -> Results:
@@ -257,7 +262,7 @@ class Case:
 BESIDE_FLOOD = functools.partial(load_neighbour, size=32, rate=0, work_ns=0)
 CASES = {
     "threads": Case("a flood of 32 B from a plain thread to a plain thread",
-                    functools.partial(load_flood, size=32), ["threads"], {"zeromq": [], "tcp": []}),
+                    load_threads, ["threads"], {"zeromq": [], "tcp": []}),
     "chain-in": Case("back-pressure along link, actor, slow actor", load_chain, ["relay-in"], {}),
     "chain-out": Case("back-pressure along thread, actor, link, slow actor", load_chain, ["relay-out"], {}),
     "beside-overload": Case("a quiet topic beside an overloaded subscriber",
@@ -266,8 +271,7 @@ CASES = {
     "beside-flood": Case("a quiet topic beside a flood", BESIDE_FLOOD, [], {"0.1.0": []}),
     "priority": Case("a priority topic beside a flood", BESIDE_FLOOD, ["priority"], {"zeromq": []}),
     "actors": Case("floods of 32 B to 16 KiB between two actors", load_sizes, [], {"0.1.0": [], "zenoh": []}),
-    "large": Case("a flood of 1 MiB bodies", functools.partial(load_flood, size=1 << 20), [],
-                  {"zeromq": [], "tcp": []}),
+    "large": Case("a flood of 1 MiB bodies", load_large, [], {"zeromq": [], "tcp": []}),
     "latency": Case("one-way latency at 50,000 msg/s", load_paced, ["from-call"],
                     {"zenoh": ["from-call"], "tcp": ["from-call"]}),
     "new-names": Case("a new name for each message, under 10,000 patterns", load_new_names, ["patterns"],
