@@ -111,6 +111,17 @@ static void a_minority_does_not_outlive_a_majority_that_lost(void)
     }
 }
 
+static void a_node_without_seeds_founds_although_another_calls_before_its_first_tick(void)
+{
+    const trp_cluster_options_t options = {.uid = 1, .address = "10.0.0.1:7001"};
+    trp_cluster_core_t *core = NULL;
+    REQUIRE_OK(trp_cluster_core_create(&options, WORLD_S, &core));
+    trp_cluster_core_peer_connected(core, WORLD_S, 2, "10.0.0.2:7001");
+    CHECK(trp_cluster_core_obstacle(core) == NULL);
+    CHECK_ERR(trp_cluster_core_found(core, WORLD_S), TROUPE_EEXIST);
+    trp_cluster_core_destroy(&core);
+}
+
 static void an_operator_lets_the_survivors_found(void)
 {
     world_t world;
@@ -211,6 +222,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_majority_that_lost_to_the_oldest_founds_nothing),
     CHECK_CASE(a_majority_founds_again_after_every_side_lost),
     CHECK_CASE(a_minority_does_not_outlive_a_majority_that_lost),
+    CHECK_CASE(a_node_without_seeds_founds_although_another_calls_before_its_first_tick),
     CHECK_CASE(an_operator_lets_the_survivors_found),
     CHECK_CASE(a_majority_of_the_seeds_founds_without_the_first),
     CHECK_CASE(the_established_cluster_wins_a_tie),

@@ -239,12 +239,23 @@ static const char *founding_unpromised(const trp_cluster_core_t *core)
     return NULL;
 }
 
+/* A node without seeds that knows of earlier peers is its own seed, so any other contact has called it. */
+static bool founding_has_only_callers(const trp_join_t *join)
+{
+    for (size_t i = 0; i < join->contacts_len; i++) {
+        if (join->contacts[i].origin != TRP_CONTACT_MET) {
+            return false;
+        }
+    }
+    return true;
+}
+
 const char *trp_founding_obstacle(const trp_cluster_core_t *core)
 {
     static const char too_few[] = "fewer seeds agree than cluster.form_quorum asks for";
     const trp_join_t *join = &core->join;
     uint32_t quorum = join->is_forced ? 1 : core->form_quorum;
-    if (join->contacts_len == 0) {
+    if (founding_has_only_callers(join)) {
         return quorum <= 1 ? NULL : too_few;
     }
     const char *obstacle = founding_ineligible(core);
