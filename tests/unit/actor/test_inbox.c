@@ -149,7 +149,7 @@ static troupe_err_t send_without_memory(troupe_actor_t *self, probe_t *probe, vo
     return send_batch(self, probe, argument);
 }
 
-static void a_letter_without_memory_is_a_dead_letter(void)
+static void a_letter_needs_no_memory_of_its_own(void)
 {
     troupe_letter_t *letter = NULL;
     batch_t batch = {1, 1};
@@ -160,8 +160,9 @@ static void a_letter_without_memory_is_a_dead_letter(void)
     stage_post(&stage, who, send_without_memory, &batch);
     check_pause(100);
     (void)trp_memory_fail_off();
-    CHECK_EVENTUALLY(stage_stats(&stage).user.dropped[TROUPE_DROP_MAILBOX_FULL] == 1,
-                     STAGE_PATIENCE_MS);
+    REQUIRE_OK(troupe_inbox_receive(inbox, STAGE_PATIENCE_MS, &letter));
+    troupe_letter_free(&letter);
+    CHECK_EQ_U64(stage_stats(&stage).user.dropped[TROUPE_DROP_MAILBOX_FULL], 0);
     end();
 }
 
@@ -557,7 +558,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(receiving_waits_no_longer_than_its_time),
     CHECK_CASE(the_descriptor_is_readable_while_a_letter_waits),
     CHECK_CASE(more_letters_than_the_queue_holds_are_dead_letters),
-    CHECK_CASE(a_letter_without_memory_is_a_dead_letter),
+    CHECK_CASE(a_letter_needs_no_memory_of_its_own),
     CHECK_CASE(more_bytes_than_the_queue_holds_are_dead_letters),
     CHECK_CASE(an_inbox_may_be_closed_while_it_is_full),
     CHECK_CASE(a_letter_may_outlive_its_inbox),

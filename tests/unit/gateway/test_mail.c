@@ -10,7 +10,7 @@
 #include "tls_client.h"
 
 #define FILL_SIZE 65536u  /* Bodies of others, */
-#define FILL_LEN 1024u    /* of which a mailbox has room for so many. */
+#define FILL_LEN 4096u    /* of which a mailbox takes so many while their sender is being paused. */
 #define ANSWER_SIZE 8192u /* To a frame, where there are answers. */
 
 /* ---- a session that takes numbers, and what others say --------------------------------------- */

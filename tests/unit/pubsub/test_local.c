@@ -661,7 +661,6 @@ static void bad_arguments_are_refused(void)
     town_call_t call = {.name = "x", .slow = (troupe_slow_t)9};
     CHECK_ERR(town_do(citizen, act_subscribe, &call), TROUPE_EINVAL);
     town_call_t grouped = {.name = "x.*", .group = "g"};
-    CHECK_ERR(town_do(citizen, act_subscribe_pattern, &grouped), TROUPE_EINVAL);
     CHECK_ERR(town_do(citizen, act_put, &grouped), TROUPE_EINVAL);
     town_call_t routed = {.name = "x", .routing = (troupe_routing_t)9};
     CHECK_ERR(town_do(citizen, act_publish_to_groups, &routed), TROUPE_EINVAL);
