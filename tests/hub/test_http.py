@@ -119,6 +119,9 @@ def only_pages_of_the_same_host_are_let_in(gate):
     for origin in ("http://a.example", "http://a.example:810", "http://ba.example:81", "null", "", "a.example:81",
                    "http://evil/://a.example:81"):
         answers(gate, 403, upgrade("/", {"Host": "a.example:81", "Origin": origin}), gate.address)
+    for host, origin, status in (("a.example:443", "https://a.example", 101), ("a.example", "http://a.example:80", 101),
+                                 ("[::1]", "https://[::1]:443", 101), ("a.example:443", "http://a.example", 403)):
+        answers(gate, status, upgrade("/echo", {"Host": host, "Origin": origin}), gate.address)
 
 
 def routes_go_by_path_and_query(gate):
@@ -208,6 +211,9 @@ def origins_are_those_of_the_list():
         for origin in ("http://a.example", "https://a.example.evil", "https://b.example", "http://localhost", "*", "",
                        "https://a.example,https://b.example:8443"):
             answers(gate, 403, upgrade("/echo", {"Origin": origin}))
+    with Hubgate(origins="https://a.example:443/") as gate:
+        answers(gate, 101, upgrade("/echo", {"Origin": "https://a.example"}))
+        answers(gate, 403, upgrade("/echo", {"Origin": "http://a.example:443"}))
     with Hubgate(origins="*") as gate:
         answers(gate, 101, upgrade("/echo", {"Origin": "null"}))
 

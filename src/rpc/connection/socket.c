@@ -62,6 +62,14 @@ static bool tls_waits(const SSL *ssl, int result, short *ret_events)
     return error == SSL_ERROR_WANT_READ || error == SSL_ERROR_WANT_WRITE;
 }
 
+/* These calls run on the program's threads, whose own SSL_get_error would trip over what is left in the queue. */
+static void tls_clear_errors(bool is_good)
+{
+    if (!is_good) {
+        ERR_clear_error();
+    }
+}
+
 static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
 {
     long verdict =
@@ -86,7 +94,9 @@ static troupe_err_t tls_shake(const trp_rpc_socket_t *sock, uint64_t deadline_ns
             return TROUPE_OK;
         }
         if (!tls_waits(sock->ssl, result, &events)) {
-            return tls_explain(sock->ssl, ret_text);
+            troupe_err_t err = tls_explain(sock->ssl, ret_text);
+            ERR_clear_error();
+            return err;
         }
         if (!rpc_socket_wait(sock, events, deadline_ns)) {
             trp_text_copy(ret_text, TRP_RPC_SOCKET_TEXT_SIZE, "TLS: no answer to the handshake");
@@ -104,6 +114,7 @@ static troupe_err_t tls_greet(trp_rpc_socket_t *sock, trp_tls_client_t *tls, uin
     sock->ssl = bio != NULL ? trp_tls_client_connect(tls) : NULL;
     if (sock->ssl == NULL) {
         BIO_free(bio);
+        ERR_clear_error();
         return TROUPE_ENOMEM;
     }
     SSL_set_bio(sock->ssl, bio, bio);
@@ -124,6 +135,7 @@ static troupe_err_t tls_read(trp_rpc_socket_t *sock, void *data, size_t capacity
     ERR_clear_error();
     int result = SSL_read_ex(sock->ssl, data, capacity, ret_size);
     bool waits = result != 1 && tls_waits(sock->ssl, result, ret_events);
+    tls_clear_errors(result == 1 || waits);
     (void)pthread_mutex_unlock(&sock->mutex);
     return result == 1 ? TROUPE_OK : waits ? TROUPE_EAGAIN : TROUPE_EUNREACHABLE;
 }
@@ -136,6 +148,7 @@ static troupe_err_t tls_write(trp_rpc_socket_t *sock, trp_view_t bytes, size_t *
     ERR_clear_error();
     int result = SSL_write_ex(sock->ssl, bytes.data, bytes.size, &size);
     bool waits = result != 1 && tls_waits(sock->ssl, result, &events);
+    tls_clear_errors(result == 1 || waits);
     (void)pthread_mutex_unlock(&sock->mutex);
     *ret_size = result == 1 ? size : 0;
     return result == 1 || waits ? TROUPE_OK : TROUPE_EUNREACHABLE;
@@ -211,6 +224,7 @@ void trp_rpc_socket_close(trp_rpc_socket_t *sock)
         (void)SSL_shutdown(sock->ssl); /* The good-bye, if the socket takes it at once. */
         SSL_free(sock->ssl);
         sock->ssl = NULL;
+        ERR_clear_error();
     }
     if (sock->fd >= 0) {
         (void)close(sock->fd);

@@ -736,7 +736,11 @@ static void tickets_are_good_also_after_the_certificate_is_renewed(void)
     SSL_SESSION *ticket = NULL;
     begin();
     CHECK_FALSE(enter_with_ticket(&ticket));
+    SSL_SESSION *used = ticket;
+    REQUIRE(SSL_SESSION_up_ref(used) == 1);
     CHECK_TRUE(enter_with_ticket(&ticket));
+    CHECK(ticket != used); /* A client of TLS 1.3 needs a new one each time. */
+    SSL_SESSION_free(used);
     CHECK_OK(troupe_listener_renew_tls(&lobby.stage.node, lobby.listener, &tls));
     CHECK_TRUE(enter_with_ticket(&ticket));
     SSL_SESSION_free(ticket);
@@ -884,6 +888,12 @@ static void options_that_can_t_be_used_are_refused(void)
     REQUIRE(fclose(out) == 0);
     identities[0].key_file = path;
     CHECK_ERR(try_listen(), TROUPE_EINVAL); /* And nobody is asked for the word. */
+    EVP_PKEY *other_type = EVP_PKEY_Q_keygen(NULL, NULL, "ED25519");
+    out = fopen(path, "w");
+    REQUIRE(out != NULL && PEM_write_PrivateKey(out, other_type, NULL, NULL, 0, NULL, NULL) == 1);
+    REQUIRE(fclose(out) == 0);
+    EVP_PKEY_free(other_type);
+    CHECK_ERR(try_listen(), TROUPE_EINVAL);
     identities[0].key_file = server.key_file;
     tls.identities_len = 0;
     CHECK_ERR(try_listen(), TROUPE_EINVAL);

@@ -232,6 +232,11 @@ troupe_err_t trp_tls_load_identity(SSL_CTX *ssl, const trp_tls_config_identity_t
         return trp_tls_complain(ret_text, "no key of the certificate, unencrypted, can be read",
                                 identity->key_file);
     }
+    /* OpenSSL keeps a pair for each type of key, and so takes a key of another type without comparing it. */
+    if (SSL_CTX_check_private_key(ssl) != 1) {
+        return trp_tls_complain(ret_text, "the key is not that of the certificate",
+                                identity->key_file);
+    }
     return TROUPE_OK;
 }
 

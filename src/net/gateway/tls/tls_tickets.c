@@ -125,7 +125,11 @@ static int tickets_on_ticket(SSL *ssl, unsigned char *name, unsigned char *iv,
         const int answer = ticket_open(tickets, name, iv, cipher, mac);
         /* Who shows a ticket is not verified again. With another one, whose time begins anew, and another one for
          * that, a client would outlive its certificate. */
-        return answer == 2 && SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE ? 1 : answer;
+        if (answer <= 0 || SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE) {
+            return answer == 2 ? 1 : answer;
+        }
+        /* Clients of TLS 1.3 use a ticket once (RFC 8446, C.4), so each resumption needs a new one. */
+        return SSL_version(ssl) >= TLS1_3_VERSION ? 2 : answer;
     }
     /* 0: there is no ticket, and the connection goes on. */
     return ticket_seal(tickets, name, iv, cipher, mac) ? 1 : 0;

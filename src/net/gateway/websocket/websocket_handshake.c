@@ -169,6 +169,49 @@ static bool request_has_key(const trp_http_head_t *request)
            EVP_DecodeBlock(nonce, (const uint8_t *)key.data, KEY_SIZE) > 0;
 }
 
+/* "host" or "host:port", with the port made explicit. `port` is the default, and may be empty. */
+typedef struct authority {
+    troupe_text_t host;
+    troupe_text_t port;
+} authority_t;
+
+static authority_t authority_parse(troupe_text_t text, troupe_text_t port)
+{
+    const char *colon = text.size > 0 ? memrchr(text.data, ':', text.size) : NULL;
+    if (colon == NULL || text.data[text.size - 1] == ']') {
+        return (authority_t){text, port};
+    }
+    const size_t size = (size_t)(colon - text.data);
+    return (authority_t){{text.data, size}, {colon + 1, text.size - size - 1}};
+}
+
+/* Whether the origin's host and port are those of `other`, which takes its default port from the origin's scheme. */
+static bool origin_has_authority(troupe_text_t origin, troupe_text_t other)
+{
+    const troupe_text_t scheme = trp_http_take(&origin, '/');
+    const troupe_text_t port = troupe_text_from(trp_http_is(scheme, "https:")  ? "443"
+                                                : trp_http_is(scheme, "http:") ? "80"
+                                                                               : "");
+    (void)trp_http_take(&origin, '/');
+    const authority_t one = authority_parse(origin, port);
+    const authority_t two = authority_parse(other, port);
+    return origin.size > 0 && trp_http_same(one.host, two.host) &&
+           trp_http_same(one.port, two.port);
+}
+
+/* A listed origin may name its default port, and end with a slash. Others, such as "null", are compared as text. */
+static bool origin_is_listed_as(troupe_text_t listed, troupe_text_t origin)
+{
+    troupe_text_t listed_rest = listed;
+    troupe_text_t rest = origin;
+    const bool is_same_scheme =
+        trp_http_same(trp_http_take(&listed_rest, '/'), trp_http_take(&rest, '/'));
+    (void)trp_http_take(&listed_rest, '/');
+    const troupe_text_t authority = trp_http_take(&listed_rest, '/');
+    return trp_http_same(listed, origin) ||
+           (is_same_scheme && listed_rest.size == 0 && origin_has_authority(origin, authority));
+}
+
 static bool origin_is_allowed(const char *origins, const trp_http_head_t *request)
 {
     troupe_text_t origin = troupe_http_header(request, "Origin");
@@ -176,11 +219,10 @@ static bool origin_is_allowed(const char *origins, const trp_http_head_t *reques
         return true;
     }
     if (origins != NULL) {
-        return strcmp(origins, "*") == 0 || list_find(origins, origin, trp_http_same).size > 0;
+        return strcmp(origins, "*") == 0 ||
+               list_find(origins, origin, origin_is_listed_as).size > 0;
     }
-    (void)trp_http_take(&origin, '/'); /* "https://" */
-    (void)trp_http_take(&origin, '/');
-    return origin.size > 0 && trp_http_same(origin, troupe_http_header(request, "Host"));
+    return origin_has_authority(origin, troupe_http_header(request, "Host"));
 }
 
 static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
