@@ -7,8 +7,10 @@
 
 #include "base/attr.h"
 #include "base/bytes.h"
+#include "base/text.h"
 
 #define JSON_EACH_BYTE UINT64_C(0x0101010101010101)
+#define JSON_REPLACEMENT 0xfffd
 
 /* The short escapes: the letter behind the backslash, and the byte that it stands for. */
 static const char json_escape_names[] = "\"\\/bfnrt";
@@ -66,7 +68,7 @@ static int32_t json_hex(const char *at, const char *end)
 }
 
 /* The character of an escape behind its backslash, and how many bytes that has. -1: there is none.
- * Surrogates come in pairs only. */
+ * A surrogate without its partner, as in a text that was cut inside an emoji, is U+FFFD. */
 static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, size_t *ret_size)
 {
     const char *name = at < end && *at != '\0' ? strchr(json_escape_names, *at) : NULL;
@@ -83,13 +85,13 @@ static TRP_NOINLINE int32_t json_read_escape(const char *at, const char *end, si
         return first;
     }
     if (first > 0xdbff || end - at < 11 || at[5] != '\\' || at[6] != 'u') {
-        return -1;
+        return JSON_REPLACEMENT;
     }
     int32_t second = json_hex(at + 7, end);
-    *ret_size = 11;
     if (second < 0xdc00 || second > 0xdfff) {
-        return -1;
+        return JSON_REPLACEMENT;
     }
+    *ret_size = 11;
     return 0x10000 + ((first - 0xd800) << 10) + (second - 0xdc00);
 }
 
@@ -136,22 +138,6 @@ bool trp_json_take_string(trp_json_reader_t *json, trp_json_string_t *ret_string
     return trp_json_take(json, '"');
 }
 
-/* Writes a character as UTF-8; returns the size, which is never more than that of its escape. */
-static size_t json_put(char *out, int32_t c)
-{
-    if (c < 0x80) {
-        out[0] = (char)c;
-        return 1;
-    }
-    size_t size = c < 0x800 ? 2 : c < 0x10000 ? 3 : 4;
-    for (size_t i = size - 1; i > 0; i--) {
-        out[i] = (char)(0x80 | (c & 0x3f));
-        c >>= 6;
-    }
-    out[0] = (char)(0xf00 >> size | c);
-    return size;
-}
-
 size_t trp_json_unescape(const trp_json_string_t *string, char *out)
 {
     const char *at = string->raw.data;
@@ -163,10 +149,23 @@ size_t trp_json_unescape(const trp_json_string_t *string, char *out)
             out[written++] = *at++;
             continue;
         }
-        written += json_put(out + written, json_read_escape(at + 1, end, &size));
+        written += trp_text_put_utf8(out + written, (uint32_t)json_read_escape(at + 1, end, &size));
         at += 1 + size;
     }
     return written;
+}
+
+void trp_json_replace_surrogates(char *text, size_t size)
+{
+    char *end = text + size;
+    for (char *at = text; at < end && (at = memchr(at, '\\', (size_t)(end - at))) != NULL;) {
+        size_t escape_size = 0;
+        if (json_read_escape(at + 1, end, &escape_size) == JSON_REPLACEMENT) {
+            memset(at + 2, 'f', 3);
+            at[5] = 'd';
+        }
+        at += 1 + escape_size;
+    }
 }
 
 /* ---- other values ---------------------------------------------------------------------------- */

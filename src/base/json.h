@@ -54,6 +54,9 @@ bool trp_json_is_number(const char *text, size_t size);
  * size. */
 size_t trp_json_unescape(const trp_json_string_t *string, char *out);
 
+/* In a well-formed text, overwrites each lone surrogate escape with \ufffd, for parsers that refuse them. */
+void trp_json_replace_surrogates(char *text, size_t size);
+
 /* Takes any value, which has no more than `depth` levels. */
 bool trp_json_skip(trp_json_reader_t *json, uint32_t depth);
 

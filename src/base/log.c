@@ -46,11 +46,14 @@ static void log_mark_format(const char *format, char out[LOG_FORMAT_SIZE_MAX])
 /* The last line of defence: whatever a caller forgot to escape leaves no mark in a log. */
 static void log_make_printable(char *value)
 {
-    bool is_utf8 = trp_text_is_utf8(value, strlen(value));
-    for (unsigned char *at = (unsigned char *)value; *at != '\0'; at++) {
-        if (*at < 0x20 || *at == 0x7f || (*at >= 0x80 && !is_utf8)) {
-            *at = '?';
+    for (size_t left = strlen(value); left > 0;) {
+        size_t size = trp_text_printable_size(value, left);
+        if (size == 0) {
+            *value = '?';
+            size = 1;
         }
+        value += size;
+        left -= size;
     }
 }
 

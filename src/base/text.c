@@ -8,6 +8,7 @@
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/assert.h"
 
@@ -56,6 +57,46 @@ troupe_err_t trp_text_parse_u64(const char *text, uint64_t max, uint64_t *ret_va
         return TROUPE_EINVAL;
     }
     *ret_value = value;
+    return TROUPE_OK;
+}
+
+/* Microseconds; 0 if it is no unit. */
+static uint64_t text_time_unit(const char *unit)
+{
+    static const struct {
+        const char *name;
+        uint64_t us;
+    } units[] = {{"us", 1},       {"ms", 1000},      {"s", 1000000},
+                 {"m", 60000000}, {"min", 60000000}, {"h", 3600000000}};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(units); i++) {
+        if (strcasecmp(units[i].name, unit) == 0) {
+            return units[i].us;
+        }
+    }
+    return 0;
+}
+
+troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max,
+                                    uint64_t *ret_value)
+{
+    const char *suffix = strrchr(name, '_');
+    const bool is_time =
+        suffix != NULL && (strcmp(suffix, "_ms") == 0 || strcmp(suffix, "_us") == 0);
+    const size_t len = strspn(text, "0123456789");
+    char digits[24];
+    if (!is_time || text[len] == '\0' || len >= sizeof(digits)) {
+        return trp_text_parse_u64(text, max, ret_value);
+    }
+    const uint64_t own = text_time_unit(suffix + 1);
+    const uint64_t unit = text_time_unit(text + len + strspn(text + len, " "));
+    uint64_t number = 0;
+    (void)trp_text_copy(digits, len + 1, text);
+    if (own == 0 || unit == 0 ||
+        trp_text_parse_u64(digits, UINT64_MAX / unit, &number) != TROUPE_OK ||
+        number * unit % own != 0 || number * unit / own > max) {
+        return TROUPE_EINVAL;
+    }
+    *ret_value = number * unit / own;
     return TROUPE_OK;
 }
 
@@ -162,6 +203,54 @@ bool trp_text_is_utf8(const void *data, size_t size)
         left -= sequence;
     }
     return true;
+}
+
+size_t trp_text_put_utf8(char *out, uint32_t code)
+{
+    if (code < 0x80) {
+        out[0] = (char)code;
+        return 1;
+    }
+    size_t size = code < 0x800 ? 2 : code < 0x10000 ? 3 : 4;
+    for (size_t i = size - 1; i > 0; i--) {
+        out[i] = (char)(0x80 | (code & 0x3f));
+        code >>= 6;
+    }
+    out[0] = (char)(0xf00u >> size | code);
+    return size;
+}
+
+size_t trp_text_printable_size(const char *text, size_t size)
+{
+    const uint8_t *at = (const uint8_t *)text;
+    size_t sequence = size > 0 ? text_utf8_size(at[0]) : 0;
+    if (sequence == 0 || sequence > size || !text_utf8_sequence_fits(at, sequence)) {
+        return 0;
+    }
+    return at[0] < 0x20 || at[0] == 0x7f || (at[0] == 0xc2 && at[1] < 0xa0) ? 0 : sequence;
+}
+
+const char *trp_text_printable(char *out, size_t capacity, const char *text)
+{
+    TRP_ASSERT(capacity > 0);
+    size_t used = 0;
+    for (size_t left = strlen(text); left > 0;) {
+        size_t size = trp_text_printable_size(text, left);
+        if (used + (size > 0 ? size : TEXT_ESCAPE_SIZE_MAX) >= capacity) {
+            break;
+        }
+        if (size > 0) {
+            memcpy(out + used, text, size);
+            used += size;
+        } else {
+            used += trp_text_format(out + used, capacity - used, "\\x%02x", (uint8_t)*text);
+            size = 1;
+        }
+        text += size;
+        left -= size;
+    }
+    out[used] = '\0';
+    return out;
 }
 
 /* ---- percent-encoding ------------------------------------------------------------------------ */

@@ -29,12 +29,27 @@ const char *trp_text_of_errno(int number);
 /* A whole decimal number without sign or space. TROUPE_EINVAL when it is none or above `max`. */
 troupe_err_t trp_text_parse_u64(const char *text, uint64_t max, uint64_t *ret_value);
 
+/* A whole number for the setting `name`. If the name ends in _ms or _us, the number may have a unit (us, ms, s, m, min
+ * or h), and is converted. TROUPE_EINVAL when it is none, has a fraction in the setting's unit, or is above `max`. */
+troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max,
+                                    uint64_t *ret_value);
+
 /* Makes any bytes printable ASCII: \n, \t, \\, \" and \xHH; "..." at the end when they didn't fit.
  * Always zero-terminated; returns `out`, so that it can stand in an argument list. */
 const char *trp_text_escape(char *out, size_t capacity, const void *data, size_t size);
 
 /* Whether the bytes are well-formed UTF-8 (no surrogates, no overlong forms). */
 bool trp_text_is_utf8(const void *data, size_t size);
+
+/* Writes a code point as UTF-8, and returns its size of 1 to 4 bytes. */
+size_t trp_text_put_utf8(char *out, uint32_t code);
+
+/* The size of the first character, if it is valid UTF-8 and no control character (C0, DEL or C1); otherwise 0. */
+size_t trp_text_printable_size(const char *text, size_t size);
+
+/* Copies a string for a terminal: the bytes of all other characters become \xhh. Cuts between characters to fit, and
+ * returns `out`. */
+const char *trp_text_printable(char *out, size_t capacity, const char *text);
 
 /* The most bytes that percent-encoding makes of `size`. */
 #define TRP_TEXT_PERCENT_SIZE_MAX(size) ((size)*3)

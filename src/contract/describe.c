@@ -4,6 +4,8 @@
 /* Tables to descriptions: first all enums and messages that the contract needs are gathered, then
  * they are put into the structs of troupe.description, which the codec packs. */
 
+#include <stdlib.h>
+
 #include <troupe/contract.h>
 
 #include "base/hash.h"
@@ -84,18 +86,19 @@ static void describe_find_method(describer_t *describer, const troupe_method_t *
     }
 }
 
+static int describe_compare(const void *a, const void *b)
+{
+    return strcmp(describe_name(*(const void *const *)a), describe_name(*(const void *const *)b));
+}
+
 /* The names ascend, and no two are the same. */
 static void describe_sort(describer_t *describer, describe_found_t *found)
 {
+    if (found->len > 1) {
+        qsort((void *)found->items, found->len, sizeof(*found->items), describe_compare);
+    }
     for (uint32_t i = 1; i < found->len; i++) {
-        const void *item = found->items[i];
-        uint32_t to = i;
-        while (to > 0 && strcmp(describe_name(found->items[to - 1]), describe_name(item)) > 0) {
-            found->items[to] = found->items[to - 1];
-            to -= 1;
-        }
-        found->items[to] = item;
-        if (to > 0 && strcmp(describe_name(found->items[to - 1]), describe_name(item)) == 0) {
+        if (describe_compare(&found->items[i - 1], &found->items[i]) == 0) {
             describer->err = TROUPE_EINVAL;
         }
     }

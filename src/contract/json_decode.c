@@ -30,7 +30,7 @@ typedef struct decoder {
     uint32_t depth;          /* Messages that are open. */
     troupe_err_t err;
     troupe_problem_t *problem;
-    bool has_stranger; /* The problem names a member that was skipped. */
+    bool has_stranger; /* The problem names an unknown member or value of an enum. */
 } decoder_t;
 
 static bool decode_message(decoder_t *decoder, const troupe_layout_t *layout, char *message);
@@ -148,42 +148,74 @@ static bool decode_ref(decoder_t *decoder, char *to)
     return true;
 }
 
+/* A value that only newer peers know is read as none. Like an unknown member, it is named in the problem. */
 static bool decode_enum(decoder_t *decoder, const troupe_layout_type_t *type, char *to)
 {
     const char *from = decoder->json.at;
-    char name[DECODE_SHOWN_SIZE + 1];
-    const troupe_layout_choice_t *choice = NULL;
-    if (decode_short(decoder, name, sizeof(name))) {
-        choice = trp_enum_find_name(type->choices, troupe_text_from(name));
-    }
-    if (choice == NULL) {
+    char plain[DECODE_NAME_SIZE];
+    trp_json_string_t name;
+    if (!trp_json_take_string(&decoder->json, &name)) {
         return decode_wrong(decoder, from, type->choices->name);
     }
-    trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice->number);
+    if (name.has_escapes && name.raw.size <= sizeof(plain)) {
+        name.raw = (troupe_text_t){plain, trp_json_unescape(&name, plain)};
+    }
+    const troupe_layout_choice_t *choice = trp_enum_find_name(type->choices, name.raw);
+    if (choice == NULL && !decoder->has_stranger) {
+        (void)decode_wrong(decoder, from, type->choices->name);
+        decoder->has_stranger = true;
+    }
+    trp_value_set_integer(TROUPE_VALUE_ENUM, to, choice != NULL ? choice->number : 0);
     return true;
 }
 
 /* ---- numbers --------------------------------------------------------------------------------- */
 
-/* A whole decimal number. False: it is none, or has more than 64 bits. */
+/* The exponent behind "e". One beyond 1,000 is as good as 1,000, since a number has fewer digits. */
+static int32_t decode_exponent(const char *at, const char *end)
+{
+    const bool is_negative = *at == '-';
+    int32_t exponent = 0;
+    for (at += *at == '-' || *at == '+' ? 1 : 0; at < end && exponent < 1000; at++) {
+        exponent = exponent * 10 + (*at - '0');
+    }
+    return is_negative ? -exponent : exponent;
+}
+
+static bool decode_append_digit(uint64_t *amount, uint64_t digit)
+{
+    return !__builtin_mul_overflow(*amount, 10, amount) &&
+           !__builtin_add_overflow(*amount, digit, amount);
+}
+
+/* A whole number in any form, such as 1200.0 or 1e+15, read exactly. False: it is none, or has more than 64 bits. */
 static bool decode_digits(troupe_text_t text, uint64_t *ret_amount, bool *ret_negative)
 {
-    const char *at = text.data;
-    const char *end = at + text.size;
-    uint64_t amount = 0;
-    *ret_negative = at < end && *at == '-';
-    at += *ret_negative ? 1 : 0;
-    if (at == end || (*at == '0' && end - at > 1)) {
+    if (!trp_json_is_number(text.data, text.size)) {
         return false;
     }
-    for (; at < end; at++) {
-        uint64_t digit = (uint64_t)(uint8_t)*at - '0';
-        if (digit > 9 || amount > (UINT64_MAX - digit) / 10) {
+    *ret_negative = text.data[0] == '-';
+    *ret_amount = 0;
+    const char *at = text.data + (*ret_negative ? 1 : 0);
+    const char *end = text.data + text.size;
+    const char *last = at; /* Behind the digits. */
+    const char *point = NULL;
+    for (; last < end && *last != 'e' && *last != 'E'; last++) {
+        point = *last == '.' ? last : point;
+    }
+    int32_t whole = (int32_t)((point != NULL ? point : last) - at) +
+                    (last < end ? decode_exponent(last + 1, end) : 0);
+    for (; at < last; at++) {
+        if (at != point &&
+            (whole-- > 0 ? !decode_append_digit(ret_amount, (uint64_t)(*at - '0')) : *at != '0')) {
             return false;
         }
-        amount = amount * 10 + digit;
     }
-    *ret_amount = amount;
+    for (; whole > 0 && *ret_amount != 0; whole--) {
+        if (!decode_append_digit(ret_amount, 0)) {
+            return false;
+        }
+    }
     return true;
 }
 
@@ -232,19 +264,19 @@ static bool decode_real(decoder_t *decoder, troupe_value_t value, char *to)
     const char *from = decoder->json.at;
     troupe_text_t number;
     double real = 0;
-    if (!decode_special(decoder, &real) &&
-        (!trp_json_take_number(&decoder->json, &number) ||
-         !trp_float_text_parse(number.data, number.size, &real))) {
+    const bool is_special = decode_special(decoder, &real);
+    if (!is_special && (!trp_json_take_number(&decoder->json, &number) ||
+                        !trp_float_text_parse(number.data, number.size, &real))) {
         return decode_wrong(decoder, from, trp_value_kinds[value].name);
     }
     float narrow = (float)real;
     if (value == TROUPE_VALUE_F64) {
         memcpy(to, &real, sizeof(real));
-        return true;
+        return !isinf(real) || is_special ||
+               trp_problem_say(decoder->problem, "a number beyond f64");
     }
     memcpy(to, &narrow, sizeof(narrow));
-    return !isinf(narrow) || isinf(real) ||
-           trp_problem_say(decoder->problem, "a number beyond f32");
+    return !isinf(narrow) || is_special || trp_problem_say(decoder->problem, "a number beyond f32");
 }
 
 static bool decode_bool(decoder_t *decoder, char *to)
@@ -390,18 +422,20 @@ static bool decode_member(decoder_t *decoder, const troupe_layout_t *layout, tro
         return trp_json_skip(&decoder->json, TROUPE_LAYOUT_DEPTH_MAX) ||
                decode_wrong(decoder, decoder->json.at, "value");
     }
-    if (trp_json_take_word(&decoder->json, "null")) {
-        return true;
-    }
     size_t index = (size_t)(field - layout->fields);
-    bool is_twice = (seen[index / 64] >> index % 64 & 1) != 0;
-    seen[index / 64] |= (uint64_t)1 << index % 64;
-    if (is_twice ? !trp_problem_say(decoder->problem, "there twice")
-                 : !decode_field(decoder, field, message)) {
-        trp_problem_in(decoder->problem, field->name);
-        return false;
+    bool is_good = false;
+    if ((seen[index / 64] >> index % 64 & 1) != 0) {
+        (void)trp_problem_say(decoder->problem, "there twice");
+    } else if (trp_json_take_word(&decoder->json, "null")) {
+        is_good = trp_field_check_missing(field, decoder->problem);
+    } else {
+        is_good = decode_field(decoder, field, message);
     }
-    return true;
+    seen[index / 64] |= (uint64_t)1 << index % 64;
+    if (!is_good) {
+        trp_problem_in(decoder->problem, field->name);
+    }
+    return is_good;
 }
 
 static bool decode_members(decoder_t *decoder, const troupe_layout_t *layout, uint64_t *seen,

@@ -66,17 +66,33 @@ static void *unpack_take(unpacker_t *unpacker, uint64_t size)
 
 /* ---- values ---------------------------------------------------------------------------------- */
 
+/* A float without a fraction, as writers in languages with one type of number may send for an integer. */
+static TRP_COLD const uint8_t *unpack_whole_real(const uint8_t *at, const uint8_t *end,
+                                                 trp_msgpack_integer_t *ret_integer)
+{
+    double real = 0;
+    const uint8_t *next = trp_msgpack_read_real(at, end, &real);
+    if (next == NULL || !(real >= -0x1p63 && real < 0x1p64)) {
+        return NULL;
+    }
+    const uint64_t amount = (uint64_t)(real < 0 ? -real : real);
+    *ret_integer =
+        (trp_msgpack_integer_t){.bits = real < 0 ? 0 - amount : amount, .is_negative = real < 0};
+    return (double)amount < (real < 0 ? -real : real) ? NULL : next;
+}
+
 #define UNPACK_DEFINE_INTEGER(name, number_t, fits)                                                \
     static const uint8_t *unpack_##name(unpacker_t *unpacker, const uint8_t *at,                   \
                                         const troupe_layout_type_t *type, char *to)                \
     {                                                                                              \
         trp_msgpack_integer_t integer;                                                             \
         const uint8_t *next = trp_msgpack_read_integer(at, unpacker->end, &integer);               \
-        number_t number = (number_t)integer.bits;                                                  \
         (void)type;                                                                                \
-        if (TRP_UNLIKELY(next == NULL)) {                                                          \
+        if (TRP_UNLIKELY(next == NULL) &&                                                          \
+            (next = unpack_whole_real(at, unpacker->end, &integer)) == NULL) {                     \
             return unpack_wrong(unpacker, at, #name);                                              \
         }                                                                                          \
+        number_t number = (number_t)integer.bits;                                                  \
         if (TRP_UNLIKELY(!(fits))) {                                                               \
             return unpack_beyond(unpacker, #name);                                                 \
         }                                                                                          \

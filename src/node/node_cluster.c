@@ -241,7 +241,8 @@ static troupe_err_t cluster_take_seeds(trp_node_cluster_t *own)
 {
     const trp_settings_t *settings = &own->node->settings;
     if (settings->values.node.seeds_dns == NULL) {
-        troupe_err_t err = trp_seeds_gather(settings, &own->arena, &own->seeds);
+        char problem[TRP_OPTION_PROBLEM_SIZE]; /* The actor that refreshes the seeds logs it. */
+        troupe_err_t err = trp_seeds_gather(settings, &own->arena, &own->seeds, problem);
         if (err != TROUPE_OK || own->seeds.len > 0 || !trp_seeds_may_change(settings)) {
             return err;
         }

@@ -150,13 +150,28 @@ troupe_err_t trp_node_make_gateway(trp_node_t *node)
     return err;
 }
 
+bool trp_node_endpoint_tls(const troupe_node_options_t *own, troupe_tls_identity_t *ret_identity,
+                           troupe_tls_options_t *ret_tls)
+{
+    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
+    *ret_identity =
+        (troupe_tls_identity_t){NULL, own->endpoint_certificate_file, own->endpoint_key_file};
+    tls.identities = ret_identity;
+    tls.identities_len = 1;
+    tls.ca_file = own->endpoint_ca_file;
+    tls.verify =
+        own->endpoint_ca_file != NULL ? TROUPE_TLS_VERIFY_REQUIRED : TROUPE_TLS_VERIFY_NONE;
+    tls.crl_file = own->endpoint_crl_file;
+    *ret_tls = tls;
+    return own->endpoint_address != NULL && own->endpoint_certificate_file != NULL;
+}
+
 troupe_err_t trp_node_open_endpoint(trp_node_t *node)
 {
     const troupe_node_options_t *own = &node->settings.values.node;
     troupe_endpoint_options_t options = TROUPE_ENDPOINT_OPTIONS_INIT;
-    troupe_tls_options_t tls = TROUPE_TLS_OPTIONS_INIT;
-    const troupe_tls_identity_t identity = {NULL, own->endpoint_certificate_file,
-                                            own->endpoint_key_file};
+    troupe_tls_options_t tls;
+    troupe_tls_identity_t identity;
     troupe_ref_t listener;
     if (own->endpoint_address == NULL) {
         return TROUPE_OK;
@@ -165,15 +180,7 @@ troupe_err_t trp_node_open_endpoint(trp_node_t *node)
     options.listener.name = "endpoint";
     options.calls_max = own->endpoint_calls_max;
     options.idle_ms = own->endpoint_idle_ms;
-    if (own->endpoint_certificate_file != NULL) {
-        tls.identities = &identity;
-        tls.identities_len = 1;
-        tls.ca_file = own->endpoint_ca_file;
-        tls.verify =
-            own->endpoint_ca_file != NULL ? TROUPE_TLS_VERIFY_REQUIRED : TROUPE_TLS_VERIFY_NONE;
-        tls.crl_file = own->endpoint_crl_file;
-        options.listener.tls = &tls;
-    }
+    options.listener.tls = trp_node_endpoint_tls(own, &identity, &tls) ? &tls : NULL;
     return troupe_endpoint_open(&node->base, &options, &listener);
 }
 

@@ -143,4 +143,24 @@ printf 'contract a revision 0;\n' >new.troupe
 run 3 "$T" check new.troupe
 has ERR "a whole number from 1 to 65535 is wanted"
 
+# ---- text as people save it, and as it reaches the C compiler
+printf '\xef\xbb\xbfcontract odd;\r\n/// a *\\\r/ b ??/\r\nmessage m { 1 a: text = "*/*\xe2\x80\xae"; }' >odd.troupe
+run 0 "$T" c odd.troupe
+run 0 cc -std=c11 -Wall -Werror -fsyntax-only -I "$here/../../include" odd.troupe.c
+iconv -f UTF-8 -t UTF-16LE odd.troupe >wide.troupe
+run 0 "$T" check odd.troupe wide.troupe
+cp odd.troupe 'a"b.troupe'
+run 3 "$T" c 'a"b.troupe'
+has ERR "C can't include a file of this name"
+echo 'contract i; import "a\"b.troupe";' >quote.troupe
+run 3 "$T" check quote.troupe
+has ERR "C can't include a path with a quote, a backslash, a trigraph or a control character"
+
+# ---- messages that lead to each other share a hash, and no others do
+echo 'contract ring; message a { 1 n: b?; } message b { 1 n: [a]; 2 c: c; } message c { 1 n: u8; }
+      message d { 1 n: a?; }' >ring.troupe
+run 0 "$T" c ring.troupe
+OUT=$(grep '\.hash =' ring.troupe.c | uniq -c | awk '{ printf "%s", $1 }')
+has OUT 211
+
 finish

@@ -31,9 +31,7 @@ void tool_complain(const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    fputs("troupe: ", stderr);
-    vfprintf(stderr, format, args);
-    fputc('\n', stderr);
+    trp_program_complain_va("troupe", format, args);
     va_end(args);
 }
 
@@ -89,10 +87,13 @@ static void args_complain_flag(const tool_command_t *command, const char *name, 
 
 /* ---- storing ----------------------------------------------------------------------------------- */
 
-static bool args_number(const char *text, uint64_t max, uint32_t *ret_number)
+static bool args_number(const tool_flag_t *flag, const char *text, uint32_t *ret_number)
 {
+    const bool is_time = flag->kind == TOOL_FLAG_MS;
     uint64_t number = 0;
-    if (trp_text_parse_u64(text, max, &number) != TROUPE_OK) {
+    if (trp_text_parse_setting(is_time ? "_ms" : "", text,
+                               is_time ? TRP_ADMIN_TIMEOUT_MAX_MS : UINT32_MAX,
+                               &number) != TROUPE_OK) {
         return false;
     }
     *ret_number = (uint32_t)number;
@@ -103,10 +104,8 @@ static bool args_number(const char *text, uint64_t max, uint32_t *ret_number)
 static bool args_is_good(const tool_flag_t *flag, const char *value)
 {
     uint32_t number = 0;
-    if (flag->kind == TOOL_FLAG_MS) {
-        return args_number(value, TRP_ADMIN_TIMEOUT_MAX_MS, &number);
-    }
-    return flag->kind != TOOL_FLAG_NUMBER || args_number(value, UINT32_MAX, &number);
+    return (flag->kind != TOOL_FLAG_MS && flag->kind != TOOL_FLAG_NUMBER) ||
+           args_number(flag, value, &number);
 }
 
 static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const char *value)
@@ -117,8 +116,7 @@ static bool args_store_common(tool_args_t *args, const tool_flag_t *flag, const 
         args->socket = value;
     } else if (strcmp(flag->name, "timeout") == 0) {
         args->is_timed = true;
-        return args_number(value, TRP_ADMIN_TIMEOUT_MAX_MS, &args->timeout_ms) &&
-               args->timeout_ms > 0;
+        return args_number(flag, value, &args->timeout_ms) && args->timeout_ms > 0;
     }
     return true;
 }
@@ -151,12 +149,14 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     size_t size = strcspn(name, "=");
     const char *value = name[size] == '=' ? name + size + 1 : NULL;
     if (args->command->has_options && memchr(name, '.', size) != NULL) {
-        if (value == NULL) {
+        if (value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0)) {
             tool_complain("--%s: give its value as --%s=VALUE", name, name);
             return false;
         }
-        args->options[args->options_len] = name;
-        args->options_len += 1;
+        args->options[args->options_len++] = name;
+        if (value == NULL) {
+            args->options[args->options_len++] = argv[++*at];
+        }
         return true;
     }
     const tool_flag_t *flag = args_find(args->command, name, size);
@@ -246,7 +246,8 @@ uint32_t tool_flag_number(const tool_args_t *args, const char *name, uint32_t fa
 {
     const char *value = tool_flag(args, name);
     uint32_t number = fallback;
-    return value != NULL && args_number(value, UINT32_MAX, &number) ? number : fallback;
+    const tool_flag_t *flag = args_find_in(args->command->flags, name, strlen(name));
+    return value != NULL && args_number(flag, value, &number) ? number : fallback;
 }
 
 /* ---- help -------------------------------------------------------------------------------------- */

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/clock.h"
+#include "base/text_file.h"
 #include "client.h"
 #include "node/dynamic.h"
 #include "place.h"
@@ -33,7 +34,9 @@ static void call_add(cJSON *request, const char *key, const char *value)
 /* Replies are printed as they came: a parser might round their numbers. */
 static void call_print_reply(const tool_args_t *args, const char *reply, size_t size)
 {
-    printf(args->is_json ? "{\"reply\":%.*s}\n" : "%.*s\n", (int)size, reply);
+    fputs(args->is_json ? "{\"reply\":" : "", stdout);
+    print_json_text(reply, size);
+    puts(args->is_json ? "}" : "");
     fflush(stdout);
 }
 
@@ -86,22 +89,37 @@ static tool_exit_t call_finish(const tool_args_t *args, const cJSON *answer, uin
 
 /* ---- by a node --------------------------------------------------------------------------------- */
 
+/* The JSON argument, which may come from a file that an editor saved. */
+static bool call_read_body(const tool_args_t *args, trp_text_file_t *ret_body)
+{
+    char *data = NULL;
+    size_t size = 0;
+    char text[160];
+    if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &data, &size)) {
+        return false;
+    }
+    troupe_err_t err = trp_text_file_decode(ret_body, data, size);
+    if (err != TROUPE_OK) {
+        tool_complain("%s", trp_text_file_explain(ret_body, "the body", NULL, text, sizeof(text)));
+    }
+    free(data);
+    return err == TROUPE_OK;
+}
+
 static cJSON *call_request(const tool_args_t *args)
 {
-    char *body = NULL;
-    size_t size = 0;
-    if (!tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &body, &size)) {
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = NULL};
+    if (!call_read_body(args, &body)) {
         return NULL;
     }
     cJSON *request = tool_request("call");
     if (request != NULL) {
-        tool_request_add(request, "body", body, size);
+        tool_request_add(request, "body", body.text, body.size);
         cJSON_AddNumberToObject(request, "timeout_ms", args->timeout_ms);
         cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
         cJSON_AddItemToObject(request, "headers",
                               cJSON_CreateStringArray(args->options, (int)args->options_len));
     }
-    free(body);
     call_add(request, "target", args->items[0]);
     call_add(request, "key", tool_flag(args, "key"));
     call_add(request, "principal", tool_flag(args, "as"));
@@ -237,8 +255,6 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
     char text[TRP_DYNAMIC_TEXT_SIZE];
     const char *method = NULL;
     trp_dynamic_service_t service;
-    char *body = NULL;
-    size_t size = 0;
     if (tool_flag(args, "servant") != NULL || tool_flag(args, "as") != NULL) {
         tool_complain("an endpoint chooses servants itself, and knows who calls");
         return TOOL_USAGE;
@@ -253,10 +269,11 @@ static tool_exit_t call_by_endpoint(const tool_args_t *args, const troupe_proxy_
         return call_refuse(args, err, text);
     }
     tool_exit_t code = TOOL_FAILED;
-    if (tool_body(args->len > 1 ? args->items[1] : "", CALL_BODY_SIZE_MAX, &body, &size)) {
-        code = call_run(args, where, deadline, &service, method, trp_view_make(body, size));
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t body = {.text = NULL};
+    if (call_read_body(args, &body)) {
+        code =
+            call_run(args, where, deadline, &service, method, trp_view_make(body.text, body.size));
     }
-    free(body);
     trp_dynamic_service_fini(&service);
     return code;
 }

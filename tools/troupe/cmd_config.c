@@ -10,6 +10,7 @@
 #include <cjson/cJSON.h>
 #include <troupe/config.h>
 
+#include "print.h"
 #include "settings.h"
 #include "tool.h"
 
@@ -25,7 +26,9 @@ static const char *config_source_name(troupe_config_source_t source)
 
 static void config_print(const char *key, const char *value, const char *source)
 {
-    printf("%-30s %-24s %s\n", key, value, source);
+    char *shown = print_escaped(value);
+    printf("%-30s %-24s %s\n", key, shown != NULL ? shown : "", source);
+    free(shown);
 }
 
 static void config_add_json(cJSON *out, const char *key, const char *value, const char *source)
@@ -54,11 +57,9 @@ static void config_show(const tool_args_t *args, const troupe_config_t *config, 
             config_print(key, value, config_source_name(source));
         }
     }
-    char *text = rows != NULL ? cJSON_PrintUnformatted(rows) : NULL;
-    if (text != NULL) {
-        puts(text);
+    if (rows != NULL) {
+        print_json(rows);
     }
-    free(text);
     cJSON_Delete(rows);
 }
 

@@ -20,7 +20,10 @@ tool_exit_t tool_run_node(const tool_args_t *args)
         fputs(troupe_config_errors(config), stderr);
         code = TOOL_USAGE;
     } else if (tool_flag(args, "check") != NULL) {
-        puts(args->is_json ? "{\"ok\":true}" : "the configuration is good");
+        code = (tool_exit_t)trp_program_check("troupe", config);
+        if (code == TOOL_OK) {
+            puts(args->is_json ? "{\"ok\":true}" : "the configuration is good");
+        }
     } else {
         code = (tool_exit_t)trp_program_run("troupe", config, NULL, NULL);
     }

@@ -269,8 +269,14 @@ static void query_print_ping(const tool_args_t *args, const cJSON *reply, uint64
     double us = (double)taken_ns / 1000;
     const cJSON *rtt = cJSON_GetObjectItemCaseSensitive(reply, "rtt_us");
     if (args->is_json) {
-        printf("{\"node\":\"%s\",\"state\":\"%s\",\"rtt_us\":%.1f}\n", node != NULL ? node : "",
-               state != NULL ? state : "", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
+        char number[32];
+        cJSON *shown = cJSON_CreateObject();
+        (void)snprintf(number, sizeof(number), "%.1f", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);
+        cJSON_AddStringToObject(shown, "node", node != NULL ? node : "");
+        cJSON_AddStringToObject(shown, "state", state != NULL ? state : "");
+        cJSON_AddRawToObject(shown, "rtt_us", number);
+        print_json(shown);
+        cJSON_Delete(shown);
     } else {
         printf("%s %s in %.1f us\n", node != NULL && node[0] != '\0' ? node : "node",
                state != NULL ? state : "", cJSON_IsNumber(rtt) ? rtt->valuedouble : us);

@@ -48,14 +48,15 @@ static void stats_print_named_reasons(const cJSON *row, const char *name, const 
                                       const char *text)
 {
     const cJSON *reasons = cJSON_GetObjectItemCaseSensitive(row, key);
-    const cJSON *address = cJSON_GetObjectItemCaseSensitive(row, name);
+    char *shown = print_cell(row, name);
     for (const cJSON *item = reasons != NULL ? reasons->child : NULL; item != NULL;
          item = item->next) {
         if (item->valuedouble > 0) {
-            printf("  %s %s, %s: %.0f\n", cJSON_IsString(address) ? address->valuestring : "", text,
-                   item->string, item->valuedouble);
+            printf("  %s %s, %s: %.0f\n", shown != NULL ? shown : "", text, item->string,
+                   item->valuedouble);
         }
     }
+    free(shown);
 }
 
 /* ---- clients ----------------------------------------------------------------------------------- */
@@ -67,11 +68,12 @@ static void stats_print_reasons(const cJSON *row, const char *key, const char *t
 
 static void stats_print_count(const cJSON *row, const char *key, const char *text)
 {
-    const cJSON *address = cJSON_GetObjectItemCaseSensitive(row, "address");
+    char *address = print_cell(row, "address");
     double count = stats_number(row, key);
     if (count > 0) {
-        printf("  %s %s: %.0f\n", cJSON_IsString(address) ? address->valuestring : "", text, count);
+        printf("  %s %s: %.0f\n", address != NULL ? address : "", text, count);
     }
+    free(address);
 }
 
 static void stats_print_text(const cJSON *row, const char *key, const char *text)

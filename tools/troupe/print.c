@@ -9,37 +9,46 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
+
 #define PRINT_COLUMNS_MAX 16
 #define PRINT_CELL_MAX 100 /* Bytes of a cell in a table; more is cut off. */
+
+/* Outside strings, JSON is ASCII, so only the characters of strings change. */
+void print_json_text(const char *text, size_t size)
+{
+    for (size_t at = 0, step = 0; at < size; at += step) {
+        const unsigned char byte = (unsigned char)text[at];
+        step = trp_text_printable_size(text + at, size - at);
+        if (step > 0) {
+            (void)fwrite(text + at, 1, step, stdout);
+        } else if (byte == 0xc2 && at + 1 < size && ((unsigned char)text[at + 1] & 0xe0) == 0x80) {
+            printf("\\u%04x", (unsigned char)text[at + 1]);
+            step = 2;
+        } else {
+            printf("\\u%04x", byte < 0x80 ? byte : 0xfffdu);
+            step = 1;
+        }
+    }
+}
 
 void print_json(const cJSON *value)
 {
     char *text = cJSON_PrintUnformatted(value);
-    puts(text != NULL ? text : "null");
+    const char *shown = text != NULL ? text : "null";
+    print_json_text(shown, strlen(shown));
+    putchar('\n');
     free(text);
 }
 
 /* ---- bytes ------------------------------------------------------------------------------------- */
 
-/* A string whose control bytes can't move the cursor or ring the bell. UTF-8 stays. */
-static char *print_escaped(const char *text)
+char *print_escaped(const char *text)
 {
-    size_t size = strlen(text);
-    char *out = malloc(4 * size + 1);
-    size_t used = 0;
-    for (size_t i = 0; out != NULL && i < size; i++) {
-        unsigned char c = (unsigned char)text[i];
-        /* C1 controls are two bytes in UTF-8: C2 80 to C2 9F. */
-        bool is_c1 = c == 0xc2 && (unsigned char)text[i + 1] < 0xa0;
-        if (c < ' ' || c == 127 || is_c1) {
-            used += (size_t)snprintf(out + used, 5, "\\x%02x", c);
-        } else {
-            out[used] = text[i];
-            used += 1;
-        }
-    }
+    size_t capacity = 4 * strlen(text) + 1;
+    char *out = malloc(capacity);
     if (out != NULL) {
-        out[used] = '\0';
+        trp_text_printable(out, capacity, text);
     }
     return out;
 }

@@ -24,6 +24,12 @@ void print_table(const cJSON *rows, const print_column_t *columns, size_t len);
 /* Prints a JSON value on one line. */
 void print_json(const cJSON *value);
 
+/* Prints JSON without white space, and escapes the control characters that JSON allows in strings. */
+void print_json_text(const char *text, size_t size);
+
+/* The text with control characters and invalid UTF-8 as \xhh. To free; NULL without memory. */
+char *print_escaped(const char *text);
+
 /* The field as text fit for a terminal: control bytes escaped, hexadecimal ones as \xHH, arrays with
  * commas, and so the numbers of objects with their names, truth as yes or no. To free. */
 char *print_cell(const cJSON *row, const char *key);

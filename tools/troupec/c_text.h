@@ -23,6 +23,9 @@ const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type);
 /* A comment of these lines at an indentation; nothing for NULL. `note` (NULL: none) is added to it. */
 void trc_c_comment(trc_out_t *out, size_t indent, const char *text, const char *note);
 
+/* Whether the path can stand between the quotes of an #include, which has no escapes. */
+bool trc_c_can_include(const char *path);
+
 /* A string literal with its quotes. */
 void trc_c_string(trc_out_t *out, const char *text, size_t size);
 

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "c_text.h"
 #include "command.h"
 #include "generate.h"
 
@@ -32,6 +33,11 @@ static bool command_c_generate(trc_session_t *session, const trc_contract_t *con
 {
     trc_out_t header;
     trc_out_t source;
+    if (!trc_c_can_include(trc_source_name(contract->source))) {
+        trc_report_error(&session->report, (trc_place_t){0},
+                         "%s: C can't include a file of this name", contract->source->path);
+        return false;
+    }
     trc_out_init(&header);
     trc_out_init(&source);
     trc_generate_header(session, contract, &header);

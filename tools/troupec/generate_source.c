@@ -203,7 +203,7 @@ static void source_fields(trc_generator_t *generator, const char *name,
     }
 }
 
-static void source_message(trc_generator_t *generator, const trc_declaration_t *message)
+static void source_message(trc_generator_t *generator, trc_declaration_t *message)
 {
     trp_arena_t *arena = &generator->session->arena;
     trc_out_t *out = generator->out;
@@ -280,7 +280,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
     (void)trc_layout_make(session, contract);
     trc_out_format(&body, "\n#include \"%s.h\"\n\n#include <stddef.h>\n",
                    trc_source_name(contract->source));
-    const trc_declaration_t *declaration = contract->declarations;
+    trc_declaration_t *declaration = contract->declarations;
     for (; declaration != NULL; declaration = declaration->next) {
         trc_c_section(&body, declaration->name.text);
         trc_out_put(&body, "\n");

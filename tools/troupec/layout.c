@@ -311,13 +311,14 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
 /* ---- descriptions ------------------------------------------------------------------------------ */
 
 /* Contracts are so bounded that only their whole may be too large. */
-static trc_description_t layout_describe(trc_session_t *session, const trc_declaration_t *about,
+static trc_description_t layout_describe(trc_session_t *session, trp_arena_t *arena,
+                                         const trc_declaration_t *about,
                                          const troupe_contract_t *contract)
 {
     trc_description_t description = {0};
     size_t size = 0;
     troupe_err_t err = troupe_contract_describe(contract, NULL, 0, &size);
-    uint8_t *data = trc_arena_take(&session->arena, size + 1);
+    uint8_t *data = trc_arena_take(arena, size + 1);
     if (err == TROUPE_OK) {
         err = troupe_contract_describe(contract, data, size, &size);
     }
@@ -332,12 +333,49 @@ static trc_description_t layout_describe(trc_session_t *session, const trc_decla
     return description;
 }
 
-uint64_t trc_layout_hash(trc_session_t *session, const trc_declaration_t *message)
+/* Links all messages that this one leads to by `next_reached`. Returns their number. */
+static uint32_t layout_reach(trc_declaration_t *message)
+{
+    trc_declaration_t *last = message;
+    uint32_t len = 0;
+    message->reached_from = message;
+    message->next_reached = NULL;
+    for (const trc_declaration_t *at = message; at != NULL; at = at->next_reached, len++) {
+        for (const trc_member_t *field = at->members; field != NULL; field = field->next) {
+            const trc_type_t *type = field->type->inner != NULL ? field->type->inner : field->type;
+            trc_declaration_t *target = type->path.target;
+            if (type->value == TROUPE_VALUE_MESSAGE && target->reached_from != message) {
+                target->reached_from = message;
+                target->next_reached = NULL;
+                last->next_reached = target;
+                last = target;
+            }
+        }
+    }
+    return len;
+}
+
+/* A description has all messages that a message leads to, and does not say which of them was asked for. Messages that
+ * lead to each other therefore have one hash, which is computed once. */
+uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message)
 {
     const troupe_layout_t *const messages[] = {message->layout};
     const troupe_contract_t contract = {
         .name = message->contract->name.text, .messages = messages, .message_len = 1};
-    return layout_describe(session, message, &contract).hash;
+    if (message->reach > 0) {
+        return message->hash;
+    }
+    const uint32_t reach = layout_reach(message);
+    const trc_declaration_t *same = message;
+    while (same != NULL && same->reach != reach) {
+        same = same->next_reached;
+    }
+    trp_arena_t scratch = TRP_ARENA_INIT;
+    message->hash =
+        same != NULL ? same->hash : layout_describe(session, &scratch, message, &contract).hash;
+    message->reach = reach;
+    trp_arena_fini(&scratch);
+    return message->hash;
 }
 
 trc_description_t trc_layout_describe(trc_session_t *session, const trc_declaration_t *service)
@@ -345,5 +383,5 @@ trc_description_t trc_layout_describe(trc_session_t *session, const trc_declarat
     const troupe_service_t *const services[] = {service->service};
     const troupe_contract_t contract = {
         .name = service->contract->name.text, .services = services, .service_len = 1};
-    return layout_describe(session, service, &contract);
+    return layout_describe(session, &session->arena, service, &contract);
 }

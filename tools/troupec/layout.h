@@ -24,7 +24,7 @@ const troupe_contract_t *trc_layout_make(trc_session_t *session, const trc_contr
 
 /* Of a contract that trc_layout_make was called for: the hash of a message's description, and the description of a
  * service. What is too large to be described is reported. */
-uint64_t trc_layout_hash(trc_session_t *session, const trc_declaration_t *message);
+uint64_t trc_layout_hash(trc_session_t *session, trc_declaration_t *message);
 trc_description_t trc_layout_describe(trc_session_t *session, const trc_declaration_t *service);
 
 #endif

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "c_text.h"
 #include "check.h"
 #include "parse.h"
 
@@ -141,6 +142,12 @@ static bool load_may_import(trc_session_t *session, const trc_import_t *import)
     if (import->path[0] == '/' || import->path[0] == '\0') {
         trc_report_error(&session->report, import->place,
                          "an import is a path from the file's own folder");
+        return false;
+    }
+    if (!trc_c_can_include(import->path)) {
+        trc_report_error(
+            &session->report, import->place,
+            "C can't include a path with a quote, a backslash, a trigraph or a control character");
         return false;
     }
     if (session->contracts_len >= TRC_FILES_MAX) {

@@ -143,6 +143,12 @@ struct trc_declaration {
     troupe_layout_t *layout;
     troupe_layout_enum_t *choices;
     troupe_service_t *service;
+    /* Of messages and errors, by trc_layout_hash. */
+    const trc_declaration_t *reached_from; /* The message whose search came here last. */
+    trc_declaration_t *next_reached;
+    uint32_t
+        reach; /* How many messages this one leads to, itself included; 0: it has no hash yet. */
+    uint64_t hash;
 };
 
 typedef struct trc_import {

@@ -109,12 +109,18 @@ static int report_compare(const void *a, const void *b)
 /* No byte of a file may steer the terminal. */
 static void report_put_text(const char *text, size_t size, FILE *out)
 {
-    bool is_utf8 = trp_text_is_utf8(text, size);
-    for (size_t i = 0; i < size; i++) {
-        unsigned char byte = (unsigned char)text[i];
-        bool is_shown = byte == '\t' || (byte >= 0x20 && byte < 0x7f) || (byte >= 0x80 && is_utf8);
-        (void)fputc(is_shown ? byte : '?', out);
+    for (size_t i = 0; i < size;) {
+        size_t shown = text[i] == '\t' ? 1 : trp_text_printable_size(text + i, size - i);
+        (void)fwrite(shown > 0 ? text + i : "?", 1, shown > 0 ? shown : 1, out);
+        i += shown > 0 ? shown : 1;
     }
+}
+
+static void report_put_line(const char *before, const char *text, FILE *out)
+{
+    (void)fputs(before, out);
+    report_put_text(text, strlen(text), out);
+    (void)fputc('\n', out);
 }
 
 /* As wide as the text, tabs kept, so that what follows stands below its end. */
@@ -166,12 +172,14 @@ static void report_print_place(const trc_place_t *place, const char *kind, const
                                FILE *out)
 {
     if (place->source == NULL) {
-        (void)fprintf(out, "troupec: %s%s\n", kind, text);
+        (void)fputs("troupec: ", out);
+        report_put_line(kind, text, out);
         return;
     }
     trc_position_t position = trc_source_position(place->source, place->begin);
-    (void)fprintf(out, "%s:%u:%u: %s%s\n", place->source->path, position.line, position.column,
-                  kind, text);
+    report_put_text(place->source->path, strlen(place->source->path), out);
+    (void)fprintf(out, ":%u:%u: ", position.line, position.column);
+    report_put_line(kind, text, out);
     report_print_line(place, &position, out);
 }
 
@@ -186,7 +194,7 @@ void trc_report_print(trc_report_t *report, FILE *out)
             report_print_place(&error->other, "", error->other_text, out);
         }
         if (error->hint != NULL) {
-            (void)fprintf(out, "hint: %s\n", error->hint);
+            report_put_line("hint: ", error->hint, out);
         }
     }
     if (report->len > len) {

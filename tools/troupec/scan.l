@@ -140,7 +140,7 @@ void trc_scan(trc_session_t *session, trc_source_t *source)
     /* Only now: while it scans, flex has a zero behind the token. */
     for (uint32_t i = 0; i < source->tokens_len; i++) {
         const trc_token_t *token = &source->tokens[i];
-        if (token->kind == TRC_TOKEN_BAD || source->text[token->begin + 1] == '*') {
+        if (token->kind == TRC_TOKEN_BAD || strncmp(source->text + token->begin, "/*", 2) == 0) {
             scan_complain(session, (trc_place_t){source, token->begin, token->end});
         }
     }

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "base/text_file.h"
 
 trc_source_t *trc_source_make(trp_arena_t *arena, const char *path, const char *text, size_t size)
 {
@@ -32,13 +33,18 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
     errno = 0;
     size_t size = fread(text, 1, TRC_SOURCE_SIZE_MAX + 1, stream);
     trc_source_t *source = NULL;
+    trp_text_file_t file = {.text = NULL};
     if (ferror(stream)) {
         *ret_reason = trp_text_of_errno(errno);
-    } else if (size > TRC_SOURCE_SIZE_MAX) {
+    } else if (size <= TRC_SOURCE_SIZE_MAX &&
+               trp_text_file_decode(&file, text, size) != TROUPE_OK) {
+        *ret_reason = trc_arena_format(arena, "line %u %s", file.line, file.problem);
+    } else if (size > TRC_SOURCE_SIZE_MAX || file.size > TRC_SOURCE_SIZE_MAX) {
         *ret_reason = "it is larger than 1 MiB";
     } else {
-        source = trc_source_make(arena, path, text, size);
+        source = trc_source_make(arena, path, file.text, file.size);
     }
+    trp_text_file_fini(&file);
     trp_arena_fini(&scratch);
     return source;
 }

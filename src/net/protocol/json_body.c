@@ -13,6 +13,7 @@
 
 #include "base/assert.h"
 #include "base/json.h"
+#include "base/memory.h"
 #include "base/utf8.h"
 
 /* From here on a double does not know its neighbours. */
@@ -140,8 +141,15 @@ troupe_err_t trp_json_decode(trp_view_t body, const trp_scan_limits_t *limits,
         return TROUPE_EPROTOCOL;
     }
     cJSON *json = cJSON_ParseWithLength((const char *)body.data, body.size);
+    /* The scan found the text good, so cJSON lacks memory or has met a lone surrogate. */
+    char *copy = json == NULL ? trp_memdup(body.data, body.size) : NULL;
+    if (copy != NULL) {
+        trp_json_replace_surrogates(copy, body.size);
+        json = cJSON_ParseWithLength(copy, body.size);
+        trp_free(copy);
+    }
     if (json == NULL) {
-        return TROUPE_ENOMEM; /* The scan found the text good. */
+        return TROUPE_ENOMEM;
     }
     *ret_json = json;
     return TROUPE_OK;

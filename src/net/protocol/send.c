@@ -13,6 +13,7 @@
 
 #include "base/text.h"
 #include "net/protocol/frame.h"
+#include "net/protocol/json_print.h"
 #include "net/protocol/key.h"
 
 /* A scratch while a frame is put together and sent. */
@@ -128,26 +129,6 @@ troupe_err_t trp_send_error(troupe_actor_t *self, const troupe_protocol_t *proto
 
 /* ---- JSON ------------------------------------------------------------------------------------ */
 
-/* cJSON prints into given memory without saying how much it needs: the room doubles until it
- * fits. */
-static troupe_err_t send_print(const cJSON *json, trp_buf_t *out)
-{
-    size_t room = TRP_PROTOCOL_FRAME_SIZE;
-    for (;;) {
-        troupe_err_t err = trp_buf_reserve(out, room);
-        if (err != TROUPE_OK) {
-            return err;
-        }
-        /* It is declared as if it changed the value, and takes the room as an int. */
-        char *text = (char *)(out->data + out->size);
-        if (cJSON_PrintPreallocated((cJSON *)(uintptr_t)json, text, (int)room, false)) {
-            out->size += strlen(text);
-            return TROUPE_OK;
-        }
-        room *= 2;
-    }
-}
-
 /* Printed behind the key. */
 static troupe_err_t send_json_behind(troupe_actor_t *self, const troupe_protocol_t *protocol,
                                      troupe_key_t key, const cJSON *json)
@@ -158,7 +139,7 @@ static troupe_err_t send_json_behind(troupe_actor_t *self, const troupe_protocol
     }
     trp_buf_t *out = &sending.scratch->frame;
     troupe_err_t err = trp_frame_put(protocol, key, trp_view_make("", 0), out);
-    return sending_end(&sending, err == TROUPE_OK ? send_print(json, out) : err);
+    return sending_end(&sending, err == TROUPE_OK ? trp_json_print(json, out) : err);
 }
 
 /* Printed into a scratch of its own, and put together with the key's member in another one. */
@@ -174,7 +155,7 @@ static troupe_err_t send_json_around(troupe_actor_t *self, const troupe_protocol
     if (scratch == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = send_print(json, &scratch->frame);
+    troupe_err_t err = trp_json_print(json, &scratch->frame);
     if (err == TROUPE_OK) {
         err = send_put_together(self, protocol, key, trp_buf_view(&scratch->frame));
     }

@@ -10,9 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/file.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "node/discovery/file.h"
 
 #define CGROUP_TABLE_SIZE_MAX ((size_t)1024 * 1024)
 #define CGROUP_VALUE_SIZE_MAX 64u

@@ -12,7 +12,9 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "node/config/settings.h"
+#include "node/config/yaml_tree.h"
 
 #define CONFIG_LINE_SIZE 640 /* Bytes of one line of errors. */
 
@@ -29,14 +31,16 @@ void trp_config_begin(troupe_config_t *config)
  * ones are what matters. */
 static void config_add_line(trp_buf_t *buf, const trp_config_place_t *place, const char *text)
 {
+    char raw[CONFIG_LINE_SIZE];
     char line[CONFIG_LINE_SIZE];
-    size_t size = 0;
     if (place->line > 0) {
-        size = trp_text_format(line, sizeof(line), "%s:%u: %s\n", place->origin, place->line, text);
+        trp_text_format(raw, sizeof(raw), "%s:%u: %s", place->origin, place->line, text);
     } else {
-        size = trp_text_format(line, sizeof(line), "%s: %s\n", place->origin, text);
+        trp_text_format(raw, sizeof(raw), "%s: %s", place->origin, text);
     }
-    line[size - 1] = '\n';
+    size_t size = strlen(trp_text_printable(line, sizeof(line) - 1, raw));
+    line[size++] = '\n';
+    line[size] = '\0';
     if (trp_buf_reserve(buf, size + 1) == TROUPE_OK) {
         memcpy(buf->data + buf->size, line, size + 1);
         buf->size += size;
@@ -58,9 +62,8 @@ troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place
     return TROUPE_ECONFIG;
 }
 
-/* Adds a line to the warnings. */
-static TRP_PRINTF(3, 4) void config_warn(troupe_config_t *config, const trp_config_place_t *place,
-                                         const char *format, ...)
+void trp_config_warn(troupe_config_t *config, const trp_config_place_t *place, const char *format,
+                     ...)
 {
     char text[CONFIG_LINE_SIZE];
     va_list args;
@@ -97,8 +100,52 @@ troupe_err_t trp_config_verdict(const troupe_config_t *config)
 
 /* ---- values ----------------------------------------------------------------------------------- */
 
-troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t *place,
-                               const trp_option_t *option, const char *const *items, size_t len)
+/* Why a text looks like something that a template, a shell or an editor left behind; NULL if it does not. Such a value
+ * is kept: a changed name would not match that of the nodes which already run with it. */
+static const char *config_suspicion(const char *text)
+{
+    static const char *const placeholders[] = {"${", "$(", "{{", "<no value>", "<nil>"};
+    size_t size = strlen(text);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(placeholders); i++) {
+        if (strstr(text, placeholders[i]) != NULL) {
+            return "has a placeholder that was not filled in";
+        }
+    }
+    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') ||
+        strncmp(text, "~/", 2) == 0) {
+        return "was not expanded by a shell, and is used as it stands";
+    }
+    if (size > 0 && (strchr("\"'[", text[0]) != NULL || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
+        return "begins with a quote or a bracket, which is part of the value";
+    }
+    if (strstr(text, " #") != NULL) {
+        return "has a comment, which is part of the value";
+    }
+    for (size_t step = 1; size > 0 && step > 0; text += step, size -= step) {
+        step = trp_text_printable_size(text, size);
+    }
+    return size > 0 ? "has a control character, or is not UTF-8" : NULL;
+}
+
+static void config_warn_of_text(troupe_config_t *config, const trp_config_place_t *place,
+                                const trp_option_t *option, const char *item)
+{
+    /* Keys and addresses have strict forms, in which these characters are legal. */
+    if (option->kind == TRP_OPTION_SECRET || option->kind == TRP_OPTION_ADDRESS ||
+        option->kind == TRP_OPTION_ADDRESSES ||
+        strcmp(option->about.key, "security.allowed_keys") == 0) {
+        return;
+    }
+    const char *equals = option->kind == TRP_OPTION_MAP ? strchr(item, '=') : NULL;
+    const char *suspicion = config_suspicion(equals != NULL ? equals + 1 : item);
+    if (suspicion != NULL) {
+        trp_config_warn(config, place, "%s: \"%.100s\" %s", option->about.key, item, suspicion);
+    }
+}
+
+static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_config_place_t *place,
+                                          const trp_option_t *option, const char *const *items,
+                                          size_t len)
 {
     TRP_ASSERT(config != NULL);
     TRP_ASSERT(option != NULL);
@@ -120,12 +167,33 @@ troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t
     return err;
 }
 
+troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t *place,
+                               const trp_option_t *option, const char *const *items, size_t len)
+{
+    TRP_CLEANUP(trp_arena_fini) trp_arena_t scratch = TRP_ARENA_INIT;
+    const char **trimmed = trp_arena_take(&scratch, len + 1, sizeof(*trimmed));
+    if (trimmed == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (size_t i = 0; i < len; i++) {
+        char *copy = trp_arena_keep(&scratch, items[i], strlen(items[i]));
+        if (copy == NULL) {
+            return TROUPE_ENOMEM;
+        }
+        trimmed[i] = trp_text_trim(copy);
+    }
+    troupe_err_t err = config_assign_trimmed(config, place, option, trimmed, len);
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        config_warn_of_text(config, place, option, trimmed[i]);
+    }
+    return err;
+}
+
 static size_t config_split(char *text, const char *items[TROUPE_CONFIG_LIST_LEN_MAX])
 {
     size_t len = 0;
     char *rest = text;
     for (char *item = strsep(&rest, ","); item != NULL; item = strsep(&rest, ",")) {
-        item += strspn(item, " ");
         if (len < TROUPE_CONFIG_LIST_LEN_MAX) {
             items[len] = item;
         }
@@ -148,7 +216,8 @@ troupe_err_t trp_config_assign_text(troupe_config_t *config, const trp_config_pl
         return trp_config_assign(config, place, option, &text, 1);
     }
     memcpy(copy, text, size + 1);
-    size_t len = size == 0 ? 0 : config_split(copy, items);
+    char *list = trp_text_trim(copy);
+    size_t len = list[0] == '\0' ? 0 : config_split(list, items);
     if (len > TROUPE_CONFIG_LIST_LEN_MAX) {
         return trp_config_complain(config, place, "%s: more than %u elements", option->about.key,
                                    TROUPE_CONFIG_LIST_LEN_MAX);
@@ -213,6 +282,28 @@ void troupe_config_destroy(troupe_config_t **config)
 
 /* ---- sources ---------------------------------------------------------------------------------- */
 
+/* A flag or a variable. An empty text or list overrides weaker sources, which a variable may do by accident. */
+static troupe_err_t config_assign_word(troupe_config_t *config, const trp_config_place_t *place,
+                                       const trp_option_t *option, const char *value)
+{
+    char copy[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    (void)trp_text_copy(copy, sizeof(copy), value);
+    const char *word = trp_text_trim(copy);
+    if (trp_yaml_is_null(word)) {
+        return TROUPE_OK;
+    }
+    if (word[0] == '\0' && place->source == TROUPE_CONFIG_ENVIRONMENT) {
+        bool can_be_empty = option->kind <= TRP_OPTION_ADDRESS || trp_option_is_list(option);
+        trp_config_warn(config, place, "%s: the variable is empty, %s", option->about.key,
+                        can_be_empty ? "which overrides a value in the file"
+                                     : "and counts as not set");
+        if (!can_be_empty) {
+            return TROUPE_OK;
+        }
+    }
+    return trp_config_assign_text(config, place, option, value);
+}
+
 troupe_err_t troupe_config_set(troupe_config_t *config, troupe_config_source_t source,
                                const char *key, const char *value)
 {
@@ -225,7 +316,7 @@ troupe_err_t troupe_config_set(troupe_config_t *config, troupe_config_source_t s
     if (option == NULL) {
         return trp_config_complain_key(config, &place, key);
     }
-    return trp_config_assign_text(config, &place, option, value);
+    return config_assign_word(config, &place, option, value);
 }
 
 /* The option whose variable this is, or NULL; `size` is that of the variable's name. */
@@ -265,7 +356,8 @@ static void config_warn_variable(troupe_config_t *config, const trp_config_place
     const char *near = trp_option_suggest(key);
     char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
     if (near != NULL && troupe_config_variable(near, variable, sizeof(variable)) == TROUPE_OK) {
-        config_warn(config, place, "%.*s: no option; did you mean %s?", (int)size, name, variable);
+        trp_config_warn(config, place, "%.*s: no option; did you mean %s?", (int)size, name,
+                        variable);
     }
 }
 
@@ -286,7 +378,7 @@ troupe_err_t troupe_config_load_environment(troupe_config_t *config, const char 
             config_warn_variable(config, &place, *entry, size);
             continue;
         }
-        troupe_err_t err = trp_config_assign_text(config, &place, option, *entry + size + 1);
+        troupe_err_t err = config_assign_word(config, &place, option, *entry + size + 1);
         if (err != TROUPE_OK && err != TROUPE_ECONFIG) {
             return err;
         }

@@ -51,11 +51,15 @@ void trp_config_begin(troupe_config_t *config);
 troupe_err_t trp_config_complain(troupe_config_t *config, const trp_config_place_t *place,
                                  const char *format, ...) TRP_PRINTF(3, 4);
 
+/* Adds such a line to the warnings. */
+void trp_config_warn(troupe_config_t *config, const trp_config_place_t *place, const char *format,
+                     ...) TRP_PRINTF(3, 4);
+
 /* Complains about a key that is none, with a suggestion. Returns TROUPE_ECONFIG. */
 troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_place_t *place,
                                      const char *key);
 
-/* Sets an option from its elements, unless a stronger source has set it. Complains. */
+/* Sets an option from its trimmed elements, unless a stronger source has set it. Complains. */
 troupe_err_t trp_config_assign(troupe_config_t *config, const trp_config_place_t *place,
                                const trp_option_t *option, const char *const *items, size_t len);
 

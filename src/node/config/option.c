@@ -7,6 +7,7 @@
 
 #include <inttypes.h>
 #include <string.h>
+#include <strings.h>
 
 #include "base/assert.h"
 #include "base/attr.h"
@@ -255,12 +256,16 @@ static uint64_t option_unit(const char *unit)
         const char *name;
         uint64_t bytes;
     } units[] = {
-        {"", 1},           {"B", 1},          {"KiB", 1u << 10},
-        {"MiB", 1u << 20}, {"GiB", 1u << 30}, {"TiB", UINT64_C(1) << 40},
-        {"K", 1u << 10},   {"M", 1u << 20},   {"G", 1u << 30},
+        {"", 1},           {"B", 1},
+        {"KiB", 1u << 10}, {"MiB", 1u << 20},
+        {"GiB", 1u << 30}, {"TiB", UINT64_C(1) << 40},
+        {"Ki", 1u << 10},  {"Mi", 1u << 20},
+        {"Gi", 1u << 30},  {"Ti", UINT64_C(1) << 40},
+        {"K", 1u << 10},   {"M", 1u << 20},
+        {"G", 1u << 30},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(units); i++) {
-        if (strcmp(units[i].name, unit) == 0) {
+        if (strcasecmp(units[i].name, unit) == 0) {
             return units[i].bytes;
         }
     }
@@ -299,8 +304,13 @@ static troupe_err_t option_out_of_range(const option_job_t *job, const char *val
 static troupe_err_t option_set_number(const option_job_t *job, const char *value)
 {
     uint64_t number = 0;
-    if (trp_text_parse_u64(value, UINT64_MAX, &number) != TROUPE_OK) {
-        return option_fail(job, value, "is no whole number; give digits only");
+    const char *key = job->option->about.key;
+    if (trp_text_parse_setting(key, value, UINT64_MAX, &number) != TROUPE_OK) {
+        bool is_time = trp_text_parse_setting(key, "1s", UINT64_MAX, &number) == TROUPE_OK;
+        return option_fail(
+            job, value,
+            is_time ? "is no time; give a whole number, or one with a unit, such as 1500ms or 5s"
+                    : "is no whole number; give digits only");
     }
     if (number < job->option->about.min || number > job->option->about.max) {
         return option_out_of_range(job, value);
@@ -324,10 +334,10 @@ static troupe_err_t option_set_size(const option_job_t *job, const char *value)
 
 static troupe_err_t option_set_bool(const option_job_t *job, const char *value)
 {
-    bool is_true = strcmp(value, "true") == 0 || strcmp(value, "yes") == 0 ||
-                   strcmp(value, "on") == 0 || strcmp(value, "1") == 0;
-    bool is_false = strcmp(value, "false") == 0 || strcmp(value, "no") == 0 ||
-                    strcmp(value, "off") == 0 || strcmp(value, "0") == 0;
+    bool is_true = strcasecmp(value, "true") == 0 || strcasecmp(value, "yes") == 0 ||
+                   strcasecmp(value, "on") == 0 || strcmp(value, "1") == 0;
+    bool is_false = strcasecmp(value, "false") == 0 || strcasecmp(value, "no") == 0 ||
+                    strcasecmp(value, "off") == 0 || strcmp(value, "0") == 0;
     if (!is_true && !is_false) {
         return option_fail(job, value, "is neither true nor false");
     }
@@ -364,7 +374,7 @@ static troupe_err_t option_set_choice(const option_job_t *job, const char *value
         if (texts[len][0] == '\0') {
             break;
         }
-        if (strcmp(value, texts[len]) == 0) {
+        if (strcasecmp(value, texts[len]) == 0) {
             *(uint32_t *)job->field = (uint32_t)len + 1;
             return TROUPE_OK;
         }

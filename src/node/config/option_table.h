@@ -51,8 +51,8 @@
       "This node's CURVE secret key, 40 characters of Z85. Better kept in "                        \
       "security.secret_key_file.")                                                                 \
     X("security.secret_key_file", PATH, node.secret_key_file, "", 0, 0, "",                        \
-      "File with this node's CURVE secret key, as `troupe keygen` writes it. Must be readable by " \
-      "its owner only. With a key all links are encrypted.")                                       \
+      "File with this node's CURVE secret key, as `troupe keygen` writes it. Other users must "    \
+      "have no access to it. With a key all links are encrypted.")                                 \
     X("security.allowed_keys", LIST, node.allowed_keys, "", 0, 0, "",                              \
       "Public keys of the nodes that may connect.")                                                \
     X("security.allowed_keys_file", PATH, node.allowed_keys_file, "", 0, 0, "",                    \

@@ -17,7 +17,7 @@
 #include "base/attr.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "node/discovery/file.h"
+#include "base/text_file.h"
 
 #define CLIENTS_KEY "services.addresses"
 #define CLIENTS_CLUSTER "cluster" /* In place of an address. */
@@ -25,6 +25,7 @@
     "is a setting of a service that isn't in the map; add it with its address, or with the word "  \
     "cluster"
 #define CLIENTS_TOKEN_SIZE_MAX 3072u /* With other headers beside it. */
+#define CLIENTS_TOKEN_FILE_SIZE_MAX 65536u
 
 typedef enum client_kind {
     CLIENT_TEXT,
@@ -127,28 +128,25 @@ static const char *setting_reach_text(client_reach_t reach)
                                         "calls; give certificate_file or token_file";
 }
 
-/* The first line of a file that nobody else can read. */
+/* The first line of a secret file. The problem is kept in the arena. */
 static troupe_err_t client_read_token(trp_arena_t *arena, const char *path, const char **ret_token,
                                       const char **ret_problem)
 {
-    char *text = NULL;
-    size_t size = 0;
-    troupe_err_t err = trp_file_read_secret(path, CLIENTS_TOKEN_SIZE_MAX + 1, &text, &size);
-    if (err != TROUPE_OK) {
-        *ret_problem = err == TROUPE_EPERM ? "the file can be read by others; chmod 600 it"
-                                           : trp_text_of_errno(errno);
-        return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
-    }
-    char *rest = text;
-    const char *line = size <= CLIENTS_TOKEN_SIZE_MAX ? trp_file_next_line(&rest) : NULL;
-    *ret_problem = "there is no token in the file, or one beyond 3,072 bytes";
-    err = TROUPE_ECONFIG;
-    if (line != NULL) {
+    char text[TRP_OPTION_PROBLEM_SIZE];
+    const char *problem = NULL;
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read_secret(&file, path, CLIENTS_TOKEN_FILE_SIZE_MAX);
+    const char *line = trp_text_file_next_line(&file);
+    if (line != NULL && strlen(line) <= CLIENTS_TOKEN_SIZE_MAX) {
         *ret_token = trp_arena_keep(arena, line, strlen(line));
-        err = *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+        return *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     }
-    trp_free(text);
-    return err;
+    if (err == TROUPE_OK) {
+        problem = "there is no token in the file, or one beyond 3,072 bytes";
+    }
+    trp_text_file_explain(&file, path, problem, text, sizeof(text));
+    *ret_problem = trp_arena_keep(arena, text, strlen(text));
+    return err != TROUPE_ENOMEM && *ret_problem != NULL ? TROUPE_ECONFIG : TROUPE_ENOMEM;
 }
 
 static troupe_err_t client_set(trp_arena_t *arena, const client_setting_t *setting,
@@ -158,7 +156,8 @@ static troupe_err_t client_set(trp_arena_t *arena, const client_setting_t *setti
     const char *text = value;
     uint64_t number = 0;
     if (setting->kind == CLIENT_NUMBER) {
-        if (trp_text_parse_u64(value, UINT32_MAX, &number) != TROUPE_OK || number == 0) {
+        if (trp_text_parse_setting(setting->name, value, UINT32_MAX, &number) != TROUPE_OK ||
+            number == 0) {
             *ret_problem = "is no whole number above 0";
             return TROUPE_ECONFIG;
         }

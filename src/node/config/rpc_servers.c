@@ -8,6 +8,7 @@
  *     services.permits: {ann: teller audit} */
 
 #include <string.h>
+#include <strings.h>
 
 #include "base/assert.h"
 #include "base/memory.h"
@@ -52,7 +53,7 @@ static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char
 {
     static const char *const words[] = {"single", "call", "caller", "key"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(words); i++) {
-        if (strcmp(value, words[i]) == 0) {
+        if (strcasecmp(value, words[i]) == 0) {
             rpc_servers->is_wanted = true;
             rpc_servers->options.instances = (troupe_instances_t)i;
             return TROUPE_OK;
@@ -74,7 +75,7 @@ static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service,
         if (strcmp(name, setting->name) != 0) {
             continue;
         }
-        if (trp_text_parse_u64(value, UINT32_MAX, &number) != TROUPE_OK || number == 0) {
+        if (trp_text_parse_setting(name, value, UINT32_MAX, &number) != TROUPE_OK || number == 0) {
             return trp_config_complain(job->config, &job->place,
                                        RPC_SERVERS_KEY ": %s.%s: \"%s\" is no whole number above 0",
                                        service, name, value);

@@ -5,7 +5,6 @@
 
 #include "node/config/settings.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include <troupe/cluster.h>
@@ -13,7 +12,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
-#include "node/discovery/file.h"
+#include "base/text_file.h"
 
 /* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
 #define SETTINGS_QUEUE_WINDOWS 4u
@@ -372,29 +371,38 @@ static bool settings_key_parse(const char *text, trp_link_key_t *ret_key)
 
 /* ---- the node's own ----------------------------------------------------------------------------- */
 
+/* Returns ECONFIG, and names the place in the file. With a NULL `text`, the problem is the file's own. */
+static troupe_err_t settings_file_problem(char *out, const char *key, const trp_text_file_t *file,
+                                          const char *path, const char *text)
+{
+    char explained[TRP_OPTION_PROBLEM_SIZE];
+    return settings_problem(out, TROUPE_ECONFIG, key,
+                            trp_text_file_explain(file, path, text, explained, sizeof(explained)));
+}
+
 static troupe_err_t settings_load_own(trp_settings_t *settings, char *ret_problem)
 {
-    static const char key[] = "security.secret_key_file";
-    troupe_err_t err =
-        trp_link_key_load(settings->values.node.secret_key_file, true, &settings->secret_key);
-    switch ((int)err) {
-    case TROUPE_OK:
-        settings->has_keys = true;
-        return TROUPE_OK;
-    case TROUPE_ENOENT:
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                "there is no such file; `troupe keygen` makes one");
-    case TROUPE_EPERM:
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                "the file can be read by others; chmod 600 it");
-    case TROUPE_EINVAL:
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                "there is no key in the file; `troupe keygen` makes one");
-    case TROUPE_ENOMEM:
+    const char *path = settings->values.node.secret_key_file;
+    const char *problem = NULL;
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read_secret(&file, path, TRP_SETTINGS_FILE_SIZE_MAX);
+    const char *word = trp_text_file_next_word(&file, TRP_LINK_KEY_SIZE);
+    if (err == TROUPE_ENOMEM) {
         return err;
-    default:
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key, "the file can't be read");
     }
+    if (err == TROUPE_ENOENT) {
+        problem = "there is no such file; `troupe keygen` makes one";
+    } else if (err == TROUPE_OK) {
+        if (word == NULL || !settings_key_parse(word, &settings->secret_key)) {
+            problem = "there is no key in the file; `troupe keygen` makes one";
+        } else if (trp_text_file_next_word(&file, TRP_LINK_KEY_SIZE) != NULL) {
+            problem = "something follows the key";
+        } else {
+            settings->has_keys = true;
+            return TROUPE_OK;
+        }
+    }
+    return settings_file_problem(ret_problem, "security.secret_key_file", &file, path, problem);
 }
 
 static troupe_err_t settings_take_own(trp_settings_t *settings, char *ret_problem)
@@ -419,42 +427,35 @@ static troupe_err_t settings_take_own(trp_settings_t *settings, char *ret_proble
 
 /* ---- the allow-list ----------------------------------------------------------------------------- */
 
-static troupe_err_t settings_allow(trp_settings_t *settings, const char *text, const char *key,
-                                   char *ret_problem)
+/* NULL, or what is wrong. */
+static const char *settings_allow(trp_settings_t *settings, const char *text)
 {
     trp_link_allow_t allow = {.address = NULL};
     if (!settings_key_parse(text, &allow.public_key)) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key,
-                                "has an entry that isn't 40 characters of Z85");
+        return "has an entry that isn't 40 characters of Z85";
     }
     if (settings->allowed_len == TRP_SETTINGS_KEYS_MAX) {
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key, "more than 65,536 keys");
+        return "more than 65,536 keys";
     }
     settings->allowed[settings->allowed_len] = allow;
     settings->allowed_len += 1;
-    return TROUPE_OK;
+    return NULL;
 }
 
 static troupe_err_t settings_read_allowed(trp_settings_t *settings, char *ret_problem)
 {
-    static const char key[] = "security.allowed_keys_file";
-    char *text = NULL;
-    size_t size = 0;
-    troupe_err_t err = trp_file_read(settings->values.node.allowed_keys_file,
-                                     TRP_SETTINGS_FILE_SIZE_MAX, &text, &size);
-    if (err == TROUPE_ESYSTEM) {
-        char problem[160];
-        trp_text_format(problem, sizeof(problem), "the file can't be read: %s",
-                        trp_text_of_errno(errno));
-        return settings_problem(ret_problem, TROUPE_ECONFIG, key, problem);
+    const char *path = settings->values.node.allowed_keys_file;
+    const char *problem = NULL;
+    const char *word = NULL;
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read(&file, path, TRP_SETTINGS_FILE_SIZE_MAX);
+    while (problem == NULL && (word = trp_text_file_next_word(&file, TRP_LINK_KEY_SIZE)) != NULL) {
+        problem = settings_allow(settings, word);
     }
-    char *rest = text;
-    for (const char *line = text; err == TROUPE_OK && line != NULL;) {
-        line = trp_file_next_line(&rest);
-        err = line != NULL ? settings_allow(settings, line, key, ret_problem) : TROUPE_OK;
+    if (err == TROUPE_ENOMEM || (err == TROUPE_OK && problem == NULL)) {
+        return err;
     }
-    trp_free(text);
-    return err;
+    return settings_file_problem(ret_problem, "security.allowed_keys_file", &file, path, problem);
 }
 
 /* Reads the node's own keys and the allow-list. ECONFIG with a problem; ENOMEM. */
@@ -475,14 +476,14 @@ static troupe_err_t settings_take_keys(trp_settings_t *settings, char *ret_probl
     if (settings->allowed == NULL) {
         return TROUPE_ENOMEM;
     }
-    for (size_t i = 0; i < node->allowed_keys.len && err == TROUPE_OK; i++) {
-        err = settings_allow(settings, node->allowed_keys.items[i], "security.allowed_keys",
-                             ret_problem);
+    for (size_t i = 0; i < node->allowed_keys.len; i++) {
+        const char *problem = settings_allow(settings, node->allowed_keys.items[i]);
+        if (problem != NULL) {
+            return settings_problem(ret_problem, TROUPE_ECONFIG, "security.allowed_keys", problem);
+        }
     }
-    if (err == TROUPE_OK && node->allowed_keys_file != NULL) {
-        err = settings_read_allowed(settings, ret_problem);
-    }
-    return err;
+    return node->allowed_keys_file != NULL ? settings_read_allowed(settings, ret_problem)
+                                           : TROUPE_OK;
 }
 
 troupe_err_t trp_settings_reload_keys(const trp_settings_t *settings, trp_settings_t *fresh,

@@ -13,10 +13,11 @@
 
 #include "actor/runtime.h"
 #include "base/assert.h"
+#include "base/file.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "node/discovery/address.h"
-#include "node/discovery/file.h"
 #include "node/node_private.h"
 
 #define KNOWN_PEERS_WRITE_MS                                                                       \
@@ -76,12 +77,6 @@ void trp_known_peers_remove(trp_known_peers_t *peers, const char *address)
 
 /* ---- the file ------------------------------------------------------------------------------------ */
 
-static troupe_err_t known_peers_problem(char *out, const char *what, const char *why)
-{
-    trp_text_format(out, TRP_OPTION_PROBLEM_SIZE, "%s%s", what, why);
-    return TROUPE_ECONFIG;
-}
-
 /* Takes one line of the last view, without its prefix. A member that cannot be read counts as
  * unlisted, so that a damaged file never makes founding easier. */
 static void known_peers_take_last(trp_last_view_t *view, const char *text)
@@ -123,56 +118,46 @@ static size_t known_peers_put_last(const trp_last_view_t *view, char *text, size
     return size;
 }
 
-/* Those of the file come behind those that are known already, in the file's order. */
-static troupe_err_t known_peers_take(trp_known_peers_t *peers, char *text, char *ret_problem)
+/* The file's addresses come behind those that are known already, in the file's order. Returns NULL, or the first
+ * problem, whose line is then the file's. */
+static const char *known_peers_take(trp_known_peers_t *peers, trp_text_file_t *file)
 {
-    troupe_err_t err = TROUPE_OK;
-    char *rest = text;
-    for (const char *at = strstr(text, KNOWN_PEERS_LOST); at != NULL;
+    const char *problem = NULL;
+    uint32_t line = 0;
+    for (const char *at = strstr(file->text, KNOWN_PEERS_LOST); at != NULL;
          at = strstr(at + 1, KNOWN_PEERS_LOST)) {
-        if (at == text || at[-1] == '\n') {
+        if (at == file->text || at[-1] == '\n' || at[-1] == '\r') {
             known_peers_take_last(&peers->last_view, at + strlen(KNOWN_PEERS_LOST));
         }
     }
-    for (const char *line = trp_file_next_line(&rest); line != NULL;
-         line = trp_file_next_line(&rest)) {
+    for (const char *word = NULL; (word = trp_text_file_next_word(file, 0)) != NULL;) {
         trp_node_address_t address;
-        if (strlen(line) >= TROUPE_MEMBER_ADDRESS_SIZE ||
-            trp_node_address_parse(line, &address) != TROUPE_OK || address.port == 0) {
-            err = known_peers_problem(ret_problem, "a line isn't host:port", "");
+        if (strlen(word) >= TROUPE_MEMBER_ADDRESS_SIZE ||
+            trp_node_address_parse(word, &address) != TROUPE_OK || address.port == 0) {
+            line = problem == NULL ? file->line : line;
+            problem = "isn't host:port";
         } else if (peers->len == TRP_KNOWN_PEERS_MAX) {
-            return known_peers_problem(ret_problem, "has more than 64 addresses", "");
-        } else if (known_peers_find(peers, line) == peers->len) {
-            (void)trp_text_copy(peers->addresses[peers->len], TROUPE_MEMBER_ADDRESS_SIZE, line);
+            return "has more than 64 addresses";
+        } else if (known_peers_find(peers, word) == peers->len) {
+            (void)trp_text_copy(peers->addresses[peers->len], TROUPE_MEMBER_ADDRESS_SIZE, word);
             peers->len += 1;
         }
     }
-    return err;
+    file->line = line;
+    return problem;
 }
 
 troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
                                   char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    char *text = NULL;
-    size_t size = 0;
-    troupe_err_t err = trp_file_read(path, TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1, &text, &size);
-    if (err == TROUPE_ESYSTEM) {
-        return errno == ENOENT
-                   ? TROUPE_OK
-                   : known_peers_problem(ret_problem, "can't be read: ", trp_text_of_errno(errno));
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read(&file, path, TRP_KNOWN_PEERS_FILE_SIZE_MAX);
+    const char *problem = err == TROUPE_OK ? known_peers_take(peers, &file) : NULL;
+    if (err != TROUPE_ECONFIG && problem == NULL) {
+        return err == TROUPE_ENOENT ? TROUPE_OK : err;
     }
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    if (size > TRP_KNOWN_PEERS_FILE_SIZE_MAX) {
-        err = known_peers_problem(ret_problem, "is too large", "");
-    } else if (memchr(text, '\0', size) != NULL) {
-        err = known_peers_problem(ret_problem, "isn't text", "");
-    } else {
-        err = known_peers_take(peers, text, ret_problem);
-    }
-    trp_free(text);
-    return err;
+    trp_text_file_explain(&file, path, problem, ret_problem, TRP_OPTION_PROBLEM_SIZE);
+    return TROUPE_ECONFIG;
 }
 
 troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
@@ -186,7 +171,8 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
     size += known_peers_put_last(&peers->last_view, text + size, sizeof(text) - size);
     troupe_err_t err = trp_file_replace(path, text, size);
     if (err == TROUPE_ESYSTEM) {
-        (void)known_peers_problem(ret_problem, "can't be written: ", trp_text_of_errno(errno));
+        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE, "can't be written: %s",
+                        trp_text_of_errno(errno));
     }
     return err;
 }

@@ -20,8 +20,8 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "node/discovery/address.h"
-#include "node/discovery/file.h"
 #include "node/node_private.h"
 
 #define SEEDS_LOOK_MS 500u
@@ -58,26 +58,37 @@ static troupe_err_t seeds_add(seeds_list_t *list, const char *text)
     return TROUPE_OK;
 }
 
-static troupe_err_t seeds_add_file(seeds_list_t *list, const char *path)
+/* Takes the good addresses, and explains the first problem. The file may appear or be mended later. */
+static troupe_err_t seeds_add_file(seeds_list_t *list, const char *path, char *ret_problem)
 {
-    char *text = NULL;
-    size_t size = 0;
-    troupe_err_t err = trp_file_read(path, TRP_SETTINGS_FILE_SIZE_MAX, &text, &size);
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read(&file, path, TRP_SETTINGS_FILE_SIZE_MAX);
     if (err != TROUPE_OK) {
-        return err == TROUPE_ENOMEM ? err : TROUPE_OK; /* It isn't there yet. */
+        trp_text_file_explain(&file, path, NULL, ret_problem, TRP_OPTION_PROBLEM_SIZE);
+        return err == TROUPE_ENOMEM ? err : TROUPE_OK;
     }
-    char *rest = text;
-    for (const char *line = trp_file_next_line(&rest); line != NULL && err == TROUPE_OK;
-         line = trp_file_next_line(&rest)) {
-        err = seeds_add(list, line);
+    for (const char *word = NULL;
+         err == TROUPE_OK && (word = trp_text_file_next_word(&file, 0)) != NULL;) {
+        trp_node_address_t address;
+        char shown[48];
+        char text[128];
+        bool is_address = trp_node_address_parse(word, &address) == TROUPE_OK;
+        if (ret_problem[0] == '\0' && (!is_address || list->len == TRP_SEEDS_MAX)) {
+            trp_text_format(text, sizeof(text), "\"%s\" is ignored: %s",
+                            trp_text_escape(shown, sizeof(shown), word, strlen(word)),
+                            is_address ? "there are too many seeds" : "it is not host:port");
+            trp_text_file_explain(&file, path, text, ret_problem, TRP_OPTION_PROBLEM_SIZE);
+        }
+        err = seeds_add(list, word);
     }
-    trp_free(text);
     return err;
 }
 
 troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena,
-                              troupe_string_list_t *ret_seeds)
+                              troupe_string_list_t *ret_seeds,
+                              char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
+    ret_problem[0] = '\0';
     const troupe_node_options_t *options = &settings->values.node;
     seeds_list_t list = {.arena = arena, .len = 0};
     troupe_err_t err = TROUPE_OK;
@@ -85,7 +96,7 @@ troupe_err_t trp_seeds_gather(const trp_settings_t *settings, trp_arena_t *arena
         err = seeds_add(&list, options->seeds.items[i]);
     }
     if (err == TROUPE_OK && options->seeds_file != NULL) {
-        err = seeds_add_file(&list, options->seeds_file);
+        err = seeds_add_file(&list, options->seeds_file, ret_problem);
     }
     if (err != TROUPE_OK || list.len == 0) {
         *ret_seeds = (troupe_string_list_t){NULL, 0};
@@ -146,8 +157,10 @@ typedef struct seeds_table {
     trp_seeds_fn take;
     seeds_name_t *names[TRP_SEEDS_MAX + 1]; /* Owned; one more for seeds_dns. */
     size_t len;
-    bool is_warned;            /* That seeds_dns cannot be resolved. */
-    _Atomic bool is_cancelled; /* Never set, since every wait has a short deadline. */
+    char file_problem
+        [TRP_OPTION_PROBLEM_SIZE]; /* The last one of seeds_file; each is logged once. */
+    bool is_warned;                /* That seeds_dns cannot be resolved. */
+    _Atomic bool is_cancelled;     /* Never set, since every wait has a short deadline. */
 } seeds_table_t;
 
 static int seeds_compare(const void *a, const void *b)
@@ -300,7 +313,13 @@ static troupe_err_t seeds_refresh_run(void *context)
     troupe_string_list_t written = {NULL, 0};
     seeds_list_t list = {.arena = &arena};
     trp_arena_init(&arena);
-    troupe_err_t err = trp_seeds_gather(settings, &arena, &written);
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    troupe_err_t err = trp_seeds_gather(settings, &arena, &written, problem);
+    if (problem[0] != '\0' && strcmp(problem, table->file_problem) != 0) {
+        TRP_LOG(&table->node->log, TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.seeds_file",
+                "problem=%s", problem);
+    }
+    (void)trp_text_copy(table->file_problem, sizeof(table->file_problem), problem);
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(SEEDS_WAIT_MS);
     for (size_t i = 0; i < written.len && err == TROUPE_OK; i++) {
         err = seeds_add_expanded(&list, table, written.items[i], deadline_ns);

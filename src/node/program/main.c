@@ -39,6 +39,10 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
             args->path = word + sizeof(config) - 1;
         } else if (strncmp(word, "--", 2) == 0 && word[key_size] == '=') {
             args->flags[args->flags_len++] = word + 2;
+        } else if (strncmp(word, "--", 2) == 0 && strchr(word, '.') != NULL && i + 1 < argc &&
+                   strncmp(argv[i + 1], "--", 2) != 0) {
+            args->flags[args->flags_len++] = word + 2;
+            args->flags[args->flags_len++] = argv[++i];
         } else {
             trp_program_complain(args->name,
                                  "%s: expected --KEY=VALUE, --config FILE, --check or --help",
@@ -69,7 +73,8 @@ static trp_exit_t main_run(const main_args_t *args, troupe_setup_fn setup, void 
     }
     trp_exit_t code = TRP_EXIT_OK;
     if (args->is_check) {
-        (void)fputs("the configuration is good\n", stdout);
+        code = trp_program_check(args->name, config);
+        (void)fputs(code == TRP_EXIT_OK ? "the configuration is good\n" : "", stdout);
     } else {
         code = trp_program_run(args->name, config, setup, user);
     }

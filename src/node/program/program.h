@@ -24,4 +24,7 @@ typedef enum trp_exit {
 trp_exit_t trp_program_run(const char *name, troupe_config_t *config, troupe_setup_fn setup,
                            void *user);
 
+/* Opens the files of a checked configuration, and reports on standard error. USAGE: the node would not start. */
+trp_exit_t trp_program_check(const char *name, const troupe_config_t *config);
+
 #endif

@@ -13,13 +13,21 @@
 
 #include "base/text.h"
 
+#define PROGRAM_COMPLAINT_SIZE 16384
+
+void trp_program_complain_va(const char *name, const char *format, va_list args)
+{
+    char text[PROGRAM_COMPLAINT_SIZE];
+    char shown[PROGRAM_COMPLAINT_SIZE];
+    (void)vsnprintf(text, sizeof(text), format, args);
+    (void)fprintf(stderr, "%s: %s\n", name, trp_text_printable(shown, sizeof(shown), text));
+}
+
 void trp_program_complain(const char *name, const char *format, ...)
 {
     va_list args;
     va_start(args, format);
-    (void)fprintf(stderr, "%s: ", name);
-    (void)vfprintf(stderr, format, args);
-    (void)fputc('\n', stderr);
+    trp_program_complain_va(name, format, args);
     va_end(args);
 }
 
@@ -36,13 +44,15 @@ static bool config_report(const char *name, const troupe_config_t *config, troup
     return err == TROUPE_OK;
 }
 
-static troupe_err_t config_set_flag(troupe_config_t *config, const char *pair)
+static troupe_err_t config_set_flag(troupe_config_t *config, const char *const *flags, size_t *at)
 {
+    const char *pair = flags[*at];
     char key[128];
     size_t size = strcspn(pair, "=");
     (void)snprintf(key, sizeof(key), "%.*s", (int)(size < sizeof(key) ? size : sizeof(key) - 1),
                    pair);
-    return troupe_config_set(config, TROUPE_CONFIG_FLAG, key, pair + size + 1);
+    return troupe_config_set(config, TROUPE_CONFIG_FLAG, key,
+                             pair[size] == '=' ? pair + size + 1 : flags[++*at]);
 }
 
 /* It goes on after an error, so that all errors are reported at once. */
@@ -57,7 +67,7 @@ troupe_err_t trp_program_config_load(const char *name, const char *path, const c
     }
     bool is_good = true;
     for (size_t i = 0; i < flags_len; i++) {
-        is_good = config_report(name, config, config_set_flag(config, flags[i])) && is_good;
+        is_good = config_report(name, config, config_set_flag(config, flags, &i)) && is_good;
     }
     err = troupe_config_load_environment(config, (const char *const *)environ);
     is_good = config_report(name, config, err) && is_good;

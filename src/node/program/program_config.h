@@ -8,15 +8,18 @@
 #ifndef TROUPE_NODE_PROGRAM_PROGRAM_CONFIG_H
 #define TROUPE_NODE_PROGRAM_PROGRAM_CONFIG_H
 
+#include <stdarg.h>
+
 #include <troupe/config.h>
 
 #include "base/attr.h"
 
-/* Writes a line to standard error, after "name: ". */
+/* Writes a line to standard error, after "name: ", with control characters escaped. */
 void trp_program_complain(const char *name, const char *format, ...) TRP_PRINTF(2, 3);
+void trp_program_complain_va(const char *name, const char *format, va_list args) TRP_PRINTF(2, 0);
 
-/* Loads and checks all sources, and writes what is wrong to standard error. Each flag is "key=value". `path` may be
- * NULL. ECONFIG, ENOMEM. */
+/* Loads and checks all sources, and writes what is wrong to standard error. A flag is "key=value", or "key" and then
+ * its value. `path` may be NULL. ECONFIG, ENOMEM. */
 troupe_err_t trp_program_config_load(const char *name, const char *path, const char *const *flags,
                                      size_t flags_len, troupe_config_t **ret_config);
 

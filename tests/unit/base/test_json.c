@@ -56,8 +56,7 @@ static void every_byte_comes_back_in_every_style(void)
 
 static void a_malformed_string_stops_the_reader_at_its_fault(void)
 {
-    static const char *const texts[] = {"\"ab", "\"ab\n\"", "\"ab\\x\"", "\"ab\\ud800\"",
-                                        "\"ab\\u12"};
+    static const char *const texts[] = {"\"ab", "\"ab\n\"", "\"ab\\x\"", "\"ab\\u12"};
     for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
         trp_json_reader_t json = reader_of(texts[i]);
         trp_json_string_t string;

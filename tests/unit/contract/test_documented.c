@@ -3,6 +3,7 @@
 
 /* The examples of docs/wire-contract.md are what the library writes. */
 
+#include <stdio.h>
 #include <string.h>
 
 #include <troupe/contract.h>
@@ -72,8 +73,50 @@ static void the_account_is_packed_as_documented(void)
     troupe_contract_destroy(&contract);
 }
 
+/* An account's id and currency as "id currency", or "refused". */
+static const char *read_account(const char *data, size_t size)
+{
+    static char text[64];
+    char *message = NULL;
+    uint64_t id = 0;
+    uint32_t currency = 0;
+    troupe_contract_t *contract = load_bank();
+    const troupe_layout_t *layout = contract->messages[0];
+    troupe_memory_t memory = TROUPE_MEMORY_INIT(NULL, 0, 65536);
+    REQUIRE_OK(troupe_memory_take(&memory, layout->size, (void **)&message));
+    troupe_err_t err = data[0] == '{'
+                           ? troupe_layout_unpack_json(layout, data, size, &memory, message, NULL)
+                           : troupe_layout_unpack(layout, data, size, &memory, message, NULL);
+    if (err == TROUPE_OK) {
+        memcpy(&id, message + layout->fields[0].offset, sizeof(id));
+        memcpy(&currency, message + layout->fields[2].offset, sizeof(currency));
+    }
+    (void)snprintf(text, sizeof(text), "%llu %u", (unsigned long long)id, currency);
+    troupe_memory_free(&memory);
+    troupe_contract_destroy(&contract);
+    return err == TROUPE_OK ? text : "refused";
+}
+
+#define READ(literal) read_account(literal, sizeof(literal) - 1)
+#define READ_JSON(members) READ("{\"owner\": \"\\ud83d\", " members "}")
+
+static void json_and_messagepack_follow_the_same_rules(void)
+{
+    CHECK_EQ_STR(READ_JSON("\"id\": 1200.0, \"currency\": \"chf\""), "1200 0");
+    CHECK_EQ_STR(READ("\x83\x01\xca\x44\x96\x00\x00\x02\xa0\x03\x09"), "1200 0");
+    CHECK_EQ_STR(READ_JSON("\"id\": 1200.5"), "refused");
+    CHECK_EQ_STR(READ("\x82\x01\xca\x44\x96\x10\x00\x02\xa0"), "refused");
+    CHECK_EQ_STR(READ_JSON("\"id\": 1.8446744073709551615e+19"), "18446744073709551615 1");
+    CHECK_EQ_STR(READ_JSON("\"id\": 12000e-1"), "1200 1");
+    CHECK_EQ_STR(READ_JSON("\"id\": 1e20"), "refused");
+    CHECK_EQ_STR(READ_JSON("\"id\": 1e-999999999999"), "refused");
+    CHECK_EQ_STR(READ_JSON("\"id\": 1, \"note\": null, \"note\": \"\""), "refused");
+    CHECK_EQ_STR(READ("\x84\x01\x01\x02\xa0\x04\xc0\x04\xa0"), "refused");
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_account_is_packed_as_documented),
+    CHECK_CASE(json_and_messagepack_follow_the_same_rules),
 };
 
 CHECK_MAIN("contract.documented", cases)

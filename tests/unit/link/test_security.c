@@ -486,36 +486,6 @@ static void bytes_of_no_protocol_are_ignored(void)
 
 /* ---- key files ------------------------------------------------------------------------------- */
 
-static void a_key_file_keeps_its_key_and_is_private(void)
-{
-    keys_make();
-    char path[64] = "/tmp/troupe-key-XXXXXX";
-    int fd = mkstemp(path);
-    REQUIRE(fd >= 0);
-    (void)close(fd);
-    CHECK_ERR(trp_link_key_save(path, &secret_keys[0]), TROUPE_EEXIST);
-    (void)unlink(path);
-    trp_link_key_t key;
-    CHECK_ERR(trp_link_key_load(path, true, &key), TROUPE_ENOENT);
-    CHECK_OK(trp_link_key_save(path, &secret_keys[0]));
-    struct stat status;
-    CHECK_EQ_I64(stat(path, &status), 0);
-    CHECK_EQ_U64(status.st_mode & 0777u, 0600);
-    CHECK_OK(trp_link_key_load(path, true, &key));
-    CHECK_STR(key.text, secret_keys[0].text);
-    trp_link_key_t public_key;
-    CHECK_OK(trp_link_key_public(&key, &public_key));
-    CHECK_STR(public_key.text, public_keys[0].text);
-    CHECK_EQ_I64(chmod(path, 0644), 0);
-    CHECK_ERR(trp_link_key_load(path, true, &key), TROUPE_EPERM);
-    CHECK_OK(trp_link_key_load(path, false, &key));
-    fd = open(path, O_WRONLY | O_TRUNC);
-    CHECK_EQ_I64(write(fd, "short\n", 6), 6);
-    (void)close(fd);
-    CHECK_ERR(trp_link_key_load(path, false, &key), TROUPE_EINVAL);
-    (void)unlink(path);
-}
-
 static const check_case_t cases[] = {
     CHECK_CASE(nodes_with_each_others_keys_connect),
     CHECK_CASE(the_right_key_is_found_among_many),
@@ -534,7 +504,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(running_out_of_descriptors_is_survived),
     CHECK_CASE(who_gets_the_last_descriptor_gives_it_back),
     CHECK_CASE(bytes_of_no_protocol_are_ignored),
-    CHECK_CASE(a_key_file_keeps_its_key_and_is_private),
 };
 
 CHECK_MAIN("link.security", cases)

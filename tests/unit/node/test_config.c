@@ -99,9 +99,6 @@ static void wrong_values_are_told_with_their_line(void)
     CHECK_COMPLAINT("node:\n  bind: nowhere\n",
                     "t.yaml:2: node.bind: \"nowhere\" is no address; give host:port, such as "
                     "127.0.0.1:7001\n");
-    CHECK_COMPLAINT(
-        "cluster:\n  name:\n",
-        "t.yaml:2: cluster.name: has no value; leave the key out to have the default\n");
 }
 
 static void all_errors_of_a_file_are_told(void)
@@ -140,14 +137,6 @@ static void a_key_given_twice_is_refused(void)
     troupe_config_destroy(&config);
 }
 
-static void aliases_are_refused(void)
-{
-    troupe_config_t *config = config_new();
-    CHECK_ERR(load(config, "cluster:\n  name: &x shop\nnode:\n  name: *x\n"), TROUPE_ECONFIG);
-    CHECK_NOT_NULL(strstr(troupe_config_errors(config), "t.yaml:4: node.name"));
-    troupe_config_destroy(&config);
-}
-
 static void only_one_document_is_read(void)
 {
     CHECK_COMPLAINT("cluster:\n  name: a\n---\ncluster:\n  name: b\n",
@@ -179,7 +168,7 @@ static void size_and_depth_are_bounded(void)
     static char text[TROUPE_CONFIG_FILE_SIZE_MAX + 2];
     memset(text, '#', sizeof(text));
     CHECK_ERR(troupe_config_load_text(config, "t.yaml", text, sizeof(text)), TROUPE_ECONFIG);
-    CHECK_EQ_STR(troupe_config_errors(config), "t.yaml: larger than 1048576 bytes\n");
+    CHECK_EQ_STR(troupe_config_errors(config), "t.yaml: is larger than 1048576 bytes\n");
     char deep[128] = "zzzz: ";
     for (size_t i = 0; i < 40; i++) {
         strcat(deep, "[");
@@ -431,7 +420,6 @@ static const check_case_t cases[] = {
     CHECK_CASE(all_errors_of_a_file_are_told),
     CHECK_CASE(wrong_shapes_are_told),
     CHECK_CASE(a_key_given_twice_is_refused),
-    CHECK_CASE(aliases_are_refused),
     CHECK_CASE(only_one_document_is_read),
     CHECK_CASE(what_is_no_yaml_is_told_with_its_line),
     CHECK_CASE(size_and_depth_are_bounded),

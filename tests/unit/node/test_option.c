@@ -162,8 +162,8 @@ static void sizes_take_units(void)
         {"2GiB", 2ull << 30}, {"1TiB", 1ull << 40}, {"1K", 1024},      {"100B", 100},
     };
     static const char *const wrong[] = {
-        "",     "KiB",  "1.5GiB",         "-1",
-        "1 XB", "1kib", "99999999999TiB", "111111111111111111111111111111"};
+        "",     "KiB", "1.5GiB",         "-1",
+        "1 XB", "1KB", "99999999999TiB", "111111111111111111111111111111"};
     uint64_t size = 0;
     for (size_t i = 0; i < TRP_ARRAY_LEN(good); i++) {
         CHECK_OK(trp_option_parse_size(good[i].text, &size));

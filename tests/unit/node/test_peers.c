@@ -12,8 +12,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/file.h"
 #include "base/memory.h"
-#include "node/discovery/file.h"
 #include "support/check.h"
 
 typedef struct fixture {
@@ -172,7 +172,7 @@ static void a_damaged_line_is_told_and_the_others_count(void)
     fixture_init(&f);
     fixture_write(&f, text, sizeof(text) - 1);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
-    CHECK_EQ_STR(f.problem, "a line isn't host:port");
+    CHECK_EQ_STR(f.problem + strlen(f.path), ":3: isn't host:port");
     REQUIRE_EQ_U64(f.peers.len, 2);
     CHECK_EQ_STR(f.peers.addresses[0], "a:1");
     CHECK_EQ_STR(f.peers.addresses[1], "[::1]:7");
@@ -186,7 +186,7 @@ static void bytes_that_are_no_text_are_refused(void)
     fixture_init(&f);
     fixture_write(&f, bytes, sizeof(bytes) - 1);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
-    CHECK_EQ_STR(f.problem, "isn't text");
+    CHECK_EQ_STR(f.problem + strlen(f.path), ":2: has a zero byte; save the file as UTF-8 text");
     CHECK_EQ_U64(f.peers.len, 0);
     fixture_fini(&f);
 }
@@ -204,7 +204,7 @@ static void a_file_that_is_too_large_is_left_alone(void)
     CHECK_EQ_U64(f.peers.len, 1);
     fixture_write(&f, text, TRP_KNOWN_PEERS_FILE_SIZE_MAX + 1);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
-    CHECK_EQ_STR(f.problem, "is too large");
+    CHECK_EQ_STR(f.problem + strlen(f.path), ": is larger than 49152 bytes");
     CHECK_EQ_U64(f.peers.len, 0);
     free(text);
     fixture_fini(&f);
@@ -221,7 +221,7 @@ static void more_addresses_than_fit_are_told(void)
     }
     fixture_write(&f, text, size);
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
-    CHECK_EQ_STR(f.problem, "has more than 64 addresses");
+    CHECK_EQ_STR(f.problem + strlen(f.path), ":65: has more than 64 addresses");
     CHECK_EQ_U64(f.peers.len, TRP_KNOWN_PEERS_MAX);
     fixture_fini(&f);
 }
@@ -237,7 +237,7 @@ static void what_can_not_be_read_or_written_is_told(void)
     CHECK_ERR(trp_known_peers_write(&f.peers, f.path, f.problem), TROUPE_ESYSTEM);
     CHECK_EQ_STR(f.problem, "can't be written: Is a directory");
     CHECK_ERR(fixture_read(&f), TROUPE_ECONFIG);
-    CHECK_EQ_STR(f.problem, "can't be read: Is a directory");
+    CHECK_EQ_STR(f.problem + strlen(f.path), ": can't be read: Is a directory");
     CHECK(rmdir(f.path) == 0);
     fixture_fini(&f);
 }

@@ -3,7 +3,7 @@
 
 /* Reads and writes small files, bounded. */
 
-#include "node/discovery/file.h"
+#include "base/file.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -17,7 +17,6 @@
 #include "base/memory.h"
 #include "base/text.h"
 
-#define FILE_BLANKS " \t\r"
 #define FILE_MODE 0644
 #define FILE_BESIDE ".new"
 
@@ -90,7 +89,7 @@ troupe_err_t trp_file_read(const char *path, size_t size_max, char **ret_text, s
 troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text,
                                   size_t *ret_size)
 {
-    return file_read(path, size_max, S_IRWXG | S_IRWXO, ret_text, ret_size);
+    return file_read(path, size_max, S_IWGRP | S_IXGRP | S_IRWXO, ret_text, ret_size);
 }
 
 static bool file_write_all(int fd, const char *data, size_t size)
@@ -131,23 +130,4 @@ troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
     trp_free(beside);
     errno = saved;
     return is_done ? TROUPE_OK : TROUPE_ESYSTEM;
-}
-
-char *trp_file_next_line(char **text_p)
-{
-    TRP_ASSERT(text_p != NULL);
-    for (char *line = strsep(text_p, "\n"); line != NULL; line = strsep(text_p, "\n")) {
-        line += strspn(line, FILE_BLANKS);
-        /* A key may begin with #, but no key is one byte long or has a space in it. */
-        bool is_comment = line[0] == '#' && (line[1] == '\0' || line[1] == ' ');
-        size_t size = is_comment ? 0 : strlen(line);
-        while (size > 0 && strchr(FILE_BLANKS, line[size - 1]) != NULL) {
-            size -= 1;
-        }
-        line[size] = '\0';
-        if (size > 0) {
-            return line;
-        }
-    }
-    return NULL;
 }

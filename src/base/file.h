@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Small files: configuration, keys, seeds, known peers.
+/* Reads and replaces small files as a whole. See text_file.h for the files that people write.
  *
  * Thread rule: any thread. Blocks on the disk. */
 
-#ifndef TROUPE_NODE_DISCOVERY_FILE_H
-#define TROUPE_NODE_DISCOVERY_FILE_H
+#ifndef TROUPE_BASE_FILE_H
+#define TROUPE_BASE_FILE_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -17,16 +17,12 @@
  * ESYSTEM: errno says why; ENOMEM. */
 troupe_err_t trp_file_read(const char *path, size_t size_max, char **ret_text, size_t *ret_size);
 
-/* Reads a file only if nobody but its owner can: EPERM otherwise. */
+/* EPERM if other users have access, or the group may do more than read. Kubernetes mounts Secrets with mode 0440. */
 troupe_err_t trp_file_read_secret(const char *path, size_t size_max, char **ret_text,
                                   size_t *ret_size);
 
 /* Makes the bytes the whole of the file: written beside it, brought to the disk, and put in its place at
  * once, so that a crash leaves the old file or the new one. ESYSTEM: errno says why; ENOMEM. */
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size);
-
-/* Cuts the next line off *text_p, without its end and the blanks around it. Empty lines and those that
- * begin with # and a space are passed over; NULL at the end. Changes the text. */
-char *trp_file_next_line(char **text_p);
 
 #endif

@@ -1,0 +1,222 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "base/text_file.h"
+
+#include <errno.h>
+#include <string.h>
+
+#include "base/attr.h"
+#include "base/file.h"
+#include "base/memory.h"
+#include "base/text.h"
+
+#define TEXT_FILE_BOM "\xef\xbb\xbf"
+#define TEXT_FILE_SEPARATORS " \t,"
+#define TEXT_FILE_PATH_SHOWN 110u /* Bytes; problems have a fixed size. */
+
+/* ---- decoding -------------------------------------------------------------------------------- */
+
+static troupe_err_t text_file_fail(trp_text_file_t *file, troupe_err_t err, const char *problem)
+{
+    (void)trp_text_copy(file->problem, sizeof(file->problem), problem);
+    return err;
+}
+
+/* Fails at the end of the text so far. */
+static troupe_err_t text_file_fail_here(trp_text_file_t *file, const char *problem)
+{
+    file->line = 1;
+    for (size_t i = 0; i < file->size; i++) {
+        file->line += file->text[i] == '\n' ? 1 : 0;
+    }
+    return text_file_fail(file, TROUPE_ECONFIG, problem);
+}
+
+static uint32_t text_file_unit(const uint8_t *at, bool is_big)
+{
+    return is_big ? (uint32_t)at[0] << 8 | at[1] : (uint32_t)at[1] << 8 | at[0];
+}
+
+static troupe_err_t text_file_take_utf16(trp_text_file_t *file, const uint8_t *data, size_t size,
+                                         bool is_big)
+{
+    for (size_t at = 0; at < size; at += 2) {
+        uint32_t code = size - at >= 2 ? text_file_unit(data + at, is_big) : 0;
+        uint32_t low = size - at >= 4 ? text_file_unit(data + at + 2, is_big) : 0;
+        if (code >> 10 == 0xd800 >> 10 && low >> 10 == 0xdc00 >> 10) {
+            code = 0x10000 + ((code & 0x3ff) << 10) + (low & 0x3ff);
+            at += 2;
+        }
+        if (code == 0 || (code >= 0xd800 && code <= 0xdfff)) {
+            return text_file_fail_here(file, "is not valid UTF-16; save the file as UTF-8");
+        }
+        if (at > 0 || code != 0xfeff) {
+            file->size += trp_text_put_utf8(file->text + file->size, code);
+        }
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t text_file_take_bytes(trp_text_file_t *file, const char *data, size_t size)
+{
+    size_t mark = size >= 3 && memcmp(data, TEXT_FILE_BOM, 3) == 0 ? 3 : 0;
+    file->size = strnlen(data + mark, size - mark);
+    memcpy(file->text, data + mark, file->size);
+    return file->size == size - mark
+               ? TROUPE_OK
+               : text_file_fail_here(file, "has a zero byte; save the file as UTF-8 text");
+}
+
+troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_t size)
+{
+    const uint8_t *bytes = data;
+    /* Two bytes of UTF-16 become at most three. */
+    *file = (trp_text_file_t){.text = trp_calloc(size + size / 2 + 1, 1)};
+    if (file->text == NULL) {
+        return text_file_fail(file, TROUPE_ENOMEM, "no memory");
+    }
+    if (size == 0) {
+        return TROUPE_OK;
+    }
+    bool is_little = size >= 2 && text_file_unit(bytes, false) == 0xfeff;
+    bool is_big = size >= 2 && text_file_unit(bytes, true) == 0xfeff;
+    troupe_err_t err = is_little || is_big ? text_file_take_utf16(file, bytes, size, is_big)
+                                           : text_file_take_bytes(file, data, size);
+    file->rest = err == TROUPE_OK ? file->text : NULL;
+    return err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max,
+                                   bool is_secret)
+{
+    char *data = NULL;
+    size_t size = 0;
+    *file = (trp_text_file_t){.text = NULL};
+    troupe_err_t err = is_secret ? trp_file_read_secret(path, size_max + 1, &data, &size)
+                                 : trp_file_read(path, size_max + 1, &data, &size);
+    if (err == TROUPE_ESYSTEM) {
+        err = errno == ENOENT ? TROUPE_ENOENT : TROUPE_ECONFIG;
+        (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s",
+                              trp_text_of_errno(errno));
+    } else if (err == TROUPE_EPERM) {
+        err = text_file_fail(file, TROUPE_ECONFIG, "is open to other users; chmod 600 it");
+    } else if (err != TROUPE_OK) {
+        err = text_file_fail(file, err, "no memory");
+    } else if (size > size_max) {
+        err = TROUPE_ECONFIG;
+        (void)trp_text_format(file->problem, sizeof(file->problem), "is larger than %zu bytes",
+                              size_max);
+    } else {
+        err = trp_text_file_decode(file, data, size);
+    }
+    if (data != NULL) {
+        explicit_bzero(data, size);
+    }
+    trp_free(data);
+    return err;
+}
+
+troupe_err_t trp_text_file_read(trp_text_file_t *file, const char *path, size_t size_max)
+{
+    return text_file_read(file, path, size_max, false);
+}
+
+troupe_err_t trp_text_file_read_secret(trp_text_file_t *file, const char *path, size_t size_max)
+{
+    return text_file_read(file, path, size_max, true);
+}
+
+void trp_text_file_fini(trp_text_file_t *file)
+{
+    if (file->text != NULL) {
+        explicit_bzero(file->text, file->size);
+    }
+    trp_free(file->text);
+    file->text = NULL;
+}
+
+const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
+                                  const char *problem, char *out, size_t capacity)
+{
+    char line[16] = "";
+    size_t size = strlen(path);
+    size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
+    if (file->line > 0) {
+        (void)trp_text_format(line, sizeof(line), ":%u", file->line);
+    }
+    (void)trp_text_format(out, capacity, "%s%s%s: %s", cut > 0 ? "..." : "", path + cut, line,
+                          problem != NULL ? problem : file->problem);
+    return out;
+}
+
+/* ---- lines and words ------------------------------------------------------------------------- */
+
+/* The size of the blank at the start or the end of the text; 0 if there is none. */
+static size_t text_blank_size(const char *text, size_t size, bool at_end)
+{
+    /* The last three: a no-break space, a zero-width space, and the mark of a file that was appended. */
+    static const char *const blanks[] = {" ",        "\t",           "\r",         "\n",
+                                         "\xc2\xa0", "\xe2\x80\x8b", TEXT_FILE_BOM};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(blanks); i++) {
+        size_t blank = strlen(blanks[i]);
+        if (blank <= size && memcmp(text + (at_end ? size - blank : 0), blanks[i], blank) == 0) {
+            return blank;
+        }
+    }
+    return 0;
+}
+
+char *trp_text_trim(char *text)
+{
+    size_t size = strlen(text);
+    for (size_t blank = 1; blank > 0; size -= blank) {
+        blank = text_blank_size(text, size, true);
+    }
+    text[size] = '\0';
+    for (size_t blank = 1; blank > 0; size -= blank, text += blank) {
+        blank = text_blank_size(text, size, false);
+    }
+    return text;
+}
+
+char *trp_text_file_next_line(trp_text_file_t *file)
+{
+    while (file->rest != NULL) {
+        char *line = file->rest;
+        char *end = line + strcspn(line, "\r\n");
+        file->rest = *end == '\0' ? NULL : end + (end[0] == '\r' && end[1] == '\n' ? 2 : 1);
+        file->line += 1;
+        *end = '\0';
+        line = trp_text_trim(line);
+        if (line[0] != '\0' && (line[0] != '#' || strchr(" \t", line[1]) == NULL)) {
+            return line;
+        }
+    }
+    return NULL;
+}
+
+static char *text_unquote(char *word)
+{
+    size_t size = strlen(word);
+    if (size > 2 && (word[0] == '"' || word[0] == '\'') && word[size - 1] == word[0]) {
+        word[size - 1] = '\0';
+        return word + 1;
+    }
+    return word;
+}
+
+char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size)
+{
+    while (file->words != NULL || (file->words = trp_text_file_next_line(file)) != NULL) {
+        char *word = trp_text_trim(strsep(&file->words, TEXT_FILE_SEPARATORS));
+        if (word[0] == '#' && strlen(word) != key_size) {
+            file->words = NULL;
+        } else if (word[0] != '\0' && strcmp(word, "-") != 0) {
+            return text_unquote(word);
+        }
+    }
+    return NULL;
+}

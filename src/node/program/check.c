@@ -1,0 +1,156 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* `--check`: opens the files that a node would open only when it starts, or later. It creates and changes nothing. */
+
+#include <errno.h>
+#include <libgen.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <sys/un.h>
+#include <unistd.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "net/gateway/tls/tls_client.h"
+#include "net/gateway/tls/tls_context.h"
+#include "node/config/settings.h"
+#include "node/discovery/known_peers.h"
+#include "node/discovery/seeds.h"
+#include "node/program/program.h"
+#include "node/program/program_config.h"
+#include "node/subsystem_options.h"
+
+/* 0 if a file can be created at the path, otherwise errno. */
+static int check_folder_of(const char *path)
+{
+    char copy[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    char folder[TROUPE_CONFIG_TEXT_SIZE_MAX + sizeof("/.")];
+    (void)trp_text_copy(copy, sizeof(copy), path);
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): glibc's dirname changes only its argument. */
+    (void)trp_text_format(folder, sizeof(folder), "%s/.", dirname(copy));
+    return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
+}
+
+static bool check_log_file(const char *name, const char *path)
+{
+    struct stat about;
+    int error = 0;
+    if (path[0] == '\0') {
+        return true;
+    }
+    if (stat(path, &about) != 0) {
+        error = errno == ENOENT ? check_folder_of(path) : errno;
+    } else if (S_ISDIR(about.st_mode)) {
+        error = EISDIR;
+    } else if (access(path, W_OK) != 0) {
+        error = errno;
+    }
+    if (error != 0) {
+        trp_program_complain(name, "log.file: %s can't be opened: %s", path,
+                             trp_text_of_errno(error));
+    }
+    return error == 0;
+}
+
+static bool check_admin_socket(const char *name, const char *path)
+{
+    struct stat about;
+    if (path == NULL || strcmp(path, "none") == 0) {
+        return true;
+    }
+    int error = strlen(path) < sizeof(((struct sockaddr_un *)NULL)->sun_path)
+                    ? check_folder_of(path)
+                    : ENAMETOOLONG;
+    if (error == 0 && lstat(path, &about) == 0 && !S_ISSOCK(about.st_mode)) {
+        error = EEXIST;
+    }
+    if (error != 0) {
+        trp_program_complain(name, "admin.socket: %s can't be created: %s", path,
+                             trp_text_of_errno(error));
+    }
+    return error == 0;
+}
+
+static bool check_endpoint(const char *name, const troupe_node_options_t *options)
+{
+    troupe_tls_options_t tls;
+    troupe_tls_identity_t identity;
+    if (!trp_node_endpoint_tls(options, &identity, &tls)) {
+        return true;
+    }
+    char text[TRP_TLS_TEXT_SIZE] = "no memory";
+    const char *problem = text;
+    trp_tls_context_t *context = NULL;
+    trp_tls_config_t *config = trp_alloc(sizeof(*config));
+    troupe_err_t err = config != NULL ? trp_tls_config_init(&tls, config, &problem) : TROUPE_ENOMEM;
+    if (err == TROUPE_OK) {
+        problem = text;
+        err = trp_tls_context_create(config, NULL, text, &context);
+    }
+    if (err != TROUPE_OK) {
+        trp_program_complain(name, "endpoint: %s", problem);
+    }
+    trp_tls_context_unref(&context);
+    trp_free(config);
+    return err == TROUPE_OK;
+}
+
+static void check_client(const char *name, const trp_client_t *client)
+{
+    char text[TRP_TLS_TEXT_SIZE];
+    const char *problem = NULL;
+    trp_tls_client_config_t config;
+    trp_tls_client_t *tls = NULL;
+    if (client->tls.size > 0 &&
+        (trp_tls_client_configure(&client->tls, &config, &problem) != TROUPE_OK ||
+         trp_tls_client_create(&config, "localhost", text, &tls) != TROUPE_OK)) {
+        trp_program_complain(name, "warning: services.addresses: %s: %s", client->service,
+                             problem != NULL ? problem : text);
+    }
+    trp_tls_client_destroy(&tls);
+}
+
+/* The node starts in spite of these problems. */
+static void check_warn(const char *name, trp_settings_t *settings)
+{
+    const char *peers_file = settings->values.node.peers_file;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    troupe_string_list_t seeds;
+    if (trp_seeds_gather(settings, &settings->arena, &seeds, problem) == TROUPE_OK &&
+        problem[0] != '\0') {
+        trp_program_complain(name, "warning: cluster.seeds_file: %s", problem);
+    }
+    trp_known_peers_t *peers = trp_arena_take(&settings->arena, 1, sizeof(*peers));
+    if (peers_file != NULL && peers != NULL &&
+        trp_known_peers_read(peers, peers_file, problem) == TROUPE_ECONFIG) {
+        trp_program_complain(name, "warning: cluster.peers_file: %s", problem);
+    }
+    int error = peers_file != NULL ? check_folder_of(peers_file) : 0;
+    if (error != 0) {
+        trp_program_complain(name, "warning: cluster.peers_file: %s can't be written: %s",
+                             peers_file, trp_text_of_errno(error));
+    }
+    for (size_t i = 0; i < settings->clients.len; i++) {
+        check_client(name, &settings->clients.items[i]);
+    }
+}
+
+trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
+{
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    char log_file[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
+    trp_settings_t settings;
+    troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
+    if (err != TROUPE_OK) {
+        trp_program_complain(name, "%s", problem[0] != '\0' ? problem : troupe_err_text(err));
+        return TRP_EXIT_FAILED;
+    }
+    trp_program_config_text(config, "log.file", log_file, sizeof(log_file));
+    bool is_good = check_log_file(name, log_file);
+    is_good = check_admin_socket(name, settings.values.node.admin_socket) && is_good;
+    is_good = check_endpoint(name, &settings.values.node) && is_good;
+    check_warn(name, &settings);
+    trp_settings_fini(&settings);
+    return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;
+}
