@@ -332,8 +332,8 @@ troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_
     listen_set_session(&args, &listener.session);
     const char *text = listen_complain(&listener.session);
     if (text != NULL) {
-        TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "listener.options",
-                "text=\"%s\"", text);
+        TRP_LOG(hub->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "listener.options", "text=%s",
+                text);
         return TROUPE_EINVAL;
     }
     troupe_websocket_options_t websocket = trp_ws_options_complete(listener.session.websocket);

@@ -228,7 +228,7 @@ static troupe_err_t client_start(troupe_hub_client_t *client,
     troupe_err_t err = client_configure(client, wish, &text);
     if (err != TROUPE_OK) { /* Without the URL, which may hold a token. */
         TRP_LOG(client->runtime->log, TROUPE_LOG_HUB, TROUPE_LOG_ERROR, "hub_client.options",
-                "text=\"%s\"", text != NULL ? text : troupe_err_text(err));
+                "text=%s", text != NULL ? text : troupe_err_text(err));
         return err;
     }
     const supervisor_t args = {client};

@@ -123,7 +123,7 @@ static TRP_NOINLINE void connection_on_other(trp_hub_connection_t *connection,
             hub->options.hooks.message(connection->self, message, hub->options.context));
     } else {
         TRP_HUB_LOG(connection->shard, TROUPE_LOG_WARN, "message.unhandled",
-                    "connection=%s text=\"%s\"", connection->id, "the hub has no hook `message`");
+                    "connection=%s text=%s", connection->id, "the hub has no hook `message`");
     }
 }
 

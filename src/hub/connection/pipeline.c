@@ -165,7 +165,7 @@ static troupe_err_t request_unpack(trp_hub_call_t *call, troupe_memory_t *memory
     }
     if (err != TROUPE_OK) {
         TRP_HUB_LOG(call->connection->shard, TROUPE_LOG_DEBUG, "request.invalid",
-                    "action=%s text=\"%s\"", call->route->name, problem.text);
+                    "action=%s text=%s", call->route->name, problem.text);
         return err;
     }
     call->request.message = message;

@@ -58,8 +58,8 @@ static void word_begin(trp_hub_connection_t *connection, word_t word, troupe_tex
 static void request_queue_flood(trp_hub_connection_t *connection, const char *reason)
 {
     trp_hub_count(connection->shard, TRP_HUB_FLOODS, 1);
-    TRP_HUB_LOG(connection->shard, TROUPE_LOG_INFO, "connection.floods",
-                "connection=%s text=\"%s\"", connection->id, reason);
+    TRP_HUB_LOG(connection->shard, TROUPE_LOG_INFO, "connection.floods", "connection=%s text=%s",
+                connection->id, reason);
     trp_hub_output_close(connection, TROUPE_CLOSE_POLICY, reason);
 }
 

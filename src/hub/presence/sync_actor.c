@@ -95,8 +95,8 @@ static void sync_actor_on_tick(sync_actor_t *sync_actor)
     if (info.expired + info.refused > sync_actor->troubles) {
         sync_actor->troubles = info.expired + info.refused;
         TRP_HUB_LOG(sync_actor->shard, TROUPE_LOG_WARN, "presence.incomplete",
-                    "expired=%" PRIu64 " refused=%" PRIu64 " text=\"%s\"", info.expired,
-                    info.refused, "nodes fell silent, or there was no room for members");
+                    "expired=%" PRIu64 " refused=%" PRIu64 " text=%s", info.expired, info.refused,
+                    "nodes fell silent, or there was no room for members");
     }
 }
 

@@ -132,7 +132,7 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
     if (err != TROUPE_OK || !listener->config.rules.has_tls) {
         text = text != NULL ? text : "the listener has no TLS";
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "listener.options",
-                "listener=%s text=\"%s\"", listener->source.address, text);
+                "listener=%s text=%s", listener->source.address, text);
         err = TROUPE_EINVAL;
     } else {
         err = trp_gateway_listener_renew_tls(listener, &config);
@@ -314,7 +314,7 @@ static troupe_err_t connect_prepare(const trp_runtime_t *runtime,
     troupe_err_t err = trp_connector_configure(options, args, &text);
     if (err != TROUPE_OK) {
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "connector.options",
-                "address=%s text=\"%s\"", options->address != NULL ? options->address : "", text);
+                "address=%s text=%s", options->address != NULL ? options->address : "", text);
         return err;
     }
     args->config.gateway = trp_gateway_of(runtime);

@@ -101,7 +101,7 @@ troupe_err_t trp_connector_configure(const troupe_connect_options_t *options,
 static void connector_complain(const trp_connector_t *connector, const char *text)
 {
     TRP_LOG(connector->config.gateway->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR,
-            "tls.options", "connector=%s text=\"%s\"", connector->config.address, text);
+            "tls.options", "connector=%s text=%s", connector->config.address, text);
 }
 
 static troupe_err_t connector_encrypt(trp_connector_t *connector,

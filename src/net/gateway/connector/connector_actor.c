@@ -85,13 +85,13 @@ static void connector_tell(const connector_t *own, bool is_last, const char *tex
     trp_failure_events_tell(is_last ? NULL : &shard->attempts, shard->d, &item);
     if (is_last) { /* Once a connector: it must not get lost among others. */
         TRP_LOG(shard->d->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                "connector.gives_up", "address=%s attempts=%u text=\"%s\"",
-                own->shared->config.address, (unsigned)own->failures, text);
+                "connector.gives_up", "address=%s attempts=%u text=%s", own->shared->config.address,
+                (unsigned)own->failures, text);
         return;
     }
     TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
                     trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                    "connector.failed", "address=%s attempt=%u text=\"%s\"",
+                    "connector.failed", "address=%s attempt=%u text=%s",
                     own->shared->config.address, (unsigned)own->failures, text);
 }
 
@@ -121,8 +121,8 @@ static void connector_pass_over(const connector_t *own, const char *text)
     char peer[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_sockaddr_format((const void *)&place->address, place->size, peer, sizeof(peer));
     TRP_LOG(own->self->dispatcher->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
-            "connector.address_failed", "address=%s peer=%s text=\"%s\"",
-            own->shared->config.address, peer, text);
+            "connector.address_failed", "address=%s peer=%s text=%s", own->shared->config.address,
+            peer, text);
 }
 
 /* The next address, or it has failed. */

@@ -31,7 +31,7 @@ static void handshake_note(trp_gateway_session_t *session, const char *text)
                     trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
                     handshake_wants_tls(session) ? "tls.handshake.failed"
                                                  : "websocket.upgrade.failed",
-                    "peer=%s at=%s text=\"%s\"", client, session->source->address, text);
+                    "peer=%s at=%s text=%s", client, session->source->address, text);
     if (session->source->ops->failed != NULL) {
         session->source->ops->failed(session->source, session, text);
     }

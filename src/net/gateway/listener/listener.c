@@ -281,7 +281,7 @@ static troupe_err_t listener_make_tls(const trp_gateway_listener_t *listener,
     troupe_err_t err = trp_tls_context_create(config, before, text, ret_context);
     if (err != TROUPE_OK) {
         TRP_LOG(listener->config.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "tls.options",
-                "listener=%s text=\"%s\"", listener->config.address, text);
+                "listener=%s text=%s", listener->config.address, text);
     }
     return err;
 }

@@ -70,8 +70,8 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
     }
     if (options->size != sizeof(*options) ||
         trp_framer_init(&options->framing, &framer, &text) != TROUPE_OK) {
-        TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "audience.options",
-                "text=\"%s\"", text);
+        TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "audience.options", "text=%s",
+                text);
         return TROUPE_EINVAL;
     }
     return audience_create(runtime, &framer, options, ret_audience);

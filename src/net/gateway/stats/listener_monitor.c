@@ -18,7 +18,7 @@ static const char *const news_texts[] = {
     [TROUPE_NEWS_FULL] = "refuses clients, there are too many",
     [TROUPE_NEWS_ADDRESS_FULL] = "refuses clients, too many from one address",
     [TROUPE_NEWS_OVERLOAD] = "has no memory for clients",
-    [TROUPE_NEWS_HANDSHAKES] = "sees TLS handshakes fail",
+    [TROUPE_NEWS_HANDSHAKES] = "sees handshakes fail",
     [TROUPE_NEWS_SLOW] = "sends clients away that do not read",
 };
 
@@ -36,8 +36,8 @@ static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, u
     troupe_event_t event;
     TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_GATEWAY,
             count > 0 && !is_over ? TROUPE_LOG_WARN : TROUPE_LOG_INFO, "listener.news",
-            "listener=%s text=\"%s\" over=%s count=%llu", source->address, text,
-            is_over ? "yes" : "no", (unsigned long long)count);
+            "listener=%s text=%s over=%s count=%llu", source->address, text, is_over ? "yes" : "no",
+            (unsigned long long)count);
     if (!trp_events_wanted(d, TROUPE_EVENT_GATEWAY)) {
         return;
     }
