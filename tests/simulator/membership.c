@@ -10,7 +10,8 @@
 
 #include "cluster/membership/voter_set.h"
 
-#define MEMBERSHIP_LOSER_MS 35000u /* For a member that was given up, to find out by itself. */
+#define MEMBERSHIP_LOSER_MS 35000u  /* For a member that was given up, to find out by itself. */
+#define MEMBERSHIP_VERDICT_MS 1500u /* For the votes to come in, or for a verdict to spread. */
 
 static bool keeps_all(void)
 {
@@ -134,11 +135,28 @@ void membership_on_log(const troupe_log_record_t *line, void *user)
     }
 }
 
+static bool has_fault_beginning_now(void)
+{
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        uint64_t at_ms = record.plan->faults[i].at_ms;
+        if (at_ms + MEMBERSHIP_VERDICT_MS >= record_now() &&
+            at_ms <= record_now() + MEMBERSHIP_VERDICT_MS) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A node that is cut off with a verdict that nobody else has heard may be downed in turn. It then has the usual time
+ * to stop. */
 static void on_member_down(life_t *life, life_t *member)
 {
-    life->opinions[member->index].is_down = true;
+    opinion_t *opinion = &life->opinions[member->index];
+    const opinion_t *other = &member->opinions[life->index];
+    opinion->may_be_lost = opinion->is_down ? opinion->may_be_lost : has_fault_beginning_now();
+    opinion->is_down = true;
     member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
-    if (member != life && member->opinions[life->index].is_down && !member->has_ended &&
+    if (member != life && other->is_down && !other->may_be_lost && !member->has_ended &&
         !life->has_ended) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
                     life->host, member->host);
@@ -176,11 +194,24 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
     }
 }
 
+/* A verdict ends with the last node that knows it. */
+static bool is_down_for_a_running_node(const life_t *life)
+{
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        const life_t *other = record.hosts[i].life;
+        if (other != NULL && !other->has_ended && other->opinions[life->index].is_down) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void membership_check(uint64_t elapsed_ms)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         life_t *life = record.hosts[i].life;
-        if (life == NULL || life->has_ended || !life->is_given_up || record.hosts[i].is_paused) {
+        if (life == NULL || life->has_ended || !life->is_given_up || record.hosts[i].is_paused ||
+            !is_down_for_a_running_node(life)) {
             continue;
         }
         life->given_up_running_ms += elapsed_ms;

@@ -20,7 +20,8 @@
 typedef struct opinion {
     bool is_member;
     bool is_up;
-    bool is_down; /* Or removed. It is final. */
+    bool is_down;     /* Or removed. It is final. */
+    bool may_be_lost; /* A fault began as the verdict was reached, so it may never have spread. */
 } opinion_t;
 
 /* What one incarnation has sent to another, and what has arrived. */
