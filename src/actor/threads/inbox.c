@@ -21,6 +21,7 @@
 #include "actor/scheduler/activation.h"
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"
+#include "actor/threads/letter_queue.h"
 #include "actor/threads/thread_ask.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -30,14 +31,7 @@
     1024u /* Messages of one move, and the room for which a thread asks for one. */
 /* A thread that reads slowly asks sooner, or its senders would take the inbox for stalled. */
 #define INBOX_REFILL_NS (20 * TRP_NS_PER_MS)
-
-/* Messages, linked by `next`. */
-typedef struct inbox_list {
-    trp_message_t *first;
-    trp_message_t *last;
-    uint32_t len;
-    size_t size; /* Of the bodies; of objects what they weigh. */
-} inbox_list_t;
+#define INBOX_PREFETCH 12u /* Messages ahead of the one that is read. */
 
 struct troupe_inbox {
     trp_runtime_t *runtime;
@@ -47,7 +41,7 @@ struct troupe_inbox {
     int fd;
     pthread_mutex_t mutex;
     pthread_cond_t stopped; /* The actor is gone. */
-    inbox_list_t queue;
+    trp_letter_queue_t queue;
     uint32_t len_max;
     uint64_t dropped;
     uint64_t waits_since; /* Not 0: the actor waits for room, and no task is under way to it. */
@@ -55,34 +49,6 @@ struct troupe_inbox {
     uint32_t spare_len;
     void *spares[TRP_LETTER_BATCH]; /* Blocks for letters. */
 };
-
-static void list_push(inbox_list_t *list, trp_message_t *message)
-{
-    message->next = NULL;
-    *(list->first == NULL ? &list->first : &list->last->next) = message;
-    list->last = message;
-    list->len++;
-    list->size += message->size;
-}
-
-static trp_message_t *list_pop(inbox_list_t *list)
-{
-    trp_message_t *message = list->first;
-    list->first = message->next;
-    list->len--;
-    list->size -= message->size;
-    trp_prefetch_some(list->first);
-    return message;
-}
-
-static inbox_list_t list_join(inbox_list_t front, inbox_list_t back)
-{
-    if (front.first == NULL || back.first == NULL) {
-        return front.first == NULL ? back : front;
-    }
-    front.last->next = back.first;
-    return (inbox_list_t){front.first, back.last, front.len + back.len, front.size + back.size};
-}
 
 /* With the mutex held. The descriptor stays readable once the actor has stopped, so that nobody waits for ever. */
 static void inbox_signal(const troupe_inbox_t *inbox, bool is_readable)
@@ -119,24 +85,28 @@ static bool inbox_has_mail(const troupe_actor_t *self)
 }
 
 /* Moves `message`, which may be NULL, and the mail behind it as far as there is room. A hold that begins walks the
- * mailbox, so the actor holds until that is empty. */
-static void inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_t *message)
+ * mailbox, so the actor holds until that is empty. False: `message` was refused, and is still the caller's. */
+static bool inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_t *message)
 {
     trp_dispatcher_t *d = self->dispatcher;
-    inbox_list_t batch = {NULL, NULL, 0, 0};
-    if (message != NULL) {
-        list_push(&batch, message);
-    }
+    trp_letter_queue_t *queue = &inbox->queue;
     pthread_mutex_lock(&inbox->mutex);
-    while (batch.len < INBOX_MOVE_MAX && inbox_has_mail(self) &&
-           inbox_has_room(inbox, batch.len, batch.size)) {
-        list_push(&batch, trp_mailbox_pop(d, self));
+    const uint32_t before = queue->len;
+    if (message != NULL && ((inbox->is_dropping && !inbox_has_room(inbox, 0, 0)) || !trp_letter_queue_reserve(queue))) {
+        inbox->dropped++;
+        pthread_mutex_unlock(&inbox->mutex);
+        return false;
+    }
+    if (message != NULL) {
+        trp_letter_queue_push(queue, message);
+    }
+    while (queue->len - before < INBOX_MOVE_MAX && inbox_has_mail(self) && inbox_has_room(inbox, 0, 0) && trp_letter_queue_reserve(queue)) {
+        trp_letter_queue_push(queue, trp_mailbox_pop(d, self));
         d->user.taken++;
     }
-    if (inbox->queue.first == NULL && batch.first != NULL) {
+    if (before == 0 && queue->len > 0) {
         inbox_signal(inbox, true);
     }
-    inbox->queue = list_join(inbox->queue, batch);
     inbox->dropped += self->extra->dropped;
     self->extra->dropped = 0;
     bool is_held = (self->flags & TRP_CELL_HELD) != 0;
@@ -149,6 +119,7 @@ static void inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_
     } else if (!must_wait && is_held) {
         troupe_release(self);
     }
+    return true;
 }
 
 static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *args)
@@ -158,27 +129,17 @@ static troupe_err_t inbox_init(troupe_actor_t *self, void *state, const void *ar
     return trp_extra_get(self) != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
-static bool inbox_refuses(troupe_inbox_t *inbox)
-{
-    pthread_mutex_lock(&inbox->mutex);
-    bool is_full = !inbox_has_room(inbox, 0, 0);
-    inbox->dropped += is_full ? 1 : 0;
-    pthread_mutex_unlock(&inbox->mutex);
-    return is_full;
-}
-
 static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
     troupe_inbox_t *inbox = inbox_of(state);
     trp_dispatcher_t *d = self->dispatcher;
-    if (inbox->is_dropping && inbox_refuses(inbox)) {
+    if (inbox_move(self, inbox, d->message)) {
+        d->fate = TRP_FATE_KEPT;
+    } else {
         d->user.taken--;
         trp_dispatcher_drop(d, TROUPE_DROP_MAILBOX_FULL, troupe_self(self), message->sender,
                             message->type.id, NULL);
-    } else {
-        d->fate = TRP_FATE_KEPT;
-        inbox_move(self, inbox, d->message);
     }
     return TROUPE_OK;
 }
@@ -186,7 +147,7 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
 static void inbox_refill(troupe_actor_t *self, void *context)
 {
     (void)context;
-    inbox_move(self, inbox_of(self->state), NULL);
+    (void)inbox_move(self, inbox_of(self->state), NULL);
 }
 
 static void inbox_on_room(trp_dispatcher_t *d, void *payload, size_t size)
@@ -224,7 +185,7 @@ static const troupe_behavior_t inbox_behavior = {
 
 static void inbox_free(troupe_inbox_t *inbox)
 {
-    trp_messages_free(inbox->runtime, inbox->queue.first);
+    trp_letter_queue_fini(&inbox->queue, inbox->runtime);
     while (inbox->spare_len > 0) {
         trp_depot_put(&inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
     }
@@ -353,7 +314,7 @@ static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
     uint64_t deadline = 0;
     for (;;) {
         pthread_mutex_lock(&inbox->mutex);
-        if (TRP_LIKELY(inbox->queue.first != NULL)) {
+        if (TRP_LIKELY(inbox->queue.len > 0)) {
             return TROUPE_OK;
         }
         bool is_called = inbox_call_actor(inbox);
@@ -376,7 +337,7 @@ static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
 /* Messages were taken out. Releases the mutex. */
 static void inbox_leave(troupe_inbox_t *inbox)
 {
-    if (inbox->queue.first == NULL) {
+    if (inbox->queue.len == 0) {
         inbox_signal(inbox, false);
     }
     (void)inbox_call_actor(inbox);
@@ -396,7 +357,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         return err;
     }
     uint32_t taken = 0;
-    for (; taken < len_max && inbox->queue.first != NULL; taken++) {
+    for (; taken < len_max && inbox->queue.len > 0; taken++) {
         if (inbox->spare_len == 0) {
             uint32_t wanted =
                 inbox->queue.len < TRP_LETTER_BATCH ? inbox->queue.len : TRP_LETTER_BATCH;
@@ -407,7 +368,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
             break;
         }
         ret_letters[taken] = inbox->spares[--inbox->spare_len];
-        trp_letter_init(ret_letters[taken], inbox->runtime, list_pop(&inbox->queue));
+        trp_letter_init(ret_letters[taken], inbox->runtime, trp_letter_queue_pop(&inbox->queue));
     }
     inbox_leave(inbox);
     /* Relaxed: the node holds a reference. */
@@ -423,26 +384,27 @@ troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
     return troupe_inbox_receive_many(inbox, timeout_ms, ret_letter, &len);
 }
 
-/* Calls `fn` for a batch, and puts back what it has not wanted. Returns whether to go on. */
-static bool inbox_run_batch(troupe_inbox_t *inbox, inbox_list_t batch, troupe_letter_fn fn,
-                            void *context)
+/* Calls `fn` for a borrowed batch, and returns how many messages it took. `*goes_on` becomes false when it says so. */
+static uint32_t inbox_run_batch(troupe_inbox_t *inbox, const trp_letter_slot_t *batch, uint32_t len, troupe_letter_fn fn,
+                            void *context, bool *goes_on)
 {
-    inbox_list_t done = {NULL, NULL, 0, 0};
-    bool goes_on = true;
-    while (goes_on && batch.first != NULL) {
+    trp_message_t *done = NULL;
+    uint32_t taken = 0;
+    for (uint32_t i = 0; i < len && i < INBOX_PREFETCH; i++) {
+        trp_letter_prefetch(batch[i].message);
+    }
+    for (; *goes_on && taken < len; taken++) {
         troupe_letter_t letter;
-        trp_letter_init(&letter, inbox->runtime, list_pop(&batch));
-        goes_on = fn(&letter, context);
-        list_push(&done, letter.message);
+        if (taken + INBOX_PREFETCH < len) {
+            trp_letter_prefetch(batch[taken + INBOX_PREFETCH].message);
+        }
+        trp_letter_init(&letter, inbox->runtime, batch[taken].message);
+        *goes_on = fn(&letter, context);
+        letter.message->next = done;
+        done = letter.message;
     }
-    trp_messages_free(inbox->runtime, done.first);
-    if (batch.first != NULL) {
-        pthread_mutex_lock(&inbox->mutex);
-        inbox_signal(inbox, true);
-        inbox->queue = list_join(batch, inbox->queue);
-        pthread_mutex_unlock(&inbox->mutex);
-    }
-    return goes_on;
+    trp_messages_free(inbox->runtime, done);
+    return taken;
 }
 
 /* The batches grow while `fn` is quick, and shrink when it is slow: room must be made often to count as progress. */
@@ -450,20 +412,23 @@ troupe_err_t troupe_inbox_run(troupe_inbox_t *inbox, uint32_t timeout_ms, troupe
                               void *context)
 {
     uint32_t len_max = 1;
+    bool goes_on = true;
     troupe_err_t err = inbox != NULL && fn != NULL ? inbox_await(inbox, timeout_ms) : TROUPE_EINVAL;
-    while (err == TROUPE_OK) {
-        inbox_list_t batch = {NULL, NULL, 0, 0};
-        while (batch.len < len_max && inbox->queue.first != NULL) {
-            list_push(&batch, list_pop(&inbox->queue));
-        }
+    while (err == TROUPE_OK && goes_on) {
+        trp_letter_slot_t batch[TRP_LETTER_BATCH];
+        uint32_t len = trp_letter_queue_borrow(&inbox->queue, batch, len_max);
         inbox_leave(inbox);
         uint64_t began = trp_clock_coarse();
-        if (!inbox_run_batch(inbox, batch, fn, context)) {
-            break;
-        }
-        len_max = batch.len == len_max && len_max < TRP_LETTER_BATCH ? 2 * len_max : len_max;
+        uint32_t taken = inbox_run_batch(inbox, batch, len, fn, context, &goes_on);
+        len_max = len == len_max && len_max < TRP_LETTER_BATCH ? 2 * len_max : len_max;
         len_max = trp_clock_coarse() - began >= INBOX_REFILL_NS ? 1 : len_max;
-        err = inbox_await(inbox, timeout_ms);
+        pthread_mutex_lock(&inbox->mutex);
+        trp_letter_queue_return(&inbox->queue, batch, len, taken);
+        if (taken < len) {
+            inbox_signal(inbox, true);
+        }
+        pthread_mutex_unlock(&inbox->mutex);
+        err = goes_on ? inbox_await(inbox, timeout_ms) : TROUPE_OK;
     }
     return err;
 }
