@@ -123,7 +123,7 @@ start_with_client() {
     rm "$WORK/one.log"
     start_node one --endpoint.address=127.0.0.1:0 "--gateway.drain_ms=$1" --log.level=info
     wait_line "$WORK/one.log" listens
-    DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="listens.*/\1/p' "$WORK/one.log")
+    DOOR=$(sed -n 's/.*listener=\([^ ]*\) text="\?listens.*/\1/p' "$WORK/one.log")
     exec 3<>"/dev/tcp/127.0.0.1/${DOOR##*:}"
     for _ in $(seq 200); do
         "$TROUPE" sessions --json "${S[@]}" | grep -q '"client"' && break
