@@ -42,15 +42,19 @@ static bool has_living_majority(const life_t *life)
 }
 
 /* A process that has never been a member cannot know of a cluster that it cannot reach. It may found
- * another, or help a node that lost a split to its majority. */
-static bool may_not_know(const life_t *founder)
+ * another, or help a node that lost a split to its majority. If it has founded `other` after the
+ * founder's split, the founder cannot know of that either. */
+static bool may_not_know(const life_t *founder, const life_t *other)
 {
+    const life_t *before = record.hosts[founder->host].remembered;
+    const bool is_other_new = before != NULL && cluster_of(before) != cluster_of(other);
     bool has_uninformed = founder->is_uninformed;
     for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
         has_uninformed =
             has_uninformed || (life->is_uninformed && !life->has_ended &&
-                               (!life->was_up || cluster_of(life) == cluster_of(founder)));
+                               (!life->was_up || cluster_of(life) == cluster_of(founder) ||
+                                (is_other_new && cluster_of(life) == cluster_of(other))));
     }
     return has_uninformed && record_is_hindered_since(founder->began_ms);
 }
@@ -79,7 +83,7 @@ static void check_founding(const life_t *founder)
         if (cluster_of(life) == cluster_of(founder) || !has_living_majority(life)) {
             continue;
         }
-        if (!may_not_know(founder) && !has_majority_stopped(founder)) {
+        if (!may_not_know(founder, life) && !has_majority_stopped(founder)) {
             record_fail("second-cluster", "node %u founds a cluster beside that of node %u",
                         founder->host, life->host);
         }

@@ -92,7 +92,8 @@ static bool inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_
     trp_letter_queue_t *queue = &inbox->queue;
     pthread_mutex_lock(&inbox->mutex);
     const uint32_t before = queue->len;
-    if (message != NULL && ((inbox->is_dropping && !inbox_has_room(inbox, 0, 0)) || !trp_letter_queue_reserve(queue))) {
+    if (message != NULL && ((inbox->is_dropping && !inbox_has_room(inbox, 0, 0)) ||
+                            !trp_letter_queue_reserve(queue))) {
         inbox->dropped++;
         pthread_mutex_unlock(&inbox->mutex);
         return false;
@@ -100,7 +101,8 @@ static bool inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_
     if (message != NULL) {
         trp_letter_queue_push(queue, message);
     }
-    while (queue->len - before < INBOX_MOVE_MAX && inbox_has_mail(self) && inbox_has_room(inbox, 0, 0) && trp_letter_queue_reserve(queue)) {
+    while (queue->len - before < INBOX_MOVE_MAX && inbox_has_mail(self) &&
+           inbox_has_room(inbox, 0, 0) && trp_letter_queue_reserve(queue)) {
         trp_letter_queue_push(queue, trp_mailbox_pop(d, self));
         d->user.taken++;
     }
@@ -385,8 +387,8 @@ troupe_err_t troupe_inbox_receive(troupe_inbox_t *inbox, uint32_t timeout_ms,
 }
 
 /* Calls `fn` for a borrowed batch, and returns how many messages it took. `*goes_on` becomes false when it says so. */
-static uint32_t inbox_run_batch(troupe_inbox_t *inbox, const trp_letter_slot_t *batch, uint32_t len, troupe_letter_fn fn,
-                            void *context, bool *goes_on)
+static uint32_t inbox_run_batch(troupe_inbox_t *inbox, const trp_letter_slot_t *batch, uint32_t len,
+                                troupe_letter_fn fn, void *context, bool *goes_on)
 {
     trp_message_t *done = NULL;
     uint32_t taken = 0;

@@ -58,7 +58,8 @@ trp_message_t *trp_letter_queue_pop(trp_letter_queue_t *queue)
     return queue_take(queue).message;
 }
 
-uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *ret_batch, uint32_t len_max)
+uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *ret_batch,
+                                 uint32_t len_max)
 {
     const uint32_t len = queue->len < len_max ? queue->len : len_max;
     for (uint32_t i = 0; i < len; i++) {
@@ -68,7 +69,8 @@ uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *r
     return len;
 }
 
-void trp_letter_queue_return(trp_letter_queue_t *queue, const trp_letter_slot_t *batch, uint32_t len, uint32_t taken)
+void trp_letter_queue_return(trp_letter_queue_t *queue, const trp_letter_slot_t *batch,
+                             uint32_t len, uint32_t taken)
 {
     queue->borrowed -= len;
     for (; len > taken; len--) {

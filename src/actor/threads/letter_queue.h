@@ -39,9 +39,11 @@ void trp_letter_queue_push(trp_letter_queue_t *queue, trp_message_t *message);
 trp_message_t *trp_letter_queue_pop(trp_letter_queue_t *queue);
 
 /* Takes up to `len_max` messages without touching them, and returns their number. */
-uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *ret_batch, uint32_t len_max);
+uint32_t trp_letter_queue_borrow(trp_letter_queue_t *queue, trp_letter_slot_t *ret_batch,
+                                 uint32_t len_max);
 /* Ends a loan of `len` messages. Those behind the first `taken` go back to the front. */
-void trp_letter_queue_return(trp_letter_queue_t *queue, const trp_letter_slot_t *batch, uint32_t len, uint32_t taken);
+void trp_letter_queue_return(trp_letter_queue_t *queue, const trp_letter_slot_t *batch,
+                             uint32_t len, uint32_t taken);
 
 /* Frees the messages too. */
 void trp_letter_queue_fini(trp_letter_queue_t *queue, trp_runtime_t *runtime);
