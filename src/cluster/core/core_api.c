@@ -23,6 +23,9 @@
 #include "cluster/membership/voter_propose.h"
 #include "cluster/membership/voter_set.h"
 
+/* Of stable_after: long enough to find the members unreachable, and to judge the split. */
+#define CORE_STALE_FACTOR 8u
+
 /* ---- life ------------------------------------------------------------------------------------- */
 
 static uint64_t core_time(uint32_t ms, uint32_t default_ms)
@@ -202,6 +205,10 @@ static void core_advance(trp_cluster_core_t *core, uint64_t raw)
         uint64_t start = time->wakeup > time->raw ? time->wakeup : time->raw;
         uint64_t gap = raw - start;
         time->skipped += gap;
+        if (gap >= core->timings.stable_after / 2) {
+            time->stale_until =
+                raw - time->skipped + CORE_STALE_FACTOR * core->timings.stable_after;
+        }
         core->stats.starved++;
         trp_detector_on_starved(core, raw - time->skipped, gap);
         trp_view_note(core, TRP_NOTE_STARVED, core->self->uid, gap / TRP_NS_PER_MS);

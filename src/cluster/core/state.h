@@ -32,6 +32,8 @@ typedef struct trp_time {
     uint64_t raw;
     uint64_t skipped; /* raw - now */
     uint64_t wakeup;  /* raw time of the next tick that was asked for. */
+    uint64_t
+        stale_until; /* After a long stall, the others may have downed this node without its knowing. */
 } trp_time_t;
 
 /* Sums over all members. The view updates them with each change, so that an ordinary step of the core

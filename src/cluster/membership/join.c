@@ -393,7 +393,8 @@ static void join_welcome_late(trp_cluster_core_t *core, uint64_t uid)
     }
 }
 
-/* The process at this address is another one now, so the one before has stopped for certain. */
+/* The process at this address is another one now, so the one before has stopped for certain. If this node was stalled,
+ * that process may have voted it down first, and so still counts for the other side. */
 static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
 {
     for (;;) {
@@ -403,7 +404,7 @@ static void admit_replace(trp_cluster_core_t *core, const trp_member_t *member)
             return;
         }
         trp_view_note(core, TRP_NOTE_REPLACED, old->uid, member->uid);
-        trp_view_set_flags(core, old, TRP_FLAG_GONE);
+        trp_view_set_flags(core, old, core->time.now >= core->time.stale_until ? TRP_FLAG_GONE : 0);
         trp_view_set_state(core, old, TROUPE_MEMBER_DOWN);
     }
 }
