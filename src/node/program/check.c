@@ -4,7 +4,6 @@
 /* `--check`: opens the files that a node would open only when it starts, or later. It creates and changes nothing. */
 
 #include <errno.h>
-#include <libgen.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/un.h>
@@ -24,11 +23,10 @@
 /* 0 if a file can be created at the path, otherwise errno. */
 static int check_folder_of(const char *path)
 {
-    char copy[TROUPE_CONFIG_TEXT_SIZE_MAX + 1];
-    char folder[TROUPE_CONFIG_TEXT_SIZE_MAX + sizeof("/.")];
-    (void)trp_text_copy(copy, sizeof(copy), path);
-    /* NOLINTNEXTLINE(concurrency-mt-unsafe): glibc's dirname changes only its argument. */
-    (void)trp_text_format(folder, sizeof(folder), "%s/.", dirname(copy));
+    char folder[TROUPE_CONFIG_TEXT_SIZE_MAX + sizeof(".")];
+    const char *slash = strrchr(path, '/');
+    (void)trp_text_format(folder, sizeof(folder), "%.*s.",
+                          slash != NULL ? (int)(slash - path) + 1 : 0, path);
     return access(folder, W_OK | X_OK) == 0 ? 0 : errno;
 }
 
