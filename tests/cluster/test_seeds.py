@@ -183,7 +183,7 @@ def a_damaged_or_unwritable_file_of_peers_is_a_warning():
         fleet[1].options["cluster.peers_file"] = "/nowhere/peers"
         fleet.start()
         wait(10, "two members", lambda: are_whole(fleet.nodes))
-        wait(5, "it is told", lambda: "a line isn't host:port" in fleet[0].log())
+        wait(5, "it is told", lambda: ".peers:1: isn't host:port" in fleet[0].log())
         wait(5, "it is told", lambda: "No such file or directory" in fleet[1].log())
         wait(5, "the file is mended", lambda: known_by(fleet[0]) == {fleet[1].address})
         assert count(fleet.nodes, "node.peers_file") == 2, "it is told more than once"
