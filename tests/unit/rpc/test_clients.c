@@ -239,7 +239,14 @@ static void errors_say_what_to_do(void)
     check_complaint("a.b: \"troupe+tls://h:1\", a.b.key_file: key.pem",
                     "a.b: certificate_file and key_file need each other");
     check_complaint("a.b: \"troupe+tcp://h:1\", a.b.token_file: /nowhere/token",
-                    "a.b.token_file: No such file or directory");
+                    "a.b.token_file: /nowhere/token: can't be read: No such file or directory");
+}
+
+static void check_token_complaint(const char *addresses, const char *path, const char *problem)
+{
+    char error[400];
+    (void)snprintf(error, sizeof(error), "a.b.token_file: %s%s", path, problem);
+    check_complaint(addresses, error);
 }
 
 static void a_token_that_others_can_read_is_refused(void)
@@ -251,16 +258,16 @@ static void a_token_that_others_can_read_is_refused(void)
     (void)snprintf(addresses, sizeof(addresses), "a.b: \"troupe+tcp://h:1\", a.b.token_file: %s",
                    path);
     write_token(path, "sesame\n", 0644);
-    check_complaint(addresses, "a.b.token_file: the file can be read by others; chmod 600 it");
+    check_token_complaint(addresses, path, ": is open to other users; chmod 600 it");
     write_token(path, "\n", 0600);
-    check_complaint(addresses,
-                    "a.b.token_file: there is no token in the file, or one beyond 3,072 bytes");
+    check_token_complaint(addresses, path,
+                          ":2: there is no token in the file, or one beyond 3,072 bytes");
     char token[3074];
     memset(token, 'a', sizeof(token) - 1);
     token[sizeof(token) - 1] = '\0';
     write_token(path, token, 0600);
-    check_complaint(addresses,
-                    "a.b.token_file: there is no token in the file, or one beyond 3,072 bytes");
+    check_token_complaint(addresses, path,
+                          ":1: there is no token in the file, or one beyond 3,072 bytes");
     papers_close();
 }
 
