@@ -72,7 +72,7 @@ static TRP_COLD const uint8_t *unpack_whole_real(const uint8_t *at, const uint8_
 {
     double real = 0;
     const uint8_t *next = trp_msgpack_read_real(at, end, &real);
-    if (next == NULL || !(real >= -0x1p63 && real < 0x1p64)) {
+    if (next == NULL || !(real >= (double)INT64_MIN && real < (double)UINT64_MAX)) {
         return NULL;
     }
     const uint64_t amount = (uint64_t)(real < 0 ? -real : real);
