@@ -292,6 +292,10 @@ static void split_brain_ask(trp_cluster_core_t *core)
                        .digest = trp_uids_hash(&settle->settled),
                        .from = settle->change.ballot,
                        .to = settle->change.proposer};
+    /* A member votes only if it holds the same proposal, whose proposer may have died before it told everybody. */
+    for (size_t i = 0; i < split->asked.len; i++) {
+        trp_voters_send_proposal(core, split->asked.items[i]);
+    }
     split_brain_fill_targets(core);
     for (size_t i = 0; i < split->asked.len; i++) {
         (void)trp_gossip_send(core, split->asked.items[i], &wire, &core->items);
