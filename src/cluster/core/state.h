@@ -161,6 +161,7 @@ typedef struct trp_join {
     bool is_forced;             /* An operator told this node to found a cluster. */
     uint64_t promised_to;       /* Uid of the candidate we won't compete with; 0: nobody. */
     uint64_t promised_until;    /* Raw. */
+    char promised_address[TROUPE_MEMBER_ADDRESS_SIZE]; /* The candidate's. */
     uint64_t dial_at;           /* As a member: when to look for lost seeds. */
     uint64_t welcome_until;     /* Until then the whole picture must have come. */
 } trp_join_t;

@@ -180,9 +180,18 @@ static const char *founding_ineligible(const trp_cluster_core_t *core)
 
 /* ---- promises --------------------------------------------------------------------------------- */
 
+/* A candidate that is cut off may have used the promise. A node that lost a split therefore stays
+ * bound by it, unless an operator decides otherwise. */
+static bool founding_is_bound(const trp_cluster_core_t *core, bool is_forced)
+{
+    const trp_join_t *join = &core->join;
+    return join->promised_to != 0 &&
+           (core->time.raw < join->promised_until || (join->last_view != NULL && !is_forced));
+}
+
 static bool founding_has_promised(const trp_cluster_core_t *core)
 {
-    return core->join.promised_to != 0 && core->time.raw < core->join.promised_until;
+    return founding_is_bound(core, core->join.is_forced);
 }
 
 bool trp_founding_asks(const trp_cluster_core_t *core)
@@ -191,16 +200,14 @@ bool trp_founding_asks(const trp_cluster_core_t *core)
 }
 
 /* An operator's choice goes first, and then the lower address. */
-static bool founding_goes_before(const trp_cluster_core_t *core, const trp_item_t *seeker,
+static bool founding_goes_before(const trp_cluster_core_t *core, uint64_t uid, const char *address,
                                  bool is_seeker_forced)
 {
-    char address[TROUPE_MEMBER_ADDRESS_SIZE];
     if (core->join.is_forced != is_seeker_forced) {
         return core->join.is_forced;
     }
-    trp_item_copy_address(seeker, address);
     int order = strcmp(core->self->identity->address, address);
-    return order != 0 ? order < 0 : core->self->uid < seeker->uid;
+    return order != 0 ? order < 0 : core->self->uid < uid;
 }
 
 bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
@@ -208,16 +215,21 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
 {
     trp_join_t *join = &core->join;
     bool is_forced = seek->to == 1;
-    if (seek->code != 1) {
-        join->promised_to = join->promised_to == seeker->uid ? 0 : join->promised_to;
-        return false;
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+    trp_item_copy_address(seeker, address);
+    /* The candidate has withdrawn, or another process has taken its address. */
+    if (join->promised_to == seeker->uid ? seek->code != 1
+                                         : strcmp(join->promised_address, address) == 0) {
+        join->promised_to = 0;
     }
-    if ((!is_forced && !founding_last_view_allows(core)) ||
-        (founding_ineligible(core) == NULL && founding_goes_before(core, seeker, is_forced)) ||
-        (founding_has_promised(core) && join->promised_to != seeker->uid)) {
+    if (seek->code != 1 || (!is_forced && !founding_last_view_allows(core)) ||
+        (founding_ineligible(core) == NULL &&
+         founding_goes_before(core, seeker->uid, address, is_forced)) ||
+        (founding_is_bound(core, is_forced) && join->promised_to != seeker->uid)) {
         return false;
     }
     join->promised_to = seeker->uid;
+    (void)trp_text_copy(join->promised_address, sizeof(join->promised_address), address);
     join->promised_until = core->time.raw + core->timings.seek_interval * FOUNDING_PROMISE_FACTOR;
     return true;
 }
@@ -263,7 +275,10 @@ const char *trp_founding_obstacle(const trp_cluster_core_t *core)
         return obstacle;
     }
     if (founding_has_promised(core)) {
-        return "another node is about to found the cluster";
+        return core->time.raw < join->promised_until
+                   ? "another node is about to found the cluster"
+                   : "a node that is out of reach may have founded the cluster; if it is gone for "
+                     "good, run `troupe found`";
     }
     if (core->time.now - join->started_at < core->timings.form_wait) {
         return "members of a running cluster may still call";

@@ -14,8 +14,9 @@
  *  - It has waited for `form_wait`, so that members of a running cluster can find it first.
  *  - Every other contact has promised not to found one, or has been silent for `seed_timeout`.
  *  - It has promised nothing to another candidate.
- * A promise is given to one candidate at a time, and lapses. A candidate promises only to one with
- * a lower address, so of the candidates that reach each other only one founds.
+ * A promise is given to one candidate at a time. It lapses, unless the node has a last view. A
+ * candidate promises only to one with a lower address, so of the candidates that reach each other
+ * only one founds.
  *
  * Thread rule: the core's thread. */
 
