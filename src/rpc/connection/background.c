@@ -27,7 +27,7 @@ static bool background_send(trp_rpc_connection_t *connection)
     if (err != TROUPE_OK) {
         trp_rpc_connection_lose(connection, line, err);
     } else if (has_work && is_full) {
-        (void)trp_rpc_socket_poll(fd, POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
+        (void)trp_client_socket_poll(fd, POLLOUT, trp_clock_now() + BACKGROUND_SLICE_NS);
     } else if (has_work) {
         trp_latch_t pause;
         trp_latch_init(&pause);

@@ -24,7 +24,7 @@ void trp_rpc_connection_lose(trp_rpc_connection_t *connection, uint64_t line, tr
     if (is_first) {
         atomic_store(&connection->line, 0);
         trp_buf_clear(&connection->out);
-        trp_rpc_socket_cut(&connection->sock);
+        trp_client_socket_cut(&connection->sock);
         trp_text_copy(connection->text, sizeof(connection->text), "the connection has ended");
     }
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -170,7 +170,7 @@ void trp_rpc_connection_hang_up(trp_rpc_connection_t *connection)
 {
     (void)pthread_mutex_lock(&connection->mutex);
     atomic_store(&connection->is_resting, false);
-    trp_rpc_socket_close(&connection->sock);
+    trp_client_socket_close(&connection->sock);
     trp_buf_clear(&connection->out);
     (void)pthread_mutex_unlock(&connection->mutex);
     trp_buf_clear(&connection->in.buf);
@@ -194,7 +194,8 @@ static troupe_err_t connect_open(trp_rpc_connection_t *connection, uint64_t dead
     }
     for (uint32_t i = 0; i < target->len; i++) {
         const trp_sockaddr_t *place = &target->places[connection->place % target->len];
-        err = trp_rpc_socket_open(&connection->sock, place, connection->tls, deadline_ns, ret_text);
+        err = trp_client_socket_open(&connection->sock, place, connection->tls, deadline_ns,
+                                     ret_text);
         if (err == TROUPE_OK) {
             return TROUPE_OK;
         }

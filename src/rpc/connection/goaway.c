@@ -18,7 +18,7 @@
 
 static void goaway_end(trp_goaway_t *goaway, uint64_t line)
 {
-    trp_rpc_socket_close(&goaway->sock);
+    trp_client_socket_close(&goaway->sock);
     trp_buf_fini(&goaway->in.buf);
     trp_pending_table_end_all(goaway->connection->pending, trp_slot_is_on_line, &line,
                               TROUPE_EUNREACHABLE);
@@ -52,7 +52,7 @@ void trp_goaways_init(trp_rpc_connection_t *connection)
         trp_goaway_t *goaway = &connection->goaways[i];
         goaway->connection = connection;
         trp_lazy_thread_init(&goaway->lazy_thread, goaway_work, goaway);
-        trp_rpc_socket_init(&goaway->sock, &connection->is_closed);
+        trp_client_socket_init(&goaway->sock, &connection->is_closed);
     }
 }
 
@@ -68,7 +68,7 @@ void trp_goaways_fini(trp_rpc_connection_t *connection)
     for (uint32_t i = 0; i < TRP_GOAWAYS_MAX; i++) {
         trp_goaway_t *goaway = &connection->goaways[i];
         trp_lazy_thread_fini(&goaway->lazy_thread);
-        trp_rpc_socket_fini(&goaway->sock);
+        trp_client_socket_fini(&goaway->sock);
         trp_buf_fini(&goaway->in.buf);
     }
 }
@@ -137,7 +137,7 @@ void trp_rpc_connection_see_off(trp_rpc_connection_t *connection)
     connection->parting = 0;
     if (goaway != NULL) {
         (void)pthread_mutex_lock(&connection->mutex);
-        trp_rpc_socket_move(&goaway->sock, &connection->sock);
+        trp_client_socket_move(&goaway->sock, &connection->sock);
         (void)pthread_mutex_unlock(&connection->mutex);
         goaway->in = connection->in;
         trp_buf_init(&connection->in.buf, goaway->in.buf.limit);

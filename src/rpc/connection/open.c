@@ -77,7 +77,7 @@ static void connection_init(trp_rpc_connection_t *connection,
     connection->description = options->description;
     connection->connect_ns = trp_clock_from_ms(connect_ms);
     trp_leader_init(&connection->leader);
-    trp_rpc_socket_init(&connection->sock, &connection->is_closed);
+    trp_client_socket_init(&connection->sock, &connection->is_closed);
     connection->lookup.is_over = &connection->is_closed;
     connection->lookup.keep_ns = CONNECTION_NAME_KEEP_NS;
     trp_lazy_thread_init(&connection->lazy_thread, trp_rpc_connection_do_duty, connection);
@@ -130,7 +130,7 @@ static void connection_drain(trp_rpc_connection_t *connection)
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&connection->mutex);
     while (err == TROUPE_OK && atomic_load(&connection->line) != 0 && connection->out.size > 0 &&
-           trp_rpc_socket_poll(connection->sock.fd, POLLOUT, deadline)) {
+           trp_client_socket_poll(connection->sock.fd, POLLOUT, deadline)) {
         err = trp_rpc_connection_flush(connection);
     }
     (void)pthread_mutex_unlock(&connection->mutex);
@@ -155,7 +155,7 @@ void trp_rpc_connection_destroy(trp_rpc_connection_t **connection_p)
     }
     trp_goaways_fini(connection);
     trp_lazy_thread_fini(&connection->lazy_thread);
-    trp_rpc_socket_fini(&connection->sock);
+    trp_client_socket_fini(&connection->sock);
     trp_detached_job_fini(&connection->lookup);
     trp_tls_client_destroy(&connection->tls);
     trp_pending_table_destroy(&connection->pending);

@@ -12,14 +12,15 @@
 #define READ_FRAME_SIZE_MAX ((size_t)TROUPE_BULK_SIZE_MAX + 1024 * 1024) /* No answer has more. */
 
 /* Behind what is there already: memory grows with what has come, not with what is announced. */
-troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_rpc_socket_t *sock, uint64_t deadline_ns)
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
+                                uint64_t deadline_ns)
 {
     trp_buf_t *buf = &in->buf;
     size_t got = 0;
     troupe_err_t err = trp_buf_reserve(buf, buf->capacity == 0 ? READ_ROOM_SIZE : READ_SIZE);
     if (err == TROUPE_OK) {
-        err = trp_rpc_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size,
-                                  deadline_ns, &got);
+        err = trp_client_socket_read(sock, buf->data + buf->size, buf->capacity - buf->size,
+                                     deadline_ns, &got);
     }
     buf->size += got;
     return err;

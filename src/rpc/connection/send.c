@@ -49,7 +49,8 @@ troupe_err_t trp_rpc_connection_flush(trp_rpc_connection_t *connection)
     const trp_view_t none = {NULL, 0};
     size_t sent = 1;
     while (out->size > 0 && sent > 0) {
-        troupe_err_t err = trp_rpc_socket_write(&connection->sock, trp_buf_view(out), none, &sent);
+        troupe_err_t err =
+            trp_client_socket_write(&connection->sock, trp_buf_view(out), none, &sent);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -90,7 +91,7 @@ static troupe_err_t connection_make_room(trp_rpc_connection_t *connection, uint6
         int fd = connection->sock.fd;
         (void)pthread_mutex_unlock(&connection->mutex);
         /* Should it be closed now, this waits for nothing or for somebody else's, and the look below finds out. */
-        bool has_room = trp_rpc_socket_poll(fd, POLLOUT, deadline_ns);
+        bool has_room = trp_client_socket_poll(fd, POLLOUT, deadline_ns);
         (void)pthread_mutex_lock(&connection->mutex);
         err = atomic_load(&connection->line) != line ? TROUPE_EAGAIN
               : has_room                             ? TROUPE_OK
@@ -104,7 +105,7 @@ static troupe_err_t connection_write(trp_rpc_connection_t *connection, trp_view_
                                      trp_view_t rest)
 {
     size_t sent = 0;
-    troupe_err_t err = trp_rpc_socket_write(&connection->sock, head, rest, &sent);
+    troupe_err_t err = trp_client_socket_write(&connection->sock, head, rest, &sent);
     if (err == TROUPE_OK && sent < head.size + rest.size) {
         err = trp_rpc_connection_keep(connection, head, rest, sent);
         /* Half a frame can't be taken back. */

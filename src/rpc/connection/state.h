@@ -17,11 +17,11 @@
 #include "actor/threads/detached_job.h"
 #include "base/backoff.h"
 #include "base/buf.h"
+#include "net/gateway/connector/client_socket.h"
 #include "net/gateway/connector/resolve.h"
 #include "rpc/connection/connection.h"
 #include "rpc/connection/lazy_thread.h"
 #include "rpc/connection/leader_follower.h"
-#include "rpc/connection/socket.h"
 #include "rpc/frame.h"
 
 #define TRP_FRAME_HEAD_SIZE 4u /* The size before each frame. */
@@ -43,7 +43,7 @@ typedef struct trp_rpc_input {
 typedef struct trp_goaway {
     struct trp_rpc_connection *connection;
     trp_lazy_thread_t lazy_thread;
-    trp_rpc_socket_t sock;
+    trp_client_socket_t sock;
     trp_rpc_input_t in;
     _Atomic uint64_t line; /* That its calls bear; 0: it is free. */
 } trp_goaway_t;
@@ -86,7 +86,7 @@ struct trp_rpc_connection {
     uint64_t lines;
     /* With the mutex held. */
     pthread_mutex_t mutex;
-    trp_rpc_socket_t
+    trp_client_socket_t
         sock; /* Opened, read and closed by who leads; closed and written with the mutex. */
     trp_rpc_connection_terms_t terms;
     trp_buf_t out; /* What the kernel didn't take, or wasn't shown yet. */
@@ -166,7 +166,8 @@ bool trp_rpc_connection_is_at_rest(trp_rpc_connection_t *connection);
 /* Reads once, and gives out the answers that came. By who leads. */
 void trp_rpc_connection_read(trp_rpc_connection_t *connection, uint64_t line, uint64_t deadline_ns);
 /* Waits for bytes behind those that are there. ETIMEOUT, EUNREACHABLE, ENOMEM. */
-troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_rpc_socket_t *sock, uint64_t deadline_ns);
+troupe_err_t trp_rpc_input_fill(trp_rpc_input_t *in, trp_client_socket_t *sock,
+                                uint64_t deadline_ns);
 /* The next frame from `*at` on, which it moves. EAGAIN: it isn't there as a whole; EPROTOCOL: it is none; ETOOBIG: it has more
  * than `size_max` bytes, and only its head is given. */
 troupe_err_t trp_rpc_input_next(trp_rpc_input_t *in, size_t size_max, size_t *at,

@@ -6,6 +6,8 @@
 #include <pthread.h>
 #include <string.h>
 
+#include <openssl/err.h>
+
 #include "../gateway/papers.h"
 #include "booth.h"
 
@@ -108,6 +110,7 @@ static void a_server_that_is_somebody_else_gets_no_call(void)
     CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_EAUTH);
     CHECK(strstr(result.text, "TLS") != NULL);
     CHECK_ERR(troupe_proxy_call(&request, &result), TROUPE_EAUTH); /* And without another look. */
+    CHECK_EQ_U64(ERR_peek_error(), 0); /* The program's own SSL_get_error would trip over it. */
     troupe_result_free(&result);
     troupe_proxy_close(&proxy);
     booth_close(&booth);

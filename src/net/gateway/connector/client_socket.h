@@ -1,12 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A wire: a connection whose bytes the calling threads read and write themselves, over TCP or TLS.
+/* A connection to a server, over TCP or TLS, for threads that are no dispatchers.
  *
  * Thread rule: one thread reads, one writes, at the same time if they like; nobody does while it is opened or closed. */
 
-#ifndef TROUPE_RPC_CONNECTION_SOCKET_H
-#define TROUPE_RPC_CONNECTION_SOCKET_H
+#ifndef TROUPE_GATEWAY_CONNECTOR_CLIENT_SOCKET_H
+#define TROUPE_GATEWAY_CONNECTOR_CLIENT_SOCKET_H
 
 #include <pthread.h>
 #include <stdatomic.h>
@@ -18,40 +18,41 @@
 #include "net/gateway/sockaddr.h"
 #include "net/gateway/tls/tls_client.h"
 
-#define TRP_RPC_SOCKET_TEXT_SIZE 256u /* Room for what went wrong, in words. */
+#define TRP_CLIENT_SOCKET_TEXT_SIZE 256u /* Room for what went wrong, in words. */
 
-typedef struct trp_rpc_socket {
+typedef struct trp_client_socket {
     int fd;                /* -1: it is closed. */
     SSL *ssl;              /* NULL: not encrypted. */
     pthread_mutex_t mutex; /* Of `ssl`, which two threads must not use at once. */
     const _Atomic bool *is_over;
-} trp_rpc_socket_t;
+    const char *tls_problem; /* Why OpenSSL could not read, such as an alert; static. May be NULL. */
+} trp_client_socket_t;
 
 /* Opening is given up once `is_over` is true. */
-void trp_rpc_socket_init(trp_rpc_socket_t *sock, const _Atomic bool *is_over);
-void trp_rpc_socket_fini(trp_rpc_socket_t *sock);
+void trp_client_socket_init(trp_client_socket_t *sock, const _Atomic bool *is_over);
+void trp_client_socket_fini(trp_client_socket_t *sock);
 
 /* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: it isn't who it should be; EPROTOCOL: the
  * handshake has failed; ENOMEM. `ret_text` says more. */
-troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
                                  trp_tls_client_t *tls, uint64_t deadline_ns,
-                                 char ret_text[TRP_RPC_SOCKET_TEXT_SIZE]);
+                                 char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
 /* Nothing is done for one that is closed. */
-void trp_rpc_socket_close(trp_rpc_socket_t *sock);
+void trp_client_socket_close(trp_client_socket_t *sock);
 /* `to`, which is closed, gets the connection. */
-void trp_rpc_socket_move(trp_rpc_socket_t *to, trp_rpc_socket_t *from);
+void trp_client_socket_move(trp_client_socket_t *to, trp_client_socket_t *from);
 /* Who reads finds the end, and who writes an error. Any thread, as long as nobody closes it. */
-void trp_rpc_socket_cut(const trp_rpc_socket_t *sock);
+void trp_client_socket_cut(const trp_client_socket_t *sock);
 
 /* Waits for bytes. ETIMEOUT: none came until the deadline, or for some ten milliseconds; EUNREACHABLE: it has ended. */
-troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *sock, void *data, size_t capacity,
+troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
                                  uint64_t deadline_ns, size_t *ret_size);
 /* Gives the kernel as much of both views as it takes at once; that may be nothing. With TLS all must be in `head`.
  * EUNREACHABLE: it has ended, and nothing was taken. */
-troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *sock, trp_view_t head, trp_view_t rest,
+troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
                                   size_t *ret_size);
 
 /* Waits until a socket can be read (POLLIN) or written (POLLOUT). False: the deadline has passed. */
-bool trp_rpc_socket_poll(int fd, short events, uint64_t deadline_ns);
+bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "rpc/connection/socket.h"
+#include "net/gateway/connector/client_socket.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -18,12 +18,12 @@
 #include "base/text.h"
 #include "net/gateway/tls/tls.h"
 
-#define RPC_SOCKET_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
-#define RPC_SOCKET_STALL_MS                                                                        \
+#define CLIENT_SOCKET_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
+#define CLIENT_SOCKET_STALL_MS                                                                        \
     30000u /* The other side takes nothing, or its machine is silent, for so long. */
-#define RPC_SOCKET_KEEPALIVE_MS 15000u
+#define CLIENT_SOCKET_KEEPALIVE_MS 15000u
 
-bool trp_rpc_socket_poll(int fd, short events, uint64_t deadline_ns)
+bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns)
 {
     struct pollfd entry = {.fd = fd, .events = events};
     uint64_t now = 0;
@@ -39,12 +39,12 @@ bool trp_rpc_socket_poll(int fd, short events, uint64_t deadline_ns)
 }
 
 /* The same for one that is being opened, which may be given up. */
-static bool rpc_socket_wait(const trp_rpc_socket_t *sock, short events, uint64_t deadline_ns)
+static bool client_socket_wait(const trp_client_socket_t *sock, short events, uint64_t deadline_ns)
 {
     uint64_t now = trp_clock_now();
     while (now < deadline_ns && !atomic_load(sock->is_over)) {
-        uint64_t slice = now + trp_clock_from_ms(RPC_SOCKET_SLICE_MS);
-        if (trp_rpc_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+        uint64_t slice = now + trp_clock_from_ms(CLIENT_SOCKET_SLICE_MS);
+        if (trp_client_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
             return true;
         }
         now = trp_clock_now();
@@ -70,21 +70,21 @@ static void tls_clear_errors(bool is_good)
     }
 }
 
-static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_explain(const SSL *ssl, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     long verdict =
         SSL_get_verify_mode(ssl) != SSL_VERIFY_NONE ? SSL_get_verify_result(ssl) : X509_V_OK;
     const char *reason = verdict != X509_V_OK ? X509_verify_cert_error_string(verdict)
                                               : ERR_reason_error_string(ERR_peek_error());
-    trp_text_format(ret_text, TRP_RPC_SOCKET_TEXT_SIZE, "TLS: %s",
+    trp_text_format(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: %s",
                     reason != NULL ? reason : "the server has gone");
     return verdict != X509_V_OK ? TROUPE_EAUTH
            : reason != NULL     ? TROUPE_EPROTOCOL
                                 : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t tls_shake(const trp_rpc_socket_t *sock, uint64_t deadline_ns,
-                              char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_shake(const trp_client_socket_t *sock, uint64_t deadline_ns,
+                              char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     for (;;) {
         short events = 0;
@@ -98,15 +98,15 @@ static troupe_err_t tls_shake(const trp_rpc_socket_t *sock, uint64_t deadline_ns
             ERR_clear_error();
             return err;
         }
-        if (!rpc_socket_wait(sock, events, deadline_ns)) {
-            trp_text_copy(ret_text, TRP_RPC_SOCKET_TEXT_SIZE, "TLS: no answer to the handshake");
+        if (!client_socket_wait(sock, events, deadline_ns)) {
+            trp_text_copy(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, "TLS: no answer to the handshake");
             return TROUPE_ETIMEOUT;
         }
     }
 }
 
-static troupe_err_t tls_greet(trp_rpc_socket_t *sock, trp_tls_client_t *tls, uint64_t deadline_ns,
-                              char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls, uint64_t deadline_ns,
+                              char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     char files[TRP_TLS_TEXT_SIZE] = "";
     troupe_err_t stale = trp_tls_client_renew(tls, files);
@@ -121,26 +121,29 @@ static troupe_err_t tls_greet(trp_rpc_socket_t *sock, trp_tls_client_t *tls, uin
     troupe_err_t err = tls_shake(sock, deadline_ns, ret_text);
     if (err != TROUPE_OK && stale != TROUPE_OK) {
         size_t size = strlen(ret_text);
-        trp_text_format(ret_text + size, TRP_RPC_SOCKET_TEXT_SIZE - size, "; changed files: %s",
+        trp_text_format(ret_text + size, TRP_CLIENT_SOCKET_TEXT_SIZE - size, "; changed files: %s",
                         files);
     }
     return err;
 }
 
 /* One look at what OpenSSL and the socket have. EAGAIN: nothing yet; `ret_events` is what to wait for. */
-static troupe_err_t tls_read(trp_rpc_socket_t *sock, void *data, size_t capacity, size_t *ret_size,
+static troupe_err_t tls_read(trp_client_socket_t *sock, void *data, size_t capacity, size_t *ret_size,
                              short *ret_events)
 {
     (void)pthread_mutex_lock(&sock->mutex);
     ERR_clear_error();
     int result = SSL_read_ex(sock->ssl, data, capacity, ret_size);
     bool waits = result != 1 && tls_waits(sock->ssl, result, ret_events);
+    if (result != 1 && !waits) {
+        sock->tls_problem = ERR_reason_error_string(ERR_peek_error());
+    }
     tls_clear_errors(result == 1 || waits);
     (void)pthread_mutex_unlock(&sock->mutex);
     return result == 1 ? TROUPE_OK : waits ? TROUPE_EAGAIN : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t tls_write(trp_rpc_socket_t *sock, trp_view_t bytes, size_t *ret_size)
+static troupe_err_t tls_write(trp_client_socket_t *sock, trp_view_t bytes, size_t *ret_size)
 {
     short events = 0;
     size_t size = 0;
@@ -156,68 +159,69 @@ static troupe_err_t tls_write(trp_rpc_socket_t *sock, trp_view_t bytes, size_t *
 
 /* ---- life ------------------------------------------------------------------------------------ */
 
-void trp_rpc_socket_init(trp_rpc_socket_t *sock, const _Atomic bool *is_over)
+void trp_client_socket_init(trp_client_socket_t *sock, const _Atomic bool *is_over)
 {
     sock->is_over = is_over;
+    sock->tls_problem = NULL;
     sock->fd = -1;
     sock->ssl = NULL;
     (void)pthread_mutex_init(&sock->mutex, NULL);
 }
 
-void trp_rpc_socket_fini(trp_rpc_socket_t *sock)
+void trp_client_socket_fini(trp_client_socket_t *sock)
 {
-    trp_rpc_socket_close(sock);
+    trp_client_socket_close(sock);
     (void)pthread_mutex_destroy(&sock->mutex);
 }
 
 /* From now on reads block, for a slice of time: a call that is answered soon costs no other system call. */
-static bool rpc_socket_set_blocking(int fd)
+static bool client_socket_set_blocking(int fd)
 {
-    const struct timeval slice = {0, RPC_SOCKET_SLICE_MS * 1000L};
+    const struct timeval slice = {0, CLIENT_SOCKET_SLICE_MS * 1000L};
     int flags = fcntl(fd, F_GETFL);
     return flags >= 0 && fcntl(fd, F_SETFL, flags & ~O_NONBLOCK) == 0 &&
            setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &slice, sizeof(slice)) == 0;
 }
 
-static troupe_err_t rpc_socket_connect(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
+static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *place,
                                        uint64_t deadline_ns,
-                                       char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
+                                       char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
-    sock->fd = trp_sockaddr_connect(place, RPC_SOCKET_STALL_MS, RPC_SOCKET_KEEPALIVE_MS, 0);
+    sock->fd = trp_sockaddr_connect(place, CLIENT_SOCKET_STALL_MS, CLIENT_SOCKET_KEEPALIVE_MS, 0);
     if (sock->fd < 0) {
         error = errno;
-    } else if (!rpc_socket_wait(sock, POLLOUT, deadline_ns)) {
+    } else if (!client_socket_wait(sock, POLLOUT, deadline_ns)) {
         error = ETIMEDOUT;
     } else if (getsockopt(sock->fd, SOL_SOCKET, SO_ERROR, &error, &size) != 0 ||
-               (error == 0 && !rpc_socket_set_blocking(sock->fd))) {
+               (error == 0 && !client_socket_set_blocking(sock->fd))) {
         error = errno;
     }
     if (error == 0) {
         return TROUPE_OK;
     }
-    trp_text_copy(ret_text, TRP_RPC_SOCKET_TEXT_SIZE, trp_text_of_errno(error));
+    trp_text_copy(ret_text, TRP_CLIENT_SOCKET_TEXT_SIZE, trp_text_of_errno(error));
     return error == ETIMEDOUT ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_rpc_socket_open(trp_rpc_socket_t *sock, const trp_sockaddr_t *place,
+troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
                                  trp_tls_client_t *tls, uint64_t deadline_ns,
-                                 char ret_text[TRP_RPC_SOCKET_TEXT_SIZE])
+                                 char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
-    troupe_err_t err = rpc_socket_connect(sock, place, deadline_ns, ret_text);
+    troupe_err_t err = client_socket_connect(sock, place, deadline_ns, ret_text);
     if (err == TROUPE_OK && tls != NULL) {
         err = tls_greet(sock, tls, deadline_ns, ret_text);
     }
     if (err != TROUPE_OK) {
-        trp_rpc_socket_close(sock);
+        trp_client_socket_close(sock);
     }
     return err;
 }
 
-void trp_rpc_socket_close(trp_rpc_socket_t *sock)
+void trp_client_socket_close(trp_client_socket_t *sock)
 {
     if (sock->ssl != NULL) {
         ERR_clear_error();
@@ -232,7 +236,7 @@ void trp_rpc_socket_close(trp_rpc_socket_t *sock)
     }
 }
 
-void trp_rpc_socket_move(trp_rpc_socket_t *to, trp_rpc_socket_t *from)
+void trp_client_socket_move(trp_client_socket_t *to, trp_client_socket_t *from)
 {
     TRP_ASSERT(to->fd < 0);
     to->fd = from->fd;
@@ -241,19 +245,19 @@ void trp_rpc_socket_move(trp_rpc_socket_t *to, trp_rpc_socket_t *from)
     from->ssl = NULL;
 }
 
-void trp_rpc_socket_cut(const trp_rpc_socket_t *sock)
+void trp_client_socket_cut(const trp_client_socket_t *sock)
 {
     (void)shutdown(sock->fd, SHUT_RDWR);
 }
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
-static troupe_err_t rpc_socket_read_plain(const trp_rpc_socket_t *sock, void *data, size_t capacity,
+static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data, size_t capacity,
                                           uint64_t deadline_ns, size_t *ret_size)
 {
     /* The socket gives up by itself after a slice; only when less time is left it is looked at. */
-    bool is_soon = deadline_ns < trp_clock_coarse() + 2 * RPC_SOCKET_SLICE_MS * TRP_NS_PER_MS;
-    if (is_soon && !trp_rpc_socket_poll(sock->fd, POLLIN, deadline_ns)) {
+    bool is_soon = deadline_ns < trp_clock_coarse() + 2 * CLIENT_SOCKET_SLICE_MS * TRP_NS_PER_MS;
+    if (is_soon && !trp_client_socket_poll(sock->fd, POLLIN, deadline_ns)) {
         return TROUPE_ETIMEOUT;
     }
     ssize_t got = recv(sock->fd, data, capacity, is_soon ? MSG_DONTWAIT : 0);
@@ -264,7 +268,7 @@ static troupe_err_t rpc_socket_read_plain(const trp_rpc_socket_t *sock, void *da
     return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_ETIMEOUT : TROUPE_EUNREACHABLE;
 }
 
-static troupe_err_t rpc_socket_read_tls(trp_rpc_socket_t *sock, void *data, size_t capacity,
+static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data, size_t capacity,
                                         uint64_t deadline_ns, size_t *ret_size)
 {
     short events = 0;
@@ -272,22 +276,22 @@ static troupe_err_t rpc_socket_read_tls(trp_rpc_socket_t *sock, void *data, size
     if (err != TROUPE_EAGAIN) {
         return err;
     }
-    uint64_t slice = trp_clock_now() + trp_clock_from_ms(RPC_SOCKET_SLICE_MS);
-    if (!trp_rpc_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
+    uint64_t slice = trp_clock_now() + trp_clock_from_ms(CLIENT_SOCKET_SLICE_MS);
+    if (!trp_client_socket_poll(sock->fd, events, slice < deadline_ns ? slice : deadline_ns)) {
         return TROUPE_ETIMEOUT;
     }
     err = tls_read(sock, data, capacity, ret_size, &events);
     return err == TROUPE_EAGAIN ? TROUPE_ETIMEOUT : err; /* A part of a record. */
 }
 
-troupe_err_t trp_rpc_socket_read(trp_rpc_socket_t *sock, void *data, size_t capacity,
+troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
                                  uint64_t deadline_ns, size_t *ret_size)
 {
-    return sock->ssl != NULL ? rpc_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
-                             : rpc_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
+    return sock->ssl != NULL ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
+                             : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
 }
 
-static troupe_err_t rpc_socket_write_plain(const trp_rpc_socket_t *sock, trp_view_t head,
+static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, trp_view_t head,
                                            trp_view_t rest, size_t *ret_size)
 {
     struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size},
@@ -299,11 +303,11 @@ static troupe_err_t rpc_socket_write_plain(const trp_rpc_socket_t *sock, trp_vie
     return sent >= 0 || is_full ? TROUPE_OK : TROUPE_EUNREACHABLE;
 }
 
-troupe_err_t trp_rpc_socket_write(trp_rpc_socket_t *sock, trp_view_t head, trp_view_t rest,
+troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
                                   size_t *ret_size)
 {
     if (sock->ssl == NULL) {
-        return rpc_socket_write_plain(sock, head, rest, ret_size);
+        return client_socket_write_plain(sock, head, rest, ret_size);
     }
     TRP_ASSERT(rest.size == 0);
     return tls_write(sock, head, ret_size);
