@@ -4,7 +4,7 @@
 /* A backplane (<troupe/backplane.h>) on one pub/sub channel of a Redis server.
  *
  *     troupe_redis_options_t redis = TROUPE_REDIS_OPTIONS_INIT;
- *     redis.address = "cache.internal:6379";
+ *     redis.address = "rediss://:secret@cache.internal:6379";
  *     redis.channel = "shop.production";
  *     err = troupe_redis_create(&redis, &options.backplane);
  *     if (err == TROUPE_OK) err = troupe_hub_open(node, &options, &hub);
@@ -16,34 +16,42 @@
 #define TROUPE_REDIS_H
 
 #include <troupe/backplane.h>
+#include <troupe/client.h>
 
 TROUPE_BEGIN_DECLS
 
 /* Copied, with its strings. 0 is the default. */
 typedef struct troupe_redis_options {
     size_t size; /* sizeof(troupe_redis_options_t) */
-    /* "host:port", looked up at each attempt, or "unix:/path"; NULL: "127.0.0.1:6379". */
+    /* "host:port", "unix:/path", or a URL such as "redis://user:password@host:6379/0", with "rediss://" for TLS.
+     * A name is looked up at each attempt. NULL: "127.0.0.1:6379". */
     const char *address;
     /* It has no default: channels are the whole server's, whatever the database, and two
      * applications that share one get each other's broadcasts. */
     const char *channel;
-    const char *user;     /* NULL: the default user. */
-    const char *password; /* NULL: none is asked for. */
+    const char *user;     /* NULL: the URL's, or the default user. */
+    const char *password; /* NULL: the URL's, or none. */
     /* A server that says nothing for so long is away; it is pinged at half the time. 5,000. */
     uint32_t timeout_ms;
     uint32_t backoff_min_ms; /* Between attempts, doubling, with jitter; 100. */
     uint32_t backoff_max_ms; /* 5,000. */
     /* While so many bytes wait behind those that are being written, no more are taken. 8 MiB. */
     uint32_t outbox_size_max;
+    /* Turns TLS on, also for Sentinels. NULL: only "rediss://" does, with the system's authorities. Since 0.2. */
+    const troupe_tls_client_options_t *tls;
+    /* The name under which Sentinels know the primary. `address` then lists up to 8 Sentinels, with commas between
+     * them. `user` and `password` are the primary's, and a Sentinel's stand in its URL. NULL: none. Since 0.2. */
+    const char *sentinel_master;
 } troupe_redis_options_t;
 
 #define TROUPE_REDIS_OPTIONS_INIT                                                                  \
     {                                                                                              \
-        sizeof(troupe_redis_options_t), 0, 0, 0, 0, 0, 0, 0, 0                                     \
+        sizeof(troupe_redis_options_t), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0                               \
     }
 
 /* Makes one, which connects when its hub is opened. EINVAL: there is no channel, a user without a
- * password, or the address is none; ENOMEM; ESYSTEM. Any thread. */
+ * password, or an address or a TLS option is wrong; ENOENT, EPERM: a TLS file can't be read;
+ * ENOMEM; ESYSTEM. Any thread. */
 TROUPE_API troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
                                             troupe_backplane_t **ret_backplane);
 

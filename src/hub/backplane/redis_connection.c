@@ -5,13 +5,11 @@
 
 #include "hub/backplane/redis_connection.h"
 
-#include <errno.h>
-#include <unistd.h>
-
 #include <hiredis/hiredis.h>
 
 #include <troupe/gateway.h>
 
+#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -24,7 +22,8 @@
 #define CONNECTION_READS_MAX 8u
 #define CONNECTION_WRITE_SIZE_MAX 65536u
 #define CONNECTION_KEEP_SIZE_MAX 262144u /* A larger buffer, which a burst has made, is not kept. */
-#define CONNECTION_ARRAY_LEN_MAX 16
+#define CONNECTION_ARRAY_LEN_MAX 64
+#define CONNECTION_DEPTH_MAX 4 /* HELLO lists modules, each with a list of its arguments. */
 
 #if HIREDIS_MAJOR >= 1
 typedef size_t connection_array_len_t;
@@ -60,10 +59,11 @@ bool trp_redis_connection_fail(trp_redis_connection_t *connection, const char *w
     return false;
 }
 
-/* After a call on the socket has failed: whether it is only to be made again later. */
-static bool connection_survives(trp_redis_connection_t *connection)
+static bool connection_lose(trp_redis_connection_t *connection)
 {
-    return errno == EAGAIN || trp_redis_connection_fail(connection, trp_text_of_errno(errno));
+    const char *problem = connection->socket.tls_problem;
+    return trp_redis_connection_fail(
+        connection, problem != NULL ? problem : "the server has closed the connection");
 }
 
 static void connection_set_due(trp_redis_connection_t *connection)
@@ -72,11 +72,15 @@ static void connection_set_due(trp_redis_connection_t *connection)
 }
 
 /* hiredis allocates for any length that is announced, and frees by recursion. Our commands are
- * answered with short, flat arrays. */
+ * answered with short, shallow arrays. */
 static void *connection_make_array(const redisReadTask *task, connection_array_len_t len)
 {
     trp_redis_guard_t *guard = task->privdata;
-    guard->has_refused = task->parent != NULL || len > CONNECTION_ARRAY_LEN_MAX;
+    int depth = 0;
+    for (const redisReadTask *at = task; at != NULL; at = at->parent) {
+        depth++;
+    }
+    guard->has_refused = depth > CONNECTION_DEPTH_MAX || len > CONNECTION_ARRAY_LEN_MAX;
     return guard->has_refused ? NULL : guard->plain->createArray(task, len);
 }
 
@@ -97,16 +101,25 @@ static bool connection_create_reader(trp_redis_connection_t *connection)
     return true;
 }
 
-bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_sockaddr_t *place)
+bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_redis_server_t *server,
+                               const trp_sockaddr_t *place, const _Atomic bool *is_over)
 {
     trp_buf_init(&connection->output,
                  SIZE_MAX); /* A greeting, a ping, and what the outbox has held. */
-    connection_set_due(connection);
     if (!connection_create_reader(connection)) {
         return trp_redis_connection_fail(connection, troupe_err_text(TROUPE_ENOMEM));
     }
-    connection->fd = trp_sockaddr_connect(place, connection->timeout_ms, TROUPE_KEEPALIVE_NEVER, 0);
-    return connection->fd >= 0 || trp_redis_connection_fail(connection, trp_text_of_errno(errno));
+    trp_client_socket_init(&connection->socket, is_over);
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(connection->timeout_ms);
+    troupe_err_t err = trp_client_socket_open(&connection->socket, place, server->tls, deadline_ns,
+                                              connection->why);
+    if (err != TROUPE_OK) {
+        return connection->why[0] == '\0' &&
+               trp_redis_connection_fail(connection, troupe_err_text(err));
+    }
+    connection_set_due(connection);
+    return server->password == NULL ||
+           trp_redis_connection_ask(connection, "AUTH", server->user, server->password);
 }
 
 void trp_redis_connection_close(trp_redis_connection_t *connection)
@@ -114,12 +127,12 @@ void trp_redis_connection_close(trp_redis_connection_t *connection)
     if (connection->reader == NULL) {
         return;
     }
-    if (connection->fd >= 0) {
+    if (connection->socket.fd >= 0) {
         /* A reset: the kernel must not go on sending what was given up, behind what is newer. */
         const struct linger none = {.l_onoff = 1, .l_linger = 0};
-        (void)setsockopt(connection->fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
-        (void)close(connection->fd);
+        (void)setsockopt(connection->socket.fd, SOL_SOCKET, SO_LINGER, &none, sizeof(none));
     }
+    trp_client_socket_fini(&connection->socket);
     redisReaderFree(connection->reader);
     connection->reader = NULL;
     trp_free_p(&connection->guard);
@@ -143,7 +156,7 @@ bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *co
 
 struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connection)
 {
-    return (struct pollfd){.fd = connection->fd,
+    return (struct pollfd){.fd = connection->socket.fd,
                            .events = connection->output.size > 0 ? POLLIN | POLLOUT : POLLIN};
 }
 
@@ -161,7 +174,40 @@ static bool reply_is_push(const redisReply *reply, const char *kind)
            reply_says(reply->element[0], kind);
 }
 
-static trp_redis_reply_t reply_classify(redisReply *reply)
+/* Whether a list of keys and values has this pair. */
+static bool reply_has(const redisReply *reply, const char *key, const char *value)
+{
+    for (size_t i = 0; i + 1 < reply->elements; i += 2) {
+        if (reply_says(reply->element[i], key) && reply_says(reply->element[i + 1], value)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static trp_redis_reply_kind_t reply_role(const redisReply *hello)
+{
+    if (reply_has(hello, "mode", "sentinel")) {
+        return TRP_REDIS_SENTINEL;
+    }
+    return reply_has(hello, "role", "replica") && !reply_has(hello, "mode", "cluster")
+               ? TRP_REDIS_REPLICA
+               : TRP_REDIS_PRIMARY;
+}
+
+static bool reply_format_address(const redisReply *reply, char address[TROUPE_CONNECT_ADDRESS_SIZE])
+{
+    uint64_t port = 0;
+    if (reply->elements != 2 || reply->element[0]->str == NULL || reply->element[1]->str == NULL ||
+        trp_text_parse_u64(reply->element[1]->str, UINT16_MAX, &port) != TROUPE_OK) {
+        return false;
+    }
+    trp_address_format(address, TROUPE_CONNECT_ADDRESS_SIZE, reply->element[0]->str,
+                       (uint16_t)port);
+    return true;
+}
+
+static trp_redis_reply_t reply_classify(redisReply *reply, char room[TROUPE_CONNECT_ADDRESS_SIZE])
 {
     if (reply_is_push(reply, "message") && reply->element[2]->str != NULL) {
         const redisReply *body = reply->element[2];
@@ -173,9 +219,13 @@ static trp_redis_reply_t reply_classify(redisReply *reply)
         reply->str[size] = '\0';
         return (trp_redis_reply_t){TRP_REDIS_ERROR, reply->str, size};
     }
+    if (reply_format_address(reply, room)) {
+        return (trp_redis_reply_t){TRP_REDIS_ADDRESS, room, strlen(room)};
+    }
+    const bool is_hello = reply->elements > 0 && reply_says(reply->element[0], "server");
     trp_redis_reply_kind_t kind = reply->type == REDIS_REPLY_INTEGER  ? TRP_REDIS_NUMBER
                                   : reply_is_push(reply, "subscribe") ? TRP_REDIS_SUBSCRIBED
-                                  : reply_says(reply, "PONG")         ? TRP_REDIS_PONG
+                                  : is_hello                          ? reply_role(reply)
                                                                       : TRP_REDIS_OTHER;
     return (trp_redis_reply_t){kind, "", 0};
 }
@@ -190,7 +240,8 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
                                              "a message is too large even to be skipped");
         }
         connection->reply_size = 0;
-        const trp_redis_reply_t reply = reply_classify(whole);
+        char room[TROUPE_CONNECT_ADDRESS_SIZE];
+        const trp_redis_reply_t reply = reply_classify(whole, room);
         bool is_well = connection->on_reply(connection, &reply);
         freeReplyObject(whole);
         if (!is_well) {
@@ -198,7 +249,7 @@ static bool connection_take_replies(trp_redis_connection_t *connection)
         }
     }
     return trp_redis_connection_fail(connection, connection->guard->has_refused
-                                                     ? "an array is nested or too long"
+                                                     ? "an array is too deep or too long"
                                                      : connection->reader->errstr);
 }
 
@@ -214,18 +265,20 @@ static bool connection_feed(trp_redis_connection_t *connection, const char *byte
 static bool connection_read(trp_redis_connection_t *connection)
 {
     char bytes[CONNECTION_READ_SIZE];
-    ssize_t size = CONNECTION_READ_SIZE;
-    for (uint32_t i = 0; i < CONNECTION_READS_MAX && size == CONNECTION_READ_SIZE; i++) {
-        size = recv(connection->fd, bytes, sizeof(bytes), 0);
-        if (size < 0) {
-            return connection_survives(connection);
+    connection->has_more = true;
+    for (uint32_t i = 0; i < CONNECTION_READS_MAX && connection->has_more; i++) {
+        size_t size = 0;
+        troupe_err_t err =
+            trp_client_socket_read(&connection->socket, bytes, sizeof(bytes), 0, &size);
+        if (err != TROUPE_OK) {
+            connection->has_more = false;
+            return err == TROUPE_ETIMEOUT || connection_lose(connection);
         }
-        if (size == 0) {
-            return trp_redis_connection_fail(connection, "the server has closed the connection");
-        }
-        if (!connection_feed(connection, bytes, (size_t)size)) {
+        if (!connection_feed(connection, bytes, size)) {
             return false;
         }
+        /* TLS gives one record at a time, and may have read ahead. */
+        connection->has_more = size == sizeof(bytes) || connection->socket.ssl != NULL;
     }
     return true;
 }
@@ -244,13 +297,15 @@ static void connection_clear_output(trp_redis_connection_t *connection)
 static bool connection_write(trp_redis_connection_t *connection)
 {
     size_t left = connection->output.size - connection->written;
-    ssize_t size =
-        send(connection->fd, connection->output.data + connection->written,
-             left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX, MSG_NOSIGNAL);
-    if (size < 0) {
-        return connection_survives(connection);
+    const trp_view_t share = {connection->output.data + connection->written,
+                              left < CONNECTION_WRITE_SIZE_MAX ? left : CONNECTION_WRITE_SIZE_MAX};
+    size_t size = 0;
+    if (trp_client_socket_write(&connection->socket, share, trp_view_make(NULL, 0), &size) !=
+        TROUPE_OK) {
+        /* What the server said last may be the reason. */
+        return connection_read(connection) && connection_lose(connection);
     }
-    connection->written += (size_t)size;
+    connection->written += size;
     if (connection->written == connection->output.size) {
         connection_clear_output(connection);
     }
@@ -266,12 +321,12 @@ static bool connection_on_silence(trp_redis_connection_t *connection)
     }
     connection->is_pinged = true;
     connection_set_due(connection);
-    return trp_redis_connection_ask(connection, "PING", NULL, NULL);
+    return connection->ping == NULL || connection->ping(connection);
 }
 
 bool trp_redis_connection_serve(trp_redis_connection_t *connection, short events, uint64_t now_ns)
 {
-    if ((events & ~POLLOUT) != 0 && !connection_read(connection)) {
+    if (((events & ~POLLOUT) != 0 || connection->has_more) && !connection_read(connection)) {
         return false;
     }
     if (now_ns >= connection->due_ns && !connection_on_silence(connection)) {

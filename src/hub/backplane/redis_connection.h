@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* One connection to a Redis server, which never blocks. hiredis makes its commands and reads its
+/* One connection to a Redis server or Sentinel. Only opening it blocks. hiredis makes its commands and reads its
  * replies. The socket is ours: hiredis's own would wait for the resolver, raise SIGPIPE, and be
  * inherited by the program's children.
  *
@@ -15,16 +15,20 @@
 #include <poll.h>
 
 #include "base/buf.h"
-#include "net/gateway/sockaddr.h"
+#include "hub/backplane/redis_server.h"
+#include "net/gateway/connector/client_socket.h"
 
 #define TRP_REDIS_WORDS_MAX 3u /* Of a command. */
-#define TRP_REDIS_WHY_SIZE 160u
+#define TRP_REDIS_WHY_SIZE TRP_CLIENT_SOCKET_TEXT_SIZE
 
 typedef enum trp_redis_reply_kind {
     TRP_REDIS_OTHER,
     TRP_REDIS_ERROR, /* With a text, which repeats no arguments of the command. */
     TRP_REDIS_NUMBER,
-    TRP_REDIS_PONG,
+    TRP_REDIS_PRIMARY, /* The answers to HELLO. Any node of a Redis Cluster is as good as a primary. */
+    TRP_REDIS_REPLICA,
+    TRP_REDIS_SENTINEL,
+    TRP_REDIS_ADDRESS, /* With "host:port". */
     TRP_REDIS_SUBSCRIBED,
     TRP_REDIS_MESSAGE, /* With what was published. */
 } trp_redis_reply_kind_t;
@@ -39,32 +43,41 @@ typedef struct trp_redis_connection trp_redis_connection_t;
 struct trp_redis_connection {
     /* Set by the owner. */
     bool (*on_reply)(trp_redis_connection_t *connection, const trp_redis_reply_t *reply);
+    /* Queues a command that the server must answer. NULL: an answer is due already. */
+    bool (*ping)(trp_redis_connection_t *connection);
     size_t reply_size_max; /* hiredis keeps a reply until it is whole, however large. */
     uint32_t timeout_ms;
 
     struct redisReader *reader;    /* NULL: it is not open. */
     struct trp_redis_guard *guard; /* Bounds the reader's arrays. */
-    int fd;
+    trp_client_socket_t socket;
     trp_buf_t output; /* Commands; empty once all is written. */
     size_t written;
     size_t reply_size; /* Read since the last reply was whole. */
     uint64_t due_ns;   /* When the server is pinged or, if it was, given up. */
     bool is_pinged;
+    bool has_more; /* The last turn has left bytes unread, of which poll may not tell. */
     char why[TRP_REDIS_WHY_SIZE];
 };
 
 /* Adds a command to `commands`. ENOMEM; then nothing is added. Any thread. */
 troupe_err_t trp_redis_append(trp_buf_t *commands, const trp_view_t *words, size_t len);
 
-/* Begins to connect. It must be closed, whether or not that works. */
-bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_sockaddr_t *place);
+/* Connects to one address of the server, and queues AUTH if the server has a password. Gives up once `is_over` is
+ * true. It must be closed, whether or not that works. */
+bool trp_redis_connection_open(trp_redis_connection_t *connection, const trp_redis_server_t *server,
+                               const trp_sockaddr_t *place, const _Atomic bool *is_over);
 void trp_redis_connection_close(trp_redis_connection_t *connection);
 
 /* Queues a command, of which arguments that are NULL are left out. */
 bool trp_redis_connection_ask(trp_redis_connection_t *connection, const char *command,
                               const char *first, const char *second);
 
-/* What to wait for, until `due_ns`. */
+/* What to wait for, and until when. */
+static inline uint64_t trp_redis_connection_due(const trp_redis_connection_t *connection)
+{
+    return connection->has_more ? 0 : connection->due_ns;
+}
 struct pollfd trp_redis_connection_interest(const trp_redis_connection_t *connection);
 
 /* Reads and writes a share, and watches that the server lives. `events` are poll's at `now_ns`. */

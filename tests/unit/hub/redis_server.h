@@ -22,6 +22,7 @@
 typedef struct redis_server {
     char host[16];
     char address[32];
+    const char *const *arguments; /* More of them, before the usual ones; ends with NULL. */
     pid_t pid;
     redisContext *admin;
 } redis_server_t;
@@ -37,12 +38,18 @@ static inline bool redis_server_is_missing(const char *suite)
     return system(script) != 0;
 }
 
-static inline void redis_server_init(redis_server_t *server)
+/* A test may have three servers at a time, numbered from 0. */
+static inline void redis_server_init_nth(redis_server_t *server, unsigned index)
 {
     const unsigned id = (unsigned)getpid();
-    (void)snprintf(server->host, sizeof(server->host), "127.%u.%u.%u", 64 + (id >> 16 & 63),
-                   id >> 8 & 255, id & 255);
+    (void)snprintf(server->host, sizeof(server->host), "127.%u.%u.%u",
+                   64 * (index + 1) + (id >> 16 & 63), id >> 8 & 255, id & 255);
     (void)snprintf(server->address, sizeof(server->address), "%s:%d", server->host, REDIS_PORT);
+}
+
+static inline void redis_server_init(redis_server_t *server)
+{
+    redis_server_init_nth(server, 0);
 }
 
 static inline bool redis_server_answers(redis_server_t *server)
@@ -58,9 +65,18 @@ static inline void redis_server_start(redis_server_t *server)
     server->pid = fork();
     if (server->pid == 0) {
         (void)prctl(PR_SET_PDEATHSIG, SIGKILL);
-        (void)execlp("redis-server", "redis-server", "--bind", server->host, "--port",
-                     REDIS_PORT_TEXT, "--protected-mode", "no", "--save", "", "--logfile",
-                     "/dev/null", (char *)NULL);
+        const char *const usual[] = {"--bind",           server->host, "--port", REDIS_PORT_TEXT,
+                                     "--protected-mode", "no",         "--save", "",
+                                     "--logfile",        "/dev/null",  NULL};
+        char *words[48] = {strdup("redis-server")};
+        size_t len = 1;
+        for (const char *const *at = server->arguments; at != NULL && *at != NULL; at++) {
+            words[len++] = strdup(*at);
+        }
+        for (const char *const *at = usual; *at != NULL; at++) {
+            words[len++] = strdup(*at);
+        }
+        (void)execvp(words[0], words);
         _exit(1);
     }
     REQUIRE(server->pid > 0 && SOON(redis_server_answers(server)));

@@ -353,20 +353,20 @@ static void connected_is_not_said_without_the_subscription(void)
 
 static void arrays_of_a_hostile_server_are_refused(void)
 {
-    static const char *const replies[] = {"*1\r\n*1\r\n*1\r\n", "*2147483647\r\n"};
+    static const char *const replies[] = {"*1\r\n*1\r\n*1\r\n*1\r\n*1\r\n", "*2147483647\r\n"};
+    static const trp_redis_server_t nobody;
+    static const _Atomic bool is_over = true;
     trp_sockaddr_t nowhere;
     REQUIRE_OK(trp_sockaddr_parse("127.0.0.1:1", &nowhere));
     for (size_t i = 0; i < TRP_ARRAY_LEN(replies); i++) {
         trp_redis_connection_t line = {.reply_size_max = 1024, .timeout_ms = PATIENCE_MS};
         int ends[2];
         REQUIRE(socketpair(AF_UNIX, SOCK_STREAM, 0, ends) == 0);
-        if (trp_redis_connection_open(&line, &nowhere)) {
-            (void)close(line.fd);
-        }
-        line.fd = ends[0];
+        CHECK_FALSE(trp_redis_connection_open(&line, &nobody, &nowhere, &is_over));
+        line.socket.fd = ends[0];
         CHECK(send(ends[1], replies[i], strlen(replies[i]), 0) > 0);
         CHECK_FALSE(trp_redis_connection_serve(&line, POLLIN, 0));
-        CHECK_STR(line.why, "an array is nested or too long");
+        CHECK_STR(line.why, "an array is too deep or too long");
         trp_redis_connection_close(&line);
         (void)close(ends[1]);
     }
@@ -506,6 +506,15 @@ static void wrong_options_are_refused(void)
         {.size = sizeof(good), .channel = ""},
         {.size = sizeof(good), .channel = CHANNEL, .user = "ann"},
         {.size = sizeof(good), .channel = CHANNEL, .address = "no port"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "http://cache"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "redis://"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "redis://cache:port"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "redis://ann:@cache"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "redis://:100%@cache"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "rediss://cache/0?ssl=none"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "a:1,b:1"},
+        {.size = sizeof(good), .channel = CHANNEL, .address = "a:1,", .sentinel_master = "m"},
+        {.size = sizeof(good), .channel = CHANNEL, .sentinel_master = "m"},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(wrong); i++) {
         CHECK_ERR(create_and_destroy(&wrong[i]), TROUPE_EINVAL);
@@ -514,6 +523,12 @@ static void wrong_options_are_refused(void)
     CHECK_ERR(create_and_destroy(NULL), TROUPE_EINVAL);
     CHECK_ERR(troupe_redis_create(&good, NULL), TROUPE_EINVAL);
     CHECK_ALLOCATIONS(create_and_destroy, &good);
+    good.address = "redis://ann:x@[::1]/2, redis://b";
+    good.sentinel_master = "m";
+    CHECK_ALLOCATIONS(create_and_destroy, &good);
+    good.address = NULL;
+    good.size = offsetof(troupe_redis_options_t, tls); /* That of 0.1.0. */
+    CHECK_OK(create_and_destroy(&good));
 }
 
 static const check_case_t cases[] = {

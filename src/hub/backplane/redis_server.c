@@ -1,0 +1,130 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "hub/backplane/redis_server.h"
+
+#include <string.h>
+#include <strings.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+
+#define SERVER_SPACES " \t\r\n"
+
+static troupe_err_t server_replace(char **field, const char *text)
+{
+    if (text == NULL) {
+        return TROUPE_OK;
+    }
+    trp_free(*field);
+    *field = trp_strdup(text);
+    return *field != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *user,
+                                        const char *password)
+{
+    troupe_err_t err = server_replace(&server->user, user);
+    if (err == TROUPE_OK) {
+        err = server_replace(&server->password, password);
+    }
+    return err == TROUPE_OK && server->user != NULL && server->password == NULL ? TROUPE_EINVAL
+                                                                                : err;
+}
+
+/* ---- URLs ------------------------------------------------------------------------------------ */
+
+/* An empty part is left unset. */
+static troupe_err_t url_take_part(char **field, char *text)
+{
+    size_t size = strlen(text);
+    if (trp_text_percent_decode(text, size, text, size, &size) != TROUPE_OK ||
+        memchr(text, '\0', size) != NULL) {
+        return TROUPE_EINVAL;
+    }
+    text[size] = '\0';
+    return server_replace(field, size > 0 ? text : NULL);
+}
+
+/* As in redis-cli, a single word is the password. */
+static troupe_err_t url_take_login(trp_redis_server_t *server, char *login)
+{
+    char *colon = strchr(login, ':');
+    if (colon == NULL) {
+        return url_take_part(&server->password, login);
+    }
+    *colon = '\0';
+    troupe_err_t err = url_take_part(&server->user, login);
+    return err == TROUPE_OK ? url_take_part(&server->password, colon + 1) : err;
+}
+
+/* The database is ignored, because channels belong to the whole server. A query is refused, because the options that
+ * other clients read from it would be dropped silently. */
+static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t default_port)
+{
+    char *host = strrchr(rest, '@');
+    troupe_err_t err = TROUPE_OK;
+    if (host != NULL) {
+        *host++ = '\0';
+        err = url_take_login(server, rest);
+    } else {
+        host = rest;
+    }
+    char *database = strchr(host, '/');
+    if (database != NULL) {
+        *database++ = '\0';
+        err = database[strspn(database, "0123456789")] == '\0' ? err : TROUPE_EINVAL;
+    }
+    const char *colon = strrchr(host, ':');
+    if (colon != NULL && strchr(colon, ']') == NULL) {
+        (void)trp_text_copy(server->name, sizeof(server->name), host);
+    } else {
+        (void)trp_text_format(server->name, sizeof(server->name), "%s:%u", host,
+                              (unsigned)default_port);
+    }
+    return err;
+}
+
+/* A variable or a secret's file often ends with a newline. */
+static char *server_trim(char *text)
+{
+    size_t size = strlen(text);
+    while (size > 0 && strchr(SERVER_SPACES, text[size - 1]) != NULL) {
+        text[--size] = '\0';
+    }
+    return text + strspn(text, SERVER_SPACES);
+}
+
+troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint16_t default_port)
+{
+    static const char plain[] = "redis://";
+    static const char secure[] = "rediss://";
+    troupe_err_t err = TROUPE_OK;
+    text = server_trim(text);
+    if (strncasecmp(text, secure, strlen(secure)) == 0) {
+        server->wants_tls = true;
+        err = url_parse(server, text + strlen(secure), default_port);
+    } else if (strncasecmp(text, plain, strlen(plain)) == 0) {
+        err = url_parse(server, text + strlen(plain), default_port);
+    } else {
+        (void)trp_text_copy(server->name, sizeof(server->name), text);
+    }
+    return err == TROUPE_OK ? trp_resolve_parse(server->name, &server->target) : err;
+}
+
+/* ---- TLS ------------------------------------------------------------------------------------- */
+
+troupe_err_t trp_redis_server_set_tls(trp_redis_server_t *server,
+                                      const trp_tls_client_config_t *config,
+                                      char ret_text[TRP_TLS_TEXT_SIZE])
+{
+    trp_tls_client_destroy(&server->tls);
+    return trp_tls_client_create(config, server->target.host, ret_text, &server->tls);
+}
+
+void trp_redis_server_fini(trp_redis_server_t *server)
+{
+    trp_tls_client_destroy(&server->tls);
+    trp_free_p(&server->user);
+    trp_free_p(&server->password);
+}
