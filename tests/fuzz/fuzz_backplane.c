@@ -29,7 +29,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     trp_hub_names_t names;
     trp_hub_cast_t cast;
     const bool is_back = trp_hub_cast_unpack(trp_buf_view(&first), &names, &cast) &&
-                         trp_bridge_envelope_write(&head, &cast, &written) == TROUPE_OK &&
+                         trp_bridge_envelope_write(&head, &cast, false, &written) == TROUPE_OK &&
                          read_packed(trp_buf_view(&written), &second);
     TRP_ASSERT(is_back);
     TRP_ASSERT(trp_bridge_envelope_has_head(trp_hub_text(trp_buf_view(&written)), &head));

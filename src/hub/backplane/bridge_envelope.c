@@ -54,38 +54,48 @@ static void put_name(writer_t *writer, const char *before, troupe_text_t name)
               name.size > 0 ? trp_hub_json_quote_name(name, room) : TRP_HUB_VIEW("null"));
 }
 
-static void put_groups(writer_t *writer, const troupe_hub_target_t *target)
+static void put_groups(writer_t *writer, const troupe_text_t *groups, size_t len)
 {
-    put(writer, ",\"groups\":[");
-    for (size_t i = 0; i < target->group_len; i++) {
-        put_name(writer, i > 0 ? "," : "", target->groups[i]);
+    put(writer, "\"target\":4,\"groups\":[");
+    for (size_t i = 0; i < len; i++) {
+        put_name(writer, i > 0 ? "," : "", groups[i]);
     }
     put(writer, "]");
 }
 
-static void put_target(writer_t *writer, const troupe_hub_target_t *target)
+/* DarkWS takes `except` only with target 4. Hubs of 0.1.0 know only the short keys, and add only target 3 to a
+ * history. */
+static void put_target(writer_t *writer, const troupe_hub_target_t *target, bool is_numbered)
 {
+    const bool has_except = target->except_connection.size > 0 || target->except_session.size > 0;
     const char digit = (char)('0' + target->kind);
-    put_value(writer, "\"target\":", trp_view_make(&digit, 1));
     if (target->kind == TROUPE_HUB_GROUPS) {
-        put_groups(writer, target);
-    } else if (target->kind != TROUPE_HUB_ALL) {
-        put_name(writer, ",\"targetId\":", target->id);
+        put_groups(writer, target->groups, target->group_len);
+    } else if (target->kind == TROUPE_HUB_GROUP && has_except && !is_numbered) {
+        put_groups(writer, &target->id, 1);
+        put(writer, ",\"singleGroup\":true");
+    } else {
+        put_value(writer, "\"target\":", trp_view_make(&digit, 1));
+        if (target->kind != TROUPE_HUB_ALL) {
+            put_name(writer, ",\"targetId\":", target->id);
+        }
     }
-    if (target->except_connection.size > 0 || target->except_session.size > 0) {
-        put_name(writer, ",\"except\":{\"connection\":", target->except_connection);
+    if (has_except) {
+        put_name(writer, ",\"except\":{\"connectionId\":", target->except_connection);
+        put_name(writer, ",\"sessionId\":", target->except_session);
+        put_name(writer, ",\"connection\":", target->except_connection);
         put_name(writer, ",\"session\":", target->except_session);
         put(writer, "}");
     }
 }
 
 troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
-                                       trp_buf_t *out)
+                                       bool is_numbered, trp_buf_t *out)
 {
     writer_t writer = {out, TROUPE_OK};
     trp_buf_clear(out);
     put(&writer, head->text);
-    put_target(&writer, &cast->to);
+    put_target(&writer, &cast->to, is_numbered);
     put_name(&writer, ",\"action\":", cast->action);
     if (cast->data.size > 0) {
         put_value(&writer, ",\"data\":", trp_hub_view(cast->data));
@@ -96,7 +106,7 @@ troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
-enum { KEY_TARGET, KEY_ID, KEY_GROUPS, KEY_EXCEPT, KEY_ACTION, KEY_DATA, KEY_LEN };
+enum { KEY_TARGET, KEY_ID, KEY_GROUPS, KEY_SINGLE, KEY_EXCEPT, KEY_ACTION, KEY_DATA, KEY_LEN };
 
 /* Serializers of other languages write what is not set as null. */
 static bool is_absent(troupe_text_t value)
@@ -143,11 +153,14 @@ static bool read_groups(troupe_text_t value, trp_bridge_names_t *names, troupe_h
 
 static bool read_except(troupe_text_t value, trp_bridge_names_t *names, troupe_hub_target_t *target)
 {
-    static const troupe_text_t keys[] = {TROUPE_TEXT("connection"), TROUPE_TEXT("session")};
+    static const troupe_text_t keys[] = {TROUPE_TEXT("connectionId"), TROUPE_TEXT("connection"),
+                                         TROUPE_TEXT("sessionId"), TROUPE_TEXT("session")};
     troupe_text_t values[TRP_ARRAY_LEN(keys)];
-    return is_absent(value) || (trp_hub_json_members(value, keys, TRP_ARRAY_LEN(keys), values) &&
-                                read_optional(values[0], names, &target->except_connection) &&
-                                read_optional(values[1], names, &target->except_session));
+    return is_absent(value) ||
+           (trp_hub_json_members(value, keys, TRP_ARRAY_LEN(keys), values) &&
+            read_optional(values[is_absent(values[0]) ? 1 : 0], names,
+                          &target->except_connection) &&
+            read_optional(values[is_absent(values[2]) ? 3 : 2], names, &target->except_session));
 }
 
 static const char *read_target(const troupe_text_t values[KEY_LEN], trp_bridge_names_t *names,
@@ -164,6 +177,12 @@ static const char *read_target(const troupe_text_t values[KEY_LEN], trp_bridge_n
     if (!read_except(values[KEY_EXCEPT], names, target)) {
         return "except is no object of names";
     }
+    if (target->kind == TROUPE_HUB_GROUPS && target->group_len == 1 &&
+        troupe_text_equal(values[KEY_SINGLE], TRP_HUB_TEXT("true"))) {
+        target->kind = TROUPE_HUB_GROUP;
+        target->id = target->groups[0];
+        target->group_len = 0;
+    }
     return read_optional(values[KEY_ID], names, &target->id) && trp_hub_target_check(target)
                ? NULL
                : "targetId or groups are not what the target needs";
@@ -173,9 +192,10 @@ const char *trp_bridge_envelope_read(troupe_text_t envelope, trp_bridge_names_t 
                                      trp_hub_cast_t *ret_cast)
 {
     static const troupe_text_t keys[KEY_LEN] = {
-        [KEY_TARGET] = TROUPE_TEXT("target"), [KEY_ID] = TROUPE_TEXT("targetId"),
-        [KEY_GROUPS] = TROUPE_TEXT("groups"), [KEY_EXCEPT] = TROUPE_TEXT("except"),
-        [KEY_ACTION] = TROUPE_TEXT("action"), [KEY_DATA] = TROUPE_TEXT("data"),
+        [KEY_TARGET] = TROUPE_TEXT("target"),      [KEY_ID] = TROUPE_TEXT("targetId"),
+        [KEY_GROUPS] = TROUPE_TEXT("groups"),      [KEY_EXCEPT] = TROUPE_TEXT("except"),
+        [KEY_ACTION] = TROUPE_TEXT("action"),      [KEY_DATA] = TROUPE_TEXT("data"),
+        [KEY_SINGLE] = TROUPE_TEXT("singleGroup"),
     };
     troupe_text_t values[KEY_LEN];
     if (!trp_utf8_check(envelope.data, envelope.size) ||

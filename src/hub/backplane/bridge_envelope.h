@@ -29,9 +29,10 @@ typedef struct trp_bridge_names {
 trp_bridge_head_t trp_bridge_head_of(uint64_t origin);
 bool trp_bridge_envelope_has_head(troupe_text_t envelope, const trp_bridge_head_t *head);
 
-/* Puts that of a good cast in the place of what `out` holds. ETOOBIG, ENOMEM. */
+/* Puts that of a good cast in the place of what `out` holds. ETOOBIG, ENOMEM.
+ * `is_numbered`: the cast goes into a group's history. */
 troupe_err_t trp_bridge_envelope_write(const trp_bridge_head_t *head, const trp_hub_cast_t *cast,
-                                       trp_buf_t *out);
+                                       bool is_numbered, trp_buf_t *out);
 
 /* Reads any bytes. Returns what is wrong with them, or NULL: then the cast is good, and lies in
  * them and in `names`. */

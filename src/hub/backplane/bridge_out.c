@@ -6,10 +6,12 @@
 #include "hub/backplane/bridge_out.h"
 
 #include "hub/broadcast/publish.h"
+#include "hub/history/append.h"
 
 static troupe_err_t out_write(trp_bridge_t *bridge, const trp_hub_cast_t *cast, trp_buf_t *envelope)
 {
-    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast, envelope);
+    troupe_err_t err = trp_bridge_envelope_write(&bridge->head, cast,
+                                                 trp_hub_is_numbered(bridge->hub, cast), envelope);
     if (err == TROUPE_ETOOBIG || envelope->size > bridge->policy.envelope_size_max) {
         atomic_fetch_add(&bridge->rejected, 1);
         return TROUPE_ETOOBIG;

@@ -124,11 +124,12 @@ static void each_target_has_its_envelope(void)
         {{.kind = TROUPE_HUB_SESSION, .id = TROUPE_TEXT("s")},
          "\"target\":2,\"targetId\":\"s\",\"action\":\"n\"}"},
         {{.kind = TROUPE_HUB_GROUP, .id = TROUPE_TEXT("g"), .except_session = TROUPE_TEXT("s")},
-         "\"target\":3,\"targetId\":\"g\",\"except\":{\"connection\":null,\"session\":\"s\"},"
-         "\"action\":\"n\"}"},
+         "\"target\":4,\"groups\":[\"g\"],\"singleGroup\":true,\"except\":{\"connectionId\":null,"
+         "\"sessionId\":\"s\",\"connection\":null,\"session\":\"s\"},\"action\":\"n\"}"},
         {{TROUPE_HUB_GROUPS, {NULL, 0}, groups, 2, TROUPE_TEXT("c"), {NULL, 0}},
          "\"target\":4,\"groups\":[\"a\",\"b\\\"\"],"
-         "\"except\":{\"connection\":\"c\",\"session\":null},\"action\":\"n\"}"},
+         "\"except\":{\"connectionId\":\"c\",\"sessionId\":null,\"connection\":\"c\",\"session\":"
+         "null},\"action\":\"n\"}"},
     };
     begin();
     for (size_t i = 0; i < TRP_ARRAY_LEN(rows); i++) {
@@ -152,9 +153,11 @@ static void envelopes_of_foreigners_reach_their_targets(void)
     arrive("{\"target\":3,\"targetId\":\"red\",\"action\":\"n\",\"data\":3}");
     arrive("{\"target\":4,\"groups\":[\"red\"],\"except\":{\"session\":\"ann\"},\"action\":\"n\"}");
     arrive("{\"target\":4,\"groups\":[ \"red\" , \"blue\",\"red\" ],\"action\":\"n\",\"data\":4}");
+    arrive(
+        "{\"target\":4,\"groups\":[\"red\"],\"except\":{\"sessionId\":\"ann\"},\"action\":\"n\"}");
     arrive_numbers(5, 6);
     expect_numbers(1, 6);
-    SOON(outpost_info(&post).delivered == 8);
+    SOON(outpost_info(&post).delivered == 9);
     CHECK_EQ_U64(fake.sent_len + outpost_info(&post).gaps, 0);
     end();
 }
@@ -208,10 +211,29 @@ static void the_most_and_longest_names_fit_and_no_more(void)
     for (size_t len = TROUPE_HUB_GROUPS_MAX; len <= TRP_ARRAY_LEN(groups); len++) {
         trp_hub_cast_t cast = {.to = {TROUPE_HUB_GROUPS, name, groups, len, name, name},
                                .action = name};
-        CHECK_OK(trp_bridge_envelope_write(&head, &cast, &out));
+        CHECK_OK(trp_bridge_envelope_write(&head, &cast, false, &out));
         const char *wrong =
             trp_bridge_envelope_read(trp_hub_text(trp_buf_view(&out)), &names, &cast);
         CHECK((wrong == NULL) == (len == TROUPE_HUB_GROUPS_MAX));
+    }
+}
+
+static void a_group_with_an_exception_stays_one_group(void)
+{
+    static trp_bridge_names_t names;
+    const trp_bridge_head_t head = trp_bridge_head_of(1);
+    TRP_CLEANUP(trp_buf_fini) trp_buf_t out = {.limit = SIZE_MAX};
+    for (int is_numbered = 0; is_numbered <= 1; is_numbered++) {
+        trp_hub_cast_t cast = {.to = {.kind = TROUPE_HUB_GROUP,
+                                      .id = TROUPE_TEXT("g"),
+                                      .except_connection = TROUPE_TEXT("c")},
+                               .action = TROUPE_TEXT("n")};
+        REQUIRE_OK(trp_bridge_envelope_write(&head, &cast, is_numbered, &out));
+        CHECK(memmem(out.data, out.size, is_numbered ? "\"target\":3" : "\"target\":4", 10) !=
+              NULL);
+        CHECK_NULL(trp_bridge_envelope_read(trp_hub_text(trp_buf_view(&out)), &names, &cast));
+        CHECK(cast.to.kind == TROUPE_HUB_GROUP && cast.to.id.data[0] == 'g');
+        CHECK_EQ_U64(cast.to.except_connection.size, 1);
     }
 }
 
@@ -410,6 +432,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(envelopes_of_foreigners_reach_their_targets),
     CHECK_CASE(what_is_no_envelope_is_counted_and_skipped),
     CHECK_CASE(the_most_and_longest_names_fit_and_no_more),
+    CHECK_CASE(a_group_with_an_exception_stays_one_group),
     CHECK_CASE(the_size_is_limited_both_ways_to_the_byte),
     CHECK_CASE(what_clients_would_not_take_is_oversize),
     CHECK_CASE(a_burst_is_not_dropped),
