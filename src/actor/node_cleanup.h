@@ -4,7 +4,7 @@
 /* Cleanup entries: memory that any actor of a node may use for as long as there are actors, and that
  * therefore belongs to the node.
  *
- * Thread rule: any thread adds; the end comes when no other is left. */
+ * Thread rule: any thread adds, and walks the list; the end comes when no other is left. */
 
 #ifndef TROUPE_ACTOR_NODE_CLEANUP_H
 #define TROUPE_ACTOR_NODE_CLEANUP_H
@@ -22,7 +22,9 @@ typedef _Atomic(trp_node_cleanup_t *) trp_node_cleanups_t;
 
 static inline void trp_node_cleanups_add(trp_node_cleanups_t *cleanups, trp_node_cleanup_t *cleanup)
 {
-    cleanup->next = atomic_exchange(cleanups, cleanup);
+    cleanup->next = atomic_load(cleanups);
+    while (!atomic_compare_exchange_weak(cleanups, &cleanup->next, cleanup)) {
+    }
 }
 
 /* The youngest first. */

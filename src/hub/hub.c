@@ -217,12 +217,25 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
         err = steps[i](hub);
     }
     if (err == TROUPE_OK) {
+        atomic_store(&hub->is_open, true);
         *ret_hub = hub;
     }
     return err;
 }
 
 /* ---- counters -------------------------------------------------------------------------------- */
+
+const troupe_hub_t *trp_hub_next(trp_runtime_t *runtime, const troupe_hub_t *hub)
+{
+    trp_node_cleanup_t *at = hub != NULL ? hub->ward.next : atomic_load(&runtime->cleanups);
+    for (; at != NULL; at = at->next) {
+        if (at->destroy == hub_destroy &&
+            atomic_load(&TRP_CONTAINER_OF(at, troupe_hub_t, ward)->is_open)) {
+            return TRP_CONTAINER_OF(at, troupe_hub_t, ward);
+        }
+    }
+    return NULL;
+}
 
 static uint64_t hub_sum(const troupe_hub_t *hub, unsigned counter)
 {

@@ -104,11 +104,15 @@ struct troupe_hub {
     troupe_ref_t root_actor;
     uint32_t shard_actors_len;
     _Atomic uint32_t unready; /* Actors that the opener still waits for. */
+    _Atomic bool is_open;     /* troupe_hub_open has succeeded. */
     trp_latch_t ready;
     _Atomic uint64_t tokens; /* Of receipts. */
     uint32_t shards_len;
     trp_hub_shard_t shards[]; /* By dispatcher. */
 };
+
+/* The node's open hubs, one after the other: the first if `hub` is NULL. NULL: there are no more. Any thread. */
+const troupe_hub_t *trp_hub_next(trp_runtime_t *runtime, const troupe_hub_t *hub);
 
 static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_actor_t *self)
 {

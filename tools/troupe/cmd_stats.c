@@ -129,6 +129,29 @@ static void stats_print_rows(const cJSON *rows, bool is_connector, bool has_rate
     }
 }
 
+static void stats_print_hubs(const cJSON *rows)
+{
+    static const print_column_t columns[] = {
+        {"HUB", "name", false},
+        {"CONNECTIONS", "connections", true},
+        {"REQUESTS", "requests", true},
+        {"SUCCEEDED", "succeeded", true},
+        {"REJECTED", "rejected", true},
+        {"BROADCASTS", "broadcasts", true},
+        {"DELIVERIES", "deliveries", true},
+        {"BACKPLANE", "backplane_state", false},
+    };
+    if (cJSON_GetArraySize(rows) == 0) {
+        return;
+    }
+    print_table(rows, columns, TRP_ARRAY_LEN(columns));
+    for (const cJSON *row = rows->child; row != NULL; row = row->next) {
+        stats_print_named_reasons(row, "name", "errors", "errors");
+        stats_print_named_reasons(row, "name", "faults", "faults");
+        stats_print_named_reasons(row, "name", "backplane", "backplane");
+    }
+}
+
 /* ---- services ---------------------------------------------------------------------------------- */
 
 /* Nanoseconds as people read them. */
@@ -187,6 +210,7 @@ static void stats_print(cJSON *reply, bool has_rates)
     cJSON *connectors = cJSON_DetachItemFromObjectCaseSensitive(reply, "connectors");
     cJSON *methods = cJSON_DetachItemFromObjectCaseSensitive(reply, "methods");
     cJSON *called = cJSON_DetachItemFromObjectCaseSensitive(reply, "called");
+    cJSON *hubs = cJSON_DetachItemFromObjectCaseSensitive(reply, "hubs");
     stats_print_flow(reply, "user");
     stats_print_flow(reply, "system");
     print_fields(reply);
@@ -194,6 +218,8 @@ static void stats_print(cJSON *reply, bool has_rates)
     stats_print_called(called);
     stats_print_rows(listeners, false, has_rates);
     stats_print_rows(connectors, true, has_rates);
+    stats_print_hubs(hubs);
+    cJSON_Delete(hubs);
     cJSON_Delete(methods);
     cJSON_Delete(called);
     cJSON_Delete(listeners);

@@ -192,6 +192,7 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
     trp_json_u64(json, "dispatchers", stats.dispatchers);
     trp_admin_methods_write(json, session->node);
     trp_admin_gateways_write(json, &gateways);
+    trp_admin_hubs_write(json, session->node);
     trp_admin_gateways_fini(&gateways);
     return trp_admin_reply_send(session, false);
 }

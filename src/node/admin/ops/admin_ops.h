@@ -55,6 +55,8 @@ troupe_err_t trp_admin_contract(trp_admin_session_t *session, const trp_admin_re
 troupe_err_t trp_admin_dump(trp_admin_session_t *session, const trp_admin_request_t *request);
 /* A part of the statistics: the array `methods`. */
 void trp_admin_methods_write(trp_json_t *json, trp_node_t *node);
+/* A part of the statistics: the array `hubs`. */
+void trp_admin_hubs_write(trp_json_t *json, trp_node_t *node);
 
 /* admin_call.c */
 troupe_err_t trp_admin_call(trp_admin_session_t *session, const trp_admin_request_t *request);
