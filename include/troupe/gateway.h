@@ -50,14 +50,17 @@ typedef uint32_t (*troupe_usher_fn)(const struct sockaddr *client, size_t size, 
 typedef struct troupe_listener_options {
     size_t size; /* sizeof(troupe_listener_options_t) */
     /* "127.0.0.1:7000", "[::]:7000", "[fe80::1%eth0]:7000", "*:7000" (all of IPv4 and IPv6) or
-     * "unix:/run/chat.sock"; port 0 takes a free one. Copied. */
+     * "unix:/run/chat.sock"; port 0 takes a free one. With "proxy:" before it, connections from the node's
+     * `gateway_trusted_proxies` begin with a PROXY protocol header (since 0.2). Copied. */
     const char *address;
     const char *name; /* Of the listener's actor; NULL: made from its id. */
     troupe_session_options_t session;
     const troupe_tls_options_t *tls; /* STREAM. Copied; NULL: not encrypted. */
     uint32_t backlog;                /* STREAM: connections that the kernel holds; 0: 1,024. */
     uint32_t connections_max;        /* More are closed at once; 0: 1,000,000. */
-    /* Connections from one address (IPv6: one network of 64 bits, but for link-local ones); 0: any number. */
+    /* Connections from one address (IPv6: one network of 64 bits, but for link-local ones); 0: any number.
+     * Trusted proxies are exempt, and their clients count. A WebSocket listener applies it to upgrades,
+     * and takes 16 more connections for plain requests. */
     uint32_t connections_per_address_max;
     /* Connections taken in a second, over all dispatchers; more wait in the backlog. DATAGRAM: sessions that
      * begin; other clients have to send again. 0: no bound. */

@@ -167,6 +167,9 @@ typedef struct troupe_node_options {
     uint32_t remove_after_ms;
     /* How long a receiver without progress holds its senders; 0: 10,000. Since 0.2. */
     uint32_t flow_stall_ms;
+    /* Proxies that may name their clients, each "10.0.0.1", "10.0.0.0/8" or "unix". Since 0.2. */
+    troupe_string_list_t gateway_trusted_proxies;
+    bool endpoint_proxy_protocol; /* They send the endpoint a PROXY protocol header. Since 0.2. */
 } troupe_node_options_t;
 
 #ifdef __cplusplus

@@ -55,6 +55,7 @@ typedef enum troupe_slow_client {
 #define TROUPE_HEARTBEAT_SIZE_MAX 64
 
 /* A frame that asks a silent client whether it is still there, for protocols that have one.
+ * STREAM: if the frame waits behind other output, a client that takes some of that output has answered.
  *
  * DATAGRAM: it is sent when nothing has come, or nothing was sent, for `after_ms` (or half of it), and again as
  * long as that is so, as it may get lost. So the other side's `idle_ms` is not over, and what lies between (NAT,

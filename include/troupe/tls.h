@@ -27,7 +27,8 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_TLS_FINGERPRINT_SIZE 65 /* Room for a SHA-256 in hexadecimal, with its zero. */
 #define TROUPE_TLS_NAMES_MAX 256       /* Of a peer that a program is asked about. */
 
-/* Who the listener is, for clients that ask for that name. */
+/* Who the listener is, for clients that ask for that name. A name may have one identity for each type of key, such as
+ * ECDSA and RSA; each client gets one that it supports. */
 typedef struct troupe_tls_identity {
     /* "chat.example.org", or "*.example.org" for any one label before it; NULL: for all other names, and
      * for clients that give none. */

@@ -140,6 +140,7 @@ troupe_err_t trp_node_make_gateway(trp_node_t *node)
     troupe_err_t err = trp_gateway_create(node->base.runtime, &node->gateway);
     if (err == TROUPE_OK) {
         node->gateway->read_protocol = node_read_protocol;
+        node->gateway->trusted_proxies = node->settings.trusted_proxies;
         node->gateway->drain_gate.connections_max =
             node->settings.values.node.gateway_connections_max;
         node->gateway->gather_ns_max = node->settings.values.node.gateway_gather_us * TRP_NS_PER_US;
@@ -176,7 +177,10 @@ troupe_err_t trp_node_open_endpoint(trp_node_t *node)
     if (own->endpoint_address == NULL) {
         return TROUPE_OK;
     }
-    options.listener.address = own->endpoint_address;
+    char address[TROUPE_NODE_ADDRESS_SIZE];
+    (void)trp_text_format(address, sizeof(address), "%s%s",
+                          own->endpoint_proxy_protocol ? "proxy:" : "", own->endpoint_address);
+    options.listener.address = address;
     options.listener.name = "endpoint";
     options.calls_max = own->endpoint_calls_max;
     options.idle_ms = own->endpoint_idle_ms;

@@ -8,6 +8,8 @@ time."""
 import contextlib
 import http.client
 import os
+import pathlib
+import socket
 import ssl
 import sys
 import time
@@ -83,7 +85,7 @@ def another_version_or_method_is_told_which_to_take(gate):
     for version in ("8", "14", "130"):
         headers, _ = answers(gate, 426, upgrade("/echo", {"Sec-WebSocket-Version": version}))
         check(headers["sec-websocket-version"], "13")
-    for method in ("POST", "OPTIONS"):
+    for method in ("POST", "PUT"):
         headers, _ = answers(gate, 405, upgrade("/echo", line=method + " {} HTTP/1.1"))
         assert "GET" in headers["allow"]
 
@@ -172,6 +174,21 @@ def files_and_health_are_served(gate):
     check(answers(gate, 200, get("/large.bin"))[1], bytes(1 << 20))
 
 
+def a_file_is_served_whatever_a_browser_adds(gate):
+    for query in ("q=100%", "q=%zz", "a|b={^`\\}[]", "&&", "&".join(["a=b"] * 100)):
+        answers(gate, 200, get("/index.html?" + query))
+    answers(gate, 200, get("/caf%C3%A9%20menu"))
+    for line in (b"Upgrade: h2c\r\nConnection: Upgrade", "Cookie: name=Zo\xeb".encode(), b"Range: bytes=0-",
+                 b"Content-Length: 0", b"Upgrade-Insecure-Requests: 1"):
+        answers(gate, 200, get("/index.html")[:-2] + line + b"\r\n\r\n")
+    answers(gate, 400, upgrade("/echo?q=100%"))
+
+
+def options_is_answered_on_any_path(gate):
+    for sent in (b"OPTIONS / HTTP/1.0\r\n\r\n", get("*", "OPTIONS"), get("/echo", "OPTIONS")):
+        check(answers(gate, 200, sent)[0]["allow"], "GET, HEAD, OPTIONS")
+
+
 def the_authenticator_has_query_cookie_and_header(gate):
     for token in ("ann", "later:5:ann"):
         for way in ({"token": token}, {"headers": {"Cookie": f"a=b; token={token}"}}, {"headers": {"X-Token": token}}):
@@ -216,6 +233,26 @@ def origins_are_those_of_the_list():
         answers(gate, 403, upgrade("/echo", {"Origin": "http://a.example:443"}))
     with Hubgate(origins="*") as gate:
         answers(gate, 101, upgrade("/echo", {"Origin": "null"}))
+
+
+def one_name_may_have_an_ecdsa_and_an_rsa_certificate():
+    def shown(gate, ciphers):
+        context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+        context.check_hostname, context.verify_mode = False, ssl.CERT_NONE
+        context.maximum_version = ssl.TLSVersion.TLSv1_2
+        context.set_ciphers(ciphers)
+        with context.wrap_socket(socket.create_connection(gate.address), server_hostname="localhost") as client:
+            return ssl.DER_cert_to_PEM_cert(client.getpeercert(True))
+
+    def text_of(papers):
+        return pathlib.Path(papers["certificate"]).read_text()
+
+    with certificate("rsa") as rsa, certificate() as ecdsa, certificate() as other:
+        with Hubgate(**rsa, certificate2=ecdsa["certificate"], key2=ecdsa["key"]) as gate:
+            check([shown(gate, ciphers) for ciphers in ("aRSA", "aECDSA", "aRSA:aECDSA")],
+                  [text_of(rsa), text_of(ecdsa), text_of(ecdsa)])
+        with Hubgate(**ecdsa, certificate2=other["certificate"], key2=other["key"]) as gate:
+            check(shown(gate, "aECDSA"), text_of(ecdsa))
 
 
 class Dribbler(RawSocket):
@@ -277,6 +314,8 @@ SHARED = [
     the_first_subprotocol_of_the_client_that_is_known_is_taken,
     a_guard_sees_the_request,
     a_guard_refuses_as_it_likes,
+    a_file_is_served_whatever_a_browser_adds,
+    options_is_answered_on_any_path,
     the_authenticator_has_query_cookie_and_header,
     a_request_behind_the_head_waits_for_the_authenticator,
 ]
@@ -291,6 +330,7 @@ OF_THE_STREAM = [
 CASES = [
     a_file_that_the_socket_takes_in_pieces_comes_whole,
     origins_are_those_of_the_list,
+    one_name_may_have_an_ecdsa_and_an_rsa_certificate,
     dribblers_are_sent_away_at_each_stage,
 ]
 

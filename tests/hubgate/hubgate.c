@@ -15,7 +15,8 @@
  * Options of the node are those of `troupe node`: --node.bind=, --cluster.seeds= ... The others:
  *
  *     port, echo_port            free ones by default
- *     certificate, key           TLS; these and the next three lines are of both listeners
+ *     certificate, key           TLS; these and the next four lines are of both listeners
+ *     certificate2, key2, proxy_protocol=1, per_address, banned (an IPv4 address)
  *     deflate=1, ratio_max, origins, fragments_max, message_size_max
  *     handshake_ms, frame_ms, ping_ms, pong_ms
  *     send_size_max, socket_buffer_size
@@ -23,7 +24,8 @@
  *     error_prefix, token_parameter, keeps_session=1, admits_on_failure=1
  *     history_len, history_ms    16, and for any time
  *
- * Both listeners serve /healthz, /index.html and /large.bin (1 MiB). The hub is on all other paths.
+ * Both listeners serve /healthz, /index.html, /large.bin (1 MiB) and a file whose path needs encoding.
+ * The hub is on all other paths.
  *
  * Actions. Each is there as test:NAME for anybody, and as user:NAME for who has a session.
  *
@@ -129,7 +131,8 @@ static void hubgate_open_hub(hubgate_t *gate)
 {
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     troupe_listener_options_t options = gate->settings.listener;
-    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", gate->settings.port);
+    (void)snprintf(address, sizeof(address), "%s127.0.0.1:%u",
+                   gate->settings.has_proxy_protocol ? "proxy:" : "", gate->settings.port);
     options.address = address;
     actions_install(&gate->settings.hub, &gate->context);
     must(troupe_hub_open(gate->node, &gate->settings.hub, &gate->context.hub), "a hub");
@@ -140,7 +143,8 @@ static void hubgate_open_echo(hubgate_t *gate)
 {
     char address[TROUPE_CLIENT_ADDRESS_SIZE];
     troupe_listener_options_t options = gate->settings.listener;
-    (void)snprintf(address, sizeof(address), "127.0.0.1:%u", gate->settings.echo_port);
+    (void)snprintf(address, sizeof(address), "%s127.0.0.1:%u",
+                   gate->settings.has_proxy_protocol ? "proxy:" : "", gate->settings.echo_port);
     options.address = address;
     options.session.framing.frame_size_max = gate->settings.hub.limits.message_size_max;
     gate->echo_websocket = gate->settings.websocket;

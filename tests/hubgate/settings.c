@@ -5,6 +5,7 @@
 
 #include "settings.h"
 
+#include <arpa/inet.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -45,8 +46,13 @@ static troupe_err_t settings_set(settings_t *settings, const char *key, const ch
     const setting_t table[] = {
         {"port", .number = &settings->port},
         {"echo_port", .number = &settings->echo_port},
-        {"certificate", .text = &settings->identity.certificate_file},
-        {"key", .text = &settings->identity.key_file},
+        {"proxy_protocol", .flag = &settings->has_proxy_protocol},
+        {"per_address", .number = &settings->listener.connections_per_address_max},
+        {"banned", .text = &settings->banned},
+        {"certificate", .text = &settings->identities[0].certificate_file},
+        {"key", .text = &settings->identities[0].key_file},
+        {"certificate2", .text = &settings->identities[1].certificate_file},
+        {"key2", .text = &settings->identities[1].key_file},
         {"deflate", .flag = &settings->websocket.deflate.is_on},
         {"ratio_max", .number = &settings->websocket.deflate.ratio_max},
         {"origins", .text = &settings->websocket.origins},
@@ -107,20 +113,34 @@ static troupe_err_t settings_read(settings_t *settings, int argc, char **argv)
     return err;
 }
 
+static uint32_t settings_usher(const struct sockaddr *client, size_t size, void *context)
+{
+    const settings_t *settings = context;
+    struct sockaddr_in in = {0};
+    memcpy(&in, client, size < sizeof(in) ? size : sizeof(in));
+    return in.sin_family == AF_INET && in.sin_addr.s_addr == inet_addr(settings->banned)
+               ? TROUPE_PLACE_NOWHERE
+               : TROUPE_PLACE_DEFAULT;
+}
+
 static void settings_complete_listener(settings_t *settings)
 {
     settings->files[0] =
         (troupe_http_file_t){"/index.html", "text/html; charset=utf-8", page, sizeof(page) - 1};
     settings->files[1] = (troupe_http_file_t){"/large.bin", "application/octet-stream",
                                               settings->large_file, LARGE_FILE_SIZE};
+    settings->files[2] =
+        (troupe_http_file_t){"/caf\xc3\xa9 menu", "text/plain", page, sizeof(page) - 1};
     settings->websocket.files = settings->files;
     settings->websocket.file_len = TRP_ARRAY_LEN(settings->files);
     settings->listener.session.websocket = &settings->websocket;
     /* So that a few clients are on all dispatchers. */
     settings->listener.spread = TROUPE_SPREAD_IN_TURN;
-    if (settings->identity.certificate_file != NULL) {
-        settings->tls.identities = &settings->identity;
-        settings->tls.identities_len = 1;
+    settings->listener.usher = settings->banned != NULL ? settings_usher : NULL;
+    settings->listener.usher_context = settings;
+    if (settings->identities[0].certificate_file != NULL) {
+        settings->tls.identities = settings->identities;
+        settings->tls.identities_len = settings->identities[1].certificate_file != NULL ? 2 : 1;
         settings->listener.tls = &settings->tls;
     }
 }

@@ -16,10 +16,12 @@ typedef struct settings {
     uint32_t echo_port;
     troupe_listener_options_t listener; /* What both listeners have in common. */
     troupe_websocket_options_t websocket;
-    troupe_http_file_t files[2];
+    troupe_http_file_t files[3];
     void *large_file;
     troupe_tls_options_t tls;
-    troupe_tls_identity_t identity;
+    troupe_tls_identity_t identities[2];
+    bool has_proxy_protocol;
+    const char *banned;
     troupe_hub_options_t hub;
     uint32_t history_len;
     uint32_t history_ms;

@@ -70,8 +70,10 @@ def upgrade(target="/", headers=None, line="GET {} HTTP/1.1"):
 class RawSocket:
     """A connection on which nothing was said yet. With a `buffer_size` the kernel holds little for it."""
 
-    def __init__(self, address, is_encrypted=False, buffer_size=None):
+    def __init__(self, address, is_encrypted=False, buffer_size=None, source=None):
         self.socket = socket.socket()
+        if source:
+            self.socket.bind((source, 0))
         self.socket.settimeout(PATIENCE)
         self.socket.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
         for option in (socket.SO_RCVBUF, socket.SO_SNDBUF) if buffer_size else ():

@@ -36,7 +36,12 @@ void trp_hub_output_cut(trp_hub_connection_t *connection)
 {
     trp_gateway_session_t *socket = connection->socket;
     if (socket != NULL && !socket->is_mute) {
-        trp_gateway_session_send_away(socket);
+        if (trp_gateway_session_lags(socket)) {
+            trp_gateway_session_send_away(socket);
+        } else { /* The client is not to blame, and can be sent a close frame. */
+            trp_gateway_session_end(socket, TROUPE_SESSION_OVERLOAD);
+            socket->is_mute = true;
+        }
         trp_gateway_shard_flush_soon(socket);
     } else if (socket == NULL && !connection->is_closing) {
         connection->is_closing = true;

@@ -26,7 +26,7 @@ void trp_hub_output_say(trp_hub_connection_t *connection, const char *text);
 /* Says `pong`, unless the last one has not left yet. */
 void trp_hub_output_pong(trp_hub_connection_t *connection);
 
-/* Throws away what waits, and ends the connection. */
+/* Ends a connection that has missed something. If the client is slow, what waits for it is thrown away. */
 void trp_hub_output_cut(trp_hub_connection_t *connection);
 
 /* Ends it in order, after this callback, which is its own. */

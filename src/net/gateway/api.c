@@ -39,12 +39,19 @@ static troupe_err_t listen_prepare(const trp_runtime_t *runtime,
     if (options == NULL || trp_gateway_of(runtime) == NULL) {
         return TROUPE_EINVAL;
     }
+    const trp_trusted_proxies_t *proxies = &trp_gateway_of(runtime)->trusted_proxies;
     troupe_err_t err = trp_gateway_listener_configure(options, args, &text);
+    if (err == TROUPE_OK && args->config.has_proxy_protocol && proxies->len == 0 &&
+        !proxies->has_unix) {
+        text = "the PROXY protocol needs the node's gateway.trusted_proxies";
+        err = TROUPE_EINVAL;
+    }
     if (err != TROUPE_OK) {
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "listener.options", "text=%s",
                 text);
         return err;
     }
+    args->config.trusted_proxies = proxies;
     args->config.gateway = trp_gateway_of(runtime);
     args->config.runtime = args->config.gateway->runtime;
     args->config.drain_gate = &args->config.gateway->drain_gate;

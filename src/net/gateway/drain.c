@@ -127,6 +127,9 @@ static void session_cut(trp_gateway_session_t *session)
     }
     trp_gateway_session_end(session, TROUPE_SESSION_DRAINED); /* Before it looks broken. */
     if (session_is_stream(session)) {
+        if (session->source->framer.opcode != 0) { /* The close frame, if nothing is before it. */
+            trp_gateway_session_shut(session);
+        }
         trp_gateway_session_discard(session, TROUPE_UNSENT_STOPPED);
         trp_gateway_session_break(session);
     }

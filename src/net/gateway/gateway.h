@@ -11,6 +11,7 @@
 #include "actor/runtime.h"
 #include "base/list.h"
 #include "net/gateway/drain_gate.h"
+#include "net/gateway/listener/trusted_proxies.h"
 #include "net/gateway/output/slow_clients.h"
 
 typedef struct trp_gateway_listener trp_gateway_listener_t;
@@ -29,6 +30,7 @@ typedef struct trp_gateway {
     /* Before the runtime's start: */
     size_t output_size_max; /* Bytes that may wait for all clients. */
     uint64_t gather_ns_max; /* What clients are sent waits for more, at most. */
+    trp_trusted_proxies_t trusted_proxies;
 } trp_gateway_t;
 
 /* Before the runtime's start; after its stop. */

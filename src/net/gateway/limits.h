@@ -46,6 +46,8 @@
 #define TRP_GATEWAY_KEEPALIVES 5u
 /* How long a client's first bytes are waited for where they tell which dispatcher suits it. */
 #define TRP_GATEWAY_PEEK_MS 1000u
+/* Connections to a WebSocket listener that an address may have beyond its limit, for health checks and files. */
+#define TRP_GATEWAY_PLAIN_REQUESTS 16u
 /* How long a client may take for its TLS handshake. */
 #define TRP_GATEWAY_HANDSHAKE_MS 10000u
 /* A client of TLS 1.3 may ask for new keys so often, and once a second after that. */

@@ -75,6 +75,11 @@ typedef struct trp_session_origin_ops {
     troupe_actor_t *(*parent)(trp_session_origin_t *source, trp_dispatcher_t *d);
     /* Puts TLS between the session and its socket. EOVERLOAD. */
     troupe_err_t (*encrypt)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* A listener's: a request has been read, and may name another client than the socket does. */
+    void (*identify)(trp_session_origin_t *source, trp_gateway_session_t *session,
+                     const troupe_http_request_t *request);
+    /* A listener's: whether a good request may become a WebSocket. Returns 0, or the status of the refusal. */
+    uint32_t (*admit)(trp_session_origin_t *source, trp_gateway_session_t *session);
     /* Its handshake has failed; no actor ever was. NULL: nothing is to be done. */
     void (*failed)(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text);
     /* It has passed, or there was none, and its actor is there. NULL: nothing is to be done. */

@@ -64,6 +64,7 @@ struct trp_gateway_shard {
     trp_output_memory_t memory;      /* Of all that waits here for clients. */
     trp_slow_clients_t slow_clients; /* The gateway begins them. */
     trp_log_limit_t log_limit;
+    trp_log_limit_t disconnect_limits[TROUPE_SESSION_ENDS];
     trp_failure_events_t handshakes; /* That failed, of clients; */
     trp_failure_events_t attempts;   /* and those of connectors. */
     uint8_t *buffer;                 /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */

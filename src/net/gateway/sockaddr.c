@@ -104,6 +104,16 @@ troupe_err_t trp_sockaddr_parse(const char *text, trp_sockaddr_t *ret_place)
     return sockaddr_set_4(host, port, ret_place);
 }
 
+bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
+{
+    if (strchr(host, ':') == NULL) {
+        ret_address->in = (struct sockaddr_in){.sin_family = AF_INET, .sin_port = htons(port)};
+        return inet_pton(AF_INET, host, &ret_address->in.sin_addr) == 1;
+    }
+    ret_address->in6 = (struct sockaddr_in6){.sin6_family = AF_INET6, .sin6_port = htons(port)};
+    return inet_pton(AF_INET6, host, &ret_address->in6.sin6_addr) == 1;
+}
+
 static void sockaddr_format_6(const struct sockaddr_in6 *in, char *ret_text, size_t capacity)
 {
     char host[INET6_ADDRSTRLEN] = "?";

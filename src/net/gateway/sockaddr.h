@@ -32,6 +32,16 @@ typedef union trp_gateway_address {
     struct sockaddr_in6 in6;
 } trp_gateway_address_t;
 
+/* From a bare IPv4 or IPv6 address. False if `host` is neither. */
+bool trp_sockaddr_from_host(const char *host, uint16_t port, trp_gateway_address_t *ret_address);
+
+static inline socklen_t trp_sockaddr_client_size(const struct sockaddr *address)
+{
+    return address->sa_family == AF_INET    ? sizeof(struct sockaddr_in)
+           : address->sa_family == AF_INET6 ? sizeof(struct sockaddr_in6)
+                                            : sizeof(sa_family_t);
+}
+
 /* Writes it as text, cut off to fit. */
 void trp_sockaddr_format(const struct sockaddr *address, socklen_t size, char *ret_text,
                          size_t capacity);

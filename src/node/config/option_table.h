@@ -159,6 +159,9 @@
     X("gateway.gather_us", U32, node.gateway_gather_us, "200", 1, 100000, "",                      \
       "While other actors have something to do, what clients are sent waits for more that leaves " \
       "with it, at most for so long.")                                                             \
+    X("gateway.trusted_proxies", LIST, node.gateway_trusted_proxies, "", 0, 0, "",                 \
+      "Proxies that may name their clients by the PROXY protocol or X-Forwarded-For: addresses, "  \
+      "networks such as 10.0.0.0/8, or `unix`.")                                                   \
     X("gateway.connections_max", U32, node.gateway_connections_max, "0", 0, 4294967295, "",        \
       "Clients' connections at a time, of all listeners together; more are closed at once. 0: as " \
       "many as each listener allows.")

@@ -19,6 +19,8 @@
     X("endpoint.crl_file", PATH, node.endpoint_crl_file, "", 0, 0, "",                             \
       "Lists of revoked certificates in PEM, one of each authority in the chain: whom they name "  \
       "may not call. Once a list has expired nobody may, until there is a new one.")               \
+    X("endpoint.proxy_protocol", BOOL, node.endpoint_proxy_protocol, "false", 0, 1, "",            \
+      "Connections from gateway.trusted_proxies begin with a PROXY protocol header.")              \
     X("endpoint.calls_max", U32, node.endpoint_calls_max, "4096", 1, 1000000, "",                  \
       "Calls of one client under way; what is more is refused at once.")                           \
     X("endpoint.idle_ms", U32, node.endpoint_idle_ms, "600000", 1, TRP_OPTION_MS_MAX, "",          \

@@ -288,6 +288,25 @@ static troupe_err_t settings_check_endpoint(const trp_settings_t *settings, char
                             "endpoint.certificate_file, or security.insecure: true");
 }
 
+static troupe_err_t settings_take_proxies(trp_settings_t *settings, char *ret_problem)
+{
+    const troupe_string_list_t *list = &settings->values.node.gateway_trusted_proxies;
+    if (list->len == 0 && settings->values.node.endpoint_proxy_protocol) {
+        return settings_problem(ret_problem, TROUPE_ECONFIG, "endpoint.proxy_protocol",
+                                "needs gateway.trusted_proxies");
+    }
+    for (size_t i = 0; i < list->len; i++) {
+        if (!trp_trusted_proxies_add(&settings->trusted_proxies, list->items[i])) {
+            (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                                  "gateway.trusted_proxies: can't take `%s`; give at most 256 of "
+                                  "10.0.0.1, 10.0.0.0/8, fd00::/8 or unix",
+                                  list->items[i]);
+            return TROUPE_ECONFIG;
+        }
+    }
+    return TROUPE_OK;
+}
+
 /* ---- life -------------------------------------------------------------------------------------- */
 
 static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_options_t *options,
@@ -317,6 +336,9 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
     }
     if (err == TROUPE_OK) {
         err = settings_check_endpoint(settings, ret_problem);
+    }
+    if (err == TROUPE_OK) {
+        err = settings_take_proxies(settings, ret_problem);
     }
     if (err == TROUPE_OK) {
         err = trp_clients_read(&settings->values.node.service_addresses, &settings->arena,

@@ -17,6 +17,7 @@
 #include <troupe/node.h>
 
 #include "base/arena.h"
+#include "net/gateway/listener/trusted_proxies.h"
 #include "net/link/link.h"
 #include "node/config/option.h"
 #include "node/config/rpc_clients.h"
@@ -50,6 +51,7 @@ typedef struct trp_settings {
     size_t allowed_len;
     troupe_log_level_t log_levels[TROUPE_LOG_ROOM_COUNT];
     trp_clients_t clients; /* How services are called. */
+    trp_trusted_proxies_t trusted_proxies;
 } trp_settings_t;
 
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as

@@ -15,7 +15,9 @@
 #include "net/gateway/limits.h"
 #include "net/gateway/listener/handshake.h"
 #include "net/gateway/listener/listener.h"
+#include "net/gateway/listener/proxy_header.h"
 #include "net/gateway/shard.h"
+#include "net/gateway/stats/disconnect_log.h"
 
 #define ACCEPT_FILTER_NOWHERE UINT32_MAX
 
@@ -52,6 +54,25 @@ static uint32_t accept_filter_show(const trp_gateway_listener_t *listener,
                                    const trp_gateway_client_t *client, uint32_t own,
                                    uint32_t *next);
 
+static void gift_release(trp_gateway_listener_t *listener)
+{
+    trp_session_origin_leave(&listener->source);
+    trp_gateway_listener_unref(&listener);
+}
+
+static void gift_refuse(trp_dispatcher_t *d, const acceptor_gift_t *gift, const char *text)
+{
+    trp_session_origin_count(&gift->listener->source.refused);
+    trp_disconnect_log_refusal(trp_gateway_shard_of(d), &gift->listener->source,
+                               (const void *)&gift->client.address, text);
+    (void)close(gift->client.fd);
+}
+
+static bool gift_is_limited(const acceptor_gift_t *gift)
+{
+    return !trp_gateway_listener_trusts(gift->listener, (const void *)&gift->client.address);
+}
+
 /* The node ends, or has no memory for the task. */
 static void gift_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 {
@@ -60,8 +81,7 @@ static void gift_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     acceptor_gift_t *gift = payload;
     trp_session_origin_count(&gift->listener->source.refused);
     (void)close(gift->client.fd);
-    trp_session_origin_leave(&gift->listener->source);
-    trp_gateway_listener_unref(&gift->listener);
+    gift_release(gift->listener);
 }
 
 static void gift_send(trp_dispatcher_t *d, acceptor_gift_t *gift, uint32_t dispatcher)
@@ -75,26 +95,33 @@ static void gift_send(trp_dispatcher_t *d, acceptor_gift_t *gift, uint32_t dispa
     }
 }
 
+/* Takes the connection back from a session that has not started, and frees the session. The listener is referenced
+ * and counts one more connection, so that a drain does not find it empty meanwhile. gift_release ends both. */
+static acceptor_gift_t gift_from_session(trp_gateway_session_t *session)
+{
+    acceptor_gift_t gift = {.listener =
+                                trp_gateway_listener_ref(trp_gateway_listener_of(session->source)),
+                            .is_counted = true,
+                            .client = {.fd = session->poll.fd, .size = session->client_size}};
+    memcpy(&gift.client.address, &session->client, session->client_size);
+    session->is_paused = true; /* Out of this dispatcher's epoll set. */
+    trp_gateway_session_watch(session);
+    trp_session_origin_enter(&gift.listener->source);
+    trp_gateway_session_forget(session);
+    return gift;
+}
+
 /* ---- peek ----------------------------------------------------------------------------------- */
 
 /* Gives the connection to that acceptor, with all that the client has said still unread. */
 static void peek_give(trp_gateway_session_t *session, uint32_t index, uint32_t dispatcher)
 {
     trp_dispatcher_t *d = session->shard->d;
-    trp_gateway_listener_t *listener =
-        trp_gateway_listener_ref(trp_gateway_listener_of(session->source));
-    acceptor_gift_t gift = {.listener = listener,
-                            .index = index,
-                            .is_heard = true,
-                            .client = {.fd = session->poll.fd, .size = session->client_size}};
-    memcpy(&gift.client.address, &session->client, session->client_size);
-    session->is_paused = true; /* Out of this dispatcher's epoll set. */
-    trp_gateway_session_watch(session);
-    trp_session_origin_enter(&listener->source); /* Who drains must not find it gone in between. */
-    trp_gateway_session_forget(session);
+    acceptor_gift_t gift = gift_from_session(session);
+    gift.index = index;
+    gift.is_heard = true;
     gift_send(d, &gift, dispatcher);
-    trp_session_origin_leave(&listener->source);
-    trp_gateway_listener_unref(&listener);
+    gift_release(gift.listener);
 }
 
 /* False: that dispatcher has no acceptor, or not yet. */
@@ -194,11 +221,13 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
                                                 &gift->client, &session);
     if (err != TROUPE_OK) {
         trp_session_origin_note_refusal(&gift->listener->source, err);
-        trp_address_limit_leave(&gift->listener->address_limit,
-                                (const void *)&gift->client.address);
+        if (gift_is_limited(gift)) {
+            trp_address_limit_leave(&gift->listener->address_limit,
+                                    (const void *)&gift->client.address);
+        }
         return err;
     }
-    session->is_counted = true;
+    session->is_counted = gift_is_limited(gift);
     if (acceptor_hears(gift)) {
         peek_begin(session);
         return TROUPE_OK;
@@ -213,25 +242,26 @@ static troupe_err_t acceptor_open(trp_dispatcher_t *d, troupe_actor_t *cell,
     return err;
 }
 
-/* Whether there is room for one more, and one more from there. A client who comes from another acceptor when the
- * handshakes have ended here, for a drain, is as late as those were. */
-static bool acceptor_admits(const acceptor_gift_t *gift)
+/* Why the client can't come in; NULL: it can, and is counted for its address. A client who comes from another
+ * acceptor when the handshakes have ended here, for a drain, is as late as those were. */
+static const char *acceptor_objection(const acceptor_gift_t *gift)
 {
     trp_gateway_listener_t *listener = gift->listener;
     if (trp_session_origin_greets(&listener->source) &&
         trp_session_origin_is_draining(&listener->source)) {
-        return false;
+        return "the listener drains";
     }
     if (!trp_session_origin_has_room(&listener->source, listener->config.connections_max,
                                      gift->is_counted)) {
         trp_session_origin_count(&listener->source.refused_full);
-        return false;
+        return "see connections_max";
     }
-    if (!trp_address_limit_enter(&listener->address_limit, (const void *)&gift->client.address)) {
+    if (gift_is_limited(gift) &&
+        !trp_address_limit_enter(&listener->address_limit, (const void *)&gift->client.address)) {
         trp_session_origin_count(&listener->refused_address);
-        return false;
+        return "see connections_per_address_max";
     }
-    return true;
+    return NULL;
 }
 
 /* Takes the descriptor over. */
@@ -240,14 +270,13 @@ static void acceptor_let_in(trp_dispatcher_t *d, const acceptor_gift_t *gift)
     trp_gateway_listener_t *listener = gift->listener;
     uint64_t id = atomic_load_explicit(&listener->acceptors[gift->index], memory_order_relaxed);
     troupe_actor_t *acceptor = trp_cell_find(d, id);
-    if (acceptor != NULL && acceptor_admits(gift) &&
-        acceptor_open(d, acceptor, gift) == TROUPE_OK) {
-        atomic_fetch_add_explicit(&listener->accepted, gift->is_heard ? 0 : 1,
-                                  memory_order_relaxed);
+    const char *objection = acceptor != NULL ? acceptor_objection(gift) : "the listener has ended";
+    troupe_err_t err = objection == NULL ? acceptor_open(d, acceptor, gift) : TROUPE_EREFUSED;
+    if (err != TROUPE_OK) {
+        gift_refuse(d, gift, objection != NULL ? objection : troupe_err_text(err));
         return;
     }
-    atomic_fetch_add_explicit(&listener->source.refused, 1, memory_order_relaxed);
-    (void)close(gift->client.fd);
+    atomic_fetch_add_explicit(&listener->accepted, gift->is_heard ? 0 : 1, memory_order_relaxed);
 }
 
 static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size)
@@ -255,8 +284,7 @@ static void gift_arrive(trp_dispatcher_t *d, void *payload, size_t size)
     acceptor_gift_t *gift = payload;
     TRP_ASSERT(size == sizeof(*gift));
     acceptor_let_in(d, gift);
-    trp_session_origin_leave(&gift->listener->source);
-    trp_gateway_listener_unref(&gift->listener);
+    gift_release(gift->listener);
 }
 
 /* To the acceptor that it was shown to, if that is there already. */
@@ -275,18 +303,117 @@ static void acceptor_hand_over(trp_dispatcher_t *d, const acceptor_t *acceptor,
 
 static void acceptor_take(trp_dispatcher_t *d, acceptor_t *acceptor, acceptor_gift_t *gift)
 {
-    gift->listener = acceptor->listener;
     gift->index =
         accept_filter_show(acceptor->listener, &gift->client, acceptor->index, &acceptor->next);
     if (gift->index == ACCEPT_FILTER_NOWHERE) {
-        atomic_fetch_add_explicit(&acceptor->listener->source.refused, 1, memory_order_relaxed);
-        (void)close(gift->client.fd);
+        gift_refuse(d, gift, "by the usher");
     } else if (gift->index == acceptor->index) {
         acceptor_let_in(d, gift);
     } else {
         acceptor_hand_over(d, acceptor, gift);
     }
 }
+
+/* ---- the PROXY protocol ---------------------------------------------------------------------- */
+
+/* A session without an actor waits for the header. The connection is then taken as if it had come from the client. */
+
+/* Consumes the header, and no byte behind it. EAGAIN; EPROTOCOL; EOVERLOAD; ESTOPPED: the proxy has gone. */
+static troupe_err_t proxy_read(trp_gateway_session_t *session, trp_proxy_header_t *ret_header)
+{
+    uint8_t bytes[TRP_PROXY_HEADER_SIZE_MAX];
+    trp_input_t *input = &session->input;
+    const size_t known = input->size;
+    const ssize_t got = recv(session->poll.fd, bytes, sizeof(bytes) - known, MSG_PEEK);
+    if (got <= 0) {
+        return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
+    }
+    if (!trp_input_append(input, &session->shard->d->channel_set.pool,
+                          trp_view_make(bytes, (size_t)got), false)) {
+        return TROUPE_EOVERLOAD;
+    }
+    troupe_err_t err = trp_proxy_header_parse(trp_view_make(input->data, input->size), ret_header);
+    const size_t size = (err == TROUPE_OK ? ret_header->size : input->size) - known;
+    return recv(session->poll.fd, bytes, size, 0) == (ssize_t)size ? err : TROUPE_ESTOPPED;
+}
+
+static void proxy_fail(trp_gateway_session_t *session, troupe_err_t err)
+{
+    /* A balancer's health check connects, and sends nothing. */
+    if (err != TROUPE_ESTOPPED || session->input.size > 0) {
+        trp_session_origin_count(&session->source->handshakes_failed);
+        trp_disconnect_log_refusal(session->shard, session->source, &session->client.any,
+                                   err == TROUPE_EOVERLOAD
+                                       ? troupe_err_text(err)
+                                       : "the trusted proxy has sent no valid PROXY header");
+    }
+    trp_gateway_session_free(session);
+}
+
+/* False: it has to wait. Else the session is gone. */
+static bool proxy_try(trp_dispatcher_t *d, trp_gateway_session_t *session)
+{
+    trp_proxy_header_t header;
+    troupe_actor_t *acceptor = session->source->ops->parent(session->source, d);
+    troupe_err_t err = acceptor != NULL ? proxy_read(session, &header) : TROUPE_ESTOPPED;
+    if (err == TROUPE_EAGAIN) {
+        return false;
+    }
+    if (err != TROUPE_OK) {
+        proxy_fail(session, err);
+        return true;
+    }
+    if (header.client.any.sa_family != AF_UNSPEC) {
+        session->client = header.client;
+        session->client_size = trp_sockaddr_client_size(&header.client.any);
+    }
+    acceptor_gift_t gift = gift_from_session(session);
+    acceptor_take(d, (void *)acceptor->state, &gift);
+    gift_release(gift.listener);
+    return true;
+}
+
+static void proxy_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
+{
+    (void)events;
+    (void)proxy_try(d, TRP_CONTAINER_OF(poll, trp_gateway_session_t, poll));
+}
+
+static void proxy_on_deadline(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_gateway_session_t *session = TRP_CONTAINER_OF(alarm, trp_gateway_session_t, deadline);
+    if (!proxy_try(d, session)) {
+        proxy_fail(session, TROUPE_ETIMEOUT);
+    }
+}
+
+static void proxy_begin(trp_dispatcher_t *d, const acceptor_gift_t *gift)
+{
+    trp_session_origin_t *source = &gift->listener->source;
+    trp_gateway_session_t *session = NULL;
+    if (!trp_session_origin_has_room(source, gift->listener->config.connections_max, false)) {
+        trp_session_origin_count(&source->refused_full);
+        gift_refuse(d, gift, "see connections_max");
+        return;
+    }
+    troupe_err_t err =
+        trp_gateway_session_open(trp_gateway_shard_of(d), source, &gift->client, &session);
+    if (err != TROUPE_OK) {
+        trp_session_origin_note_refusal(source, err);
+        gift_refuse(d, gift, troupe_err_text(err));
+        return;
+    }
+    session->is_handshaking = true;
+    session->poll.fn = proxy_on_event;
+    session->deadline.fn = proxy_on_deadline;
+    if (!proxy_try(d, session)) {
+        trp_alarm_set(d, &session->deadline,
+                      trp_dispatcher_now(d) + trp_clock_from_ms(source->rules.handshake_ms));
+        trp_gateway_handshake_wait(session);
+    }
+}
+
+/* ---- the listening socket -------------------------------------------------------------------- */
 
 /* Errors of a connection that broke before it was taken say nothing of the next one. */
 static bool acceptor_can_go_on(int error)
@@ -297,13 +424,18 @@ static bool acceptor_can_go_on(int error)
 /* The next connection. 0: there may be another one behind it; else an errno, EAGAIN if there was none. */
 static int acceptor_accept(trp_dispatcher_t *d, acceptor_t *acceptor)
 {
-    acceptor_gift_t gift = {.client.size = sizeof(gift.client.address)};
+    acceptor_gift_t gift = {.listener = acceptor->listener,
+                            .client.size = sizeof(gift.client.address)};
     gift.client.fd = accept4(acceptor->poll.fd, (struct sockaddr *)&gift.client.address,
                              &gift.client.size, SOCK_CLOEXEC | SOCK_NONBLOCK);
     if (gift.client.fd < 0) {
         return acceptor_can_go_on(errno) ? 0 : errno;
     }
-    acceptor_take(d, acceptor, &gift);
+    if (gift.listener->config.has_proxy_protocol && !gift_is_limited(&gift)) {
+        proxy_begin(d, &gift);
+    } else {
+        acceptor_take(d, acceptor, &gift);
+    }
     return 0;
 }
 

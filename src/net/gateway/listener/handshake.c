@@ -70,6 +70,12 @@ void trp_gateway_handshake_pass(trp_gateway_session_t *session, const troupe_beh
     trp_reader_run(session); /* What came with the last bytes of the handshake. */
 }
 
+/* A trusted proxy, which alone is not counted for its address, has connected and left without a word. */
+static bool handshake_is_health_check(const trp_gateway_session_t *session)
+{
+    return session->source->host == NULL && !session->is_counted && !trp_tls_has_read(session);
+}
+
 /* As far as it goes now. */
 static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
 {
@@ -77,7 +83,9 @@ static trp_upgrade_step_t handshake_step(trp_gateway_session_t *session)
     const trp_tls_result_t tls =
         handshake_wants_tls(session) ? trp_tls_greet(session, &step.text) : TRP_TLS_DONE;
     if (tls != TRP_TLS_DONE) {
-        step.result = tls == TRP_TLS_WAIT ? TRP_UPGRADE_WAIT : TRP_UPGRADE_FAILED;
+        step.result = tls == TRP_TLS_WAIT                  ? TRP_UPGRADE_WAIT
+                      : handshake_is_health_check(session) ? TRP_UPGRADE_SERVED
+                                                           : TRP_UPGRADE_FAILED;
         return step;
     }
     return session->source->framer.opcode != 0 ? trp_upgrade_run(session) : step;

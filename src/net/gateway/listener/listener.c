@@ -16,9 +16,22 @@
 #include "net/gateway/session/session.h"
 #include "net/gateway/shard.h"
 #include "net/gateway/sockaddr.h"
+#include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/tls/tls.h"
 
 /* ---- options --------------------------------------------------------------------------------- */
+
+#define PROXY_PREFIX "proxy:"
+
+static bool options_have_proxy_protocol(const troupe_listener_options_t *options)
+{
+    return strncmp(options->address, PROXY_PREFIX, strlen(PROXY_PREFIX)) == 0;
+}
+
+static const char *options_bind_address(const troupe_listener_options_t *options)
+{
+    return options->address + (options_have_proxy_protocol(options) ? strlen(PROXY_PREFIX) : 0);
+}
 
 static const char *stream_complain(const troupe_listener_options_t *options)
 {
@@ -44,6 +57,9 @@ static const char *transport_complain(const troupe_listener_options_t *options,
     if (options->tls != NULL) {
         return "tls is of streams: datagrams are not encrypted";
     }
+    if (options_have_proxy_protocol(options)) {
+        return "the PROXY protocol is only read from streams";
+    }
     if (options->backlog != 0) {
         return "backlog is of streams: datagrams wait in the socket's buffer";
     }
@@ -57,8 +73,9 @@ static const char *options_complain(const troupe_listener_options_t *options)
 {
     trp_sockaddr_t place;
     troupe_err_t err = TROUPE_EINVAL;
-    if (options->address != NULL && strlen(options->address) < TROUPE_CLIENT_ADDRESS_SIZE) {
-        err = trp_sockaddr_parse(options->address, &place);
+    if (options->address != NULL &&
+        strlen(options_bind_address(options)) < TROUPE_CLIENT_ADDRESS_SIZE) {
+        err = trp_sockaddr_parse(options_bind_address(options), &place);
     }
     if (err == TROUPE_ENOENT) {
         return "address names an interface that is not there";
@@ -98,7 +115,8 @@ static void config_set_timeouts(const troupe_session_options_t *options,
 static void config_set(const troupe_listener_options_t *options,
                        trp_gateway_listener_config_t *config)
 {
-    (void)trp_text_copy(config->address, sizeof(config->address), options->address);
+    (void)trp_text_copy(config->address, sizeof(config->address), options_bind_address(options));
+    config->has_proxy_protocol = options_have_proxy_protocol(options);
     config->backlog = options->backlog != 0 ? options->backlog : TRP_GATEWAY_BACKLOG;
     config->connections_max =
         options->connections_max != 0 ? options->connections_max : TRP_GATEWAY_CONNECTIONS_MAX;
@@ -162,6 +180,44 @@ static troupe_err_t listener_encrypt(trp_session_origin_t *source, trp_gateway_s
     return err;
 }
 
+static void listener_identify(trp_session_origin_t *source, trp_gateway_session_t *session,
+                              const troupe_http_request_t *request)
+{
+    const trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    trp_gateway_address_t client;
+    if (trp_gateway_listener_trusts(listener, &session->client.any) &&
+        trp_trusted_proxies_find_client(listener->config.trusted_proxies, request, &client)) {
+        session->client = client;
+        session->client_size = trp_sockaddr_client_size(&client.any);
+        session->is_forwarded = true;
+    }
+}
+
+static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session_t *session)
+{
+    trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
+    const trp_gateway_listener_config_t *config = &listener->config;
+    const struct sockaddr *client = &session->client.any;
+    if (session->is_forwarded && config->usher != NULL &&
+        config->usher(client, session->client_size, config->usher_context) ==
+            TROUPE_PLACE_NOWHERE) {
+        trp_session_origin_count(&source->refused);
+        trp_disconnect_log_refusal(session->shard, source, client, "by the usher");
+        return 403;
+    }
+    if (trp_gateway_listener_trusts(listener, client)) {
+        return 0;
+    }
+    session->is_upgrade_counted = trp_address_limit_enter(&listener->upgrade_limit, client);
+    if (session->is_upgrade_counted) {
+        return 0;
+    }
+    trp_session_origin_count(&source->refused);
+    trp_session_origin_count(&listener->refused_address);
+    trp_disconnect_log_refusal(session->shard, source, client, "see connections_per_address_max");
+    return 429;
+}
+
 static void listener_failed(trp_session_origin_t *source, trp_gateway_session_t *session,
                             const char *text)
 {
@@ -183,9 +239,12 @@ static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t 
 
 static void listener_left(trp_session_origin_t *source, trp_gateway_session_t *session)
 {
+    trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
     if (session->is_counted) {
-        trp_address_limit_leave(&trp_gateway_listener_of(source)->address_limit,
-                                &session->client.any);
+        trp_address_limit_leave(&listener->address_limit, &session->client.any);
+    }
+    if (session->is_upgrade_counted) {
+        trp_address_limit_leave(&listener->upgrade_limit, &session->client.any);
     }
 }
 
@@ -193,6 +252,7 @@ static void listener_free(trp_session_origin_t *source)
 {
     trp_gateway_listener_t *listener = trp_gateway_listener_of(source);
     trp_address_limit_fini(&listener->address_limit);
+    trp_address_limit_fini(&listener->upgrade_limit);
     trp_tls_context_unref(&listener->tls);
     (void)pthread_mutex_destroy(&listener->tls_mutex);
     trp_free(listener);
@@ -201,6 +261,8 @@ static void listener_free(trp_session_origin_t *source)
 static const trp_session_origin_ops_t listener_ops = {
     .parent = listener_parent,
     .encrypt = listener_encrypt,
+    .identify = listener_identify,
+    .admit = listener_admit,
     .failed = listener_failed,
     .opened = listener_opened,
     .left = listener_left,
@@ -221,7 +283,12 @@ troupe_err_t trp_gateway_listener_create(const trp_gateway_listener_args_t *args
     trp_session_origin_init(&listener->source, args->config.drain_gate, &listener_ops,
                             &args->config.rules);
     (void)pthread_mutex_init(&listener->tls_mutex, NULL);
-    trp_address_limit_init(&listener->address_limit, args->config.connections_per_address_max);
+    const uint32_t max = args->config.connections_per_address_max;
+    const bool has_room = listener->source.framer.opcode != 0 && max > 0 &&
+                          max <= UINT32_MAX - TRP_GATEWAY_PLAIN_REQUESTS;
+    trp_address_limit_init(&listener->address_limit,
+                           has_room ? max + TRP_GATEWAY_PLAIN_REQUESTS : max);
+    trp_address_limit_init(&listener->upgrade_limit, max);
     listener->accepts.per_s = args->config.accepts_per_second_max;
     listener->handshakes.per_s = args->config.handshakes_per_second_max;
     if (args->config.rules.has_tls) {

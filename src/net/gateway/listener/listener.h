@@ -18,6 +18,7 @@
 #include "net/gateway/listener/address_limit.h"
 #include "net/gateway/listener/peek_placement.h"
 #include "net/gateway/listener/shared_rate.h"
+#include "net/gateway/listener/trusted_proxies.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/tls/tls_context.h"
 
@@ -43,6 +44,8 @@ typedef struct trp_gateway_listener_config {
     uint32_t amplification_max; /* TROUPE_AMPLIFICATION_ANY. */
     uint32_t unconfirmed_max;   /* 0: no bound. */
     trp_peek_t peek;
+    bool has_proxy_protocol;
+    const trp_trusted_proxies_t *trusted_proxies; /* The gateway's. */
 } trp_gateway_listener_config_t;
 
 /* The args of the listener's actor. Without TLS they end before its part, which is large. */
@@ -68,7 +71,10 @@ typedef struct trp_gateway_listener {
     trp_node_link_t link;                            /* In the gateway's list, under its mutex. */
     pthread_mutex_t tls_mutex;
     trp_tls_context_t *tls; /* Reference, for connections to come; under the mutex. */
+    /* A request's purpose shows only when it has been read. So a WebSocket listener takes some more connections
+     * from an address, and applies the limit itself to upgrades. */
     trp_address_limit_t address_limit;
+    trp_address_limit_t upgrade_limit;
     trp_shared_rate_t accepts; /* Of its acceptors together, as the next one. */
     trp_shared_rate_t handshakes;
     _Atomic uint64_t accepted;
@@ -81,6 +87,13 @@ typedef struct trp_gateway_listener {
 static inline trp_gateway_listener_t *trp_gateway_listener_of(trp_session_origin_t *source)
 {
     return TRP_CONTAINER_OF(source, trp_gateway_listener_t, source);
+}
+
+/* A trusted proxy stands for many clients, and no limit per address applies to it. */
+static inline bool trp_gateway_listener_trusts(const trp_gateway_listener_t *listener,
+                                               const struct sockaddr *address)
+{
+    return trp_trusted_proxies_contain(listener->config.trusted_proxies, address);
 }
 
 /* EINVAL: `ret_text` says what is wrong with the options. */

@@ -1,11 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Unread: what a client has sent, and nobody has read from its socket yet. */
+/* What the kernel holds in a socket's queues. */
 
 #ifndef TROUPE_GATEWAY_SESSION_BYTES_READABLE_H
 #define TROUPE_GATEWAY_SESSION_BYTES_READABLE_H
 
+#include <linux/sockios.h>
 #include <stdint.h>
 #include <sys/ioctl.h>
 
@@ -14,6 +15,13 @@ static inline uint64_t trp_bytes_readable(int fd)
 {
     int size = 0;
     return ioctl(fd, FIONREAD, &size) == 0 && size > 0 ? (uint64_t)size : 0;
+}
+
+/* What was written, and waits for room in the peer's window. 0 as above. */
+static inline uint64_t trp_bytes_unsent(int fd)
+{
+    int size = 0;
+    return ioctl(fd, SIOCOUTQNSD, &size) == 0 && size > 0 ? (uint64_t)size : 0;
 }
 
 #endif

@@ -239,7 +239,7 @@ static TRP_NOINLINE reader_verdict_t reader_handle_metered(trp_gateway_session_t
     reader_verdict_t verdict =
         size > 0 || wait_ns == 0 ? reader_handle(session, &part) : READER_MORE;
     const size_t taken = size - part.size;
-    session->metered_size -= taken;
+    session->metered_size -= (uint32_t)taken;
     bytes->data += taken;
     bytes->size -= taken;
     if (verdict == READER_MORE && wait_ns > 0) {
@@ -498,6 +498,6 @@ trp_view_t trp_frame_rate_look(const trp_frame_rate_t *frame_rate, trp_view_t by
         }
         size += frame.consumed;
     }
-    *frame_rate->metered_size = size;
+    *frame_rate->metered_size = (uint32_t)size;
     return trp_view_make(bytes.data, *ret_wait_ns > 0 ? size : bytes.size);
 }

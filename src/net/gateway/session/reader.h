@@ -27,7 +27,7 @@ void trp_reader_write_off(trp_gateway_session_t *session);
 typedef struct trp_frame_rate {
     const trp_session_origin_t *source;
     trp_token_bucket_fill_t *tokens;
-    size_t *metered_size;
+    uint32_t *metered_size;
     trp_framer_state_t framing; /* At the front of its bytes. */
 } trp_frame_rate_t;
 

@@ -18,6 +18,7 @@
 #include "net/gateway/session/reader.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
+#include "net/gateway/stats/disconnect_log.h"
 
 #define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
 
@@ -369,12 +370,13 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
     if (session->company != NULL) {
         session->company->ended(session);
     }
+    session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
+    trp_disconnect_log_end(session);
     if (session->transport->ended != NULL) {
         session->transport->ended(session);
         return;
     }
     const bool is_killed = (session->cell->flags & TRP_CELL_KILLED) != 0;
-    session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
     session->cell = NULL;
     if (session->shard->current != session) {
         trp_reader_write_off(session);
@@ -432,6 +434,9 @@ static void session_beat(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_session_rules_t *rules = &session->source->rules;
     session->timeouts.asked_ns = now;
+    const uint64_t unsent = trp_bytes_unsent(session->poll.fd);
+    session->had_backlog = unsent > 0 || trp_gateway_session_lags(session);
+    session->taken_at_beat = (uint32_t)(session->bytes_out - unsent);
     (void)trp_writer_put_as(session, TRP_WS_PING,
                             trp_view_make(rules->heartbeat, rules->heartbeat_size));
     trp_gateway_shard_flush_soon(session);
@@ -447,6 +452,20 @@ static void session_hear_unread(trp_gateway_session_t *session, const trp_timeou
     }
 }
 
+/* The heartbeat waits behind a backlog, so the client may not have seen it. A client that has taken some of the
+ * backlog since then is reading. */
+static void session_hear_reading(trp_gateway_session_t *session,
+                                 const trp_timeouts_limits_t *limits, uint64_t now)
+{
+    if (!session->had_backlog || trp_timeouts_answer_due(&session->timeouts, limits) > now) {
+        return;
+    }
+    const uint32_t taken = (uint32_t)(session->bytes_out - trp_bytes_unsent(session->poll.fd));
+    if ((int32_t)(taken - session->taken_at_beat) > 0) {
+        session->timeouts.heard_ns = now;
+    }
+}
+
 static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
@@ -454,6 +473,7 @@ static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
     trp_timeouts_excuse(&session->timeouts, &limits, now, is_kept, (uint32_t)session->frames_out,
                         &session->output.seen);
     session_hear_unread(session, &limits, now);
+    session_hear_reading(session, &limits, now);
     troupe_session_end_t end = trp_timeouts_judge(&session->timeouts, &limits, now);
     if (end != TROUPE_SESSION_OPEN) {
         trp_gateway_session_end(session, end);

@@ -66,7 +66,10 @@ struct trp_gateway_session {
     bool is_ended;                /* Nothing is read for the actor any more. */
     bool is_half_closed;          /* The client has ended its side, and the actor goes on. */
     bool is_mute;                 /* Nothing more is taken from the actor. */
-    bool is_counted;              /* In a listener's address limit. */
+    bool is_counted : 1;          /* In a listener's address limit. */
+    bool is_upgrade_counted : 1;  /* In its limit for WebSockets. */
+    bool is_forwarded : 1;        /* `client` is from X-Forwarded-For. */
+    bool had_backlog : 1;         /* Output waited before the last heartbeat. */
     bool is_broken;               /* Nothing can be sent any more. */
     bool is_shut;                 /* The client was told that all was sent. */
     bool is_leaving;              /* drain.c ends it, in order, */
@@ -86,7 +89,8 @@ struct trp_gateway_session {
     union {
         struct { /* Of streams. */
             trp_input_t input;
-            size_t metered_size; /* Bytes at its front whose frames were counted by `frame_rate`. */
+            uint32_t metered_size;       /* Bytes at its front that `frame_rate` has counted. */
+            uint32_t taken_at_beat;      /* Bytes that the client had at the heartbeat; wraps. */
             trp_node_link_t dirty_link;  /* Has output that nobody flushes yet. */
             trp_node_link_t resume_link; /* Has input to be looked at without an event. */
             trp_node_link_t

@@ -117,6 +117,11 @@ trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_
     return TRP_TLS_FAILED;
 }
 
+bool trp_tls_has_read(const trp_gateway_session_t *session)
+{
+    return BIO_number_read(SSL_get_rbio(session->tls->ssl)) > 0;
+}
+
 bool trp_tls_has_begun(const trp_gateway_session_t *session)
 {
     return SSL_in_before(session->tls->ssl) == 0;

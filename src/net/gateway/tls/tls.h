@@ -41,6 +41,8 @@ troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_co
 
 /* Goes on with the handshake; `ret_text` says why it has failed, static. */
 trp_tls_result_t trp_tls_greet(trp_gateway_session_t *session, const char **ret_text);
+/* Whether the peer has sent any byte. */
+bool trp_tls_has_read(const trp_gateway_session_t *session);
 /* Whether the handshake has made its first step. */
 bool trp_tls_has_begun(const trp_gateway_session_t *session);
 

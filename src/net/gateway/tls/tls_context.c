@@ -3,6 +3,8 @@
 
 #include "net/gateway/tls/tls_context.h"
 
+#include <strings.h>
+
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 
@@ -102,6 +104,30 @@ static troupe_err_t context_make_identity(trp_tls_context_t *context, uint32_t i
     return err == TROUPE_OK ? context_set_verify(&context->config, ssl, ret_text) : err;
 }
 
+/* Identities of one name are offered together, one for each type of key, and OpenSSL takes the one that suits the
+ * client. The first of them serves the name. Of two with the same type of key, the first stays. */
+static troupe_err_t context_merge_identity(trp_tls_context_t *context, uint32_t index,
+                                           char *ret_text)
+{
+    const trp_tls_config_identity_t *identities = context->config.identities;
+    SSL_CTX *own = context->identities[index];
+    STACK_OF(X509) *chain = NULL;
+    uint32_t first = 0;
+    while (strcasecmp(identities[first].server_name, identities[index].server_name) != 0) {
+        first++;
+    }
+    (void)SSL_CTX_get0_chain_certs(own, &chain);
+    if (first == index ||
+        SSL_CTX_use_cert_and_key(context->identities[first], SSL_CTX_get0_certificate(own),
+                                 SSL_CTX_get0_privatekey(own), chain, 0) == 1 ||
+        ERR_GET_REASON(ERR_peek_last_error()) == SSL_R_NOT_REPLACING_CERTIFICATE) {
+        ERR_clear_error();
+        return TROUPE_OK;
+    }
+    return trp_tls_complain(ret_text, "it can't be added to the other certificates of its name",
+                            identities[index].certificate_file);
+}
+
 /* All identities, and those that came before, take the same tickets. Where certificates of clients are
  * verified those of before are not good any more: whom the authorities no longer know must not come in. */
 static troupe_err_t context_share_tickets(trp_tls_context_t *context,
@@ -156,6 +182,7 @@ troupe_err_t trp_tls_context_create(const trp_tls_config_t *config, const trp_tl
     ERR_clear_error();
     for (uint32_t i = 0; i < config->identities_len && err == TROUPE_OK; i++) {
         err = context_make_identity(context, i, ret_text);
+        err = err == TROUPE_OK ? context_merge_identity(context, i, ret_text) : err;
     }
     if (err == TROUPE_OK && before != NULL) {
         err = trp_tls_peer_check_lists(&context->config.judge, context->identities[0], ret_text);

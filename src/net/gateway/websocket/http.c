@@ -111,9 +111,10 @@ static int parse_on_head(llhttp_t *parser)
 {
     http_parse_t *parse = parser->data;
     trp_http_head_t *head = parse->head;
-    head->method = parser->method == HTTP_GET    ? TRP_HTTP_GET
-                   : parser->method == HTTP_HEAD ? TRP_HTTP_HEAD
-                                                 : TRP_HTTP_OTHER;
+    head->method = parser->method == HTTP_GET       ? TRP_HTTP_GET
+                   : parser->method == HTTP_HEAD    ? TRP_HTTP_HEAD
+                   : parser->method == HTTP_OPTIONS ? TRP_HTTP_OPTIONS
+                                                    : TRP_HTTP_OTHER;
     head->status = parser->status_code;
     head->is_current = parser->http_major == 1 && parser->http_minor == 1;
     head->has_body = parser->content_length > 0 || trp_http_count(head, "Transfer-Encoding") > 0;
@@ -171,7 +172,8 @@ troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_
         return TROUPE_EPROTOCOL; /* llhttp takes RTSP for HTTP. */
     }
     ret_head->path = trp_http_take(&parse.target, '?');
-    return query_parse(text, parse.target, &ret_head->parameters);
+    ret_head->query_result = query_parse(text, parse.target, &ret_head->parameters);
+    return TROUPE_OK;
 }
 
 /* ---- fields ---------------------------------------------------------------------------------- */

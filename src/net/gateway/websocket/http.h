@@ -21,7 +21,12 @@ typedef struct trp_http_fields {
     trp_http_field_t items[TROUPE_HTTP_HEADERS_MAX];
 } trp_http_fields_t;
 
-typedef enum trp_http_method { TRP_HTTP_OTHER, TRP_HTTP_GET, TRP_HTTP_HEAD } trp_http_method_t;
+typedef enum trp_http_method {
+    TRP_HTTP_OTHER,
+    TRP_HTTP_GET,
+    TRP_HTTP_HEAD,
+    TRP_HTTP_OPTIONS
+} trp_http_method_t;
 
 /* All texts lie in the bytes that were parsed. */
 struct troupe_http_request {
@@ -32,12 +37,14 @@ struct troupe_http_request {
     troupe_text_t path;
     trp_http_fields_t headers;
     trp_http_fields_t parameters;
+    /* EPROTOCOL or ETOOBIG: `parameters` is incomplete. Browsers send any query, and a file needs none. */
+    troupe_err_t query_result;
 };
 
 typedef struct troupe_http_request trp_http_head_t;
 
 /* `text` is a head up to and with its empty line; its query is decoded in place. EPROTOCOL;
- * ETOOBIG: too many fields. */
+ * ETOOBIG: too many headers. */
 troupe_err_t trp_http_parse(char *text, size_t size, bool is_response, trp_http_head_t *ret_head);
 
 /* As troupe_http_query. */

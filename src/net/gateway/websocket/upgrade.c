@@ -12,6 +12,7 @@
 #include "base/utf8.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
+#include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/websocket/websocket.h"
 
 #define WEBSOCKET_CLASS 2u /* Of the pool: 256 bytes. */
@@ -195,14 +196,21 @@ static void guard_begin(trp_gateway_session_t *session)
 static trp_upgrade_step_t server_decide(trp_gateway_session_t *session)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
+    trp_session_origin_t *source = session->source;
+    source->ops->identify(source, session, &ws->upgrade->head);
     const trp_ws_verdict_t verdict =
-        trp_ws_judge_request(&session->source->rules.websocket, &ws->upgrade->head);
+        trp_ws_judge_request(&source->rules.websocket, &ws->upgrade->head);
     if (verdict.file != NULL) {
         server_respond(session, verdict.status, verdict.file);
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
     }
     if (verdict.route == NULL) {
         return server_refuse(session, verdict.status, verdict.text);
+    }
+    const uint32_t refusal = source->ops->admit(source, session);
+    if (refusal != 0) {
+        upgrade_refuse(session, refusal, "this address may not open a WebSocket now");
+        return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
     }
     ws->terms = verdict.terms;
     if (verdict.route->is_guarded) {
@@ -240,8 +248,7 @@ static trp_upgrade_step_t server_run(trp_gateway_session_t *session)
         }
         return (trp_upgrade_step_t){.result = TRP_UPGRADE_SERVED};
     case TROUPE_ETOOBIG:
-        return server_refuse(session, 431,
-                             "the request has more than 16 KiB, or 64 headers or parameters");
+        return server_refuse(session, 431, "the request has more than 16 KiB, or 64 headers");
     case TROUPE_EPROTOCOL:
         return server_refuse(session, 400, "the request is malformed");
     default:
@@ -366,6 +373,8 @@ troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t status)
     troupe_err_t err = status >= 400 && status <= 599 ? guard_find(self, &session) : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
         upgrade_refuse(session, status, "");
+        trp_disconnect_log_refusal(session->shard, session->source, &session->client.any,
+                                   "by the route's guard");
         troupe_stop(self);
     }
     return err;

@@ -11,9 +11,9 @@
 #include "net/gateway/session/session.h"
 
 typedef enum trp_upgrade_result {
-    TRP_UPGRADE_DONE,   /* The session may start. */
-    TRP_UPGRADE_WAIT,   /* For the socket. */
-    TRP_UPGRADE_SERVED, /* A plain GET's answer is in the output; or nothing was asked. */
+    TRP_UPGRADE_DONE, /* The session may start. */
+    TRP_UPGRADE_WAIT, /* For the socket. */
+    TRP_UPGRADE_SERVED, /* An answer is in the output, or nothing was asked. There is no fault to log. */
     TRP_UPGRADE_FAILED,
 } trp_upgrade_result_t;
 

@@ -413,6 +413,20 @@ void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reaso
                                                ws->parting->words);
 }
 
+uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *ret_reason)
+{
+    const size_t head_size = trp_ws_head_size(0);
+    const size_t reason_at = head_size + sizeof(uint16_t);
+    const trp_websocket_t *ws = trp_websocket_of(session);
+    if (ws == NULL || ws->state != TRP_WS_OPEN || ws->parting == NULL ||
+        ws->parting->size < reason_at) {
+        return 0;
+    }
+    *ret_reason = (troupe_text_t){(const char *)ws->parting->words + reason_at,
+                                  ws->parting->size - reason_at};
+    return trp_load_be16(ws->parting->words + head_size);
+}
+
 /* When neither the actor nor the peer has said how it ends. */
 static troupe_close_code_t close_code_of(const trp_gateway_session_t *session)
 {

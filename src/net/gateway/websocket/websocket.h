@@ -99,4 +99,7 @@ void trp_ws_frame(const trp_gateway_session_t *session, trp_ws_opcode_t opcode, 
 /* Says what the close frame will be, unless that was said before. It leaves behind all else. */
 void trp_ws_part(trp_gateway_session_t *session, uint32_t code, trp_view_t reason);
 
+/* The code and reason that trp_ws_part has set for a listener's session. 0: it has none, or is no WebSocket. */
+uint32_t trp_ws_close_code(const trp_gateway_session_t *session, troupe_text_t *ret_reason);
+
 #endif

@@ -14,7 +14,9 @@
 #define KEY_SUFFIX "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
 #define WINDOW_BITS_MIN 8u
 #define WINDOW_BITS_MAX 15u
+#define FILE_PATH_SIZE_MAX 1024u
 
+#define ALLOW_LINE "\r\nAllow: GET, HEAD, OPTIONS"
 #define UPGRADE_LINES "Upgrade: websocket\r\nConnection: Upgrade\r\n"
 #define DEFLATE_LINE                                                                               \
     "Sec-WebSocket-Extensions: permessage-deflate; server_no_context_takeover; "                   \
@@ -116,12 +118,23 @@ static trp_ws_verdict_t refusal(uint32_t status, const char *text)
     return (trp_ws_verdict_t){.status = status, .text = text};
 }
 
+/* A browser sends spaces and letters beyond ASCII percent-encoded. */
+static bool file_is_at(const troupe_http_file_t *file, troupe_text_t path)
+{
+    char decoded[FILE_PATH_SIZE_MAX];
+    troupe_text_t text = {decoded, 0};
+    return troupe_text_equal(path, troupe_text_from(file->path)) ||
+           (trp_text_percent_decode(path.data, path.size, decoded, sizeof(decoded), &text.size) ==
+                TROUPE_OK &&
+            troupe_text_equal(text, troupe_text_from(file->path)));
+}
+
 static const troupe_http_file_t *file_find(const troupe_websocket_options_t *options,
                                            troupe_text_t path)
 {
     static const troupe_http_file_t health = {NULL, "text/plain", "ok\n", 3};
     for (size_t i = 0; i < options->file_len; i++) {
-        if (troupe_text_equal(path, troupe_text_from(options->files[i].path))) {
+        if (file_is_at(&options->files[i], path)) {
             return &options->files[i];
         }
     }
@@ -251,6 +264,11 @@ static trp_ws_terms_t terms_choose(const troupe_websocket_options_t *options,
 static trp_ws_verdict_t judge_upgrade(const troupe_websocket_options_t *options,
                                       const trp_http_head_t *request)
 {
+    if (request->query_result != TROUPE_OK && head_upgrades(request)) {
+        return request->query_result == TROUPE_ETOOBIG
+                   ? refusal(431, "the query has more than 64 parameters")
+                   : refusal(400, "the query is not percent-encoded");
+    }
     const troupe_websocket_route_t *route = route_find(options, request);
     if (route == NULL) {
         return refusal(404, "there is nothing at this path");
@@ -276,8 +294,12 @@ static trp_ws_verdict_t judge_upgrade(const troupe_websocket_options_t *options,
 trp_ws_verdict_t trp_ws_judge_request(const troupe_websocket_options_t *options,
                                       const trp_http_head_t *request)
 {
+    static const troupe_http_file_t nothing = {NULL, "text/plain", "", 0};
     if (request->method == TRP_HTTP_OTHER) {
-        return refusal(405, "the method is neither GET nor HEAD");
+        return refusal(405, "the method is none of GET, HEAD and OPTIONS");
+    }
+    if (request->method == TRP_HTTP_OPTIONS) {
+        return (trp_ws_verdict_t){.status = TRP_HTTP_OK, .file = &nothing};
     }
     if (request->has_body) {
         return refusal(400, "the request has a body");
@@ -320,13 +342,14 @@ static const char *status_words(uint32_t status)
         uint32_t status;
         const char *words;
     } known[] = {
-        {200, "OK"},
+        {200, "OK" ALLOW_LINE},
         {400, "Bad Request"},
         {401, "Unauthorized\r\nWWW-Authenticate: Bearer"},
         {403, "Forbidden"},
         {404, "Not Found"},
-        {405, "Method Not Allowed\r\nAllow: GET, HEAD"},
+        {405, "Method Not Allowed" ALLOW_LINE},
         {426, "Upgrade Required\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13"},
+        {429, "Too Many Requests"},
         {431, "Request Header Fields Too Large"},
     };
     for (size_t i = 0; i < TRP_ARRAY_LEN(known); i++) {

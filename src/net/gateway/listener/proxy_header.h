@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The header of the PROXY protocol, versions 1 and 2, with which a proxy names its client before any other byte.
+ *
+ * Thread rule: pure. */
+
+#ifndef TROUPE_GATEWAY_LISTENER_PROXY_HEADER_H
+#define TROUPE_GATEWAY_LISTENER_PROXY_HEADER_H
+
+#include "base/view.h"
+#include "net/gateway/sockaddr.h"
+
+#define TRP_PROXY_HEADER_SIZE_MAX 4096u /* Version 2 may carry extensions, which are skipped. */
+
+typedef struct trp_proxy_header {
+    size_t size;
+    /* AF_UNSPEC if the proxy speaks for itself, as in a health check, or has no IP address to tell. */
+    trp_gateway_address_t client;
+} trp_proxy_header_t;
+
+/* Reads the header at the front of `bytes`. EAGAIN: the bytes are only its beginning. EPROTOCOL. */
+troupe_err_t trp_proxy_header_parse(trp_view_t bytes, trp_proxy_header_t *ret_header);
+
+#endif
