@@ -5,6 +5,7 @@
 # main function is an object library, which tests and a fuzzer take in, too.
 
 include(TroupeContract)
+include(TroupeSystemNames)
 
 # The library alone builds without flex and bison.
 if(TROUPE_TOOLS OR TROUPE_TESTS)
@@ -21,6 +22,7 @@ endif()
 set(troupec_folder "${PROJECT_SOURCE_DIR}/tools/troupec")
 set(troupec_generated "${PROJECT_BINARY_DIR}/generated/troupec")
 file(MAKE_DIRECTORY "${troupec_generated}")
+troupe_system_names("${troupec_folder}/system_headers.txt" "${troupec_generated}")
 flex_target(troupec_scanner "${troupec_folder}/scan.l" "${troupec_generated}/scan.c")
 bison_target(troupec_parser "${troupec_folder}/parse.y" "${troupec_generated}/parse.c"
              COMPILE_FLAGS "-Wall ${troupe_werror}")
@@ -31,6 +33,7 @@ add_library(troupec_objects OBJECT ${troupec_sources} "${troupec_generated}/scan
                                    "${troupec_generated}/parse.c")
 target_include_directories(troupec_objects PUBLIC "${troupec_folder}" "${PROJECT_SOURCE_DIR}/src"
                                                   "${PROJECT_SOURCE_DIR}/include")
+target_include_directories(troupec_objects PRIVATE "${troupec_generated}")
 target_link_libraries(troupec_objects PRIVATE troupe_flags)
 
 add_executable(troupec "${troupec_folder}/main.c" $<TARGET_OBJECTS:troupec_objects>)

@@ -25,6 +25,11 @@ const char *trc_c_upper(trp_arena_t *arena, const char *name)
     return upper;
 }
 
+const char *trc_c_guard(trp_arena_t *arena, const trc_contract_t *contract)
+{
+    return trc_arena_format(arena, "%s_TROUPE_H", trc_c_upper(arena, contract->name.text));
+}
+
 const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type)
 {
     if (type->path.target != NULL) {

@@ -16,6 +16,8 @@
 const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration);
 /* "BANK_ACCOUNT" for that. */
 const char *trc_c_upper(trp_arena_t *arena, const char *name);
+/* "BANK_TROUPE_H", the include guard of the generated header. */
+const char *trc_c_guard(trp_arena_t *arena, const trc_contract_t *contract);
 
 /* Of a built-in type or an enum "uint64_t", "bank_currency_t"; of a message "bank_account_t". */
 const char *trc_c_type(trp_arena_t *arena, const trc_type_t *type);

@@ -23,7 +23,7 @@ void trc_check_preset(trc_session_t *session, const trc_member_t *field);
 void trc_check_methods(trc_session_t *session, trc_contract_t *contract);
 /* No message holds itself by value, and none is too large. */
 void trc_check_sizes(trc_session_t *session, trc_contract_t *contract);
-/* The generated code has no name twice. */
+/* The generated code has no name twice, and none that a system header defines. */
 void trc_check_generated(trc_session_t *session, const trc_contract_t *contract);
 
 /* Finds what a path names; NULL, with an error, when there is none. */

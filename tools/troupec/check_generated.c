@@ -2,7 +2,7 @@
  * SPDX-License-Identifier: Apache-2.0 */
 
 /* The generated code has each name once: names of contracts, declarations and members are put together with `_`, and
- * so two of them may become one. */
+ * so two of them may become one. Such a name may also be one that a system header defines. */
 
 #include <stdlib.h>
 #include <string.h>
@@ -10,6 +10,7 @@
 #include "base/attr.h"
 #include "c_text.h"
 #include "check.h"
+#include "system_names.h"
 
 typedef struct generated_name {
     const char *text;
@@ -160,6 +161,71 @@ static void generated_check_struct(trc_session_t *session, const trc_declaration
     }
 }
 
+/* ---- system headers ---------------------------------------------------------------------------- */
+
+/* Refuses a type or an enum value that a header defines which the generated code itself includes. */
+static void generated_check_included(trc_session_t *session, trc_place_t place, const char *name)
+{
+    bool is_taken = trc_system_is_standard(name);
+    for (const trc_contract_t *at = session->contracts; at != NULL; at = at->next) {
+        is_taken = is_taken || (strstr(name, "_TROUPE_H") != NULL && at->name.text != NULL &&
+                                strcmp(name, trc_c_guard(&session->arena, at)) == 0);
+    }
+    if (is_taken) {
+        trc_report_error(&session->report, place,
+                         "the C name `%s` is taken by a header that the generated code needs",
+                         name);
+        trc_report_hint(&session->report, "choose another name");
+    }
+}
+
+static void generated_check_declaration(trc_session_t *session,
+                                        const trc_declaration_t *declaration)
+{
+    trp_arena_t *arena = &session->arena;
+    const char *prefix = trc_c_name(arena, declaration);
+    if (declaration->kind != TRC_SERVICE) {
+        generated_check_included(session, declaration->name.place,
+                                 trc_arena_format(arena, "%s_t", prefix));
+    }
+    for (const trc_member_t *at = declaration->members; at != NULL; at = at->next) {
+        const char *name = at->name.text;
+        if (declaration->kind == TRC_ENUM) {
+            generated_check_included(
+                session, at->name.place,
+                trc_c_upper(arena, trc_arena_format(arena, "%s_%s", prefix, name)));
+        } else if (declaration->contract->importer == NULL && trc_system_breaks_member(name)) {
+            trc_report_error(&session->warnings, at->name.place,
+                             "a system header defines `%s` as a macro", name);
+            trc_report_hint(&session->warnings,
+                            "a file that includes that header needs `#undef %s` to use this member",
+                            name);
+        }
+    }
+}
+
+/* These names compile without the system header, so programs may rely on them. Hiding a macro would not help: after
+ * the generated header, the name would silently have the system's value. */
+static void generated_warn_system(trc_session_t *session, const trc_contract_t *contract,
+                                  trp_arena_t *scratch)
+{
+    generated_t own = {.arena = scratch};
+    generated_add_contract(&own, contract);
+    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+        if (at->kind != TRC_SERVICE) {
+            generated_add(&own, at->name.place, trc_c_name(scratch, at)); /* The tag. */
+        }
+    }
+    for (size_t i = 0; i < own.len; i++) {
+        if (trc_system_has_name(own.names[i].text)) {
+            trc_report_error(&session->warnings, own.names[i].place,
+                             "a system header also defines the C name `%s`", own.names[i].text);
+            trc_report_hint(&session->warnings, "choose another name, or include that header and "
+                                                "the generated one in separate files");
+        }
+    }
+}
+
 void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
 {
     /* What is gathered is of no use afterwards. */
@@ -174,11 +240,14 @@ void trc_check_generated(trc_session_t *session, const trc_contract_t *contract)
         qsort(generated.names, generated.len, sizeof(generated_name_t), generated_compare);
     }
     generated_check_names(session, contract, &generated);
+    if (contract->importer == NULL) { /* An import gets its warnings when it is compiled itself. */
+        generated_warn_system(session, contract, &scratch);
+    }
     trp_arena_fini(&scratch);
-    const trc_declaration_t *message = contract->declarations;
-    for (; message != NULL; message = message->next) {
-        if (trc_declaration_has_fields(message)) {
-            generated_check_struct(session, message);
+    for (const trc_declaration_t *at = contract->declarations; at != NULL; at = at->next) {
+        generated_check_declaration(session, at);
+        if (trc_declaration_has_fields(at)) {
+            generated_check_struct(session, at);
         }
     }
 }

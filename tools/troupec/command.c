@@ -25,7 +25,7 @@ void trc_command_begin(const trc_arguments_t *arguments, trc_session_t *session)
 trc_exit_t trc_command_end(trc_session_t *session, trc_exit_t exit)
 {
     bool is_good = session->report.len == 0;
-    trc_report_print(&session->report, stderr);
+    trc_report_print(is_good ? &session->warnings : &session->report, stderr);
     trc_session_fini(session);
     return is_good ? exit : TRC_EXIT_WRONG;
 }

@@ -25,6 +25,9 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
 /* The first lines of a file, and then what was written behind them. */
 void trc_generate_end(const trc_generator_t *generator, trc_out_t *out);
 
+/* Hides, or restores, the system macros that would break members of the contract's structs. */
+void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding);
+
 /* Parts of the header: a message's struct and its initializer, the entries of its maps, how an error is raised
  * and found in a result, a service. */
 void trc_generate_message(trc_generator_t *generator, const trc_declaration_t *message);

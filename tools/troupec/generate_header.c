@@ -98,8 +98,7 @@ void trc_generate_header(trc_session_t *session, const trc_contract_t *contract,
 {
     trc_out_t body;
     trc_generator_t generator = {.session = session, .contract = contract, .out = &body};
-    const char *guard = trc_arena_format(&session->arena, "%s_TROUPE_H",
-                                         trc_c_upper(&session->arena, contract->name.text));
+    const char *guard = trc_c_guard(&session->arena, contract);
     trc_out_init(&body);
     trc_out_put(&body, "\n");
     trc_c_comment(&body, 0, contract->doc, NULL);
@@ -107,7 +106,9 @@ void trc_generate_header(trc_session_t *session, const trc_contract_t *contract,
                    guard);
     header_includes(&generator);
     trc_out_put(&body, "\nTROUPE_BEGIN_DECLS\n");
+    trc_generate_macro_guards(&generator, true);
     header_declarations(&generator);
+    trc_generate_macro_guards(&generator, false);
     trc_out_put(&body, "\nTROUPE_END_DECLS\n\n#endif\n");
     trc_generate_end(&generator, out);
     trc_out_fini(&body);

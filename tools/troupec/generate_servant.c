@@ -173,7 +173,8 @@ static void servant_function(trc_generator_t *generator, const char *name,
     trc_out_put(out, has_input ? "" : "    (void)request;\n");
     trc_out_format(out, "    if (methods->%s == NULL) {\n        return TROUPE_EMETHOD;\n    }\n",
                    member);
-    trc_out_format(out, "    return methods->%s(self, state, call%s);\n}\n", member,
+    /* The parentheses keep a macro with parameters, such as `major`, from expanding. */
+    trc_out_format(out, "    return (methods->%s)(self, state, call%s);\n}\n", member,
                    has_input ? ", request" : "");
 }
 

@@ -7,6 +7,7 @@
 
 #include "generate.h"
 #include "layout.h"
+#include "system_names.h"
 
 #define SOURCE_WIDTH 100u
 
@@ -62,6 +63,27 @@ void trc_generate_history_entries(trc_generator_t *generator, const trc_declarat
     }
     if (declaration->contract->revision > 0) {
         source_number(generator, 4, "revision", declaration->contract->revision);
+    }
+}
+
+void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding)
+{
+    const trc_declaration_t *at = generator->contract->declarations;
+    for (; at != NULL; at = at->next) {
+        const trc_member_t *member = at->kind != TRC_ENUM ? at->members : NULL;
+        for (; member != NULL; member = member->next) {
+            const char *name = member->name.text;
+            if (!trc_system_breaks_member(name)) {
+                continue;
+            }
+            /* The pragmas form a stack, so a name that several structs have may repeat. */
+            if (is_hiding) {
+                trc_out_format(generator->out, "\n#pragma push_macro(\"%s\")\n#undef %s\n", name,
+                               name);
+            } else {
+                trc_out_format(generator->out, "\n#pragma pop_macro(\"%s\")\n", name);
+            }
+        }
     }
 }
 
@@ -280,6 +302,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
     (void)trc_layout_make(session, contract);
     trc_out_format(&body, "\n#include \"%s.h\"\n\n#include <stddef.h>\n",
                    trc_source_name(contract->source));
+    trc_generate_macro_guards(&generator, true);
     trc_declaration_t *declaration = contract->declarations;
     for (; declaration != NULL; declaration = declaration->next) {
         trc_c_section(&body, declaration->name.text);
@@ -292,6 +315,7 @@ void trc_generate_source(trc_session_t *session, const trc_contract_t *contract,
             source_message(&generator, declaration);
         }
     }
+    trc_generate_macro_guards(&generator, false);
     trc_generate_end(&generator, out);
     trc_out_fini(&body);
 }

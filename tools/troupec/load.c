@@ -21,6 +21,8 @@ void trc_session_init(trc_session_t *session)
     memset(session, 0, sizeof(*session));
     trp_arena_init(&session->arena);
     session->report.arena = &session->arena;
+    session->warnings.arena = &session->arena;
+    session->warnings.is_warnings = true;
 }
 
 void trc_session_fini(trc_session_t *session)

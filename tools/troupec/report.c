@@ -189,7 +189,8 @@ void trc_report_print(trc_report_t *report, FILE *out)
     qsort(report->errors, len, sizeof(report->errors[0]), report_compare);
     for (size_t i = 0; i < len; i++) {
         const trc_error_t *error = &report->errors[i];
-        report_print_place(&error->place, "error: ", error->text, out);
+        report_print_place(&error->place,
+                           report->is_warnings ? "warning: " : "error: ", error->text, out);
         if (error->other.source != NULL) {
             report_print_place(&error->other, "", error->other_text, out);
         }
@@ -198,6 +199,7 @@ void trc_report_print(trc_report_t *report, FILE *out)
         }
     }
     if (report->len > len) {
-        (void)fprintf(out, "troupec: and %zu more errors\n", report->len - len);
+        (void)fprintf(out, "troupec: and %zu more %s\n", report->len - len,
+                      report->is_warnings ? "warnings" : "errors");
     }
 }

@@ -35,6 +35,7 @@ typedef struct trc_error {
 
 typedef struct trc_report {
     trp_arena_t *arena;
+    bool is_warnings; /* The entries are printed as warnings. */
     trc_error_t errors[TRC_ERRORS_MAX];
     size_t len; /* Of all errors, also of those for which there was no room. */
 } trc_report_t;

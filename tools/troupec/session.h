@@ -27,6 +27,7 @@
 typedef struct trc_session {
     trp_arena_t arena;
     trc_report_t report;
+    trc_report_t warnings; /* These change neither the output nor the exit code. */
     trc_contract_t *contracts;
     size_t contracts_len;
     const char *folders[TRC_FOLDERS_MAX];

@@ -332,7 +332,7 @@ static troupe_err_t bank_teller_serve_open(troupe_actor_t *self, void *state, tr
     if (methods->open == NULL) {
         return TROUPE_EMETHOD;
     }
-    return methods->open(self, state, call, request);
+    return (methods->open)(self, state, call, request);
 }
 
 static troupe_err_t bank_teller_serve_ping1(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -343,7 +343,7 @@ static troupe_err_t bank_teller_serve_ping1(troupe_actor_t *self, void *state, t
     if (methods->ping1 == NULL) {
         return TROUPE_EMETHOD;
     }
-    return methods->ping1(self, state, call);
+    return (methods->ping1)(self, state, call);
 }
 
 static troupe_err_t bank_teller_serve_ping2(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -354,7 +354,7 @@ static troupe_err_t bank_teller_serve_ping2(troupe_actor_t *self, void *state, t
     if (methods->ping2 == NULL) {
         return TROUPE_EMETHOD;
     }
-    return methods->ping2(self, state, call);
+    return (methods->ping2)(self, state, call);
 }
 
 static troupe_err_t bank_teller_serve_quotes(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -364,7 +364,7 @@ static troupe_err_t bank_teller_serve_quotes(troupe_actor_t *self, void *state, 
     if (methods->quotes == NULL) {
         return TROUPE_EMETHOD;
     }
-    return methods->quotes(self, state, call, request);
+    return (methods->quotes)(self, state, call, request);
 }
 
 static troupe_err_t bank_teller_serve_note(troupe_actor_t *self, void *state, troupe_call_t *call,
@@ -374,7 +374,7 @@ static troupe_err_t bank_teller_serve_note(troupe_actor_t *self, void *state, tr
     if (methods->note == NULL) {
         return TROUPE_EMETHOD;
     }
-    return methods->note(self, state, call, request);
+    return (methods->note)(self, state, call, request);
 }
 
 static const troupe_method_fn bank_teller_functions[] = {
