@@ -9,6 +9,7 @@
 #include <troupe/contract.h>
 
 #include "base/hash.h"
+#include "base/map.h"
 #include "contract/description.h"
 #include "contract/value.h"
 
@@ -25,6 +26,7 @@ typedef struct describer {
     troupe_err_t err; /* The first one. */
     describe_found_t enums;
     describe_found_t messages;
+    trp_map_t seen; /* The addresses of all that was found. */
 } describer_t;
 
 /* Zeroed room; NULL, and the error, when there is none. */
@@ -52,15 +54,14 @@ static const char *describe_name(const void *item)
 
 static void describe_find(describer_t *describer, describe_found_t *found, const void *item)
 {
-    for (uint32_t i = 0; i < found->len; i++) {
-        if (found->items[i] == item) {
-            return;
-        }
+    if (describer->err != TROUPE_OK || trp_map_find(&describer->seen, (uintptr_t)item) != NULL) {
+        return;
     }
     if (found->len == TRP_DESCRIPTION_LEN_MAX) {
         describer->err = TROUPE_EFULL;
         return;
     }
+    describer->err = trp_map_put(&describer->seen, (uintptr_t)item, 0);
     found->items[found->len++] = item;
 }
 
@@ -302,7 +303,7 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
         ret_size == NULL) {
         return TROUPE_EINVAL;
     }
-    describer_t describer = {TROUPE_MEMORY_INIT(NULL, 0, DESCRIBE_MEMORY_MAX), TROUPE_OK, {0}, {0}};
+    describer_t describer = {.memory = TROUPE_MEMORY_INIT(NULL, 0, DESCRIBE_MEMORY_MAX)};
     describe_gather(&describer, contract);
     trp_description_t description = {.name = troupe_text_from(contract->name),
                                      .enums = describe_enums(&describer),
@@ -316,6 +317,7 @@ troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *o
         err = troupe_layout_pack(&trp_description_message, &description, out, capacity, ret_size,
                                  NULL);
     }
+    trp_map_fini(&describer.seen);
     troupe_memory_free(&describer.memory);
     return err;
 }
