@@ -19,5 +19,9 @@ const bench_case_t bench_pubsub_cases[] = {
     {"random-topics", "publishing at random over 100,000 topics", bench_pubsub_random, NULL},
     {"idle", "processor time of a cluster with 1,000 subscriptions that does nothing",
      bench_pubsub_idle, "idle-cpu"},
+    {"watched", "the stress with a scrape and a dashboard's request each second",
+     bench_pubsub_watched, NULL},
+    {"scrape", "the time of a scrape of a node with 1,000,000 actors and topics",
+     bench_pubsub_scrape, NULL},
     {NULL, NULL, NULL, NULL},
 };

@@ -16,5 +16,7 @@ bool bench_pubsub_fanout(bench_context_t *context);  /* pubsub_fanout.c */
 bool bench_pubsub_hot(bench_context_t *context);     /* pubsub_hot.c */
 bool bench_pubsub_random(bench_context_t *context);  /* pubsub_random.c */
 bool bench_pubsub_idle(bench_context_t *context);    /* pubsub_idle.c */
+bool bench_pubsub_watched(bench_context_t *context); /* pubsub_monitor.c */
+bool bench_pubsub_scrape(bench_context_t *context);  /* pubsub_monitor.c */
 
 #endif

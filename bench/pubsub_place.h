@@ -40,6 +40,7 @@ typedef struct bench_place_setup {
     uint32_t nodes;                      /* Of the cluster; 1: no links at all. */
     uint32_t index;                      /* Which of them this is. */
     uint32_t patience_ms; /* After so long without an answer the rest counts as lost. */
+    bool has_monitor;     /* On a free port. */
 } bench_place_setup_t;
 
 typedef struct bench_place_order {

@@ -57,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -211,6 +211,10 @@ set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
 
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
+
+# A program on troupe_main with something for the monitor to show.
+troupe_add_driven_program(troupe-watched "${PROJECT_SOURCE_DIR}/tests/monitor/watched.c")
+troupe_contract(troupe-watched "${PROJECT_SOURCE_DIR}/examples/bank/bank.troupe")
 
 # Servers for the command line, and for a browser.
 foreach(example "bank bank" "quotes market" "webchat chat" "dashboard stress")

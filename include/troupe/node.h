@@ -170,6 +170,14 @@ typedef struct troupe_node_options {
     /* Proxies that may name their clients, each "10.0.0.1", "10.0.0.0/8" or "unix". Since 0.2. */
     troupe_string_list_t gateway_trusted_proxies;
     bool endpoint_proxy_protocol; /* They send the endpoint a PROXY protocol header. Since 0.2. */
+
+    /* The HTTP monitor (<troupe/monitor.h>). Since 0.2. */
+    const char *monitor_address; /* "127.0.0.1:9600"; NULL: there is none. */
+    const char *monitor_token;   /* Clients must show it, except for the probes. */
+    const char *monitor_token_file;
+    const char *monitor_certificate_file; /* PEM; with the key file, the monitor speaks TLS. */
+    const char *monitor_key_file;
+    const char *monitor_ca_file; /* PEM; a client certificate that it signed replaces the token. */
 } troupe_node_options_t;
 
 #ifdef __cplusplus

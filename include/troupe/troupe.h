@@ -36,6 +36,7 @@
 #include <troupe/log.h>
 #include <troupe/lookup.h>
 #include <troupe/main.h>
+#include <troupe/monitor.h>
 #include <troupe/node.h>
 #include <troupe/offload.h>
 #include <troupe/protocol.h>

@@ -14,7 +14,7 @@ TROUPE_BEGIN_DECLS
 
 /* CMake reads the version from these three lines. */
 #define TROUPE_VERSION_MAJOR 0
-#define TROUPE_VERSION_MINOR 1
+#define TROUPE_VERSION_MINOR 2
 #define TROUPE_VERSION_PATCH 0
 
 #define TROUPE_VERSION_NUMBER                                                                      \
@@ -23,7 +23,7 @@ TROUPE_BEGIN_DECLS
 /* The library's TROUPE_VERSION_NUMBER, to compare with that of the headers. */
 TROUPE_API int troupe_version_number(void);
 
-/* "0.1.0". Static. */
+/* The same as text, such as "0.2.0". Static. */
 TROUPE_API const char *troupe_version_text(void);
 
 TROUPE_END_DECLS

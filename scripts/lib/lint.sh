@@ -10,7 +10,7 @@ readonly test_files='(^|/)tests?/'
 # linted_files REGEX: the files that match and are not exempt.
 linted_files() {
     find . \( -path ./build -o -path ./tests/fuzz/corpus -o -name golden -o -name node_modules -o \
-        -type d -name '.?*' ! -name .ci \) -prune -o -type f -printf '%P\n' |
+        -name uplot -o -type d -name '.?*' ! -name .ci \) -prune -o -type f -printf '%P\n' |
         grep -E "$1" | grep -vxFf scripts/lint/exempt.txt | LC_ALL=C sort || true
 }
 

@@ -4,7 +4,7 @@
 /* Statistics: each dispatcher reports its own counters and walks what is in flight on it; the caller
  * adds up. Nothing in flight is computed from a difference. */
 
-#include <troupe/stats.h>
+#include "actor/stats.h"
 
 #include "actor/delivery/deliver.h"
 #include "actor/delivery/early_mail.h"
@@ -94,7 +94,7 @@ static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
     }
 }
 
-static void add_flow(troupe_flow_t *sum, const trp_flow_t *flow)
+void trp_flow_add(troupe_flow_t *sum, const trp_flow_t *flow)
 {
     sum->made += flow->made;
     sum->received += flow->received;
@@ -106,8 +106,8 @@ static void add_flow(troupe_flow_t *sum, const trp_flow_t *flow)
 
 static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
-    add_flow(&stats->user, &d->user);
-    add_flow(&stats->system, &d->system);
+    trp_flow_add(&stats->user, &d->user);
+    trp_flow_add(&stats->system, &d->system);
     count_cells(stats, d);
     count_channels(stats, d);
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
@@ -125,16 +125,19 @@ static void stats_visit(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
     count_dispatcher(&((stats_gather_t *)gather)->sum, d);
 }
 
+void trp_flow_add_external(trp_runtime_t *runtime, troupe_flow_t *user, troupe_flow_t *system)
+{
+    uint64_t refused = atomic_load_explicit(&runtime->external_refused, memory_order_relaxed);
+    user->made += refused + atomic_load_explicit(&runtime->external_made, memory_order_relaxed);
+    user->dropped[TROUPE_DROP_OVERLOAD] += refused;
+    system->made += atomic_load_explicit(&runtime->external_made_system, memory_order_relaxed);
+}
+
 /* What belongs to no dispatcher. */
 static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
                                  troupe_stats_t *stats)
 {
-    uint64_t refused = atomic_load_explicit(&runtime->external_refused, memory_order_relaxed);
-    stats->user.made += refused;
-    stats->user.dropped[TROUPE_DROP_OVERLOAD] += refused;
-    stats->user.made += atomic_load_explicit(&runtime->external_made, memory_order_relaxed);
-    stats->system.made +=
-        atomic_load_explicit(&runtime->external_made_system, memory_order_relaxed);
+    trp_flow_add_external(runtime, &stats->user, &stats->system);
     stats->pool_bytes = atomic_load_explicit(&runtime->depot.used, memory_order_relaxed);
     stats->pool_kept_bytes = trp_depot_kept(&runtime->depot);
     stats->dispatchers = runtime->len;

@@ -18,6 +18,8 @@
 #include "node/admin/admin.h"
 #include "node/drain.h"
 #include "node/lookup.h"
+#include "node/monitor/http.h"
+#include "node/monitor/monitor.h"
 #include "node/node_cluster.h"
 #include "node/node_private.h"
 #include "node/subsystem_options.h"
@@ -131,6 +133,9 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
     if (err == TROUPE_OK && node->settings.has_links) {
         err = trp_node_cluster_create(node, inherited, &node->cluster);
     }
+    if (err == TROUPE_OK) {
+        err = trp_monitor_create(node, &node->monitor);
+    }
     return err == TROUPE_OK ? trp_lookup_init(node) : err;
 }
 
@@ -224,6 +229,9 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     }
     if (err == TROUPE_OK && node->settings.values.node.admin_socket != NULL) {
         err = trp_admin_open(node, &node->admin);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_monitor_listen(node->monitor);
     }
     if (err == TROUPE_OK) {
         err = trp_node_open_endpoint(node);
@@ -362,6 +370,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
                   "leave");
     }
     trp_node_set_state(node, TROUPE_NODE_STOPPING, TROUPE_OK);
+    trp_monitor_stop(node->monitor);
     trp_rpc_stop(node->rpc);
     if (node->has_runtime_started) {
         node_note(node, &err,
@@ -434,6 +443,7 @@ void troupe_node_destroy(troupe_node_t **public_node)
     trp_gateway_destroy(&node->gateway);
     trp_link_destroy(&node->link);
     trp_runtime_destroy(&node->base.runtime);
+    trp_monitor_destroy(&node->monitor); /* Its listener and tasks ended with the runtime. */
     pthread_cond_destroy(&node->changed);
     trp_refusals_fini(&node->refusals);
     pthread_mutex_destroy(&node->telling);

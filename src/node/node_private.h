@@ -3,7 +3,7 @@
 
 /* A node: what it is made of.
  *
- *     settings -> log -> runtime -> link -> gateway -> pubsub -> rpc -> cluster -> admin
+ *     settings -> log -> runtime -> link -> gateway -> pubsub -> rpc -> cluster -> monitor -> admin
  *
  * They are made from left to right and end from right to left. Thread rule: the pointers are set by
  * create and start, and cleared by destroy; the state is behind the mutex. */
@@ -30,6 +30,7 @@
 #include "rpc/rpc.h"
 
 typedef struct trp_admin trp_admin_t;
+typedef struct trp_monitor trp_monitor_t;
 typedef struct trp_node_cluster trp_node_cluster_t;
 
 typedef struct trp_node {
@@ -46,7 +47,8 @@ typedef struct trp_node {
     trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */
-    troupe_ref_t lookup;         /* The actor that looks up actors of other members. */
+    trp_monitor_t *monitor;
+    troupe_ref_t lookup; /* The actor that looks up actors of other members. */
     troupe_type_t lookup_type;
     /* The kernel's numbers of the dispatchers' threads, by dispatcher. Unlike a pthread_t such a number
      * doesn't come back as soon as its thread has ended. In the settings' store. */
@@ -85,6 +87,9 @@ troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadl
 /* The member at that address, this node itself included. ENODE. Any thread. */
 troupe_err_t trp_node_find_member(trp_node_t *node, const trp_node_address_t *address,
                                   uint64_t *ret_uid);
+
+/* The version of a member's library, which may lie in `out`; "": not known. Any thread. */
+const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_RELEASE_SIZE]);
 
 #define TRP_NODE_STATE_BIT(state) (1u << (uint32_t)(state))
 

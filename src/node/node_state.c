@@ -5,9 +5,12 @@
 
 #include <errno.h>
 
+#include <troupe/version.h>
+
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
+#include "base/text.h"
 #include "node/node_private.h"
 
 const char *troupe_node_state_name(troupe_node_state_t state)
@@ -95,6 +98,17 @@ troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadl
     *ret_reason = node->reason;
     pthread_mutex_unlock(&node->mutex);
     return is_there ? TROUPE_OK : TROUPE_ETIMEOUT;
+}
+
+const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_LINK_RELEASE_SIZE])
+{
+    trp_link_peer_info_t peer;
+    if (uid == node->uid) {
+        return troupe_version_text();
+    }
+    bool is_known = trp_link_peer(node->link, uid, &peer) == TROUPE_OK;
+    (void)trp_text_copy(out, TRP_LINK_RELEASE_SIZE, is_known ? peer.release : "");
+    return out;
 }
 
 /* ---- public ------------------------------------------------------------------------------------ */

@@ -16,6 +16,7 @@
 #include "actor/delivery/deliver.h"
 #include "actor/scheduler/dispatcher.h"
 #include "actor/scheduler/thread_check.h"
+#include "base/top_keys.h"
 #include "net/link/link.h"
 #include "pubsub/publish/route_cache.h"
 #include "pubsub/pubsub.h"
@@ -54,6 +55,7 @@ typedef struct trp_op {
 struct trp_pubsub_shard {
     trp_pubsub_t *pubsub;
     trp_dispatcher_t *d;
+    int64_t until_sample; /* Deliveries that pass before the next one goes into `busiest`. */
     trp_route_cache_t cache;
     trp_map_t ops;        /* Token -> trp_op_t */
     trp_map_t confirms;   /* Token -> trp_confirm_t */
@@ -65,6 +67,8 @@ struct trp_pubsub_shard {
     uint32_t scratch_len;
     /* Set around a call for a plain thread: the ask that gets the call's acknowledgement, instead of the actor. */
     uint64_t reply_to;
+    trp_top_keys_t busiest; /* Topics, as generation << 32 | id. */
+    uint64_t sample_gap;    /* Deliveries between the last sample and the next. */
 };
 
 /* The shard of a dispatcher; NULL when the node runs no pub/sub. */

@@ -57,7 +57,8 @@ static troupe_err_t program_configure(trp_program_t *program, troupe_node_option
     options->on_state = program_on_state;
     options->on_state_user = program;
     bool is_simulated = options->secret_key == NULL && options->secret_key_file == NULL &&
-                        options->admin_socket == NULL && options->endpoint_address == NULL;
+                        options->admin_socket == NULL && options->endpoint_address == NULL &&
+                        options->monitor_address == NULL;
     return is_simulated ? TROUPE_OK : TROUPE_EPERM;
 }
 

@@ -17,8 +17,8 @@ has OUT '"case":"pingpong","params":{"shape":"cluster"'
 nothing_lost
 
 # ---- a crowd of topics, and a cluster that does nothing
-run 0 "$BENCH" pubsub --case hot-topics,random-topics,idle --nodes 2 --runs 1 --messages 1000 --json
-has_cases pubsub hot-topics-before hot-topics random-topics idle-cpu
+run 0 "$BENCH" pubsub --case hot-topics,random-topics,idle,watched --nodes 2 --runs 1 --messages 1000 --json
+has_cases pubsub hot-topics-before hot-topics random-topics idle-cpu watched
 nothing_lost
 
 # ---- a million actors

@@ -37,6 +37,12 @@ static const tool_flag_t tool_stats_flags[] = {
     {TOOL_FLAG_END, "", "", ""},
 };
 
+static const tool_flag_t tool_top_flags[] = {
+    {TOOL_FLAG_NUMBER, "count", "N", "end after so many views (a terminal: never; otherwise 1)"},
+    {TOOL_FLAG_BOOL, "tree", "", "show the actor tree too"},
+    {TOOL_FLAG_END, "", "", ""},
+};
+
 static const tool_flag_t tool_sessions_flags[] = {
     {TOOL_FLAG_NUMBER, "limit", "N", "at most so many, the busiest first (100)"},
     {TOOL_FLAG_MS, "rates", "MS", "look for so long, and tell what each does in a second"},
@@ -146,6 +152,9 @@ const tool_command_t tool_commands[] = {
      tool_run_topics},
     {"stats", "", "counters, and the law of conservation", 0, 0, 0, tool_stats_flags, false, false,
      tool_run_stats},
+    {"top", "", "a live view of the cluster: load, slow subscribers, busy topics, drops",
+     "Shows what the dashboard shows, once a second. It needs no monitor.address.\n", 0, 0,
+     tool_top_flags, false, false, tool_run_top},
     {"sessions", "[LISTENER]", "clients of the node's gateways",
      "LISTENER is its address, as `troupe stats` shows it.\n", 0, 1, tool_sessions_flags, false,
      false, tool_run_sessions},

@@ -106,6 +106,7 @@ tool_exit_t tool_run_members(const tool_args_t *args);
 tool_exit_t tool_run_links(const tool_args_t *args);
 tool_exit_t tool_run_topics(const tool_args_t *args);
 tool_exit_t tool_run_stats(const tool_args_t *args);
+tool_exit_t tool_run_top(const tool_args_t *args);
 tool_exit_t tool_run_sessions(const tool_args_t *args);
 tool_exit_t tool_run_tree(const tool_args_t *args);
 tool_exit_t tool_run_pub(const tool_args_t *args);

@@ -133,6 +133,9 @@ struct trp_dispatcher {
     _Atomic bool has_thread; /* Other threads ask whether they are this one. */
     uint32_t hooks_attached;
     _Atomic bool must_end;
+    /* While the dispatcher sleeps, twice the time that it has worked. Otherwise 1 plus twice the time from which it
+     * would have had to work without a break. One word, so that any thread can read it. */
+    _Atomic uint64_t work_clock;
     troupe_err_t start_error;
 };
 
@@ -169,6 +172,13 @@ void trp_dispatcher_watch_channels(trp_dispatcher_t *d);
 static inline size_t trp_dispatcher_backlog(const trp_dispatcher_t *d)
 {
     return d->backlog > d->flow.excluded ? d->backlog - d->flow.excluded : 0;
+}
+
+/* For how long the dispatcher has not slept since its start. It may go back by one round. Any thread. */
+static inline uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d)
+{
+    uint64_t word = atomic_load_explicit(&d->work_clock, memory_order_relaxed);
+    return word % 2 == 0 ? word / 2 : trp_clock_now() - word / 2;
 }
 
 /* Adds, changes and removes descriptors of the epoll set. */

@@ -54,14 +54,26 @@ static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
     }
 }
 
+/* The dispatcher falls asleep, or wakes up. */
+static void work_clock_toggle(trp_dispatcher_t *d)
+{
+    uint64_t word = atomic_load_explicit(&d->work_clock, memory_order_relaxed);
+    atomic_store_explicit(&d->work_clock, (d->now - word / 2) * 2 + (1 - word % 2),
+                          memory_order_relaxed);
+}
+
 static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 {
     struct epoll_event events[EVENTS_LEN];
+    if (timeout_ms != 0) {
+        work_clock_toggle(d);
+    }
     int len = epoll_wait(d->epoll_fd, events, EVENTS_LEN, timeout_ms);
     if (timeout_ms != 0) {
         atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
         d->slices.looked = d->now;
+        work_clock_toggle(d);
     }
     d->ready_len = len;
     for (int i = 0; i < len; i++) {
@@ -398,6 +410,8 @@ void trp_dispatcher_run(trp_dispatcher_t *d)
 {
     /* The system's has no processor of its own: it would spin on that of one that has work. */
     const bool may_spin = d->index != trp_runtime_system_index(d->channel_set.runtime);
+    d->now = trp_clock_now();
+    work_clock_toggle(d);
     while (!atomic_load_explicit(&d->must_end, memory_order_acquire)) {
         if (dispatcher_round(d)) {
             continue;

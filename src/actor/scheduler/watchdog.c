@@ -113,6 +113,15 @@ void trp_watchdog_on_round(trp_dispatcher_t *d)
     }
 }
 
+uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index)
+{
+    const trp_runtime_t *runtime = d->channel_set.runtime;
+    uint64_t turn =
+        atomic_load_explicit(&runtime->dispatchers[index]->slices.turn, memory_order_relaxed);
+    bool is_held = turn % 2 == 1 && turn == runtime->watchdog->seen[index];
+    return is_held ? d->now - runtime->watchdog->since_ns[index] : 0;
+}
+
 bool trp_watchdog_is_due(const trp_dispatcher_t *d)
 {
     const trp_runtime_t *runtime = d->channel_set.runtime;

@@ -99,6 +99,21 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
                : err;
 }
 
+troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
+                                       const troupe_listener_options_t *options,
+                                       trp_drain_gate_t *drain_gate, troupe_ref_t *ret_listener)
+{
+    trp_gateway_listener_args_t args;
+    troupe_spawn_options_t spawn;
+    troupe_err_t err = listen_prepare(runtime, options, &args, &spawn);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    args.config.is_system = true;
+    args.config.drain_gate = drain_gate;
+    return trp_runtime_spawn_system(runtime, &trp_gateway_listener_behavior, &spawn, ret_listener);
+}
+
 troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_options_t *options,
                                 troupe_ref_t *ret_listener)
 {

@@ -8,6 +8,8 @@
 
 #include <pthread.h>
 
+#include <troupe/gateway.h>
+
 #include "actor/runtime.h"
 #include "base/list.h"
 #include "net/gateway/drain_gate.h"
@@ -43,6 +45,12 @@ trp_gateway_t *trp_gateway_of(const trp_runtime_t *runtime);
 /* For the end of the node: nobody comes in any more, and all sessions end in order. ETIMEOUT: some were cut
  * off. Any thread but a dispatcher's. */
 troupe_err_t trp_gateway_drain(trp_gateway_t *gateway, uint64_t deadline_ns);
+
+/* Listens below /system. The sessions run on the system dispatcher, and pass `drain_gate` instead of the gateway's, so
+ * they outlast a hung dispatcher and the node's drain. The gate outlives the runtime. Any thread but a dispatcher's. */
+troupe_err_t trp_gateway_listen_system(trp_runtime_t *runtime,
+                                       const troupe_listener_options_t *options,
+                                       trp_drain_gate_t *drain_gate, troupe_ref_t *ret_listener);
 
 /* A listener begins and ends to listen. Any thread. */
 void trp_gateway_enter(trp_gateway_t *gateway, trp_gateway_listener_t *listener);

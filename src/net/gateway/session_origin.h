@@ -84,6 +84,8 @@ typedef struct trp_session_origin_ops {
     void (*failed)(trp_session_origin_t *source, trp_gateway_session_t *session, const char *text);
     /* It has passed, or there was none, and its actor is there. NULL: nothing is to be done. */
     void (*opened)(trp_session_origin_t *source, trp_gateway_session_t *session);
+    /* Its actor has ended. NULL: nothing is to be done. */
+    void (*ended)(trp_session_origin_t *source, const trp_gateway_session_t *session);
     /* Its connection is closed, and its memory about to go. */
     void (*left)(trp_session_origin_t *source, trp_gateway_session_t *session);
     /* The last reference has gone. */

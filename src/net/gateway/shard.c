@@ -18,6 +18,7 @@ troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *
         return TROUPE_ENOMEM;
     }
     shard->d = d;
+    shard->disconnects.d = d;
     shard->gateway = gateway;
     trp_list_init(&shard->sessions);
     trp_list_init(&shard->leaving);

@@ -11,6 +11,7 @@
 #include "net/gateway/drain_gate.h"
 #include "net/gateway/output/slow_clients.h"
 #include "net/gateway/session/session.h"
+#include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/stats/failure_events.h"
 #include "net/gateway/tls/tls_idle_buffers.h"
 #include "net/gateway/udp/batch_buffers.h"
@@ -64,7 +65,7 @@ struct trp_gateway_shard {
     trp_output_memory_t memory;      /* Of all that waits here for clients. */
     trp_slow_clients_t slow_clients; /* The gateway begins them. */
     trp_log_limit_t log_limit;
-    trp_log_limit_t disconnect_limits[TROUPE_SESSION_ENDS];
+    trp_disconnect_log_t disconnects;
     trp_failure_events_t handshakes; /* That failed, of clients; */
     trp_failure_events_t attempts;   /* and those of connectors. */
     uint8_t *buffer;                 /* TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE. */

@@ -156,6 +156,15 @@ void trp_link_count(trp_link_t *link, troupe_flow_t *user, troupe_flow_t *system
 
 /* ---- peers ----------------------------------------------------------------------------------- */
 
+const char *trp_link_state_name(trp_link_state_t state)
+{
+    static const char *const names[] = {[TRP_LINK_CONNECTING] = "connecting",
+                                        [TRP_LINK_UP] = "up",
+                                        [TRP_LINK_LOST] = "lost",
+                                        [TRP_LINK_DEAD] = "dead"};
+    return state >= TRP_LINK_CONNECTING && state <= TRP_LINK_DEAD ? names[state] : "unknown";
+}
+
 static uint64_t api_read(_Atomic uint64_t *counter)
 {
     return atomic_load_explicit(counter, memory_order_relaxed);
@@ -167,6 +176,7 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->uid = peer->uid;
     info->state = trp_peer_state(peer);
     (void)trp_text_copy(info->name, sizeof(info->name), peer->name);
+    (void)trp_text_copy(info->release, sizeof(info->release), peer->release);
     (void)trp_text_copy(info->address, sizeof(info->address), peer->address);
     info->is_stalled = info->state == TRP_LINK_UP &&
                        (trp_credit_is_stalled(peer) || atomic_load(&peer->is_blocked));

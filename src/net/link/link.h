@@ -30,6 +30,7 @@
 #include "base/log.h"
 #include "base/view.h"
 #include "net/link/event.h"
+#include "net/link/limits.h"
 #include "net/link/socket/key.h"
 #include "net/link/topic_hooks.h"
 
@@ -122,6 +123,7 @@ typedef struct trp_link_peer_info {
     uint64_t uid;
     trp_link_state_t state;
     char name[256];
+    char release[TRP_LINK_RELEASE_SIZE]; /* Of its library; "": it has not greeted yet. */
     char address[304];
     bool is_stalled;
     uint64_t bytes_out, frames_out, messages_out;
@@ -135,6 +137,9 @@ typedef struct trp_link_peer_info {
     uint64_t protocol_errors, strays; /* Frames in its name on no session of its own. */
     uint64_t unknown_frames;          /* Skipped, as their kind or service isn't known here. */
 } trp_link_peer_info_t;
+
+/* "connecting", "up", "lost" or "dead". */
+const char *trp_link_state_name(trp_link_state_t state);
 
 /* Copies up to `capacity` peers; returns how many there are. */
 size_t trp_link_peers(trp_link_t *link, trp_link_peer_info_t *ret_infos, size_t capacity);
@@ -180,6 +185,7 @@ enum {
     TRP_SERVICE_CLUSTER = 1,
     TRP_SERVICE_PUBSUB = 2,
     TRP_SERVICE_LOOKUP = 3,
+    TRP_SERVICE_MONITOR = 4,
     TRP_SERVICE_RPC = 5,
     TRP_SERVICE_TEST = 63, /* Below TRP_LINK_SERVICES_MAX. */
 };

@@ -44,7 +44,8 @@
     X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
     X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
     X(DUMP, "dump", 0)                                                                             \
-    X(FOUND, "found", 0)
+    X(FOUND, "found", 0)                                                                           \
+    X(TOP, "top", 0)
 
 typedef enum trp_admin_op {
 #define TRP_ADMIN_OP_ENUM(op, name, fields) TRP_ADMIN_##op,

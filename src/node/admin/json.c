@@ -137,6 +137,12 @@ void trp_json_bool(trp_json_t *json, const char *key, bool is_true)
     json_put_string(json, is_true ? "true" : "false");
 }
 
+void trp_json_raw(trp_json_t *json, const char *key, trp_view_t value)
+{
+    json_put_key(json, key, "");
+    json_put(json, value.data, value.size);
+}
+
 troupe_err_t trp_json_finish(const trp_json_t *json)
 {
     TRP_ASSERT(json->depth == 0);

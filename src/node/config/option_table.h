@@ -22,7 +22,23 @@
     TRP_OPTION_TABLE_CLUSTER(X)                                                                    \
     TRP_OPTION_TABLE_RUNTIME(X)                                                                    \
     TRP_OPTION_TABLE_SERVICES(X)                                                                   \
+    TRP_OPTION_TABLE_MONITOR(X)                                                                    \
     TRP_OPTION_TABLE_PROGRAM(X)
+
+#define TRP_OPTION_TABLE_MONITOR(X)                                                                \
+    X("monitor.address", ADDRESS, node.monitor_address, "", 0, 0, "",                              \
+      "IP address and port of the HTTP monitor: probes, metrics and the dashboard. Without it "    \
+      "there is none.")                                                                            \
+    X("monitor.token", SECRET, node.monitor_token, "", 0, 0, "",                                   \
+      "Token that clients must show, except for the probes. Better kept in monitor.token_file.")   \
+    X("monitor.token_file", PATH, node.monitor_token_file, "", 0, 0, "",                           \
+      "File with the token, which other users must not be able to read.")                          \
+    X("monitor.certificate_file", PATH, node.monitor_certificate_file, "", 0, 0, "",               \
+      "The monitor's certificate and chain in PEM, for TLS.")                                      \
+    X("monitor.key_file", PATH, node.monitor_key_file, "", 0, 0, "",                               \
+      "The certificate's key in PEM.")                                                             \
+    X("monitor.ca_file", PATH, node.monitor_ca_file, "", 0, 0, "",                                 \
+      "Authorities in PEM. A client certificate that one of them signed replaces the token.")
 
 #define TRP_OPTION_TABLE_NODE(X)                                                                   \
     X("node.name", TEXT, node.name, "", 0, 0, "",                                                  \

@@ -13,6 +13,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
+#include "node/config/monitor_settings.h"
 
 /* Windows of a peer that its queue must have room for: two until senders are parked, two for the rest. */
 #define SETTINGS_QUEUE_WINDOWS 4u
@@ -339,6 +340,10 @@ static troupe_err_t settings_fill(trp_settings_t *settings, const troupe_node_op
     }
     if (err == TROUPE_OK) {
         err = settings_take_proxies(settings, ret_problem);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_monitor_settings_take(&settings->values.node, &settings->arena,
+                                        &settings->monitor_token, ret_problem);
     }
     if (err == TROUPE_OK) {
         err = trp_clients_read(&settings->values.node.service_addresses, &settings->arena,

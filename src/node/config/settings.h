@@ -52,6 +52,7 @@ typedef struct trp_settings {
     troupe_log_level_t log_levels[TROUPE_LOG_ROOM_COUNT];
     trp_clients_t clients; /* How services are called. */
     trp_trusted_proxies_t trusted_proxies;
+    const char *monitor_token; /* Of the option or of the file; NULL: none. */
 } trp_settings_t;
 
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as

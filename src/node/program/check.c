@@ -13,6 +13,7 @@
 #include "base/text.h"
 #include "net/gateway/tls/tls_client.h"
 #include "net/gateway/tls/tls_context.h"
+#include "node/config/monitor_settings.h"
 #include "node/config/settings.h"
 #include "node/discovery/known_peers.h"
 #include "node/discovery/seeds.h"
@@ -70,28 +71,33 @@ static bool check_admin_socket(const char *name, const char *path)
     return error == 0;
 }
 
-static bool check_endpoint(const char *name, const troupe_node_options_t *options)
+static bool check_tls(const char *name, const char *key, const troupe_tls_options_t *tls)
 {
-    troupe_tls_options_t tls;
-    troupe_tls_identity_t identity;
-    if (!trp_node_endpoint_tls(options, &identity, &tls)) {
-        return true;
-    }
     char text[TRP_TLS_TEXT_SIZE] = "no memory";
     const char *problem = text;
     trp_tls_context_t *context = NULL;
     trp_tls_config_t *config = trp_alloc(sizeof(*config));
-    troupe_err_t err = config != NULL ? trp_tls_config_init(&tls, config, &problem) : TROUPE_ENOMEM;
+    troupe_err_t err = config != NULL ? trp_tls_config_init(tls, config, &problem) : TROUPE_ENOMEM;
     if (err == TROUPE_OK) {
         problem = text;
         err = trp_tls_context_create(config, NULL, text, &context);
     }
     if (err != TROUPE_OK) {
-        trp_program_complain(name, "endpoint: %s", problem);
+        trp_program_complain(name, "%s: %s", key, problem);
     }
     trp_tls_context_unref(&context);
     trp_free(config);
     return err == TROUPE_OK;
+}
+
+static bool check_listeners(const char *name, const troupe_node_options_t *options)
+{
+    troupe_tls_options_t tls;
+    troupe_tls_identity_t identity;
+    bool is_good =
+        !trp_node_endpoint_tls(options, &identity, &tls) || check_tls(name, "endpoint", &tls);
+    return (!trp_monitor_tls(options, &identity, &tls) || check_tls(name, "monitor", &tls)) &&
+           is_good;
 }
 
 static void check_client(const char *name, const trp_client_t *client)
@@ -147,7 +153,7 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     trp_program_config_text(config, "log.file", log_file, sizeof(log_file));
     bool is_good = check_log_file(name, log_file);
     is_good = check_admin_socket(name, settings.values.node.admin_socket) && is_good;
-    is_good = check_endpoint(name, &settings.values.node) && is_good;
+    is_good = check_listeners(name, &settings.values.node) && is_good;
     check_warn(name, &settings);
     trp_settings_fini(&settings);
     return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;

@@ -7,6 +7,27 @@
 
 #include "pubsub/publish/slow_subscriber.h"
 
+/* ---- the busiest topics ---------------------------------------------------------------------- */
+
+#define FANOUT_SAMPLES 128u /* Gaps are up to this fraction of the deliveries so far. */
+
+TRP_NOINLINE void trp_fanout_sample(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic)
+{
+    trp_top_keys_add(&shard->busiest, (uint64_t)topic->generation << 32 | topic->id,
+                     shard->sample_gap + 1);
+    /* A hash, since the dispatcher's random numbers belong to the program. */
+    uint64_t random = shard->busiest.total * UINT64_C(0x9e3779b97f4a7c15) >> 16;
+    shard->sample_gap = random % (shard->busiest.total / FANOUT_SAMPLES + 1);
+    shard->until_sample = (int64_t)shard->sample_gap;
+}
+
+void trp_fanout_reset_samples(trp_pubsub_shard_t *shard)
+{
+    shard->busiest = (trp_top_keys_t){0};
+    shard->sample_gap = 0;
+    shard->until_sample = 0;
+}
+
 /* ---- one subscriber -------------------------------------------------------------------------- */
 
 typedef enum fanout_outcome {

@@ -26,6 +26,11 @@ trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_
 bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
                       troupe_actor_t *cell, trp_message_t *message);
 
+/* Notes a delivery in the shard's busiest topics. The gaps between samples are random, and grow with the deliveries
+ * since the last reset. So a quiet node counts exactly, and a busy one takes a few thousand samples. */
+void trp_fanout_sample(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic);
+void trp_fanout_reset_samples(trp_pubsub_shard_t *shard);
+
 /* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
 static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
                                              const trp_route_cache_topic_t *topic,
@@ -33,6 +38,9 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
 {
     trp_dispatcher_t *d = shard->d;
     d->user.made++;
+    if (TRP_UNLIKELY(--shard->until_sample < 0)) {
+        trp_fanout_sample(shard, topic);
+    }
     message->target = cell->id;
     if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
         return trp_fanout_offer(shard, topic, cell, message);

@@ -63,7 +63,7 @@ static void gift_release(trp_gateway_listener_t *listener)
 static void gift_refuse(trp_dispatcher_t *d, const acceptor_gift_t *gift, const char *text)
 {
     trp_session_origin_count(&gift->listener->source.refused);
-    trp_disconnect_log_refusal(trp_gateway_shard_of(d), &gift->listener->source,
+    trp_disconnect_log_refusal(&trp_gateway_shard_of(d)->disconnects, &gift->listener->source,
                                (const void *)&gift->client.address, text);
     (void)close(gift->client.fd);
 }
@@ -342,10 +342,10 @@ static void proxy_fail(trp_gateway_session_t *session, troupe_err_t err)
     /* A balancer's health check connects, and sends nothing. */
     if (err != TROUPE_ESTOPPED || session->input.size > 0) {
         trp_session_origin_count(&session->source->handshakes_failed);
-        trp_disconnect_log_refusal(session->shard, session->source, &session->client.any,
-                                   err == TROUPE_EOVERLOAD
-                                       ? troupe_err_text(err)
-                                       : "the trusted proxy has sent no valid PROXY header");
+        trp_disconnect_log_refusal(
+            &session->shard->disconnects, session->source, &session->client.any,
+            err == TROUPE_EOVERLOAD ? troupe_err_text(err)
+                                    : "the trusted proxy has sent no valid PROXY header");
     }
     trp_gateway_session_free(session);
 }

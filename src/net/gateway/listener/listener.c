@@ -18,6 +18,7 @@
 #include "net/gateway/sockaddr.h"
 #include "net/gateway/stats/disconnect_log.h"
 #include "net/gateway/tls/tls.h"
+#include "net/gateway/websocket/websocket.h"
 
 /* ---- options --------------------------------------------------------------------------------- */
 
@@ -202,7 +203,7 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
         config->usher(client, session->client_size, config->usher_context) ==
             TROUPE_PLACE_NOWHERE) {
         trp_session_origin_count(&source->refused);
-        trp_disconnect_log_refusal(session->shard, source, client, "by the usher");
+        trp_disconnect_log_refusal(&session->shard->disconnects, source, client, "by the usher");
         return 403;
     }
     if (trp_gateway_listener_trusts(listener, client)) {
@@ -214,7 +215,8 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
     }
     trp_session_origin_count(&source->refused);
     trp_session_origin_count(&listener->refused_address);
-    trp_disconnect_log_refusal(session->shard, source, client, "see connections_per_address_max");
+    trp_disconnect_log_refusal(&session->shard->disconnects, source, client,
+                               "see connections_per_address_max");
     return 429;
 }
 
@@ -235,6 +237,14 @@ static void listener_opened(trp_session_origin_t *source, trp_gateway_session_t 
     if (trp_session_origin_is_draining(source)) {
         trp_drain_session(session);
     }
+}
+
+static void listener_ended(trp_session_origin_t *source, const trp_gateway_session_t *session)
+{
+    trp_disconnect_t ended = {
+        .client = &session->client.any, .end = session->end, .has_failed = session->has_failed};
+    ended.close_code = trp_ws_close_code(session, &ended.close_reason);
+    trp_disconnect_log_end(&session->shard->disconnects, source, &ended);
 }
 
 static void listener_left(trp_session_origin_t *source, trp_gateway_session_t *session)
@@ -265,6 +275,7 @@ static const trp_session_origin_ops_t listener_ops = {
     .admit = listener_admit,
     .failed = listener_failed,
     .opened = listener_opened,
+    .ended = listener_ended,
     .left = listener_left,
     .free = listener_free,
 };

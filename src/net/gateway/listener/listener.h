@@ -45,6 +45,7 @@ typedef struct trp_gateway_listener_config {
     uint32_t unconfirmed_max;   /* 0: no bound. */
     trp_peek_t peek;
     bool has_proxy_protocol;
+    bool is_system; /* Its only acceptor is on the system dispatcher. */
     const trp_trusted_proxies_t *trusted_proxies; /* The gateway's. */
 } trp_gateway_listener_config_t;
 

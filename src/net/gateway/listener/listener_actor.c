@@ -79,7 +79,7 @@ static troupe_err_t listener_spawn_acceptors(troupe_actor_t *self, trp_gateway_l
         troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
         (void)trp_text_format(name, sizeof(name), "%u", (unsigned)i);
         options.name = name;
-        options.place = TROUPE_PLACE(i);
+        options.place = listener->config.is_system ? TROUPE_PLACE_SAME : TROUPE_PLACE(i);
         options.args = &args;
         options.args_size = sizeof(args);
         options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
@@ -101,7 +101,7 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
     const trp_gateway_listener_args_t *wish = args;
     const trp_gateway_listener_config_t *config = &wish->config;
     trp_gateway_listener_t *listener = NULL;
-    if (atomic_load_explicit(&config->gateway->drain_gate.is_closed, memory_order_relaxed)) {
+    if (atomic_load_explicit(&config->drain_gate->is_closed, memory_order_relaxed)) {
         return TROUPE_ESTOPPED;
     }
     troupe_err_t err = trp_gateway_listener_create(wish, &listener);
@@ -109,7 +109,7 @@ static troupe_err_t listener_init(troupe_actor_t *self, void *state, const void 
         return err;
     }
     listener->id = troupe_self(self).id;
-    listener->acceptors_len = config->gateway->runtime->groups[0].len;
+    listener->acceptors_len = config->is_system ? 1 : config->gateway->runtime->groups[0].len;
     err = listener_listen(listener);
     if (err != TROUPE_OK) {
         trp_gateway_listener_unref(&listener);

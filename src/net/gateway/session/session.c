@@ -18,7 +18,6 @@
 #include "net/gateway/session/reader.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
-#include "net/gateway/stats/disconnect_log.h"
 
 #define SESSION_CLASS 3u /* Of the pool: 512 bytes. */
 
@@ -371,7 +370,9 @@ void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
         session->company->ended(session);
     }
     session->has_failed = (session->cell->flags & (TRP_CELL_SUSPENDED | TRP_CELL_NO_INIT)) != 0;
-    trp_disconnect_log_end(session);
+    if (session->source->ops->ended != NULL) {
+        session->source->ops->ended(session->source, session);
+    }
     if (session->transport->ended != NULL) {
         session->transport->ended(session);
         return;

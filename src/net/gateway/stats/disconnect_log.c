@@ -4,9 +4,7 @@
 #include "net/gateway/stats/disconnect_log.h"
 
 #include "base/text.h"
-#include "net/gateway/session_origin.h"
-#include "net/gateway/shard.h"
-#include "net/gateway/websocket/websocket.h"
+#include "net/gateway/sockaddr.h"
 
 typedef struct disconnect {
     const struct sockaddr *client;
@@ -15,17 +13,17 @@ typedef struct disconnect {
     bool is_normal;
 } disconnect_t;
 
-static void disconnect_write(trp_gateway_shard_t *shard, const trp_session_origin_t *source,
+static void disconnect_write(trp_disconnect_log_t *own, const trp_session_origin_t *source,
                              const disconnect_t *disconnect)
 {
-    trp_log_t *log = shard->d->channel_set.runtime->log;
+    trp_log_t *log = own->d->channel_set.runtime->log;
     const troupe_log_level_t level = disconnect->is_normal ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     uint64_t suppressed = 0;
     if (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, level) ||
         (!trp_log_is_on(log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG) &&
-         !trp_log_limit_pass(&shard->disconnect_limits[disconnect->end], shard->d->now,
-                             TRP_LOG_LIMIT_NS, &suppressed))) {
+         !trp_log_limit_pass(&own->limits[disconnect->end], own->d->now, TRP_LOG_LIMIT_NS,
+                             &suppressed))) {
         return;
     }
     trp_sockaddr_format(disconnect->client, trp_sockaddr_client_size(disconnect->client), client,
@@ -37,15 +35,15 @@ static void disconnect_write(trp_gateway_shard_t *shard, const trp_session_origi
                   disconnect->text, (unsigned long long)suppressed);
 }
 
-void trp_disconnect_log_refusal(trp_gateway_shard_t *shard, const trp_session_origin_t *source,
+void trp_disconnect_log_refusal(trp_disconnect_log_t *log, const trp_session_origin_t *source,
                                 const struct sockaddr *client, const char *text)
 {
-    disconnect_write(shard, source, &(disconnect_t){.client = client, .text = text});
+    disconnect_write(log, source, &(disconnect_t){.client = client, .text = text});
 }
 
-static const char *end_explain(const trp_gateway_session_t *session)
+static const char *end_explain(const trp_disconnect_t *ended)
 {
-    switch (session->end) {
+    switch (ended->end) {
     case TROUPE_SESSION_LOST:
         return "the client has gone without closing in order, or has taken nothing for stall_ms";
     case TROUPE_SESSION_FRAME_LARGE:
@@ -61,28 +59,25 @@ static const char *end_explain(const trp_gateway_session_t *session)
     case TROUPE_SESSION_SLOW:
         return "see send_size_max, limits.output and a hub's broadcast_ms";
     default:
-        return session->has_failed ? "the actor has failed" : "";
+        return ended->has_failed ? "the actor has failed" : "";
     }
 }
 
-void trp_disconnect_log_end(const trp_gateway_session_t *session)
+void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_t *source,
+                            const trp_disconnect_t *ended)
 {
     char text[TROUPE_CLOSE_REASON_SIZE_MAX + sizeof("close code 65535: ")];
-    if (session->source->host != NULL) {
-        return; /* A connector logs for itself. */
-    }
     const troupe_session_end_t end =
-        session->end != TROUPE_SESSION_OPEN ? session->end : TROUPE_SESSION_BY_ACTOR;
-    disconnect_t disconnect = {&session->client.any, end, end_explain(session),
+        ended->end != TROUPE_SESSION_OPEN ? ended->end : TROUPE_SESSION_BY_ACTOR;
+    disconnect_t disconnect = {ended->client, end, end_explain(ended),
                                end == TROUPE_SESSION_BY_CLIENT ||
-                                   (end == TROUPE_SESSION_BY_ACTOR && !session->has_failed)};
-    troupe_text_t reason;
-    const uint32_t code = trp_ws_close_code(session, &reason);
+                                   (end == TROUPE_SESSION_BY_ACTOR && !ended->has_failed)};
+    const uint32_t code = ended->close_code;
     if (code != 0) {
         (void)trp_text_format(text, sizeof(text), "close code %u: %.*s", (unsigned)code,
-                              (int)reason.size, reason.data);
+                              (int)ended->close_reason.size, ended->close_reason.data);
         disconnect.text = text;
         disconnect.is_normal = end == TROUPE_SESSION_BY_CLIENT || code == TROUPE_CLOSE_NORMAL;
     }
-    disconnect_write(session->shard, session->source, &disconnect);
+    disconnect_write(log, source, &disconnect);
 }

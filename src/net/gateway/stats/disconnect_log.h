@@ -11,13 +11,30 @@
 #ifndef TROUPE_GATEWAY_STATS_DISCONNECT_LOG_H
 #define TROUPE_GATEWAY_STATS_DISCONNECT_LOG_H
 
-#include "net/gateway/session/session.h"
+#include <sys/socket.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "net/gateway/session_origin.h"
+
+typedef struct trp_disconnect_log {
+    const trp_dispatcher_t *d;
+    trp_log_limit_t limits[TROUPE_SESSION_ENDS];
+} trp_disconnect_log_t;
+
+typedef struct trp_disconnect {
+    const struct sockaddr *client;
+    troupe_session_end_t end;
+    bool has_failed;     /* The session's actor. */
+    uint32_t close_code; /* Of a WebSocket; 0: none. */
+    troupe_text_t close_reason;
+} trp_disconnect_t;
 
 /* A client is turned away before it has an actor. */
-void trp_disconnect_log_refusal(trp_gateway_shard_t *shard, const trp_session_origin_t *source,
+void trp_disconnect_log_refusal(trp_disconnect_log_t *log, const trp_session_origin_t *source,
                                 const struct sockaddr *client, const char *text);
 
-/* The session's actor has ended. */
-void trp_disconnect_log_end(const trp_gateway_session_t *session);
+/* A session's actor has ended. */
+void trp_disconnect_log_end(trp_disconnect_log_t *log, const trp_session_origin_t *source,
+                            const trp_disconnect_t *ended);
 
 #endif

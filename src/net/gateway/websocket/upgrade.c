@@ -373,8 +373,8 @@ troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t status)
     troupe_err_t err = status >= 400 && status <= 599 ? guard_find(self, &session) : TROUPE_EINVAL;
     if (err == TROUPE_OK) {
         upgrade_refuse(session, status, "");
-        trp_disconnect_log_refusal(session->shard, session->source, &session->client.any,
-                                   "by the route's guard");
+        trp_disconnect_log_refusal(&session->shard->disconnects, session->source,
+                                   &session->client.any, "by the route's guard");
         troupe_stop(self);
     }
     return err;

@@ -7,6 +7,8 @@
 
 #include <string.h>
 
+#include <troupe/version.h>
+
 #include "base/assert.h"
 #include "base/text.h"
 #include "net/link/events.h"
@@ -79,6 +81,7 @@ troupe_err_t trp_handshake_greet(trp_link_t *link, trp_outbound_t *conn)
         .capabilities = TRP_LINK_CAPS,
         .cluster = trp_view_from_string(link->cluster),
         .name = trp_view_from_string(link->name),
+        .release = trp_view_from_string(troupe_version_text()),
         .address = trp_view_from_string(link->advertise),
         .pair = handshake_pair(link, conn, conn->peer, conn->answered),
     };
@@ -365,7 +368,7 @@ static void handshake_accept(trp_link_t *link, const trp_sender_t *sender, const
         return;
     }
     if (!peer->session.is_up) {
-        trp_link_peer_table_describe(&link->registry, peer, hello->name, hello->address);
+        trp_link_peer_table_describe(&link->registry, peer, hello);
         trp_peer_set_capabilities(peer, hello->capabilities);
     }
     trp_session_set_address(link, peer, hello->address);

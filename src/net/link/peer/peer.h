@@ -128,6 +128,7 @@ struct trp_peer {
     /* ---- under the registry's mutex ---- */
     trp_table_entry_t entry;
     char name[TRP_LINK_NAME_SIZE_MAX + 1];
+    char release[TRP_LINK_RELEASE_SIZE];
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
     trp_node_link_t unverified_peer; /* In the registry's list, while it has proved nothing. */
     uint64_t greeted_ns;             /* When it last said HELLO as an unverified peer. */

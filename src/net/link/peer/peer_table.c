@@ -223,10 +223,14 @@ void trp_link_peer_table_visit(trp_link_peer_table_t *registry,
 }
 
 void trp_link_peer_table_describe(trp_link_peer_table_t *registry, trp_peer_t *peer,
-                                  trp_view_t name, trp_view_t address)
+                                  const trp_hello_t *hello)
 {
+    const trp_view_t release =
+        hello->release.size > 0 ? hello->release : trp_view_from_string(TRP_LINK_FIRST_RELEASE);
     (void)pthread_mutex_lock(&registry->mutex);
-    (void)trp_text_escape(peer->name, sizeof(peer->name), name.data, name.size);
-    (void)trp_text_escape(peer->address, sizeof(peer->address), address.data, address.size);
+    (void)trp_text_escape(peer->name, sizeof(peer->name), hello->name.data, hello->name.size);
+    (void)trp_text_escape(peer->address, sizeof(peer->address), hello->address.data,
+                          hello->address.size);
+    (void)trp_text_escape(peer->release, sizeof(peer->release), release.data, release.size);
     (void)pthread_mutex_unlock(&registry->mutex);
 }

@@ -14,6 +14,7 @@
 #include <pthread.h>
 
 #include "net/link/peer/peer.h"
+#include "net/link/wire/hello.h"
 
 typedef struct trp_link_peer_table {
     pthread_mutex_t mutex;
@@ -63,6 +64,6 @@ void trp_link_peer_table_visit(trp_link_peer_table_t *registry,
 
 /* Sets what is shown of it. */
 void trp_link_peer_table_describe(trp_link_peer_table_t *registry, trp_peer_t *peer,
-                                  trp_view_t name, trp_view_t address);
+                                  const trp_hello_t *hello);
 
 #endif

@@ -59,6 +59,7 @@ typedef struct trp_hello {
     uint64_t capabilities;
     trp_view_t cluster;
     trp_view_t name;
+    trp_view_t release; /* Of the library, for people. Release 0.1.0 sends none. */
     trp_view_t address; /* Where the sender can be dialled back. */
     trp_hello_pair_t pair;
     trp_hello_section_t sections[TRP_LINK_SECTIONS_MAX];

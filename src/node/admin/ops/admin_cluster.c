@@ -12,6 +12,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "node/admin/ops/admin_ops.h"
+#include "node/monitor/cluster_view.h"
 #include "node/node_cluster.h"
 
 #define CLUSTER_LINKS_MAX 4096u
@@ -42,10 +43,12 @@ static void cluster_marks(trp_json_t *json, const trp_node_t *node, const troupe
 static void cluster_member(trp_json_t *json, const trp_node_t *node, const troupe_member_t *member)
 {
     const char *reachable = member->is_suspected ? "suspected" : "yes";
+    char release[TRP_LINK_RELEASE_SIZE];
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "address", member->address);
     trp_json_uid(json, "uid", member->uid);
     trp_json_text(json, "name", member->name);
+    trp_json_text(json, "version", trp_node_release(node, member->uid, release));
     trp_json_text(json, "state", troupe_member_state_name((troupe_member_state_t)member->state));
     trp_json_text(json, "reachable", member->is_unreachable ? "no" : reachable);
     trp_json_u64(json, "up_number", member->up_number);
@@ -84,6 +87,15 @@ troupe_err_t trp_admin_members(trp_admin_session_t *session, const trp_admin_req
     }
     trp_free(members);
     return err == TROUPE_OK ? trp_admin_rows_end(session, false) : err;
+}
+
+troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request_t *request)
+{
+    (void)request;
+    trp_admin_reply_begin(session);
+    troupe_err_t err = trp_cluster_view_write(session->node->monitor, &session->json);
+    return err == TROUPE_OK ? trp_admin_reply_send(session, false)
+                            : trp_admin_refuse(session, err, NULL);
 }
 
 /* The member that people mean by a uid of 16 digits or an address. ENODE. */
@@ -164,22 +176,13 @@ troupe_err_t trp_admin_found(trp_admin_session_t *session, const trp_admin_reque
 
 /* ---- links --------------------------------------------------------------------------------------------- */
 
-static const char *cluster_link_state(trp_link_state_t state)
-{
-    static const char *const names[] = {[TRP_LINK_CONNECTING] = "connecting",
-                                        [TRP_LINK_UP] = "up",
-                                        [TRP_LINK_LOST] = "lost",
-                                        [TRP_LINK_DEAD] = "dead"};
-    return state >= TRP_LINK_CONNECTING && state <= TRP_LINK_DEAD ? names[state] : "unknown";
-}
-
 static void cluster_link(trp_json_t *json, const trp_link_peer_info_t *info)
 {
     trp_json_object_begin(json, NULL);
     trp_json_text(json, "address", info->address);
     trp_json_uid(json, "uid", info->uid);
     trp_json_text(json, "name", info->name);
-    trp_json_text(json, "state", cluster_link_state(info->state));
+    trp_json_text(json, "state", trp_link_state_name(info->state));
     trp_json_bool(json, "is_stalled", info->is_stalled);
     trp_json_u64(json, "rtt_us", info->rtt_ns / TRP_NS_PER_US);
     trp_json_u64(json, "messages_out", info->messages_out);

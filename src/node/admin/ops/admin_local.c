@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include <troupe/monitor.h>
 #include <troupe/pubsub.h>
 #include <troupe/stats.h>
 #include <troupe/version.h>
@@ -66,6 +67,9 @@ troupe_err_t trp_admin_info(trp_admin_session_t *session, const trp_admin_reques
     trp_json_u64(json, "dispatchers", node->base.runtime->len);
     trp_json_u64(json, "memory_limit", node->base.runtime->options.ceiling);
     trp_json_bool(json, "encrypted", node->settings.has_keys);
+    if (options->monitor_address != NULL) {
+        trp_json_text(json, "monitor", troupe_monitor_address(&node->base));
+    }
     if (node->cluster != NULL) {
         local_put_cluster(json, node, state);
     }

@@ -26,6 +26,7 @@ void trp_admin_session_run(trp_node_t *node, troupe_type_t type, int fd, int sto
 
 /* admin_cluster.c */
 troupe_err_t trp_admin_members(trp_admin_session_t *session, const trp_admin_request_t *request);
+troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_links(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_ping(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_leave(trp_admin_session_t *session, const trp_admin_request_t *request);

@@ -1,0 +1,261 @@
+// SPDX-FileCopyrightText: The Troupe authors
+// SPDX-License-Identifier: Apache-2.0
+
+// Shows cluster.json (docs/operations.md) once a second. Every name enters the page as a text node.
+
+/**
+ * @typedef {Record<string, any>} Row
+ * @typedef {{uid: string, address: string, name: string, version: string, state: string, report?: Row}} Member
+ * @typedef {{cluster: string, members: Member[]}} View
+ * @typedef {[title: string, value: (row: Row) => string | number | undefined]} Column
+ */
+
+const PERIOD_MS = 1000;
+const TIMEOUT_MS = 5000;
+const HISTORY = 300; // Points of a chart.
+const ROWS = 10;
+const FINDINGS = 5;
+const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "down"]);
+
+const exact = new Intl.NumberFormat("en");
+const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
+
+/** @param {string} id */
+const byId = (id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const treeNode = /** @type {HTMLSelectElement} */ (byId("tree-node"));
+
+/** @param {string} tag @param {string} className @param {(Node | string)[]} children */
+function element(tag, className, ...children) {
+    const made = document.createElement(tag);
+    made.className = className;
+    made.append(...children);
+    return made;
+}
+
+/** @param {Member} member */
+const label = (member) => member.name || member.address || "this node";
+
+/** @param {Member[]} members @param {(report: Row) => number} figure */
+const sum = (members, figure) => members.reduce((all, { report }) => all + (report ? figure(report) : 0), 0);
+
+/**
+ * The rows of one list of all reports, each with its node, the largest first.
+ * @param {Member[]} members @param {string} list @param {string} order
+ * @returns {Row[]}
+ */
+function gather(members, list, order) {
+    return members
+        .flatMap((member) => (member.report?.[list] ?? []).map(
+            (/** @type {Row} */ row) => ({ ...row, node: label(member) })))
+        .sort((a, b) => b[order] - a[order]);
+}
+
+// ---- tables
+
+/** @param {string} id @param {Row[]} rows @param {Column[]} columns */
+function showTable(id, rows, columns) {
+    if (rows.length === 0) {
+        byId(id).replaceChildren(element("p", "none", "None"));
+        return;
+    }
+    const aligns = columns.map(([, value]) => (rows.some((row) => typeof value(row) === "number") ? "number" : ""));
+    const head = element("tr", "", ...columns.map(([title], i) => element("th", aligns[i], title)));
+    const body = rows.map((row) => element("tr", "", ...columns.map(([title, value], i) => {
+        const shown = value(row) ?? "";
+        const isBad = title === "State" && BAD_STATES.has(String(shown));
+        return element("td", isBad ? "bad" : aligns[i], typeof shown === "number" ? exact.format(shown) : shown);
+    })));
+    byId(id).replaceChildren(element("table", "", element("thead", "", head), element("tbody", "", ...body)));
+}
+
+/** @param {string} title @param {string} key @returns {Column} */
+const column = (title, key) => [title, (row) => row[key]];
+/** @param {string} title @param {string} key @returns {Column} */
+const rate = (title, key) => [title, (member) => member.report?.[key].per_s];
+
+/** @param {Member[]} members */
+function showMembers(members) {
+    showTable("members", members, [
+        ["Node", (member) => label(/** @type {Member} */ (member))],
+        column("State", "state"),
+        ["Busy %", ({ report }) => report &&
+            Math.max(...report.dispatchers.map((/** @type {Row} */ each) => each.busy_percent))],
+        rate("Taken/s", "taken"), rate("In/s", "received"), rate("Out/s", "handed_over"), rate("Drops/s", "dropped"),
+        ["Actors", ({ report }) => report?.actors],
+        ["Waiting senders", ({ report }) => report?.waiting_senders],
+        ["Memory %", ({ report }) => report && Math.round(100 * report.memory_bytes / report.memory_limit)],
+        column("Version", "version"), column("Address", "address"),
+    ]);
+}
+
+/** @param {Member[]} members */
+function showTopics(members) {
+    /** @type {Map<string, Row>} */
+    const topics = new Map();
+    for (const { topic, per_s, node } of gather(members, "topics", "per_s")) {
+        const row = topics.get(topic) ?? { topic, per_s: 0, nodes: [] };
+        topics.set(topic, { topic, per_s: row.per_s + per_s, nodes: [...row.nodes, node] });
+    }
+    showTable("topics", [...topics.values()].sort((a, b) => b.per_s - a.per_s).slice(0, ROWS),
+        [column("Topic", "topic"), column("Deliveries/s", "per_s"), ["On", (row) => row.nodes.join(", ")]]);
+}
+
+/** @param {Member[]} members */
+function showBalance(members) {
+    const terms = [["made", "made"], ["+ received from other nodes", "received"], ["− taken by actors", "taken"],
+        ["− handed to other nodes", "handed_over"], ["− dropped", "dropped"]];
+    showTable("balance", [
+        ...terms.map(([term, key]) => ({
+            term, total: sum(members, (report) => report[key].total), per_s: sum(members, (report) => report[key].per_s),
+        })),
+        { term: "= in flight", total: sum(members, (report) => report.in_flight) },
+    ], [column("Messages", "term"), column("Total", "total"), column("A second", "per_s")]);
+}
+
+/** @param {Member[]} members */
+function showTree(members) {
+    const reporting = members.filter((member) => member.report);
+    const uids = reporting.map((member) => member.uid);
+    if (uids.join() !== [...treeNode.options].map((option) => option.value).join()) {
+        const chosen = treeNode.value;
+        treeNode.replaceChildren(...reporting.map((member) => new Option(label(member), member.uid)));
+        treeNode.selectedIndex = Math.max(0, uids.indexOf(chosen));
+    }
+    /** @type {Row[]} */
+    const rows = reporting[treeNode.selectedIndex]?.report?.tree ?? [];
+    const paths = new Set(rows.map((row) => row.path));
+    /** The user's actors first, and children right behind their parent. @param {Row} row */
+    const order = (row) => (row.path.startsWith("/user") ? "0" : "1") + row.path.replaceAll("/", "\0");
+    /** @param {Row} row */
+    const indented = ({ path }) => {
+        const cut = path.lastIndexOf("/");
+        return "    ".repeat(Math.max(0, path.split("/").length - 2)) +
+            (paths.has(path.slice(0, cut)) ? path.slice(cut + 1) : path);
+    };
+    showTable("tree", [...rows].sort((a, b) => (order(a) < order(b) ? -1 : 1)), [
+        ["Actor", indented], column("Behavior", "behavior"), column("Children", "children"), column("Mail", "mail"),
+        column("State", "state"),
+    ]);
+}
+
+/** @param {Member[]} members */
+function showTables(members) {
+    const [node, actor, behavior] = [column("Node", "node"), column("Actor", "path"), column("Behavior", "behavior")];
+    showMembers(members);
+    showTable("mailboxes", gather(members, "mailboxes", "mail").slice(0, ROWS),
+        [actor, node, column("State", "state"), column("Mail", "mail"), column("Topics", "topics"), behavior]);
+    showTopics(members);
+    showTable("running", gather(members, "running", "busy_percent").slice(0, ROWS),
+        [actor, node, column("Busy %", "busy_percent"), behavior]);
+    showTable("drops", gather(members, "drops", "per_s"),
+        [column("Reason", "reason"), node, column("Drops/s", "per_s"), column("Total", "total")]);
+    showBalance(members);
+    showTable("links", gather(members, "links", "queue_bytes").slice(0, 10 * ROWS), [
+        node, column("To", "to"), column("State", "state"), column("Ping µs", "rtt_us"),
+        column("Queued bytes", "queue_bytes"), column("Sent", "messages_out"),
+    ]);
+    showTree(members);
+}
+
+// ---- findings
+
+/**
+ * What is wrong, causes before effects. An actor that waits for another is no cause.
+ * @param {Member[]} members
+ */
+function diagnose(members) {
+    const receivers = gather(members, "mailboxes", "mail").filter((row) => BAD_STATES.has(row.state));
+    return [
+        ...members.filter((member) => member.state === "unreachable").map((member) => `${label(member)} is unreachable.`),
+        ...gather(members, "dispatchers", "busy_percent").filter((row) => !row.answers)
+            .map((row) => `Dispatcher ${row.name} on ${row.node} does not answer.`),
+        ...receivers.map((row) => `${row.path} on ${row.node} does not keep up${row.topics && ` with ${row.topics}`}: ` +
+            `${exact.format(row.mail)} messages wait${row.state === "dropping" ? ", and more are dropped" : ""}.`),
+        ...gather(members, "links", "queue_bytes").filter((row) => row.state === "stalled")
+            .map((row) => `The link from ${row.node} to ${row.to} is stalled.`),
+        ...gather(members, "drops", "per_s").filter((row) => row.per_s > 0)
+            .map((row) => `${row.node} drops ${exact.format(row.per_s)} messages a second: ${row.reason}.`),
+    ].slice(0, FINDINGS);
+}
+
+/** @param {string[]} findings */
+function showFindings(findings) {
+    byId("findings").replaceChildren(...(findings.length > 0
+        ? findings.map((text) => element("li", "bad", text))
+        : [element("li", "good", "No slow subscriber, no drops, and no unreachable member.")]));
+}
+
+// ---- charts
+
+/**
+ * Returns the function that adds a point.
+ * @param {string} id @param {[title: string, color: string][]} lines
+ * @returns {(values: number[]) => void}
+ */
+function chart(id, lines) {
+    /** @param {string} name */
+    const color = (name) => () => getComputedStyle(document.documentElement).getPropertyValue(name);
+    const axis = { stroke: color("--faint"), grid: { stroke: color("--line"), width: 1 }, ticks: { show: false } };
+    const size = () => ({ width: byId(id).clientWidth, height: 140 });
+    /** @type {number[][]} */
+    const data = [[], ...lines.map(() => [])];
+    /** @type {(plot: unknown, low: number, high: number) => number[]} */
+    const range = (_plot, _low, high) => [0, Math.max(10, 1.1 * high)];
+    /** @type {(plot: unknown, ticks: number[]) => string[]} */
+    const values = (_plot, ticks) => ticks.map((tick) => compact.format(tick));
+    const plot = new (/** @type {any} */ (window).uPlot)({
+        ...size(),
+        scales: { y: { range } },
+        axes: [{ ...axis, size: 24, space: 80, values: "{HH}:{mm}:{ss}" }, { ...axis, values }],
+        series: [{ label: "time", value: "{HH}:{mm}:{ss}" },
+            ...lines.map(([title, name]) => ({ label: title, stroke: color(name), width: 2, points: { show: false } }))],
+    }, data, byId(id));
+    new ResizeObserver(() => plot.setSize(size())).observe(byId(id));
+    return (point) => {
+        [Date.now() / 1000, ...point].forEach((value, i) => { data[i] = [...data[i].slice(1 - HISTORY), value]; });
+        plot.setData(data);
+        plot.setLegend({ idx: data[0].length - 1 });
+    };
+}
+
+const addTraffic = chart("traffic", [["taken", "--accent"], ["between nodes", "--good"], ["dropped", "--bad"]]);
+const addBacklog = chart("backlog", [["messages", "--accent"]]);
+
+/** @param {View} view */
+function show({ cluster, members }) {
+    const reports = sum(members, () => 1);
+    document.title = `Troupe: ${cluster}`;
+    byId("cluster").textContent = cluster;
+    byId("summary").textContent = `members: ${members.length}` +
+        (reports < members.length ? ` (${members.length - reports} without a report)` : "") +
+        ` · actors: ${exact.format(sum(members, (report) => report.actors))}` +
+        ` · subscriptions: ${exact.format(sum(members, (report) => report.subscriptions))}`;
+    showFindings(diagnose(members));
+    showTables(members);
+    if (members.every(({ report }) => !report || report.interval_ms > 0)) {
+        addTraffic(["taken", "received", "dropped"].map((key) => sum(members, (report) => report[key].per_s)));
+        addBacklog([sum(members, (report) => report.in_mailboxes)]);
+    }
+}
+
+async function refresh() {
+    // The page's own URL may hold a password, which fetch refuses.
+    const url = new URL("cluster.json", location.origin + location.pathname);
+    const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
+    if (!response.ok) {
+        throw new Error((await response.text()).trim());
+    }
+    show(await response.json());
+}
+
+async function poll() {
+    const began = performance.now();
+    const failure = document.hidden ? null : await refresh().catch((/** @type {Error} */ error) => error);
+    if (failure) {
+        showFindings([`The node does not answer: ${failure.message}`]);
+    }
+    document.querySelector("main")?.classList.toggle("stale", Boolean(failure));
+    setTimeout(poll, began + PERIOD_MS - performance.now());
+}
+
+poll();

@@ -1,0 +1,62 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# Alert rules for Prometheus. They expect the scrape job to be called "troupe". docs/operations.md says what to do.
+groups:
+  - name: troupe
+    rules:
+      - alert: TroupeNodeDown
+        expr: up{job="troupe"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} does not answer."}
+      - alert: TroupeNodeNotUp
+        expr: troupe_node_up == 0
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} runs, but is not a member of its cluster."}
+      - alert: TroupeMemberUnreachable
+        expr: troupe_members_unreachable > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} cannot reach some members."}
+      - alert: TroupeNodeRestarting
+        expr: changes(troupe_start_time_seconds[15m]) > 2
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} keeps restarting or rejoining."}
+      - alert: TroupeDispatcherStuck
+        expr: troupe_dispatcher_stuck{dispatcher=~"(default|system)-[0-9]+"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "Dispatcher {{ $labels.dispatcher }} of {{ $labels.instance }} does not answer."}
+      - alert: TroupeDispatcherSaturated
+        expr: rate(troupe_dispatcher_busy_seconds_total[5m]) > 0.9
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Dispatcher {{ $labels.dispatcher }} of {{ $labels.instance }} is always busy."}
+      - alert: TroupeSlowSubscriber
+        expr: troupe_slow_receivers > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A {{ $labels.behavior }} on {{ $labels.instance }} holds up its senders."}
+      # The reasons that are left out also occur in healthy programs.
+      - alert: TroupeMessagesDropped
+        expr: >-
+          increase(troupe_messages_dropped_total{reason!~"no subscriber|no such actor|stale incarnation|late reply|timer cancelled|stopped with mail|nothing matches the path"}[5m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} drops messages: {{ $labels.reason }}."}
+      - alert: TroupeLinkStalled
+        expr: troupe_link_stalled == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.peer }} takes nothing from {{ $labels.instance }}."}
+      - alert: TroupeMessageMemoryHigh
+        expr: troupe_message_memory_bytes / troupe_message_memory_limit_bytes > 0.8
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} is close to limits.memory."}
+      - alert: TroupeBackplaneDisconnected
+        expr: troupe_hub_backplane_disconnected == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "Hub {{ $labels.hub }} on {{ $labels.instance }} has lost its backplane."}

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The monitor's life, and what programs add to it. */
+
+#include "node/monitor/monitor.h"
+
+#include <string.h>
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "node/monitor/cluster_view.h"
+#include "node/monitor/report.h"
+#include "node/monitor/state.h"
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
+{
+    trp_monitor_t *monitor = trp_calloc(1, sizeof(*monitor));
+    if (monitor == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    monitor->node = node;
+    (void)pthread_mutex_init(&monitor->mutex, NULL);
+    (void)pthread_mutex_init(&monitor->collecting, NULL);
+    trp_drain_gate_init(&monitor->drain_gate, node->base.runtime);
+    trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
+    troupe_err_t err = trp_cluster_view_init(monitor);
+    if (err != TROUPE_OK) {
+        trp_monitor_destroy(&monitor);
+        return err;
+    }
+    *ret_monitor = monitor;
+    return TROUPE_OK;
+}
+
+void trp_monitor_stop(trp_monitor_t *monitor)
+{
+    pthread_mutex_lock(&monitor->mutex);
+    bool has_worker = monitor->has_worker;
+    monitor->is_stopped = true;
+    monitor->has_worker = false;
+    pthread_mutex_unlock(&monitor->mutex);
+    if (has_worker) {
+        trp_monitor_signal(&monitor->work);
+        (void)pthread_join(monitor->worker, NULL);
+    }
+}
+
+void trp_monitor_destroy(trp_monitor_t **monitor_p)
+{
+    trp_monitor_t *monitor = *monitor_p;
+    *monitor_p = NULL;
+    if (monitor == NULL) {
+        return;
+    }
+    for (trp_monitor_addition_t *next = monitor->additions; next != NULL;) {
+        trp_monitor_addition_t *addition = next;
+        next = addition->next;
+        trp_free(addition);
+    }
+    for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
+        trp_free(monitor->parts[i]);
+        trp_free(monitor->arrived[i]);
+    }
+    for (size_t i = 0; i < TRP_MONITOR_PEERS_MAX; i++) {
+        trp_buf_fini(&monitor->peers[i].report);
+    }
+    trp_buf_fini(&monitor->report);
+    trp_drain_gate_fini(&monitor->drain_gate);
+    (void)pthread_mutex_destroy(&monitor->collecting);
+    (void)pthread_mutex_destroy(&monitor->mutex);
+    trp_free(monitor);
+}
+
+const char *troupe_monitor_address(const troupe_node_t *node)
+{
+    return node != NULL ? trp_node_of_const(node)->monitor->address : "";
+}
+
+/* ---- the program's checks and metrics -------------------------------------------------------- */
+
+static bool text_is_good(const char *text, size_t size_max)
+{
+    return text != NULL && text[0] != '\0' && strlen(text) <= size_max &&
+           trp_text_is_utf8(text, strlen(text));
+}
+
+/* Prometheus reserves the names that begin with two underscores. */
+static bool name_is_good(const char *name)
+{
+    static const char letters[] = "0123456789_abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ";
+    return text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX) &&
+           name[strspn(name, letters)] == '\0' && name[0] > '9' && strncmp(name, "__", 2) != 0;
+}
+
+/* The link at which the addition belongs: behind its family, or at the end. */
+static troupe_err_t addition_place(trp_monitor_t *monitor, const trp_monitor_addition_t *addition,
+                                   trp_monitor_addition_t *_Atomic **ret_link)
+{
+    trp_monitor_addition_t *_Atomic *end = &monitor->additions;
+    trp_monitor_addition_t *_Atomic *family_end = NULL;
+    size_t len = 0;
+    for (trp_monitor_addition_t *other = *end; other != NULL; other = *end) {
+        end = &other->next;
+        len++;
+        if ((other->check == NULL) != (addition->check == NULL) ||
+            strcmp(other->name, addition->name) != 0) {
+            continue;
+        }
+        if (strcmp(other->label, addition->label) == 0 &&
+            strcmp(other->label_value, addition->label_value) == 0) {
+            return TROUPE_EEXIST;
+        }
+        family_end = end;
+    }
+    *ret_link = family_end != NULL ? family_end : end;
+    return len < TROUPE_MONITOR_ADDITIONS_MAX ? TROUPE_OK : TROUPE_EFULL;
+}
+
+static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *metric,
+                                 troupe_ready_fn check)
+{
+    trp_monitor_t *monitor = trp_node_of(node)->monitor;
+    trp_monitor_addition_t *_Atomic *link = NULL;
+    const size_t help_size = strlen(metric->help) + 1;
+    trp_monitor_addition_t *addition = trp_calloc(1, sizeof(*addition) + help_size);
+    if (addition == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    addition->check = check;
+    addition->read = metric->read;
+    addition->user = metric->user;
+    memcpy(addition->help, metric->help, help_size);
+    (void)trp_text_copy(addition->name, sizeof(addition->name), metric->name);
+    if (metric->label != NULL) {
+        (void)trp_text_copy(addition->label, sizeof(addition->label), metric->label);
+        (void)trp_text_copy(addition->label_value, sizeof(addition->label_value),
+                            metric->label_value);
+    }
+    pthread_mutex_lock(&monitor->mutex);
+    troupe_err_t err = addition_place(monitor, addition, &link);
+    if (err == TROUPE_OK) {
+        addition->next = *link;
+        *link = addition;
+    }
+    pthread_mutex_unlock(&monitor->mutex);
+    if (err != TROUPE_OK) {
+        trp_free(addition);
+    }
+    return err;
+}
+
+troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, troupe_ready_fn check,
+                                      void *user)
+{
+    if (node == NULL || check == NULL || !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX)) {
+        return TROUPE_EINVAL;
+    }
+    return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check);
+}
+
+troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
+{
+    if (node == NULL || metric == NULL || metric->size != sizeof(*metric) || metric->read == NULL ||
+        !name_is_good(metric->name) || strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
+        !text_is_good(metric->help, SIZE_MAX)) {
+        return TROUPE_EINVAL;
+    }
+    if (metric->label != NULL &&
+        (!name_is_good(metric->label) ||
+         !text_is_good(metric->label_value, TROUPE_MONITOR_NAME_SIZE_MAX))) {
+        return TROUPE_EINVAL;
+    }
+    return addition_add(node, metric, NULL);
+}

@@ -1,0 +1,304 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "node/monitor/report.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/memory.h"
+#include "node/admin/json.h"
+#include "node/monitor/snapshot.h"
+#include "node/monitor/worker.h"
+
+#define REPORT_FRESH_MS 700u
+#define REPORT_WATCHED_MS 5000u /* A report after a longer break has no rates. */
+#define REPORT_LINKS_LEN 32u
+#define REPORT_TREE_LEN 200u
+#define REPORT_RUNNING_SAMPLES 2u /* One sample finds some actor by chance. */
+
+typedef struct report {
+    trp_monitor_t *monitor;
+    trp_json_t json;
+    trp_snapshot_totals_t totals;
+    uint64_t interval_ms; /* Since the last report; 0: there are no rates. */
+    uint64_t samples;
+} report_t;
+
+static uint64_t report_rate(const report_t *report, uint64_t now, uint64_t before)
+{
+    const uint64_t interval = report->interval_ms;
+    return interval > 0 && now > before ? ((now - before) * 1000 + interval / 2) / interval : 0;
+}
+
+/* ---- counters -------------------------------------------------------------------------------- */
+
+static void report_count(report_t *report, const char *key, uint64_t now, uint64_t before)
+{
+    trp_json_object_begin(&report->json, key);
+    trp_json_u64(&report->json, "total", now);
+    trp_json_u64(&report->json, "per_s", report_rate(report, now, before));
+    trp_json_object_end(&report->json);
+}
+
+static uint64_t count_drops(const troupe_flow_t *flow)
+{
+    uint64_t sum = 0;
+    for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
+        sum += flow->dropped[i];
+    }
+    return sum;
+}
+
+static void report_messages(report_t *report)
+{
+    const troupe_flow_t *now = &report->totals.user;
+    const troupe_flow_t *before = &report->monitor->baseline.user;
+    const uint64_t in = now->made + now->received;
+    const uint64_t out = now->taken + now->handed_over + count_drops(now);
+    report_count(report, "made", now->made, before->made);
+    report_count(report, "received", now->received, before->received);
+    report_count(report, "taken", now->taken, before->taken);
+    report_count(report, "handed_over", now->handed_over, before->handed_over);
+    report_count(report, "dropped", count_drops(now), count_drops(before));
+    trp_json_u64(&report->json, "in_flight", in > out ? in - out : 0);
+    trp_json_u64(&report->json, "in_mailboxes", report->totals.mail);
+    trp_json_array_begin(&report->json, "drops");
+    for (size_t i = 0; i < TROUPE_DROP_LEN; i++) {
+        if (now->dropped[i] > 0) {
+            trp_json_object_begin(&report->json, NULL);
+            trp_json_text(&report->json, "reason", troupe_drop_text((troupe_drop_t)i));
+            trp_json_u64(&report->json, "total", now->dropped[i]);
+            trp_json_u64(&report->json, "per_s",
+                         report_rate(report, now->dropped[i], before->dropped[i]));
+            trp_json_object_end(&report->json);
+        }
+    }
+    trp_json_array_end(&report->json);
+}
+
+static void report_dispatchers(report_t *report)
+{
+    const trp_monitor_t *monitor = report->monitor;
+    const trp_runtime_t *runtime = monitor->node->base.runtime;
+    char name[TRP_SNAPSHOT_TEXT_SIZE];
+    trp_json_array_begin(&report->json, "dispatchers");
+    for (uint32_t i = 0; i < runtime->len; i++) {
+        uint64_t percent = report_rate(report, monitor->busy_ns[i], monitor->baseline.busy_ns[i]) /
+                           (TRP_NS_PER_S / 100);
+        trp_json_object_begin(&report->json, NULL);
+        trp_json_text(&report->json, "name", trp_snapshot_dispatcher_name(runtime, i, name));
+        trp_json_u64(&report->json, "busy_percent", percent < 100 ? percent : 100);
+        trp_json_bool(&report->json, "answers", !report->totals.is_late[i]);
+        trp_json_object_end(&report->json);
+    }
+    trp_json_array_end(&report->json);
+}
+
+/* ---- links ----------------------------------------------------------------------------------- */
+
+troupe_err_t trp_report_links(trp_node_t *node, trp_link_peer_info_t **ret_links, size_t *ret_len)
+{
+    const size_t capacity = node->link != NULL ? trp_link_peers(node->link, NULL, 0) : 0;
+    trp_link_peer_info_t *links = trp_calloc(capacity + 1, sizeof(*links));
+    if (links == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    const size_t len = capacity > 0 ? trp_link_peers(node->link, links, capacity) : 0;
+    *ret_links = links;
+    *ret_len = len < capacity ? len : capacity;
+    return TROUPE_OK;
+}
+
+/* Links in trouble come first, since the list is cut. */
+static int link_compare(const void *a, const void *b)
+{
+    const trp_link_peer_info_t *left = a;
+    const trp_link_peer_info_t *right = b;
+    const int order = (left->state == TRP_LINK_UP) - (right->state == TRP_LINK_UP);
+    return order != 0 ? order
+                      : (left->queue_bytes < right->queue_bytes) -
+                            (left->queue_bytes > right->queue_bytes);
+}
+
+static troupe_err_t report_links(report_t *report)
+{
+    trp_json_t *json = &report->json;
+    trp_link_peer_info_t *links = NULL;
+    size_t len = 0;
+    troupe_err_t err = trp_report_links(report->monitor->node, &links, &len);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    qsort(links, len, sizeof(*links), link_compare);
+    trp_json_array_begin(json, "links");
+    for (size_t i = 0; i < len && i < REPORT_LINKS_LEN; i++) {
+        trp_json_object_begin(json, NULL);
+        trp_json_text(json, "to", links[i].address);
+        trp_json_text(json, "state",
+                      links[i].is_stalled ? "stalled" : trp_link_state_name(links[i].state));
+        trp_json_u64(json, "rtt_us", links[i].rtt_ns / TRP_NS_PER_US);
+        trp_json_u64(json, "messages_out", links[i].messages_out);
+        trp_json_u64(json, "queue_bytes", links[i].queue_bytes);
+        trp_json_object_end(json);
+    }
+    trp_json_array_end(json);
+    trp_free(links);
+    return TROUPE_OK;
+}
+
+/* ---- actors and topics ----------------------------------------------------------------------- */
+
+static int row_compare_names(const void *a, const void *b)
+{
+    return strcmp(((const trp_snapshot_row_t *)a)->name, ((const trp_snapshot_row_t *)b)->name);
+}
+
+static int row_compare_weights(const void *a, const void *b)
+{
+    const uint64_t left = ((const trp_snapshot_row_t *)a)->weight;
+    const uint64_t right = ((const trp_snapshot_row_t *)b)->weight;
+    return left != right ? (left < right) - (left > right) : row_compare_names(a, b);
+}
+
+/* Copies that list of all dispatchers that have answered, in the order of names. Returns the length. */
+static size_t report_gather(const report_t *report, trp_snapshot_list_t list,
+                            trp_snapshot_row_t *rows)
+{
+    size_t len = 0;
+    for (uint32_t i = 0; i < report->monitor->node->base.runtime->len; i++) {
+        const trp_snapshot_part_t *part = report->monitor->parts[i];
+        if (report->totals.is_late[i]) {
+            continue;
+        }
+        const trp_snapshot_row_t *first = part->rows;
+        for (size_t before = 0; before < (size_t)list; before++) {
+            first += part->lens[before];
+        }
+        memcpy(rows + len, first, part->lens[list] * sizeof(*rows));
+        len += part->lens[list];
+    }
+    qsort(rows, len, sizeof(*rows), row_compare_names);
+    return len;
+}
+
+/* A topic has a row from each dispatcher with subscribers. */
+static size_t rows_merge(trp_snapshot_row_t *rows, size_t len)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < len; i++) {
+        if (kept > 0 && strcmp(rows[kept - 1].name, rows[i].name) == 0) {
+            rows[kept - 1].weight += rows[i].weight;
+        } else if (kept++ != i) {
+            rows[kept - 1] = rows[i];
+        }
+    }
+    return kept;
+}
+
+static void report_row(report_t *report, trp_snapshot_list_t list, const trp_snapshot_row_t *row)
+{
+    trp_json_t *json = &report->json;
+    trp_json_object_begin(json, NULL);
+    if (list == TRP_SNAPSHOT_TOPICS) {
+        trp_json_text(json, "topic", row->name);
+        trp_json_u64(json, "per_s", report_rate(report, row->weight, 0));
+    } else {
+        trp_json_text(json, "path", row->name);
+        trp_json_text(json, "behavior", row->behavior);
+        trp_json_text(json, "topics", row->topics);
+        trp_json_text(json, "state", row->state);
+        trp_json_u64(json, "children", row->children);
+    }
+    if (list == TRP_SNAPSHOT_RUNNING) {
+        trp_json_u64(json, "busy_percent",
+                     report->samples > 0 ? row->weight * 100 / report->samples : 0);
+    } else if (list != TRP_SNAPSHOT_TOPICS) {
+        trp_json_u64(json, "mail", row->weight);
+    }
+    trp_json_object_end(json);
+}
+
+static troupe_err_t report_lists(report_t *report)
+{
+    static const char *const keys[TRP_SNAPSHOT_LISTS] = {"mailboxes", "running", "topics", "tree"};
+    trp_snapshot_row_t *rows = trp_alloc((size_t)report->monitor->node->base.runtime->len *
+                                         TRP_SNAPSHOT_TREE_LEN * sizeof(*rows));
+    if (rows == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    for (trp_snapshot_list_t list = 0; list < TRP_SNAPSHOT_LISTS; list++) {
+        const bool is_tree = list == TRP_SNAPSHOT_TREE;
+        size_t len = report_gather(report, list, rows);
+        if (list == TRP_SNAPSHOT_TOPICS) {
+            len = report->interval_ms > 0 ? rows_merge(rows, len) : 0;
+        }
+        if (!is_tree) {
+            qsort(rows, len, sizeof(*rows), row_compare_weights);
+        }
+        trp_json_array_begin(&report->json, keys[list]);
+        for (size_t i = 0; i < len && i < (is_tree ? REPORT_TREE_LEN : TRP_SNAPSHOT_TOP_LEN); i++) {
+            report_row(report, list, &rows[i]);
+        }
+        trp_json_array_end(&report->json);
+    }
+    trp_free(rows);
+    return TROUPE_OK;
+}
+
+/* ---- the whole ------------------------------------------------------------------------------- */
+
+static void report_collect(report_t *report, uint64_t now)
+{
+    trp_top_keys_t running;
+    report->samples = trp_monitor_take_samples(
+        report->monitor, now + trp_clock_from_ms(REPORT_WATCHED_MS), &running);
+    trp_top_keys_sort(&running);
+    while (running.len > 0 && (report->interval_ms == 0 ||
+                               running.items[running.len - 1].weight < REPORT_RUNNING_SAMPLES)) {
+        running.len--;
+    }
+    trp_snapshot_take(report->monitor, &running, &report->totals);
+}
+
+static troupe_err_t report_write(report_t *report)
+{
+    trp_json_t *json = &report->json;
+    const trp_runtime_t *runtime = report->monitor->node->base.runtime;
+    trp_json_object_begin(json, NULL);
+    trp_json_u64(json, "interval_ms", report->interval_ms);
+    trp_json_u64(json, "actors", report->totals.actors);
+    trp_json_u64(json, "subscriptions", report->totals.subscriptions);
+    trp_json_u64(json, "waiting_senders", report->totals.waiting);
+    trp_json_u64(json, "memory_bytes",
+                 atomic_load_explicit(&runtime->depot.used, memory_order_relaxed));
+    trp_json_u64(json, "memory_limit", runtime->options.ceiling);
+    report_messages(report);
+    report_dispatchers(report);
+    troupe_err_t err = report_links(report);
+    err = err == TROUPE_OK ? report_lists(report) : err;
+    trp_json_object_end(json);
+    return err == TROUPE_OK ? trp_json_finish(json) : err;
+}
+
+troupe_err_t trp_report_renew(trp_monitor_t *monitor)
+{
+    trp_monitor_baseline_t *baseline = &monitor->baseline;
+    const uint64_t now = trp_clock_now();
+    const uint64_t age_ms = baseline->at != 0 ? (now - baseline->at) / TRP_NS_PER_MS : UINT64_MAX;
+    if (age_ms < REPORT_FRESH_MS && monitor->report.size > 0) {
+        return TROUPE_OK;
+    }
+    report_t report = {.monitor = monitor, .interval_ms = age_ms <= REPORT_WATCHED_MS ? age_ms : 0};
+    report_collect(&report, now);
+    trp_buf_clear(&monitor->report);
+    trp_json_init(&report.json, &monitor->report);
+    troupe_err_t err = report_write(&report);
+    if (err != TROUPE_OK) {
+        trp_buf_clear(&monitor->report);
+    }
+    baseline->at = now;
+    baseline->user = report.totals.user;
+    memcpy(baseline->busy_ns, monitor->busy_ns, sizeof(baseline->busy_ns));
+    return err;
+}

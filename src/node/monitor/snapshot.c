@@ -1,0 +1,355 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "node/monitor/snapshot.h"
+
+#include <string.h>
+
+#include "actor/memory/cell_extra.h"
+#include "actor/stats.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "pubsub/publish/fanout.h"
+
+#define SNAPSHOT_WAIT_MS 500u
+#define SNAPSHOT_AHEAD 16u        /* Cells are fetched so many slots ahead of the walk. */
+#define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
+#define SNAPSHOT_ROWS_MAX (3 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN)
+#define SNAPSHOT_WAITING (TRP_CELL_PARKED | TRP_CELL_PAUSED)
+
+typedef struct snapshot_order {
+    trp_monitor_t *monitor;
+    bool has_details;
+    uint32_t running_len;
+    uint64_t running[TRP_SNAPSHOT_TOP_LEN]; /* Ids. */
+    uint64_t samples[TRP_SNAPSHOT_TOP_LEN];
+} snapshot_order_t;
+
+_Static_assert(sizeof(snapshot_order_t) <= TRP_TASK_SIZE_MAX, "an order is a task's payload");
+
+/* What a walk remembers. The pointers hold while the dispatcher is in the task. */
+typedef struct snapshot_walk {
+    trp_snapshot_part_t *part;
+    const troupe_behavior_t *behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
+    uint32_t last_behavior;
+    uint32_t fullest_len;
+    uint32_t tree_len;
+    const troupe_actor_t *fullest[TRP_SNAPSHOT_TOP_LEN + 1]; /* The fullest first. */
+    const troupe_actor_t *tree[TRP_SNAPSHOT_TREE_LEN];
+} snapshot_walk_t;
+
+/* ---- the walk -------------------------------------------------------------------------------- */
+
+static void copy_behavior_name(char out[TRP_SNAPSHOT_TEXT_SIZE], const troupe_behavior_t *behavior)
+{
+    const bool has_name = behavior->name != NULL && behavior->name[0] != '\0';
+    (void)trp_text_printable(out, TRP_SNAPSHOT_TEXT_SIZE, has_name ? behavior->name : "unnamed");
+}
+
+static uint32_t walk_find_behavior(snapshot_walk_t *walk, const troupe_behavior_t *behavior)
+{
+    trp_snapshot_part_t *part = walk->part;
+    uint32_t at = 0;
+    while (at < part->behaviors_len && walk->behaviors[at] != behavior) {
+        at++;
+    }
+    if (at == TRP_SNAPSHOT_BEHAVIORS_MAX) {
+        (void)trp_text_copy(part->behaviors[--at].name, TRP_SNAPSHOT_TEXT_SIZE, "other");
+    } else if (at == part->behaviors_len) {
+        walk->behaviors[part->behaviors_len++] = behavior;
+        copy_behavior_name(part->behaviors[at].name, behavior);
+    }
+    return at;
+}
+
+static void walk_note_mailbox(snapshot_walk_t *walk, const troupe_actor_t *cell)
+{
+    uint32_t at = walk->fullest_len;
+    for (; at > 0 && walk->fullest[at - 1]->mail_len < cell->mail_len; at--) {
+        walk->fullest[at] = walk->fullest[at - 1];
+    }
+    walk->fullest[at] = cell;
+    walk->fullest_len += walk->fullest_len < TRP_SNAPSHOT_TOP_LEN ? 1 : 0;
+}
+
+static uint32_t count_children(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL ? cell->extra->children.alive : 0;
+}
+
+static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
+{
+    if (walk->behaviors[walk->last_behavior] != cell->behavior) {
+        walk->last_behavior = walk_find_behavior(walk, cell->behavior);
+    }
+    trp_snapshot_behavior_t *sum = &walk->part->behaviors[walk->last_behavior];
+    sum->actors++;
+    sum->waiting += (cell->flags & SNAPSHOT_WAITING) != 0 ? 1 : 0;
+    if (cell->mail_len > 0) {
+        sum->mail += cell->mail_len;
+        sum->mail_size += cell->mail_size;
+        sum->mail_max = cell->mail_len > sum->mail_max ? cell->mail_len : sum->mail_max;
+        sum->slow += (cell->flags & TRP_CELL_CONGESTED) != 0 ? 1 : 0;
+        walk_note_mailbox(walk, cell);
+    }
+    /* Parents are older than their children, so as a rule they have lower slots. */
+    if (walk->tree_len < TRP_SNAPSHOT_TREE_LEN &&
+        ((cell->flags & TRP_CELL_NAMED) != 0 ||
+         (cell->name != NULL && cell->name->id == cell->id))) {
+        walk->tree[walk->tree_len++] = cell;
+    }
+}
+
+static void walk_cells(snapshot_walk_t *walk, trp_dispatcher_t *d)
+{
+    const trp_slot_t *chunk = NULL;
+    for (uint32_t first = 0; (chunk = trp_slot_table_entry(&d->slots, first)) != NULL;
+         first += TRP_SLOT_CHUNK_LEN) {
+        for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
+            const troupe_actor_t *ahead = chunk[(i + SNAPSHOT_AHEAD) % TRP_SLOT_CHUNK_LEN].actor;
+            if (ahead != NULL) {
+                __builtin_prefetch(ahead);
+                __builtin_prefetch(&ahead->behavior);
+            }
+            if (chunk[i].actor != NULL) {
+                walk_cell(walk, chunk[i].actor);
+            }
+        }
+    }
+}
+
+/* ---- details --------------------------------------------------------------------------------- */
+
+static trp_snapshot_row_t *part_add_row(trp_snapshot_part_t *part, trp_snapshot_list_t list,
+                                        uint64_t weight)
+{
+    trp_snapshot_row_t *row = &part->rows[part->rows_len++];
+    part->lens[list]++;
+    row->weight = weight;
+    row->state = "";
+    return row;
+}
+
+/* A topic's name may be any bytes. */
+static void copy_topic_name(char *out, size_t capacity, const trp_atom_t *name)
+{
+    char text[TRP_SNAPSHOT_TEXT_SIZE];
+    if (memchr(name->bytes, '\0', name->size) != NULL) {
+        (void)trp_text_escape(out, capacity, name->bytes, name->size);
+        return;
+    }
+    (void)trp_text_format(text, sizeof(text), "%.*s", (int)name->size, (const char *)name->bytes);
+    (void)trp_text_printable(out, capacity, text);
+}
+
+/* Returns whether one of them drops messages, because the actor is too slow. */
+static bool row_set_topics(trp_snapshot_row_t *row, const troupe_actor_t *cell)
+{
+    const trp_pubsub_shard_t *shard = trp_pubsub_shard_of(cell->dispatcher);
+    const trp_subscription_t *next =
+        shard != NULL ? trp_subscription_first(&shard->cache, cell->id) : NULL;
+    bool is_dropping = false;
+    for (size_t size = 0; next != NULL && size < sizeof(row->topics) / 2; next = next->actor_next) {
+        size += trp_text_copy(row->topics + size, sizeof(row->topics) - size, size > 0 ? ", " : "");
+        copy_topic_name(row->topics + size, sizeof(row->topics) - size, next->name);
+        size = strlen(row->topics);
+        is_dropping = is_dropping || next->is_slow_told;
+    }
+    return is_dropping;
+}
+
+static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
+                           const troupe_actor_t *cell, uint64_t weight)
+{
+    char path[TROUPE_PATH_SIZE_MAX];
+    trp_snapshot_row_t *row = part_add_row(part, list, weight);
+    (void)trp_text_printable(row->name, sizeof(row->name),
+                             troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
+    copy_behavior_name(row->behavior, cell->behavior);
+    row->children = count_children(cell);
+    const bool is_dropping = row_set_topics(row, cell) || (cell->flags & TRP_CELL_FULL) != 0;
+    if ((cell->flags & SNAPSHOT_WAITING) != 0) {
+        row->state = "waiting";
+    } else if (is_dropping) {
+        row->state = "dropping";
+    } else if ((cell->flags & TRP_CELL_CONGESTED) != 0) {
+        row->state = "slow";
+    }
+}
+
+static void part_add_topics(trp_snapshot_part_t *part, trp_pubsub_shard_t *shard)
+{
+    trp_top_keys_sort(&shard->busiest);
+    for (uint32_t i = 0; i < shard->busiest.len && i < TRP_SNAPSHOT_TOP_LEN; i++) {
+        const trp_top_key_t *item = &shard->busiest.items[i];
+        const trp_route_cache_topic_t *topic =
+            trp_route_cache_at(&shard->cache, (uint32_t)item->key, (uint32_t)(item->key >> 32));
+        const bool is_exact = item->additions == item->weight;
+        if (topic != NULL && (is_exact || item->additions >= SNAPSHOT_TOPIC_SAMPLES)) {
+            trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_TOPICS, item->weight);
+            copy_topic_name(row->name, sizeof(row->name), topic->name);
+        }
+    }
+    trp_fanout_reset_samples(shard);
+}
+
+static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t *order,
+                             trp_dispatcher_t *d)
+{
+    trp_snapshot_part_t *part = walk->part;
+    for (uint32_t i = 0; i < walk->fullest_len; i++) {
+        part_add_actor(part, TRP_SNAPSHOT_MAILBOXES, walk->fullest[i], walk->fullest[i]->mail_len);
+    }
+    for (uint32_t i = 0; i < order->running_len; i++) {
+        const troupe_actor_t *cell = trp_cell_find(d, order->running[i]);
+        if (cell != NULL) {
+            part_add_actor(part, TRP_SNAPSHOT_RUNNING, cell, order->samples[i]);
+        }
+    }
+    if (trp_pubsub_shard_of(d) != NULL) {
+        part_add_topics(part, trp_pubsub_shard_of(d));
+    }
+    for (uint32_t i = 0; i < walk->tree_len; i++) {
+        part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i], walk->tree[i]->mail_len);
+    }
+}
+
+/* ---- on the dispatchers ---------------------------------------------------------------------- */
+
+/* NULL: no memory. */
+static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_t *order)
+{
+    const size_t rows_max = order->has_details ? SNAPSHOT_ROWS_MAX : 0;
+    trp_snapshot_part_t *part = trp_calloc(1, sizeof(*part) + rows_max * sizeof(part->rows[0]));
+    snapshot_walk_t walk = {.part = part};
+    if (part == NULL) {
+        return NULL;
+    }
+    part->user = d->user;
+    part->system = d->system;
+    part->spawned = d->spawned;
+    part->subscriptions =
+        trp_pubsub_shard_of(d) != NULL ? trp_pubsub_shard_of(d)->cache.subscription_len : 0;
+    walk_cells(&walk, d);
+    if (order->has_details) {
+        part_add_details(&walk, order, d);
+    }
+    return part;
+}
+
+static void snapshot_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)size;
+    const snapshot_order_t *order = payload;
+    trp_monitor_t *monitor = order->monitor;
+    trp_snapshot_part_t *part = part_make(d, order);
+    pthread_mutex_lock(&monitor->mutex);
+    trp_snapshot_part_t *unread = monitor->arrived[d->index];
+    monitor->arrived[d->index] = part;
+    monitor->is_asked[d->index] = false;
+    pthread_mutex_unlock(&monitor->mutex);
+    trp_free(unread);
+    trp_monitor_signal(&monitor->answers);
+}
+
+/* ---- the collector --------------------------------------------------------------------------- */
+
+static bool snapshot_set_asked(trp_monitor_t *monitor, uint32_t index, bool is_asked)
+{
+    pthread_mutex_lock(&monitor->mutex);
+    const bool was_asked = monitor->is_asked[index];
+    monitor->is_asked[index] = is_asked;
+    pthread_mutex_unlock(&monitor->mutex);
+    return was_asked;
+}
+
+/* Returns whether an answer is to be waited for. */
+static bool snapshot_ask(trp_monitor_t *monitor, uint32_t index, const trp_top_keys_t *running)
+{
+    snapshot_order_t order = {.monitor = monitor, .has_details = running != NULL};
+    if (snapshot_set_asked(monitor, index, true)) {
+        return false;
+    }
+    for (uint32_t i = 0; running != NULL && i < running->len && i < TRP_SNAPSHOT_TOP_LEN; i++) {
+        if (trp_id_dispatcher(running->items[i].key) == index) {
+            order.running[order.running_len] = running->items[i].key;
+            order.samples[order.running_len++] = running->items[i].weight;
+        }
+    }
+    troupe_err_t err = trp_runtime_post(monitor->node->base.runtime, index, snapshot_arrive, &order,
+                                        sizeof(order));
+    if (err != TROUPE_OK) {
+        (void)snapshot_set_asked(monitor, index, false);
+    }
+    return err == TROUPE_OK;
+}
+
+/* Returns false if the dispatcher has made no new part. */
+static bool snapshot_collect(trp_monitor_t *monitor, uint32_t index, uint64_t deadline_ns)
+{
+    pthread_mutex_lock(&monitor->mutex);
+    for (bool has_time = true; monitor->is_asked[index] && has_time;) {
+        trp_latch_shut(&monitor->answers);
+        pthread_mutex_unlock(&monitor->mutex);
+        has_time = trp_latch_wait(&monitor->answers, deadline_ns);
+        pthread_mutex_lock(&monitor->mutex);
+    }
+    trp_snapshot_part_t *part = monitor->arrived[index];
+    monitor->arrived[index] = NULL;
+    pthread_mutex_unlock(&monitor->mutex);
+    if (part != NULL) {
+        trp_free(monitor->parts[index]);
+        monitor->parts[index] = part;
+    }
+    return part != NULL;
+}
+
+static void totals_add_part(trp_snapshot_totals_t *totals, const trp_snapshot_part_t *part)
+{
+    trp_flow_add(&totals->user, &part->user);
+    trp_flow_add(&totals->system, &part->system);
+    totals->spawned += part->spawned;
+    totals->subscriptions += part->subscriptions;
+    for (uint32_t i = 0; i < part->behaviors_len; i++) {
+        totals->actors += part->behaviors[i].actors;
+        totals->mail += part->behaviors[i].mail;
+        totals->waiting += part->behaviors[i].waiting;
+    }
+}
+
+void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
+                       trp_snapshot_totals_t *ret_totals)
+{
+    trp_runtime_t *runtime = monitor->node->base.runtime;
+    const uint32_t len = runtime->len;
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(SNAPSHOT_WAIT_MS);
+    bool is_awaited[TRP_DISPATCHERS_MAX];
+    *ret_totals = (trp_snapshot_totals_t){0};
+    for (uint32_t i = 0; i < len; i++) {
+        const uint64_t busy_ns = trp_dispatcher_busy_ns(runtime->dispatchers[i]);
+        monitor->busy_ns[i] = busy_ns > monitor->busy_ns[i] ? busy_ns : monitor->busy_ns[i];
+        is_awaited[i] = snapshot_ask(monitor, i, running);
+    }
+    for (uint32_t i = 0; i < len; i++) {
+        ret_totals->is_late[i] = !snapshot_collect(monitor, i, is_awaited[i] ? deadline : 0);
+        ret_totals->late += ret_totals->is_late[i] ? 1 : 0;
+        if (monitor->parts[i] != NULL) {
+            totals_add_part(ret_totals, monitor->parts[i]);
+        }
+    }
+    trp_flow_add_external(runtime, &ret_totals->user, &ret_totals->system);
+    if (monitor->node->link != NULL) {
+        trp_link_count(monitor->node->link, &ret_totals->user, &ret_totals->system);
+    }
+}
+
+const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,
+                                         char out[TRP_SNAPSHOT_TEXT_SIZE])
+{
+    const trp_group_t *group = runtime->groups;
+    while (index < group->first || index >= group->first + group->len) {
+        group++;
+    }
+    (void)trp_text_format(out, TRP_SNAPSHOT_TEXT_SIZE, "%s-%u", group->name, index - group->first);
+    return out;
+}

@@ -1,0 +1,85 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A snapshot of a node's actors. All dispatchers make their parts at the same time. Each walks its actors once, and no
+ * mailbox. A dispatcher that does not answer keeps its last part, and is not asked again until it has answered.
+ *
+ * Thread rule: the holder of the monitor's `collecting`. */
+
+#ifndef TROUPE_NODE_MONITOR_SNAPSHOT_H
+#define TROUPE_NODE_MONITOR_SNAPSHOT_H
+
+#include <troupe/stats.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "node/monitor/state.h"
+
+#define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
+#define TRP_SNAPSHOT_BEHAVIORS_MAX                                                                 \
+    64u /* Of a dispatcher. The last one is "other", and has the rest. */
+#define TRP_SNAPSHOT_TOP_LEN 10u
+#define TRP_SNAPSHOT_TREE_LEN 64u
+
+typedef struct trp_snapshot_behavior {
+    char name[TRP_SNAPSHOT_TEXT_SIZE];
+    uint64_t actors;
+    uint64_t mail;
+    uint64_t mail_size;
+    uint64_t mail_max;
+    uint64_t waiting; /* Parked or paused senders. */
+    uint64_t slow;    /* Receivers with a congested mailbox. */
+} trp_snapshot_behavior_t;
+
+/* An actor, or a topic, which has only a name and a weight. */
+typedef struct trp_snapshot_row {
+    uint64_t weight; /* Messages in the mailbox, samples, or deliveries: as its list says. */
+    char name[TRP_SNAPSHOT_TEXT_SIZE];
+    char behavior[TRP_SNAPSHOT_TEXT_SIZE];
+    char topics[TRP_SNAPSHOT_TEXT_SIZE]; /* The first of its subscriptions. */
+    const char *state;                   /* Static: "waiting", "dropping", "slow" or "". */
+    uint32_t children;
+} trp_snapshot_row_t;
+
+typedef enum trp_snapshot_list {
+    TRP_SNAPSHOT_MAILBOXES, /* The fullest. */
+    TRP_SNAPSHOT_RUNNING,   /* By samples. */
+    TRP_SNAPSHOT_TOPICS,    /* By deliveries since the last snapshot with details. */
+    TRP_SNAPSHOT_TREE,      /* Actors that have a name or children, with their mail. */
+    TRP_SNAPSHOT_LISTS,
+} trp_snapshot_list_t;
+
+struct trp_snapshot_part {
+    trp_flow_t user;
+    trp_flow_t system;
+    uint64_t spawned;
+    uint64_t subscriptions;
+    uint32_t behaviors_len;
+    trp_snapshot_behavior_t behaviors[TRP_SNAPSHOT_BEHAVIORS_MAX];
+    /* Only with details: the lists, one after the other. */
+    uint32_t lens[TRP_SNAPSHOT_LISTS];
+    uint32_t rows_len;
+    trp_snapshot_row_t rows[];
+};
+
+/* The sums of all parts, and of what belongs to no dispatcher. */
+typedef struct trp_snapshot_totals {
+    troupe_flow_t user;
+    troupe_flow_t system;
+    uint64_t actors;
+    uint64_t spawned;
+    uint64_t subscriptions;
+    uint64_t mail;
+    uint64_t waiting;
+    uint32_t late; /* Dispatchers that have not answered. */
+    bool is_late[TRP_DISPATCHERS_MAX];
+} trp_snapshot_totals_t;
+
+/* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */
+void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
+                       trp_snapshot_totals_t *ret_totals);
+
+/* "default-0", "system-0". Returns `out`. */
+const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,
+                                         char out[TRP_SNAPSHOT_TEXT_SIZE]);
+
+#endif

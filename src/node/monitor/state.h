@@ -1,0 +1,102 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The monitor of a node. Every node has one, also without an address, because other members ask for its report.
+ *
+ *     HTTP session ---job--> worker thread --task--> each dispatcher: snapshot
+ *     other member ---job-->   |    \---------------> other members: their reports
+ *     admin session -----------+--> metrics, report, cluster view
+ *
+ * Thread rule: each group of fields says. */
+
+#ifndef TROUPE_NODE_MONITOR_STATE_H
+#define TROUPE_NODE_MONITOR_STATE_H
+
+#include <pthread.h>
+#include <stdatomic.h>
+
+#include <troupe/monitor.h>
+
+#include "base/buf.h"
+#include "base/latch.h"
+#include "base/top_keys.h"
+#include "net/gateway/drain_gate.h"
+#include "node/node_private.h"
+
+#define TRP_MONITOR_JOBS_MAX 256u
+#define TRP_MONITOR_PEERS_MAX 128u /* Members whose reports a cluster view has. */
+
+typedef struct trp_snapshot_part trp_snapshot_part_t;
+
+typedef void (*trp_monitor_job_fn)(trp_monitor_t *monitor, uint64_t argument);
+
+typedef struct trp_monitor_job {
+    trp_monitor_job_fn run;
+    uint64_t argument;
+} trp_monitor_job_t;
+
+/* A check or a metric of the program. Immutable once it is in the list, but for `next`. */
+typedef struct trp_monitor_addition {
+    struct trp_monitor_addition *_Atomic next; /* The series of a family follow each other. */
+    troupe_ready_fn check;                     /* NULL: it is a metric. */
+    troupe_metric_fn read;
+    void *user;
+    char name[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
+    char label[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
+    char label_value[TROUPE_MONITOR_NAME_SIZE_MAX + 1];
+    char help[];
+} trp_monitor_addition_t;
+
+typedef struct trp_monitor_peer {
+    uint64_t uid; /* 0: the place is free. */
+    bool is_asked;
+    uint64_t asked_at;
+    uint64_t answered_at;
+    trp_buf_t report;
+} trp_monitor_peer_t;
+
+/* The counters of the last report, from which the next one works out its rates. */
+typedef struct trp_monitor_baseline {
+    uint64_t at;
+    troupe_flow_t user;
+    uint64_t busy_ns[TRP_DISPATCHERS_MAX];
+} trp_monitor_baseline_t;
+
+struct trp_monitor {
+    /* Immutable after the node's start. */
+    trp_node_t *node;
+    char address[TROUPE_CLIENT_ADDRESS_SIZE];
+    /* Any thread. */
+    trp_drain_gate_t drain_gate; /* Never closed: the probes answer while the node drains. */
+    trp_monitor_addition_t *_Atomic additions; /* Written under `mutex`. */
+    trp_latch_t work;                          /* The worker waits here. */
+    trp_latch_t answers;                       /* The holder of `collecting` waits here. */
+    /* Under `mutex`, which nobody holds for long. */
+    pthread_mutex_t mutex;
+    pthread_t worker;
+    bool has_worker;
+    bool is_stopped;
+    trp_monitor_job_t jobs[TRP_MONITOR_JOBS_MAX];
+    uint32_t jobs_len;
+    uint64_t sample_until;  /* The worker samples the dispatchers until then. */
+    uint64_t samples;       /* Since the last report. */
+    trp_top_keys_t running; /* The actors that these samples found running. */
+    bool is_asked[TRP_DISPATCHERS_MAX];
+    trp_snapshot_part_t *arrived[TRP_DISPATCHERS_MAX];
+    trp_monitor_peer_t peers[TRP_MONITOR_PEERS_MAX];
+    /* Under `collecting`, which is taken before `mutex`, and never on a dispatcher. */
+    pthread_mutex_t collecting;
+    trp_snapshot_part_t *parts[TRP_DISPATCHERS_MAX]; /* The latest of each; NULL: none yet. */
+    uint64_t busy_ns[TRP_DISPATCHERS_MAX];
+    trp_monitor_baseline_t baseline;
+    trp_buf_t report;
+};
+
+static inline void trp_monitor_signal(trp_latch_t *latch)
+{
+    if (trp_latch_set(latch)) {
+        trp_latch_wake(latch);
+    }
+}
+
+#endif

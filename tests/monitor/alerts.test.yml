@@ -1,0 +1,43 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# For `promtool test rules`. Node "bad" has every fault, and node "good" has what only looks like one.
+rule_files: [../../deploy/alerts.yml]
+tests:
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="troupe",instance="bad"}', values: 0x20}
+      - {series: 'up{job="other",instance="good"}', values: 0x20}
+      - {series: 'troupe_node_up{instance="bad"}', values: 0x20}
+      - {series: 'troupe_node_up{instance="good"}', values: 1x17 0 0 0}
+      - {series: 'troupe_members_unreachable{instance="bad"}', values: 1x20}
+      - {series: 'troupe_members_unreachable{instance="good"}', values: 0x19 1}
+      - {series: 'troupe_start_time_seconds{instance="bad"}', values: 1+1x20}
+      - {series: 'troupe_start_time_seconds{instance="good"}', values: 1x15 2x4}
+      - {series: 'troupe_dispatcher_stuck{instance="bad",dispatcher="default-1"}', values: 1x20}
+      - {series: 'troupe_dispatcher_stuck{instance="good",dispatcher="blocking-0"}', values: 1x20}
+      - {series: 'troupe_dispatcher_busy_seconds_total{instance="bad",dispatcher="default-1"}', values: 0+59x20}
+      - {series: 'troupe_dispatcher_busy_seconds_total{instance="good",dispatcher="default-1"}', values: 0+45x20}
+      - {series: 'troupe_slow_receivers{instance="bad",behavior="billing"}', values: 1x20}
+      - {series: 'troupe_slow_receivers{instance="good",behavior="billing"}', values: 0x18 1 1}
+      - {series: 'troupe_messages_dropped_total{instance="bad",reason="link lost"}', values: 0x18 1 1}
+      - {series: 'troupe_messages_dropped_total{instance="good",reason="link lost"}', values: 7x20}
+      - {series: 'troupe_messages_dropped_total{instance="good",reason="no subscriber"}', values: 0+9x20}
+      - {series: 'troupe_link_stalled{instance="bad",peer="b:7000"}', values: 1x20}
+      - {series: 'troupe_link_stalled{instance="good",peer="b:7000"}', values: 0x19 1}
+      - {series: 'troupe_message_memory_bytes{instance="bad"}', values: 90x20}
+      - {series: 'troupe_message_memory_limit_bytes{instance="bad"}', values: 100x20}
+      - {series: 'troupe_message_memory_bytes{instance="good"}', values: 90x20}
+      - {series: 'troupe_message_memory_limit_bytes{instance="good"}', values: 200x20}
+      - {series: 'troupe_hub_backplane_disconnected{instance="bad",hub="chat"}', values: 1x20}
+      - {series: 'troupe_hub_backplane_disconnected{instance="good",hub="chat"}', values: 0x19 1}
+    promql_expr_test:
+      - expr: count by (instance) (count by (instance, alertname) (ALERTS{alertstate="firing"}))
+        eval_time: 20m
+        exp_samples: [{labels: '{instance="bad"}', value: 11}]
+    alert_rule_test:
+      - alertname: TroupeMessagesDropped
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: bad, reason: link lost}
+            exp_annotations: {summary: "bad drops messages: link lost."}

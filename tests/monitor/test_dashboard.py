@@ -1,0 +1,77 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""The dashboard in Chromium, and `troupe top`. With TROUPE_SCREENSHOTS=FOLDER, the test leaves pictures there."""
+
+import json
+import os
+import sys
+import time
+
+from watched import cluster, overload
+
+from browser import chromium
+from fleet import run, wait
+
+MARKUP = "<img/src=x/onerror=alert(1)>"
+
+
+def column(browser, table, index):
+    return browser.texts(f"#{table} td:nth-child({index})")
+
+
+def look(browser, name, width, height):
+    browser.resize(width, height)
+    wait(30, "the page fits", lambda: browser.call("() => document.documentElement.scrollWidth <= innerWidth"))
+    if "TROUPE_SCREENSHOTS" in os.environ:
+        time.sleep(20)  # The charts fill.
+        browser.screenshot(f"{os.environ['TROUPE_SCREENSHOTS']}/{name}.png")
+
+
+def the_page_names_the_slow_subscriber_of_another_node():
+    with cluster(3, **{"monitor.token": "s3cr3t"}) as fleet, chromium() as browser:
+        browser.visit(f"http://me:s3cr3t@127.0.0.1:{fleet[1].monitor}/")
+        wait(30, "all members have a report", lambda: len([text for text in column(browser, "members", 8) if text]) == 3)
+        browser.expect("#findings .bad")
+        overload(fleet)
+        wait(30, "the cause is named", lambda: browser.texts("#findings li")[0].startswith(
+            "/user/shop/billing on shop-3 does not keep up with orders: "))
+        wait(30, "the topics are there", lambda: {"orders", "prices"} <= set(column(browser, "topics", 1)))
+        wait(30, "it is the busiest", lambda: column(browser, "running", 1)[:1] == ["/user/shop/billing"])
+        assert len(column(browser, "links", 1)) == 6 and len(browser.texts("canvas")) == 2
+        assert "shop" in [name.strip() for name in column(browser, "tree", 1)]
+        look(browser, "desktop", 1280, 1100)
+        look(browser, "phone", 375, 1500)
+
+        fleet[0].order(f"subscriber {MARKUP.replace('/', '')} {MARKUP} 0")
+        fleet[0].order(f"publisher odd {MARKUP} 0")
+        fleet[0].order("publisher lost nobody 0")
+        wait(30, "markup is text", lambda: MARKUP in column(browser, "topics", 1))
+        wait(30, "the drops are there", lambda: "no subscriber" in column(browser, "drops", 1))
+        assert browser.texts("img") == [] and browser.errors() == []
+
+        fleet[1].kill()
+        wait(30, "the page says that it is stale", lambda: "does not answer" in browser.texts("#findings li")[0])
+
+
+def top_shows_the_same_without_a_monitor_address():
+    with cluster(3, **{"monitor.address": "null"}) as fleet:
+        overload(fleet)
+
+        def names_the_cause():
+            lines = fleet[0].tool("top", "--tree").splitlines()
+            title = [i for i, line in enumerate(lines) if line.startswith("Slowest subscribers")][0]
+            words = lines[title + 2].split()
+            return words[:2] + words[4:] == ["shop-3", "/user/shop/billing", "slow", "orders"] and any(
+                line.split()[:2] == ["shop-2", "/user/shop/audit"] for line in lines)
+
+        wait(30, "top names the cause", names_the_cause)
+        fleet[2].kill()
+        version = fleet[0].info()["version"]
+        members = json.loads(fleet[0].tool("top", "--json"))["members"]
+        assert [member["version"] for member in members] == [version] * 3
+        assert [row["version"] for row in json.loads(fleet[0].tool("members", "--json"))] == [version] * 3
+
+
+sys.exit(run([the_page_names_the_slow_subscriber_of_another_node, top_shows_the_same_without_a_monitor_address]))

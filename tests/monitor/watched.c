@@ -1,0 +1,174 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A program on troupe_main with a check, metrics, a hub and a service. `troupe tell` gives /user/shop these
+ * commands:
+ *
+ *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
+ *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
+ *     block - - MICROSECONDS               holds its dispatcher
+ *     unready - - 1                        makes the check fail; 0 lets it pass */
+
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include <troupe/troupe.h>
+
+#include "bank.h"
+
+typedef struct order {
+    char verb[16];
+    char name[64];
+    char topic[64];
+    unsigned long number;
+} order_t;
+
+static _Atomic bool is_unready;
+
+static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const void *args)
+{
+    order_t *order = memcpy(state, args, sizeof(*order));
+    troupe_topic_t topic;
+    troupe_err_t err =
+        troupe_topic_open(troupe_node(self), order->topic, strlen(order->topic), NULL, &topic);
+    return err == TROUPE_OK ? troupe_subscribe(self, topic, NULL) : err;
+}
+
+static troupe_err_t subscriber_receive(troupe_actor_t *self, void *state,
+                                       const troupe_message_t *message)
+{
+    const order_t *order = state;
+    (void)self;
+    (void)message;
+    if (order->number > 0) {
+        (void)usleep((useconds_t)order->number);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t publisher_receive(troupe_actor_t *self, void *state,
+                                      const troupe_message_t *message)
+{
+    const order_t *order = state;
+    (void)message;
+    for (int i = 0; i < 100; i++) {
+        (void)!troupe_publish_name(self, order->topic, strlen(order->topic), TROUPE_TYPE_TEXT, "x",
+                                   1);
+    }
+    (void)usleep(2000);
+    return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
+}
+
+static troupe_err_t publisher_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(order_t));
+    return troupe_tell(self, troupe_self(self), TROUPE_TYPE_TEXT, "", 0);
+}
+
+static troupe_err_t control_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    static const troupe_behavior_t subscriber = {.size = sizeof(troupe_behavior_t),
+                                                 .name = "subscriber",
+                                                 .state_size = sizeof(order_t),
+                                                 .init = subscriber_init,
+                                                 .receive = subscriber_receive};
+    static const troupe_behavior_t publisher = {.size = sizeof(troupe_behavior_t),
+                                                .name = "publisher",
+                                                .state_size = sizeof(order_t),
+                                                .init = publisher_init,
+                                                .receive = publisher_receive};
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    order_t order;
+    char text[256];
+    int end = 0;
+    (void)state;
+    (void)snprintf(text, sizeof(text), "%.*s", (int)message->size, (const char *)message->body);
+    if (sscanf(text, "%15s %63s %63s %n", order.verb, order.name, order.topic, &end) != 3) {
+        return TROUPE_EINVAL;
+    }
+    order.number = strtoul(text + end, NULL, 10);
+    if (strcmp(order.verb, "block") == 0) {
+        (void)usleep((useconds_t)order.number);
+    } else if (strcmp(order.verb, "unready") == 0) {
+        is_unready = order.number != 0;
+    } else {
+        options.name = order.name;
+        options.args = &order;
+        options.args_size = sizeof(order);
+        return troupe_spawn(self, order.verb[0] == 's' ? &subscriber : &publisher, &options,
+                            &(troupe_ref_t){0});
+    }
+    return TROUPE_OK;
+}
+
+static const char *check_database(void *user)
+{
+    (void)user;
+    return is_unready ? "no connection" : NULL;
+}
+
+static double read_length(void *user)
+{
+    return (double)strlen(user) / 2;
+}
+
+static troupe_err_t add_metric(troupe_node_t *node, const char *name, char *state)
+{
+    const troupe_metric_t metric = {
+        sizeof(metric), name, "With a \\ and\na line.", read_length, state, "state", state};
+    return troupe_monitor_add_metric(node, &metric);
+}
+
+static troupe_err_t deposit(troupe_actor_t *self, void *state, troupe_call_t *call,
+                            const bank_money_t *money)
+{
+    (void)self;
+    (void)state;
+    return bank_teller_deposit_reply(call, money);
+}
+
+static troupe_err_t sign_in(troupe_actor_t *self, void *state, troupe_call_t *call,
+                            const bank_customer_t *customer)
+{
+    (void)self;
+    (void)state;
+    (void)call;
+    (void)customer;
+    return TROUPE_EPERM;
+}
+
+static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
+{
+    static const troupe_behavior_t control = {
+        .size = sizeof(troupe_behavior_t), .name = "control", .receive = control_receive};
+    static const bank_teller_methods_t methods = {
+        .sign_in = sign_in, .deposit = deposit, .withdraw = deposit};
+    static char paid[] = "paid";
+    static char odd[] = "\"\\\n";
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    const troupe_hub_options_t hub_options = TROUPE_HUB_OPTIONS_INIT;
+    const troupe_serve_options_t serve_options = TROUPE_SERVE_OPTIONS_INIT;
+    const troupe_servant_t servant = bank_teller_servant(&methods, NULL);
+    troupe_hub_t *hub = NULL;
+    (void)config;
+    (void)user;
+    options.name = "shop";
+    return troupe_monitor_add_check(node, "database", check_database, NULL) ||
+                   add_metric(node, "shop_orders_total", paid) ||
+                   add_metric(node, "shop_carts", paid) ||
+                   add_metric(node, "shop_orders_total", odd) ||
+                   troupe_hub_open(node, &hub_options, &hub) ||
+                   troupe_serve(node, &servant, &serve_options, &(troupe_ref_t){0}) ||
+                   troupe_node_spawn(node, &control, &options, NULL)
+               ? TROUPE_EINVAL
+               : TROUPE_OK;
+}
+
+int main(int argc, char **argv)
+{
+    return troupe_main(argc, argv, setup, NULL);
+}
