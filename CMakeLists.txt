@@ -14,7 +14,13 @@ list(JOIN version_numbers "." troupe_version)
 project(troupe VERSION ${troupe_version} LANGUAGES C
         DESCRIPTION "Clusters of actors with publish/subscribe")
 
-option(TROUPE_TESTS "Build the tests" ${PROJECT_IS_TOP_LEVEL})
+include(CMakeDependentOption)
+option(TROUPE_HUB "Build the hub" ON)
+cmake_dependent_option(TROUPE_REDIS "Build the hub's Redis backplane (hiredis)" ON TROUPE_HUB OFF)
+option(TROUPE_YAML "Read configuration files (libfyaml)" ON)
+option(TROUPE_DEFLATE "Compress WebSocket messages (zlib)" ON)
+cmake_dependent_option(TROUPE_TESTS "Build the tests, which need the whole library" ${PROJECT_IS_TOP_LEVEL}
+                       "TROUPE_REDIS;TROUPE_YAML;TROUPE_DEFLATE" OFF)
 option(TROUPE_TOOLS "Build the command line and the benchmark" ${PROJECT_IS_TOP_LEVEL})
 option(TROUPE_WERROR "Treat warnings as errors" OFF)
 option(TROUPE_LTO "Optimize across files" OFF)

@@ -25,6 +25,10 @@ function(troupe_add_program name folder)
 endfunction()
 
 troupe_add_program(troupe tools/troupe)
+if(NOT TROUPE_REDIS)
+    message(STATUS "troupe-bench is left out: it needs the hub and Redis")
+    return()
+endif()
 troupe_add_program(troupe-bench bench)
 # Large clusters are measured in the simulated network of the tests.
 target_sources(troupe-bench PRIVATE "${PROJECT_SOURCE_DIR}/tests/sim/world.c")

@@ -9,12 +9,33 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include <libfyaml.h>
-
 #include <troupe/config.h>
 
 #include "base/attr.h"
 #include "base/text.h"
+
+bool trp_yaml_is_null(const char *word)
+{
+    return strcmp(word, "~") == 0 || strcmp(word, "null") == 0 || strcmp(word, "Null") == 0 ||
+           strcmp(word, "NULL") == 0;
+}
+
+#ifdef TRP_WITHOUT_YAML
+
+troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
+                            const trp_yaml_node_t **ret_root, trp_yaml_problem_t *ret_problem)
+{
+    (void)arena;
+    (void)text;
+    (void)size;
+    *ret_root = NULL;
+    *ret_problem = (trp_yaml_problem_t){1, "cannot be read: Troupe was built with TROUPE_YAML=OFF"};
+    return TROUPE_ECONFIG;
+}
+
+#else
+
+#include <libfyaml.h>
 
 #define YAML_WEIGHT_MAX 262144u
 #define YAML_ANCHORS_MAX 256u
@@ -36,12 +57,6 @@ typedef struct yaml_reader {
     yaml_anchor_t anchors[YAML_ANCHORS_MAX];
     size_t anchors_len;
 } yaml_reader_t;
-
-bool trp_yaml_is_null(const char *word)
-{
-    return strcmp(word, "~") == 0 || strcmp(word, "null") == 0 || strcmp(word, "Null") == 0 ||
-           strcmp(word, "NULL") == 0;
-}
 
 static TRP_PRINTF(2, 3) void yaml_fail(yaml_reader_t *reader, const char *format, ...)
 {
@@ -335,3 +350,5 @@ troupe_err_t trp_yaml_parse(trp_arena_t *arena, const char *text, size_t size,
     fy_diag_unref(cfg.diag);
     return reader.err;
 }
+
+#endif

@@ -3,17 +3,53 @@
 
 #include "net/gateway/websocket/deflate.h"
 
+#include "base/memory.h"
+
+/* Up to this size a message may be compressed as well as can be. */
+#define DEFLATE_HARMLESS_SIZE ((size_t)64 * 1024)
+
+uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max)
+{
+    const uint64_t size = (uint64_t)packed_size * ratio_max;
+    return size > DEFLATE_HARMLESS_SIZE ? size : DEFLATE_HARMLESS_SIZE;
+}
+
+#ifdef TRP_WITHOUT_DEFLATE
+
+/* No handshake agrees on compression, so no message is packed or unpacked. */
+
+void trp_deflate_fini(trp_deflate_t *streams)
+{
+    (void)streams;
+}
+
+bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out)
+{
+    (void)streams;
+    (void)message;
+    (void)out;
+    return false;
+}
+
+troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, trp_pool_t *pool,
+                                size_t size_max)
+{
+    (void)streams;
+    (void)message;
+    (void)pool;
+    (void)size_max;
+    return TROUPE_EBODY;
+}
+
+#else
+
 #define ZLIB_CONST
 #include <zlib.h>
-
-#include "base/memory.h"
 
 #define DEFLATE_RAW_WINDOW (-MAX_WBITS) /* Negative: without zlib's own head and sum. */
 #define DEFLATE_MEMORY_LEVEL 7          /* Its table is cleared for each message: 32 KiB. */
 #define DEFLATE_STEP_SIZE 4096u         /* Room that is made at least, while a message inflates. */
 #define DEFLATE_BETWEEN_BLOCKS 128      /* Of z_stream.data_type. */
-/* Up to this size a message may be compressed as well as can be. */
-#define DEFLATE_HARMLESS_SIZE ((size_t)64 * 1024)
 
 /* The end of the empty block behind each message, which is not sent (7.2.1). */
 static const uint8_t deflate_tail[] = {0x00, 0x00, 0xff, 0xff};
@@ -54,12 +90,6 @@ void trp_deflate_fini(trp_deflate_t *streams)
     trp_free(streams->packer);
     trp_free(streams->unpacker);
     *streams = (trp_deflate_t){NULL, NULL};
-}
-
-uint64_t trp_deflate_size_max(size_t packed_size, uint32_t ratio_max)
-{
-    const uint64_t size = (uint64_t)packed_size * ratio_max;
-    return size > DEFLATE_HARMLESS_SIZE ? size : DEFLATE_HARMLESS_SIZE;
 }
 
 bool trp_deflate_pack(trp_deflate_t *streams, trp_view_t message, trp_buf_t *out)
@@ -130,3 +160,5 @@ troupe_err_t trp_deflate_unpack(trp_deflate_t *streams, trp_input_t *message, tr
     *message = out;
     return out.size > size_max ? TROUPE_ETOOBIG : err;
 }
+
+#endif

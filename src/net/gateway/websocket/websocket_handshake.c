@@ -550,6 +550,9 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
         options.route_len = 1;
     }
     default_to(&options.fragments_max, OPTIONS_FRAGMENTS_MAX);
+#ifdef TRP_WITHOUT_DEFLATE
+    options.deflate.is_on = false;
+#endif
     default_to(&options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
     default_to(&options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
     options.health_path = options.health_path != NULL ? options.health_path : "/healthz";

@@ -5,8 +5,20 @@
 
 #include <troupe/backplane.h>
 
-#include "hub/state.h"
 #include "node/admin/ops/admin_ops.h"
+
+#ifdef TRP_WITHOUT_HUB
+
+void trp_admin_hubs_write(trp_json_t *json, trp_node_t *node)
+{
+    (void)node;
+    trp_json_array_begin(json, "hubs");
+    trp_json_array_end(json);
+}
+
+#else
+
+#include "hub/state.h"
 
 static void hub_write_backplane(trp_json_t *json, const troupe_hub_t *hub)
 {
@@ -75,3 +87,5 @@ void trp_admin_hubs_write(trp_json_t *json, trp_node_t *node)
     }
     trp_json_array_end(json);
 }
+
+#endif
