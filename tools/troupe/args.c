@@ -15,13 +15,13 @@
 
 #define ARGS_TIMEOUT_MS 5000u
 
-static const tool_flag_t args_common[] = {
+const tool_flag_t tool_common_flags[] = {
     {TOOL_FLAG_BOOL, "json", "", "machine-readable output"},
     {TOOL_FLAG_BOOL, "help", "", "this text"},
     {TOOL_FLAG_END, "", "", ""},
 };
 
-static const tool_flag_t args_remote[] = {
+const tool_flag_t tool_remote_flags[] = {
     {TOOL_FLAG_TEXT, "socket", "PATH", "admin socket of the node"},
     {TOOL_FLAG_MS, "timeout", "MS", "wait at most so long (5000)"},
     {TOOL_FLAG_END, "", "", ""},
@@ -51,10 +51,10 @@ static const tool_flag_t *args_find(const tool_command_t *command, const char *n
 {
     const tool_flag_t *flag = args_find_in(command->flags, name, size);
     if (flag == NULL) {
-        flag = args_find_in(args_common, name, size);
+        flag = args_find_in(tool_common_flags, name, size);
     }
     if (flag == NULL && !command->is_local) {
-        flag = args_find_in(args_remote, name, size);
+        flag = args_find_in(tool_remote_flags, name, size);
     }
     return flag;
 }
@@ -72,9 +72,9 @@ static void args_complain_flag(const tool_command_t *command, const char *name, 
 {
     const char *names[2 * TOOL_FLAGS_MAX];
     char word[64];
-    size_t len = args_names(args_common, names, 0);
+    size_t len = args_names(tool_common_flags, names, 0);
     len = args_names(command->flags, names, len);
-    len = command->is_local ? len : args_names(args_remote, names, len);
+    len = command->is_local ? len : args_names(tool_remote_flags, names, len);
     trp_text_escape(word, sizeof(word), name, size);
     const char *near = trp_text_suggest(word, names, len);
     if (near != NULL) {
@@ -272,13 +272,11 @@ void tool_help(const tool_command_t *command)
     printf("\nFlags:\n");
     help_flags(command->flags);
     if (!command->is_local) {
-        help_flags(args_remote);
+        help_flags(tool_remote_flags);
     }
-    help_flags(args_common);
+    help_flags(tool_common_flags);
     if (!command->is_local) {
-        printf("\nWithout --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"
-               "/tmp/troupe-UID/troupe.sock. Exit codes: 0 done, 1 failed, 2 wrong arguments,\n"
-               "3 no node answers, 4 timed out.\n");
+        printf("\n%s", TOOL_REMOTE_HELP);
     }
     if (command->has_options) {
         trp_program_config_help();
@@ -294,5 +292,6 @@ void tool_help_all(void)
         trp_text_format(left, sizeof(left), "%s %s", command->name, command->items);
         printf("  %-22s %s\n", left, command->summary);
     }
-    printf("\n`troupe COMMAND --help` says more.\n");
+    printf("\n`troupe COMMAND --help` says more.\n"
+           "`troupe help --man`, `--bash` and `--zsh` print the man page and the completions.\n");
 }

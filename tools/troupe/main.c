@@ -85,10 +85,17 @@ static tool_exit_t main_help(const char *name)
     char *argv[] = {flag};
     if (name == NULL) {
         tool_help_all();
-        return TOOL_OK;
+    } else if (strcmp(name, "--man") == 0) {
+        tool_write_manual();
+    } else if (strcmp(name, "--bash") == 0) {
+        tool_write_bash_completion();
+    } else if (strcmp(name, "--zsh") == 0) {
+        tool_write_zsh_completion();
+    } else {
+        const tool_command_t *command = main_find(name);
+        return command != NULL ? main_run(command, 1, argv) : main_unknown(name);
     }
-    const tool_command_t *command = main_find(name);
-    return command != NULL ? main_run(command, 1, argv) : main_unknown(name);
+    return TOOL_OK;
 }
 
 /* Whoever starts us may have closed the standard descriptors: a socket that gets one of their numbers would take our

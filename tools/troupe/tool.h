@@ -75,6 +75,15 @@ struct tool_command {
 /* All commands, ended by one without a name (commands.c). */
 extern const tool_command_t tool_commands[];
 
+/* The flags of every command, and those of every command that talks to a node (args.c). */
+extern const tool_flag_t tool_common_flags[];
+extern const tool_flag_t tool_remote_flags[];
+
+#define TOOL_REMOTE_HELP                                                                           \
+    "Without --socket: $TROUPE_ADMIN_SOCKET, then $XDG_RUNTIME_DIR/troupe.sock, then\n"            \
+    "/tmp/troupe-UID/troupe.sock. Exit codes: 0 done, 1 failed, 2 wrong arguments,\n"              \
+    "3 no node answers, 4 timed out.\n"
+
 /* Reads the arguments after the command's name. False, with words on standard error, when they are
  * wrong. `ret_is_help`: --help was given, and nothing else matters. */
 bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_args_t *ret_args,
@@ -90,6 +99,10 @@ uint32_t tool_flag_number(const tool_args_t *args, const char *name, uint32_t fa
 void tool_help(const tool_command_t *command);
 /* Prints the list of commands. */
 void tool_help_all(void);
+/* These print the files that the build installs (manual.c, completion.c). */
+void tool_write_manual(void);
+void tool_write_bash_completion(void);
+void tool_write_zsh_completion(void);
 
 /* Words on standard error, after "troupe: ". */
 void tool_complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
