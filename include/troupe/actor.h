@@ -3,13 +3,11 @@
 
 /* Actors: behaviors, spawning, telling, stopping, supervision, watching.
  *
- * An actor lives on one dispatcher thread for life. Its callbacks never run at the same time as each
- * other, and never on another thread. `troupe_actor_t *self` is the actor's own context: it is valid
- * inside the actor's callbacks only, and every function that takes it must be called there. Elsewhere
- * (on another thread, or in a callback of another actor that kept the pointer) they return TROUPE_ETHREAD;
- * those that return no error do nothing, and answer none, 0 or false. troupe_self, troupe_parent,
- * troupe_actor_node, troupe_dispatcher and troupe_path read what never changes: anywhere, while the actor lives.
- * troupe_now is the exact time elsewhere.
+ * An actor stays on one dispatcher thread for life, and its callbacks never overlap. A function
+ * that takes `self` must be called in that actor's callbacks. On another thread or in another
+ * actor's callback it returns TROUPE_ETHREAD, or, if it returns no error code, does nothing and
+ * returns none, 0 or false. While the actor lives, troupe_self, troupe_parent, troupe_actor_node,
+ * troupe_dispatcher, troupe_path and troupe_now work on any thread.
  *
  * Messages from one sender to one receiver arrive in the order they were sent, on one node and across
  * links. Delivery is at most once; what can't be delivered is counted and reported as a dead letter
@@ -33,28 +31,28 @@ typedef struct troupe_actor troupe_actor_t;
 
 /* A message as its receiver sees it; valid until the callback returns. */
 typedef struct troupe_message {
-    troupe_ref_t sender; /* Who to answer; none when nobody is to be answered. */
+    troupe_ref_t sender; /* Where replies go; none if no reply is expected. */
     const void *body;    /* The bytes, or the object of an object type. Immutable. */
     size_t size;         /* Bytes of the body; 0 for objects. */
     troupe_type_t type;
-    bool
-        is_frame; /* From the client of the session that gets it (<troupe/session.h>), and nobody else. */
+    /* Sent by this session's own client (<troupe/session.h>). */
+    bool is_frame;
 } troupe_message_t;
 
 typedef enum troupe_signal_kind {
-    TROUPE_SIGNAL_TERMINATED = 1,      /* A watched actor has ended. Told once. */
+    TROUPE_SIGNAL_TERMINATED = 1,      /* A watched actor has ended. Sent once. */
     TROUPE_SIGNAL_CHILD_ENDED = 2,     /* A child has ended; its name is free again. */
     TROUPE_SIGNAL_RECEIVE_TIMEOUT = 3, /* No message came for the time set. */
     TROUPE_SIGNAL_HOLD_EXPIRED = 4,    /* A hold reached its deadline and was released. */
     TROUPE_SIGNAL_CLIENT_ENDED = 5, /* To a session: see `half_closed_ms` in <troupe/session.h>. */
-    /* To a session of a stream that is drained, behind all frames that its client had sent: no more are read. It ends once
-     * its asks have; now it can say good-bye. */
+    /* A stream session is draining, and has received its client's last frame. It may still send,
+     * and ends when its asks have completed. */
     TROUPE_SIGNAL_DRAINED = 6,
 } troupe_signal_kind_t;
 
 typedef struct troupe_signal {
     troupe_signal_kind_t kind;
-    troupe_err_t reason; /* OK: stopped by itself or asked to. EUNREACHABLE: its node went. */
+    troupe_err_t reason; /* OK: a normal stop. EUNREACHABLE: its node is gone. */
     troupe_ref_t who;
 } troupe_signal_t;
 
@@ -63,7 +61,7 @@ typedef enum troupe_directive {
     TROUPE_RESUME = 1, /* Keep the state, take the next message. */
     TROUPE_RESTART,    /* Stop its children, stop and init again; the mailbox is kept. */
     TROUPE_STOP,
-    TROUPE_ESCALATE, /* The supervisor fails in its turn. */
+    TROUPE_ESCALATE, /* The supervisor itself fails. */
 } troupe_directive_t;
 
 typedef struct troupe_failure {
@@ -72,8 +70,8 @@ typedef struct troupe_failure {
     uint32_t restart_count; /* Restarts within the window so far. */
 } troupe_failure_t;
 
-/* What an actor is. Static and immutable for the life of the node. Callbacks must not block; long
- * work goes through troupe_offload. Any callback but `receive` may be NULL. */
+/* An actor's callbacks. Immutable, and valid for the life of the node. Callbacks must not block:
+ * use troupe_offload for long work. Only `receive` is required. */
 typedef struct troupe_behavior {
     size_t size;       /* sizeof(troupe_behavior_t) */
     const char *name;  /* For logs and tools. */
@@ -83,12 +81,12 @@ typedef struct troupe_behavior {
     troupe_err_t (*init)(troupe_actor_t *self, void *state, const void *args);
     /* Handles one message. Anything but TROUPE_OK is a failure and goes to the supervisor. */
     troupe_err_t (*receive)(troupe_actor_t *self, void *state, const troupe_message_t *message);
-    /* Told of watched actors, children, time-outs. An error is a failure as in receive. */
+    /* Handles a signal. An error is a failure, as in `receive`. */
     troupe_err_t (*signal)(troupe_actor_t *self, void *state, const troupe_signal_t *signal);
     /* Decides about a failed child; NULL leaves it to the spawn option's supervision. */
     troupe_directive_t (*supervise)(troupe_actor_t *self, void *state,
                                     const troupe_failure_t *failure);
-    /* Ends the state: before each restart and at the end. May send; can't spawn. */
+    /* Releases the state, before each restart and at the end. May send, but not spawn. */
     void (*stop)(troupe_actor_t *self, void *state, troupe_err_t reason);
 } troupe_behavior_t;
 
@@ -97,15 +95,15 @@ typedef enum troupe_overflow {
     TROUPE_OVERFLOW_DROP_OLDEST = 1,
 } troupe_overflow_t;
 
-/* How an actor supervises its children. Each child's restarts are counted apart; with `all_for_one` each
- * restart of all is one, whoever failed. */
+/* How an actor supervises its children. Restarts are counted per child. With `all_for_one`, a
+ * restart of all children counts once, whichever child failed. */
 typedef struct troupe_supervision {
     troupe_directive_t directive; /* 0: TROUPE_RESTART. */
     bool all_for_one;             /* The directive is applied to all children. */
     uint32_t restarts_max;        /* Within any `window_ms`; one more stops the child. 0: 10. */
     uint32_t window_ms;           /* 0: 60,000. */
-    /* Delay before a restart, which doubles with each. It is the first again once `window_ms` have passed
-     * without a failure since the last delay was over. 0: none. */
+    /* The first delay before a restart; 0: none. It doubles with each restart, and is reset after
+     * `window_ms` without a failure, counted from the end of the last delay. */
     uint32_t backoff_min_ms;
     uint32_t backoff_max_ms; /* The longest delay; 0: 60,000. Never less than the first. */
 } troupe_supervision_t;
@@ -155,24 +153,23 @@ TROUPE_API size_t troupe_children_len(const troupe_actor_t *self);
 /* Copies up to `capacity` children to `ret_refs`; returns how many. */
 TROUPE_API size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_refs,
                                   size_t capacity);
-/* Whether this is a callback of that actor, where all that takes its `self` may be called. `self` is not
- * followed: the actor may be gone. Any thread. */
+/* Whether the caller is in a callback of this actor. `self` is not dereferenced, so the actor may
+ * have ended. Any thread. */
 TROUPE_API bool troupe_is_inside(const troupe_actor_t *self);
 TROUPE_API troupe_node_t *troupe_actor_node(const troupe_actor_t *self);
 /* The index of the dispatcher that runs this actor. */
 TROUPE_API uint32_t troupe_dispatcher(const troupe_actor_t *self);
-/* The dispatcher's clock: monotonic nanoseconds, read once per round of its loop. */
+/* Monotonic nanoseconds, cached per round of the dispatcher's loop. Exact outside the actor. */
 TROUPE_API uint64_t troupe_now(const troupe_actor_t *self);
 /* Writes the actor's path, such as "/user/chat/room-7". TROUPE_ETOOBIG when it does not fit. */
 TROUPE_API troupe_err_t troupe_path(const troupe_actor_t *self, char *ret_text, size_t capacity);
 
 /* ---- sending -------------------------------------------------------------------------------- */
 
-/* Sends a copy of `size` bytes. OK means that the message is on its way: it will be taken, or counted
- * as dropped with a reason. Errors mean that it was not made: EINVAL (size or type doesn't fit, or no body of a
- * size above 0),
- * ETYPE, ETOOBIG, EOVERLOAD (the node's ceiling), ENOMEM. Sending never blocks; an actor that outruns
- * a receiver is parked after its receive returns. Allocates nothing in steady state. */
+/* Sends a copy of `size` bytes. After OK, the message is either delivered or counted as dropped.
+ * After an error nothing was sent: EINVAL (wrong size or type, or a NULL body with a size), ETYPE,
+ * ETOOBIG, EOVERLOAD (the node's memory limit), ENOMEM. Never blocks: an actor that outruns a
+ * receiver is parked after its receive returns. Allocates nothing in steady state. */
 TROUPE_API troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t type,
                                     const void *body, size_t size);
 
@@ -180,15 +177,14 @@ TROUPE_API troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troup
 TROUPE_API troupe_err_t troupe_tell_object(troupe_actor_t *self, troupe_ref_t to,
                                            troupe_type_t type, void **object);
 
-/* A body that is written once and shared by many messages. Reference-counted. Its memory is the node's: drop what
- * you keep before that is destroyed. */
+/* A reference-counted, immutable body for many messages. It uses the node's memory, so drop all
+ * references before the node is destroyed. */
 typedef struct troupe_body troupe_body_t;
 
 /* Copies `size` bytes into a new shared body with one reference. Same errors as troupe_tell. */
 TROUPE_API troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type,
                                            const void *data, size_t size, troupe_body_t **ret_body);
-/* Makes one of an object of an object type, which it takes over, as troupe_tell_object does: so that one object is
- * told to many, and published. Same errors. */
+/* Creates a shared body from an object. Ownership and errors as troupe_tell_object. */
 TROUPE_API troupe_err_t troupe_body_create_object(troupe_actor_t *self, troupe_type_t type,
                                                   void **object, troupe_body_t **ret_body);
 TROUPE_API troupe_body_t *troupe_body_ref(troupe_body_t *body);
@@ -198,8 +194,9 @@ TROUPE_API void troupe_body_unref(troupe_body_t **body);
 TROUPE_API troupe_err_t troupe_tell_shared(troupe_actor_t *self, troupe_ref_t to,
                                            troupe_body_t *body);
 
-/* Passes the message being handled on, with its original sender. Once a message at most; the body
- * stays readable until receive returns. A client's frame is a plain message to whoever gets it so. EAGAIN outside receive; EBUSY when already forwarded. */
+/* Forwards the current message with its original sender. The body stays readable until receive
+ * returns. A forwarded frame loses `is_frame`. EAGAIN: outside receive; EBUSY: already
+ * forwarded. */
 TROUPE_API troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to);
 
 /* Answers the sender of the message being handled. ENOENT when there is nobody to answer. */
@@ -211,11 +208,11 @@ TROUPE_API troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, c
 /* Stops the calling actor after this callback; the mail that is left becomes dead letters. Children
  * stop first. */
 TROUPE_API void troupe_stop(troupe_actor_t *self);
-/* Asks any actor to stop when its turn comes: mail queued before is handled first. */
+/* Stops any actor after it has handled the messages that are already queued. */
 TROUPE_API void troupe_poison(troupe_actor_t *self, troupe_ref_t who);
-/* Stops any actor at once: after its present receive, before its queued mail. Guardians (the parents of top-level
- * actors) and what a node has below /system can't be ended by others: that is logged, and counted as a violation of
- * the protocol. */
+/* Stops any actor after its current receive, before its queued messages. An attempt to stop a
+ * guardian (a parent of top-level actors) or an actor below /system is only logged, and counted as
+ * a protocol violation. */
 TROUPE_API void troupe_kill(troupe_actor_t *self, troupe_ref_t who);
 
 /* ---- behavior changes ------------------------------------------------------------------------ */
@@ -227,43 +224,42 @@ typedef troupe_err_t (*troupe_receive_fn)(troupe_actor_t *self, void *state,
 /* Lets `receive` handle the messages from the next one on. EFULL beyond TROUPE_BECOME_DEPTH_MAX. A
  * restart goes back to the behavior's own receive. */
 TROUPE_API troupe_err_t troupe_become(troupe_actor_t *self, troupe_receive_fn receive);
-/* Goes back to the one before. EAGAIN when there is none. */
+/* Returns to the previous receive function. EAGAIN: there is none. */
 TROUPE_API troupe_err_t troupe_unbecome(troupe_actor_t *self);
 
-/* Puts the message being handled aside. It stays in flight and in the mailbox's bounds. EAGAIN
- * outside receive; EFULL at the mailbox's limit; EBUSY when it was forwarded or stashed already. A client's
- * frame gets memory of its own only now, behind `receive`: at the node's ceiling it is a dead letter instead
- * (TROUPE_DROP_OVERLOAD), as one is that was forwarded. */
+/* Sets the current message aside. It still counts as in flight, and against the mailbox's limits.
+ * EAGAIN: outside receive; EFULL: the mailbox is full; EBUSY: already forwarded or stashed. A
+ * client's frame that is stashed or forwarded is copied after `receive` returns. At the node's
+ * memory limit it becomes a dead letter instead (TROUPE_DROP_OVERLOAD). */
 TROUPE_API troupe_err_t troupe_stash(troupe_actor_t *self);
 /* Puts all stashed messages back in front of the mailbox, oldest first. */
 TROUPE_API void troupe_unstash_all(troupe_actor_t *self);
 
 /* ---- watching -------------------------------------------------------------------------------- */
 
-/* Asks to be told once (TROUPE_SIGNAL_TERMINATED) when `who` has ended, also when its node goes.
- * Watching the dead tells at once. Watching twice is watching once. ENOMEM. */
+/* Requests one TROUPE_SIGNAL_TERMINATED when `who` ends or its node is gone. If `who` has already
+ * ended, the signal is sent at once. A second watch has no effect. ENOMEM. */
 TROUPE_API troupe_err_t troupe_watch(troupe_actor_t *self, troupe_ref_t who);
 /* After it returns no TROUPE_SIGNAL_TERMINATED of `who` arrives, also when it was queued already. */
 TROUPE_API void troupe_unwatch(troupe_actor_t *self, troupe_ref_t who);
 
 /* ---- holding --------------------------------------------------------------------------------- */
 
-/* Takes no further message until troupe_release or `timeout_ms` (0: 30,000); replies to asks, offload
- * results and signals still come. What async/await gives elsewhere. EBUSY when held already. */
+/* Pauses the mailbox until troupe_release or `timeout_ms` (0: 30,000), like an `await`. Replies to
+ * asks, offload results and signals still arrive. EBUSY: already held. */
 TROUPE_API troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms);
 TROUPE_API void troupe_release(troupe_actor_t *self);
 
 /* ---- paths ----------------------------------------------------------------------------------- */
 
-/* Finds an actor of this node by its path ("/user/chat/room-7", names percent-encoded), as troupe_path writes it:
- * one without a name is there from its birth to its end. ENOENT, EINVAL when the path is malformed. Takes a lock:
- * not for the path of a message. */
+/* Finds a local actor, named or not, by its percent-encoded path as troupe_path writes it. ENOENT;
+ * EINVAL: malformed path. Takes a lock, so do not call it for every message. */
 TROUPE_API troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path,
                                       troupe_ref_t *ret_ref);
 
-/* Sends a copy to every actor whose path matches: each component may be a name, `*` (any one), or a
- * name with `*` and `?` in it; names are percent-encoded as in troupe_path, so that %2A is a star of the name.
- * Asynchronous; nobody matching is one dead letter that names the path. */
+/* Sends a copy to every actor whose path matches, asynchronously. A component may contain the
+ * wildcards `*` and `?`. Names are percent-encoded, so %2A is a literal star. If no actor matches,
+ * one dead letter names the path. */
 TROUPE_API troupe_err_t troupe_tell_selection(troupe_actor_t *self, const char *pattern,
                                               troupe_type_t type, const void *body, size_t size);
 

@@ -3,11 +3,10 @@
 
 /* Asking: a message that wants one answer, with a deadline.
  *
- * The answer comes back as a call of `on_reply` on the asker's own dispatcher, between two receives.
- * Exactly one call is made for each ask: with the reply, or with an error: ETIMEOUT, ENOACTOR (nobody
- * there), EUNREACHABLE / ENODE (its node), EFULL (its mailbox refused), ESTOPPED, or the error
- * with which its receive failed. An asker that stops
- * or restarts gets no more calls; late replies are counted as dead letters. Since 0.1. */
+ * `on_reply` is called exactly once, on the asker's dispatcher, between two receives. It gets the
+ * reply or an error: ETIMEOUT, ENOACTOR, EUNREACHABLE or ENODE (the receiver's node), EFULL (its
+ * mailbox), ESTOPPED, or the error that its receive returned. After the asker stops or restarts,
+ * `on_reply` is not called. Late replies are dead letters. Since 0.1. */
 
 #ifndef TROUPE_ASK_H
 #define TROUPE_ASK_H

@@ -50,7 +50,7 @@ TROUPE_API const char *troupe_drop_text(troupe_drop_t reason);
 typedef enum troupe_event_kind {
     TROUPE_EVENT_DEAD_LETTER = 1 << 0,  /* A message was dropped. */
     TROUPE_EVENT_SLOW_RECEIVE = 1 << 1, /* A receive holds its dispatcher too long. */
-    TROUPE_EVENT_OVERLOAD = 1 << 2,     /* The ceiling was reached, or is left again (count 0). */
+    TROUPE_EVENT_OVERLOAD = 1 << 2,     /* Memory limit reached, or left again (count 0). */
     TROUPE_EVENT_MAILBOX_FULL = 1 << 3, /* A mailbox reached its bound; once an episode. */
     TROUPE_EVENT_FAILURE = 1 << 4,      /* An actor failed; `error` says how. */
     TROUPE_EVENT_LINK = 1 << 5,         /* A link changed; `reason` is a troupe_link_change_t. */
@@ -66,11 +66,11 @@ typedef enum troupe_event_kind {
 typedef enum troupe_link_change {
     TROUPE_LINK_UP = 1,  /* Messages cross it. */
     TROUPE_LINK_LOST,    /* Its connections broke. They are made again, and what waits is kept. */
-    TROUPE_LINK_ENDED,   /* It said good-bye, another runs at its address, or it was given up. */
+    TROUPE_LINK_ENDED,   /* The peer closed it, restarted, or was given up. */
     TROUPE_LINK_REFUSED, /* For a wrong key, cluster or version, say; by either side. */
     TROUPE_LINK_UNREACHABLE, /* Nobody answers at an address. It is tried again. */
-    TROUPE_LINK_STALLED,     /* The node takes nothing any more, and slows nobody from here on. */
-    TROUPE_LINK_RESUMED,     /* It does again. */
+    TROUPE_LINK_STALLED,     /* The peer accepts nothing, and no longer pauses senders. */
+    TROUPE_LINK_RESUMED,     /* The peer accepts messages again. */
 } troupe_link_change_t;
 
 #define TROUPE_EVENT_TEXT_SIZE 256
@@ -78,16 +78,16 @@ typedef enum troupe_link_change {
 typedef struct troupe_event {
     uint32_t kind;       /* One troupe_event_kind_t. */
     uint32_t reason;     /* troupe_drop_t of dead letters, troupe_link_change_t of links. */
-    troupe_ref_t target; /* Whom the message was for, or what the event is about. */
+    troupe_ref_t target; /* The message's receiver, or the event's subject. */
     troupe_ref_t sender;
-    /* Messages dropped, nanoseconds held, bytes: by kind. Of a link: events before this one that were not
-     * told, as there was no memory or too many came at once. */
+    /* By kind: messages dropped, nanoseconds held, or bytes. For a link: earlier events that were
+     * suppressed, for lack of memory or in a burst. */
     uint64_t count;
     uint16_t type;      /* The message's type. */
     uint16_t error;     /* troupe_err_t. */
     uint32_t text_size; /* Bytes used of text. */
-    /* Path, topic, or whose link; escaped, zero-terminated. Of a publish that a subscriber did not take its
-     * path, a space, and the topic. */
+    /* A path, topic or peer; escaped and zero-terminated. For a publish that a subscriber dropped:
+     * its path, a space, and the topic. */
     char text[TROUPE_EVENT_TEXT_SIZE];
 } troupe_event_t;
 

@@ -3,10 +3,9 @@
 
 /* Plain threads and actors: a *port* sends, an *inbox* receives.
  *
- * An inbox has a reference like any actor, so that actors can tell and answer it, and a file
- * descriptor that is readable while messages wait: put it into your own poll or epoll loop. Both may
- * be used from any thread; calls on the same inbox or port from several threads take turns. Close
- * every port and inbox before the node is destroyed. <troupe/topics.h> lets them use topics. Since 0.1. */
+ * An inbox has a reference, so actors can send to it. Its file descriptor fits into any poll or
+ * epoll loop. Ports and inboxes may be used from any thread, and concurrent calls are serialized.
+ * Close them before the node is destroyed. <troupe/topics.h> adds topics. Since 0.1. */
 
 #ifndef TROUPE_INBOX_H
 #define TROUPE_INBOX_H
@@ -22,9 +21,10 @@ typedef struct troupe_inbox troupe_inbox_t;
 
 TROUPE_API troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port);
 TROUPE_API void troupe_port_close(troupe_port_t **port);
-/* Sends like troupe_tell. When the receiver's dispatcher or node is behind, or the dispatcher of `from`, waits
- * up to `timeout_ms` for room (0: not at all) and then returns TROUPE_EFULL. For a node that has taken nothing
- * for long, and on a dispatcher, it doesn't wait. The sender is `from`, which may be none; what is sent in one name stays in order. */
+/* Sends like troupe_tell, with `from` (which may be none) as the sender. Messages with the same
+ * `from` stay in order. If the receiver's dispatcher or node, or the dispatcher of `from`, is
+ * behind, it waits up to `timeout_ms` and then returns TROUPE_EFULL. It never waits on a
+ * dispatcher, or for a stalled node. */
 TROUPE_API troupe_err_t troupe_port_tell(troupe_port_t *port, troupe_ref_t to, troupe_ref_t from,
                                          troupe_type_t type, const void *body, size_t size,
                                          uint32_t timeout_ms);
@@ -57,7 +57,8 @@ TROUPE_API int troupe_inbox_fd(const troupe_inbox_t *inbox);
 /* How many messages were dropped because the inbox was full, or by a subscription's policy. Since 0.2. */
 TROUPE_API uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox);
 
-/* A received message that its receiver owns until troupe_letter_free, also when the inbox, or the node, is gone. */
+/* A received message. The receiver owns it until troupe_letter_free, even after inbox and node are
+ * gone. */
 typedef struct troupe_letter troupe_letter_t;
 /* The message inside; valid until the letter is freed. */
 TROUPE_API const troupe_message_t *troupe_letter_message(const troupe_letter_t *letter);

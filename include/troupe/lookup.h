@@ -12,10 +12,10 @@ TROUPE_BEGIN_DECLS
 
 #define TROUPE_ADDRESS_SIZE_MAX 2560 /* Bytes of an address with its path, and its zero. */
 
-/* Asks the member at that address for the actor of that path; the name before the @ is for people. The
- * answer comes as that of an ask, and its body is a troupe_ref_t. Its errors: ENOENT: there is no such
- * actor; ENODE: no such member is known here; EUNREACHABLE; ETIMEOUT. Errors returned at once: EINVAL:
- * the address is malformed; those of troupe_ask. */
+/* Asks the member at that address for the actor at that path. The name before the @ is ignored.
+ * `on_reply` gets a troupe_ref_t as the body, or ENOENT (no such actor), ENODE (unknown member),
+ * EUNREACHABLE or ETIMEOUT. Returns EINVAL for a malformed address, and the errors of
+ * troupe_ask. */
 TROUPE_API troupe_err_t troupe_lookup_at(troupe_actor_t *self, const char *address,
                                          uint32_t timeout_ms, troupe_reply_fn on_reply,
                                          void *context);

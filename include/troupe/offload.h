@@ -11,11 +11,11 @@
 
 TROUPE_BEGIN_DECLS
 
-/* The work itself, on a pool thread. Must not touch the actor. Give whatever it waits for a deadline: the node's
- * end waits for work that has begun, beyond its time-out, since a thread can't be ended from outside. */
+/* Runs on a pool thread, and must not use the actor. Give every wait a deadline: the node's stop
+ * waits for running work, even beyond its timeout. */
 typedef troupe_err_t (*troupe_work_fn)(void *context);
-/* Its end, on the actor's dispatcher, exactly once for each accepted offload while the actor lives.
- * `self` and `state` are NULL when the actor has stopped or restarted since: free the context only. */
+/* Runs on the actor's dispatcher, exactly once per accepted offload. If the actor has stopped or
+ * restarted, `self` and `state` are NULL: only free the context. */
 typedef troupe_err_t (*troupe_done_fn)(troupe_actor_t *self, void *state, troupe_err_t result,
                                        void *context);
 

@@ -15,8 +15,8 @@ typedef enum troupe_route {
     TROUPE_ROUTE_RANDOM,
     TROUPE_ROUTE_BROADCAST,
     TROUPE_ROUTE_CONSISTENT_HASH, /* By `hash_key`; rendezvous hashing (Thaler, Ravishankar 1998). */
-    /* Of the routees on this node the one with the fewest messages, on their way or in its mailbox. The
-     * mailboxes of other nodes can't be seen: routees there have their turn as in a round robin. */
+    /* The local routee with the fewest messages in flight or queued. Remote routees get their turn
+     * as in round robin. */
     TROUPE_ROUTE_SMALLEST_MAILBOX,
 } troupe_route_t;
 
@@ -46,9 +46,9 @@ typedef struct troupe_router_options {
 TROUPE_API troupe_err_t troupe_router_spawn(troupe_actor_t *self,
                                             const troupe_router_options_t *options,
                                             troupe_ref_t *ret_ref);
-/* Adds or removes a routee of a running router. EINVAL: none is no routee. The router may refuse one more than
- * TROUPE_ROUTEES_MAX, or one that there is no memory for: what was asked of it is a dead letter then, and it goes on
- * with those it has. Only a restart, for a sibling say, begins anew with the first ones. */
+/* Adds or removes a routee of a running router. EINVAL: `routee` is none. Beyond
+ * TROUPE_ROUTEES_MAX, or without memory, the request becomes a dead letter and the router keeps its
+ * routees. A restart restores the initial ones. */
 TROUPE_API troupe_err_t troupe_router_add(troupe_actor_t *self, troupe_ref_t router,
                                           troupe_ref_t routee);
 TROUPE_API troupe_err_t troupe_router_remove(troupe_actor_t *self, troupe_ref_t router,

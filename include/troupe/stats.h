@@ -1,13 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Counters: the law of conservation, and what the tools show.
+/* A node's counters. Messages obey a law of conservation:
  *
  *   made + received = taken + handed_over + dropped (by reason) + in flight
  *
- * for user messages and for system messages apart. `in_flight` is counted by walking mailboxes,
- * stashes, outboxes, channels and link queues, never computed. While messages move the parts are read
- * at slightly different moments; on a quiet node the law holds exactly. Since 0.1. */
+ * This holds separately for user and system messages. `in_flight` is counted by walking mailboxes,
+ * stashes, outboxes, channels and link queues. The terms are read at slightly different times, so
+ * the equation is exact only on an idle node. Since 0.1. */
 
 #ifndef TROUPE_STATS_H
 #define TROUPE_STATS_H
@@ -34,18 +34,17 @@ typedef struct troupe_stats {
     uint64_t spawned;    /* Ever. */
     uint64_t asks;       /* Waiting for a reply. */
     uint64_t timers;     /* Running. */
-    uint64_t parked;     /* Actors waiting for room. */
-    uint64_t pool_bytes; /* Message memory taken, of the ceiling. */
+    uint64_t parked;     /* Senders paused by back-pressure. */
+    uint64_t pool_bytes; /* Message memory that counts against `limits.memory`. */
     uint64_t wakeups;    /* Eventfd writes. */
     uint32_t dispatchers;
-    /* Taken from the system for the pools of message memory, used or not (but for less than 2 MiB that no
-     * pool has had yet). It is kept until the node's end: for
-     * each size of block, in powers of two, as much as was used at once. */
+    /* Memory that the message pools hold, used or not, without an unassigned rest below 2 MiB. Each
+     * power-of-two size class keeps its peak until the node ends. */
     uint64_t pool_kept_bytes;
 } troupe_stats_t;
 
-/* Reads the counters and walks what is in flight, on every dispatcher in turn. Waits for their answers
- * up to `timeout_ms`; TROUPE_ETIMEOUT when one is stuck, or the link. Any thread but a dispatcher's. */
+/* Reads the counters of each dispatcher in turn. TROUPE_ETIMEOUT: a dispatcher or the link did not
+ * answer within `timeout_ms`. Any thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms,
                                           troupe_stats_t *ret_stats);
 

@@ -43,17 +43,17 @@ typedef struct troupe_type {
 #define TROUPE_BODY_SIZE_MAX (64u * 1024u)          /* Default limit: an ordinary body. */
 #define TROUPE_BULK_SIZE_MAX (256u * 1024u * 1024u) /* The most a type may allow itself. */
 
-/* Writes at most `capacity` bytes of the object's encoding to `out` and the full size to ret_size,
- * which may be larger than capacity (the caller then comes back with more room). Runs on the sender's
- * dispatcher; must not block. An error drops the message as "bad body". */
+/* Writes at most `capacity` bytes to `out`, and the full size to `ret_size`. If that exceeds
+ * `capacity`, it is called again with a larger buffer. Runs on the sender's dispatcher, and must
+ * not block. An error drops the message as "bad body". */
 typedef troupe_err_t (*troupe_encode_fn)(const void *object, void *out, size_t capacity,
                                          size_t *ret_size);
-/* Makes an object from bytes of a peer, which may be anything. Runs on the receiver's dispatcher. */
+/* Creates an object from a peer's untrusted bytes. Runs on the receiver's dispatcher. */
 typedef troupe_err_t (*troupe_decode_fn)(const void *data, size_t size, void **ret_object);
-/* Ends an object. Runs on whichever thread drops the last reference to it. */
+/* Frees an object. Runs on the thread that drops the last reference. */
 typedef void (*troupe_free_fn)(void *object);
-/* Bytes of memory that an object takes with all that it points to; roughly will do. Runs once for each
- * object, on the dispatcher that sends it or has it from a peer; must be quick. */
+/* Estimates the bytes of an object and all that it points to. Runs once per object, on the
+ * dispatcher that sends or decodes it. Must be fast. */
 typedef size_t (*troupe_weigh_fn)(const void *object);
 
 typedef struct troupe_type_options {
@@ -65,12 +65,11 @@ typedef struct troupe_type_options {
     troupe_encode_fn encode; /* All three, or none of the three. */
     troupe_decode_fn decode;
     troupe_free_fn free_object;
-    /* Not NULL: bodies are this message of a contract, and `version` is its `hash`. Then a peer with another version is
-     * refused only if the two can't be in use at the same time, as troupe_contract_compare has it. */
+    /* If set, bodies are this contract message, and `version` is its `hash`. A peer's other version
+     * is refused only if troupe_contract_compare finds it breaking. */
     const troupe_layout_t *layout;
-    /* With encode, or NULL. What it says counts where the bytes of messages are bounded: in mailboxes, on the way to
-     * dispatchers, and in the node's memory for messages (`limits.memory`). NULL: an object that came from another node
-     * counts as the bytes that it had there, one that is told on its own node as none. */
+    /* Optional, with `encode`. The result counts against mailbox and channel limits and
+     * `limits.memory`. NULL: a remote object counts as its encoded size, and a local one as 0. */
     troupe_weigh_fn weigh;
 } troupe_type_options_t;
 
