@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The cluster: who its members are, what becomes of them, and how a node leaves.
+/* Cluster membership: members, their states and events, joining and leaving.
  *
  * A member is one incarnation of a node, named by its uid: a node that is started again at the same
  * address is another member. A member's state only goes forward:
@@ -9,12 +9,12 @@
  *     joining -> (weakly up) -> up -> leaving -> exiting -> removed
  *          any of these -> down -> removed
  *
- * *Suspected* and *unreachable* are no states but what this node observes; both are taken back when
- * the member is heard of again. *Down* is final: it is decided by the split-brain strategy after a
- * member stayed unreachable, by an operator, or because the member was started anew at its address.
+ * *Suspected* and *unreachable* are local observations, not states. Both are cleared when the
+ * member responds again. *Down* is final. A member is downed by the split-brain strategy, by an
+ * operator, or by a restart at its address.
  *
- * Every node tells its own view. Views of all members are equal once nothing has changed for some
- * gossip rounds; in between they may differ for moments. Since 0.1. */
+ * Each node reports its own view. Views converge a few gossip rounds after the last change. Since
+ * 0.1. */
 
 #ifndef TROUPE_CLUSTER_H
 #define TROUPE_CLUSTER_H
@@ -31,13 +31,13 @@
 TROUPE_BEGIN_DECLS
 
 typedef enum troupe_member_state {
-    TROUPE_MEMBER_JOINING = 1,   /* Welcomed; not yet in the settled set. */
-    TROUPE_MEMBER_WEAKLY_UP = 2, /* May work; can't be settled while a member is unreachable. */
-    TROUPE_MEMBER_UP = 3,        /* In the settled set. */
-    TROUPE_MEMBER_LEAVING = 4,   /* Wants to leave, and is still in the settled set. */
-    TROUPE_MEMBER_EXITING = 5,   /* Out of the settled set; about to stop. */
-    TROUPE_MEMBER_DOWN = 6,      /* Given up for good, or stopped for certain. */
-    TROUPE_MEMBER_REMOVED = 7,   /* Forgotten but for its uid, which can't come back. */
+    TROUPE_MEMBER_JOINING = 1,   /* Admitted, but not yet settled. */
+    TROUPE_MEMBER_WEAKLY_UP = 2, /* Usable; cannot become up while a member is unreachable. */
+    TROUPE_MEMBER_UP = 3,        /* Settled: it counts in a network split. */
+    TROUPE_MEMBER_LEAVING = 4,   /* Leaving, and still settled. */
+    TROUPE_MEMBER_EXITING = 5,   /* No longer settled; about to stop. */
+    TROUPE_MEMBER_DOWN = 6,      /* Declared dead, or known to have stopped. */
+    TROUPE_MEMBER_REMOVED = 7,   /* Only its uid is kept, and can never rejoin. */
 } troupe_member_state_t;
 
 /* "joining", "weakly_up", ... Static; "unknown" for a number that is no state. */
@@ -95,18 +95,17 @@ typedef struct troupe_member_event {
  *
  * All of them return TROUPE_ENOTREADY on a node that has no links or has not been started. */
 
-/* Copies up to `capacity` members, this node among them, in order of their uids; ret_len tells how many
- * there are, which may be more. Ask again with more room then. `ret_members` may be NULL when
- * `capacity` is 0. */
+/* Copies up to `capacity` members, including this node, in uid order. `ret_len` gets the total,
+ * which may exceed `capacity`. `ret_members` may be NULL if `capacity` is 0. */
 TROUPE_API troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members,
                                                size_t capacity, size_t *ret_len);
 
-/* One member by its uid. ENODE: none is known by it. */
+/* One member by its uid. ENODE: unknown uid. */
 TROUPE_API troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid,
                                               troupe_member_t *ret_member);
 
-/* The reachable member with the lowest address among those that are up. ENODE: none at present. Every
- * side of a split has one, so it is good for convenience, never for exclusion. */
+/* The reachable, up member with the lowest address. ENODE: none at present. Each side of a
+ * partition has a leader, so never use it for mutual exclusion. */
 TROUPE_API troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_member);
 
 /* The member that has been up for longest. ENODE: none at present. */
@@ -117,8 +116,7 @@ TROUPE_API troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t
 
 /* ---- taking part: any thread ------------------------------------------------------------------- */
 
-/* Seeks the cluster at further addresses ("host:port"). It matters only to a node that isn't a member
- * yet. */
+/* Adds seed addresses ("host:port"). Has no effect on a node that is already a member. */
 TROUPE_API troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *addresses,
                                             size_t len);
 
@@ -128,13 +126,13 @@ TROUPE_API troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *con
  * member already. Since 0.2. */
 TROUPE_API troupe_err_t troupe_cluster_found(troupe_node_t *node);
 
-/* Lets a member leave as if it had asked itself: what it has is handed over. ENODE: no such member. A
- * node itself leaves by troupe_node_leave. */
+/* Makes a member leave gracefully, with handover. ENODE: no such member. To make this node leave,
+ * use troupe_node_leave. */
 TROUPE_API troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid);
 
-/* Declares a member down: final, and at once. Only for one whose process is certainly gone or will be:
- * a member that lives on the other side of a split could otherwise win there. ENODE: no such member;
- * EPERM: it is this node itself. */
+/* Declares a member down, at once and for good. Use it only if the process is gone or will be: a
+ * live member could otherwise survive on the other side of a partition. ENODE: no such member;
+ * EPERM: the member is this node. */
 TROUPE_API troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid);
 
 /* ---- events: on the actor's dispatcher ------------------------------------------------------------ */
@@ -144,10 +142,10 @@ TROUPE_API troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid);
 /* One kind, for a mask. */
 #define TROUPE_MEMBER_EVENT_BIT(kind) (1u << (kind))
 
-/* Sends the calling actor every event whose kind is in `mask`, as messages of the type of
- * troupe_cluster_event_type with a troupe_member_event_t as body; 0 ends it. First come events that
- * tell the present state: for each member JOINED and what followed, then the leader and the oldest;
- * then what changes, without a gap. Ends by itself with the actor. Errors as troupe_tell. */
+/* Subscribes the actor to the event kinds in `mask`; 0 unsubscribes. Events have the type
+ * troupe_cluster_event_type and a troupe_member_event_t as body. The current state comes first:
+ * each member's events from JOINED on, then the leader and the oldest. Changes follow without a
+ * gap, until the actor ends. Errors as troupe_tell. */
 TROUPE_API troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask);
 
 /* The type of the messages that subscribers get. */

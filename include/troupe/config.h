@@ -50,9 +50,9 @@ typedef struct troupe_config_option {
     uint64_t max;
 } troupe_config_option_t;
 
-/* The table. NULL past its end. */
+/* Returns an entry of the option table, or NULL past its end. */
 TROUPE_API const troupe_config_option_t *troupe_config_option(size_t index);
-/* Writes the environment's name of a key. TROUPE_ETOOBIG. */
+/* Writes the name of a key's environment variable. TROUPE_ETOOBIG. */
 TROUPE_API troupe_err_t troupe_config_variable(const char *key, char *ret_text, size_t capacity);
 
 TROUPE_API troupe_err_t troupe_config_create(troupe_config_t **ret_config);
@@ -63,24 +63,24 @@ TROUPE_API troupe_err_t troupe_config_load_file(troupe_config_t *config, const c
 /* The same from memory; `origin` stands for the file's name. */
 TROUPE_API troupe_err_t troupe_config_load_text(troupe_config_t *config, const char *origin,
                                                 const char *text, size_t size);
-/* Takes the TROUPE_* variables of a list like `environ`, which ends with NULL. One that is none of the
- * table is no error, for others may set such names too, but a warning when it looks like a slip. */
+/* Loads the TROUPE_* variables of a NULL-terminated list such as `environ`. An unknown variable is
+ * ignored, with a warning if it looks like a typo. */
 TROUPE_API troupe_err_t troupe_config_load_environment(troupe_config_t *config,
                                                        const char *const *environment);
 /* Sets one option from text; elements of a list are separated by commas. */
 TROUPE_API troupe_err_t troupe_config_set(troupe_config_t *config, troupe_config_source_t source,
                                           const char *key, const char *value);
-/* Looks at what goes together, and reads key files. Call it after all sources. */
+/* Validates the combination of options, and reads key files. Call it after loading all sources. */
 TROUPE_API troupe_err_t troupe_config_check(troupe_config_t *config);
 
-/* Serves what `services.serve` names, as it says there; call it once the node runs. `servants` are all that the program has,
- * by the names of their services. ECONFIG, and nothing is served: a name is none of theirs, or a value is wrong
- * (troupe_config_errors). `node` may be NULL: then it is only looked over. The errors of troupe_serve. The configuration must
- * stay until the node is destroyed. */
+/* Starts the services listed in `services.serve`, on a running node. `servants` lists all of the
+ * program's servants. If `node` is NULL, it only validates. ECONFIG: a service is unknown or a
+ * value is wrong (troupe_config_errors), and nothing is served. Also the errors of troupe_serve.
+ * The configuration must outlive the node. */
 TROUPE_API troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node,
                                             const troupe_servant_t *servants, size_t len);
 
-/* What was wrong, and what looked odd, a line each; "" when all was well. Valid until the next call. */
+/* Errors and warnings, one per line; "" if there are none. Valid until the next call. */
 TROUPE_API const char *troupe_config_errors(const troupe_config_t *config);
 TROUPE_API const char *troupe_config_warnings(const troupe_config_t *config);
 

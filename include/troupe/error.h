@@ -3,9 +3,9 @@
 
 /* The one table of errors: enumerator, name and text come from the same lines.
  *
- * Errors come in two ranges. *Conditions* (below 100) are documented by the function that returns
- * them and are for its direct caller to handle. *Faults* (100 and above) say that the machine or the
- * program is in a state the caller can't mend; they are passed on unchanged.
+ * *Conditions* (below 100) are documented by the function that returns them, and its caller handles
+ * them. *Faults* (100 and above) are failures of the machine or the program that the caller cannot
+ * fix. Pass them on unchanged.
  *
  * Thread rule: every function here may be called from any thread. Since 0.1. */
 
@@ -60,10 +60,10 @@ typedef enum TROUPE_MUST_USE_TYPE troupe_err {
 #undef TROUPE_ERROR_ENUM
 } troupe_err_t;
 
-/* The enumerator's name, such as "TROUPE_EFULL"; "TROUPE_E?" for a number that is no error. Static. */
+/* The enumerator's name, such as "TROUPE_EFULL"; "TROUPE_E?" for an unknown value. Static. */
 TROUPE_API const char *troupe_err_name(troupe_err_t err);
 
-/* A sentence for people, without a full stop. Static. */
+/* The error message, without a full stop. Static. */
 TROUPE_API const char *troupe_err_text(troupe_err_t err);
 
 TROUPE_END_DECLS

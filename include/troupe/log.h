@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What a program needs to receive a node's log: levels, rooms, records, and two ready formats.
+/* A node's log: levels, modules, records and two formats. The API calls a module a *room*.
  *
  * Thread rule: the functions here may be called on any thread. Since 0.1. */
 
@@ -16,17 +16,17 @@
 
 TROUPE_BEGIN_DECLS
 
-/* A record is passed on when its level is at least that of its room. */
+/* A record is logged if its level is at least that of its module. */
 typedef enum troupe_log_level {
     TROUPE_LOG_TRACE = 1,
     TROUPE_LOG_DEBUG = 2,
     TROUPE_LOG_INFO = 3,
     TROUPE_LOG_WARN = 4,
     TROUPE_LOG_ERROR = 5,
-    TROUPE_LOG_OFF = 6 /* Only as a room's level: nothing passes. */
+    TROUPE_LOG_OFF = 6 /* Only as a module's level: logs nothing. */
 } troupe_log_level_t;
 
-/* The rooms of the house, each with a level of its own; USER is for the program's own records. */
+/* The modules, each with its own level. USER is for the program's records. */
 typedef enum troupe_log_room {
     TROUPE_LOG_BASE = 0,
     TROUPE_LOG_ACTOR = 1,
@@ -65,20 +65,20 @@ typedef struct troupe_log_record {
  * must not call into the node. */
 typedef void (*troupe_log_fn)(const troupe_log_record_t *record, void *user);
 
-/* "trace" ... "off"; "?" for a number that is no level. Static. */
+/* "trace" ... "off"; "?" for an unknown value. Static. */
 TROUPE_API const char *troupe_log_level_name(troupe_log_level_t level);
 
-/* "base" ... "user"; "?" for a number that is no room. Static. */
+/* "base" ... "user"; "?" for an unknown value. Static. */
 TROUPE_API const char *troupe_log_room_name(troupe_log_room_t room);
 
 /* The level or room of that name. TROUPE_ENOENT when there is none. */
 TROUPE_API troupe_err_t troupe_log_level_parse(const char *name, troupe_log_level_t *ret_level);
 TROUPE_API troupe_err_t troupe_log_room_parse(const char *name, troupe_log_room_t *ret_room);
 
-/* Writes the record as one line without line end, cut off to fit and zero-terminated; returns its
- * bytes. Text: `2024-05-01T12:00:00.000Z info link peer.connected peer=a attempt=1`, values with
- * spaces or quotes in quotes. JSON: one object whose fields are all strings; 0 when it doesn't fit,
- * for half an object helps nobody. */
+/* Writes the record as one zero-terminated line without a newline, and returns its size. Text is
+ * truncated to fit, and quotes values with spaces or quotes: `2024-05-01T12:00:00.000Z info link
+ * peer.connected peer=a attempt=1`. JSON is one object of strings, and returns 0 if it does not
+ * fit. */
 TROUPE_API size_t troupe_log_format_text(const troupe_log_record_t *record, char *out,
                                          size_t capacity);
 TROUPE_API size_t troupe_log_format_json(const troupe_log_record_t *record, char *out,

@@ -3,16 +3,15 @@
 
 /* Publish and subscribe: topics that reach every node of the cluster.
  *
- * A topic is a name of 1 to 2,048 bytes of any value; it means the same bytes everywhere and is never
- * parsed. Opening it gives a handle, a small value by which it is published to without hashing a
- * string. Patterns are a thing of their own: only troupe_subscribe_pattern reads '.', '*' and '>'.
+ * A topic is a name of 1 to 2,048 arbitrary bytes, which is never parsed. Opening it gives a
+ * handle, so that publishing need not hash the name. Only troupe_subscribe_pattern interprets '.',
+ * '*' and '>'.
  *
- * Subscribers are actors, or inboxes (<troupe/topics.h>). <troupe/publish.h> has headers and requests.
- * A plain subscriber gets every publish; of the members of a *group* one gets
- * each publish that is made to groups. Messages of one publisher arrive at one subscriber in order
- * (those to groups within each topic), delivery is at most once, and whatever can't be delivered is
- * counted with its reason; publishing where nobody is subscribed makes a dead letter that names the
- * topic.
+ * Subscribers are actors or inboxes (<troupe/topics.h>). A plain subscriber gets every publish. A
+ * publish to groups reaches one member of each *group*. One publisher's messages reach a subscriber
+ * in order; for groups, only within a topic. Delivery is at most once, and drops are counted by
+ * reason. A publish without subscribers is a dead letter that names the topic. <troupe/publish.h>
+ * adds headers and requests.
  *
  * Functions with `self` must be called in that actor's callbacks; those with `node` from any thread.
  * No function blocks; topic handles, questions and the first use of a name take a short lock.
@@ -38,14 +37,14 @@ TROUPE_BEGIN_DECLS
 
 /* ---- topics ---------------------------------------------------------------------------------- */
 
-/* A topic of one node: a compact key. Valid until it is closed; copied freely; of no use elsewhere. */
+/* A topic's handle, valid on this node until it is closed. It may be copied. */
 typedef struct troupe_topic {
     uint32_t id;
-    uint32_t generation; /* 0 in no topic that is open. */
+    uint32_t generation; /* Never 0 in an open topic. */
     uint64_t hash;
 } troupe_topic_t;
 
-/* What a publisher of this node meets when another node can't keep up. */
+/* What happens to a local publisher when another node cannot keep up. */
 typedef enum troupe_slow_node {
     TROUPE_SLOW_NODE_PARK = 0, /* It is parked, at most as long as the link may stall. */
     TROUPE_SLOW_NODE_DROP = 1, /* What the node misses is dropped and counted against it. */
@@ -65,14 +64,14 @@ typedef struct troupe_topic_options {
         sizeof(troupe_topic_options_t), TROUPE_SLOW_NODE_PARK, false                               \
     }
 
-/* Opens a topic; each open wants one close. `options` may be NULL. EINVAL: no bytes or too many;
- * EFULL: the node's table of names is full; ENOMEM; ENOTREADY: the node runs no pub/sub. */
+/* Opens a topic; each open needs one close. `options` may be NULL. EINVAL: empty or too long;
+ * EFULL: the node's name table is full; ENOMEM; ENOTREADY: the node runs no pub/sub. */
 TROUPE_API troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t name_size,
                                           const troupe_topic_options_t *options,
                                           troupe_topic_t *ret_topic);
-/* Ends the handle and zeroes it. Subscriptions stay. A handle that is none does nothing. */
+/* Closes and zeroes the handle. Subscriptions stay. An invalid handle is ignored. */
 TROUPE_API void troupe_topic_close(troupe_node_t *node, troupe_topic_t *topic);
-/* Copies the name; ret_size is its size also when TROUPE_ETOOBIG says that it did not fit. ENOENT. */
+/* Copies the name. `ret_size` is set even with TROUPE_ETOOBIG. ENOENT. */
 TROUPE_API troupe_err_t troupe_topic_name(troupe_node_t *node, troupe_topic_t topic, void *ret_name,
                                           size_t capacity, size_t *ret_size);
 
@@ -97,7 +96,7 @@ typedef enum troupe_routing {
     TROUPE_ROUTING_DEFAULT = 0, /* The node's setting: random, unless configured otherwise. */
     TROUPE_ROUTING_RANDOM = 1,
     TROUPE_ROUTING_ROUND_ROBIN = 2,
-    /* By `key`: the same key goes to the same member while all stay, whichever node it comes from. */
+    /* By `key`: while the members are unchanged, all nodes send a key to the same member. */
     TROUPE_ROUTING_HASH = 3,
 } troupe_routing_t;
 
@@ -111,7 +110,7 @@ typedef struct troupe_confirm_options {
     size_t size;              /* sizeof(troupe_confirm_options_t) */
     uint64_t tag;             /* Comes back in the answer. */
     uint32_t timeout_ms;      /* For the answer; 0: 5,000. */
-    uint32_t wait_ms;         /* Not 0: waits so long for somebody to subscribe. */
+    uint32_t wait_ms;         /* How long to wait for a subscriber; 0: no wait. */
     bool to_groups;           /* To one member of each group, not to the plain subscribers. */
     troupe_routing_t routing; /* With to_groups. */
     uint64_t key;
@@ -122,10 +121,10 @@ typedef struct troupe_confirm_options {
         sizeof(troupe_confirm_options_t), 0, 0, 0, false, TROUPE_ROUTING_DEFAULT, 0                \
     }
 
-/* Publishes in order with other publishes and answers with one TROUPE_TYPE_PUBLISHED message. While it
- * waits for subscribers the caller's later confirmed publishes to the topic wait behind it, those without
- * `wait_ms` for timeout_ms at most, and plain ones overtake it. EFULL: too many are waiting at this topic
- * (1,000), or for answers on this dispatcher. */
+/* Publishes in order with other publishes, and answers with one TROUPE_TYPE_PUBLISHED message.
+ * While it waits for a subscriber, plain publishes overtake it. The caller's later confirmed
+ * publishes to the topic queue behind it, for at most `timeout_ms` if they have no `wait_ms`.
+ * EFULL: 1,000 wait on this topic, or too many await answers on this dispatcher. */
 TROUPE_API troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t topic,
                                                  const troupe_confirm_options_t *options,
                                                  troupe_body_t *body);
@@ -142,16 +141,16 @@ typedef struct troupe_published {
 
 /* ---- subscribing ----------------------------------------------------------------------------- */
 
-/* What happens when a subscriber has `queue_len_max` messages waiting. What is dropped is counted as
- * "subscriber too slow". Dead letters name subscriber and topic: one when that begins, and one with the
- * number of the others when the subscriber has caught up or leaves. */
+/* What happens when a subscriber has `queue_len_max` messages queued. Drops count as "subscriber
+ * too slow". One dead letter, with subscriber and topic, reports the first drop. Another counts the
+ * rest when the subscriber catches up or leaves. */
 typedef enum troupe_slow {
     TROUPE_SLOW_MAILBOX = 0,     /* Its mailbox's own bounds and policy decide. */
     TROUPE_SLOW_DROP_NEWEST = 1, /* The message that comes is dropped. */
-    /* The oldest waiting one of this subscription and the same topic is dropped. It is looked for among all
-     * that waits for the actor: what gets much else should have an actor of its own for this. */
+    /* Drops the oldest queued message of this subscription and topic. This scans the mailbox, so
+     * use a dedicated actor if other traffic is heavy. */
     TROUPE_SLOW_DROP_OLDEST = 2,
-    TROUPE_SLOW_KEEP_LATEST = 3, /* As DROP_OLDEST with one place; looks at each publish. */
+    TROUPE_SLOW_KEEP_LATEST = 3, /* DROP_OLDEST with a queue of 1; scans at each publish. */
 } troupe_slow_t;
 
 typedef struct troupe_subscribe_options {
@@ -188,7 +187,7 @@ typedef enum troupe_pubsub_answer {
  * after UNSUBSCRIBED nothing arrives any more. */
 typedef struct troupe_pubsub_ack {
     uint64_t tag;
-    troupe_topic_t topic; /* Or the pattern or path: only good to be compared. */
+    troupe_topic_t topic; /* Or the pattern or path. Only for comparison. */
     uint32_t answer;      /* troupe_pubsub_answer_t */
     uint32_t error; /* OK; ETIMEOUT: some members did not answer; ENOENT: was not subscribed. */
     uint32_t nodes; /* Members that have it, this node included. */
@@ -219,8 +218,8 @@ TROUPE_API troupe_err_t troupe_unsubscribe_pattern(troupe_actor_t *self, const v
                                                    size_t pattern_size,
                                                    const troupe_subscribe_options_t *options);
 
-/* The topic of the message being handled. ENOENT when it was not published, or its subscription did
- * not ask `with_topic`. The handle is not counted: open the topic to keep it. */
+/* The topic of the current message. ENOENT: it was not published, or its subscription lacks
+ * `with_topic`. The handle is borrowed: open the topic to keep it. */
 TROUPE_API troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topic);
 
 /* ---- by path --------------------------------------------------------------------------------- */
@@ -234,7 +233,7 @@ TROUPE_API troupe_err_t troupe_remove(troupe_actor_t *self,
 
 typedef struct troupe_send_options {
     size_t size;              /* sizeof(troupe_send_options_t) */
-    bool local_affinity;      /* The one of this node, when there is one. */
+    bool local_affinity;      /* Prefers an actor on this node. */
     troupe_routing_t routing; /* Otherwise. */
     uint64_t key;
 } troupe_send_options_t;
@@ -244,8 +243,8 @@ typedef struct troupe_send_options {
         sizeof(troupe_send_options_t), false, TROUPE_ROUTING_DEFAULT, 0                            \
     }
 
-/* Sends to one of the actors that are registered under `path` (zero-terminated) on any node. Nobody
- * registered is a dead letter that names the path. `options` may be NULL. */
+/* Sends to one of the actors registered under `path` (zero-terminated) on any node. If there is
+ * none, a dead letter names the path. `options` may be NULL. */
 TROUPE_API troupe_err_t troupe_send(troupe_actor_t *self, const char *path,
                                     const troupe_send_options_t *options, troupe_type_t type,
                                     const void *body, size_t size);
@@ -267,8 +266,8 @@ typedef struct troupe_topic_info {
 /* Returns whether to go on. Must not call into pub/sub. */
 typedef bool (*troupe_topic_visit_fn)(const troupe_topic_info_t *info, void *context);
 
-/* Visits every topic that has a subscriber anywhere, in no order. One that only patterns match is there when
- * it is in use on this node, as it has been opened or published to. ENOTREADY. */
+/* Visits every topic that has a subscriber on any node, in no order. A topic that only patterns
+ * match is included if this node has opened it or published to it. ENOTREADY. */
 TROUPE_API troupe_err_t troupe_topics_visit(troupe_node_t *node, troupe_topic_visit_fn visit,
                                             void *context);
 /* What is known of one topic; `ret_info->name` is NULL. ENOENT: the handle is closed. */
@@ -285,11 +284,11 @@ typedef struct troupe_pubsub_stats {
     uint64_t digests_sent;
     uint64_t gossip_bytes_sent;
     uint64_t gossip_bytes_received;
-    uint64_t
-        refused; /* Frames that were malformed, not their sender's to send, without room, or of no member (yet). */
+    /* Frames that were malformed, from a wrong sender or a non-member, or beyond a limit. */
+    uint64_t refused;
 } troupe_pubsub_stats_t;
 
-/* ENOTREADY when the node runs no pub/sub. The figures are those of the last second. */
+/* ENOTREADY: the node runs no pub/sub. The values are up to a second old. */
 TROUPE_API troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret_stats);
 
 TROUPE_END_DECLS
