@@ -16,7 +16,7 @@
 TROUPE_BEGIN_DECLS
 
 typedef enum troupe_framing_kind {
-    TROUPE_FRAMING_NONE = 0,  /* Whatever one read gave is a frame, or a datagram. */
+    TROUPE_FRAMING_NONE = 0,  /* Each read, or each datagram, is a frame. */
     TROUPE_FRAMING_LENGTH,    /* A number of `length_size` bytes, then the body. */
     TROUPE_FRAMING_VARINT,    /* The body's size as LEB128 in its shortest form, then the body. */
     TROUPE_FRAMING_DELIMITER, /* The body, then `delimiter`. */
@@ -33,28 +33,28 @@ typedef enum troupe_framing_kind {
 #define TROUPE_FRAME_SIZE_MAX (256u * 1024u * 1024u) /* The most that may be allowed. */
 #define TROUPE_FRAME_HEAD_SIZE_MAX 32                /* Bytes before a body. */
 
-/* What a custom framing found at the front of the bytes that it was shown. */
+/* The layout of the first frame, as a custom framing reports it. */
 typedef struct troupe_frame_cut {
     size_t head_size; /* Bytes before the body. */
     size_t body_size;
     size_t tail_size; /* Bytes behind it. */
-    /* The program's, so that it need not search the same bytes twice: how many at the front it has done with. 0 at the
-     * first look at a frame, and what it was left at with EAGAIN at the next ones. */
+    /* Bytes that the callback has already searched. It is 0 for a new frame, and is preserved after
+     * EAGAIN. */
     size_t searched;
 } troupe_frame_cut_t;
 
-/* Looks for a frame at the front of `size` bytes, one at least. OK: there is one, maybe not yet as a
- * whole, and `cut` says how it is cut (it is asked again when the whole is there); EAGAIN: that can't
- * be said before more bytes have come; anything else: what the peer sent is no frame. Head and tail
- * have at most TROUPE_FRAME_HEAD_SIZE_MAX bytes each, a frame one byte at least, and `searched` is `size` at most:
- * else the stream ends as one with a bad frame. Must give the same answer for the same bytes. Any dispatcher.
+/* Looks for a frame at the start of `size` (at least 1) bytes. OK: `cut` describes the frame. If
+ * the frame is incomplete, the function is called again once it is complete. EAGAIN: more bytes are
+ * needed. Any other error means a bad frame, and ends the stream. So does a head or tail above
+ * TROUPE_FRAME_HEAD_SIZE_MAX, a frame of 0 bytes, or `searched` above `size`. Must be
+ * deterministic. Any dispatcher.
  *
- * After EAGAIN it is asked whenever more has come, which may be a byte at a time: who looks for an end searches from
- * `cut->searched` on, and leaves there where to go on. */
+ * After EAGAIN it may be called for every new byte, so resume a search at `cut->searched`, and
+ * update that field. */
 typedef troupe_err_t (*troupe_frame_cut_fn)(void *context, const void *data, size_t size,
                                             troupe_frame_cut_t *cut);
-/* Writes what goes before a body of `body_size` bytes; at most TROUPE_FRAME_HEAD_SIZE_MAX. An error is
- * what the one who sends gets. Any dispatcher. */
+/* Writes the head for a body of `body_size` bytes, at most TROUPE_FRAME_HEAD_SIZE_MAX. An error is
+ * returned to the sender. Any dispatcher. */
 typedef troupe_err_t (*troupe_frame_head_fn)(void *context, size_t body_size, void *out,
                                              size_t *ret_size);
 

@@ -1,21 +1,21 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Gateways: front doors for clients that are not nodes. Each connection is an actor, its *session*
- * (<troupe/session.h>), on the dispatcher that owns the socket. A listener is an actor, too; below it is one
- * *door* a dispatcher, and below the doors are the sessions. What becomes of them follows from that: stopping
- * the listener ends its sessions, a session that fails is stopped (and the connection closed), poison lets it
- * handle what came before.
+/* Gateways accept clients that are not nodes. Each connection is an actor, its *session*
+ * (<troupe/session.h>), on the dispatcher that owns the socket. A listener is an actor with one
+ * acceptor per dispatcher, whose children are the sessions. Stopping the listener ends its
+ * sessions. A session that fails is stopped, and its connection closed. A poisoned session first
+ * handles its earlier input.
  *
- * With TROUPE_TRANSPORT_DATAGRAM each address that sends is a client with a session of its own, begun by its
- * first datagram. When the actor stops, the next datagram begins another session.
+ * With TROUPE_TRANSPORT_DATAGRAM the first datagram from an address starts a session. If that actor
+ * stops, the next datagram starts another.
  *
- * Addresses of datagrams can be forged, to have answers sent to somebody else. So a client is sent little until its
- * session has confirmed it (troupe_session_confirm): see `amplification_max`. A forger can make the node keep
- * `connections_max` sessions for `idle_ms`, and nobody else comes in meanwhile, unless `replaces_silent` or
- * `unconfirmed_max` is set: with the first a flood makes it harder to come in, but whoever sends at least once in
- * connections_max / accepts_per_second_max seconds stays in. And who knows a client's address can use up its
- * `connections_per_address_max`: that bounds clients that don't forge. Since 0.1. */
+ * UDP source addresses can be forged, so `amplification_max` limits output until
+ * troupe_session_confirm. A forger can also occupy all `connections_max` sessions for `idle_ms`,
+ * unless `replaces_silent` or `unconfirmed_max` is set. With `replaces_silent`, a flood hinders new
+ * clients, but a client that sends every connections_max / accepts_per_second_max seconds keeps its
+ * session. A forger who knows a client's address can use up its `connections_per_address_max`.
+ * Since 0.1. */
 
 #ifndef TROUPE_GATEWAY_H
 #define TROUPE_GATEWAY_H
@@ -28,22 +28,22 @@ TROUPE_BEGIN_DECLS
 
 /* Which dispatcher a connection gets, for life. Datagrams are always spread by the kernel. */
 typedef enum troupe_spread {
-    /* A socket a dispatcher; the kernel chooses by the hash of both addresses (SO_REUSEPORT). For many
-     * clients. Unix sockets: TROUPE_SPREAD_IN_TURN. */
+    /* One socket per dispatcher. The kernel hashes both addresses (SO_REUSEPORT). For many clients.
+     * Unix sockets use TROUPE_SPREAD_IN_TURN. */
     TROUPE_SPREAD_BY_KERNEL = 0,
-    /* One socket, whose connections are given to the dispatchers in turn: as even as can be. For few
-     * clients that stay long; a connection costs a message more. */
+    /* One socket, and round robin over the dispatchers. For few, long-lived clients. Each
+     * connection costs one more message. */
     TROUPE_SPREAD_IN_TURN,
 } troupe_spread_t;
 
 #define TROUPE_AMPLIFICATION_ANY UINT32_MAX /* An `amplification_max`. */
 
-#define TROUPE_PLACE_NOWHERE UINT32_MAX /* An usher's answer: the client is sent away. */
+#define TROUPE_PLACE_NOWHERE UINT32_MAX /* An usher's result: refuse the client. */
 
-/* Looks at a client's address before anything is spent on it. Its answer is TROUPE_PLACE_DEFAULT (as `spread`
- * says), TROUPE_PLACE(index) for a dispatcher (modulo their number), or TROUPE_PLACE_NOWHERE: closed at once,
- * and counted as refused. On any dispatcher, on several at a time; must not block. While the listener starts,
- * a client may get another dispatcher than that. */
+/* An *usher* filters and places new clients by address. It returns TROUPE_PLACE_DEFAULT (use
+ * `spread`), TROUPE_PLACE(index) (modulo the number of dispatchers), or TROUPE_PLACE_NOWHERE
+ * (close, and count as refused). Runs concurrently on any dispatchers, and must not block. While
+ * the listener starts, a client may get another dispatcher. */
 struct sockaddr;
 typedef uint32_t (*troupe_usher_fn)(const struct sockaddr *client, size_t size, void *context);
 
@@ -69,22 +69,21 @@ typedef struct troupe_listener_options {
      * wait, within their `handshake_ms`, and are counted. 0: no bound. */
     uint32_t handshakes_per_second_max;
     troupe_spread_t spread; /* STREAM. */
-    troupe_usher_fn usher;  /* NULL: everybody may come in. DATAGRAM: only whether is looked at. */
+    troupe_usher_fn usher;  /* NULL: accept all. DATAGRAM: can refuse, but not place. */
     void *usher_context;    /* Must live as long as the listener. */
-    /* What its sessions speak, if it is one (<troupe/protocol.h>): `troupe stats` shows its counters with
-     * the listener's. It outlives the listener. NULL: none. */
+    /* The sessions' protocol (<troupe/protocol.h>), or NULL. `troupe stats` shows its counters with
+     * the listener's. Must outlive the listener. */
     const struct troupe_protocol *protocol;
-    /* DATAGRAM: at `connections_max` a new client takes the place of the one that has been silent for longest on
-     * its dispatcher; see above. */
+    /* DATAGRAM: at `connections_max`, a new client replaces the longest silent one on its
+     * dispatcher. */
     bool replaces_silent;
-    /* DATAGRAM: until its session has confirmed it a client is sent at most so many times the bytes that came from its
-     * address, headers included (RFC 9000, 8.1); what is more is refused with TROUPE_EPERM, and counted. So whoever
-     * forges an address gains nothing. 0: 3, which does for a short answer to each datagram;
-     * TROUPE_AMPLIFICATION_ANY: no bound, for networks without forgers. */
+    /* DATAGRAM: an unconfirmed client is sent at most this multiple of the bytes received from it,
+     * headers included (RFC 9000, 8.1). Further sends fail with TROUPE_EPERM, and are counted. 0:
+     * 3; TROUPE_AMPLIFICATION_ANY: no limit, for trusted networks. */
     uint32_t amplification_max;
-    /* DATAGRAM: sessions that have not confirmed their client, over all dispatchers. At this bound a new one takes the
-     * place of the one that is there for longest (TROUPE_SESSION_REPLACED), and a flood of forged addresses costs no
-     * client that was confirmed its place. For listeners whose sessions confirm. 0: no bound. */
+    /* DATAGRAM: unconfirmed sessions over all dispatchers. At the limit a new one replaces the
+     * oldest (TROUPE_SESSION_REPLACED), so a flood cannot evict confirmed clients. Use it only if
+     * sessions call troupe_session_confirm. 0: no limit. */
     uint32_t unconfirmed_max;
 } troupe_listener_options_t;
 
@@ -98,30 +97,30 @@ typedef struct troupe_listener_info {
     size_t size; /* sizeof(troupe_listener_info_t), set by the caller */
     char address[TROUPE_CLIENT_ADDRESS_SIZE]; /* Where it listens, with the real port. */
     uint64_t accepted;                        /* Connections since the start. */
-    /* Closed at once: see connections_max and connections_per_address_max. Datagrams: those of no session. */
+    /* Connections closed at once, or datagrams that got no session. */
     uint64_t refused;
-    uint64_t handshakes_failed;      /* Of TLS or WebSocket, too slow ones as well. */
+    uint64_t handshakes_failed;      /* TLS or WebSocket, including timeouts. */
     uint64_t connections;            /* Now. */
     troupe_datagram_drops_t dropped; /* Of all sessions. */
-    uint64_t errors; /* DATAGRAM: that the kernel told of, such as of peers out of reach. */
+    uint64_t errors;                 /* DATAGRAM: socket errors, such as an unreachable peer. */
     bool is_draining;
     uint64_t cut; /* Sessions that a drain ended before they had finished. */
-    /* Of `refused`: for the bounds of the listener and of the node, and for that of an address. The others
-     * found no memory, or a door that had closed. */
+    /* Parts of `refused`: by the listener's or node's limit, and by the per-address limit. Other
+     * causes are a lack of memory and a closed acceptor. */
     uint64_t refused_full;
     uint64_t refused_address;
     uint64_t ended[TROUPE_SESSION_ENDS]; /* Sessions, by troupe_session_end_t. */
     uint64_t handshakes_delayed;         /* By handshakes_per_second_max. */
-    /* Times that a session ended, or lost frames, because too much waited for all clients of the node. */
+    /* Times that a session ended or lost frames because of the node's `limits.output`. */
     uint64_t crowded;
     uint64_t refused_rate; /* DATAGRAM: of `refused`, for accepts_per_second_max. */
 } troupe_listener_info_t;
 
 /* ---- listeners ------------------------------------------------------------------------------ */
 
-/* Listens, as a child of `self`. EINVAL (an option, the address or a file of TLS is not valid),
- * EADDRINUSE, EPERM, ENOENT (a file of TLS), ENOMEM, ESYSTEM, and the errors of troupe_spawn. The node's
- * log says what is wrong. Reads the files of TLS, which may block for a moment. */
+/* Spawns a listener as a child of `self`. EINVAL (an invalid option, address or TLS file),
+ * EADDRINUSE, EPERM, ENOENT (a TLS file), ENOMEM, ESYSTEM, and the errors of troupe_spawn. The
+ * node's log has the details. Reads the TLS files, which may block briefly. */
 TROUPE_API troupe_err_t troupe_listen(troupe_actor_t *self,
                                       const troupe_listener_options_t *options,
                                       troupe_ref_t *ret_listener);
@@ -129,25 +128,23 @@ TROUPE_API troupe_err_t troupe_listen(troupe_actor_t *self,
 TROUPE_API troupe_err_t troupe_node_listen(troupe_node_t *node,
                                            const troupe_listener_options_t *options,
                                            troupe_ref_t *ret_listener);
-/* ENOENT when there is no such listener (any more); EINVAL: another `size`, as of all such structs. Any thread. */
+/* ENOENT: no such listener; EINVAL: wrong `size`. Any thread. */
 TROUPE_API troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t listener,
                                             troupe_listener_info_t *ret_info);
 
-/* Connections to come are made with these certificates and rules, those that stand are not touched: for other
- * options, and for files that have changed, which are read again by themselves only within some seconds. Tickets stay
- * good unless clients' certificates are verified.
- * ENOENT: no such listener, or no such file; EPERM: a file can't be read; EINVAL: an option, what is in a
- * file, or a listener without TLS. After an error all is as before. Reads files. Any thread.
- * A listener that restarts begins with them, too. */
+/* Replaces the TLS options for new connections, also across a restart of the listener. Rereads the
+ * files at once, which otherwise happens within seconds of a change. Tickets stay valid unless
+ * client certificates are verified. ENOENT: no such listener or file; EPERM: an unreadable file;
+ * EINVAL: an invalid option or file, or a listener without TLS. An error changes nothing. Any
+ * thread. */
 TROUPE_API troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t listener,
                                                   const troupe_tls_options_t *options);
 
-/* Ends a listener in order, for restarts one by one. From now on its port refuses who comes. Each session
- * handles what its client had sent as a whole by now, and waits for the answers to what it has asked others
- * (a held one for its release); then its actor stops, with the end TROUPE_SESSION_DRAINED, and the
- * connection closes when all that was sent has left. Returns when the last has gone and the listener has
- * ended. ETIMEOUT: after `timeout_ms` some were left and were cut off. ENOENT; ESTOPPED: the node ended;
- * ETHREAD: on a dispatcher, where troupe_offload helps. `ret_info` gets the last counters; NULL is allowed. */
+/* Stops a listener gracefully, and waits until it has ended. The port refuses new clients at once.
+ * Each session handles the complete frames received so far, and waits for its asks and its hold. It
+ * then stops with TROUPE_SESSION_DRAINED, and the connection closes after its output is written.
+ * ETIMEOUT: sessions were cut off after `timeout_ms`; ENOENT; ESTOPPED: the node ended; ETHREAD: on
+ * a dispatcher (use troupe_offload). `ret_info`, which may be NULL, gets the final counters. */
 TROUPE_API troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t listener,
                                               uint32_t timeout_ms,
                                               troupe_listener_info_t *ret_info);

@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* TLS of a listener: its certificates, and whom it asks for one; and what both sides have in common. Plain
- * data; any thread.
+/* A listener's TLS options, and the types that it shares with clients. Plain data; any thread.
  *
- * TLS 1.2 and 1.3 are spoken, 1.2 with forward secrecy and authenticated ciphers only; nobody
- * renegotiates. Sessions are resumed by tickets: who shows one is not verified again, for up to two hours after it
- * was. Since 0.1. */
+ * TLS 1.2 and 1.3 are supported, 1.2 only with forward secrecy and authenticated ciphers.
+ * Renegotiation is off. A client that resumes with a ticket is not verified again for up to two
+ * hours. Since 0.1. */
 
 #ifndef TROUPE_TLS_H
 #define TROUPE_TLS_H
@@ -19,16 +18,16 @@
 
 TROUPE_BEGIN_DECLS
 
-#define TROUPE_TLS_PATH_SIZE 512       /* Room for a path, with its zero. */
-#define TROUPE_TLS_NAME_SIZE 256       /* Room for a server's name, with its zero. */
-#define TROUPE_TLS_PROTOCOLS_SIZE 256  /* Room for the list of protocols, with its zero. */
+#define TROUPE_TLS_PATH_SIZE 512       /* Bytes of a path, with its zero. */
+#define TROUPE_TLS_NAME_SIZE 256       /* Bytes of a server name, with its zero. */
+#define TROUPE_TLS_PROTOCOLS_SIZE 256  /* Bytes of the ALPN list, with its zero. */
 #define TROUPE_TLS_IDENTITIES_MAX 16   /* Of a listener. */
-#define TROUPE_TLS_SUBJECT_SIZE 256    /* Room for a subject, cut off to fit, with its zero. */
-#define TROUPE_TLS_FINGERPRINT_SIZE 65 /* Room for a SHA-256 in hexadecimal, with its zero. */
-#define TROUPE_TLS_NAMES_MAX 256       /* Of a peer that a program is asked about. */
+#define TROUPE_TLS_SUBJECT_SIZE 256    /* With its zero; longer subjects are truncated. */
+#define TROUPE_TLS_FINGERPRINT_SIZE 65 /* A SHA-256 in hexadecimal, with its zero. */
+#define TROUPE_TLS_NAMES_MAX 256       /* Entries in troupe_tls_peer_t.names. */
 
-/* Who the listener is, for clients that ask for that name. A name may have one identity for each type of key, such as
- * ECDSA and RSA; each client gets one that it supports. */
+/* A certificate for one server name (SNI). A name may have one identity per key type, such as ECDSA
+ * and RSA. Each client gets one that it supports. */
 typedef struct troupe_tls_identity {
     /* "chat.example.org", or "*.example.org" for any one label before it; NULL: for all other names, and
      * for clients that give none. */
@@ -39,9 +38,9 @@ typedef struct troupe_tls_identity {
 
 /* Whether clients must have a certificate that an authority of `ca_file` has signed. */
 typedef enum troupe_tls_verify {
-    TROUPE_TLS_VERIFY_NONE = 0, /* They aren't asked. */
-    TROUPE_TLS_VERIFY_OPTIONAL, /* They are asked; who has none is let in, who has a wrong one isn't. */
-    TROUPE_TLS_VERIFY_REQUIRED, /* Who has none isn't let in. */
+    TROUPE_TLS_VERIFY_NONE = 0, /* No certificate is requested. */
+    TROUPE_TLS_VERIFY_OPTIONAL, /* A certificate may be missing, but not invalid. */
+    TROUPE_TLS_VERIFY_REQUIRED, /* A valid certificate is required. */
 } troupe_tls_verify_t;
 
 typedef enum troupe_tls_version {
@@ -49,42 +48,43 @@ typedef enum troupe_tls_version {
     TROUPE_TLS_1_3,
 } troupe_tls_version_t;
 
-/* What the certificate of the other side says. All is there during the call only. */
+/* The peer's certificate. Valid only during the call. */
 typedef struct troupe_tls_peer {
     const char *subject;     /* RFC 2253, cut off to fit TROUPE_TLS_SUBJECT_SIZE; "": none. */
     const char *fingerprint; /* SHA-256 in hexadecimal. */
-    /* Alternative names: "DNS:chat.example.org", "IP:192.0.2.1", "email:ann@example.org" and "URI:...". Those
-     * of other kinds, or with bytes that are not printable, and what is beyond TROUPE_TLS_NAMES_MAX or 16 KiB
-     * is left out. */
+    /* Alternative names: "DNS:chat.example.org", "IP:192.0.2.1", "email:ann@example.org" and
+     * "URI:...". Omits other kinds, unprintable names, and names beyond TROUPE_TLS_NAMES_MAX or 16
+     * KiB. */
     const char *const *names;
     size_t names_len;
 } troupe_tls_peer_t;
 
-/* Whether the other side is welcome. Asked last, when its certificate is in order: signed by an authority, in
- * its time, not revoked, and of the right name. Who has none is not asked about. Called in the handshake, on the
- * dispatcher that has the connection, on several at a time; of a proxy (<troupe/call.h>) on a thread of its own or
- * the caller's. Must not block: all other clients of the dispatcher would wait. */
+/* Returns whether to accept the peer. Called in the handshake, after signature, validity,
+ * revocation and name were checked, and only if the peer has a certificate. Runs concurrently on
+ * the connections' dispatchers; for a proxy (<troupe/call.h>), on its own thread or the caller's.
+ * Must not block. */
 typedef bool (*troupe_tls_verify_fn)(const troupe_tls_peer_t *peer, void *context);
 
-/* All is copied. Files are read by the call that takes the options, and again when they have changed, within some
- * seconds, for connections to come. If they can't be used then, all stays as it was, and the node's log says why. */
+/* Copied. Files are read by the call that takes the options, and again within seconds of a change,
+ * for new connections. If a changed file is unusable, the node logs why and keeps the old
+ * content. */
 typedef struct troupe_tls_options {
     size_t size; /* sizeof(troupe_tls_options_t) */
-    const troupe_tls_identity_t
-        *identities; /* One at least; the first without a name is the rest's. */
+    /* At least one. The first without a name is the default. */
+    const troupe_tls_identity_t *identities;
     size_t identities_len;
-    const char *ca_file; /* PEM: authorities of clients' certificates; NULL without verifying. */
+    const char *ca_file; /* PEM: CAs for client certificates; NULL without `verify`. */
     troupe_tls_verify_t verify;
-    /* Protocols for ALPN (RFC 7301), the best first: "chat/2,chat/1". Clients that name only others are
-     * turned away; who names none is let in. NULL: whatever a client names is not looked at. */
+    /* ALPN protocols (RFC 7301), best first: "chat/2,chat/1". A client that offers only others is
+     * rejected, and one that offers none is accepted. NULL: ALPN is ignored. */
     const char *protocols;
     troupe_tls_version_t version_min;
-    /* PEM: lists of revoked certificates, one of each authority between a client and the one it is believed by, that
-     * one included. With a list that has expired nobody gets in but by a ticket, and the node's log warns, until the
-     * file has a new one, after which old tickets are good no more. NULL: none; only with `verify`. */
+    /* PEM: a CRL for each CA in a client's chain, including the root. While a CRL is expired, the
+     * node logs a warning and verified clients can connect only with a ticket. A new CRL
+     * invalidates old tickets. NULL: none. Needs `verify`. */
     const char *crl_file;
-    /* NULL: who has a good certificate is welcome; only with `verify`. With it there are no tickets, so that it is
-     * asked about each connection. */
+    /* NULL: any valid certificate is accepted. Needs `verify`. Disables tickets, so that it sees
+     * every connection. */
     troupe_tls_verify_fn verify_fn;
     void *verify_context; /* Must live as long as the listener. */
 } troupe_tls_options_t;
@@ -94,14 +94,14 @@ typedef struct troupe_tls_options {
         sizeof(troupe_tls_options_t), 0, 0, 0, TROUPE_TLS_VERIFY_NONE, 0, TROUPE_TLS_1_2, 0, 0, 0  \
     }
 
-/* What was agreed with a client. */
+/* The negotiated parameters of a connection. */
 typedef struct troupe_tls_info {
     size_t size;                              /* sizeof(troupe_tls_info_t), set by the caller */
     char version[16];                         /* "TLSv1.3" */
     char cipher[64];                          /* "TLS_AES_256_GCM_SHA384" */
-    char server_name[TROUPE_TLS_NAME_SIZE];   /* That it asked for; "": none. */
+    char server_name[TROUPE_TLS_NAME_SIZE];   /* Requested by SNI; "": none. */
     char protocol[TROUPE_TLS_PROTOCOLS_SIZE]; /* By ALPN; "": none. */
-    bool is_resumed;                          /* It has shown a ticket. */
+    bool is_resumed;                          /* Resumed with a ticket. */
     char subject[TROUPE_TLS_SUBJECT_SIZE];    /* Of its certificate (RFC 2253); "": none. */
     char fingerprint[TROUPE_TLS_FINGERPRINT_SIZE]; /* SHA-256 of its certificate; "": none. */
 } troupe_tls_info_t;

@@ -6,16 +6,15 @@
  *
  *     options.session.framing.kind = TROUPE_FRAMING_WEBSOCKET_TEXT;
  *
- * is all that it takes. The session is an actor as any other (<troupe/session.h>), and begins when
- * the upgrade is through, within `handshake_ms`. Each *message* is a frame to it, whole, unmasked
- * and inflated: text, which is UTF-8, has the type TROUPE_TYPE_TEXT, binary TROUPE_TYPE_BYTES.
- * `frame_size_max` and `frame_ms` are of all its fragments together. What is sent to a session or
- * an audience is of the framing's kind; text that is not UTF-8 is EINVAL. Pings are answered as
- * they are read, and a `heartbeat` is a ping. Whatever ends a session, the other side is sent a
- * close frame with the code for it, behind all else. There is no `half_closed_ms`.
+ * is the only required setting. The session (<troupe/session.h>) begins after the upgrade, which
+ * must finish within `handshake_ms`. Each WebSocket message arrives as one frame, reassembled,
+ * unmasked and inflated: UTF-8 text as TROUPE_TYPE_TEXT, binary as TROUPE_TYPE_BYTES.
+ * `frame_size_max` and `frame_ms` apply to whole messages. Output has the framing's kind, and text
+ * that is not UTF-8 is EINVAL. Pings are answered automatically, and a `heartbeat` is a ping. When
+ * a session ends, a close frame follows its output. `half_closed_ms` is not supported.
  *
- * The functions that take `self` must be called in the session actor's own callbacks (ETHREAD), and
- * return EINVAL if that is no WebSocket. Since 0.1. */
+ * Functions that take `self` must be called in the session's callbacks (ETHREAD), and return EINVAL
+ * if it is not a WebSocket session. Since 0.1. */
 
 #ifndef TROUPE_WEBSOCKET_H
 #define TROUPE_WEBSOCKET_H
@@ -31,7 +30,7 @@ typedef enum troupe_close_code {
     TROUPE_CLOSE_PROTOCOL = 1002,
     TROUPE_CLOSE_UNSUPPORTED = 1003, /* Text where binary is spoken, or the other way round. */
     TROUPE_CLOSE_NO_CODE = 1005,     /* Never sent: the close frame was empty. */
-    TROUPE_CLOSE_BAD_DATA = 1007,    /* No UTF-8, or nothing that can be inflated. */
+    TROUPE_CLOSE_BAD_DATA = 1007,    /* Invalid UTF-8 or compressed data. */
     TROUPE_CLOSE_POLICY = 1008,
     TROUPE_CLOSE_TOO_BIG = 1009,
     TROUPE_CLOSE_FAILED = 1011,
@@ -42,16 +41,16 @@ typedef enum troupe_close_code {
 #define TROUPE_HTTP_HEAD_SIZE_MAX 16384u /* Of a request or a response; more is 431. */
 #define TROUPE_HTTP_HEADERS_MAX 64u
 
-/* Which upgrades get which actor. The first route that matches is taken; none is 404. */
+/* Chooses the behavior for an upgrade. The first matching route applies. No match is 404. */
 typedef struct troupe_websocket_route {
-    const char
-        *path; /* "/chat", as it is sent; with a `*` at its end: all that begin so. NULL: any. */
+    /* "/chat", not decoded. A final `*` matches any rest. NULL: any path. */
+    const char *path;
     const char
         *query; /* A parameter that must be there, "v", or have a value, "v=2". NULL: none. */
     const troupe_behavior_t *behavior; /* NULL: that of the session's options. */
-    /* The upgrade is not answered before the actor has looked at it (troupe_websocket_request), and
-     * accepted or refused it, at once or when it has asked somebody. Until then it can't send or
-     * join (ENOTREADY). After `handshake_ms`, or when it stops, the answer is 503. */
+    /* The actor must accept or refuse the upgrade (troupe_websocket_request), at once or later.
+     * Until then it cannot send or join (ENOTREADY). If it stops, or `handshake_ms` passes, the
+     * answer is 503. */
     bool is_guarded;
 } troupe_websocket_route_t;
 
@@ -63,12 +62,12 @@ typedef struct troupe_http_file {
     size_t size; /* 1 MiB at most. */
 } troupe_http_file_t;
 
-/* Messages are compressed one by one ("no context takeover", both ways), so that a connection keeps
- * no memory for it. What audiences are sent is not compressed. */
+/* Messages are compressed independently ("no context takeover", both ways), so a connection keeps
+ * no compression state. Audience frames are not compressed. */
 typedef struct troupe_deflate {
     bool is_on;        /* It is offered, or agreed to. */
     uint32_t size_min; /* Shorter messages are sent as they are; 0: 256. */
-    /* A message that inflates to more than 64 KiB and so many times its size is too big; 0: 200. */
+    /* Limits the inflation ratio of messages that inflate beyond 64 KiB; 0: 200. */
     uint32_t ratio_max;
 } troupe_deflate_t;
 
@@ -84,9 +83,9 @@ typedef struct troupe_websocket_options {
     /* Of listeners. */
     const troupe_websocket_route_t *routes; /* None: any path. */
     size_t route_len;
-    /* Pages that may connect, "https://a.example,https://b.example:8443"; "*": any. NULL: those of
-     * the host and port that the request names. Others get 403. Clients that are no browsers name
-     * no origin, and are let in. */
+    /* Allowed origins, "https://a.example,https://b.example:8443"; "*": any. NULL: the request's
+     * own host and port. Others get 403. Requests without an origin, which are not from browsers,
+     * are accepted. */
     const char *origins;
     const troupe_http_file_t *files;
     size_t file_len;
@@ -96,8 +95,7 @@ typedef struct troupe_websocket_options {
     /* Of connectors; read for each connection, on the connector's dispatcher. */
     const char *target;  /* "/chat?room=7"; NULL: "/". */
     const char *headers; /* More lines of the request, each with its CR LF; NULL: none. */
-    /* The server has answered with another status than 101. Outside of any actor's callback. NULL:
-     * nobody is told. */
+    /* Called, outside any actor's callback, if the server's status is not 101. May be NULL. */
     void (*on_refusal)(void *context, uint32_t status);
     void *context;
 } troupe_websocket_options_t;
@@ -111,16 +109,15 @@ typedef struct troupe_websocket_options {
 
 typedef struct troupe_http_request troupe_http_request_t;
 
-/* The request, with all texts of it, is there until it is accepted or refused. NULL: there is none
- * (any more). */
+/* The upgrade request, or NULL. It and its texts are valid until it is accepted or refused. */
 TROUPE_API const troupe_http_request_t *troupe_websocket_request(troupe_actor_t *self);
 
 /* Without the query, as it was sent. */
 TROUPE_API troupe_text_t troupe_http_path(const troupe_http_request_t *request);
 
-/* The first of that name, with `data` NULL if there is none, or no request. Names of headers are of
- * any case; parameters of the query are percent-decoded. They are a stranger's bytes, and need not
- * be UTF-8. */
+/* The first value of that name; `data` is NULL if there is none, or no request. Header names are
+ * case-insensitive, and query parameters are percent-decoded. Values are untrusted, and need not be
+ * UTF-8. */
 TROUPE_API troupe_text_t troupe_http_header(const troupe_http_request_t *request, const char *name);
 TROUPE_API troupe_text_t troupe_http_cookie(const troupe_http_request_t *request, const char *name);
 TROUPE_API troupe_text_t troupe_http_query(const troupe_http_request_t *request, const char *name);
@@ -136,7 +133,7 @@ TROUPE_API troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t s
 
 typedef struct troupe_websocket_info {
     size_t size;               /* sizeof(troupe_websocket_info_t), set by the caller */
-    troupe_text_t subprotocol; /* Lies in the options' list; empty: none. */
+    troupe_text_t subprotocol; /* Points into the options' list; empty: none. */
     bool has_deflate;
     uint32_t close_code;        /* Of the other side's close frame; 0: none has come. */
     troupe_text_t close_reason; /* Valid in this callback. */
