@@ -1,15 +1,13 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Contracts at run time: messages to MessagePack, to JSON and back, by their layouts
- * (<troupe/layout.h>); copies, checks and prints of them; descriptions of contracts, and whether
- * two versions of one can work together. troupec generates typed functions over these, which is
- * what programs call: bank_account_pack(...).
+/* Contracts at run time: encoding, decoding, copying, checking and printing messages by their
+ * layouts (<troupe/layout.h>), and describing and comparing contracts. Programs normally call the
+ * typed wrappers that troupec generates, such as bank_account_pack.
  *
- * `message` is a struct of the layout everywhere. What is read from bytes is checked against all
- * limits of its layout before memory is taken for it; what is written is checked, too, so that
- * nothing leaves that the other side would refuse. docs/wire-contract.md specifies what
- * messages look like in MessagePack and JSON.
+ * `message` is always a struct of the layout. Input is checked against the layout's limits before
+ * memory is allocated. Output is checked too, so a peer never gets a message that it would refuse.
+ * docs/wire-contract.md specifies the MessagePack and JSON encodings.
  *
  * Thread rule: any thread; what is passed belongs to the caller. Since 0.1. */
 
@@ -21,8 +19,8 @@
 
 TROUPE_BEGIN_DECLS
 
-/* What is wrong with a message, for people: "history[3].text: 120 bytes, at most 100". Where a
- * function takes one it may be NULL; else it is written always, empty when nothing is wrong. */
+/* An error message, such as "history[3].text: 120 bytes, at most 100". A `problem` argument may be
+ * NULL. Otherwise it is always written, and is empty if nothing is wrong. */
 #define TROUPE_PROBLEM_SIZE 256
 typedef struct troupe_problem {
     char text[TROUPE_PROBLEM_SIZE];
@@ -30,19 +28,18 @@ typedef struct troupe_problem {
 
 /* ---- memory ---------------------------------------------------------------------------------- */
 
-/* Where readers put lists, maps, optional messages, and texts that are not as they came: first into
- * a block of the caller's, then into allocated ones up to a limit. Messages without any of these
- * need none.
+/* An arena for decoded lists, maps, optional messages and unescaped text. It fills the caller's
+ * buffer first, and then allocates up to a limit. Other messages need no arena.
  *
  *     char room[1024];
  *     troupe_memory_t memory = TROUPE_MEMORY_INIT(room, sizeof(room), 64 * 1024);
  *     ... unpack, use ...
  *     troupe_memory_free(&memory); */
 typedef struct troupe_memory {
-    void *room; /* The caller's; NULL: none. */
+    void *room; /* The caller's buffer, or NULL. */
     size_t room_size;
-    size_t size_max; /* The most that is allocated besides; 0: nothing. */
-    /* Its own from here on. */
+    size_t size_max; /* Limit on further allocation; 0: none is allowed. */
+    /* Private. */
     char *at;
     size_t left;
     size_t allocated;
@@ -54,18 +51,17 @@ typedef struct troupe_memory {
         (room), (room_size), (size_max), 0, 0, 0, 0                                                \
     }
 
-/* Takes room for anything, aligned to 16 bytes and not zeroed. ETOOBIG: beyond `size_max`;
- * ENOMEM. */
+/* Allocates uninitialized, 16-byte aligned memory. ETOOBIG: beyond `size_max`; ENOMEM. */
 TROUPE_API troupe_err_t troupe_memory_take(troupe_memory_t *memory, size_t size, void **ret_data);
-/* Frees all that was taken at once; then it is as new. NULL is allowed. */
+/* Frees all allocations and resets the arena. NULL is allowed. */
 TROUPE_API void troupe_memory_free(troupe_memory_t *memory);
 
 /* ---- MessagePack and JSON -------------------------------------------------------------------- */
 
-/* Both write at most `capacity` bytes, and the size of the whole to `ret_size`: if that is larger
- * than the capacity, what was written is of no use, and the caller comes back with more room (`out`
- * may be NULL for a capacity of 0). Nothing is allocated. EBODY: the message is not what its layout
- * allows; ETOOBIG: it is larger than the layout's `size_max`. */
+/* Both write at most `capacity` bytes, and set `ret_size` to the full size. If that exceeds
+ * `capacity`, the output is unusable: retry with a larger buffer. `out` may be NULL if `capacity`
+ * is 0. Nothing is allocated. EBODY: the message violates its layout; ETOOBIG: it exceeds the
+ * layout's `size_max`. */
 TROUPE_API troupe_err_t troupe_layout_pack(const troupe_layout_t *layout, const void *message,
                                            void *out, size_t capacity, size_t *ret_size,
                                            troupe_problem_t *problem);
@@ -73,15 +69,15 @@ TROUPE_API troupe_err_t troupe_layout_pack_json(const troupe_layout_t *layout, c
                                                 char *out, size_t capacity, size_t *ret_size,
                                                 troupe_problem_t *problem);
 
-/* Both read exactly one message. Its texts and bytes point into `data`, or into `memory`, which may
- * be NULL for messages that need none; it is the caller's to free, after an error, too. EBODY: it
- * is no such message; ETOOBIG: it needs more memory than it may take, or is larger than `size_max`;
- * ENOMEM. After an error the message holds nothing of use. */
+/* Both decode exactly one message, whose texts and bytes point into `data` or `memory`. `memory`
+ * may be NULL if the message needs none. The caller frees it, also after an error. EBODY: invalid
+ * input; ETOOBIG: the memory limit or `size_max` is exceeded; ENOMEM. After an error the message is
+ * undefined. */
 TROUPE_API troupe_err_t troupe_layout_unpack(const troupe_layout_t *layout, const void *data,
                                              size_t size, troupe_memory_t *memory,
                                              void *ret_message, troupe_problem_t *problem);
-/* Members that the layout does not have are skipped, as they may come from a newer peer; `problem`
- * then names the first one though the result is OK, for people mistype names. */
+/* Skips unknown members, which may come from a newer peer. The result is OK, but `problem` names
+ * the first one, in case it is a typo. */
 TROUPE_API troupe_err_t troupe_layout_unpack_json(const troupe_layout_t *layout, const char *text,
                                                   size_t size, troupe_memory_t *memory,
                                                   void *ret_message, troupe_problem_t *problem);
@@ -98,8 +94,8 @@ TROUPE_API troupe_err_t troupe_layout_check(const troupe_layout_t *layout, const
 TROUPE_API const char *troupe_layout_print(const troupe_layout_t *layout, const void *message,
                                            char *out, size_t capacity);
 
-/* The message with all that it points to, in one new block, which troupe_layout_free frees. ENOMEM;
- * EBODY: too many levels of messages. */
+/* Makes a deep copy in one block, to be freed with troupe_layout_free. ENOMEM; EBODY: nested too
+ * deeply. */
 TROUPE_API troupe_err_t troupe_layout_copy(const troupe_layout_t *layout, const void *message,
                                            void **ret_copy);
 /* Unpacks into such a block, for a message that outlives its bytes. Reading may take `size_max`
@@ -122,7 +118,7 @@ TROUPE_API size_t troupe_layout_weigh(const void *copy);
 TROUPE_API troupe_err_t troupe_contract_describe(const troupe_contract_t *contract, void *out,
                                                  size_t capacity, size_t *ret_size);
 
-/* What names a version: the same on every machine. It is no protection against forgery. */
+/* Identifies a version, equally on every machine. Not a cryptographic hash. */
 TROUPE_API uint64_t troupe_description_hash(const void *description, size_t size);
 
 /* Makes the tables of a description, which may come from anywhere, so that messages can be read,
@@ -146,11 +142,10 @@ typedef enum troupe_change {
 typedef void (*troupe_change_fn)(void *context, troupe_change_t change, const char *place,
                                  const char *text);
 
-/* Whether peers with the old and with the new version of a contract can work together, in both
- * directions: old messages are read by new peers, and new ones by old peers. Of two versions of a
- * service, message or enum that differ in the revision of one contract the higher one is the new one, whichever
- * argument has it. Each difference is told to `on_change` (NULL: to nobody); `ret_change` is the
- * worst of them. EINVAL, EFULL (more than 65,536 pairs of messages), ENOMEM. */
+/* Checks that peers with two versions of a contract can read each other's messages. If the versions
+ * of a service, message or enum have different revisions of one contract, the higher is the newer,
+ * whichever argument holds it. `on_change`, which may be NULL, gets each difference, and
+ * `ret_change` the worst. EINVAL, EFULL (more than 65,536 pairs of messages), ENOMEM. */
 TROUPE_API troupe_err_t troupe_contract_compare(const troupe_contract_t *before,
                                                 const troupe_contract_t *after,
                                                 troupe_change_fn on_change, void *context,

@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Handlers: what a protocol (<troupe/protocol.h>) is made of. Keys, the states of a session, the
- * shapes of bodies, handlers, and the middleware around them. Plain data; what it points to is
- * borrowed and outlives the protocol: static tables as a rule.
+/* The parts of a protocol (<troupe/protocol.h>): keys, session states, body schemas, handlers and
+ * middleware. Plain data. What it points to is borrowed, and must outlive the protocol.
  *
- * Thread rule: callbacks run on the dispatcher of the session's actor, within its receive; several
- * of one handler or middleware run at the same time, on several dispatchers. Since 0.1. */
+ * Thread rule: callbacks run inside the session's receive. The same callback may run concurrently
+ * on several dispatchers. Since 0.1. */
 
 #ifndef TROUPE_HANDLER_H
 #define TROUPE_HANDLER_H
@@ -21,7 +20,7 @@ struct msgpack_object; /* <msgpack.h> */
 
 typedef struct troupe_protocol troupe_protocol_t;
 
-#define TROUPE_FIELDS_MAX 64u         /* Of one shape. */
+#define TROUPE_FIELDS_MAX 64u         /* Per handler. */
 #define TROUPE_MIDDLEWARE_MAX 16u     /* Around one handler. */
 #define TROUPE_KEY_NAME_SIZE_MAX 255u /* Bytes of a handler's name. */
 
@@ -35,7 +34,7 @@ typedef enum troupe_key_kind {
     TROUPE_KEY_MEMBER_NUMBER, /* The same with a number. */
 } troupe_key_kind_t;
 
-/* Of the two the one that the protocol's kind of key asks for. */
+/* Only the member that matches the protocol's key kind is used. */
 typedef struct troupe_key {
     uint32_t number;
     const char *name;
@@ -59,18 +58,18 @@ static inline troupe_key_t troupe_key_name(const char *name)
  * TROUPE_ERROR_CODE_USER. */
 typedef enum troupe_outcome {
     TROUPE_OUTCOME_HANDLED = 0, /* Its handler returned OK. */
-    TROUPE_OUTCOME_ANSWERED,    /* A middleware did what was to be done. */
+    TROUPE_OUTCOME_ANSWERED,    /* A middleware answered it. */
     TROUPE_OUTCOME_STOPPED,     /* A middleware dropped it. */
     TROUPE_OUTCOME_UNKNOWN,     /* There is no handler of that key. */
-    TROUPE_OUTCOME_MALFORMED,   /* Key or body are not what they must be. */
-    TROUPE_OUTCOME_FORBIDDEN,   /* Not in the session's state. */
+    TROUPE_OUTCOME_MALFORMED,   /* The key or body is invalid. */
+    TROUPE_OUTCOME_FORBIDDEN,   /* Not allowed in the session's state. */
     TROUPE_OUTCOME_LIMITED,     /* Above the session's rate. */
     TROUPE_OUTCOME_FAILED,      /* Its handler returned an error; or no memory to decode it. */
     TROUPE_OUTCOME_LEN
 } troupe_outcome_t;
 #define TROUPE_ERROR_CODE_USER 256u
 
-/* "handled", "answered", ...; "?" for a number that is none. Static. Any thread. */
+/* "handled", "answered", ...; "?" for an unknown value. Static. Any thread. */
 TROUPE_API const char *troupe_outcome_name(troupe_outcome_t outcome);
 
 /* What is done about an outcome from UNKNOWN on, besides counting it. */
@@ -87,13 +86,12 @@ typedef enum troupe_policy {
 
 #define TROUPE_STATE_NEW 1u /* The state of a session whose state was never set. */
 
-/* What a protocol remembers of one session; lies in the actor's state. Zeroed memory is a new
- * one. */
+/* A protocol's per-session data, kept in the actor's state. It starts zeroed. */
 typedef struct troupe_protocol_session {
     uint32_t state;      /* The program's: one bit or more; 0 is TROUPE_STATE_NEW. */
-    uint32_t is_metered; /* The protocol's own, down to `metered_ns`. */
+    uint32_t is_metered; /* Private, down to `metered_ns`. */
     uint64_t tokens;     /* Billionths of a message that may still come. */
-    uint64_t metered_ns; /* When that was so. */
+    uint64_t metered_ns; /* When `tokens` was updated. */
     uint64_t counts[TROUPE_OUTCOME_LEN]; /* Frames; may be read. */
 } troupe_protocol_session_t;
 
@@ -128,20 +126,20 @@ typedef struct troupe_field {
 
 struct troupe_handler;
 
-/* A frame on its way. Valid until the callback returns. */
+/* The frame being handled. Valid until the callback returns. */
 typedef struct troupe_incoming {
     troupe_actor_t *self;
     void *state; /* The actor's. */
     troupe_protocol_session_t *session;
     const troupe_protocol_t *protocol;
-    const struct troupe_handler *handler; /* Never NULL; without a `handle` when there is none. */
+    const struct troupe_handler *handler; /* Never NULL. For an unknown key, `handle` is NULL. */
     const troupe_message_t *message;      /* The whole frame. */
-    const void *key;  /* As it came, without the size of a name; of MEMBER_NUMBER a uint32_t. */
-    size_t key_size;  /* 0: it came without. */
+    const void *key;  /* As received, without a name's size byte. MEMBER_NUMBER: a uint32_t. */
+    size_t key_size;  /* 0: the frame has no key. */
     const void *body; /* Behind the key; the whole frame if the key is a member. */
     size_t size;      /* Of the body. */
     const struct cJSON *json;             /* JSON; NULL before it was decoded. */
-    const struct msgpack_object *msgpack; /* MSGPACK; the same. Texts lie in the frame. */
+    const struct msgpack_object *msgpack; /* MSGPACK; likewise. Texts point into the frame. */
     troupe_err_t error;                   /* In `end` and `refuse`: of a frame that failed. */
     /* With a `layout`: the message, a struct of it, such as a `const bank_account_t *`; NULL before
      * it was decoded. */
@@ -150,10 +148,10 @@ typedef struct troupe_incoming {
 
 /* Handles a checked body. Anything but TROUPE_OK is TROUPE_OUTCOME_FAILED. */
 typedef troupe_err_t (*troupe_handle_fn)(troupe_incoming_t *in);
-/* Looks at a decoded body further than shapes can; false: it is malformed. Does nothing else. */
+/* Validates a decoded body beyond its schema, without side effects. False means malformed. */
 typedef bool (*troupe_check_fn)(const troupe_incoming_t *in);
 
-/* What a middleware lets become of a frame. 0 is none of them, and stops it. */
+/* A middleware's decision about a frame. 0 is invalid, and stops the frame. */
 typedef enum troupe_verdict {
     TROUPE_VERDICT_PASS = 1,  /* On to the next. */
     TROUPE_VERDICT_STOP,      /* Dropped: TROUPE_OUTCOME_STOPPED. */
@@ -162,17 +160,17 @@ typedef enum troupe_verdict {
     TROUPE_VERDICT_LIMITED,   /* Refused as too many. */
 } troupe_verdict_t;
 
-/* Before the handler. `memo` is this middleware's for this frame, 0 at first. */
+/* Runs before the handler. `memo` starts at 0, and is passed to this middleware's `end`. */
 typedef troupe_verdict_t (*troupe_begin_fn)(troupe_incoming_t *in, void *context, uint64_t *memo);
-/* After it, if its own begin let the frame pass (or there is none), whatever became of it then:
- * there is no way to forget calling the next one, and none to call it twice. */
+/* Runs after the handler, whatever the outcome, if this middleware's `begin` passed the frame or is
+ * NULL. */
 typedef void (*troupe_end_fn)(troupe_incoming_t *in, void *context, uint64_t memo,
                               troupe_outcome_t outcome);
 
 typedef struct troupe_middleware {
     size_t size; /* sizeof(troupe_middleware_t) */
-    /* Before the body is decoded (but for bodies that hold their key), and also for frames that
-     * have no handler: what must be cheap, or see all. */
+    /* Runs before the body is decoded (unless the body holds the key), and also for frames without
+     * a handler. */
     bool is_early;
     troupe_begin_fn begin; /* NULL: passes. */
     troupe_end_fn end;     /* NULL: nothing. */
@@ -187,23 +185,23 @@ typedef struct troupe_middleware {
 typedef struct troupe_handler {
     size_t size;      /* sizeof(troupe_handler_t) */
     uint32_t number;  /* The key, of protocols with numbers. */
-    const char *name; /* The key, of those with names; else for logs, and may be NULL. Unique. */
+    const char *name; /* The key, if keys are names; else optional, for logs. Unique. */
     troupe_codec_t codec;
-    uint32_t states;      /* In which of these it may be called (one bit in common); 0: in all. */
-    uint32_t cost;        /* Messages that it counts for in the rate; 0: 1. */
-    size_t body_size_min; /* Bytes. */
-    size_t body_size_max; /* 0: as the framing allows. */
-    uint32_t kinds;       /* Of the body itself, TROUPE_KIND_*; 0: any. */
+    uint32_t states;              /* Mask of the session states that allow it; 0: all. */
+    uint32_t cost;                /* Messages that it counts for in the rate; 0: 1. */
+    size_t body_size_min;         /* Bytes. */
+    size_t body_size_max;         /* 0: as the framing allows. */
+    uint32_t kinds;               /* Of the body itself, TROUPE_KIND_*; 0: any. */
     const troupe_field_t *fields; /* Not NULL: the body is a map with these. */
     size_t field_len;
-    troupe_check_fn check; /* NULL: nothing further. */
+    troupe_check_fn check; /* May be NULL. */
     troupe_handle_fn handle;
     void *context;                         /* The program's. */
-    const troupe_middleware_t *middleware; /* Its own, behind those of the protocol. */
+    const troupe_middleware_t *middleware; /* Runs after the protocol's middleware. */
     size_t middleware_len;
-    /* Not NULL: the body is this message of a contract (`&bank_account_layout`), in JSON or in
-     * MessagePack as `codec` says, and comes as `decoded`. What its contract does not allow is
-     * malformed; so `kinds` and `fields` are not for it. */
+    /* If set, the body is this contract message (`&bank_account_layout`), encoded as `codec` says,
+     * and arrives in `decoded`. A body that violates the contract is malformed. Not with `kinds` or
+     * `fields`. */
     const troupe_layout_t *layout;
 } troupe_handler_t;
 

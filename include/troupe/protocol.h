@@ -1,22 +1,21 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Protocols: what the frames of a gateway's clients mean. A protocol is a table of handlers by
- * number or by name, each with the codec and the shape of its bodies and the states of a session in
- * which it may be called, and a row of middleware around them. It is made once, built, and from
- * then on immutable and shared by any number of sessions, listeners and nodes.
+/* Protocols dispatch the frames of a gateway's clients. A protocol is a table of handlers, by
+ * number or name, and a chain of middleware. Each handler has a codec, a schema and the session
+ * states that allow it. Once built, a protocol is immutable, and any sessions, listeners and nodes
+ * may share it.
  *
  *     frame -> key -> handler -> early middleware -> state -> body decoded and checked
  *           -> middleware -> handler -> the ends of the middleware, last one first -> counted
  *
- * All of it runs within the session actor's receive, which calls troupe_protocol_dispatch; no code
- * of the program but early middleware sees a body that was not checked. What can't be handled has a
- * defined answer (`troupe_policy_t`) and a counter. Nothing is allocated for a message but by
- * cJSON, and for a contract's message that is larger than 16 KiB as a struct.
+ * The session's receive calls troupe_protocol_dispatch, which runs all of this. Only early
+ * middleware sees an unchecked body. Each kind of failure has a policy (`troupe_policy_t`) and a
+ * counter. Only cJSON, and contract messages above 16 KiB as a struct, allocate memory.
  *
- * What handlers, middleware and options point to is borrowed and outlives the protocol: they are
- * static tables as a rule. Thread rule: until it is built a protocol belongs to one thread; then
- * any thread may use it. The functions that take `self` belong into its callbacks. Since 0.1. */
+ * What handlers, middleware and options point to is borrowed, and must outlive the protocol. Thread
+ * rule: one thread until it is built, then any. Call functions that take `self` in that actor's
+ * callbacks. Since 0.1. */
 
 #ifndef TROUPE_PROTOCOL_H
 #define TROUPE_PROTOCOL_H
@@ -47,9 +46,9 @@ typedef struct troupe_protocol_options {
     uint32_t values_max;    /* Values in a body; 0: 1,024. */
     bool has_error_key;     /* There are error frames, with this key: */
     troupe_key_t error_key;
-    /* By default ANSWER with an error key, else CLOSE: the client must not wait for nothing. */
+    /* By default ANSWER if there is an error key, else CLOSE. */
     troupe_policy_t on_unknown;
-    troupe_policy_t on_malformed; /* By default CLOSE: what follows can't be trusted either. */
+    troupe_policy_t on_malformed; /* By default CLOSE. */
     troupe_policy_t on_forbidden;
     troupe_policy_t on_limited;
     troupe_policy_t on_failed; /* By default FAIL: the supervisor decides. */
@@ -70,17 +69,16 @@ TROUPE_API troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *
 /* Frees it and nulls the pointer, when no session uses it any more. NULL is allowed. */
 TROUPE_API void troupe_protocol_destroy(troupe_protocol_t **protocol);
 
-/* All that follow copy the struct itself. The first error of any of them is kept, and returned by
- * all later ones and by troupe_protocol_build: a table may be added first and looked at once.
- * EINVAL; EFULL (TROUPE_HANDLERS_MAX, TROUPE_MIDDLEWARE_MAX); EBUSY (it is built already; kept by
- * none); ENOMEM. */
+/* The functions below copy the struct. The first error is sticky, so it is enough to check
+ * troupe_protocol_build. EINVAL; EFULL (TROUPE_HANDLERS_MAX, TROUPE_MIDDLEWARE_MAX); EBUSY (already
+ * built; not sticky); ENOMEM. */
 TROUPE_API troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol,
                                             const troupe_handler_t *handler);
 /* Middleware around all handlers, in the order of these calls; `is_early` ones before the
  * others. */
 TROUPE_API troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol,
                                             const troupe_middleware_t *middleware);
-/* Authentication: a handler that names no states itself may be called in these only. */
+/* Sets the allowed states for handlers that name none, for example to require a login. */
 TROUPE_API troupe_err_t troupe_protocol_use_states(troupe_protocol_t *protocol, uint32_t states);
 /* Rate: each session may send `rate` messages a second, and `burst` at once; 1 to 1,000,000. Early,
  * once. */
@@ -90,38 +88,35 @@ TROUPE_API troupe_err_t troupe_protocol_use_rate(troupe_protocol_t *protocol, ui
  * Early, once. The sink may be the node's. */
 TROUPE_API troupe_err_t troupe_protocol_use_log(troupe_protocol_t *protocol, troupe_log_fn sink,
                                                 void *user, troupe_log_level_t level);
-/* Metrics: times what comes behind it. Costs two looks at the clock a frame. Early, once. */
+/* Metrics: times the later steps, with two clock reads per frame. Early, once. */
 TROUPE_API troupe_err_t troupe_protocol_use_metrics(troupe_protocol_t *protocol);
 
-/* Makes the flat tables; nothing can be added any more. EEXIST: two handlers have one key; EINVAL:
- * there is none; ENOMEM; the first error of the above. */
+/* Makes the protocol immutable and usable. EEXIST: two handlers share a key; EINVAL: no handler;
+ * ENOMEM; the first error of the above. */
 TROUPE_API troupe_err_t troupe_protocol_build(troupe_protocol_t *protocol);
-/* What the first error was about; "" without one. The protocol's. */
+/* The first error's message, or "". The protocol owns the string. */
 TROUPE_API const char *troupe_protocol_problem(const troupe_protocol_t *protocol);
 
 /* ---- using ----------------------------------------------------------------------------------- */
 
-/* Whether it is what the session's own client sent, and not what an actor or a thread told the
- * session. Only gateways make frames: one that was forwarded is none for whoever gets it. */
+/* Whether the session's own client sent the message. False for a forwarded frame. */
 static inline bool troupe_message_is_frame(const troupe_message_t *message)
 {
     return message->is_frame;
 }
 
-/* Handles a frame. OK: handled, or refused as the policies say; or it is no frame: then nothing is
- * done but that it is counted (`not_frames`), and an actor that is told things looks at
- * troupe_message_is_frame first. EINVAL: a protocol that was not built. What the handler or
- * `refuse` returned; with TROUPE_POLICY_FAIL EPROTOCOL (unknown, malformed), EPERM (forbidden),
- * EFULL (limited). ENOMEM. */
+/* Handles a frame. Returns OK if it was handled, or refused by a policy. Other messages are only
+ * counted (`not_frames`), so check troupe_message_is_frame first if the actor gets any. EINVAL: not
+ * built; the error of the handler or of `refuse`; ENOMEM. With TROUPE_POLICY_FAIL: EPROTOCOL
+ * (unknown, malformed), EPERM (forbidden), EFULL (limited). */
 TROUPE_API troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol,
                                                  troupe_actor_t *self,
                                                  troupe_protocol_session_t *session, void *state,
                                                  const troupe_message_t *message);
 
-/* Sends a message to the client of this session: raw bytes, what msgpack-c has packed, or JSON as
- * text. If keys are members the body is an object without that member, which is put in front of its
- * own. EINVAL: the key doesn't fit the protocol, or such a body is no object; ENOMEM; the errors of
- * troupe_session_send. */
+/* Sends raw bytes, MessagePack or JSON text to the session's client. If keys are members, the body
+ * must be an object, and the key is inserted as its first member. EINVAL: a wrong kind of key, or
+ * such a body is not an object; ENOMEM; the errors of troupe_session_send. */
 TROUPE_API troupe_err_t troupe_protocol_send(troupe_actor_t *self,
                                              const troupe_protocol_t *protocol, troupe_key_t key,
                                              const void *body, size_t size);
@@ -129,9 +124,9 @@ TROUPE_API troupe_err_t troupe_protocol_send(troupe_actor_t *self,
 TROUPE_API troupe_err_t troupe_protocol_send_json(troupe_actor_t *self,
                                                   const troupe_protocol_t *protocol,
                                                   troupe_key_t key, const struct cJSON *json);
-/* The same as a body of the type TROUPE_TYPE_BYTES, made once for any number of sessions: told to
- * them (troupe_tell_shared), it is sent by each with troupe_session_send as it is. `self` may be
- * any actor. ENOMEM, and the errors of troupe_body_create. */
+/* Builds the same frame as a shared TROUPE_TYPE_BYTES body. Send it to sessions with
+ * troupe_tell_shared, and let each pass it to troupe_session_send. `self` may be any actor. ENOMEM,
+ * and the errors of troupe_body_create. */
 TROUPE_API troupe_err_t troupe_protocol_body(troupe_actor_t *self,
                                              const troupe_protocol_t *protocol, troupe_key_t key,
                                              const void *body, size_t size,
@@ -149,7 +144,7 @@ typedef struct troupe_protocol_info {
     size_t size;                         /* sizeof(troupe_protocol_info_t), set by the caller */
     uint64_t counts[TROUPE_OUTCOME_LEN]; /* Of all frames. */
     uint64_t answers_lost; /* Error frames that could not be sent: the client does not read. */
-    uint64_t not_frames;   /* Messages of others than the client, which no handler is for. */
+    uint64_t not_frames;   /* Dispatched messages that were not frames. */
 } troupe_protocol_info_t;
 
 typedef struct troupe_handler_info {
@@ -160,8 +155,7 @@ typedef struct troupe_handler_info {
     uint64_t ns_max;
 } troupe_handler_info_t;
 
-/* Any thread. While frames move the numbers are of slightly different moments. EINVAL: it is not
- * built. */
+/* Any thread. Under traffic the counters are not an atomic snapshot. EINVAL: not built. */
 TROUPE_API troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
                                             troupe_protocol_info_t *ret_info);
 /* Of one handler. ENOENT: there is none of that key. */

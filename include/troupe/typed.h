@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the code that troupec generates is made of: a few macros that give each message and enum of a contract
- * functions of its own type over those of <troupe/contract.h>. Programs include the generated header, never this one.
+/* Macros for the code that troupec generates. They give each message and enum typed wrappers of
+ * <troupe/contract.h>. Programs include the generated header, not this one.
  *
  *     message account { 1 id: u64; }              in bank.troupe becomes, in bank.troupe.h,
  *
@@ -42,14 +42,14 @@
 
 TROUPE_BEGIN_DECLS
 
-/* In initializers: a text, bytes or a reference that is none. */
+/* Initializes empty text, bytes or a reference. */
 #define TROUPE_BLANK                                                                               \
     {                                                                                              \
         0, 0                                                                                       \
     }
 
-/* The most memory that a body from a peer may need besides its own bytes, when it is unpacked for an actor: lists
- * and nested messages are larger as structs than they were on the way. */
+/* The most extra memory for unpacking a peer's message. Lists and nested messages are larger as
+ * structs than on the wire. */
 #define TROUPE_MESSAGE_MEMORY_MAX (16u * 1024u * 1024u)
 
 /* What the typed functions below do for any layout. */
