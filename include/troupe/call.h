@@ -1,11 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Calling services. A *proxy* stands for a service, wherever it is; any number of threads and actors may use it at
- * once. troupec generates a typed function for each method, which programs call rather than what is here:
+/* Calling services. A *proxy* represents a service, wherever it runs. Any number of threads and
+ * actors may share a proxy. Programs normally call the typed functions that troupec generates:
  *
  *     troupe_proxy_options_t options = TROUPE_PROXY_OPTIONS_INIT;
- *     options.service = &bank_teller_service;           // whoever serves it in the cluster
+ *     options.service = &bank_teller_service;           // any servant in the cluster
  *     err = troupe_proxy_open(node, &options, &teller);
  *
  *     troupe_result_t result = TROUPE_RESULT_INIT;
@@ -17,18 +17,18 @@
  *   OK            `reply` is the method's reply
  *   ERAISED       an error that the contract declares: `raised` is its number, `reply` its data
  *   EMETHOD       the servant has no such method
- *   EVERSION      the two versions of the contract don't go together; `text` says why
- *   ETIMEOUT      the deadline passed; the servant is told by then, too
+ *   EVERSION      the contract versions are incompatible; `text` says why
+ *   ETIMEOUT      the deadline passed; the servant is notified
  *   ECANCELED     it was cancelled; ESTOPPED: the proxy, the servant or the node stops
- *   EFULL         overload: too many calls wait at the servant, or are under way
- *   ENOENT        nobody serves it; ENOTREADY: its version isn't judged yet; ENOACTOR: the servant is gone
- *   EUNREACHABLE  the servant's node is gone; it may have done what it was to do; ENODE: no such node
+ *   EFULL         overload: too many calls wait at the servant, or are in flight
+ *   ENOENT        no servant; ENOTREADY: version not checked yet; ENOACTOR: the servant is gone
+ *   EUNREACHABLE  the servant's node is gone; the call may have run; ENODE: no such node
  *   ETOOBIG, EBODY  request or reply beyond their limits, or not what the contract says
  *   EPERM         the principal lacks the method's permission
  *   EFAILED and others: what the servant's function returned
- *   EEND          no result of a call, but of a stream: it has ended well. No servant can fail with it
- * A call that certainly wasn't begun is tried on another instance by itself; one that may have been, only if its
- * method is idempotent. Since 0.1. */
+ *   EEND          a stream's normal end; never a servant's error
+ * A call that certainly did not start is retried on another instance. A call that may have started
+ * is retried only if its method is idempotent. Since 0.1. */
 
 #ifndef TROUPE_CALL_H
 #define TROUPE_CALL_H
@@ -38,7 +38,7 @@
 
 TROUPE_BEGIN_DECLS
 
-#define TROUPE_CALL_TIMEOUT_MS 10000u /* When neither call, proxy nor contract say any. */
+#define TROUPE_CALL_TIMEOUT_MS 10000u /* Used if call, proxy and contract set no timeout. */
 
 /* ---- proxies --------------------------------------------------------------------------------- */
 
@@ -47,27 +47,27 @@ typedef struct troupe_proxy troupe_proxy_t;
 typedef struct troupe_proxy_options {
     size_t size;                     /* sizeof(troupe_proxy_options_t) */
     const troupe_service_t *service; /* Static, or outlives the proxy. */
-    /* Where it is. NULL, and no `servant`: where the node's `services.addresses` says, whose settings then stand for what is 0 or
-     * NULL below; else any instance in the cluster, in turn.
-     *   "/user/bank"                    an actor of this node
-     *   "troupe://host:port/user/bank"  an actor of another member, which is asked for it
-     *   "troupe+tcp://host:port"        an endpoint (<troupe/endpoint.h>), "troupe+tls://": over TLS. Needs no node
-     *   "troupe+tcp://unix:/run/bank"   the same on a unix socket */
+    /* The service's location: a local actor ("/user/bank"), another member's actor
+     * ("troupe://host:port/user/bank"), or an endpoint (<troupe/endpoint.h>), which needs no node
+     * ("troupe+tcp://host:port", "troupe+tls://host:port", "troupe+tcp://unix:/run/bank"). If this
+     * and `servant` are unset, the service's entry in `services.addresses` supplies the address and
+     * the options that are 0 or NULL. Without an entry, calls go to the cluster's instances in
+     * turn. */
     const char *address;
-    troupe_ref_t servant;         /* Or this very actor, of any node: see troupe_lookup_at. */
+    troupe_ref_t servant;         /* Or a specific actor of any node: see troupe_lookup_at. */
     uint32_t timeout_ms;          /* Of each call; 0: the contract's, or TROUPE_CALL_TIMEOUT_MS. */
-    uint32_t dispatch_timeout_ms; /* How long a call may wait for room to be sent; 0: 1,000. */
-    uint32_t calls_max;           /* Under way at once, beyond that EFULL; 0: 65,536. */
+    uint32_t dispatch_timeout_ms; /* Wait until a call can be sent; 0: 1,000. */
+    uint32_t calls_max;           /* Calls in flight, then EFULL; 0: 65,536. */
     size_t reply_size_max;        /* Packed; beyond that ETOOBIG. 0: what the contract allows. */
-    const char
-        *principal; /* Who calls, unless a servant does so while it is called. NULL: nobody. */
+    /* The caller's identity; NULL: anonymous. A servant's nested calls use its caller's. */
+    const char *principal;
     const troupe_interceptor_t *interceptors; /* Copied. */
     size_t interceptor_len;
     /* Endpoints: */
     const struct troupe_tls_client_options *tls; /* <troupe/client.h>; NULL: defaults. */
     uint32_t connect_timeout_ms;                 /* For other members, too; 0: 10,000. */
-    uint32_t
-        idle_ms; /* A connection without calls is closed after so long, and made anew by the next call; 0: never. */
+    /* An idle connection closes after this time, and the next call reopens it; 0: never. */
+    uint32_t idle_ms;
 } troupe_proxy_options_t;
 
 #define TROUPE_PROXY_OPTIONS_INIT                                                                  \
@@ -75,34 +75,37 @@ typedef struct troupe_proxy_options {
         sizeof(troupe_proxy_options_t), 0, 0, {0, 0}, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0                 \
     }
 
-/* Makes a proxy; nobody need serve it yet. `node` may be NULL for endpoints. Any thread. EINVAL, ENOMEM; ENOENT: no
- * such actor; ENOENT, EPERM: a file of TLS. With the address of another member also ENODE: there is none; ETIMEOUT;
- * ETHREAD: on a dispatcher, which can't wait for it: see troupe_lookup_at.
+/* Creates a proxy. The service need not run yet. `node` may be NULL for endpoints. Any thread.
+ * EINVAL, ENOMEM; ENOENT: no such actor; ENOENT, EPERM: a TLS file. Another member's address is
+ * looked up at once, which adds ENODE: no such member; ETIMEOUT; ETHREAD: on a dispatcher, which
+ * must use troupe_lookup_at.
  *
- * A proxy of an endpoint has a connection of its own, which all its threads share. It is made when it is first needed, and again
- * when it was lost; calls wait for that within `dispatch_timeout_ms`, and end with EUNREACHABLE then; EAUTH: the
- * server's certificate isn't good. */
+ * A proxy of an endpoint has one connection for all threads. It connects on first use, and
+ * reconnects after a loss. Calls wait up to `dispatch_timeout_ms` for the connection, and then fail
+ * with EUNREACHABLE, or with EAUTH if the server's certificate was rejected. */
 TROUPE_API troupe_err_t troupe_proxy_open(troupe_node_t *node,
                                           const troupe_proxy_options_t *options,
                                           troupe_proxy_t **ret_proxy);
-/* Calls under way end with ESTOPPED; one-way calls still leave. Nobody may be inside a call of it. Before the node is destroyed. */
+/* Pending calls end with ESTOPPED, but one-way calls are still sent. No thread may be using the
+ * proxy. Call it before the node is destroyed. */
 TROUPE_API void troupe_proxy_close(troupe_proxy_t **proxy);
-/* Waits until somebody serves it in a version that goes with ours. ETIMEOUT; EVERSION: only others do. Endpoints: EUNREACHABLE,
- * EAUTH, too. */
+/* Waits for a servant with a compatible version. ETIMEOUT; EVERSION: only incompatible servants
+ * exist. For endpoints also EUNREACHABLE and EAUTH. */
 TROUPE_API troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms);
 
 /* ---- requests and results -------------------------------------------------------------------- */
 
 typedef struct troupe_call_options {
     size_t size; /* sizeof(troupe_call_options_t) */
-    uint32_t
-        timeout_ms; /* 0: the proxy's. Never more than what is left to the call that a servant is serving. */
-    troupe_text_t key; /* Which instance, of a service with one a key; at most 255 bytes. */
+    /* 0: the proxy's. A nested call gets at most the time left to the outer call. */
+    uint32_t timeout_ms;
+    troupe_text_t key; /* Selects the instance of a keyed service; at most 255 bytes. */
     const troupe_header_t *headers;
     size_t header_len;
-    /* A servant's call for which this one is made: it has that one's principal, and no more time, unless that one was answered
-     * or is a stream. NULL: the one that is being served, or whose call's result is (troupe_proxy_ask). In other callbacks, of
-     * timers and messages, say it: troupe_call_due. Only in callbacks of its servant. */
+    /* The outer call, which passes on its principal and, unless it is answered or a stream, its
+     * deadline. NULL: the call being served, also in the `on_result` of a nested troupe_proxy_ask.
+     * In timer and message callbacks, set it from troupe_call_due. Only in callbacks of the outer
+     * call's servant. */
     const struct troupe_call *within;
 } troupe_call_options_t;
 
@@ -111,25 +114,25 @@ typedef struct troupe_call_options {
         sizeof(troupe_call_options_t), 0, {0, 0}, 0, 0, 0                                          \
     }
 
-/* What is asked of whom. All of it is borrowed until the function returns. */
+/* A call's target and arguments, all borrowed until the function returns. */
 typedef struct troupe_request {
     troupe_proxy_t *proxy;
     const troupe_method_t *method;        /* Of the proxy's service. */
     const void *message;                  /* Of the method's layout; NULL when it takes none. */
-    const troupe_call_options_t *options; /* NULL: as the proxy has it. */
+    const troupe_call_options_t *options; /* NULL: the proxy's settings. */
 } troupe_request_t;
 
 #define TROUPE_RESULT_ROOM 512u
 
-/* What became of a call. It holds what its pointers point to, so it can't be copied; it may be used for one call
- * after the other, each ends what it held before. */
+/* The outcome of a call. It owns what it points to, so do not copy it. It may be reused: each call
+ * frees the previous content. */
 typedef struct troupe_result {
     troupe_err_t error;
     uint32_t raised;      /* Number of the declared error; 0: none was raised. */
     const void *reply;    /* Of the reply's layout or the declared error's; NULL: none. */
-    const char *text;     /* Why it failed, for people; "" only of OK, EEND and ERAISED. */
-    troupe_ref_t servant; /* Who answered; none: nobody did. */
-    /* Its own from here on. */
+    const char *text;     /* The error message; "" only for OK, EEND and ERAISED. */
+    troupe_ref_t servant; /* The servant that answered, or none. */
+    /* Private. */
     const void *headers;
     size_t headers_size;
     troupe_memory_t memory;
@@ -147,9 +150,9 @@ typedef struct troupe_result {
         }                                                                                          \
     }
 
-/* Ends what it holds; then it is as new. NULL is allowed. */
+/* Frees the content and resets the result. NULL is allowed. */
 TROUPE_API void troupe_result_free(troupe_result_t *result);
-/* A header of the answer, of a stream with its end; empty when there is none. */
+/* A header of the reply, or of a stream's end; empty if absent. */
 TROUPE_API troupe_text_t troupe_result_header(const troupe_result_t *result, const char *name);
 
 /* ---- calling --------------------------------------------------------------------------------- */
@@ -157,8 +160,8 @@ TROUPE_API troupe_text_t troupe_result_header(const troupe_result_t *result, con
 /* Calls and waits. `result` may be NULL. Returns result->error. Not on a dispatcher: ETHREAD. */
 TROUPE_API troupe_err_t troupe_proxy_call(const troupe_request_t *request, troupe_result_t *result);
 
-/* Calls a one-way method: OK means that it is on its way. In an actor's callback the actor sends it, and is parked
- * like any sender when it outruns the servant; another thread waits for room, up to the dispatch time-out: EFULL. */
+/* Calls a one-way method. OK means sent, not delivered. An actor that outruns the servant is
+ * parked. Another thread waits up to `dispatch_timeout_ms`, and then gets EFULL. */
 TROUPE_API troupe_err_t troupe_proxy_send(const troupe_request_t *request);
 
 /* The end of a call that an actor made, or one more reply of a stream. `result` is valid until it returns. Errors
@@ -166,11 +169,11 @@ TROUPE_API troupe_err_t troupe_proxy_send(const troupe_request_t *request);
 typedef troupe_err_t (*troupe_result_fn)(troupe_actor_t *self, void *state,
                                          const troupe_result_t *result, void *context);
 
-/* Calls from an actor. `on_result` is called as an ask's on_reply is: on its dispatcher, between two receives,
- * exactly once; not any more if the actor stops or restarts. Made while the actor serves a call, it is still for that one:
- * calls made in on_result have its principal and, while it waits for its answer, no more time than it has; a stream bounds
- * none. Of a stream on_result is called for each reply, and at last with the stream's end (EEND) or an error; ECANCELED
- * returned by it ends the stream, and is no failure. An error returned here means that there is no call. */
+/* Calls from an actor. If this returns an error, no call was made. `on_result` runs exactly once,
+ * on the actor's dispatcher between two receives, unless the actor stops or restarts first. For a
+ * stream it runs for each reply, and finally with EEND or an error. It may return ECANCELED to end
+ * the stream, which is not a failure. If the actor is serving a call, calls made in `on_result` are
+ * nested in that call too: see `within`. */
 TROUPE_API troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_request_t *request,
                                          troupe_result_fn on_result, void *context);
 
@@ -178,7 +181,7 @@ TROUPE_API troupe_err_t troupe_proxy_ask(troupe_actor_t *self, const troupe_requ
 
 typedef struct troupe_slot troupe_slot_t;
 
-/* Calls and returns at once. An error means that there is no call. Any thread. */
+/* Starts a call without waiting. After an error no call was made. Any thread. */
 TROUPE_API troupe_err_t troupe_proxy_begin(const troupe_request_t *request,
                                            troupe_slot_t **ret_slot);
 
@@ -187,17 +190,18 @@ TROUPE_API bool troupe_slot_is_done(troupe_slot_t *slot);
  * once in it: EINVAL. Not on a dispatcher. */
 TROUPE_API troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t done_min,
                                           uint32_t timeout_ms);
-/* Waits for the result, gives it out and ends the slot. Returns result->error. `result` may be NULL. */
+/* Waits for the result, and frees the slot. Returns result->error. `result` may be NULL. */
 TROUPE_API troupe_err_t troupe_slot_take(troupe_slot_t **slot, troupe_result_t *result);
-/* The next reply of a stream. EEND: it has ended well; ETIMEOUT: none came in time, and it goes on; others end it.
- * The slot remains until troupe_slot_cancel. */
+/* Takes a stream's next reply. EEND: normal end; ETIMEOUT: no reply yet, and the stream continues.
+ * Other errors end the stream. Free the slot with troupe_slot_cancel. */
 TROUPE_API troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms,
                                          troupe_result_t *result);
-/* Gives up: tells the servant, if it isn't done, and ends the slot. NULL is allowed. */
+/* Cancels the call if it is unfinished, and frees the slot. NULL is allowed. */
 TROUPE_API void troupe_slot_cancel(troupe_slot_t **slot);
 
-/* Called with the result once it is there, or at once. On a thread of the node's; of an endpoint's proxy on any that waits for
- * its answers. Must not wait for others, which is ETHREAD, nor close the proxy. */
+/* Called with the result, at once if it is ready. Runs on one of the node's threads or, for an
+ * endpoint, on any thread that waits for the proxy's replies. Must not wait for other calls
+ * (ETHREAD) or close the proxy. */
 typedef void (*troupe_slot_fn)(void *context, const troupe_result_t *result);
 /* Takes the slot over. */
 TROUPE_API void troupe_slot_then(troupe_slot_t **slot, troupe_slot_fn fn, void *context);

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Serving: a *servant* is an actor that implements a contract's service. The program writes a function for each
- * method; troupec generates the struct that they go into, and what turns calls into calls of them:
+/* Serving: a *servant* is an actor that implements a contract's service. The program writes one
+ * function per method. troupec generates the struct that holds them, and the dispatch code:
  *
  *     static troupe_err_t open_account(troupe_actor_t *self, void *state, troupe_call_t *call,
  *                                      const bank_account_t *request)
@@ -15,9 +15,9 @@
  *     troupe_servant_t servant = bank_teller_servant(&methods, &behavior);
  *     err = troupe_serve(node, &servant, NULL, &ref);
  *
- * What a function returns: OK, when it has answered, or will (troupe_call_defer); a method without a reply is answered
- * by that. A condition (an error below 100) is answered to the caller, and the servant goes on. A fault is answered,
- * too, and is then a failure of the actor, which its supervisor decides about. Since 0.1. */
+ * A function returns OK after it has replied or deferred (troupe_call_defer). For a method without
+ * a reply, OK is the reply. An error goes to the caller. After a condition (below 100) the servant
+ * continues. A fault also fails the actor, and its supervisor decides. Since 0.1. */
 
 #ifndef TROUPE_SERVICE_H
 #define TROUPE_SERVICE_H
@@ -35,23 +35,24 @@ typedef troupe_err_t (*troupe_method_fn)(troupe_actor_t *self, void *state, trou
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-/* All copy what they are given and answer at once: it may lie on the stack. Answering twice: EBUSY. Errors of packing
- * (EBODY, ETOOBIG) leave the call unanswered. What the caller no longer waits for is not sent, and OK. */
+/* These functions copy their arguments and reply at once. EBUSY: already answered. After EBODY or
+ * ETOOBIG the call is still unanswered. If the caller no longer waits, they send nothing and return
+ * OK. */
 
-/* `reply` is of the method's layout; NULL for a method without. Of a stream: one more, and EFULL when the caller is
- * behind: send it again after TROUPE_DUE_ROOM. */
+/* `reply` has the method's layout, or is NULL if the method has none. On a stream it sends one more
+ * reply. EFULL: the stream's caller is behind; retry after TROUPE_DUE_ROOM. */
 TROUPE_API troupe_err_t troupe_call_reply(troupe_call_t *call, const void *reply);
 /* Ends a stream. */
 TROUPE_API troupe_err_t troupe_call_end(troupe_call_t *call);
-/* An error that the contract declares for the method (EINVAL: it doesn't). Returns OK, so that it may be returned. */
+/* Replies with a declared error, and returns OK. EINVAL: the method does not declare it. */
 TROUPE_API troupe_err_t troupe_call_raise(troupe_call_t *call, const troupe_layout_t *error,
                                           const void *data);
-/* Any other error, with words for people; NULL: none. */
+/* Replies with any other error. `text` is a message, or NULL. */
 TROUPE_API troupe_err_t troupe_call_fail(troupe_call_t *call, troupe_err_t error, const char *text);
 
 /* ---- answering later ------------------------------------------------------------------------- */
 
-/* An answer that is due. A value: it never dangles, and is stale once the call has ended. */
+/* The handle of a deferred call. It never dangles, and becomes stale when the call ends. */
 typedef struct troupe_due {
     uint64_t id;
 } troupe_due_t;
@@ -59,12 +60,12 @@ typedef struct troupe_due {
 /* Keeps the call open after the function has returned, with its headers; the request is not kept. A stream must be kept
  * open to go on. EFULL past the servant's `due_max`; ENOMEM. */
 TROUPE_API troupe_err_t troupe_call_defer(troupe_call_t *call, troupe_due_t *ret_due);
-/* The call again, in any callback of the same servant; NULL when it has ended. */
+/* Returns the deferred call, in any callback of the same servant; NULL if it has ended. */
 TROUPE_API troupe_call_t *troupe_call_due(troupe_actor_t *self, troupe_due_t due);
 
 typedef enum troupe_due_event {
-    TROUPE_DUE_ENDED =
-        1, /* The caller has cancelled it, its time is over, or it is gone: stop working for it. */
+    /* The call was cancelled or timed out, or the caller is gone. */
+    TROUPE_DUE_ENDED = 1,
     TROUPE_DUE_ROOM = 2, /* A stream that was full takes replies again. */
 } troupe_due_event_t;
 
@@ -83,7 +84,7 @@ TROUPE_API troupe_text_t troupe_call_header(const troupe_call_t *call, const cha
 /* Adds a header to the answer; a stream has them with its end. Copied. ETOOBIG, EINVAL, ENOMEM; EBUSY: it was answered. */
 TROUPE_API troupe_err_t troupe_call_set_header(troupe_call_t *call, const char *name,
                                                troupe_text_t value);
-/* Milliseconds that the caller still waits; 0: no longer; UINT32_MAX: it doesn't wait at all. */
+/* Milliseconds until the deadline; 0: it has passed; UINT32_MAX: the caller does not wait. */
 TROUPE_API uint32_t troupe_call_left_ms(const troupe_call_t *call);
 
 /* ---- servants -------------------------------------------------------------------------------- */
@@ -93,12 +94,13 @@ typedef struct troupe_servant {
     const troupe_service_t *service;
     const troupe_method_fn *functions; /* In the order of service->methods; generated. */
     const void *methods;               /* What these call: the program's. */
-    /* What an instance is besides: state, init, stop ...; `receive` gets what is no call. NULL: it has no state. */
+    /* An instance's state and callbacks. `receive` gets the messages that are not calls. NULL: no
+     * state. */
     const troupe_behavior_t *behavior;
-    troupe_due_fn on_due; /* NULL: it doesn't care. */
+    troupe_due_fn on_due; /* May be NULL. */
 } troupe_servant_t;
 
-/* Who answers. Instances beyond the first are children of the servant that was spawned. */
+/* Which actor handles a call. Further instances are children of the spawned servant. */
 typedef enum troupe_instances {
     TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
     TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
@@ -115,13 +117,13 @@ typedef struct troupe_serve_options {
     size_t size;      /* sizeof(troupe_serve_options_t) */
     const char *name; /* Of the actor below /user; NULL: the service's. */
     troupe_instances_t instances;
-    uint32_t
-        idle_ms; /* CALLER, KEY: an instance ends when nobody called it for so long; 0: 300,000. */
+    /* CALLER, KEY: an instance stops after this time without calls; 0: 300,000. */
+    uint32_t idle_ms;
     uint32_t instances_max; /* Beyond that EFULL; 0: 65,536. */
     uint32_t
         queue_len_max; /* Calls that may wait for one instance; beyond that EFULL at once; 0: 65,536. */
     uint32_t due_max;        /* Calls of one instance that may be answered later; 0: 65,536. */
-    bool is_private;         /* Other nodes are not told: it is called by path or reference. */
+    bool is_private;         /* Not announced to other nodes; call it by path or reference. */
     troupe_permit_fn permit; /* NULL: methods with a permission are refused. */
     void *permit_context;
     const troupe_interceptor_t *interceptors; /* Copied. */

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Looking at services: who serves what, in which version, how it fares; and what passes, in plain text.
+/* Inspecting services: servants, versions, statistics and call logging.
  *
  * Thread rule: any thread. Since 0.1. */
 
@@ -20,12 +20,13 @@ typedef struct troupe_service_info {
     troupe_ref_t servant; /* Of this node or another one. */
     uint32_t instances;   /* troupe_instances_t */
     bool is_reachable;
-    const char *
-        refused; /* Why it doesn't go with the version that this node has; "": it does, or we have none. */
+    /* Why its version is incompatible with this node's; "" if it is compatible, or this node has
+     * none. */
+    const char *refused;
 } troupe_service_info_t;
 
 typedef void (*troupe_service_fn)(void *user, const troupe_service_info_t *info);
-/* Calls `fn` for each, with a lock held: it must not call back into this room. */
+/* Calls `fn` for each servant, under a lock. `fn` must not call service or proxy functions. */
 TROUPE_API void troupe_services(troupe_node_t *node, troupe_service_fn fn, void *user);
 
 /* Asks a servant for the description of its contract, which troupe_contract_load reads. `ret_size` bytes go to `out`;
@@ -37,15 +38,15 @@ TROUPE_API troupe_err_t troupe_service_describe(troupe_node_t *node, troupe_ref_
 typedef struct troupe_method_stats {
     const char *service;
     const char *method;
-    uint64_t calls;    /* That were begun. */
-    uint64_t errors;   /* Of them, those that ended in anything but OK, declared errors included. */
-    uint64_t bytes_in; /* Messages as they went: packed, or from callers of this node in memory. */
+    uint64_t calls;    /* Calls started. */
+    uint64_t errors;   /* Calls that failed, including declared errors. */
+    uint64_t bytes_in; /* Packed size, or size in memory for local callers. */
     uint64_t bytes_out;
-    uint64_t
-        p50_ns; /* From its beginning to its answer; one call of eight is timed, rounded up by a quarter at most. */
+    /* From start to reply. One call in eight is timed, and values are rounded up by at most 25%. */
+    uint64_t p50_ns;
     uint64_t p99_ns;
-    uint64_t cancelled; /* Never begun: their callers had given up before it was their turn, */
-    uint64_t expired;   /* or their time was over by then. Not among `calls`. */
+    uint64_t cancelled; /* Cancelled before they started. Not in `calls`. */
+    uint64_t expired;   /* Timed out before they started. Not in `calls`. */
 } troupe_method_stats_t;
 
 typedef void (*troupe_method_stats_fn)(void *user, const troupe_method_stats_t *stats);
@@ -61,12 +62,12 @@ typedef struct troupe_error_count {
 typedef struct troupe_proxy_stats {
     const char *service;
     const char *method;
-    uint64_t calls;  /* That have ended; of one-way calls those that have left. */
-    uint64_t errors; /* Of them, those that ended in anything but OK, */
-    const troupe_error_count_t *failed; /* and in what: `failed_len` errors. */
+    uint64_t calls;                     /* Calls that ended, and one-way calls that were sent. */
+    uint64_t errors;                    /* Calls that failed. */
+    const troupe_error_count_t *failed; /* `failed_len` counts, by error. */
     size_t failed_len;
     uint64_t retries;   /* How often one was sent to another servant, or by another connection. */
-    uint64_t bytes_out; /* Messages as they went: packed, or to servants of this node in memory. */
+    uint64_t bytes_out; /* Packed size, or size in memory for local servants. */
     uint64_t bytes_in;
     uint64_t p50_ns; /* From the call to its result; as above, and 0 for one-way calls. */
     uint64_t p99_ns;
@@ -76,9 +77,10 @@ typedef void (*troupe_proxy_stats_fn)(void *user, const troupe_proxy_stats_t *st
 /* Calls `fn` for each method that was called, as above. Proxies without a node are not counted. */
 TROUPE_API void troupe_proxy_stats(troupe_node_t *node, troupe_proxy_stats_fn fn, void *user);
 
-/* Writes calls and answers of a service ("bank.teller"; NULL: of all) to the node's log from now on, or no longer: level
- * info, room rpc, messages as troupe_layout_print has them. What is served here is `call` and `answer`, what proxies of this node
- * call is `called` and `result`. ENOENT: it is neither served here nor has a proxy been opened for it. */
+/* Turns logging of a service's calls on or off ("bank.teller"; NULL: all services). Records have
+ * level info and module rpc, and show messages as troupe_layout_print does. Servants log `call` and
+ * `answer`, and proxies `called` and `result`. ENOENT: this node has no servant or proxy for the
+ * service. */
 TROUPE_API troupe_err_t troupe_service_dump(troupe_node_t *node, const char *service, bool is_on);
 
 TROUPE_END_DECLS
