@@ -23,22 +23,21 @@
 
 TROUPE_BEGIN_DECLS
 
-/* How a request has ended, before the client is told. Filters may change `error` and `data`, to
- * what outlives their call. */
+/* A request's outcome, before it is sent. A filter may change `error` and `data`; the new values
+ * must outlive its call. */
 typedef struct troupe_hub_result {
     const char *error; /* NULL: a success. */
     troupe_hub_data_t data;
     troupe_err_t failure; /* Of `request-failed`; else OK. */
 } troupe_hub_result_t;
 
-/* Around actions: the hub's filters, then the handler's, and back in the opposite order. Each
+/* Filters run around actions: the hub's, then the handler's, and back in reverse order. Each
  * function may be NULL. */
 typedef struct troupe_hub_filter {
     /* If it answers, rejects or returns an error, neither further filters nor the action run. */
     troupe_err_t (*before)(troupe_hub_request_t *request, void *context);
-    /* One of these is called for each filter that the request has reached. The hub's own filters
-     * get `on_error` also of requests that are refused before any: invalid, busy, or without a
-     * session. */
+    /* One of these runs for each filter that the request reached. The hub's filters also get
+     * `on_error` for requests refused earlier: invalid, busy or unauthorized. */
     void (*after)(const troupe_hub_request_t *request, troupe_hub_result_t *result, void *context);
     void (*on_error)(const troupe_hub_request_t *request, troupe_hub_result_t *result,
                      void *context);
@@ -48,34 +47,35 @@ typedef struct troupe_hub_filter {
 typedef struct troupe_hub_action {
     const char *name;
     troupe_hub_action_fn run;
-    /* What `data` must be, else the request is invalid; none, or null, is a message without fields.
-     * NULL: anything. */
+    /* The layout of `data`; other data is an invalid request. Missing or null data is read as an
+     * empty message. NULL: any data. */
     const troupe_layout_t *layout;
     bool is_anonymous; /* It needs no session. */
 } troupe_hub_action_t;
 
-/* Clients call "<its name>:<the action's name>". Neither has a colon, or begins with @. */
+/* Clients call "<handler>:<action>". Neither name may contain a colon or begin with @. */
 typedef struct troupe_hub_handler {
     const char *name;
     const troupe_hub_action_t *actions;
     size_t action_len;
     const troupe_hub_filter_t *filters;
     size_t filter_len;
-    bool is_anonymous; /* All its actions are. */
+    bool is_anonymous; /* None of its actions needs a session. */
     void *context;
 } troupe_hub_handler_t;
 
-/* In the connection's actor, with the hub's `context`. An error is logged, and closes it with 1011.
- * Each may be NULL. */
+/* Hooks run in the connection's actor, with the hub's `context`. An error is logged, and closes the
+ * connection with 1011. Each may be NULL. */
 typedef struct troupe_hub_hooks {
     troupe_err_t (*connected)(troupe_actor_t *self, void *context);
-    /* It was admitted: behind `connected` at the upgrade, and before each `auth:success`. */
+    /* The client got a session: after `connected` at the upgrade, and before each
+     * `auth:success`. */
     troupe_err_t (*authenticated)(troupe_actor_t *self, void *context);
     /* Once for each `connected`. It still has its session and groups. */
     void (*disconnected)(troupe_actor_t *self, void *context);
-    /* What other actors, topics and its timers tell it. */
+    /* A message from another actor, a topic or a timer. */
     troupe_err_t (*message)(troupe_actor_t *self, const troupe_message_t *message, void *context);
-    /* Whether the client may put itself into this group (`@join`). NULL: into none. */
+    /* Whether the client may `@join` this group. NULL: never. */
     bool (*may_join)(troupe_actor_t *self, troupe_text_t group, void *context);
 } troupe_hub_hooks_t;
 
@@ -89,35 +89,34 @@ typedef enum troupe_hub_error {
     TROUPE_HUB_ERROR_LEN
 } troupe_hub_error_t;
 
-/* What one connection may cost; docs/hub-protocol.md, "Bounded work". 0 is the default. */
+/* Limits per connection; see "Bounded work" in docs/hub-protocol.md. Zero means the default. */
 typedef struct troupe_hub_limits {
-    uint32_t message_size_max; /* As JSON, both ways; 1 MiB, and 16 at most. */
-    uint32_t actions_max;      /* Deferred at once; as many wait in order. 16. */
-    uint32_t commands_max;     /* `auth:` and `logout` that wait besides; one more is a flood. 4. */
-    /* Requests that are read behind those that wait; then reading pauses, as it does when all have
-     * more than `message_size_max` together. 256. */
+    uint32_t message_size_max; /* As JSON, both ways; 1 MiB, at most 16 MiB. */
+    uint32_t actions_max;      /* Deferred requests, and as many waiting ones. 16. */
+    uint32_t commands_max;     /* Waiting `auth:` and `logout`; one more is a flood. 4. */
+    /* Requests read ahead of the waiting ones. Reading pauses at this number, or when they total
+     * more than `message_size_max`. 256. */
     uint32_t intake_max;
     uint32_t wait_ms;      /* A request that has not begun by then is `busy`. 5,000. */
-    uint32_t action_ms;    /* A deferred one has failed. 300,000. */
-    uint32_t broadcast_ms; /* A socket that has not taken a broadcast is cut. 10,000. */
+    uint32_t action_ms;    /* A deferred request fails after this time. 300,000. */
+    uint32_t broadcast_ms; /* Time to read a broadcast, or be disconnected. 10,000. */
 } troupe_hub_limits_t;
 
-/* What some groups have besides. The first rule that matches counts; all nodes must have the
- * same. */
+/* Enables presence or history for groups. The first matching rule applies. All nodes must have the
+ * same rules. */
 typedef struct troupe_hub_group_rule {
     const char *prefix; /* Of the groups' names; "": all. */
-    bool has_presence;  /* Members are told who is there, comes and goes, on all nodes. */
-    /* Broadcasts are numbered, and so many kept for clients that come back (<troupe/history.h>); 0:
-     * none. */
+    bool has_presence;  /* Members see the list, joins and leaves of all nodes. */
+    /* Numbered broadcasts kept for clients that resume (<troupe/history.h>); 0: no history. */
     uint32_t history_len;
-    uint32_t history_ms; /* But no longer; 0: for any time. */
+    uint32_t history_ms; /* Their maximum age; 0: no limit. */
 } troupe_hub_group_rule_t;
 
 /* The struct is copied; all that it points to must live as long as the node. */
 typedef struct troupe_hub_options {
     size_t size; /* sizeof(troupe_hub_options_t) */
-    /* Up to 64 letters, digits, - and _. Hubs of one name are one hub. Its actors are below
-     * /user/<name>. NULL: "hub". */
+    /* Up to 64 letters, digits, - and _. Nodes that use the same name form one hub. Its actors are
+     * below /user/<name>. NULL: "hub". */
     const char *name;
     const troupe_hub_handler_t *handlers;
     size_t handler_len;
@@ -127,8 +126,8 @@ typedef struct troupe_hub_options {
      * It may defer. NULL: all are anonymous. */
     troupe_hub_action_fn authenticate;
     const char *token_parameter; /* Of the upgrade's query; NULL: "token". */
-    bool keeps_session; /* After `auth:failed` a client has the session that it had, not none. */
-    bool admits_on_failure; /* When the authenticator fails at the upgrade: anonymous, not 401. */
+    bool keeps_session;          /* `auth:failed` keeps the previous session. */
+    bool admits_on_failure; /* An authenticator failure at the upgrade gives anonymous, not 401. */
     bool is_send_only;      /* This node has no connections, and is sent no broadcasts. */
     troupe_hub_hooks_t hooks;
     void *context;
@@ -138,8 +137,8 @@ typedef struct troupe_hub_options {
     troupe_hub_limits_t limits;
     const troupe_hub_group_rule_t *group_rules;
     size_t group_rule_len;
-    /* How broadcasts reach other nodes (<troupe/backplane.h>); the hub's once it is open. NULL: by
-     * the cluster. */
+    /* How broadcasts reach other nodes (<troupe/backplane.h>). The hub owns it after a successful
+     * open. NULL: through the cluster. */
     struct troupe_backplane *backplane;
 } troupe_hub_options_t;
 
@@ -158,10 +157,10 @@ static inline troupe_hub_options_t troupe_hub_options_make(void)
     }
 #endif
 
-/* Makes a hub on a node that was started. It is the node's: it ends when that stops, and is freed
- * when that is destroyed. When this returns, broadcasts of all reachable members arrive. EINVAL:
- * the node's log says which option, handler or action is wrong; EEXIST: the name is taken;
- * ENOTREADY: the node runs no pub/sub; ESTOPPED; ENOMEM. Any thread but a dispatcher's. */
+/* Opens a hub on a started node. The node stops and frees the hub. On return, the hub receives
+ * broadcasts from all reachable members. EINVAL: the node's log names the wrong option, handler or
+ * action; EEXIST: the name is taken; ENOTREADY: the node runs no pub/sub; ESTOPPED; ENOMEM. Any
+ * thread but a dispatcher's. */
 TROUPE_API troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *options,
                                         troupe_hub_t **ret_hub);
 
@@ -174,8 +173,7 @@ TROUPE_API troupe_err_t troupe_hub_listen(troupe_hub_t *hub,
                                           const troupe_listener_options_t *options,
                                           troupe_ref_t *ret_listener);
 
-/* Of this node, since the start. requests = succeeded + rejected + errors + abandoned + those under
- * way. */
+/* This node's totals. requests = succeeded + rejected + errors + abandoned + in flight. */
 typedef struct troupe_hub_info {
     size_t size;          /* sizeof(troupe_hub_info_t), set by the caller */
     uint64_t connections; /* Now. */
@@ -183,14 +181,14 @@ typedef struct troupe_hub_info {
     uint64_t succeeded;
     uint64_t rejected;                     /* With an error of the program's. */
     uint64_t errors[TROUPE_HUB_ERROR_LEN]; /* With one of the hub's. */
-    uint64_t abandoned;                    /* Their connection ended before. */
+    uint64_t abandoned;                    /* The connection ended first. */
     uint64_t refused;                      /* Upgrades and `auth:`, by the authenticator. */
     uint64_t broadcasts;                   /* Made here. */
     uint64_t deliveries;                   /* Put into connections' output, one for each. */
-    uint64_t undelivered; /* Not, as the connection was ending, or was cut for it. */
-    uint64_t dropped;     /* Broadcasts that could not be passed on, or were malformed. */
-    uint64_t cut;         /* Connections, as they did not read. */
-    uint64_t floods;      /* Connections closed with 1008. */
+    uint64_t undelivered;                  /* Skipped: the connection was ending, or too slow. */
+    uint64_t dropped; /* Broadcasts that could not be passed on, or were malformed. */
+    uint64_t cut;     /* Connections closed for not reading. */
+    uint64_t floods;  /* Connections closed with 1008. */
 } troupe_hub_info_t;
 
 /* Any thread. */

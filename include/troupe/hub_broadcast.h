@@ -4,11 +4,11 @@
 /* Broadcasts of a hub (<troupe/hub.h>): to connections on all nodes that have a hub of the same
  * name.
  *
- * A broadcast crosses to a node once, is encoded once on each dispatcher, and all sockets are given
- * the same bytes. It reaches those who are of its target when it arrives. What one actor or thread
- * broadcasts arrives in that order; what goes to a group with a history in the same order for
- * everybody, but in none with other targets. A connection gets all that its node gets for it, or is
- * cut, or told of a gap. Actors that send faster than that is delivered are parked. Since 0.1. */
+ * A broadcast is sent once per node and encoded once per dispatcher. It reaches the connections
+ * that match its target on arrival. Broadcasts of one actor or thread stay in order. A group with a
+ * history has one order for all members, but none relative to other targets. A connection gets
+ * every broadcast that reaches its node, or is disconnected, or is told of a gap. Actors that
+ * outrun delivery are parked. Since 0.1. */
 
 #ifndef TROUPE_HUB_BROADCAST_H
 #define TROUPE_HUB_BROADCAST_H
@@ -17,16 +17,16 @@
 
 TROUPE_BEGIN_DECLS
 
-/* The numbers stand in the envelopes of backplanes. */
+/* These numbers appear in backplane envelopes. */
 typedef enum troupe_hub_target_kind {
     TROUPE_HUB_ALL = 0,
     TROUPE_HUB_CONNECTION = 1,
     TROUPE_HUB_SESSION = 2,
     TROUPE_HUB_GROUP = 3,
-    TROUPE_HUB_GROUPS = 4, /* Once for each connection that is in any of them. In no history. */
+    TROUPE_HUB_GROUPS = 4, /* The union of several groups. Not stored in histories. */
 } troupe_hub_target_kind_t;
 
-/* Zeroed, it is everybody. Borrowed for the call. */
+/* Zeroed, it targets all connections. Borrowed for the call. */
 typedef struct troupe_hub_target {
     troupe_hub_target_kind_t kind;
     troupe_text_t id;            /* CONNECTION, SESSION, GROUP. */
@@ -42,9 +42,9 @@ typedef struct troupe_hub_broadcast {
     troupe_hub_data_t data;
 } troupe_hub_broadcast_t;
 
-/* In a callback of any actor of the hub's node. OK: it is on its way. EINVAL: a name is none;
- * EBODY; ETOOBIG: for the hub's `message_size_max`, or its backplane; EOVERLOAD, ENOMEM. After an
- * error nobody gets it. */
+/* Broadcasts from a callback of any actor of the hub's node. OK means sent, not delivered. EINVAL:
+ * an invalid name; EBODY; ETOOBIG: for `message_size_max` or the backplane; EOVERLOAD, ENOMEM.
+ * After an error nothing was sent. */
 TROUPE_API troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t *hub,
                                              const troupe_hub_broadcast_t *broadcast);
 
@@ -52,12 +52,12 @@ TROUPE_API troupe_err_t troupe_hub_broadcast(troupe_actor_t *self, troupe_hub_t 
 TROUPE_API troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
                                         uint32_t timeout_ms);
 
-/* What became of a broadcast. Beyond a backplane other than the cluster nobody is counted. */
+/* A broadcast's delivery count. It omits nodes behind an external backplane. */
 typedef struct troupe_hub_receipt {
     uint64_t tag;
-    uint64_t connections; /* Into whose output it was put. */
-    /* OK; ETIMEOUT: some node has not answered in 5 s, and is not counted; EFULL: nobody is, as
-     * 65,536 receipts are awaited. */
+    uint64_t connections; /* Connections for which it was queued. */
+    /* OK; ETIMEOUT: a node did not answer in 5 s, and is not counted; EFULL: 65,536 receipts are
+     * pending, and nothing is counted. */
     uint32_t error;
     uint32_t reserved;
 } troupe_hub_receipt_t;
@@ -72,15 +72,14 @@ TROUPE_API troupe_err_t troupe_hub_broadcast_confirmed(troupe_actor_t *self, tro
 TROUPE_API const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
                                                           const troupe_message_t *message);
 
-/* The actors of this node's connections that are of the target now, to be told or poisoned; in no
- * order. Copies up to `capacity`; `ret_len` says how many there are. EINVAL. Any thread; takes
- * short locks. */
+/* Finds the actors of this node's connections that match the target, in no order. Copies up to
+ * `capacity`; `ret_len` gets the total. EINVAL. Any thread; takes short locks. */
 TROUPE_API troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
                                         troupe_ref_t *ret_connections, size_t capacity,
                                         size_t *ret_len);
 
-/* This node's connections of that session get one with these groups, soon. ENOENT: there are none;
- * EINVAL; ENOMEM; as troupe_port_tell. Any thread. */
+/* Replaces the session's groups on this node's connections, asynchronously. ENOENT: the session has
+ * no connection here; EINVAL; ENOMEM; the errors of troupe_port_tell. Any thread. */
 TROUPE_API troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                            const troupe_text_t *groups, size_t group_len);
 

@@ -10,9 +10,9 @@
  *     err = troupe_hub_client_call(client, &say, &reply);
  *     troupe_hub_reply_fini(&reply);
  *
- * All that is asked of it is a *call*, which ends with one *reply*; all that it says unasked is an
- * *event*. It connects at the first call, and again when the connection is lost. On each socket it
- * authenticates and joins its groups before the calls that wait are sent, in their order.
+ * Each operation is a *call*, which ends with one *reply*. Everything else is an *event*. The
+ * client connects at the first call, and reconnects after a loss. On each socket it authenticates
+ * and joins its groups, and then sends the waiting calls in order.
  *
  * Thread rule: any number of threads and actors may share a client. Callbacks run on the client's
  * dispatcher unless they say otherwise, and must not block. Since 0.1. */
@@ -28,7 +28,7 @@ TROUPE_BEGIN_DECLS
 
 typedef struct troupe_hub_client troupe_hub_client_t;
 
-#define TROUPE_HUB_TOKEN_SIZE 8192u /* Room for a token, or a path and query, with its zero. */
+#define TROUPE_HUB_TOKEN_SIZE 8192u /* Bytes of a token, or a path and query, with its zero. */
 #define TROUPE_HUB_EPOCH_SIZE 64u   /* The same for an epoch. */
 
 typedef enum troupe_hub_client_state {
@@ -36,9 +36,9 @@ typedef enum troupe_hub_client_state {
     TROUPE_HUB_CLIENT_CONNECTING,
     TROUPE_HUB_CLIENT_CONNECTED, /* And authenticated, if it has a token. */
     TROUPE_HUB_CLIENT_RECONNECTING,
-    /* It tries no more, and calls fail with the reason, until one is CONNECT or AUTHENTICATE. */
+    /* Not reconnecting. Calls fail with the reason, until a CONNECT or AUTHENTICATE call. */
     TROUPE_HUB_CLIENT_DISCONNECTED,
-    TROUPE_HUB_CLIENT_DISPOSED, /* Or its node has stopped. For good. */
+    TROUPE_HUB_CLIENT_DISPOSED, /* Disposed, or its node has stopped. Final. */
 } troupe_hub_client_state_t;
 
 /* A place in the history of a group. */
@@ -50,12 +50,12 @@ typedef struct troupe_hub_position {
 /* ---- events ---------------------------------------------------------------------------------- */
 
 typedef enum troupe_hub_event_kind {
-    TROUPE_HUB_EVENT_BROADCAST = 0, /* Also who comes and goes: the action "@presence". */
+    TROUPE_HUB_EVENT_BROADCAST = 0, /* Includes joins and leaves, as the action "@presence". */
     TROUPE_HUB_EVENT_STATE,
-    /* Broadcasts to `group` are gone. Without a group: the hub's node may have missed any. */
+    /* Broadcasts to `group` were lost. Without a group, any broadcast may have been. */
     TROUPE_HUB_EVENT_GAP,
-    TROUPE_HUB_EVENT_LEFT,     /* It could not join `group` again, and tries no more. */
-    TROUPE_HUB_EVENT_OVERFLOW, /* Stands in the place of events that found no room in the queue. */
+    TROUPE_HUB_EVENT_LEFT,     /* Rejoining `group` failed, and is not retried. */
+    TROUPE_HUB_EVENT_OVERFLOW, /* Replaces events that did not fit into the queue. */
 } troupe_hub_event_kind_t;
 
 /* Strings are "" where the kind has no such part. */
@@ -63,10 +63,10 @@ typedef struct troupe_hub_event {
     troupe_hub_event_kind_t kind;
     const char *action;
     troupe_text_t data; /* One JSON value, with either subprotocol; empty: none. */
-    const char *group;  /* Of a broadcast only if the group has a history, as is the position. */
+    const char *group;  /* On a broadcast, this and `position` are set only with a history. */
     troupe_hub_position_t position;
     bool is_replay;
-    uint64_t missed;                 /* GAP, OVERFLOW: how many; 0: nobody knows. */
+    uint64_t missed;                 /* GAP, OVERFLOW: how many; 0: unknown. */
     troupe_hub_client_state_t state; /* STATE: the new one. */
     troupe_err_t reason;             /* STATE, LEFT: as the `error` of a reply. */
     const char *text;                /* The reason in words. */
@@ -80,20 +80,20 @@ typedef struct troupe_hub_client_options {
     const char *url;     /* "ws://host[:port][/path][?query]" or "wss://...", percent-encoded. */
     const char *headers; /* More lines of the upgrade, each with its CR LF; NULL: none. */
     const troupe_tls_client_options_t *tls; /* Only with wss. NULL: the system's authorities. */
-    bool prefers_msgpack; /* It is offered; with a hub that does not agree JSON is spoken. */
+    bool prefers_msgpack;                   /* Offers MessagePack, and falls back to JSON. */
     troupe_deflate_t deflate;
     const char *token; /* For `auth:` on each socket; NULL: none. */
-    /* Called for each socket, unless the client is logged out, with the token so far ("": none),
-     * which it may overwrite. On the offload pool: it may block, but not on this client.
-     * EAUTH disconnects; after another error the next socket is tried. May be NULL. */
+    /* May overwrite the current token ("": none) before each socket, unless the client is logged
+     * out. Runs on the offload pool, and may block, but not on this client. EAUTH disconnects, and
+     * other errors cause a new attempt. May be NULL. */
     troupe_err_t (*renew_token)(void *context, char token[TROUPE_HUB_TOKEN_SIZE]);
     /* Gets each event, in order, borrowed. NULL: they wait for troupe_hub_client_next. */
     void (*on_event)(void *context, const troupe_hub_event_t *event);
     void *context;
-    uint32_t events_max;       /* That wait so, and 16 messages of the largest size. 256. */
-    uint32_t pending_max;      /* Calls that have not ended; 16 more that are no REQUEST. 256. */
+    uint32_t events_max; /* Queued events; 256. Their size is limited to 16 * `message_size_max`. */
+    uint32_t pending_max;      /* Unfinished calls; 256. Kinds other than REQUEST get 16 more. */
     uint32_t message_size_max; /* As the hub's. 1 MiB. */
-    uint32_t wait_ms;      /* Until a call is sent, and for `auth:` and `@join` of its own. 30 s. */
+    uint32_t wait_ms;      /* Until a call is sent; also for automatic `auth:` and `@join`. 30 s. */
     uint32_t answer_ms;    /* From then until a call is answered. 5 min. */
     uint32_t heartbeat_ms; /* Silence before a ping, and the time for its answer. 30 s. */
     /* As in troupe_connect_options_t. When it gives up it is DISCONNECTED. */
@@ -116,17 +116,17 @@ TROUPE_API troupe_err_t troupe_hub_client_open(troupe_node_t *node,
                                                const troupe_hub_client_options_t *options,
                                                troupe_hub_client_t **ret_client);
 
-/* Ends the connection, and all calls with ESTOPPED, later ones too; does not wait. So those who
- * share the client learn that they are to let go of it. Twice is once. NULL is allowed. */
+/* Closes the connection without waiting. Current and later calls end with ESTOPPED, which tells
+ * other threads to stop using the client. Idempotent. NULL is allowed. */
 TROUPE_API void troupe_hub_client_dispose(troupe_hub_client_t *client);
 
-/* Disposes of it, waits until its callbacks have returned for the last time, and nulls the pointer;
- * before the node is destroyed, and not in those callbacks. In an actor it does not wait. NULL is
+/* Disposes of the client, waits for its last callback, and nulls the pointer. In an actor it does
+ * not wait. Call it before the node is destroyed, and not in the client's callbacks. NULL is
  * allowed. */
 TROUPE_API void troupe_hub_client_close(troupe_hub_client_t **client);
 
-/* Takes the oldest event, which is the caller's. ETIMEOUT; ESTOPPED: DISPOSED, and none is left;
- * EINVAL: there is `on_event`; ETHREAD: on a dispatcher, unless the time-out is 0; ENOMEM. */
+/* Takes the oldest event, which the caller frees. ETIMEOUT; ESTOPPED: disposed, and no event is
+ * left; EINVAL: `on_event` is set; ETHREAD: on a dispatcher, unless the timeout is 0; ENOMEM. */
 TROUPE_API troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
                                                troupe_hub_event_t **ret_event);
 
@@ -138,7 +138,7 @@ typedef struct troupe_hub_client_info {
     troupe_hub_client_state_t state;
     uint32_t pending;      /* Calls that have not ended. */
     uint64_t connections;  /* How often it has become CONNECTED. */
-    uint64_t late_answers; /* For which no call waited (any more). */
+    uint64_t late_answers; /* Answers that matched no pending call. */
     uint64_t lost_events;  /* See TROUPE_HUB_EVENT_OVERFLOW. */
 } troupe_hub_client_info_t;
 
@@ -149,14 +149,14 @@ TROUPE_API troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client,
 
 typedef enum troupe_hub_call_kind {
     TROUPE_HUB_CALL_REQUEST = 0, /* `action`, with `data`. */
-    /* With `token`, which then serves later sockets too. A refusal leaves those logged out. */
+    /* Sends `token`, and keeps it for later sockets. After a refusal they are logged out. */
     TROUPE_HUB_CALL_AUTHENTICATE,
     TROUPE_HUB_CALL_LOGOUT,   /* However it ends, later sockets are logged out. */
-    TROUPE_HUB_CALL_JOIN,     /* `group`, and after a success again whenever that is needed. */
+    TROUPE_HUB_CALL_JOIN,     /* Joins `group` and, on success, rejoins when needed. */
     TROUPE_HUB_CALL_LEAVE,    /* However it ends, `group` is not joined again. */
-    TROUPE_HUB_CALL_PRESENCE, /* Who is in `group`: docs/hub-protocol.md has the data. */
+    TROUPE_HUB_CALL_PRESENCE, /* Lists the members of `group`; see docs/hub-protocol.md. */
     TROUPE_HUB_CALL_CONNECT,  /* Ends when the client is CONNECTED. */
-    /* Before its turn: other calls end with ECANCELED. Token and groups are kept. */
+    /* Skips the queue, and ends other calls with ECANCELED. Token and groups are kept. */
     TROUPE_HUB_CALL_DISCONNECT,
 } troupe_hub_call_kind_t;
 
@@ -167,16 +167,16 @@ typedef struct troupe_hub_call {
     troupe_hub_data_t data;
     const troupe_layout_t *reply_layout; /* What the data of a success must be; NULL: anything. */
     const char *token;
-    const char *query; /* CONNECT: that of the URL for later sockets, "token=t2"; NULL: it stays. */
+    const char *query; /* CONNECT: a new URL query, such as "token=t2"; NULL: unchanged. */
     const char *group;
-    /* JOIN, if the client has no position in the group: what came behind `after` is replayed, or
-     * without that up to `last` of the newest broadcasts. */
+    /* JOIN, if the client has no position in the group: replays the broadcasts after `after`, or
+     * else up to `last` of the newest. */
     troupe_hub_position_t after;
     uint32_t last;
     uint32_t wait_ms; /* 0: as in the options. */
     uint32_t answer_ms;
-    /* How often it is sent again, with a new id and both times anew, when `answer_ms` have passed
-     * or the connection was lost. The hub may have run it each time. */
+    /* Resends after `answer_ms` or a lost connection, each with a new id and fresh timeouts. The
+     * hub may run every attempt. */
     uint32_t retries;
 } troupe_hub_call_t;
 
@@ -186,18 +186,18 @@ typedef enum troupe_hub_phase {
 } troupe_hub_phase_t;
 
 typedef struct troupe_hub_reply {
-    /* ERAISED: the hub has answered with an error. ETIMEOUT. EUNREACHABLE: the connection was lost,
-     * or given up. EAUTH: `auth:failed`, 401 or 403. EPROTOCOL: that is no hub. EBODY: not of
-     * `reply_layout`. ETOOBIG. EFULL: of groups, or of what the hub has not read. ECANCELED.
-     * ESTOPPED. ENOMEM, EOVERLOAD; and the errors of troupe_connect for the files of TLS. */
+    /* ERAISED: the hub answered with an error. ETIMEOUT. EUNREACHABLE: the connection was lost or
+     * given up. EAUTH: `auth:failed`, 401 or 403. EPROTOCOL: the server is not a hub. EBODY: data
+     * violates `reply_layout`. ETOOBIG. EFULL: too many groups, or too much unsent output.
+     * ECANCELED. ESTOPPED. ENOMEM, EOVERLOAD; the TLS file errors of troupe_connect. */
     troupe_err_t error;
     troupe_hub_phase_t phase; /* In which it has ended. */
-    bool was_sent;            /* In any attempt. If not, the hub has surely not run it. */
+    bool was_sent;            /* In any attempt. If false, the hub has not run the call. */
     const char *code;         /* Of ERAISED: "troupe:error:busy"; else "". */
     troupe_text_t data;       /* One JSON value, with a zero behind it; empty: none. */
     const void *message; /* `data` as `reply_layout` has it; NULL without, or after an error. */
     troupe_problem_t problem; /* The error in words. */
-    troupe_memory_t memory;   /* Its own. */
+    troupe_memory_t memory;   /* Private. */
 } troupe_hub_reply_t;
 
 /* The reply is borrowed. While the node stops this may be called on the thread that stops it. */
@@ -215,7 +215,7 @@ TROUPE_API troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client,
                                                const troupe_hub_call_t *call,
                                                troupe_hub_reply_t *reply);
 
-/* Frees what it points to. Twice is once. NULL is allowed. */
+/* Frees the reply's content. Idempotent. NULL is allowed. */
 TROUPE_API void troupe_hub_reply_fini(troupe_hub_reply_t *reply);
 
 /* The reply is borrowed. Errors returned are failures as in receive. */

@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A kit for tests of handlers: a *probe* is a connection of a hub without a socket. All else is
- * real: its actor, hooks, filters, limits, groups and broadcasts. It speaks JSON.
+/* Testing hub handlers. A *probe* is a hub connection without a socket, which speaks JSON. Its
+ * actor, hooks, filters, limits, groups and broadcasts are the real ones.
  *
  *     troupe_hub_probe_open(hub, &ann, &probe);
  *     troupe_hub_probe_call(probe, "chat:say", "{\"text\":\"hi\"}", 1000, &answer);
@@ -19,8 +19,8 @@ TROUPE_BEGIN_DECLS
 
 typedef struct troupe_hub_probe troupe_hub_probe_t;
 
-/* What the client was sent. Zero-terminated, "" where it has no such part; valid until the probe is
- * used again. */
+/* A message that the probe received. Strings are zero-terminated, "" if absent, and valid until the
+ * probe's next use. */
 typedef struct troupe_hub_heard {
     const char *text;   /* All of it. */
     const char *action; /* Of a broadcast. */
@@ -45,13 +45,13 @@ TROUPE_API troupe_ref_t troupe_hub_probe_ref(const troupe_hub_probe_t *probe);
  * troupe_port_tell. */
 TROUPE_API troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text);
 
-/* Takes the oldest of what it was sent. ETIMEOUT; ESTOPPED: there is no more, and the connection
- * has ended. A probe that has 16 MiB untaken is cut, as a slow client is. */
+/* Takes the oldest received message. ETIMEOUT; ESTOPPED: none is left, and the connection has
+ * ended. A probe with 16 MiB unread is disconnected as a slow client. */
 TROUPE_API troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
                                               troupe_hub_heard_t *ret_heard);
 
-/* Sends a request (`data` may be NULL), and takes its answer; what else comes stays to be taken.
- * The errors of both above. */
+/* Sends a request (`data` may be NULL), and takes its answer. Other messages stay queued. Errors as
+ * the two functions above. */
 TROUPE_API troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action,
                                               const char *data, uint32_t timeout_ms,
                                               troupe_hub_heard_t *ret_answer);

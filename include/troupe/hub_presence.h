@@ -1,15 +1,14 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Presence for the program: who is in a group of a hub (<troupe/hub.h>) whose rule `has_presence`,
- * on all nodes, and who comes and goes.
+/* Presence: the members of a hub's groups (<troupe/hub.h>) on all nodes, and their joins and
+ * leaves. It covers the groups whose rule sets `has_presence`.
  *
- * Each node answers from its own copy, which has its own connections at once and those of others
- * soon. Those of a node that has stopped, is down, or was not heard for 10 s have left; they join
- * again if it comes back.
+ * Each node answers from its own replica, in which remote changes appear with a delay. If a node
+ * stops, is down, or is silent for 10 s, its members leave. They rejoin if it returns.
  *
- * Functions return EINVAL for what is missing or no name, and ENOENT if no rule has presence or the
- * hub `is_send_only`. Thread rule: any. Since 0.1. */
+ * Functions return EINVAL for a missing argument or invalid name, and ENOENT if no rule has
+ * presence or the hub `is_send_only`. Thread rule: any. Since 0.1. */
 
 #ifndef TROUPE_HUB_PRESENCE_H
 #define TROUPE_HUB_PRESENCE_H
@@ -40,26 +39,26 @@ TROUPE_API troupe_err_t troupe_hub_presence_list(troupe_hub_t *hub, troupe_text_
 
 typedef enum troupe_hub_presence_kind {
     TROUPE_HUB_PRESENCE_JOIN = 1,
-    TROUPE_HUB_PRESENCE_LEAVE = 2, /* A connection that gets another user leaves and joins. */
-    /* All changes from now on follow. Who lists a group now, and applies them, stays right; the
-     * first of them may be in the list already. */
+    TROUPE_HUB_PRESENCE_LEAVE = 2, /* A change of user is a leave and a join. */
+    /* All later changes follow. To track a group, list it now and apply the events. The list may
+     * already include the first ones. */
     TROUPE_HUB_PRESENCE_WATCHING = 3,
     TROUPE_HUB_PRESENCE_REFUSED = 4, /* Instead: too many watchers, or no memory. */
 } troupe_hub_presence_kind_t;
 
 typedef struct troupe_hub_presence_event {
     troupe_hub_presence_kind_t kind;
-    troupe_hub_name_t group;    /* Of WATCHING and REFUSED the prefix. */
+    troupe_hub_name_t group;    /* WATCHING, REFUSED: the prefix. */
     troupe_hub_member_t member; /* Of JOIN and LEAVE. */
 } troupe_hub_presence_event_t;
 
-/* Has an actor or an inbox of the hub's node sent the events of all groups that begin with `prefix`
- * (empty: all), until it ends. Watching again replaces the prefix. What its mailbox does not hold
- * is a dead letter. Errors of troupe_port_tell, which waits for up to 5 s. */
+/* Sends a local actor or inbox the events of all groups that begin with `prefix` (empty: all),
+ * until it ends. A second call replaces the prefix. Events that overflow its mailbox are dead
+ * letters. Errors as troupe_port_tell, which waits for up to 5 s. */
 TROUPE_API troupe_err_t troupe_hub_presence_watch(troupe_hub_t *hub, troupe_ref_t watcher,
                                                   troupe_text_t prefix);
 
-/* Ends that soon: events may still come. The same errors. */
+/* Stops watching, asynchronously: events may still arrive. The same errors. */
 TROUPE_API troupe_err_t troupe_hub_presence_unwatch(troupe_hub_t *hub, troupe_ref_t watcher);
 
 /* The message's body if it is such an event; else NULL. */
@@ -69,12 +68,12 @@ troupe_hub_presence_event(const troupe_hub_t *hub, const troupe_message_t *messa
 /* What this node has seen since its start. There are `joins` - `leaves` members now. */
 typedef struct troupe_hub_presence_info {
     size_t size;    /* sizeof(troupe_hub_presence_info_t), set by the caller */
-    uint64_t nodes; /* Others that it hears now. */
+    uint64_t nodes; /* Other nodes that are currently heard from. */
     uint64_t joins;
     uint64_t leaves;
-    uint64_t refused;   /* Members and nodes for which there was no room. */
-    uint64_t holes;     /* Times that it has missed something of another node. */
-    uint64_t snapshots; /* Of its own members, which others have asked for. */
+    uint64_t refused;   /* Members and nodes beyond the limits. */
+    uint64_t holes;     /* Gaps in another node's updates. */
+    uint64_t snapshots; /* Sent at other nodes' request. */
     uint64_t expired;   /* Nodes that fell silent. */
 } troupe_hub_presence_info_t;
 

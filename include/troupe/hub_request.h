@@ -1,13 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* What the handlers of a hub (<troupe/hub.h>) get, and can do.
+/* Requests and connections, as the handlers of a hub (<troupe/hub.h>) see them.
  *
- * A connection is an actor, and handlers, filters, hooks and the authenticator run in its
- * callbacks: they must not block, and may do with `self` what any actor may, but for troupe_become,
- * troupe_hold, troupe_stash, and timers with keys from TROUPE_HUB_TIMER_KEY on. All functions here
- * must be called there (ETHREAD), and return EINVAL if `self` is no connection of a hub. Since
- * 0.1. */
+ * A connection is an actor. Handlers, filters, hooks and the authenticator run in its callbacks,
+ * and must not block. They may use `self` freely, except for troupe_become, troupe_hold,
+ * troupe_stash and timer keys from TROUPE_HUB_TIMER_KEY up. The functions here must be called in
+ * those callbacks (ETHREAD), and return EINVAL if `self` is not a hub connection. Since 0.1. */
 
 #ifndef TROUPE_HUB_REQUEST_H
 #define TROUPE_HUB_REQUEST_H
@@ -18,15 +17,15 @@ TROUPE_BEGIN_DECLS
 
 typedef struct troupe_hub troupe_hub_t;
 
-/* Names are UTF-8 of 1 to so many bytes: of actions, groups, sessions and errors, and ids of
- * requests. Only the last may hold a zero byte. */
+/* Bytes of a request id, or of the name of an action, group, session or error. All are non-empty
+ * UTF-8. Only a request id may contain a zero byte. */
 #define TROUPE_HUB_NAME_SIZE_MAX 255u
 #define TROUPE_HUB_GROUPS_MAX 256u /* Of a connection, and of a broadcast. */
 #define TROUPE_HUB_TIMER_KEY (UINT64_MAX - 15u)
 
-/* The `data` of what is sent: one JSON value, or a message of a contract, or, zeroed, none. Clients
- * that speak MessagePack get the same value in that. Borrowed for the call. What is no JSON, or not
- * what the layout allows, is EBODY. */
+/* Outgoing `data`: a JSON value, a contract message, or, if zeroed, none. It is converted for
+ * MessagePack clients. Borrowed for the call. Invalid JSON, or a message that violates its layout,
+ * is EBODY. */
 typedef struct troupe_hub_data {
     troupe_text_t json;
     const troupe_layout_t *layout;
@@ -51,8 +50,8 @@ static inline troupe_hub_data_t troupe_hub_no_data(void)
     return troupe_hub_message(NULL, NULL);
 }
 
-/* Who a client is. Immutable: `auth:`, `logout` and new groups put another one in its place, and a
- * request keeps the one that it began with. Several connections may have the same id. */
+/* A client's identity. Immutable: `auth:`, `logout` and a change of groups replace it, and a
+ * request keeps the session that it began with. Several connections may share an id. */
 typedef struct troupe_hub_session {
     troupe_text_t id;
     troupe_text_t user; /* A name, or empty. */
@@ -60,32 +59,29 @@ typedef struct troupe_hub_session {
     size_t group_len;
 } troupe_hub_session_t;
 
-/* Valid, with all that it points to, until the handler returns; one that was taken up again until
- * that callback does. */
+/* Valid, with all that it points to, until the handler or the resuming callback returns. */
 typedef struct troupe_hub_request {
     troupe_actor_t *self;
     troupe_hub_t *hub;
     const troupe_hub_session_t *session; /* NULL: anonymous. */
     troupe_text_t action;                /* "chat:say" */
-    /* One JSON value, checked; empty: there is none. For the authenticator the token, as it
-     * came. */
+    /* One validated JSON value, or empty. For the authenticator: the raw token. */
     troupe_text_t data;
     const void *message; /* `data` as the action's layout has it; NULL once it is deferred. */
-    /* For the authenticator at the upgrade: headers, cookies and query, until it answers. NULL
-     * else. */
+    /* The upgrade's headers, cookies and query, for the authenticator until it answers. Else
+     * NULL. */
     const troupe_http_request_t *http;
     void *context; /* The handler's; for the authenticator the hub's. */
 } troupe_hub_request_t;
 
-/* Answers, rejects or defers the request; if it does none of these, that is a success without data.
- * An error is logged, and the client is told `request-failed` and no more. */
+/* Answers, rejects or defers the request; otherwise it succeeds without data. An error is logged,
+ * and the client sees only `request-failed`. */
 typedef troupe_err_t (*troupe_hub_action_fn)(troupe_hub_request_t *request);
 
 /* ---- answering ------------------------------------------------------------------------------- */
 
-/* Each request has one answer: a second is EBUSY. If it can't be sent as it is (EBODY, ETOOBIG,
- * EINVAL, ENOMEM), the request has failed, and is answered so. That the client has gone is no
- * error. */
+/* Answers the request. EBUSY: already answered. After EBODY, ETOOBIG, EINVAL or ENOMEM the request
+ * is answered as failed. A disconnected client is not an error. */
 TROUPE_API troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_hub_data_t data);
 
 /* `error` is the program's own code, such as "chat:error:muted". For the authenticator: 401, or
@@ -93,7 +89,7 @@ TROUPE_API troupe_err_t troupe_hub_answer(troupe_hub_request_t *request, troupe_
 TROUPE_API troupe_err_t troupe_hub_reject(troupe_hub_request_t *request, const char *error,
                                           troupe_hub_data_t details);
 
-/* What a handler's error does, for a request that was deferred. */
+/* Fails a deferred request, as an error from its handler would. */
 TROUPE_API troupe_err_t troupe_hub_fail(troupe_hub_request_t *request, troupe_err_t failure);
 
 /* The authenticator's answer: the client has this session from now on; copied. Any other success
@@ -103,27 +99,27 @@ TROUPE_API troupe_err_t troupe_hub_admit(troupe_hub_request_t *request,
 
 /* ---- answering later ------------------------------------------------------------------------- */
 
-/* Names a deferred request of one connection, and never dangles. It can be the context of
- * troupe_ask, the key of a timer, or a part of a message. */
+/* The handle of a connection's deferred request. It never dangles, and can serve as an ask's
+ * context, a timer's key or part of a message. */
 typedef uintptr_t troupe_hub_ticket_t;
 
-/* The answer will be given in a later callback, within `action_ms`; the connection goes on with
- * other requests meanwhile. Should the handler answer or fail after all, the ticket is void. EBUSY:
- * it was answered, or this is a filter; EOVERLOAD. */
+/* Defers the answer to a later callback, within `action_ms`. Other requests continue meanwhile. If
+ * the handler still answers or fails, the ticket is void. EBUSY: already answered, or called in a
+ * filter; EOVERLOAD. */
 TROUPE_API troupe_err_t troupe_hub_defer(troupe_hub_request_t *request,
                                          troupe_hub_ticket_t *ret_ticket);
 
-/* Takes it up again. NULL: it was answered, or its time is over. */
+/* Returns the deferred request; NULL if it was answered or has timed out. */
 TROUPE_API troupe_hub_request_t *troupe_hub_resume(troupe_actor_t *self,
                                                    troupe_hub_ticket_t ticket);
 
 /* ---- the connection -------------------------------------------------------------------------- */
 
-/* Its hub; NULL if it is no connection. */
+/* The connection's hub; NULL if `self` is not a connection. */
 TROUPE_API troupe_hub_t *troupe_hub_of(troupe_actor_t *self);
 
-/* What broadcasts name it by: troupe_ref_format of its actor. Valid while that lives; empty if it
- * is no connection. */
+/* The id for broadcast targets: troupe_ref_format of the actor. Valid while the actor lives. Empty
+ * if `self` is not a connection. */
 TROUPE_API troupe_text_t troupe_hub_connection_id(troupe_actor_t *self);
 
 /* Its session now, valid until that changes; NULL: none. */
@@ -132,16 +128,16 @@ TROUPE_API const troupe_hub_session_t *troupe_hub_session(troupe_actor_t *self);
 /* The program's `state_size` bytes of this connection, zeroed at first; NULL if there are none. */
 TROUPE_API void *troupe_hub_state(troupe_actor_t *self);
 
-/* Puts it into a group besides those of its session, until it leaves, or its session gets another
- * id or is cleared. Twice is once. EFULL: of too many; ENOTREADY: before the hook `connected`, or
- * in `disconnected`; EPERM: the request that was resumed last began with a session that has ended
- * since, and its rights with it; ETOOBIG: the backplane takes too little to tell of it; ENOMEM. */
+/* Adds the connection to a group, until it leaves, or its session is cleared or gets another id.
+ * Idempotent. EFULL: too many groups; ENOTREADY: before `connected`, or in `disconnected`; EPERM:
+ * the session of the last resumed request has ended; ETOOBIG: the join exceeds the backplane's
+ * envelope; ENOMEM. */
 TROUPE_API troupe_err_t troupe_hub_join(troupe_actor_t *self, troupe_text_t group);
 
-/* It stays in a group that its session has. ENOENT: it has not joined. */
+/* Undoes troupe_hub_join. The session's groups are not affected. ENOENT: not joined. */
 TROUPE_API troupe_err_t troupe_hub_leave(troupe_actor_t *self, troupe_text_t group);
 
-/* Whether it is in the group, by either way. */
+/* Whether the connection is in the group, by a join or by its session. */
 TROUPE_API bool troupe_hub_is_member(troupe_actor_t *self, troupe_text_t group);
 
 /* A broadcast to this connection alone, at once: in order with its answers. EBODY, ETOOBIG,

@@ -26,16 +26,16 @@ typedef struct troupe_redis_options {
     /* "host:port", "unix:/path", or a URL such as "redis://user:password@host:6379/0", with "rediss://" for TLS.
      * A name is looked up at each attempt. NULL: "127.0.0.1:6379". */
     const char *address;
-    /* It has no default: channels are the whole server's, whatever the database, and two
-     * applications that share one get each other's broadcasts. */
+    /* Required. Channels are server-wide, not per database, so two applications that share one get
+     * each other's broadcasts. */
     const char *channel;
     const char *user;     /* NULL: the URL's, or the default user. */
     const char *password; /* NULL: the URL's, or none. */
-    /* A server that says nothing for so long is away; it is pinged at half the time. 5,000. */
+    /* Silence after which the server counts as down. It is pinged at half that time. 5,000. */
     uint32_t timeout_ms;
     uint32_t backoff_min_ms; /* Between attempts, doubling, with jitter; 100. */
     uint32_t backoff_max_ms; /* 5,000. */
-    /* While so many bytes wait behind those that are being written, no more are taken. 8 MiB. */
+    /* Queued bytes, besides those being written, at which publishes are refused. 8 MiB. */
     uint32_t outbox_size_max;
     /* Turns TLS on, also for Sentinels. NULL: only "rediss://" does, with the system's authorities. Since 0.2. */
     const troupe_tls_client_options_t *tls;
@@ -49,9 +49,9 @@ typedef struct troupe_redis_options {
         sizeof(troupe_redis_options_t), 0, 0, 0, 0, 0, 0, 0, 0, 0, 0                               \
     }
 
-/* Makes one, which connects when its hub is opened. EINVAL: there is no channel, a user without a
- * password, or an address or a TLS option is wrong; ENOENT, EPERM: a TLS file can't be read;
- * ENOMEM; ESYSTEM. Any thread. */
+/* Creates a backplane, which connects when its hub is opened. EINVAL: no channel, a user without a
+ * password, or an invalid address or TLS option; ENOENT, EPERM: an unreadable TLS file; ENOMEM;
+ * ESYSTEM. Any thread. */
 TROUPE_API troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
                                             troupe_backplane_t **ret_backplane);
 
