@@ -35,7 +35,11 @@ run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
     "cc '${SOURCE_DIR}/tests/install/version.c' -o '${program}' \
      $(pkg-config --cflags --libs troupe) && '${program}'")
 
-# The same with a contract.
+# The README's first program, by pkg-config and by find_package.
+run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig" "LD_LIBRARY_PATH=${prefix}/${LIBDIR}"
+    "CMAKE_PREFIX_PATH=${prefix}" bash "${SOURCE_DIR}/tests/install/first_program.sh" installed)
+
+# A contract through pkg-config.
 set(program "${BUILD_DIR}/installed-version/greet-pc")
 set(install "${SOURCE_DIR}/tests/install")
 run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
