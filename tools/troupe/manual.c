@@ -60,7 +60,7 @@ static void manual_command(const tool_command_t *command)
     manual_text(command->items);
     printf("\n%c", toupper((unsigned char)command->summary[0]));
     manual_text(command->summary + 1);
-    printf(".%s%s\n", command->is_local ? " Needs no running node." : "",
+    printf(".%s%s\n", command->is_local ? " Takes no \\-\\-socket." : "",
            command->has_options ? " Takes the NODE OPTIONS below." : "");
     if (command->help != NULL) {
         printf(".PP\n");
