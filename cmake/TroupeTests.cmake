@@ -209,6 +209,9 @@ target_link_libraries(troupe-hubgate PRIVATE troupe_testing PkgConfig::CJSON)
 set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
                                                 "${PROJECT_BINARY_DIR}/tests")
 
+# A program on troupe_main whose dispatchers a script can block.
+troupe_add_driven_program(troupe-blocker "${PROJECT_SOURCE_DIR}/tests/cli/blocker.c")
+
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
 

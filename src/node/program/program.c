@@ -26,6 +26,7 @@
 #include "base/text.h"
 #include "base/thread.h"
 #include "node/program/log_sink.h"
+#include "node/program/notify.h"
 #include "node/program/program_config.h"
 
 #define NODE_PATH_SIZE 4096
@@ -50,6 +51,7 @@ typedef struct node_program {
     troupe_config_t *config;
     troupe_node_options_t options;
     trp_log_sink_t sink;
+    trp_notify_t notify;
     char log_file[NODE_PATH_SIZE];
     char admin_socket[NODE_PATH_SIZE];
     int signal_fd;
@@ -246,8 +248,9 @@ static node_end_t node_wait(node_program_t *program)
         if (trp_clock_now() >= join_deadline) {
             return NODE_IS_LATE;
         }
+        uint64_t notify_ns = trp_notify_update(&program->notify, program->node);
         struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
-        int len = poll(fds, 2, node_poll_ms(join_deadline));
+        int len = poll(fds, 2, node_poll_ms(notify_ns < join_deadline ? notify_ns : join_deadline));
         if (len < 0 && errno != EINTR) {
             return NODE_SIGNALLED;
         }
@@ -333,11 +336,17 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
                                  : TROUPE_OK;
     if (err != TROUPE_OK) {
         trp_program_complain(program->name, "setup failed: %s", troupe_err_text(err));
+        trp_notify_stopping(&program->notify);
         (void)!node_stop(program);
         return TRP_EXIT_FAILED;
     }
     *ret_end = node_wait(program);
     troupe_err_t reason = (troupe_err_t)atomic_load(&program->reason);
+    if (*ret_end == NODE_IS_DOWN && program->rejoins) {
+        (void)trp_notify_update(&program->notify, program->node);
+    } else {
+        trp_notify_stopping(&program->notify);
+    }
     err = node_stop(program);
     switch (*ret_end) {
     case NODE_IS_REFUSED:
@@ -383,15 +392,21 @@ trp_exit_t trp_program_run(const char *name, troupe_config_t *config, troupe_set
     }
     node_choose_socket(&program);
     node_raise_descriptor_limit();
+    const char *problem = trp_notify_open(&program.notify);
+    if (problem != NULL) {
+        node_log(&program, TROUPE_LOG_WARN, "node.notify", "problem", problem);
+    }
     trp_exit_t code = TRP_EXIT_FAILED;
     if (node_open_fds(&program)) {
         code = node_live(&program);
+        trp_notify_stopping(&program.notify);
         troupe_node_destroy(&program.node);
     } else {
         trp_program_complain(name, "no descriptors: %s", trp_text_of_errno(errno));
     }
     (void)close(program.signal_fd);
     (void)close(program.event_fd);
+    trp_notify_close(&program.notify);
     trp_log_sink_close(&program.sink);
     return code;
 }

@@ -1,0 +1,48 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A program on troupe_main whose dispatchers a test can block. It has an actor /user/GROUP in each of the groups
+ * `default` and `blocking`. At a message, the actor prints a line, and waits for a byte on standard input. */
+
+#include <stdio.h>
+
+#include <troupe/troupe.h>
+
+static troupe_err_t blocker_receive(troupe_actor_t *self, void *state,
+                                    const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    (void)puts("blocked");
+    (void)fflush(stdout);
+    (void)getchar();
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t blocker_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "blocker",
+    .receive = blocker_receive,
+};
+
+static troupe_err_t blocker_spawn(troupe_node_t *node, const char *group)
+{
+    troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
+    options.name = group;
+    options.group = group;
+    return troupe_node_spawn(node, &blocker_behavior, &options, NULL);
+}
+
+static troupe_err_t blocker_setup(troupe_node_t *node, troupe_config_t *config, void *user)
+{
+    (void)config;
+    (void)user;
+    troupe_err_t err = blocker_spawn(node, "default");
+    return err == TROUPE_OK ? blocker_spawn(node, "blocking") : err;
+}
+
+int main(int argc, char **argv)
+{
+    return troupe_main(argc, argv, blocker_setup, NULL);
+}

@@ -1,0 +1,163 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""What `troupe node` and troupe_main tell a service manager. The test plays the manager, with a real socket."""
+
+import contextlib
+import os
+import select
+import signal
+import socket
+import subprocess
+import sys
+
+sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
+from fleet import SLOWNESS, TOOL, Fleet, Node, run, wait  # noqa: E402
+
+BLOCKER = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-blocker")
+TIMEOUT_US = 80000
+QUIET_SECONDS = 2 * TIMEOUT_US / 1e6  # Eight probes.
+STUCK = "STATUS=up, but a dispatcher does not answer"
+
+
+class Service(Node):
+    """A node, and the socket of its manager."""
+
+    def __init__(self, *arguments, **options):
+        super().__init__(*arguments, **options)
+        self.seeds = []
+        self.command = [TOOL, "node"]
+        self.variables = {"WATCHDOG_USEC": str(TIMEOUT_US)}
+        self.socket = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
+        self.socket.settimeout(20 * SLOWNESS)
+        self.heard = []
+
+    def listen(self, name=None):
+        name = self.variables["NOTIFY_SOCKET"] = name or f"{self.folder}/notify{self.index}"
+        self.socket.bind(name.replace("@", "\0"))
+        return self
+
+    def launch(self, flags, log):
+        inherited = {key: value for key, value in os.environ.items() if not key.startswith(("NOTIFY_", "WATCHDOG_"))}
+        self.process = subprocess.Popen([*self.command, *flags], env={**inherited, **self.variables}, bufsize=0,
+                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=log)
+
+    def hear(self, line, times=1):
+        """Reads datagrams until the line has come so often."""
+        wanted = self.heard.count(line) + times
+        for _ in range(1000):
+            self.heard += self.socket.recv(4096).decode().split("\n")
+            if self.heard.count(line) == wanted:
+                return
+        raise AssertionError(f"no {line} in {set(self.heard)}")
+
+    def is_silent(self):
+        return not select.select([self.socket], [], [], QUIET_SECONDS)[0]
+
+    def tool(self, *words):
+        subprocess.run([TOOL, *words, "--socket", self.admin], check=True, stdout=subprocess.DEVNULL, timeout=60)
+
+    def block(self, group):
+        """The command's own answer may wait for the blocked dispatcher."""
+        with subprocess.Popen([TOOL, "tell", f"/user/{group}", "block", "--socket", self.admin],
+                              stdout=subprocess.DEVNULL) as tell:
+            assert select.select([self.process.stdout], [], [], 20 * SLOWNESS)[0]
+            assert self.process.stdout.readline() == b"blocked\n"
+            tell.kill()
+
+    def stop(self):
+        self.signal(signal.SIGTERM)
+        assert self.process.wait(20 * SLOWNESS) == 0
+
+
+def a_node_reports_to_a_path_and_to_an_abstract_name():
+    for name in (None, f"@troupe-notify-{os.getpid()}"):
+        with Fleet(1, Service) as fleet:
+            node = fleet[0].listen(name).start()
+            node.hear("READY=1")
+            assert "STATUS=up" in node.heard and node.info()["state"] == "up"
+            node.signal(signal.SIGHUP)
+            node.hear("WATCHDOG=1", 3)
+            node.signal(signal.SIGTERM)
+            node.hear("STOPPING=1")
+            assert node.process.wait(20 * SLOWNESS) == 0
+            assert node.heard.count("READY=1") == 1 and node.heard[-1] == "STATUS=stopping", node.heard
+
+
+def a_node_is_ready_once_it_has_joined_and_is_not_stopping_when_it_rejoins():
+    with Fleet(2, Service) as fleet:
+        seed, node = fleet.nodes
+        node.seeds = [seed.address]
+        node.listen().start().hear("WATCHDOG=1", 3)
+        assert "STATUS=joining" in node.heard and "READY=1" not in node.heard, node.heard
+        seed.start()
+        node.hear("READY=1")
+        seed.tool("down", node.address)
+        node.hear("STATUS=down")
+        node.hear("STATUS=up")
+        node.hear("WATCHDOG=1", 2)
+        assert "STOPPING=1" not in node.heard, node.heard
+        node.tool("leave")
+        node.hear("STOPPING=1")
+
+
+def only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog():
+    with Fleet(1, Service, **{"dispatchers.threads": 2, "dispatchers.groups": "blocking=1"}) as fleet:
+        node = fleet[0]
+        node.command = [BLOCKER]
+        node.listen().start().hear("READY=1")
+        node.block("blocking")
+        while select.select([node.socket], [], [], 0)[0]:
+            node.socket.recv(4096)  # These may be from before.
+        node.hear("WATCHDOG=1", 3)
+        node.process.stdin.write(b"x")
+        node.block("default")
+        # On a busy machine, an earlier probe may have been late too.
+        wait(20, "silence after the status", lambda: node.hear(STUCK) or node.is_silent())
+        node.process.stdin.write(b"x")
+        node.hear("WATCHDOG=1")
+        node.hear("STATUS=up")
+        node.stop()
+
+
+def the_watchdog_of_another_process_is_not_fed():
+    with Fleet(1, Service) as fleet:
+        node = fleet[0]
+        node.variables["WATCHDOG_PID"] = str(os.getpid())
+        node.listen().start().hear("READY=1")
+        assert node.is_silent() and "WATCHDOG=1" not in node.heard
+
+
+def readiness_is_repeated_if_the_managers_queue_was_full():
+    with Fleet(1, Service) as fleet, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as other:
+        node = fleet[0].listen()
+        del node.variables["WATCHDOG_USEC"]
+        with contextlib.suppress(BlockingIOError):
+            while True:
+                other.sendto(b"FILLER=1", socket.MSG_DONTWAIT, node.variables["NOTIFY_SOCKET"])
+        node.start().tool("ping", "--up")
+        node.hear("READY=1")
+
+
+def wrong_variables_are_logged_and_stop_nothing():
+    for name, value in (("NOTIFY_SOCKET", "relative"), ("NOTIFY_SOCKET", "/" + "x" * 200), ("WATCHDOG_USEC", "soon")):
+        with Fleet(1, Service) as fleet:
+            node = fleet[0].listen()
+            node.variables[name] = value
+            node.start().tool("ping", "--up")
+            node.stop()
+            assert "node.notify" in node.log() and name in node.log()
+
+
+CASES = [
+    a_node_reports_to_a_path_and_to_an_abstract_name,
+    a_node_is_ready_once_it_has_joined_and_is_not_stopping_when_it_rejoins,
+    only_a_stuck_dispatcher_of_the_default_group_starves_the_watchdog,
+    the_watchdog_of_another_process_is_not_fed,
+    readiness_is_repeated_if_the_managers_queue_was_full,
+    wrong_variables_are_logged_and_stop_nothing,
+]
+
+if __name__ == "__main__":
+    sys.exit(run(CASES))
