@@ -203,9 +203,13 @@ static void a_one_way_cut_between_two_disturbs_nobody(void)
 
 static void a_cut_between_two_of_five_is_stable_and_lets_others_join(void)
 {
-    for (size_t cut = 0; cut < 2; cut++) { /* Also when it is the leader who is cut off from one. */
+    /* Also when it is the leader who is cut off from one. In one run of a hundred, the first rumor of an acceptance
+     * dies out before it reaches the leader. */
+    const uint64_t seeds[] = {base_seed(), base_seed() + 1, 85, 86, 143, 144, 189, 190};
+    for (size_t run = 0; run < sizeof(seeds) / sizeof(seeds[0]); run++) {
+        const size_t cut = run % 2;
         world_t world;
-        world_init(&world, &(world_options_t){.seed = base_seed() + cut, .len = 7, .seeds_len = 3});
+        world_init(&world, &(world_options_t){.seed = seeds[run], .len = 7, .seeds_len = 3});
         for (size_t i = 0; i < 5; i++) {
             world_start(&world, i);
         }

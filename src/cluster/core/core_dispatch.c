@@ -96,7 +96,7 @@ static void dispatch_accept(trp_cluster_core_t *core, uint64_t from, const trp_w
 {
     trp_member_change_t change = {
         .epoch = wire->epoch, .ballot = wire->seq, .proposer = wire->uid, .result = wire->digest};
-    trp_voters_on_accepted(core, from, &change, false);
+    trp_voters_on_accepted(core, from, &change, 0);
 }
 
 /* What only members of the same cluster say. */

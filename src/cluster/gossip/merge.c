@@ -114,7 +114,7 @@ static void merge_item(trp_cluster_core_t *core, uint64_t from, const trp_item_t
         trp_voters_on_settled(core, from, &item->change);
         break;
     case TRP_ITEM_ACKED:
-        trp_voters_on_accepted(core, item->uid, &item->change, true);
+        trp_voters_on_accepted(core, item->uid, &item->change, from);
         break;
     case TRP_ITEM_VERSION:
     case TRP_ITEM_UID:

@@ -266,8 +266,8 @@ troupe_err_t trp_voters_hold(trp_cluster_core_t *core, const trp_member_change_t
  * doesn't get through directly is passed on. */
 static void voters_hear_again(trp_cluster_core_t *core, bool passed_on)
 {
-    if (!passed_on) {
-        voters_accept(core, false);
+    if (!passed_on || voters_is_slow(core)) {
+        voters_accept(core, passed_on);
     }
     if (!passed_on && voters_is_slow(core)) {
         trp_view_tell(core, TRP_RUMOR_PROPOSED, 0, 0, 0);
@@ -304,18 +304,20 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
 }
 
 void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
-                            const trp_member_change_t *change, bool tell)
+                            const trp_member_change_t *change, uint64_t gossiper)
 {
     const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == NULL || member->acked || !settle->has_proposal ||
+    if (member == NULL || !settle->has_proposal ||
         change->epoch != settle->change.epoch || voters_compare(change, &settle->change) != 0 ||
         change->result != settle->change.result) {
         return;
     }
+    const bool is_new = !member->acked;
     member->acked = true;
-    core->settle.accept_came = true;
-    if (tell) {
+    core->settle.accept_came |= is_new;
+    /* A member that repeats its acceptance cannot reach the proposer, and the first rumor may have died out. */
+    if (is_new ? gossiper != 0 : gossiper == uid && voters_is_slow(core)) {
         trp_view_tell(core, TRP_RUMOR_ACKED, uid, 0, 0);
     }
 }

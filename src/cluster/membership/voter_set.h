@@ -37,9 +37,9 @@ void trp_voters_on_proposed(trp_cluster_core_t *core, uint64_t from,
 void trp_voters_on_settled(trp_cluster_core_t *core, uint64_t from,
                            const trp_member_change_t *change);
 
-/* `uid` holds the proposal that `change` names. */
+/* `uid` holds the proposal that `change` names. `gossiper` has passed that on as a rumor; 0: it is an answer. */
 void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
-                            const trp_member_change_t *change, bool tell);
+                            const trp_member_change_t *change, uint64_t gossiper);
 
 /* Sends the whole settled set to a member that is behind. */
 void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to);
