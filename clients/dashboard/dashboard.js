@@ -102,7 +102,7 @@ function showTopics(members) {
 
 /** @param {Member[]} members */
 function showBalance(members) {
-    const terms = [["made", "made"], ["+ received from other nodes", "received"], ["− taken by actors", "taken"],
+    const terms = [["made", "made"], ["+ received from other nodes", "received"], ["− taken", "taken"],
         ["− handed to other nodes", "handed_over"], ["− dropped", "dropped"]];
     showTable("balance", [
         ...terms.map(([term, key]) => ({

@@ -102,7 +102,7 @@ typedef struct troupe_node_options {
     uint64_t memory_size_max; /* The node's ceiling for message memory. */
 
     uint32_t link_stall_ms;
-    uint64_t link_window;         /* Bytes under way to one peer. */
+    uint64_t link_window;         /* Bytes in flight to one peer. */
     uint64_t link_queue_size_max; /* Bytes that wait for one peer. */
     uint32_t link_connections_max;
 
@@ -130,7 +130,7 @@ typedef struct troupe_node_options {
     troupe_log_fn log; /* NULL: no log. */
     void *log_user;
     troupe_log_level_t log_level;    /* 0: TROUPE_LOG_INFO. */
-    troupe_string_list_t log_levels; /* Other levels for some rooms, each "room=level". */
+    troupe_string_list_t log_levels; /* Other levels for some modules, each "module=level". */
 
     troupe_node_state_fn on_state;
     void *on_state_user;
@@ -138,7 +138,7 @@ typedef struct troupe_node_options {
     const char
         *peers_file; /* Where addresses of members are kept for the next start; NULL: nowhere. */
 
-    uint32_t gateway_drain_ms;        /* Time for clients' sessions to end when the node stops. */
+    uint32_t gateway_drain_ms;        /* For sessions to end at a stop; 0: 5,000. */
     uint32_t gateway_connections_max; /* Of all listeners together; 0: no bound. */
     uint64_t output_size_max;   /* Message memory that may wait for all clients of gateways. */
     uint32_t gateway_gather_us; /* What clients are sent may wait for more of it; 0: 200. */
@@ -150,10 +150,10 @@ typedef struct troupe_node_options {
     const char *endpoint_ca_file; /* Clients need a certificate of one of these authorities. */
     uint32_t endpoint_calls_max;
     uint32_t endpoint_idle_ms;
-    /* How services are called by proxies that say nothing else, each "name=address" or "name.setting=value":
+    /* How services are called by proxies without settings of their own, each "name=address" or "name.setting=value":
      * docs/configuration.md, Services. */
     troupe_string_list_t service_addresses;
-    uint32_t service_dispatch_timeout_ms; /* Of proxies that say nothing else. */
+    uint32_t service_dispatch_timeout_ms; /* For proxies that set none. */
     const char *endpoint_crl_file;        /* Certificates that those authorities have revoked. */
     uint32_t
         service_drain_ms; /* Time to answer calls of other nodes when this one stops; 0: 5,000. */
@@ -220,7 +220,7 @@ TROUPE_API troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeou
  * /system, flush the links, join the threads. Each step has its share of `timeout_ms` (0: no step waits). Mail that is
  * left is counted as dropped. ETIMEOUT when something was cut short; the node is stopped all the
  * same. What can't be cut short is a callback that doesn't return, and offloaded work: the threads are joined,
- * however long that takes; the log names whose work it is. Twice is once. A start that is under way on another
+ * however long that takes; the log names whose work it is. A second call waits for the first. A start on another
  * thread is waited for; one that comes later does nothing. Not on a dispatcher and not in a callback of the node. */
 TROUPE_API troupe_err_t troupe_node_stop(troupe_node_t *node, uint32_t timeout_ms);
 
@@ -250,7 +250,7 @@ TROUPE_API const char *troupe_node_address(const troupe_node_t *node);
 TROUPE_API const char *troupe_node_cluster(const troupe_node_t *node);
 
 /* Asks the node to leave its cluster, without waiting and without stopping it: TROUPE_NODE_LEFT
- * follows. Calls of other nodes that are under way then fail as with any node that is gone;
+ * follows. Calls of other nodes that are in flight then fail as with any node that is gone;
  * troupe_node_stop answers them first. Any thread. */
 TROUPE_API troupe_err_t troupe_node_leave(troupe_node_t *node);
 

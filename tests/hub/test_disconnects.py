@@ -21,7 +21,8 @@ MESSAGES = 100
 
 
 def is_logged(gate, pattern):
-    wait(20, f"the log has {pattern}", lambda: re.search(r"client.disconnected peer=127.0.0.1:\d+ .*" + pattern, gate.log()))
+    wait(20, f"the log has {pattern}",
+         lambda: re.search(r"client.disconnected peer=127.0.0.1:\d+ .*" + pattern, gate.log()))
 
 
 def reads_slowly(**papers):

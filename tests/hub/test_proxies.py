@@ -69,7 +69,8 @@ def shown_as(gate, sent, **options):
 def proxy(gate, kind, is_tcp):
     port = free_port()
     text = re.findall(rf"```{kind}\n(.*?)```", PAGE, re.S)[is_tcp]
-    text = re.sub(r":?8000|:8080", lambda old: f":{gate.address[1]}" if old[0] == ":8080" else f"127.0.0.1:{port}", text)
+    text = re.sub(r":?8000|:8080", lambda old: f":{gate.address[1]}" if old[0] == ":8080" else f"127.0.0.1:{port}",
+                  text)
     path = pathlib.Path(gate.folder, "proxy.conf")
     if kind == "haproxy":
         path.write_text(text.replace(" check", " check inter 50ms"))
@@ -187,7 +188,8 @@ def the_client_is_the_last_forwarded_address_that_is_no_proxy():
                             ("192.0.2.66\r\nx-forwarded-for: 2001:db8::1", "[2001:db8::1]:0"),
                             ("192.0.2.66, unknown", "127.0.0.1:"), ("", "127.0.0.1:")):
             assert shown_as(gate, upgrade("/", {"X-Forwarded-For": value})).startswith(name), value
-        assert shown_as(gate, upgrade("/", {"X-Forwarded-For": "192.0.2.1"}), source="127.0.0.2").startswith("127.0.0.2")
+        assert shown_as(gate, upgrade("/", {"X-Forwarded-For": "192.0.2.1"}),
+                        source="127.0.0.2").startswith("127.0.0.2")
 
 
 def an_address_at_its_limit_still_gets_health_checks_within_a_bound():
@@ -201,7 +203,8 @@ def an_address_at_its_limit_still_gets_health_checks_within_a_bound():
 
 
 def a_wrong_list_is_refused_and_named():
-    for flag, words in (*((f"--gateway.trusted_proxies={text}", text) for text in ("proxy.example", "10.0.0.0/33", "::/")),
+    for flag, words in (*((f"--gateway.trusted_proxies={text}", text)
+                          for text in ("proxy.example", "10.0.0.0/33", "::/")),
                         ("--endpoint.proxy_protocol=true", "needs gateway.trusted_proxies")):
         done = subprocess.run([TOOL, "node", "--check", flag], capture_output=True, text=True, check=False)
         assert done.returncode != 0 and words in done.stderr, (flag, done.stderr)

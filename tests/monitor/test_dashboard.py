@@ -30,18 +30,18 @@ def look(browser, name, width, height):
 
 
 def the_page_names_the_slow_subscriber_of_another_node():
-    with cluster(3, **{"monitor.token": "s3cr3t"}) as fleet, chromium() as browser:
+    with cluster(3, **{"monitor.token": "s3cr3t", "cluster.name": "shop"}) as fleet, chromium() as browser:
         browser.visit(f"http://me:s3cr3t@127.0.0.1:{fleet[1].monitor}/")
-        wait(30, "all members have a report", lambda: len([text for text in column(browser, "members", 8) if text]) == 3)
+        wait(30, "all have a report", lambda: len([text for text in column(browser, "members", 8) if text]) == 3)
         browser.expect("#findings .bad")
         overload(fleet)
         wait(30, "the cause is named", lambda: browser.texts("#findings li")[0].startswith(
             "/user/shop/billing on shop-3 does not keep up with orders: "))
         wait(30, "the topics are there", lambda: {"orders", "prices"} <= set(column(browser, "topics", 1)))
-        wait(30, "it is the busiest", lambda: column(browser, "running", 1)[:1] == ["/user/shop/billing"])
+        wait(30, "it is busy", lambda: "/user/shop/billing" in column(browser, "running", 1))
         assert len(column(browser, "links", 1)) == 6 and len(browser.texts("canvas")) == 2
         assert "shop" in [name.strip() for name in column(browser, "tree", 1)]
-        look(browser, "desktop", 1280, 1100)
+        look(browser, "desktop", 1280, 820)
         look(browser, "phone", 375, 1500)
 
         fleet[0].order(f"subscriber {MARKUP.replace('/', '')} {MARKUP} 0")

@@ -39,6 +39,7 @@ def a_node_is_unready_while_it_joins_while_a_check_fails_and_while_it_drains():
         node.order("unready - - 1")
         wait(30, "the check fails", lambda: node.get("/ready") == (503, "database: no connection\n"))
         node.order("block - - 30000000")
+        wait(30, "a dispatcher is stuck", node.has_stuck_dispatcher)
         node.signal(signal.SIGTERM)
         wait(30, "it drains", lambda: node.get("/ready") == (503, "draining\n"))
         assert node.get("/alive")[0] == 200
@@ -48,8 +49,7 @@ def a_hung_dispatcher_makes_a_node_unready_and_the_monitor_goes_on():
     with cluster(1) as (node,):
         before = node.metrics()
         node.order("block - - 7000000")
-        wait(30, "a dispatcher is stuck", lambda: sum(
-            value for series, value in node.metrics().items() if series.startswith("troupe_dispatcher_stuck")) == 1)
+        wait(30, "a dispatcher is stuck", node.has_stuck_dispatcher)
         during = node.metrics()
         assert all(during.get(series, value) >= value for series, value in before.items() if "_total" in series)
         assert during['troupe_actors{behavior="control"}'] == 1

@@ -6,7 +6,7 @@
  *
  *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
- *     block - - MICROSECONDS               holds its dispatcher
+ *     block - - MICROSECONDS               holds its dispatcher, once `troupe tell` has had time to end
  *     unready - - 1                        makes the check fail; 0 lets it pass */
 
 #include <stdatomic.h>
@@ -17,7 +17,7 @@
 
 #include <troupe/troupe.h>
 
-#include "bank.h"
+#include "bank.troupe.h"
 
 typedef struct order {
     char verb[16];
@@ -32,8 +32,8 @@ static troupe_err_t subscriber_init(troupe_actor_t *self, void *state, const voi
 {
     order_t *order = memcpy(state, args, sizeof(*order));
     troupe_topic_t topic;
-    troupe_err_t err =
-        troupe_topic_open(troupe_node(self), order->topic, strlen(order->topic), NULL, &topic);
+    troupe_err_t err = troupe_topic_open(troupe_actor_node(self), order->topic,
+                                         strlen(order->topic), NULL, &topic);
     return err == TROUPE_OK ? troupe_subscribe(self, topic, NULL) : err;
 }
 
@@ -91,6 +91,9 @@ static troupe_err_t control_receive(troupe_actor_t *self, void *state,
         return TROUPE_EINVAL;
     }
     order.number = strtoul(text + end, NULL, 10);
+    if (strcmp(order.verb, "block") == 0 && message->sender.id != troupe_self(self).id) {
+        return troupe_timer_once(self, 1, 300, message->type, message->body, message->size);
+    }
     if (strcmp(order.verb, "block") == 0) {
         (void)usleep((useconds_t)order.number);
     } else if (strcmp(order.verb, "unready") == 0) {

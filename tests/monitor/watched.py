@@ -19,7 +19,8 @@ PROGRAM = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-watched"
 class Watched(Node):
     def __init__(self, folder, index, ports, **options):
         self.monitor = free_port()
-        own = {"monitor.address": f"127.0.0.1:{self.monitor}", "node.name": f"shop-{index + 1}", "dispatchers.count": 2}
+        own = {"monitor.address": f"127.0.0.1:{self.monitor}", "node.name": f"shop-{index + 1}",
+               "dispatchers.threads": 2}
         super().__init__(folder, index, ports, **own | options)
 
     def launch(self, flags, log):
@@ -55,6 +56,9 @@ class Watched(Node):
 
     def order(self, command):
         self.tool("tell", "/user/shop", command)
+
+    def has_stuck_dispatcher(self):
+        return any(value for series, value in self.metrics().items() if series.startswith("troupe_dispatcher_stuck"))
 
     def has_set_up(self):
         return "/user/shop" in self.tool("tree", check=False)

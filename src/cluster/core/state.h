@@ -162,8 +162,8 @@ typedef struct trp_join {
     uint64_t promised_to;       /* Uid of the candidate we won't compete with; 0: nobody. */
     uint64_t promised_until;    /* Raw. */
     char promised_address[TROUPE_MEMBER_ADDRESS_SIZE]; /* The candidate's. */
-    uint64_t dial_at;           /* As a member: when to look for lost seeds. */
-    uint64_t welcome_until;     /* Until then the whole picture must have come. */
+    uint64_t dial_at;       /* As a member: when to look for lost seeds. */
+    uint64_t welcome_until; /* Until then the whole picture must have come. */
 } trp_join_t;
 
 typedef struct trp_split {

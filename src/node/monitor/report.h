@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A node's report for the dashboard and `troupe top`: one JSON object, which docs/operations.md describes.
+/* A node's report for the dashboard and `troupe top`: one JSON object. Other releases read it, so fields are only added.
  *
  * Thread rule: the holder of the monitor's `collecting`. */
 

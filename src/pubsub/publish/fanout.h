@@ -31,6 +31,14 @@ bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *
 void trp_fanout_sample(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic);
 void trp_fanout_reset_samples(trp_pubsub_shard_t *shard);
 
+static TRP_ALWAYS_INLINE void trp_fanout_count(trp_pubsub_shard_t *shard,
+                                               const trp_route_cache_topic_t *topic)
+{
+    if (TRP_UNLIKELY(--shard->until_sample < 0)) {
+        trp_fanout_sample(shard, topic);
+    }
+}
+
 /* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
 static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
                                              const trp_route_cache_topic_t *topic,
@@ -38,9 +46,7 @@ static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
 {
     trp_dispatcher_t *d = shard->d;
     d->user.made++;
-    if (TRP_UNLIKELY(--shard->until_sample < 0)) {
-        trp_fanout_sample(shard, topic);
-    }
+    trp_fanout_count(shard, topic);
     message->target = cell->id;
     if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
         return trp_fanout_offer(shard, topic, cell, message);

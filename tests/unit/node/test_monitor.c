@@ -9,8 +9,8 @@
 #include <troupe/troupe.h>
 
 #include "base/top_keys.h"
-#include "check.h"
 #include "node/monitor/prometheus.h"
+#include "support/check.h"
 
 static double read_one(void *user)
 {

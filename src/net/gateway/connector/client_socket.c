@@ -19,7 +19,7 @@
 #include "net/gateway/tls/tls.h"
 
 #define CLIENT_SOCKET_SLICE_MS 50u /* A read waits so long at most: its thread looks around then. */
-#define CLIENT_SOCKET_STALL_MS                                                                        \
+#define CLIENT_SOCKET_STALL_MS                                                                     \
     30000u /* The other side takes nothing, or its machine is silent, for so long. */
 #define CLIENT_SOCKET_KEEPALIVE_MS 15000u
 
@@ -105,8 +105,8 @@ static troupe_err_t tls_shake(const trp_client_socket_t *sock, uint64_t deadline
     }
 }
 
-static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls, uint64_t deadline_ns,
-                              char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls,
+                              uint64_t deadline_ns, char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     char files[TRP_TLS_TEXT_SIZE] = "";
     troupe_err_t stale = trp_tls_client_renew(tls, files);
@@ -128,8 +128,8 @@ static troupe_err_t tls_greet(trp_client_socket_t *sock, trp_tls_client_t *tls, 
 }
 
 /* One look at what OpenSSL and the socket have. EAGAIN: nothing yet; `ret_events` is what to wait for. */
-static troupe_err_t tls_read(trp_client_socket_t *sock, void *data, size_t capacity, size_t *ret_size,
-                             short *ret_events)
+static troupe_err_t tls_read(trp_client_socket_t *sock, void *data, size_t capacity,
+                             size_t *ret_size, short *ret_events)
 {
     (void)pthread_mutex_lock(&sock->mutex);
     ERR_clear_error();
@@ -184,8 +184,8 @@ static bool client_socket_set_blocking(int fd)
 }
 
 static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_sockaddr_t *place,
-                                       uint64_t deadline_ns,
-                                       char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+                                          uint64_t deadline_ns,
+                                          char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     int error = 0;
     socklen_t size = sizeof(error);
@@ -206,8 +206,8 @@ static troupe_err_t client_socket_connect(trp_client_socket_t *sock, const trp_s
 }
 
 troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
-                                 trp_tls_client_t *tls, uint64_t deadline_ns,
-                                 char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
+                                    trp_tls_client_t *tls, uint64_t deadline_ns,
+                                    char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE])
 {
     TRP_ASSERT(sock->fd < 0);
     ret_text[0] = '\0';
@@ -252,8 +252,9 @@ void trp_client_socket_cut(const trp_client_socket_t *sock)
 
 /* ---- bytes ----------------------------------------------------------------------------------- */
 
-static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data, size_t capacity,
-                                          uint64_t deadline_ns, size_t *ret_size)
+static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, void *data,
+                                             size_t capacity, uint64_t deadline_ns,
+                                             size_t *ret_size)
 {
     /* The socket gives up by itself after a slice; only when less time is left it is looked at. */
     bool is_soon = deadline_ns < trp_clock_coarse() + 2 * CLIENT_SOCKET_SLICE_MS * TRP_NS_PER_MS;
@@ -269,7 +270,7 @@ static troupe_err_t client_socket_read_plain(const trp_client_socket_t *sock, vo
 }
 
 static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data, size_t capacity,
-                                        uint64_t deadline_ns, size_t *ret_size)
+                                           uint64_t deadline_ns, size_t *ret_size)
 {
     short events = 0;
     troupe_err_t err = tls_read(sock, data, capacity, ret_size, &events);
@@ -285,14 +286,15 @@ static troupe_err_t client_socket_read_tls(trp_client_socket_t *sock, void *data
 }
 
 troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
-                                 uint64_t deadline_ns, size_t *ret_size)
+                                    uint64_t deadline_ns, size_t *ret_size)
 {
-    return sock->ssl != NULL ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
-                             : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
+    return sock->ssl != NULL
+               ? client_socket_read_tls(sock, data, capacity, deadline_ns, ret_size)
+               : client_socket_read_plain(sock, data, capacity, deadline_ns, ret_size);
 }
 
 static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, trp_view_t head,
-                                           trp_view_t rest, size_t *ret_size)
+                                              trp_view_t rest, size_t *ret_size)
 {
     struct iovec pieces[2] = {{(void *)(uintptr_t)head.data, head.size},
                               {(void *)(uintptr_t)rest.data, rest.size}};
@@ -304,7 +306,7 @@ static troupe_err_t client_socket_write_plain(const trp_client_socket_t *sock, t
 }
 
 troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
-                                  size_t *ret_size)
+                                     size_t *ret_size)
 {
     if (sock->ssl == NULL) {
         return client_socket_write_plain(sock, head, rest, ret_size);

@@ -25,7 +25,8 @@ typedef struct trp_client_socket {
     SSL *ssl;              /* NULL: not encrypted. */
     pthread_mutex_t mutex; /* Of `ssl`, which two threads must not use at once. */
     const _Atomic bool *is_over;
-    const char *tls_problem; /* Why OpenSSL could not read, such as an alert; static. May be NULL. */
+    const char
+        *tls_problem; /* Why OpenSSL could not read, such as an alert; static. May be NULL. */
 } trp_client_socket_t;
 
 /* Opening is given up once `is_over` is true. */
@@ -35,8 +36,8 @@ void trp_client_socket_fini(trp_client_socket_t *sock);
 /* Connects and, with `tls`, shakes hands. EUNREACHABLE, ETIMEOUT; EAUTH: it isn't who it should be; EPROTOCOL: the
  * handshake has failed; ENOMEM. `ret_text` says more. */
 troupe_err_t trp_client_socket_open(trp_client_socket_t *sock, const trp_sockaddr_t *place,
-                                 trp_tls_client_t *tls, uint64_t deadline_ns,
-                                 char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
+                                    trp_tls_client_t *tls, uint64_t deadline_ns,
+                                    char ret_text[TRP_CLIENT_SOCKET_TEXT_SIZE]);
 /* Nothing is done for one that is closed. */
 void trp_client_socket_close(trp_client_socket_t *sock);
 /* `to`, which is closed, gets the connection. */
@@ -46,11 +47,11 @@ void trp_client_socket_cut(const trp_client_socket_t *sock);
 
 /* Waits for bytes. ETIMEOUT: none came until the deadline, or for some ten milliseconds; EUNREACHABLE: it has ended. */
 troupe_err_t trp_client_socket_read(trp_client_socket_t *sock, void *data, size_t capacity,
-                                 uint64_t deadline_ns, size_t *ret_size);
+                                    uint64_t deadline_ns, size_t *ret_size);
 /* Gives the kernel as much of both views as it takes at once; that may be nothing. With TLS all must be in `head`.
  * EUNREACHABLE: it has ended, and nothing was taken. */
 troupe_err_t trp_client_socket_write(trp_client_socket_t *sock, trp_view_t head, trp_view_t rest,
-                                  size_t *ret_size);
+                                     size_t *ret_size);
 
 /* Waits until a socket can be read (POLLIN) or written (POLLOUT). False: the deadline has passed. */
 bool trp_client_socket_poll(int fd, short events, uint64_t deadline_ns);
