@@ -308,9 +308,8 @@ void trp_voters_on_accepted(trp_cluster_core_t *core, uint64_t uid,
 {
     const trp_voters_t *settle = &core->settle;
     trp_member_t *member = trp_members_find(&core->members, uid);
-    if (member == NULL || !settle->has_proposal ||
-        change->epoch != settle->change.epoch || voters_compare(change, &settle->change) != 0 ||
-        change->result != settle->change.result) {
+    if (member == NULL || !settle->has_proposal || change->epoch != settle->change.epoch ||
+        voters_compare(change, &settle->change) != 0 || change->result != settle->change.result) {
         return;
     }
     const bool is_new = !member->acked;
