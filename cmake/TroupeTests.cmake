@@ -81,9 +81,11 @@ function(troupe_describe_test name label)
     # Most clusters of processes, and the benchmark, wait more than they work. These want the processors for
     # themselves; at full counts, which have plain bounds of time, the one of links does too.
     if(name MATCHES "^cluster\\.(actors|conservation|membership)$"
-       OR (name STREQUAL "cluster.links" AND full)
-       OR (label STREQUAL "cli" AND NOT name MATCHES "^cli\\.(bench|bench_long|figures)$"))
+       OR (name STREQUAL "cluster.links" AND full))
         set_tests_properties("${name}" PROPERTIES RUN_SERIAL ON)
+    elseif(label STREQUAL "cli" AND NOT name MATCHES "^cli\\.(bench|bench_long|figures)$")
+        # These want a quiet machine too, but not from each other. Serial tests run when all others have ended.
+        set_tests_properties("${name}" PROPERTIES DEPENDS "cluster.actors;cluster.conservation;cluster.membership")
     endif()
 endfunction()
 
@@ -263,4 +265,5 @@ if(NOT TROUPE_SANITIZE AND NOT TROUPE_COVERAGE)
             "-DLIBDIR=${CMAKE_INSTALL_LIBDIR}" -P
             "${PROJECT_SOURCE_DIR}/cmake/TestExamples.cmake")
     troupe_describe_test(examples.installed examples)
+    set_tests_properties(examples.installed PROPERTIES COST 100) # Long, so it starts first.
 endif()

@@ -13,8 +13,13 @@ function(troupe_add_program name folder)
     target_include_directories(${name} PRIVATE "${PROJECT_SOURCE_DIR}/${folder}"
                                                "${PROJECT_SOURCE_DIR}/src")
     target_include_directories(${name} SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
-    target_compile_options(${name} PRIVATE ${troupe_lto_options})
-    target_link_options(${name} PRIVATE ${troupe_lto_options})
+    # Optimizing the whole library anew takes long, and only the benchmark has actors that gain from it.
+    if(name STREQUAL "troupe-bench")
+        target_compile_options(${name} PRIVATE ${troupe_lto_options})
+        target_link_options(${name} PRIVATE ${troupe_lto_options})
+    elseif(troupe_lto_options)
+        target_link_options(${name} PRIVATE -fno-lto)
+    endif()
     # dl and m: interposed allocators and statistics.
     target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies} m
                                           ${CMAKE_DL_LIBS})

@@ -86,7 +86,7 @@ run_tests() {
     rm -f "$junit" "$skips"
     # Most tests wait more than they work; those that need the processors run alone (RUN_SERIAL).
     timeout --kill-after=20 "$limit" ctest --test-dir "$folder" --output-on-failure \
-        --no-tests=error -j "${TROUPE_TEST_JOBS:-$((2 * $(nproc)))}" --output-junit "$junit" "$@" || status=$?
+        --no-tests=error -j "${TROUPE_TEST_JOBS:-$((3 * $(nproc)))}" --output-junit "$junit" "$@" || status=$?
     if [ ! -s "$junit" ]; then
         echo "ctest ended without a result (status $status)" >&2
         echo "0 passed, 1 failed"
