@@ -167,8 +167,8 @@ function diagnose(members) {
     const receivers = gather(members, "mailboxes", "mail").filter((row) => BAD_STATES.has(row.state));
     return [
         ...members.filter((member) => member.state === "unreachable").map((member) => `${label(member)} is unreachable.`),
-        ...gather(members, "dispatchers", "busy_percent").filter((row) => !row.answers)
-            .map((row) => `Dispatcher ${row.name} on ${row.node} does not answer.`),
+        ...gather(members, "blocking", "held_ms").map((row) => `${row.path} on ${row.node} has blocked its ` +
+            `dispatcher for ${Math.round(row.held_ms / 1000)} s.`),
         ...receivers.map((row) => `${row.path} on ${row.node} does not keep up${row.topics && ` with ${row.topics}`}: ` +
             `${exact.format(row.mail)} messages wait${row.state === "dropping" ? ", and more are dropped" : ""}.`),
         ...gather(members, "links", "queue_bytes").filter((row) => row.state === "stalled")

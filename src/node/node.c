@@ -227,11 +227,11 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
         err = trp_link_start(node->link);
         node->has_link_started = err == TROUPE_OK;
     }
-    if (err == TROUPE_OK && node->settings.values.node.admin_socket != NULL) {
-        err = trp_admin_open(node, &node->admin);
-    }
     if (err == TROUPE_OK) {
         err = trp_monitor_listen(node->monitor);
+    }
+    if (err == TROUPE_OK && node->settings.values.node.admin_socket != NULL) {
+        err = trp_admin_open(node, &node->admin);
     }
     if (err == TROUPE_OK) {
         err = trp_node_open_endpoint(node);

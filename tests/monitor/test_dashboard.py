@@ -51,6 +51,10 @@ def the_page_names_the_slow_subscriber_of_another_node():
         wait(30, "the drops are there", lambda: "no subscriber" in column(browser, "drops", 1))
         assert browser.texts("img") == [] and browser.errors() == []
 
+        fleet[0].order("block - - 60000000")
+        wait(30, "a blocking actor is named", lambda: browser.texts("#findings li")[0].startswith(
+            "/user/shop on shop-1 has blocked its dispatcher for "))
+
         fleet[1].kill()
         wait(30, "the page says that it is stale", lambda: "does not answer" in browser.texts("#findings li")[0])
 

@@ -54,7 +54,9 @@ def a_hung_dispatcher_makes_a_node_unready_and_the_monitor_goes_on():
         assert all(during.get(series, value) >= value for series, value in before.items() if "_total" in series)
         assert during['troupe_actors{behavior="control"}'] == 1
         wait(30, "it is unready", lambda: "has been in one callback for" in node.get("/ready")[1])
-        assert [row["answers"] for row in node.view()["shop-1"]["report"]["dispatchers"]].count(False) == 1
+        report = node.view()["shop-1"]["report"]
+        assert [row["answers"] for row in report["dispatchers"]].count(False) == 1
+        assert [row["path"] for row in report["blocking"]] == ["/user/shop"]
         wait(30, "it is ready again", lambda: node.get("/ready")[0] == 200)
         busy = [value for series, value in node.metrics().items() if series.startswith("troupe_dispatcher_busy")]
         assert max(busy) >= 6.9 and min(busy) < 6.9, busy

@@ -14,7 +14,7 @@
 #include "print.h"
 
 #define TOP_ROWS 10 /* Of each list. A terminal gets as many as fit. */
-#define TOP_LISTS 5
+#define TOP_LISTS 6
 #define TOP_LINES_PER_LIST 3 /* An empty line, the title and the names of the columns. */
 
 typedef struct top_list {
@@ -26,6 +26,10 @@ typedef struct top_list {
 } top_list_t;
 
 static const top_list_t top_lists[TOP_LISTS] = {
+    {"Actors that block a dispatcher",
+     "blocking",
+     "held_ms",
+     {{"NODE", "node", false}, {"ACTOR", "path", false}, {"FOR ms", "held_ms", true}}},
     {"Slowest subscribers and receivers",
      "mailboxes",
      "mail",

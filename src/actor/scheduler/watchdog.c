@@ -14,11 +14,10 @@
 #define LOOKS_PER_BOUND 2u
 #define REST_NS (10 * TRP_NS_PER_S) /* Between two looks while no actor runs. */
 
-static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, uint64_t turn,
-                            uint64_t held_ns)
+/* Finds the actor of that activation, and returns its id. 0: the activation is over. */
+static uint64_t watchdog_identify(const trp_dispatcher_t *stuck, uint64_t turn,
+                                  char ret_path[TROUPE_PATH_SIZE_MAX])
 {
-    troupe_event_t event;
-    trp_event_init(&event, TROUPE_EVENT_SLOW_RECEIVE, NULL, 0);
     uint64_t id = atomic_load_explicit(&stuck->slices.ids[turn / 2 % TRP_TIME_SLICES_KEPT],
                                        memory_order_relaxed);
     const trp_name_t *name = atomic_load_explicit(&stuck->slices.name, memory_order_relaxed);
@@ -26,13 +25,25 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
      * not one that is being made just now. */
     atomic_thread_fence(memory_order_acquire);
     if (atomic_load_explicit(&stuck->slices.turn, memory_order_relaxed) != turn) {
-        return;
+        return 0;
     }
     uint64_t child_id = name != NULL && name->id == id ? 0 : id;
-    char path[TROUPE_PATH_SIZE_MAX];
-    if (trp_names_format(name, child_id, path, sizeof(path)) != TROUPE_OK) {
-        path[0] = '\0';
+    if (trp_names_format(name, child_id, ret_path, TROUPE_PATH_SIZE_MAX) != TROUPE_OK) {
+        ret_path[0] = '\0';
     }
+    return id;
+}
+
+static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, uint64_t turn,
+                            uint64_t held_ns)
+{
+    troupe_event_t event;
+    char path[TROUPE_PATH_SIZE_MAX];
+    uint64_t id = watchdog_identify(stuck, turn, path);
+    if (id == 0) {
+        return;
+    }
+    trp_event_init(&event, TROUPE_EVENT_SLOW_RECEIVE, NULL, 0);
     event.text_size = (uint32_t)trp_text_copy(event.text, sizeof(event.text), path);
     event.target = trp_dispatcher_ref(d, id);
     event.count = held_ns;
@@ -113,12 +124,13 @@ void trp_watchdog_on_round(trp_dispatcher_t *d)
     }
 }
 
-uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index)
+uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
+                              char ret_path[TROUPE_PATH_SIZE_MAX])
 {
     const trp_runtime_t *runtime = d->channel_set.runtime;
-    uint64_t turn =
-        atomic_load_explicit(&runtime->dispatchers[index]->slices.turn, memory_order_relaxed);
-    bool is_held = turn % 2 == 1 && turn == runtime->watchdog->seen[index];
+    const uint64_t turn = runtime->watchdog->seen[index];
+    bool is_held =
+        turn % 2 == 1 && watchdog_identify(runtime->dispatchers[index], turn, ret_path) != 0;
     return is_held ? d->now - runtime->watchdog->since_ns[index] : 0;
 }
 

@@ -216,7 +216,8 @@ static const char *http_obstacle(const trp_dispatcher_t *d, trp_node_t *node,
         return out;
     }
     for (uint32_t i = 0; i < group->len; i++) {
-        const uint64_t held_ns = trp_watchdog_held_ns(d, group->first + i);
+        char path[TROUPE_PATH_SIZE_MAX]; /* Not told: the probe needs no token. */
+        const uint64_t held_ns = trp_watchdog_held_ns(d, group->first + i, path);
         if (held_ns >= trp_clock_from_ms(HTTP_HUNG_MS)) {
             (void)trp_text_format(out, HTTP_REASON_SIZE,
                                   "dispatcher %s-%u has been in one callback for %u s", group->name,

@@ -196,6 +196,17 @@ static size_t rows_merge(trp_snapshot_row_t *rows, size_t len)
     return kept;
 }
 
+static void report_actor(trp_json_t *json, const trp_snapshot_row_t *row, const char *key,
+                         uint64_t value)
+{
+    trp_json_text(json, "path", row->name);
+    trp_json_text(json, "behavior", row->behavior);
+    trp_json_text(json, "topics", row->topics);
+    trp_json_text(json, "state", row->state);
+    trp_json_u64(json, "children", row->children);
+    trp_json_u64(json, key, value);
+}
+
 static void report_row(report_t *report, trp_snapshot_list_t list, const trp_snapshot_row_t *row)
 {
     trp_json_t *json = &report->json;
@@ -203,25 +214,22 @@ static void report_row(report_t *report, trp_snapshot_list_t list, const trp_sna
     if (list == TRP_SNAPSHOT_TOPICS) {
         trp_json_text(json, "topic", row->name);
         trp_json_u64(json, "per_s", report_rate(report, row->weight, 0));
-    } else {
+    } else if (list == TRP_SNAPSHOT_BLOCKING) {
         trp_json_text(json, "path", row->name);
-        trp_json_text(json, "behavior", row->behavior);
-        trp_json_text(json, "topics", row->topics);
-        trp_json_text(json, "state", row->state);
-        trp_json_u64(json, "children", row->children);
-    }
-    if (list == TRP_SNAPSHOT_RUNNING) {
-        trp_json_u64(json, "busy_percent",
+        trp_json_u64(json, "held_ms", row->weight);
+    } else if (list == TRP_SNAPSHOT_RUNNING) {
+        report_actor(json, row, "busy_percent",
                      report->samples > 0 ? row->weight * 100 / report->samples : 0);
-    } else if (list != TRP_SNAPSHOT_TOPICS) {
-        trp_json_u64(json, "mail", row->weight);
+    } else {
+        report_actor(json, row, "mail", row->weight);
     }
     trp_json_object_end(json);
 }
 
 static troupe_err_t report_lists(report_t *report)
 {
-    static const char *const keys[TRP_SNAPSHOT_LISTS] = {"mailboxes", "running", "topics", "tree"};
+    static const char *const keys[TRP_SNAPSHOT_LISTS] = {"mailboxes", "running", "topics", "tree",
+                                                         "blocking"};
     trp_snapshot_row_t *rows = trp_alloc((size_t)report->monitor->node->base.runtime->len *
                                          TRP_SNAPSHOT_TREE_LEN * sizeof(*rows));
     if (rows == NULL) {

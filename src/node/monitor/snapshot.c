@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/memory/cell_extra.h"
+#include "actor/scheduler/watchdog.h"
 #include "actor/stats.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -14,7 +15,7 @@
 #define SNAPSHOT_WAIT_MS 500u
 #define SNAPSHOT_AHEAD 16u        /* Cells are fetched so many slots ahead of the walk. */
 #define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
-#define SNAPSHOT_ROWS_MAX (3 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN)
+#define SNAPSHOT_ROWS_MAX (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN)
 #define SNAPSHOT_WAITING (TRP_CELL_PARKED | TRP_CELL_PAUSED)
 
 typedef struct snapshot_order {
@@ -193,6 +194,21 @@ static void part_add_topics(trp_snapshot_part_t *part, trp_pubsub_shard_t *shard
     trp_fanout_reset_samples(shard);
 }
 
+/* A dispatcher that is held cannot report, so the system dispatcher speaks for it. */
+static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t *d)
+{
+    const trp_group_t *group = &d->channel_set.runtime->groups[0];
+    char path[TROUPE_PATH_SIZE_MAX];
+    for (uint32_t i = 0; i < group->len && part->lens[TRP_SNAPSHOT_BLOCKING] < TRP_SNAPSHOT_TOP_LEN;
+         i++) {
+        const uint64_t held_ms = trp_watchdog_held_ns(d, group->first + i, path) / TRP_NS_PER_MS;
+        if (held_ms >= SNAPSHOT_WAIT_MS) {
+            trp_snapshot_row_t *row = part_add_row(part, TRP_SNAPSHOT_BLOCKING, held_ms);
+            (void)trp_text_printable(row->name, sizeof(row->name), path);
+        }
+    }
+}
+
 static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t *order,
                              trp_dispatcher_t *d)
 {
@@ -211,6 +227,9 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
     }
     for (uint32_t i = 0; i < walk->tree_len; i++) {
         part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i], walk->tree[i]->mail_len);
+    }
+    if (d->index == trp_runtime_system_index(d->channel_set.runtime)) {
+        part_add_blocking(part, d);
     }
 }
 

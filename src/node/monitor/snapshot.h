@@ -32,7 +32,7 @@ typedef struct trp_snapshot_behavior {
 
 /* An actor, or a topic, which has only a name and a weight. */
 typedef struct trp_snapshot_row {
-    uint64_t weight; /* Messages in the mailbox, samples, or deliveries: as its list says. */
+    uint64_t weight; /* Messages in the mailbox, samples, deliveries or time: as its list says. */
     char name[TRP_SNAPSHOT_TEXT_SIZE];
     char behavior[TRP_SNAPSHOT_TEXT_SIZE];
     char topics[TRP_SNAPSHOT_TEXT_SIZE]; /* The first of its subscriptions. */
@@ -45,6 +45,7 @@ typedef enum trp_snapshot_list {
     TRP_SNAPSHOT_RUNNING,   /* By samples. */
     TRP_SNAPSHOT_TOPICS,    /* By deliveries since the last snapshot with details. */
     TRP_SNAPSHOT_TREE,      /* Actors that have a name or children, with their mail. */
+    TRP_SNAPSHOT_BLOCKING,  /* Actors that hold a default dispatcher, by milliseconds. */
     TRP_SNAPSHOT_LISTS,
 } trp_snapshot_list_t;
 
