@@ -83,9 +83,6 @@ function(troupe_describe_test name label)
     if(name MATCHES "^cluster\\.(actors|conservation|membership)$"
        OR (name STREQUAL "cluster.links" AND full))
         set_tests_properties("${name}" PROPERTIES RUN_SERIAL ON)
-    elseif(label STREQUAL "cli" AND NOT name MATCHES "^cli\\.(bench|bench_long|figures)$")
-        # These want a quiet machine too, but not from each other. Serial tests run when all others have ended.
-        set_tests_properties("${name}" PROPERTIES DEPENDS "cluster.actors;cluster.conservation;cluster.membership")
     endif()
 endfunction()
 
