@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <time.h>
 #include <unistd.h>
 
 #include "base/attr.h"
@@ -216,7 +217,7 @@ tool_exit_t tool_run_top(const tool_args_t *args)
     for (uint64_t i = 0; i <= count; i++) {
         cJSON *view = NULL;
         if (i > 0) {
-            (void)sleep(1);
+            (void)nanosleep(&(struct timespec){.tv_sec = 1}, NULL);
         }
         tool_exit_t code = tool_call(args, tool_request("top"), &view);
         if (code != TOOL_OK) {
