@@ -8,7 +8,8 @@ set -euo pipefail
 readonly library=$TROUPE_BUILD_DIR/sim/library.o
 readonly harmless=$TROUPE_SOURCE_DIR/cmake/sim-harmless.txt
 
-used=$(readelf --syms --wide "$library" | awk '$8 != "" && $8 !~ /^[.$]/ && ($7 == "UND" || $4 == "TLS") {print $8}')
+used=$(readelf --syms --wide "$library" | awk '$8 != "" && $8 !~ /^[.$]/ && ($7 == "UND" || $4 == "TLS") {print $8}' |
+    sed 's/\.[0-9]*$//') # Clang splits a static struct into NAME.0, NAME.1 and so on.
 grep -qx trp_fake_zmq_connect <<<"$used"
 unknown=$(grep -v '^trp_fake_' <<<"$used" | grep -vxEf <(sed '/^#/d' "$harmless" | tr -s ' \n' '\n') | sort -u || true)
 if [ -n "$unknown" ]; then
