@@ -50,6 +50,7 @@
 #include <troupe/services.h>
 #include <troupe/session.h>
 #include <troupe/stats.h>
+#include <troupe/store.h>
 #include <troupe/testkit.h>
 #include <troupe/timer.h>
 #include <troupe/tls.h>

@@ -1,0 +1,134 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The store: where durable entities and durable topics keep their data (docs/entities.md).
+ *
+ * Most programs only set the option `store.url`, and the node loads the engine that the URL names. This header is for
+ * those who link an engine statically, or write one. tests/store has the conformance suite.
+ *
+ *     writers  (id, node, turn)
+ *     shards   (id, kind, writer, epoch)
+ *     log      (shard, key, seq, time, type, version, body)          unique (shard, key, seq)
+ *     cells    (shard, key, name, seq, time, type, version, body)    unique (shard, key, name)
+ *
+ * Keys, names and bodies are arbitrary bytes, and may be empty. They sort as memcmp does. All numbers are below 2^63,
+ * except for `node` and `version`. Since 0.2. */
+
+#ifndef TROUPE_STORE_H
+#define TROUPE_STORE_H
+
+#include <troupe/error.h>
+#include <troupe/layout.h>
+
+TROUPE_BEGIN_DECLS
+
+#define TROUPE_STORE_KEY_SIZE_MAX 512u                  /* Of a key, and of a name. */
+#define TROUPE_STORE_BODY_SIZE_MAX (2u * 1024u * 1024u) /* Of one row. */
+#define TROUPE_STORE_PROBLEM_SIZE 256u
+
+typedef enum troupe_store_op {
+    TROUPE_STORE_APPEND = 1, /* Adds the row to the log. */
+    TROUPE_STORE_PUT,        /* Creates or replaces a cell. */
+    TROUPE_STORE_DELETE,     /* Removes a cell, if it exists. */
+    TROUPE_STORE_TRIM, /* Removes a key's log up to and including `seq`, also rows of this batch. */
+    /* Makes this writer the shard's owner with the epoch `seq` + 1, if the shard is free and its epoch is `seq`.
+     * Otherwise it does nothing, and the batch goes on. `key` is the kind. A shard without a row has the epoch 0. */
+    TROUPE_STORE_CLAIM,
+    TROUPE_STORE_FREE, /* Frees the shard, if this writer owns it. The epoch stays. */
+} troupe_store_op_t;
+
+/* A change, or a row that was read. Fields that do not apply are zero. */
+typedef struct troupe_store_row {
+    troupe_store_op_t op;
+    uint64_t shard;
+    troupe_text_t key;
+    troupe_text_t name;
+    uint64_t seq;
+    uint64_t
+        time_ms; /* Since 1970. In the log: when it was written. Of a cell: when it is due, or 0. */
+    troupe_text_t type;
+    uint64_t version;
+    troupe_text_t body;
+} troupe_store_row_t;
+
+/* Changes that are stored together or not at all. A cell has at most one PUT or DELETE in a batch, and a shard at most
+ * one CLAIM or FREE. */
+typedef struct troupe_store_batch {
+    uint64_t writer;
+    uint64_t
+        turn; /* The fence: the batch raises the writer's turn from this value by one, or fails. */
+    const troupe_store_row_t *rows;
+    size_t len;
+} troupe_store_batch_t;
+
+typedef enum troupe_store_range {
+    TROUPE_STORE_CELLS = 1, /* The cells of `shard` and `key`, by name, from `name` on. */
+    TROUPE_STORE_LOG,       /* The log of `shard` and `key`, by seq, from `seq` on. */
+    /* The cells of `shard` that have a due time, by time, key and name, from `time_ms`, `key` and `name` on. Their
+     * type and body are left out. */
+    TROUPE_STORE_DUE,
+} troupe_store_range_t;
+
+/* One page. It begins with the first row that is not below `from`. It ends after `len_max` rows, or with the row at
+ * which its bodies reach `size_max` bytes. Both are at least 1. */
+typedef struct troupe_store_query {
+    troupe_store_range_t range;
+    troupe_store_row_t from;
+    uint32_t len_max;
+    uint32_t size_max;
+} troupe_store_query_t;
+
+/* Takes one row of the query with that index. The row is valid for the call. */
+typedef void (*troupe_store_row_fn)(void *context, size_t index, const troupe_store_row_t *row);
+
+/* Takes what `look` finds: first all writers, then the shards, in any order. */
+typedef struct troupe_store_visitor {
+    void (*writer)(void *context, uint64_t id, uint64_t node, uint64_t turn);
+    /* `writer` is 0 if the shard was freed. It is also free if that writer has no row. */
+    void (*shard)(void *context, uint64_t id, uint64_t writer, uint64_t epoch);
+    void *context;
+} troupe_store_visitor_t;
+
+/* The first member of an engine's own struct. One thread at a time calls it. Each call blocks, but gives up with
+ * EUNREACHABLE when a server has been silent for 3 s. After any error the engine stays usable, and connects again in
+ * the next call. A callback may have run before an error.
+ *
+ * Errors of all calls: EUNREACHABLE: no answer, so a change may or may not have happened; EFULL: the disk is full;
+ * EPERM: the database is read-only or forbidden; EAUTH: wrong credentials; EBODY: the database is corrupt, or was
+ * replaced by another; EBUSY: another process has it; ESYSTEM; ENOMEM. */
+typedef struct troupe_store troupe_store_t;
+struct troupe_store {
+    size_t size; /* sizeof(troupe_store_t) */
+    /* Creates or migrates the schema, and adds a writer with the turn 1. Each call has a new `writer`, which is not 0.
+     * `ret_id` gets the database's random id, which is not 0 and never changes. EVERSION: the schema is newer, and
+     * nothing was changed; ENOENT: no such folder or database. */
+    troupe_err_t (*open)(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id);
+    /* Returns OK once the batch would survive a power failure. EREFUSED: the writer has another turn, which `ret_turn`
+     * gets, or no row, and then it gets 0. Nothing was changed then, and no earlier attempt is still under way. */
+    troupe_err_t (*commit)(troupe_store_t *store, const troupe_store_batch_t *batch,
+                           uint64_t *ret_turn);
+    /* Answers the queries in order. Sees every batch that was committed before the call. */
+    troupe_err_t (*read)(troupe_store_t *store, const troupe_store_query_t *queries, size_t len,
+                         troupe_store_row_fn fn, void *context);
+    /* Reports all writers, and the shards with ids from `first` to below `first` + `len`, as one snapshot. */
+    troupe_err_t (*look)(troupe_store_t *store, uint64_t first, uint64_t len,
+                         const troupe_store_visitor_t *visitor);
+    /* Removes a writer, and so frees its shards. A batch that the writer has stalled in is aborted first. OK: the
+     * writer has no row now; EREFUSED: its turn is not `turn`, and it stays. */
+    troupe_err_t (*end)(troupe_store_t *store, uint64_t writer, uint64_t turn);
+    void (*destroy)(troupe_store_t *store);
+    /* Why the last call failed, on one line, for the log. Never holds a password. */
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+};
+
+/* Creates an engine without touching the database. EINVAL: the URL is malformed; ENOMEM. */
+typedef troupe_err_t (*troupe_store_create_fn)(const char *url, troupe_store_t **ret_store);
+
+/* In libtroupe-sqlite (troupe::sqlite). `url` is a file's path. */
+TROUPE_API troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store);
+/* In libtroupe-postgres (troupe::postgres). `url` is a libpq URL, such as "postgresql://user@host/orders". */
+TROUPE_API troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store);
+
+TROUPE_END_DECLS
+
+#endif
