@@ -27,6 +27,8 @@ set(CMAKE_C_STANDARD_REQUIRED ON)
 set(CMAKE_C_EXTENSIONS OFF)
 set(CMAKE_C_VISIBILITY_PRESET hidden)
 set(CMAKE_POSITION_INDEPENDENT_CODE ON)
+# dlopen finds the engines of the store through the run path (src/store/load.c).
+list(APPEND CMAKE_BUILD_RPATH "${PROJECT_BINARY_DIR}")
 set(THREADS_PREFER_PTHREAD_FLAG ON)
 find_package(Threads REQUIRED)
 
@@ -67,7 +69,8 @@ target_compile_options(
 if(TROUPE_SANITIZE)
     target_compile_options(
         troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE} -fno-sanitize-recover=all)
-    target_link_options(troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE})
+    # The sanitizer's library calls dlopen in our place. It inherits the program's RPATH, but not its RUNPATH.
+    target_link_options(troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE} -Wl,--disable-new-dtags)
     if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
         # gcc's own manual: with a sanitizer its flow analysis warns of what can't happen.
         target_compile_options(

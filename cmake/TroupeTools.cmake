@@ -26,6 +26,9 @@ function(troupe_add_program name folder)
     if(CJSON_FOUND)
         target_link_libraries(${name} PRIVATE PkgConfig::CJSON)
     endif()
+    # For the engines of the store.
+    file(RELATIVE_PATH libraries "${CMAKE_INSTALL_FULL_BINDIR}" "${CMAKE_INSTALL_FULL_LIBDIR}")
+    set_property(TARGET ${name} APPEND PROPERTY INSTALL_RPATH "$ORIGIN/${libraries}")
     install(TARGETS ${name} RUNTIME DESTINATION "${CMAKE_INSTALL_BINDIR}")
 endfunction()
 

@@ -30,6 +30,7 @@
 #include <troupe/api.h>
 #include <troupe/error.h>
 #include <troupe/log.h>
+#include <troupe/store.h>
 #include <troupe/type.h>
 
 TROUPE_BEGIN_DECLS
@@ -178,6 +179,10 @@ typedef struct troupe_node_options {
     const char *monitor_certificate_file; /* PEM; with the key file, the monitor speaks TLS. */
     const char *monitor_key_file;
     const char *monitor_ca_file; /* PEM; a client certificate that it signed replaces the token. */
+
+    /* The store of durable entities and topics (<troupe/store.h>). Since 0.2. */
+    const char *store_url; /* A SQLite file, or "postgresql://..."; NULL: there is no store. */
+    troupe_store_create_fn store_create; /* NULL: the URL chooses the engine. */
 } troupe_node_options_t;
 
 #ifdef __cplusplus

@@ -244,6 +244,7 @@ def check_symbols(path):
         for match in re.finditer(r"TROUPE_API\b([^;{]*)[;{]", text):
             names = re.findall(r"\b(troupe_[a-z0-9_]+)\s*(?:\(|$|\[)", match.group(1))
             declared.add(names[0] if names else match.group(1).split()[-1])
+    declared -= {"troupe_sqlite_create", "troupe_postgres_create"}  # Each engine is a library of its own.
     errors = [f"{name} is exported but no public header declares it" for name in exported - declared]
     errors += [f"{name} is declared but not exported" for name in declared - exported]
     return errors

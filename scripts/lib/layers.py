@@ -8,6 +8,7 @@ BELOW: dict[str, list[str]] = {
     "base": [],
     "contract": ["base"],
     "sim": ["base"],
+    "store": ["base"],
     "actor": ["base"],
     "net/link": ["base", "contract", "actor"],
     "net/gateway": ["base", "actor"],

@@ -5,6 +5,7 @@
 
 #include "testkit/fake_file.h"
 
+#include <dlfcn.h>
 #include <fcntl.h>
 #include <stdio.h>
 #include <string.h>
@@ -243,4 +244,18 @@ int trp_fake_close(int fd)
     }
     trp_descriptor_close(descriptor);
     return 0;
+}
+
+/* A real engine of the store would block the only thread, and use the real clock. */
+TRP_FAKE(dlopen);
+void *trp_fake_dlopen(const char *file TRP_UNUSED, int flags TRP_UNUSED)
+{
+    return NULL;
+}
+
+TRP_FAKE(dlerror);
+char *trp_fake_dlerror(void)
+{
+    static char reason[] = "the simulator loads no libraries";
+    return reason;
 }

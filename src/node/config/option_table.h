@@ -22,8 +22,14 @@
     TRP_OPTION_TABLE_CLUSTER(X)                                                                    \
     TRP_OPTION_TABLE_RUNTIME(X)                                                                    \
     TRP_OPTION_TABLE_SERVICES(X)                                                                   \
+    TRP_OPTION_TABLE_STORE(X)                                                                      \
     TRP_OPTION_TABLE_MONITOR(X)                                                                    \
     TRP_OPTION_TABLE_PROGRAM(X)
+
+#define TRP_OPTION_TABLE_STORE(X)                                                                  \
+    X("store.url", SECRET, node.store_url, "", 0, 0, "",                                           \
+      "Database of durable entities and topics: the path of a SQLite file for a single node, or "  \
+      "a URL such as `postgresql://user@host/orders` for a cluster.")
 
 #define TRP_OPTION_TABLE_MONITOR(X)                                                                \
     X("monitor.address", ADDRESS, node.monitor_address, "", 0, 0, "",                              \

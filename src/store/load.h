@@ -1,0 +1,19 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Finds the engine for a store's URL. Each engine is a shared library, so libtroupe links no database.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_STORE_LOAD_H
+#define TROUPE_STORE_LOAD_H
+
+#include <troupe/store.h>
+
+/* Creates an engine, without touching the database. If `create` is NULL, the URL chooses the library, which then stays
+ * loaded. After an error, `problem` says why, and does not quote the URL. EINVAL: the URL is malformed, or has an
+ * unknown scheme; ENOENT: the engine is not installed; ENOMEM. */
+troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
+                            troupe_store_t **ret_store, char problem[TROUPE_STORE_PROBLEM_SIZE]);
+
+#endif
