@@ -16,6 +16,13 @@
 
 #define TRP_LAST_VIEW_MAX 64u
 
+/* A node's word that it agrees to no other founder. */
+typedef struct trp_promise {
+    uint64_t uid; /* Of the candidate. 0: there is no promise. */
+    uint64_t seq; /* Of the candidate's latest request, by the candidate's clock. */
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+} trp_promise_t;
+
 typedef struct trp_last_member {
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     bool is_self;

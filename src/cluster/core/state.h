@@ -137,7 +137,7 @@ typedef struct trp_contact {
     bool is_first; /* Of the seeds: may form a cluster if it is this node. */
     bool is_self;
     uint64_t since;       /* When it was first heard of, in the core's time. */
-    bool promised;        /* Its last answer was a promise. */
+    uint64_t promised_by; /* The uid that last answered, if the answer was a promise; else 0. */
     uint64_t answered_at; /* When it last answered, in the core's time; 0: never. */
     uint64_t asked_raw;   /* Raw time of the question that it last answered. */
     troupe_err_t error;   /* Of the last dial, if that failed or was refused. */
@@ -159,11 +159,11 @@ typedef struct trp_join {
     uint64_t wall_offset_ms;    /* Added to the raw time, it gives the time of day. */
     trp_last_view_t *last_view; /* Owned. NULL: the last incarnation lost no split. */
     bool is_forced;             /* An operator told this node to found a cluster. */
-    uint64_t promised_to;       /* Uid of the candidate we won't compete with; 0: nobody. */
+    trp_promise_t promise;      /* That this node has given. */
     uint64_t promised_until;    /* Raw. */
-    char promised_address[TROUPE_MEMBER_ADDRESS_SIZE]; /* The candidate's. */
-    uint64_t dial_at;       /* As a member: when to look for lost seeds. */
-    uint64_t welcome_until; /* Until then the whole picture must have come. */
+    uint64_t withdrawn_raw;     /* Raw time of the last SEEK that asked for no promise. */
+    uint64_t dial_at;           /* As a member: when to look for lost seeds. */
+    uint64_t welcome_until;     /* Until then the whole picture must have come. */
 } trp_join_t;
 
 typedef struct trp_split {

@@ -103,6 +103,14 @@ static bool founding_last_view_allows(const trp_cluster_core_t *core)
 
 /* ---- candidates ------------------------------------------------------------------------------- */
 
+/* A withdrawal releases the contact, even if its promise was already on the way. A new process at
+ * the contact's address may not know of the promise. */
+static bool founding_holds_promise(const trp_cluster_core_t *core, const trp_contact_t *contact)
+{
+    return contact->uid != 0 && contact->promised_by == contact->uid &&
+           contact->asked_raw > core->join.withdrawn_raw;
+}
+
 /* The seeds other than this node. A node that is listed under several names counts once. */
 typedef struct founding_seeds {
     const trp_contact_t *first; /* May be this node, or NULL. */
@@ -140,7 +148,7 @@ static founding_seeds_t founding_count_seeds(const trp_cluster_core_t *core)
         bool is_seeking = contact->uid != 0 && trp_contact_is_seeking(core, contact);
         seeds.len++;
         seeds.seeking_len += is_seeking ? 1 : 0;
-        seeds.promised_len += is_seeking && contact->promised ? 1 : 0;
+        seeds.promised_len += is_seeking && founding_holds_promise(core, contact) ? 1 : 0;
         seeds.has_refusal = seeds.has_refusal || contact->error == TROUPE_EAUTH ||
                             contact->error == TROUPE_EVERSION;
     }
@@ -185,7 +193,7 @@ static const char *founding_ineligible(const trp_cluster_core_t *core)
 static bool founding_is_bound(const trp_cluster_core_t *core, bool is_forced)
 {
     const trp_join_t *join = &core->join;
-    return join->promised_to != 0 &&
+    return join->promise.uid != 0 &&
            (core->time.raw < join->promised_until || (join->last_view != NULL && !is_forced));
 }
 
@@ -194,9 +202,13 @@ static bool founding_has_promised(const trp_cluster_core_t *core)
     return founding_is_bound(core, core->join.is_forced);
 }
 
-bool trp_founding_asks(const trp_cluster_core_t *core)
+bool trp_founding_ask_or_withdraw(trp_cluster_core_t *core)
 {
-    return !founding_has_promised(core) && founding_ineligible(core) == NULL;
+    if (founding_has_promised(core) || founding_ineligible(core) != NULL) {
+        core->join.withdrawn_raw = core->time.raw;
+        return false;
+    }
+    return true;
 }
 
 /* An operator's choice goes first, and then the lower address. */
@@ -210,6 +222,19 @@ static bool founding_goes_before(const trp_cluster_core_t *core, uint64_t uid, c
     return order != 0 ? order < 0 : core->self->uid < uid;
 }
 
+/* True if the candidate has withdrawn, or another process has taken its address. A SEEK that comes
+ * late, from before the request or from an earlier process, shows neither. */
+static bool founding_is_released(trp_cluster_core_t *core, uint64_t uid, const char *address,
+                                 const trp_wire_t *seek)
+{
+    const trp_promise_t *promise = &core->join.promise;
+    if (uid == promise->uid) {
+        return seek->code != 1 && seek->seq >= promise->seq;
+    }
+    const trp_contact_t *contact = trp_contacts_find(core, address);
+    return strcmp(promise->address, address) == 0 && (contact == NULL || contact->uid == uid);
+}
+
 bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
                           const trp_wire_t *seek)
 {
@@ -217,19 +242,19 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
     bool is_forced = seek->to == 1;
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     trp_item_copy_address(seeker, address);
-    /* The candidate has withdrawn, or another process has taken its address. */
-    if (join->promised_to == seeker->uid ? seek->code != 1
-                                         : strcmp(join->promised_address, address) == 0) {
-        join->promised_to = 0;
+    if (founding_is_released(core, seeker->uid, address, seek)) {
+        join->promise.uid = 0;
     }
     if (seek->code != 1 || (!is_forced && !founding_last_view_allows(core)) ||
         (founding_ineligible(core) == NULL &&
          founding_goes_before(core, seeker->uid, address, is_forced)) ||
-        (founding_is_bound(core, is_forced) && join->promised_to != seeker->uid)) {
+        (founding_is_bound(core, is_forced) && join->promise.uid != seeker->uid)) {
         return false;
     }
-    join->promised_to = seeker->uid;
-    (void)trp_text_copy(join->promised_address, sizeof(join->promised_address), address);
+    if (join->promise.uid != seeker->uid || join->promise.seq < seek->seq) {
+        join->promise = (trp_promise_t){.uid = seeker->uid, .seq = seek->seq};
+        (void)trp_text_copy(join->promise.address, sizeof(join->promise.address), address);
+    }
     join->promised_until = core->time.raw + core->timings.seek_interval * FOUNDING_PROMISE_FACTOR;
     return true;
 }
@@ -241,7 +266,7 @@ static const char *founding_unpromised(const trp_cluster_core_t *core)
         if (contact->is_self) {
             continue;
         }
-        if (trp_contact_is_seeking(core, contact) && !contact->promised) {
+        if (trp_contact_is_seeking(core, contact) && !founding_holds_promise(core, contact)) {
             return "another node does not agree to a new cluster; `troupe info` there says why";
         }
         if (!trp_contact_is_seeking(core, contact) && !trp_contact_is_silent(core, contact)) {

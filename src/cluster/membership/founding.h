@@ -18,6 +18,9 @@
  * candidate promises only to one with a lower address, so of the candidates that reach each other
  * only one founds.
  *
+ * A candidate stops counting a promise no later than the giver is free of it. Both sides order
+ * requests and withdrawals by the candidate's clock, not by their arrival.
+ *
  * Thread rule: the core's thread. */
 
 #ifndef TROUPE_CLUSTER_MEMBERSHIP_FOUNDING_H
@@ -28,8 +31,9 @@
 /* Why this node cannot found a cluster now, as a static sentence for operators. NULL: it can. */
 const char *trp_founding_obstacle(const trp_cluster_core_t *core);
 
-/* True if this node should ask its contacts for their promise. */
-bool trp_founding_asks(const trp_cluster_core_t *core);
+/* Call this for each SEEK. True if the SEEK asks for a promise. Otherwise the SEEK is a withdrawal,
+ * and this node gives up all promises that it has asked for so far. */
+bool trp_founding_ask_or_withdraw(trp_cluster_core_t *core);
 
 /* Gives, renews or withdraws the promise to the sender of a SEEK. True if the sender has it. */
 bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,

@@ -70,7 +70,7 @@ static void join_call(trp_cluster_core_t *core, uint64_t uid)
     /* The raw time of the question comes back in the answer: its age is measured by one clock. */
     trp_wire_t wire = {.type = TRP_WIRE_SEEK,
                        .seq = core->time.raw,
-                       .code = trp_founding_asks(core) ? 1 : 0,
+                       .code = trp_founding_ask_or_withdraw(core) ? 1 : 0,
                        .to = core->join.is_forced ? 1 : 0};
     (void)trp_gossip_send_self(core, uid, &wire);
 }
@@ -304,7 +304,7 @@ void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_
         if (contact->uid == from && wire->seq >= contact->asked_raw) {
             contact->answered_at = core->time.now;
             contact->asked_raw = wire->seq;
-            contact->promised = wire->code == 1;
+            contact->promised_by = wire->code == 1 ? from : 0;
         }
     }
 }
