@@ -194,7 +194,8 @@ const char *trp_cluster_core_obstacle(const trp_cluster_core_t *core);
 /* The next seed from *at_p on, which starts at 0. False after the last. */
 bool trp_cluster_core_next_seed(const trp_cluster_core_t *core, size_t *at_p,
                                 trp_cluster_seed_t *ret_seed);
-/* True if this incarnation was downed or lost a split. Then writes what the next must remember. */
+/* True if this incarnation was downed or lost a split, or has not been up since an earlier one did.
+ * Then writes what the next must remember. */
 bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t *ret_view);
 /* Fills a public view of a member. */
 void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *member,

@@ -92,6 +92,7 @@ static troupe_err_t core_add_contacts(trp_cluster_core_t *core, const char *cons
 static troupe_err_t core_recall(trp_cluster_core_t *core, const trp_last_view_t *view)
 {
     core->join.last_view = trp_memdup(view, sizeof(*view));
+    core->join.promise = view->promise;
     troupe_err_t err = core->join.last_view != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     for (size_t i = 0; i < view->len && err == TROUPE_OK; i++) {
         if (!view->members[i].is_self) {
@@ -656,10 +657,16 @@ bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t 
     bool has_lost = core->stop_reason == TRP_STOP_SPLIT || core->stop_reason == TRP_STOP_DOWNED;
     /* Members without an address could never agree to a new cluster, so an earlier view stays. */
     bool is_complete = core->self->is_settled || trp_voters_are_known(core);
-    if (!has_lost || core->settle.settled.len == 0 || !is_complete) {
+    if (has_lost && core->settle.settled.len > 0 && is_complete) {
+        trp_founding_remember(core, ret_view);
+        return true;
+    }
+    if (core->join.last_view == NULL || core->self->up_number != 0) {
         return false;
     }
-    trp_founding_remember(core, ret_view);
+    /* The candidate may have founded a cluster with the promise, although this node is not in it. */
+    *ret_view = *core->join.last_view;
+    ret_view->promise = core->join.promise;
     return true;
 }
 

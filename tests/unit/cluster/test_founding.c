@@ -187,11 +187,32 @@ static void only_a_later_process_at_the_address_ends_a_promise(void)
     trp_cluster_core_destroy(&node.core);
 }
 
+static void a_promise_binds_the_next_incarnation_if_the_join_fails(void)
+{
+    trp_last_view_t view = {0};
+    node_t node = start_promised(A);
+    say(&node, A, (trp_wire_t){.type = TRP_WIRE_WELCOME, .cluster = 7, .epoch = 1});
+    REQUIRE(trp_cluster_core_is_member(node.core));
+    run(&node, 4000);
+    REQUIRE(!trp_cluster_core_is_member(node.core));
+    (void)trp_cluster_core_last_view(node.core, &view);
+    trp_cluster_core_destroy(&node.core);
+
+    node = start(C + NEXT_INCARNATION, view.len > 0 ? &view : NULL);
+    meet(&node, B);
+    CHECK(!ask(&node, B, 102));
+    meet(&node, A + NEXT_INCARNATION);
+    withdraw(&node, A + NEXT_INCARNATION, 1);
+    CHECK(ask(&node, B, 103));
+    trp_cluster_core_destroy(&node.core);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_candidate_does_not_use_a_promise_that_crossed_its_withdrawal),
     CHECK_CASE(a_candidate_does_not_use_the_promise_of_a_replaced_process),
     CHECK_CASE(only_a_withdrawal_after_the_request_ends_a_promise),
     CHECK_CASE(only_a_later_process_at_the_address_ends_a_promise),
+    CHECK_CASE(a_promise_binds_the_next_incarnation_if_the_join_fails),
 };
 
 CHECK_MAIN("unit.cluster.founding", cases)
