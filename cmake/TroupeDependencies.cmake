@@ -38,7 +38,7 @@ foreach(room IN LISTS TROUPE_ROOMS)
     file(GLOB_RECURSE room_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/${room}/*.c")
     list(APPEND troupe_all_sources ${room_sources})
 endforeach()
-list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
+list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/(store/)?[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
 if(NOT TROUPE_HUB)
     # The checkout itself may lie below a folder src/hub, so the files are listed instead of matched.
     file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./hub/*.c" "${PROJECT_SOURCE_DIR}/src/hub/*.c")

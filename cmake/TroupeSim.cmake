@@ -4,7 +4,7 @@
 # libtroupe-sim (troupe::sim): the objects of libtroupe, with their calls of the system and of ZeroMQ renamed, and
 # src/testkit, which defines the new names. The library is not compiled again.
 
-file(GLOB testkit_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/testkit/*.c")
+file(GLOB_RECURSE testkit_sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/testkit/*.c")
 add_library(troupe_testkit OBJECT ${testkit_sources})
 target_include_directories(troupe_testkit PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
 target_include_directories(troupe_testkit SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")

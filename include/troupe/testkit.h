@@ -56,11 +56,12 @@ typedef struct troupe_sim_options {
      * Follows every on_create. */
     void (*on_stop)(uint32_t index, troupe_node_t *node, void *user);
     void *user;
+    bool has_store; /* All nodes get one database in memory, which outlives their crashes. */
 } troupe_sim_options_t;
 
 #define TROUPE_SIM_OPTIONS_INIT                                                                    \
     {                                                                                              \
-        sizeof(troupe_sim_options_t), 0, 0, false, false, 0, 0, 0, 0, 0                            \
+        sizeof(troupe_sim_options_t), 0, 0, false, false, 0, 0, 0, 0, 0, false                     \
     }
 
 /* ---- the simulation -------------------------------------------------------------------------- */
@@ -142,6 +143,27 @@ TROUPE_API troupe_err_t troupe_sim_break_connection(troupe_sim_t *sim, uint32_t 
 /* The connection carries nothing ever again, and neither end is told, as when a firewall forgets it. */
 TROUPE_API troupe_err_t troupe_sim_silence_connection(troupe_sim_t *sim, uint32_t from,
                                                       uint32_t to);
+
+/* ---- the store ----------------------------------------------------------------------------------- */
+
+/* The database, for the test to read. Its calls take no time and meet no faults. The simulation owns
+ * it. NULL without the option `has_store`; the functions below then return EINVAL. */
+TROUPE_API troupe_store_t *troupe_sim_store(const troupe_sim_t *sim);
+
+/* `index` may be TROUPE_SIM_ALL. Faults of the network do not affect the store. */
+
+/* Adds to each call's own 0.2 to 2 ms. A call that would take over 3 s fails with EUNREACHABLE after
+ * 3 s. Its batch may still land later, if the fence allows it. */
+TROUPE_API troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index,
+                                               uint32_t delay_ms);
+/* The node's calls fail with EUNREACHABLE, at once or after 3 s. */
+TROUPE_API troupe_err_t troupe_sim_store_outage(troupe_sim_t *sim, uint32_t index, bool is_out);
+/* The node's next `count` batches that land are answered with EUNREACHABLE. */
+TROUPE_API troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_t index,
+                                                      uint32_t count);
+/* The database forgets its last change, as after a failover to a standby that lags. That change is
+ * one batch, or the start or the end of one writer. A second call forgets nothing more. */
+TROUPE_API troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim);
 
 /* ---- probes ---------------------------------------------------------------------------------- */
 

@@ -6,6 +6,7 @@
 #include "base/clock.h"
 #include "testkit/connection.h"
 #include "testkit/simulation.h"
+#include "testkit/store/memory_store.h"
 
 #define FAULTS_DRIFT_PPM_MAX 500000
 
@@ -53,6 +54,56 @@ troupe_err_t troupe_sim_name_service(troupe_sim_t *sim, uint32_t index, uint32_t
             trp_world.hosts[i].lookup_fails = fails;
         }
     }
+    return TROUPE_OK;
+}
+
+/* ---- the store ----------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_sim_store_delay(troupe_sim_t *sim, uint32_t index, uint32_t delay_ms)
+{
+    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        if (faults_matches(index, i)) {
+            trp_world.hosts[i].store_delay_ns = trp_clock_from_ms(delay_ms);
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_outage(troupe_sim_t *sim, uint32_t index, bool is_out)
+{
+    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        if (faults_matches(index, i)) {
+            trp_world.hosts[i].store_is_out = is_out;
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_lose_answers(troupe_sim_t *sim, uint32_t index, uint32_t count)
+{
+    if (!faults_is_choice(sim, index) || trp_world.store == NULL) {
+        return TROUPE_EINVAL;
+    }
+    for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
+        if (faults_matches(index, i)) {
+            trp_world.hosts[i].store_answers_to_lose = count;
+        }
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t troupe_sim_store_roll_back(troupe_sim_t *sim)
+{
+    if (troupe_sim_store(sim) == NULL) {
+        return TROUPE_EINVAL;
+    }
+    trp_memory_store_roll_back(trp_world.store);
     return TROUPE_OK;
 }
 

@@ -14,6 +14,7 @@
 #include "testkit/connection.h"
 #include "testkit/fake_file.h"
 #include "testkit/fiber.h"
+#include "testkit/store/store_client.h"
 
 #define SIMULATION_PORT 7000u
 #define SIMULATION_STOP_MS 10000u
@@ -47,6 +48,10 @@ static troupe_err_t program_configure(trp_program_t *program, troupe_node_option
         options->seeds.items = sim->seeds;
         options->seeds.len = sim->options.nodes < seeds_max ? sim->options.nodes : seeds_max;
         options->insecure = true;
+    }
+    if (sim->options.has_store) {
+        options->store_url = "sim://store";
+        options->store_create = trp_store_client_create;
     }
     if (sim->options.configure != NULL) {
         sim->options.configure(index, options, sim->options.user);
@@ -156,6 +161,9 @@ troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t
     trp_world_open(options->seed, options->nodes > 0 ? options->nodes : 1);
     trp_fibers_open();
     trp_connections_open();
+    if (options->has_store) {
+        trp_store_clients_open();
+    }
     *ret_sim = sim;
     return TROUPE_OK;
 }
@@ -181,6 +189,7 @@ void troupe_sim_destroy(troupe_sim_t **sim_p)
     trp_fibers_close();
     trp_probes_close(sim);
     trp_connections_close();
+    trp_store_clients_close();
     trp_descriptors_close();
     trp_sim_alarms_close();
     for (uint32_t i = 0; i < trp_world.hosts_len; i++) {
@@ -214,6 +223,11 @@ troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_s
     *ret_stats = (troupe_sim_stats_t){sizeof(*ret_stats), trp_world.switches, trp_world.bytes_sent,
                                       trp_world.trace_hash, trp_world.bytes_hash};
     return TROUPE_OK;
+}
+
+troupe_store_t *troupe_sim_store(const troupe_sim_t *sim)
+{
+    return sim != NULL ? trp_world.store : NULL;
 }
 
 /* ---- nodes ----------------------------------------------------------------------------------- */

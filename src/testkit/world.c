@@ -21,6 +21,7 @@ trp_world_t trp_world;
 void trp_world_open(uint64_t seed, uint32_t hosts_len)
 {
     trp_world = (trp_world_t){.now = TRP_WORLD_START_NS, .hosts_len = hosts_len};
+    trp_list_init(&trp_world.late_commits);
     trp_random_seed(&trp_world.random, seed);
     trp_world.hosts = trp_world_alloc(hosts_len * sizeof(trp_world_host_t));
     for (uint32_t i = 0; i < hosts_len; i++) {

@@ -17,6 +17,8 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <troupe/store.h>
+
 #include "base/hash.h"
 #include "base/list.h"
 #include "base/random.h"
@@ -41,6 +43,9 @@ typedef struct trp_world_host {
     int32_t drift_ppm;
     uint64_t lookup_delay_ns;
     bool lookup_fails;
+    uint64_t store_delay_ns;
+    uint32_t store_answers_to_lose;
+    bool store_is_out;
 } trp_world_host_t;
 
 typedef struct trp_process {
@@ -55,6 +60,8 @@ typedef struct trp_world {
     trp_random_t random;
     trp_world_host_t *hosts; /* NULL: there is no simulation. */
     uint32_t hosts_len;
+    troupe_store_t *store;   /* The database of all hosts, or NULL. */
+    trp_list_t late_commits; /* Batches that are still on their way to it. */
     uint64_t switches;
     uint64_t bytes_sent;
     uint64_t trace_hash;

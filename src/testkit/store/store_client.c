@@ -1,0 +1,302 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A call waits, is applied to the database at once, and waits again. A fault can strike in either wait.
+ *
+ *     sent --- client_send --- applied --- client_receive --- answered
+ *
+ * Callbacks may block, and the database would then change under them. So they get copies, after the answer. */
+
+#include "testkit/store/store_client.h"
+
+#include "base/arena.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "testkit/alarm.h"
+#include "testkit/fiber.h"
+#include "testkit/store/memory_store.h"
+
+#define CLIENT_LATENCY_NS_MIN (200 * TRP_NS_PER_US)
+#define CLIENT_LATENCY_NS_MAX (2 * TRP_NS_PER_MS)
+#define CLIENT_TIMEOUT_NS (3 * TRP_NS_PER_S)
+
+/* One part of an answer: a row and its query's index, or the arguments for a visitor. */
+typedef struct client_item client_item_t;
+struct client_item {
+    client_item_t *next;
+    size_t index;
+    troupe_store_row_t row;
+    void (*visit)(void *context, uint64_t, uint64_t, uint64_t);
+    uint64_t arguments[3];
+};
+
+typedef struct client_call {
+    troupe_store_t *client;
+    uint64_t applied_ns; /* Both count from the start of the call. */
+    uint64_t answered_ns;
+    const troupe_store_visitor_t *visitor;
+    trp_arena_t arena; /* Of the items. */
+    client_item_t *items;
+    client_item_t **items_end;
+} client_call_t;
+
+/* A batch that reaches the database after its caller has given up. */
+typedef struct client_late {
+    trp_node_link_t link; /* In trp_world.late_commits. */
+    trp_sim_alarm_t alarm;
+    trp_arena_t arena;
+    troupe_store_batch_t batch;
+    troupe_store_row_t rows[];
+} client_late_t;
+
+/* ---- copies ---------------------------------------------------------------------------------- */
+
+static void *client_check(void *block)
+{
+    if (block == NULL) {
+        trp_world_abort("out of memory");
+    }
+    return block;
+}
+
+static troupe_store_row_t client_copy(trp_arena_t *arena, troupe_store_row_t row)
+{
+    troupe_text_t *texts[] = {&row.key, &row.name, &row.type, &row.body};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
+        texts[i]->data = texts[i]->size > 0
+                             ? client_check(trp_arena_keep(arena, texts[i]->data, texts[i]->size))
+                             : NULL;
+    }
+    return row;
+}
+
+static void client_keep(client_call_t *call, client_item_t item)
+{
+    client_item_t *copy = client_check(trp_arena_take(&call->arena, 1, sizeof(item)));
+    *copy = item;
+    *call->items_end = copy;
+    call->items_end = &copy->next;
+}
+
+static void client_keep_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    client_call_t *call = context;
+    client_keep(call, (client_item_t){.index = index, .row = client_copy(&call->arena, *row)});
+}
+
+static void client_keep_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
+{
+    client_call_t *call = context;
+    client_keep(call,
+                (client_item_t){.visit = call->visitor->writer, .arguments = {id, node, turn}});
+}
+
+static void client_keep_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
+{
+    client_call_t *call = context;
+    client_keep(call,
+                (client_item_t){.visit = call->visitor->shard, .arguments = {id, writer, epoch}});
+}
+
+/* ---- late commits ---------------------------------------------------------------------------- */
+
+static void client_drop_late(client_late_t *late)
+{
+    trp_sim_alarm_cancel(&late->alarm);
+    trp_list_remove(&late->link);
+    trp_arena_fini(&late->arena);
+    trp_free(late);
+}
+
+static void client_on_late(trp_sim_alarm_t *alarm)
+{
+    client_late_t *late = TRP_CONTAINER_OF(alarm, client_late_t, alarm);
+    uint64_t turn;
+    (void)!trp_world.store->commit(trp_world.store, &late->batch, &turn);
+    client_drop_late(late);
+}
+
+static void client_commit_later(const troupe_store_batch_t *batch, uint64_t delay_ns)
+{
+    client_late_t *late = trp_world_alloc(sizeof(*late) + batch->len * sizeof(late->rows[0]));
+    trp_arena_init(&late->arena);
+    for (size_t i = 0; i < batch->len; i++) {
+        late->rows[i] = client_copy(&late->arena, batch->rows[i]);
+    }
+    late->batch = (troupe_store_batch_t){batch->writer, batch->turn, late->rows, batch->len};
+    trp_list_push_back(&trp_world.late_commits, &late->link);
+    trp_sim_alarm_set(&late->alarm, trp_world.now + delay_ns, client_on_late);
+}
+
+/* ---- the way there and back ------------------------------------------------------------------ */
+
+static bool client_is_cut_off(void)
+{
+    return trp_fiber_host()->store_is_out || trp_fiber_process()->is_crashed;
+}
+
+static void client_wait(uint64_t from_ns, uint64_t to_ns)
+{
+    to_ns = to_ns < CLIENT_TIMEOUT_NS ? to_ns : CLIENT_TIMEOUT_NS;
+    if (to_ns > from_ns) {
+        (void)trp_fiber_wait(NULL, trp_fiber_deadline(to_ns - from_ns));
+    }
+}
+
+/* Begins a call. EUNREACHABLE: it has not reached the database. `batch` is NULL except in a commit. */
+static troupe_err_t client_send(client_call_t *call, troupe_store_t *client,
+                                const troupe_store_batch_t *batch)
+{
+    trp_random_t *random = &trp_world.random;
+    *call = (client_call_t){.client = client, .items_end = &call->items};
+    trp_arena_init(&call->arena);
+    call->answered_ns = trp_fiber_host()->store_delay_ns + CLIENT_LATENCY_NS_MIN +
+                        trp_random_below(random, CLIENT_LATENCY_NS_MAX - CLIENT_LATENCY_NS_MIN);
+    call->applied_ns = trp_random_below(random, call->answered_ns);
+    const bool is_sent = !client_is_cut_off();
+    const bool is_late = call->applied_ns > CLIENT_TIMEOUT_NS;
+    if (!is_sent && trp_random_below(random, 2) == 0) {
+        call->answered_ns = CLIENT_TIMEOUT_NS; /* The server is silent instead of refusing. */
+    }
+    if (is_sent && is_late && batch != NULL) {
+        client_commit_later(batch, call->applied_ns);
+    }
+    client_wait(0, call->applied_ns);
+    return is_sent && !is_late && !client_is_cut_off() ? TROUPE_OK : TROUPE_EUNREACHABLE;
+}
+
+/* Carries the database's answer back, or loses it. */
+static troupe_err_t client_receive(const client_call_t *call, troupe_err_t err)
+{
+    char *problem = call->client->problem;
+    if (err != TROUPE_OK) {
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, trp_world.store->problem);
+    }
+    client_wait(call->applied_ns, call->answered_ns);
+    if (err == TROUPE_EUNREACHABLE || call->answered_ns > CLIENT_TIMEOUT_NS ||
+        client_is_cut_off()) {
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, "the simulated server does not answer");
+        return TROUPE_EUNREACHABLE;
+    }
+    return err;
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+static troupe_err_t client_open(troupe_store_t *client, uint64_t writer, uint64_t node,
+                                uint64_t *ret_id)
+{
+    client_call_t call;
+    uint64_t id = 0;
+    troupe_err_t err = client_send(&call, client, NULL);
+    if (err == TROUPE_OK) {
+        err = trp_world.store->open(trp_world.store, writer, node, &id);
+    }
+    err = client_receive(&call, err);
+    if (err == TROUPE_OK) {
+        *ret_id = id;
+    }
+    return err;
+}
+
+static troupe_err_t client_commit(troupe_store_t *client, const troupe_store_batch_t *batch,
+                                  uint64_t *ret_turn)
+{
+    client_call_t call;
+    uint64_t turn = 0;
+    troupe_err_t err = client_send(&call, client, batch);
+    if (err == TROUPE_OK) {
+        err = trp_world.store->commit(trp_world.store, batch, &turn);
+    }
+    if (err == TROUPE_OK && trp_fiber_host()->store_answers_to_lose > 0) {
+        trp_fiber_host()->store_answers_to_lose -= 1;
+        err = TROUPE_EUNREACHABLE;
+    }
+    err = client_receive(&call, err);
+    if (err == TROUPE_EREFUSED) {
+        *ret_turn = turn;
+    }
+    return err;
+}
+
+static troupe_err_t client_read(troupe_store_t *client, const troupe_store_query_t *queries,
+                                size_t len, troupe_store_row_fn fn, void *context)
+{
+    client_call_t call;
+    troupe_err_t err = client_send(&call, client, NULL);
+    if (err == TROUPE_OK) {
+        err = trp_world.store->read(trp_world.store, queries, len, client_keep_row, &call);
+    }
+    err = client_receive(&call, err);
+    for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
+        fn(context, at->index, &at->row);
+    }
+    trp_arena_fini(&call.arena);
+    return err;
+}
+
+static troupe_err_t client_look(troupe_store_t *client, uint64_t first, uint64_t len,
+                                const troupe_store_visitor_t *visitor)
+{
+    client_call_t call;
+    troupe_err_t err = client_send(&call, client, NULL);
+    if (err == TROUPE_OK) {
+        const troupe_store_visitor_t keeper = {client_keep_writer, client_keep_shard, &call};
+        call.visitor = visitor;
+        err = trp_world.store->look(trp_world.store, first, len, &keeper);
+    }
+    err = client_receive(&call, err);
+    for (const client_item_t *at = call.items; at != NULL && err == TROUPE_OK; at = at->next) {
+        at->visit(visitor->context, at->arguments[0], at->arguments[1], at->arguments[2]);
+    }
+    trp_arena_fini(&call.arena);
+    return err;
+}
+
+static troupe_err_t client_end(troupe_store_t *client, uint64_t writer, uint64_t turn)
+{
+    client_call_t call;
+    troupe_err_t err = client_send(&call, client, NULL);
+    if (err == TROUPE_OK) {
+        err = trp_world.store->end(trp_world.store, writer, turn);
+    }
+    return client_receive(&call, err);
+}
+
+static void client_destroy(troupe_store_t *client)
+{
+    trp_free(client);
+}
+
+troupe_err_t trp_store_client_create(const char *url TRP_UNUSED, troupe_store_t **ret_store)
+{
+    *ret_store = trp_world_alloc(sizeof(troupe_store_t));
+    **ret_store = (troupe_store_t){.size = sizeof(troupe_store_t),
+                                   .open = client_open,
+                                   .commit = client_commit,
+                                   .read = client_read,
+                                   .look = client_look,
+                                   .end = client_end,
+                                   .destroy = client_destroy};
+    return TROUPE_OK;
+}
+
+void trp_store_clients_open(void)
+{
+    const uint64_t id = 1 + trp_random_below(&trp_world.random, INT64_MAX);
+    if (trp_memory_store_create(id, &trp_world.store) != TROUPE_OK) {
+        trp_world_abort("out of memory");
+    }
+}
+
+void trp_store_clients_close(void)
+{
+    TRP_LIST_FOREACH_SAFE (at, &trp_world.late_commits) {
+        client_drop_late(TRP_CONTAINER_OF(at, client_late_t, link));
+    }
+    if (trp_world.store != NULL) {
+        trp_world.store->destroy(trp_world.store);
+        trp_world.store = NULL;
+    }
+}
