@@ -22,6 +22,7 @@
 #ifndef TROUPE_SERVICE_H
 #define TROUPE_SERVICE_H
 
+#include <troupe/entity.h>
 #include <troupe/intercept.h>
 
 TROUPE_BEGIN_DECLS
@@ -100,13 +101,12 @@ typedef struct troupe_servant {
     troupe_due_fn on_due; /* May be NULL. */
 } troupe_servant_t;
 
-/* Which actor handles a call. Further instances are children of the spawned servant. */
+/* Which actor handles a call. Further instances live below the spawned servant. */
 typedef enum troupe_instances {
     TROUPE_INSTANCE_SINGLE = 0, /* One for all calls, which it takes one after the other. */
     TROUPE_INSTANCE_CALL,       /* A new one for each call; it ends with the answer. */
     TROUPE_INSTANCE_CALLER,     /* One for each proxy, for as long as it calls. */
-    /* One for each key, on one of the nodes that serve it. A key can have two instances while the set of
-     * those nodes changes, or while a link between them is down. */
+    /* One for each key in the cluster. The instances are entities (<troupe/entity.h>). */
     TROUPE_INSTANCE_KEY,
 } troupe_instances_t;
 
@@ -130,17 +130,20 @@ typedef struct troupe_serve_options {
     size_t interceptor_len;
     const troupe_spawn_options_t
         *spawn; /* Args, place, group, supervision of instances. NULL: defaults. */
+    /* Implies TROUPE_INSTANCE_KEY, and can make the instances durable, or a singleton. The kind's name defaults to the
+     * service's. Its `behavior` and `spawn` are not used. NULL: defaults. Since 0.2. */
+    const troupe_kind_options_t *kind;
 } troupe_serve_options_t;
 
 #define TROUPE_SERVE_OPTIONS_INIT                                                                  \
     {                                                                                              \
         sizeof(troupe_serve_options_t), 0, TROUPE_INSTANCE_SINGLE, 0, 0, 0, 0, false, 0, 0, 0, 0,  \
-            0                                                                                      \
+            0, 0                                                                                   \
     }
 
 /* Spawns a servant, and tells the cluster of it once its init has run. It serves until it ends: stop it as any actor.
  * The same service may be served several times, under different names. `options` may be NULL. Any thread but a
- * dispatcher's. EINVAL; the errors of troupe_node_spawn. */
+ * dispatcher's. EINVAL; the errors of troupe_node_spawn and troupe_kind_offer. */
 TROUPE_API troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
                                      const troupe_serve_options_t *options, troupe_ref_t *ret_ref);
 

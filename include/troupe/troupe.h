@@ -18,6 +18,7 @@
 #include <troupe/config.h>
 #include <troupe/contract.h>
 #include <troupe/endpoint.h>
+#include <troupe/entity.h>
 #include <troupe/error.h>
 #include <troupe/events.h>
 #include <troupe/framing.h>

@@ -15,7 +15,8 @@ BELOW: dict[str, list[str]] = {
     "net/protocol": ["base", "contract", "actor", "net/gateway"],
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
-    "rpc": ["base", "contract", "actor", "net/link", "net/gateway"],
+    "entity": ["base", "actor", "net/link", "cluster", "store"],
+    "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
 BELOW["node"] = [module for module in BELOW if module != "sim"]

@@ -18,6 +18,7 @@
 #include <troupe/events.h>
 
 #include "actor/delivery/channel_set.h"
+#include "actor/delivery/entity_hooks.h"
 #include "actor/delivery/remote_hooks.h"
 #include "actor/flow/paused_keys.h"
 #include "actor/lifecycle/names.h"
@@ -32,7 +33,7 @@
 typedef struct trp_offload trp_offload_t;
 typedef struct trp_event_hub trp_event_hub_t;
 
-#define TRP_HOOKS_MAX 8u
+#define TRP_HOOKS_MAX 12u
 
 typedef struct trp_group_options {
     const char *name;
@@ -114,6 +115,7 @@ struct trp_runtime {
     trp_remote_port_t remote; /* All NULL: there are no other nodes. */
     trp_attach_port_t attach;
     trp_system_hooks_t system;
+    trp_entity_hooks_t entities;
     trp_caller_port_t callers; /* Set before the start. */
     trp_runtime_hook_t hooks[TRP_HOOKS_MAX];
     uint32_t hooks_len;

@@ -110,6 +110,7 @@ static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
     trp_flow_add(&stats->system, &d->system);
     count_cells(stats, d);
     count_channels(stats, d);
+    stats->user.in_flight += d->kept;
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
     stats->spawned += d->spawned;
     stats->asks += d->asks.len;

@@ -7,7 +7,7 @@
 
 #include <time.h>
 
-/* Neither clock can fail on Linux: both exist since long before the oldest kernel that we run on. */
+/* No clock can fail on Linux: all exist since long before the oldest kernel that we run on. */
 
 uint64_t trp_clock_now(void)
 {
@@ -20,6 +20,13 @@ uint64_t trp_clock_coarse(void)
 {
     struct timespec now;
     (void)clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
+    return (uint64_t)now.tv_sec * TRP_NS_PER_S + (uint64_t)now.tv_nsec;
+}
+
+uint64_t trp_clock_boot(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_BOOTTIME, &now);
     return (uint64_t)now.tv_sec * TRP_NS_PER_S + (uint64_t)now.tv_nsec;
 }
 

@@ -21,6 +21,9 @@ uint64_t trp_clock_now(void);
 /* The same as of the last tick of the system, some milliseconds ago: several times cheaper. */
 uint64_t trp_clock_coarse(void);
 
+/* The same as trp_clock_now, but it also counts the time for which the machine was suspended. For leases. */
+uint64_t trp_clock_boot(void);
+
 /* Milliseconds since 1970, for people and logs; may jump. */
 uint64_t trp_clock_wall_ms(void);
 

@@ -122,6 +122,10 @@ static troupe_err_t node_make_rooms(trp_node_t *node, const trp_known_peers_t *i
         err = trp_node_make_pubsub(node);
     }
     if (err == TROUPE_OK) {
+        err = trp_entities_create(node->base.runtime, node->link,
+                                  node->settings.values.node.split_policy, &node->entities);
+    }
+    if (err == TROUPE_OK) {
         const trp_rpc_options_t options = {node->base.runtime,
                                            node->link,
                                            &node->log,
@@ -214,6 +218,7 @@ static bool node_is_dispatcher(const trp_node_t *node)
 
 static troupe_err_t node_start_rooms(trp_node_t *node)
 {
+    const troupe_node_options_t *options = &node->settings.values.node;
     troupe_err_t err = trp_runtime_start(node->base.runtime);
     if (err != TROUPE_OK) {
         return err;
@@ -223,6 +228,9 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     if (err == TROUPE_OK) {
         err = trp_history_owner_start(node->history_owner);
     }
+    if (err == TROUPE_OK && options->store_url != NULL) {
+        err = trp_entities_open_store(node->entities, options->store_url, options->store_create);
+    }
     if (err == TROUPE_OK && node->link != NULL) {
         err = trp_link_start(node->link);
         node->has_link_started = err == TROUPE_OK;
@@ -230,7 +238,7 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
     if (err == TROUPE_OK) {
         err = trp_monitor_listen(node->monitor);
     }
-    if (err == TROUPE_OK && node->settings.values.node.admin_socket != NULL) {
+    if (err == TROUPE_OK && options->admin_socket != NULL) {
         err = trp_admin_open(node, &node->admin);
     }
     if (err == TROUPE_OK) {
@@ -352,6 +360,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
     trp_admin_close(&node->admin);
     if (node->has_runtime_started) {
         trp_rpc_begin_drain(node->rpc);
+        trp_entities_leave(node->entities);
         node_note(node, &err, node_drain(node, end), "drain");
         node_note(node, &err, node_drain_services(node, end), "services");
     }
@@ -362,6 +371,9 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
                   "subscriptions");
         node_note(node, &err, trp_node_drain_mail(node, node_share(end, NODE_DRAIN_SHARE)),
                   "mailboxes");
+        node_note(node, &err,
+                  trp_entities_withdraw_and_wait(node->entities, node_share(end, NODE_DRAIN_SHARE)),
+                  "entities");
     }
     if (node->cluster != NULL && node->has_link_started) {
         node_note(node, &err, node_hand_over(node, end), "histories");
@@ -376,6 +388,7 @@ static troupe_err_t node_stop_rooms(trp_node_t *node, uint32_t timeout_ms)
         node_note(node, &err,
                   trp_runtime_stop_users(node->base.runtime, node_share(end, NODE_USERS_SHARE)),
                   "users");
+        trp_entities_close_store(node->entities, node_share(end, NODE_DRAIN_SHARE));
         trp_node_cluster_stop(node->cluster);
         node_note(node, &err,
                   trp_runtime_stop_system(node->base.runtime, node_share(end, NODE_SYSTEM_SHARE)),
@@ -438,6 +451,7 @@ void troupe_node_destroy(troupe_node_t **public_node)
     }
     trp_node_cluster_destroy(&node->cluster);
     trp_rpc_destroy(&node->rpc);
+    trp_entities_destroy(&node->entities);
     trp_history_owner_destroy(&node->history_owner);
     trp_pubsub_destroy(&node->pubsub);
     trp_gateway_destroy(&node->gateway);

@@ -21,7 +21,7 @@
  * and doesn't wait for longer than this. */
 #define CLUSTER_SYNC_LOOK_MS 10u
 #define CLUSTER_SYNC_MAX_MS 5000u
-/* Likewise a node that is asked to leave, for the hand-over of its histories. */
+/* Likewise a node that is asked to leave, for the hand-over of its histories and entities. */
 #define CLUSTER_HAND_OVER_LOOK_MS 10u
 #define CLUSTER_HAND_OVER_MAX_MS 10000u
 #define CLUSTER_LEN_MARGIN 16u /* Members that may join between two looks at how many there are. */
@@ -111,11 +111,17 @@ static void cluster_on_sync_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     (void)!trp_cluster_ready(own->cluster);
 }
 
+static bool cluster_may_go(const trp_node_cluster_t *own)
+{
+    return trp_history_owner_may_go(own->node->history_owner) &&
+           trp_entities_may_go(own->node->entities);
+}
+
 static void cluster_on_hand_over_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_node_cluster_t *own = TRP_CONTAINER_OF(alarm, trp_node_cluster_t, hand_over);
     uint64_t now = trp_clock_now();
-    if (!trp_history_owner_may_go(own->node->history_owner) && now < own->hand_over_until) {
+    if (!cluster_may_go(own) && now < own->hand_over_until) {
         trp_alarm_set(d, alarm, now + trp_clock_from_ms(CLUSTER_HAND_OVER_LOOK_MS));
         return;
     }
@@ -171,6 +177,7 @@ static void cluster_on_event(void *context, trp_dispatcher_t *d, const troupe_me
     trp_node_cluster_t *own = context;
     own->was_member = own->was_member || event->kind == TROUPE_MEMBER_EVENT_JOINED;
     cluster_tell_topics(own, event);
+    trp_entities_on_member(own->node->entities, d, event);
     cluster_tell_peers(own, event);
     if (event->member.is_self) {
         cluster_tell_self(own, d, event);
@@ -393,7 +400,8 @@ static troupe_err_t cluster_leave_in_order(trp_node_cluster_t *own)
 {
     trp_runtime_t *runtime = own->node->base.runtime;
     trp_history_owner_leave(own->node->history_owner);
-    if (trp_history_owner_may_go(own->node->history_owner)) {
+    trp_entities_withdraw(own->node->entities);
+    if (cluster_may_go(own)) {
         return trp_cluster_leave(own->cluster);
     }
     return trp_runtime_post(runtime, trp_runtime_system_index(runtime), cluster_await_hand_over,

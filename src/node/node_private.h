@@ -3,7 +3,7 @@
 
 /* A node: what it is made of.
  *
- *     settings -> log -> runtime -> link -> gateway -> pubsub -> rpc -> cluster -> monitor -> admin
+ *     settings -> log -> runtime -> link -> gateway -> pubsub -> entities -> rpc -> cluster -> monitor -> admin
  *
  * They are made from left to right and end from right to left. Thread rule: the pointers are set by
  * create and start, and cleared by destroy; the state is behind the mutex. */
@@ -21,6 +21,7 @@
 
 #include "actor/runtime.h"
 #include "base/log.h"
+#include "entity/entities.h"
 #include "net/gateway/gateway.h"
 #include "net/link/link.h"
 #include "node/config/settings.h"
@@ -44,6 +45,7 @@ typedef struct trp_node {
     trp_gateway_t *gateway;
     trp_pubsub_t *pubsub;               /* NULL: this node takes no part in topics. */
     trp_history_owner_t *history_owner; /* Of their histories; NULL likewise. */
+    trp_entities_t *entities;
     trp_rpc_t *rpc;
     trp_node_cluster_t *cluster; /* NULL: no links. */
     trp_admin_t *admin;          /* NULL: no admin socket. */

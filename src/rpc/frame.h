@@ -52,6 +52,7 @@
 /* Flags of the first. */
 #define TRP_ANNOUNCE_KNOWS_QUIET 1u   /* Who says it answers the next one. */
 #define TRP_ANNOUNCE_STOPS 2u         /* It stops, and waits until it is told QUIET. */
+#define TRP_ANNOUNCE_SHARDS 4u        /* Its instances of keys are entities. */
 #define TRP_ANNOUNCE_REFUSAL_SIZE 24u /* Before its text. */
 
 typedef enum trp_request_kind {
@@ -65,7 +66,7 @@ enum {
     TRP_REQUEST_IDEMPOTENT = 1 << 2, /* It may be made again when nobody knows what became of it. */
     TRP_REQUEST_NEXT = 1 << 3,       /* For a description: that of the version after `contract`. */
     TRP_REQUEST_PASSED =
-        1 << 1, /* By a servant that no longer has its key: it isn't passed on again. */
+        1 << 1, /* By a servant that does not have its key. Release 0.1.0 passes it no further. */
     /* Within a node, in messages of the room's local types; between nodes they mean nothing. */
     TRP_REQUEST_LOCAL = 1 << 6,  /* Who calls has the servant's tables, and takes objects. */
     TRP_REQUEST_OBJECT = 1 << 7, /* The body is one. */

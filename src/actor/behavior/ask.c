@@ -300,7 +300,7 @@ troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t
         return err;
     }
     trp_dispatcher_t *d = cell->dispatcher;
-    if (question->to.node == d->uid &&
+    if (question->to.node == d->uid && !trp_cell_is_stateful(cell) &&
         trp_short_fits(d, question->type, question->body, question->size)) {
         return trp_short_send(d, question->to.id, question->sender, question->type, question->body,
                               question->size);
@@ -348,6 +348,14 @@ troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
     troupe_ref_t asker = troupe_sender(self);
     if (!trp_id_is_ask(asker.id)) {
         return TROUPE_ENOENT;
+    }
+    if (trp_cell_is_stateful(self)) {
+        const trp_outgoing_t out = {.to = asker,
+                                    .sender = troupe_self(self),
+                                    .data = &error,
+                                    .size = sizeof(error),
+                                    .is_system = true};
+        return self->dispatcher->channel_set.runtime->entities.defer(self->dispatcher, &out);
     }
     trp_ask_reply_fail(self->dispatcher, asker, error);
     return TROUPE_OK;

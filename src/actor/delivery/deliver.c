@@ -136,6 +136,10 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
         }
         return;
     }
+    if (slot == TRP_SLOT_ENTITIES && !is_system && d->ext[TRP_EXT_ENTITY] != NULL) {
+        d->channel_set.runtime->entities.arrive(d, message);
+        return;
+    }
     troupe_actor_t *cell = trp_cell_find(d, message->target);
     if (cell != NULL) {
         d->channel_set.runtime->system.arrive(d, cell, message);
@@ -144,7 +148,7 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, slot);
     uint32_t generation = trp_id_generation(message->target);
     if (entry != NULL && entry->actor == NULL && trp_slot_generation(entry) == generation &&
-        generation != 0) { /* 0: retired. */
+        generation != 0 && slot != TRP_SLOT_ENTITIES) { /* 0: retired. */
         trp_early_mail_add(d, message);
         return;
     }

@@ -48,6 +48,12 @@ static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
     return memory_refused(d);
 }
 
+static troupe_err_t send_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
+{
+    return d->channel_set.runtime->entities.defer(d, out) == TROUPE_OK ? TROUPE_OK
+                                                                       : send_refused(d);
+}
+
 static troupe_err_t message_make_shared(trp_dispatcher_t *d, trp_body_t *body,
                                         trp_message_t **ret_message)
 {
@@ -86,7 +92,8 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     if (TRP_UNLIKELY(!trp_types_fits(d->types, spec->type, spec->size) || spec_lacks_body(spec))) {
         return trp_send_misfit(d, spec);
     }
-    if (TRP_UNLIKELY(spec->to.node != d->uid)) {
+    bool is_deferred = trp_send_must_defer(d, spec->sender);
+    if (TRP_UNLIKELY(spec->to.node != d->uid || is_deferred)) {
         trp_outgoing_t out = {
             .to = spec->to,
             .sender = trp_dispatcher_ref(d, spec->sender),
@@ -94,7 +101,7 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
             .size = spec->size,
             .type = spec->type.id,
         };
-        return send_remote(d, &out);
+        return is_deferred ? send_defer(d, &out) : send_remote(d, &out);
     }
     if (TRP_UNLIKELY(spec->size > TRP_INLINE_SIZE_MAX)) {
         return send_large(d, spec);
@@ -130,7 +137,8 @@ troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
                              trp_body_t *body)
 {
-    if (to.node != d->uid) {
+    bool is_deferred = trp_send_must_defer(d, sender);
+    if (to.node != d->uid || is_deferred) {
         trp_outgoing_t out = {
             .to = to,
             .sender = trp_dispatcher_ref(d, sender),
@@ -138,7 +146,7 @@ troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t send
             .shared = body,
             .type = body->type,
         };
-        return send_remote(d, &out);
+        return is_deferred ? send_defer(d, &out) : send_remote(d, &out);
     }
     trp_message_t *message = NULL;
     troupe_err_t err = message_make_shared(d, body, &message);
@@ -241,6 +249,9 @@ troupe_err_t troupe_tell(troupe_actor_t *self, troupe_ref_t to, troupe_type_t ty
         return trp_here_error(self);
     }
     trp_dispatcher_t *d = self->dispatcher;
+    if (trp_cell_is_stateful(self)) {
+        return tell_any(self, to, type, body, size);
+    }
     if (TRP_UNLIKELY(to.node != d->uid)) {
         return tell_remote(self, to, type, body, size);
     }
@@ -411,7 +422,7 @@ troupe_err_t troupe_reply(troupe_actor_t *self, troupe_type_t type, const void *
     const trp_message_t *question = d->message;
     if (TRP_UNLIKELY(question == NULL || (question->flags & TRP_MESSAGE_FOREIGN) != 0 ||
                      question->sender == 0) ||
-        !trp_short_fits(d, type, body, size)) {
+        trp_cell_is_stateful(self) || !trp_short_fits(d, type, body, size)) {
         return reply_any(self, type, body, size);
     }
     return trp_short_send(d, question->sender, self->id, type, body, size);

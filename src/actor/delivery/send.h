@@ -35,6 +35,18 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to);
 /* Sends a copy of a message that is being handled, with its sender. */
 void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to);
 
+/* Whether a message of that sender must wait for a commit of its entity. */
+static inline bool trp_send_must_defer(trp_dispatcher_t *d, uint64_t sender)
+{
+    return TRP_UNLIKELY(d->has_stateful) && d->channel_set.runtime->entities.must_defer(d, sender);
+}
+
+/* Such an actor must not take the short ways below. */
+static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
+{
+    return TRP_UNLIKELY((cell->flags & TRP_CELL_STATEFUL) != 0);
+}
+
 /* ---- short messages -------------------------------------------------------------------------- */
 
 /* Most messages fit one cache line. Who sends one calls nothing before its end, and so saves no register. */

@@ -66,6 +66,12 @@ void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 {
+    if (trp_cell_is_stateful(cell)) {
+        d->channel_set.runtime->entities.failed(d, cell);
+        trp_events_failure(d, cell, error);
+        trp_stop_begin(d, cell, error);
+        return;
+    }
     if (d->must_stop || (cell->flags & (TRP_CELL_STOPPING | TRP_CELL_SUSPENDED)) != 0) {
         return; /* It ends anyway, or waits for its supervisor already. */
     }
@@ -209,6 +215,9 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
         cell_unpark(d, cell);
     }
     end_run_stop(d, cell, reason);
+    if ((cell->flags & TRP_CELL_ENTITY) != 0) {
+        d->channel_set.runtime->entities.ended(d, cell, reason);
+    }
     if ((cell->flags & TRP_CELL_SCHEDULED) != 0) { /* Its stop callback told itself something. */
         run_queue_remove(d, cell);
     }

@@ -52,10 +52,13 @@ enum {
     TRP_CELL_CONGESTED = 1 << 21, /* See flow/congestion.h. */
     TRP_CELL_PAUSED = 1 << 22,    /* By a congested receiver: see flow/pause.h. */
     TRP_CELL_UNPAUSABLE =
-        1 << 23, /* Plain threads send in its name, and they are paused instead. */
+        1 << 23,                 /* Plain threads send in its name, and they are paused instead. */
+    TRP_CELL_ENTITY = 1 << 24,   /* See delivery/entity_hooks.h. */
+    TRP_CELL_STATEFUL = 1 << 25, /* An entity that can save its state. */
+    TRP_CELL_LOADING = 1 << 26,  /* An entity that has not started yet. */
     /* Nothing of the mailbox is taken while one of these is set. */
     TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
-                       TRP_CELL_STOPPING | TRP_CELL_PAUSED,
+                       TRP_CELL_STOPPING | TRP_CELL_PAUSED | TRP_CELL_LOADING,
     /* Appending to the mailbox has more to look at when one of these is set. */
     TRP_CELL_SPECIAL =
         TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,

@@ -73,6 +73,7 @@ static inline void *trp_message_payload(trp_message_t *message)
 #define TRP_SLOT_BITS 24
 #define TRP_SLOT_ASK (1u << 23) /* Slots with this bit are asks that wait for their reply. */
 #define TRP_SLOT_DISPATCHER 0u  /* Slot 0 is the dispatcher itself. */
+#define TRP_SLOT_ENTITIES (TRP_SLOT_ASK - 1) /* No actor has it: mail for entities goes there. */
 
 static inline uint64_t trp_id_make(uint32_t dispatcher, uint32_t slot, uint32_t generation)
 {

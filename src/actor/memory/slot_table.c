@@ -51,7 +51,7 @@ static bool slot_table_chunk_new(trp_slot_table_t *slots, uint32_t chunk_index)
 /* With the mutex held. 0 when there is none. */
 static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
 {
-    if (slots->fresh >= TRP_SLOT_TABLE_MAX) {
+    if (slots->fresh >= TRP_SLOT_ENTITIES) {
         return 0;
     }
     uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
@@ -90,7 +90,7 @@ troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease)
         uint32_t generation = trp_slot_generation(slot_table_at(slots, slot));
         lease->ids[lease->len++] = trp_id_make(slots->dispatcher, slot, generation);
     }
-    bool is_used_up = slots->fresh >= TRP_SLOT_TABLE_MAX;
+    bool is_used_up = slots->fresh >= TRP_SLOT_ENTITIES;
     pthread_mutex_unlock(&slots->mutex);
     if (lease->len > 0) {
         return TROUPE_OK;

@@ -58,6 +58,9 @@ static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
         d->must_stop = false;
         trp_stop_begin(d, cell, TROUPE_OK);
     }
+    if (trp_cell_is_stateful(cell)) {
+        d->channel_set.runtime->entities.settle(d, cell);
+    }
 }
 
 /* ---- one message ----------------------------------------------------------------------------- */
@@ -326,7 +329,10 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
         trp_time_slice_start(&d->slices);
         look_len = LOOK_LEN_TIMED;
     }
-    return activation_take_urgent(d, cell) ? look_len : 0;
+    bool goes_on =
+        activation_take_urgent(d, cell) &&
+        ((cell->flags & TRP_CELL_ENTITY) == 0 || d->channel_set.runtime->entities.may_run(d, cell));
+    return goes_on ? look_len : 0;
 }
 
 /* Its birth and its mail. */
@@ -360,7 +366,7 @@ void trp_activation_run(trp_dispatcher_t *d)
     activation_enter(d, cell);
     uint32_t look_len = LOOK_LEN;
     if (TRP_UNLIKELY(cell->urgent != NULL ||
-                     (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED)) != 0)) {
+                     (cell->flags & (TRP_CELL_PENDING | TRP_CELL_TIMED | TRP_CELL_ENTITY)) != 0)) {
         look_len = activation_prepare(d, cell);
     }
     if (TRP_LIKELY(look_len > 0)) {

@@ -47,6 +47,7 @@ typedef enum trp_ext {
     TRP_EXT_GATEWAY,
     TRP_EXT_CLUSTER,
     TRP_EXT_RPC,
+    TRP_EXT_ENTITY,
     TRP_EXT_LEN,
 } trp_ext_t;
 
@@ -87,9 +88,10 @@ struct trp_dispatcher {
     troupe_actor_t *found;   /* Who was looked up last, and lives; or NULL. */
     uint32_t scouted;        /* Actors in the run queue whose mail is fetched: see activation.h. */
     trp_message_fate_t fate;
-    bool must_stop; /* troupe_stop was called in this callback. */
-    bool is_ending; /* The callback is `stop`: it can't spawn. */
-    bool attention; /* Something must be looked at before the next message. */
+    bool must_stop;    /* troupe_stop was called in this callback. */
+    bool is_ending;    /* The callback is `stop`: it can't spawn. */
+    bool attention;    /* Something must be looked at before the next message. */
+    bool has_stateful; /* It has had an actor with TRP_CELL_STATEFUL. */
     troupe_ref_t forward_to;
     trp_parking_t *park_on;    /* Where the current actor is to be parked. */
     size_t backlog;            /* Weight of the messages in all mailboxes (trp_message_weight). */
@@ -110,6 +112,7 @@ struct trp_dispatcher {
     uint64_t actors;
     uint64_t spawned;
     uint64_t parked;
+    uint64_t kept; /* User messages that wait in the entity module. */
     trp_groups_t groups;
     trp_lease_t *leases; /* By dispatcher. */
     trp_slot_table_t slots;

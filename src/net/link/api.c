@@ -180,6 +180,7 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     (void)trp_text_copy(info->address, sizeof(info->address), peer->address);
     info->is_stalled = info->state == TRP_LINK_UP &&
                        (trp_credit_is_stalled(peer) || atomic_load(&peer->is_blocked));
+    info->has_entities = atomic_load(&peer->has_entities);
     info->bytes_out = api_read(&peer->bytes_out);
     info->frames_out = api_read(&peer->frames_out);
     info->messages_out = api_read(&peer->messages_out);

@@ -126,6 +126,7 @@ typedef struct trp_link_peer_info {
     char release[TRP_LINK_RELEASE_SIZE]; /* Of its library; "": it has not greeted yet. */
     char address[304];
     bool is_stalled;
+    bool has_entities; /* It has greeted with that capability. */
     uint64_t bytes_out, frames_out, messages_out;
     uint64_t bytes_in, frames_in, messages_in;
     uint64_t queue_bytes;             /* Accepted and not yet released by the peer. */
@@ -187,6 +188,7 @@ enum {
     TRP_SERVICE_LOOKUP = 3,
     TRP_SERVICE_MONITOR = 4,
     TRP_SERVICE_RPC = 5,
+    TRP_SERVICE_ENTITY = 6,
     TRP_SERVICE_TEST = 63, /* Below TRP_LINK_SERVICES_MAX. */
 };
 

@@ -113,7 +113,7 @@ static TRP_NOINLINE bool proxy_choose_home(troupe_proxy_t *proxy, trp_wish_t *wi
 {
     wish->home = atomic_load_explicit(&proxy->home, memory_order_relaxed);
     while (trp_balancer_take(&proxy->entry->choices, wish, ret_choice)) {
-        uint64_t found = trp_key_rank(ret_choice->servant, wish->key_hash);
+        uint64_t found = trp_key_rank(ret_choice->servant, wish->key_hash, false);
         /* Relaxed: nothing else is told by it. Who comes second goes where the first one went. */
         if (found == wish->home ||
             atomic_compare_exchange_strong_explicit(&proxy->home, &wish->home, found,

@@ -74,7 +74,8 @@ static uint8_t *announce_write(trp_rpc_t *rpc, size_t *ret_size)
     const trp_announcement_t offer = {
         .servants = tell->own,
         .len = tell->is_draining ? 0 : (uint32_t)tell->own_len,
-        .flags = TRP_ANNOUNCE_KNOWS_QUIET | (tell->is_draining ? TRP_ANNOUNCE_STOPS : 0),
+        .flags = TRP_ANNOUNCE_KNOWS_QUIET | TRP_ANNOUNCE_SHARDS |
+                 (tell->is_draining ? TRP_ANNOUNCE_STOPS : 0),
     };
     uint8_t *data = trp_announcement_write(&offer, ret_size);
     (void)pthread_mutex_unlock(&tell->mutex);
@@ -405,6 +406,8 @@ troupe_err_t trp_announcement_read(trp_view_t data, uint64_t uid, trp_announceme
     troupe_err_t err = servants != NULL ? TROUPE_OK : TROUPE_ENOMEM;
     for (uint32_t i = 0; i < len && err == TROUPE_OK; i++) {
         err = announcement_read_item(&data, uid, &servants[i]);
+        servants[i].is_sharded =
+            (head[1] & TRP_ANNOUNCE_SHARDS) != 0 && servants[i].instances == TROUPE_INSTANCE_KEY;
     }
     if (err != TROUPE_OK) {
         trp_free(servants);

@@ -55,13 +55,14 @@ static void balancer_reserve(trp_balancer_t *choices, uint32_t len)
     atomic_store_explicit(&choices->row, row, memory_order_release);
 }
 
-void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max)
+void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max, bool is_sharded)
 {
     uint32_t turn = atomic_load_explicit(&choices->turn, memory_order_relaxed);
     atomic_store_explicit(&choices->turn, turn + 1, memory_order_relaxed);
     /* Orders the odd turn before what is written; pairs with the fence of the reader. */
     atomic_thread_fence(memory_order_seq_cst);
     balancer_reserve(choices, len_max);
+    atomic_store_explicit(&choices->is_sharded, is_sharded, memory_order_relaxed);
     atomic_store_explicit(&choices->len, 0, memory_order_relaxed);
     atomic_store_explicit(&choices->reachable_len, 0, memory_order_relaxed);
 }
@@ -119,7 +120,7 @@ static uint32_t standing_after(troupe_ref_t failed, troupe_ref_t servant)
 }
 
 static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, uint32_t len,
-                                          const trp_wish_t *wish)
+                                          const trp_wish_t *wish, bool is_sharded)
 {
     uint32_t best = 0;
     uint32_t best_standing = 0;
@@ -127,7 +128,7 @@ static TRP_NOINLINE uint32_t row_find_key(const trp_balancer_choice_row_t *row, 
     for (uint32_t i = 0; i < len; i++) {
         trp_balancer_choice_t choice = cell_read(&row->cells[i]);
         uint32_t standing = standing_after(wish->failed, choice.servant);
-        uint64_t rank = trp_key_rank(choice.servant, wish->key_hash);
+        uint64_t rank = trp_key_rank(choice.servant, wish->key_hash, is_sharded);
         if (rank == wish->home && standing > 0) { /* Whoever else of its node has failed. */
             return i;
         }
@@ -172,8 +173,9 @@ static bool balancer_try(trp_balancer_t *choices, const trp_wish_t *wish,
     if (len > 0) {
         const trp_balancer_choice_row_t *row =
             atomic_load_explicit(&choices->row, memory_order_acquire);
-        uint32_t index =
-            wish->key_hash != 0 ? row_find_key(row, len, wish) : row_find_turn(row, len, wish);
+        bool is_sharded = atomic_load_explicit(&choices->is_sharded, memory_order_relaxed);
+        uint32_t index = wish->key_hash != 0 ? row_find_key(row, len, wish, is_sharded)
+                                             : row_find_turn(row, len, wish);
         *ret_choice = cell_read(&row->cells[index]);
     }
     *ret_len = len;

@@ -21,6 +21,7 @@
 #include <troupe/ref.h>
 
 #include "base/hash.h"
+#include "entity/shards.h"
 
 typedef struct trp_balancer_choice {
     troupe_ref_t servant;
@@ -37,6 +38,7 @@ typedef struct trp_balancer {
     _Atomic uint32_t turn;
     _Atomic uint32_t len;
     _Atomic uint32_t reachable_len; /* These come first. */
+    _Atomic bool is_sharded;        /* All of them are. */
     trp_balancer_choice_row_t *_Atomic row;
     trp_balancer_choice_row_t *outgrown;
     uint32_t capacity;
@@ -46,7 +48,7 @@ void trp_balancer_fini(trp_balancer_t *choices);
 
 /* Writing them anew: begin, add the reachable ones, mark, add the others, end. Without memory for a longer row the last
  * ones are left out, until the next change. */
-void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max);
+void trp_balancer_begin(trp_balancer_t *choices, uint32_t len_max, bool is_sharded);
 void trp_balancer_add(trp_balancer_t *choices, const trp_balancer_choice_t *choice);
 void trp_balancer_mark(trp_balancer_t *choices);
 void trp_balancer_end(trp_balancer_t *choices);
@@ -98,11 +100,13 @@ static inline uint64_t trp_key_hash(const void *key, size_t size)
     return trp_hash_bytes(key, size, 0) | 1u;
 }
 
-/* How high a servant ranks for a key: the highest has it, so that only its own keys move when one comes or goes
- * (rendezvous hashing: Thaler and Ravishankar, 1998). */
-static inline uint64_t trp_key_rank(troupe_ref_t servant, uint64_t key_hash)
+/* How high a servant ranks for a key: the highest gets its calls (rendezvous hashing: Thaler and Ravishankar, 1998).
+ * If all servants are sharded, that is the node which wants the key's entity. Otherwise it is the rank that release
+ * 0.1.0 uses too, so that all callers agree. */
+static inline uint64_t trp_key_rank(troupe_ref_t servant, uint64_t key_hash, bool is_sharded)
 {
-    return trp_hash_u64(trp_hash_u64(servant.node ^ key_hash) ^ servant.id);
+    return is_sharded ? trp_shard_rank(trp_shard_of_hash(key_hash), servant.node)
+                      : trp_hash_u64(trp_hash_u64(servant.node ^ key_hash) ^ servant.id);
 }
 
 #endif

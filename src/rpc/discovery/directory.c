@@ -102,7 +102,12 @@ static uint32_t service_directory_count(const trp_service_directory_t *known, co
 
 static void entry_renew(const trp_service_directory_t *known, trp_entry_t *entry)
 {
-    trp_balancer_begin(&entry->choices, service_directory_count(known, entry->name));
+    bool is_sharded = true;
+    for (size_t i = 0; i < known->servants_len && is_sharded; i++) {
+        is_sharded =
+            known->servants[i].is_sharded || strcmp(known->servants[i].name, entry->name) != 0;
+    }
+    trp_balancer_begin(&entry->choices, service_directory_count(known, entry->name), is_sharded);
     entry_add_all(known, entry, true);
     trp_balancer_mark(&entry->choices);
     entry_add_all(known, entry, false);
@@ -472,7 +477,7 @@ static uint64_t rank_by_name(const trp_servant_info_t *info, const trp_seek_t *s
 }
 
 /* How good a servant is for that client; 0: not at all. */
-static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *seek)
+static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *seek, bool is_sharded)
 {
     if (!info->is_reachable || troupe_ref_equal(info->servant, seek->failed)) {
         return 0;
@@ -486,7 +491,7 @@ static uint64_t known_rank(const trp_servant_info_t *info, const trp_seek_t *see
     if (troupe_ref_equal(info->servant, seek->home)) {
         return UINT64_MAX;
     }
-    return seek->key_hash != 0 ? trp_key_rank(info->servant, seek->key_hash)
+    return seek->key_hash != 0 ? trp_key_rank(info->servant, seek->key_hash, is_sharded)
                                : rank_nearness(info->servant, seek->near);
 }
 
@@ -497,15 +502,19 @@ bool trp_service_directory_find(trp_service_directory_t *known, const trp_seek_t
     uint64_t equals = 0;
     (void)pthread_mutex_lock(&known->mutex);
     uint64_t turn = known->finds[seek->purpose]++;
+    bool is_sharded = seek->key_hash != 0;
+    for (size_t i = 0; i < known->servants_len && is_sharded; i++) {
+        is_sharded = known->servants[i].is_sharded || known->servants[i].contract != seek->contract;
+    }
     for (size_t i = 0; i < known->servants_len; i++) {
-        uint64_t rank = known_rank(&known->servants[i], seek);
+        uint64_t rank = known_rank(&known->servants[i], seek, is_sharded);
         equals = rank > best ? 1 : equals + (rank == best);
         best = rank > best ? rank : best;
     }
     uint64_t left = best > 0 ? turn % equals + 1 : 0;
     for (size_t i = 0; left > 0; i++) {
         const trp_servant_info_t *info = &known->servants[i];
-        left -= known_rank(info, seek) == best;
+        left -= known_rank(info, seek, is_sharded) == best;
         if (left == 0) {
             *ret_choice = (trp_balancer_choice_t){info->servant, info->contract, info->instances,
                                                   info->service, false};

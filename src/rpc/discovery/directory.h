@@ -34,6 +34,7 @@ typedef struct trp_servant_info {
     const troupe_service_t *service; /* Of this node's own: its tables. Else NULL. */
     uint8_t instances;               /* troupe_instances_t */
     bool is_reachable;
+    bool is_sharded; /* Its instances are entities. */
     char name[TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX + 1];
 } trp_servant_info_t;
 

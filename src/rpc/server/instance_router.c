@@ -6,14 +6,9 @@
 #include <string.h>
 
 #include "actor/delivery/send.h"
-#include "base/assert.h"
-#include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
-#include "net/link/limits.h"
-#include "rpc/payload.h"
-
-#define INSTANCE_ROUTER_LOOK_NS (250 * TRP_NS_PER_MS) /* Between two looks at who serves it. */
+#include "rpc/server/key_front.h"
 
 /* One of its children, by the key that it serves: the caller's own for instances of one call. */
 typedef struct instance_router_child {
@@ -28,10 +23,6 @@ typedef struct instance_router {
     trp_table_t children;
     trp_table_t children_by_ref;
     troupe_ref_t ref; /* Its own. */
-    trp_entry_t
-        *entry;    /* Who else serves it, where a key has one instance in the cluster; else NULL. */
-    uint32_t turn; /* Of the entry's choices, when `look` went off last. */
-    trp_alarm_t look;
 } instance_router_t;
 
 /* ---- children -------------------------------------------------------------------------------- */
@@ -120,103 +111,6 @@ void trp_instance_router_release(troupe_actor_t *self, void *state, troupe_ref_t
     }
 }
 
-/* ---- keys that move -------------------------------------------------------------------------- */
-
-/* Whether another servant has the key by now. Other versions don't count: who calls them is not to be understood here,
- * nor the other way round. */
-static bool instance_router_has_lost(const instance_router_t *instance_router, trp_view_t key,
-                                     trp_balancer_choice_t *ret_owner)
-{
-    const trp_wish_t wish = {.key_hash = trp_key_hash(key.data, key.size)};
-    return instance_router->entry != NULL &&
-           trp_balancer_take(&instance_router->entry->choices, &wish, ret_owner) &&
-           ret_owner->contract == instance_router->entry->contract &&
-           !troupe_ref_equal(ret_owner->servant, instance_router->ref);
-}
-
-/* Lets go the instances whose keys others have now. */
-static void instance_router_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
-{
-    instance_router_t *instance_router = TRP_CONTAINER_OF(alarm, instance_router_t, look);
-    uint32_t turn = trp_balancer_turn(&instance_router->entry->choices);
-    bool is_done = true;
-    if (turn != instance_router->turn) {
-        TRP_TABLE_FOREACH (entry, &instance_router->children) {
-            instance_router_child_t *child =
-                TRP_CONTAINER_OF(entry, instance_router_child_t, entry);
-            trp_balancer_choice_t owner;
-            if (instance_router_has_lost(instance_router,
-                                         trp_view_make(child->key, child->key_size), &owner)) {
-                is_done = instance_router_dismiss(d, instance_router, child) && is_done;
-            }
-        }
-    }
-    instance_router->turn = is_done ? turn : instance_router->turn;
-    trp_alarm_set(d, alarm, d->now + INSTANCE_ROUTER_LOOK_NS);
-}
-
-/* What is left of the request's time, as who gets it reads it. */
-static uint64_t instance_router_time(const trp_dispatcher_t *d, const trp_request_t *request,
-                                     size_t size, troupe_ref_t owner)
-{
-    if (owner.node == d->uid || request->left_ns == 0) {
-        return request->left_ns;
-    }
-    if (size > TRP_LINK_ORDINARY_SIZE_MAX) {
-        return 0; /* The link there doesn't look at it; the caller has a clock of its own. */
-    }
-    uint64_t now = trp_clock_now();
-    return request->left_ns > now ? request->left_ns - now : 1;
-}
-
-/* Copies a request to where they are written, packed whatever it was: who gets it may be anywhere. */
-static troupe_err_t instance_router_copy(const troupe_actor_t *self,
-                                         const troupe_message_t *message,
-                                         const trp_request_t *request, trp_rpc_buffer_t *out)
-{
-    const trp_served_t *router = trp_served_of(self);
-    trp_view_t frame = trp_view_make(message->body, message->size);
-    bool is_local = message->type.id == router->rpc->local_request_type.id;
-    if (!is_local || (request->flags & TRP_REQUEST_OBJECT) == 0) {
-        return trp_rpc_buffer_set(out, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
-    }
-    const troupe_method_t *method = trp_service_method(router->service, request->method);
-    TRP_ASSERT(method != NULL); /* Its caller has our tables. */
-    return trp_request_pack(method->request, frame, out);
-}
-
-/* Sends a request to who has its key, in its caller's name. */
-static troupe_err_t instance_router_pass_on(troupe_actor_t *self, const troupe_message_t *message,
-                                            const trp_request_t *request, troupe_ref_t owner)
-{
-    trp_dispatcher_t *d = self->dispatcher;
-    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
-    trp_request_t head = *request;
-    troupe_err_t err = instance_router_copy(self, message, request, &shard->out);
-    if (err != TROUPE_OK) {
-        return err;
-    }
-    head.flags &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
-    head.flags |= TRP_REQUEST_PASSED;
-    head.left_ns = instance_router_time(d, request, shard->out.size, owner);
-    trp_request_put(shard->out.data, &head);
-    const trp_incoming_t copy = {
-        .target = owner.id,
-        .sender = message->sender,
-        .data = shard->out.data,
-        .size = shard->out.size,
-        .type = shard->rpc->request_type.id,
-        .origin = TRP_ORIGIN_MADE,
-    };
-    trp_message_t *cell = trp_incoming_cell(d, &copy, false);
-    if (cell == NULL) {
-        return TROUPE_EOVERLOAD;
-    }
-    d->user.made++;
-    trp_send_on(d, cell, owner);
-    return TROUPE_OK;
-}
-
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* What tells instances apart. */
@@ -264,19 +158,19 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
         return trp_servant_take(self, state, message); /* Which describes itself, or refuses. */
     }
     trp_view_t key = instance_router_key(router, message, headers);
-    if (key.size == 0) {
+    bool is_singleton = router->kind != NULL && router->instances != TROUPE_INSTANCE_KEY;
+    if (key.size == 0 && !is_singleton) {
         if (is_call) {
             trp_servant_refuse(self, message, &request, TROUPE_EINVAL, "the service needs a key");
         }
         return TROUPE_OK;
     }
-    instance_router_child_t *child = instance_router_find(instance_router, key);
-    trp_balancer_choice_t owner;
-    bool may_pass = child == NULL && (request.flags & TRP_REQUEST_PASSED) == 0;
-    if (may_pass && instance_router_has_lost(instance_router, key, &owner) &&
-        instance_router_pass_on(self, message, &request, owner.servant) == TROUPE_OK) {
+    if (router->kind != NULL) {
+        trp_key_front_pass(self, message, &request,
+                           (troupe_text_t){(const char *)key.data, is_singleton ? 0 : key.size});
         return TROUPE_OK;
     }
+    instance_router_child_t *child = instance_router_find(instance_router, key);
     if (!is_call) {
         return child != NULL ? troupe_forward(self, child->ref) : TROUPE_OK;
     }
@@ -293,23 +187,12 @@ troupe_err_t trp_instance_router_take(troupe_actor_t *self, void *state,
 static troupe_err_t instance_router_init(troupe_actor_t *self, void *state, const void *args)
 {
     instance_router_t *instance_router = state;
-    const trp_served_t *router = trp_served_of(self);
     uint64_t seed = trp_random_next(&self->dispatcher->random);
     (void)args;
     trp_table_init(&instance_router->children, seed, SIZE_MAX);
     trp_table_init(&instance_router->children_by_ref, seed, SIZE_MAX);
     instance_router->ref = troupe_self(self);
-    if (router->instances != TROUPE_INSTANCE_KEY || router->is_private) {
-        return TROUPE_OK;
-    }
-    troupe_err_t err =
-        trp_service_directory_open(&router->rpc->known, router->service, &instance_router->entry);
-    if (err == TROUPE_OK) {
-        instance_router->look.fn = instance_router_look;
-        trp_alarm_set(self->dispatcher, &instance_router->look,
-                      self->dispatcher->now + INSTANCE_ROUTER_LOOK_NS);
-    }
-    return err;
+    return TROUPE_OK;
 }
 
 static troupe_err_t instance_router_signal(troupe_actor_t *self, void *state,
@@ -331,8 +214,8 @@ static troupe_err_t instance_router_signal(troupe_actor_t *self, void *state,
 static void instance_router_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
     instance_router_t *instance_router = state;
+    (void)self;
     (void)reason;
-    trp_alarm_cancel(self->dispatcher, &instance_router->look);
     TRP_TABLE_FOREACH (entry, &instance_router->children) {
         instance_router_remove(instance_router,
                                TRP_CONTAINER_OF(entry, instance_router_child_t, entry));

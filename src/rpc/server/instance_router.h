@@ -5,10 +5,10 @@
  * the instance answers the caller itself.
  *
  *     caller --> host: by key or caller --> child --> caller
- *                  `--> the key's new host, when servants have come or gone
+ *                  `--> key_front.h, if the instances are entities
  *
  * An instance never ends by itself while the host may send to it: it is told to *leave*, behind all that it was sent, and
- * ends with its last answer. Whatever comes later is for the next one, here or elsewhere.
+ * ends with its last answer. Whatever comes later is for the next one.
  *
  * Thread rule: the host's dispatcher. */
 

@@ -51,6 +51,7 @@ struct trp_served {
     troupe_spawn_options_t spawn;
     void *args; /* A copy of the program's, for `spawn`. */
     uint32_t instances_max;
+    const struct trp_kind_config *kind; /* NULL: they are no entities. */
     /* Of a host's instances. */
     uint32_t idle_ms; /* One ends when it had no call for so long; 0: never. */
     bool is_once;     /* It ends with its first answer. */

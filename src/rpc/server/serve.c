@@ -17,6 +17,7 @@
 #include "rpc/discovery/announce.h"
 #include "rpc/server/drain.h"
 #include "rpc/server/instance_router.h"
+#include "rpc/server/key_front.h"
 
 #define STATE_ALIGN 16u
 
@@ -31,6 +32,7 @@ static troupe_err_t servant_announce(const troupe_actor_t *self, const trp_serve
         .service = served->service,
         .instances = (uint8_t)served->instances,
         .is_reachable = true,
+        .is_sharded = served->instances == TROUPE_INSTANCE_KEY,
     };
     trp_text_copy(info.name, sizeof(info.name), served->service->name);
     return trp_announce_add(served->rpc, &info);
@@ -48,6 +50,9 @@ static troupe_err_t servant_init(troupe_actor_t *self, void *state, const void *
     }
     if (err == TROUPE_OK && !served->is_private) {
         err = servant_announce(self, served);
+        if (err != TROUPE_OK && served->kind != NULL) { /* The offer must not outlive its front. */
+            served->own.stop(self, state, err);
+        }
     } else if (err != TROUPE_OK) { /* A restart that fails: it may be the end. */
         trp_announce_remove(served->rpc, troupe_self(self));
     }
@@ -87,7 +92,7 @@ static troupe_err_t servant_receive_other(troupe_actor_t *self, void *state,
         return served->own.receive != NULL ? served->own.receive(self, state, message) : TROUPE_OK;
     }
     const troupe_ref_t parent = {self->dispatcher->uid, self->parent};
-    if (served->worker != NULL) {
+    if (served->worker != NULL && served->kind == NULL) {
         trp_instance_router_release(self, state, message->sender);
     } else if (troupe_ref_equal(message->sender, parent)) {
         instance_leave(self, instance);
@@ -229,7 +234,12 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     troupe_servant_t servant = worker->servant;
     troupe_serve_options_t plain = *options;
     trp_served_t *router = NULL;
-    servant.behavior = &trp_instance_router_behavior;
+    /* A private service shares its keys with no other node. */
+    bool is_kind = options->instances == TROUPE_INSTANCE_KEY && !options->is_private;
+    servant.behavior = is_kind ? &trp_key_front_behavior : &trp_instance_router_behavior;
+    if (options->kind != NULL && options->kind->is_singleton) {
+        plain.instances = TROUPE_INSTANCE_SINGLE; /* Callers need no key. */
+    }
     plain.interceptors = NULL; /* Requests pass: those are the instances'. */
     plain.interceptor_len = 0;
     troupe_err_t err = served_new(worker->rpc, &servant, &plain, &router);
@@ -242,12 +252,14 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     bool is_call = options->instances == TROUPE_INSTANCE_CALL;
     worker->is_private = true;
     worker->is_once = is_call;
-    worker->idle_ms = is_call ? 0 : options->idle_ms != 0 ? options->idle_ms : TRP_SERVANT_IDLE_MS;
+    worker->idle_ms = is_call || is_kind      ? 0
+                      : options->idle_ms != 0 ? options->idle_ms
+                                              : TRP_SERVANT_IDLE_MS;
     router->worker = worker;
     router->instances_max =
         options->instances_max != 0 ? options->instances_max : TRP_SERVANT_INSTANCES_MAX;
     *ret_router = router;
-    return TROUPE_OK;
+    return is_kind ? trp_key_front_configure(router, options) : TROUPE_OK;
 }
 
 static bool servant_is_good(const troupe_servant_t *servant)
@@ -258,11 +270,24 @@ static bool servant_is_good(const troupe_servant_t *servant)
            strlen(servant->service->name) <= TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX;
 }
 
-static bool options_are_good(const troupe_serve_options_t *options)
+/* Copies the options, which may have the size of release 0.1. False: they are wrong. */
+static bool options_take(const troupe_serve_options_t *options, troupe_serve_options_t *ret_options)
 {
-    return options->size == sizeof(*options) &&
-           (unsigned)options->instances <= TROUPE_INSTANCE_KEY &&
-           (options->spawn == NULL || options->spawn->size == sizeof(troupe_spawn_options_t));
+    troupe_serve_options_t own = TROUPE_SERVE_OPTIONS_INIT;
+    if (options != NULL) {
+        if (options->size != sizeof(own) &&
+            options->size != offsetof(troupe_serve_options_t, kind)) {
+            return false;
+        }
+        memcpy(&own, options, options->size);
+    }
+    if (own.kind != NULL && own.instances == TROUPE_INSTANCE_SINGLE) {
+        own.instances = TROUPE_INSTANCE_KEY;
+    }
+    *ret_options = own;
+    return (unsigned)own.instances <= TROUPE_INSTANCE_KEY &&
+           (own.spawn == NULL || own.spawn->size == sizeof(troupe_spawn_options_t)) &&
+           (own.kind == NULL || (own.instances == TROUPE_INSTANCE_KEY && !own.is_private));
 }
 
 static troupe_err_t served_spawn(const trp_served_t *served, const troupe_serve_options_t *options,
@@ -280,13 +305,13 @@ static troupe_err_t served_spawn(const trp_served_t *served, const troupe_serve_
 troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
                           const troupe_serve_options_t *options, troupe_ref_t *ret_ref)
 {
-    static const troupe_serve_options_t defaults = TROUPE_SERVE_OPTIONS_INIT;
-    options = options != NULL ? options : &defaults;
+    troupe_serve_options_t own;
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (node == NULL || ret_ref == NULL || !servant_is_good(servant) ||
-        !options_are_good(options)) {
+        !options_take(options, &own)) {
         return TROUPE_EINVAL;
     }
+    options = &own;
     if (rpc == NULL) {
         return TROUPE_ENOTREADY;
     }

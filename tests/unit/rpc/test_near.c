@@ -116,7 +116,7 @@ static void who_has_an_instance_is_left_only_when_it_fails_itself(void)
                                          {.servant = {HERE + 1, trp_id_make(0, 1, 1)}}};
     trp_balancer_t choices = {0};
     trp_balancer_choice_t choice;
-    trp_balancer_begin(&choices, 3);
+    trp_balancer_begin(&choices, 3, false);
     for (uint32_t i = 0; i < 3; i++) {
         trp_balancer_add(&choices, &all[i]);
     }
@@ -125,7 +125,7 @@ static void who_has_an_instance_is_left_only_when_it_fails_itself(void)
     for (uint32_t home = 0; home < 3; home++) {
         for (uint32_t failed = 0; failed < 3; failed++) {
             const trp_wish_t wish = {.key_hash = 1,
-                                     .home = trp_key_rank(all[home].servant, 1),
+                                     .home = trp_key_rank(all[home].servant, 1, false),
                                      .failed = all[failed].servant};
             CHECK_TRUE(trp_balancer_take(&choices, &wish, &choice));
             CHECK_EQ_I64(troupe_ref_equal(choice.servant, all[home].servant), home != failed);

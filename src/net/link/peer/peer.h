@@ -99,6 +99,7 @@ struct trp_peer {
     _Atomic bool takes_notices;           /* TRP_LINK_CAP_NOTICES. */
     _Atomic bool takes_trailers;          /* TRP_LINK_CAP_TRAILERS. */
     _Atomic bool takes_large_chunks;      /* TRP_LINK_CAP_LARGE_CHUNKS. */
+    _Atomic bool has_entities;            /* TRP_LINK_CAP_ENTITIES. */
     _Atomic uint64_t bulk_next;           /* Id for the next bulk body. */
     _Atomic bool is_forgotten;            /* `forget` is on its way to the link thread, or was. */
     trp_work_item_t forget;               /* With a reference. */
@@ -188,6 +189,7 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->takes_notices, (capabilities & TRP_LINK_CAP_NOTICES) != 0);
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
     atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
+    atomic_store(&peer->has_entities, (capabilities & TRP_LINK_CAP_ENTITIES) != 0);
 }
 
 static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)

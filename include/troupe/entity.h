@@ -1,0 +1,192 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Entities: actors that are addressed by kind and key, and of which the cluster runs one for each key.
+ *
+ *     troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+ *     options.name = "cart";
+ *     options.behavior = &cart_behavior;
+ *     err = troupe_kind_offer(node, &options, &carts);
+ *
+ *     err = troupe_entity_tell(self, troupe_entity(carts, "ann"), TROUPE_TYPE_TEXT, "tea", 3);
+ *
+ * An entity starts with its first message, stops when it is idle, and moves when nodes join or leave. An entity of a
+ * durable kind keeps its state in the node's store. docs/entities.md has the guarantees and the limits.
+ *
+ * Wherever a function takes a type, a body and a size, the type may be an object type, such as a contract's message.
+ * `body` then points to the object, which stays the caller's, and `size` is ignored. Since 0.2. */
+
+#ifndef TROUPE_ENTITY_H
+#define TROUPE_ENTITY_H
+
+#include <string.h>
+
+#include <troupe/ask.h>
+#include <troupe/inbox.h>
+#include <troupe/store.h>
+
+TROUPE_BEGIN_DECLS
+
+#define TROUPE_KIND_SHARDS 1024u
+#define TROUPE_KIND_NAME_SIZE_MAX 255u
+#define TROUPE_ENTITY_KEY_SIZE_MAX 255u
+#define TROUPE_ENTITY_BODY_SIZE_MAX (1024u * 1024u) /* Of a state, an event or a timer. */
+
+/* ---- kinds ----------------------------------------------------------------------------------- */
+
+/* Belongs to its node, and is valid as long as the node. */
+typedef struct troupe_kind troupe_kind_t;
+
+/* Zero means the default. Append only. */
+typedef struct troupe_kind_options {
+    size_t size;      /* sizeof(troupe_kind_options_t) */
+    const char *name; /* The same on all nodes, and part of the stored data. Copied. */
+    const troupe_behavior_t *behavior;
+    bool is_durable; /* Needs the option `store.url`. */
+    /* The kind has one entity, with the empty key. It runs on the oldest node that offers the kind, starts at once,
+     * and starts again whenever it stops. */
+    bool is_singleton;
+    uint32_t idle_ms; /* An entity stops after this time without mail for its key; 0: 300,000. */
+    uint32_t entities_max; /* On this node. Mail for further ones is dropped. 0: 4,194,304. */
+    /* An entity starts with the behavior's `init`, then `restore` if it has a saved state, `apply` for each later
+     * event, and `start`. All may be NULL. If one fails, the entity does not start, and its mail is dropped. */
+    troupe_receive_fn restore;
+    troupe_receive_fn apply; /* Also called by troupe_entity_append. Must only change the state. */
+    troupe_err_t (*start)(troupe_actor_t *self, void *state);
+    /* Args, group, place, mailbox bounds and supervision of the entities. Copied. If the kind is durable or has one of
+     * the three callbacks, a failed entity is not supervised, but replaced by one that is loaded anew. */
+    const troupe_spawn_options_t *spawn;
+} troupe_kind_options_t;
+
+#define TROUPE_KIND_OPTIONS_INIT                                                                   \
+    {                                                                                              \
+        sizeof(troupe_kind_options_t), 0, 0, false, false, 0, 0, 0, 0, 0, 0                        \
+    }
+
+/* Offers to run entities of a kind on a started node. They live below the actor /user/NAME, and the offer ends with
+ * that actor. `ret_kind` may be NULL. For entities that serve calls, see `kind` in troupe_serve_options_t.
+ *
+ * ECONFIG: a durable kind has no store, or another kind has `cluster.split_brain: keep-all`; the log says which.
+ * EEXIST: the node offers the kind, or has offered it with other flags. EINVAL, EFULL, and the errors of
+ * troupe_node_spawn. Not on a dispatcher. */
+TROUPE_API troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options,
+                                          troupe_kind_t **ret_kind);
+
+/* Gives the kind of that name, to send to it. No node needs to offer it yet. EINVAL; EFULL: the node knows 1,024
+ * kinds; ENOMEM. Any thread. */
+TROUPE_API troupe_err_t troupe_kind_open(troupe_node_t *node, const char *name,
+                                         troupe_kind_t **ret_kind);
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+/* The address of an entity. The key is any bytes, and is borrowed. */
+typedef struct troupe_entity {
+    troupe_kind_t *kind;
+    troupe_text_t key;
+} troupe_entity_t;
+
+/* `key` is zero-terminated; NULL is the empty key. */
+static inline troupe_entity_t troupe_entity(troupe_kind_t *kind, const char *key)
+{
+    troupe_entity_t entity = {kind, {key, key ? strlen(key) : 0}};
+    return entity;
+}
+
+/* These work as troupe_tell, troupe_ask, troupe_inbox_tell and troupe_inbox_ask do. ETOOBIG also for the key. While
+ * the entity has no owner, the message waits on this node, for 30 s at most. */
+TROUPE_API troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to,
+                                           troupe_type_t type, const void *body, size_t size);
+TROUPE_API troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to,
+                                          troupe_type_t type, const void *body, size_t size,
+                                          uint32_t timeout_ms, troupe_reply_fn on_reply,
+                                          void *context);
+TROUPE_API troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to,
+                                                 troupe_type_t type, const void *body, size_t size,
+                                                 uint32_t timeout_ms);
+TROUPE_API troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to,
+                                                troupe_type_t type, const void *body, size_t size,
+                                                uint32_t timeout_ms, troupe_letter_t **ret_reply);
+
+/* ---- inside an entity, from `init` on -------------------------------------------------------- */
+
+/* The entity's own address, which is valid as long as the entity. `kind` is NULL if `self` is no entity. */
+TROUPE_API troupe_entity_t troupe_entity_self(const troupe_actor_t *self);
+/* Is higher for each new owner of the key, so other systems can use it as a fencing token. 0: `self` is no entity. */
+TROUPE_API uint64_t troupe_entity_epoch(const troupe_actor_t *self);
+/* The number of the entity's last event. The first has the number 1. */
+TROUPE_API uint64_t troupe_entity_seq(const troupe_actor_t *self);
+
+/* ---- state, from `start` on ------------------------------------------------------------------ */
+
+/* All writes of one callback are stored together, or not at all if the callback fails. The entity goes on at once, but
+ * its replies, tells, asks and calls leave only when its writes so far are committed. Publishes and other effects do
+ * not wait: for these, tell the entity itself a message, which arrives after the commit.
+ *
+ * EPERM: the kind lacks the store or the callback that the write needs. EAGAIN: the entity is loading. ESTOPPED: it has
+ * failed. ETOOBIG: the body, or more than 8 MiB in one callback. EINVAL, ETYPE, EBODY, ENOMEM, ETHREAD. */
+
+/* Saves the state, which then stands for all events so far. Needs `restore`. If the kind is not durable, the state
+ * survives a move and a failure but no crash, and the entity does not stop when it is idle. */
+TROUPE_API troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type,
+                                           const void *body, size_t size);
+/* Stores an event, and passes it to `apply`. If that fails, so does the entity. */
+TROUPE_API troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type,
+                                             const void *body, size_t size);
+/* Saves the state, and removes all events so far. */
+TROUPE_API troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_t type,
+                                              const void *body, size_t size);
+/* Removes the state, the events and the timers, and stops the entity. The numbers of its events are not used again. */
+TROUPE_API troupe_err_t troupe_entity_delete(troupe_actor_t *self);
+
+/* Durable timers work as those of <troupe/timer.h> do, but have keys of their own, follow the wall clock, and start
+ * their entity if it has stopped. A timer's message overtakes the mailbox, and cannot be stashed or forwarded. It comes
+ * again if its receive fails or is not committed. EFULL: the entity has 1,024. */
+TROUPE_API troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key,
+                                                 uint64_t delay_ms, troupe_type_t type,
+                                                 const void *body, size_t size);
+TROUPE_API troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key,
+                                                  uint64_t period_ms, troupe_type_t type,
+                                                  const void *body, size_t size);
+/* ENOENT: there is no such timer. */
+TROUPE_API troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key);
+TROUPE_API bool troupe_entity_timer_is_active(const troupe_actor_t *self, uint64_t key);
+
+/* ---- inspecting: any thread ------------------------------------------------------------------ */
+
+/* A kind as this node sees it. Valid until the callback returns. Append only. */
+typedef struct troupe_kind_info {
+    const char *name;
+    bool is_durable;
+    bool is_singleton;
+    uint32_t nodes;         /* Members that offer it. */
+    uint32_t shards;        /* That this node owns. */
+    uint32_t shards_wanted; /* That this node should own. */
+    uint64_t entities;      /* On this node now, */
+    uint64_t loading;       /* and how many of them are being read from the store. */
+    uint64_t started;       /* Since the node's start, as are the next two. */
+    uint64_t failed;        /* Entities that could not start, or ended with an error. */
+    uint64_t moved;         /* Shards that this node has given up. */
+} troupe_kind_info_t;
+
+typedef void (*troupe_kind_fn)(void *user, const troupe_kind_info_t *info);
+/* Calls `fn` for each kind that the node knows. */
+TROUPE_API void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user);
+
+typedef struct troupe_store_info {
+    size_t size;        /* sizeof(troupe_store_info_t), set by the caller */
+    bool is_available;  /* The node's lease holds, so its durable entities run. */
+    uint64_t commits;   /* Batches, since the node's start. */
+    uint64_t commit_ns; /* The time that they took. */
+    uint64_t rows;
+    uint64_t reads;
+    uint64_t errors;
+    uint64_t queued_bytes;                   /* Written by entities, and not yet committed. */
+    char problem[TROUPE_STORE_PROBLEM_SIZE]; /* Why commits fail; "" if they do not. */
+} troupe_store_info_t;
+
+/* ENOENT: the node has no store; EINVAL. */
+TROUPE_API troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info);
+
+TROUPE_END_DECLS
+
+#endif

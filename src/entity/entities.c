@@ -1,0 +1,313 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/entities.h"
+
+#include "base/latch.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "entity/kind.h"
+#include "entity/lane/host.h"
+#include "entity/lane/instance.h"
+#include "entity/lane/shard.h"
+#include "entity/mail/router.h"
+#include "entity/placement/peers.h"
+#include "entity/placement/placement.h"
+#include "entity/state/lease.h"
+#include "entity/state/loader.h"
+#include "entity/state/transaction.h"
+#include "net/link/link.h"
+
+#define ENTITIES_WIRE_TYPE "troupe.entity"
+#define ENTITIES_LOCAL_TYPE "troupe.entity.local"
+#define ENTITIES_PEERS_MAX 8192u /* Members, and the link's other peers. */
+#define ENTITIES_LOOK_NS (2 * TRP_NS_PER_MS)
+
+/* ---- dispatchers ----------------------------------------------------------------------------- */
+
+static TRP_FLATTEN void entities_arrive(trp_dispatcher_t *d, trp_message_t *message)
+{
+    trp_local_t *local = trp_local_of(d);
+    bool is_local = message->type == local->entities->local_type.id;
+    if (!is_local &&
+        (message->type != local->entities->wire_type.id || message->sender == 0 ||
+         !trp_envelope_is_valid(trp_view_make(trp_envelope_bytes(message), message->size)))) {
+        trp_drop(d, message, TROUPE_DROP_PROTOCOL);
+        return;
+    }
+    trp_envelope_view_t envelope = trp_envelope_view(message);
+    if (!is_local) {
+        trp_envelope_import(local, &envelope);
+    }
+    if (TRP_LIKELY(envelope.trailer.op == TRP_OP_DELIVER)) {
+        trp_shard_take(local, &envelope);
+    } else if (envelope.trailer.op == TRP_OP_RETURN) {
+        trp_router_take_back(local, &envelope);
+    } else {
+        trp_router_send(local, &envelope);
+    }
+}
+
+static troupe_err_t entities_attach(void *context, trp_dispatcher_t *d)
+{
+    trp_local_t *local = trp_calloc(1, sizeof(*local));
+    if (local == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    local->entities = context;
+    local->d = d;
+    trp_buf_init(&local->scratch, TROUPE_BULK_SIZE_MAX);
+    trp_buf_init(&local->tags, TROUPE_TYPES_MAX * sizeof(uint64_t));
+    trp_buf_init(&local->rows, TRP_TRANSACTION_SIZE_MAX);
+    trp_list_init(&local->loads);
+    trp_list_init(&local->loaded);
+    d->ext[TRP_EXT_ENTITY] = local;
+    return TROUPE_OK;
+}
+
+static void entities_detach(void *context, trp_dispatcher_t *d)
+{
+    trp_entities_t *entities = context;
+    trp_local_t *local = trp_local_of(d);
+    if (d->index == trp_runtime_system_index(entities->runtime)) {
+        trp_alarm_cancel(d, &entities->alarm);
+    }
+    d->ext[TRP_EXT_ENTITY] = NULL;
+    d->has_stateful = false;
+    trp_alarm_cancel(d, &local->lease_alarm);
+    trp_transaction_fini(local);
+    trp_router_fini(local);
+    trp_loader_fini(local);
+    trp_host_fini(local);
+    trp_buf_fini(&local->scratch);
+    trp_buf_fini(&local->tags);
+    trp_buf_fini(&local->rows);
+    trp_map_fini(&local->ids);
+    trp_free(local);
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t entities_register(trp_entities_t *entities)
+{
+    trp_runtime_t *runtime = entities->runtime;
+    uint32_t system = trp_runtime_system_index(runtime);
+    troupe_type_options_t type = TROUPE_TYPE_OPTIONS_INIT;
+    type.name = ENTITIES_WIRE_TYPE;
+    type.size_max = TROUPE_BULK_SIZE_MAX;
+    troupe_err_t err = trp_types_register(&runtime->types, &type, &entities->wire_type);
+    if (err == TROUPE_OK) {
+        err = trp_types_register_local(&runtime->types, ENTITIES_LOCAL_TYPE, TROUPE_BULK_SIZE_MAX,
+                                       &entities->local_type);
+    }
+    if (err == TROUPE_OK && entities->link != NULL) {
+        err = trp_link_service_register(entities->link, TRP_SERVICE_ENTITY, system,
+                                        trp_placement_on_control, entities);
+    }
+    if (err == TROUPE_OK && entities->link != NULL) {
+        err = trp_link_listen(entities->link, system, trp_placement_on_link, entities);
+    }
+    const trp_runtime_hook_t hook = {entities, entities_attach, entities_detach};
+    return err == TROUPE_OK ? trp_runtime_add_hook(runtime, &hook) : err;
+}
+
+troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
+                                 troupe_split_policy_t policy, trp_entities_t **ret_entities)
+{
+    trp_entities_t *entities = trp_calloc(1, sizeof(*entities));
+    if (entities == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    entities->runtime = runtime;
+    entities->link = link;
+    entities->log = runtime->log;
+    entities->strategy = (trp_quorum_strategy_t)policy;
+    entities->step_fn = trp_placement_on_poke;
+    entities->lanes_fn = trp_shards_follow;
+    entities->routes_fn = trp_router_on_offers;
+    entities->self.uid = runtime->uid;
+    entities->self.state = link == NULL ? TROUPE_MEMBER_UP : 0;
+    atomic_init(&entities->lease_until, link == NULL ? TRP_CLOCK_NEVER : 0);
+    (void)pthread_mutex_init(&entities->mutex, NULL);
+    (void)pthread_mutex_init(&entities->relay_mutex, NULL);
+    trp_table_init(&entities->peers, runtime->uid, ENTITIES_PEERS_MAX);
+    troupe_err_t err = entities_register(entities);
+    if (err != TROUPE_OK) {
+        trp_entities_destroy(&entities);
+        return err;
+    }
+    runtime->entities = (trp_entity_hooks_t){.context = entities,
+                                             .arrive = entities_arrive,
+                                             .may_run = trp_lease_may_run,
+                                             .ended = trp_instance_ended,
+                                             .failed = trp_transaction_failed,
+                                             .settle = trp_transaction_settle,
+                                             .must_defer = trp_transaction_must_defer,
+                                             .defer = trp_transaction_defer};
+    *ret_entities = entities;
+    return TROUPE_OK;
+}
+
+void trp_entities_destroy(trp_entities_t **entities_p)
+{
+    trp_entities_t *entities = *entities_p;
+    *entities_p = NULL;
+    if (entities == NULL) {
+        return;
+    }
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    trp_writer_destroy(&writer);
+    TRP_KINDS_FOREACH (kind, entities) {
+        trp_kind_destroy(kind);
+    }
+    while (entities->configs != NULL) {
+        trp_kind_config_t *config = entities->configs;
+        entities->configs = config->next;
+        trp_free(config);
+    }
+    TRP_PEERS_FOREACH (peer, entities) {
+        trp_table_remove(&entities->peers, &peer->entry);
+        trp_free(peer);
+    }
+    trp_table_fini(&entities->peers);
+    trp_buf_fini(&entities->status);
+    (void)pthread_mutex_destroy(&entities->relay_mutex);
+    (void)pthread_mutex_destroy(&entities->mutex);
+    trp_free(entities);
+}
+
+/* Shards may have become free, so claims need not wait for their next turn. */
+static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    TRP_KINDS_FOREACH (kind, trp_local_of(d)->entities) {
+        kind->claim.at = 0;
+    }
+    trp_placement_on_poke(d, payload, size);
+}
+
+troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url,
+                                     troupe_store_create_fn create)
+{
+    const trp_writer_options_t options = {
+        entities->runtime, url, create, &entities->store, trp_transaction_on_confirmed,
+        entities_on_store};
+    trp_writer_t *writer = NULL;
+    troupe_err_t err = trp_writer_start(&options, &writer);
+    atomic_store(&entities->writer, writer);
+    return err;
+}
+
+void trp_entities_close_store(trp_entities_t *entities, uint64_t deadline_ns)
+{
+    trp_writer_stop(atomic_load(&entities->writer), deadline_ns);
+}
+
+void trp_entities_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
+                            const troupe_member_event_t *event)
+{
+    trp_placement_on_member(entities, d, event);
+}
+
+/* ---- leaving --------------------------------------------------------------------------------- */
+
+void trp_entities_leave(trp_entities_t *entities)
+{
+    uint32_t running = TRP_ENTITIES_RUNNING;
+    (void)atomic_compare_exchange_strong(&entities->phase, &running, TRP_ENTITIES_LEAVING);
+    trp_entities_poke(entities);
+}
+
+void trp_entities_withdraw(trp_entities_t *entities)
+{
+    atomic_store(&entities->phase, TRP_ENTITIES_WITHDRAWN);
+    trp_entities_poke(entities);
+}
+
+bool trp_entities_may_go(trp_entities_t *entities)
+{
+    uint32_t len = 0;
+    pthread_mutex_lock(&entities->mutex);
+    TRP_KINDS_FOREACH (kind, entities) {
+        len += trp_shard_set_len(&kind->held) + trp_shard_set_len(&kind->wanted);
+    }
+    pthread_mutex_unlock(&entities->mutex);
+    return len == 0 && atomic_load(&entities->routes_waiting) == 0;
+}
+
+troupe_err_t trp_entities_withdraw_and_wait(trp_entities_t *entities, uint64_t deadline_ns)
+{
+    trp_latch_t never;
+    trp_latch_init(&never);
+    trp_entities_withdraw(entities);
+    while (!trp_entities_may_go(entities)) {
+        if (trp_clock_now() >= deadline_ns) {
+            return TROUPE_ETIMEOUT;
+        }
+        (void)trp_latch_wait(&never, trp_clock_now() + ENTITIES_LOOK_NS);
+    }
+    return TROUPE_OK;
+}
+
+/* ---- public ---------------------------------------------------------------------------------- */
+
+troupe_err_t troupe_kind_open(troupe_node_t *node, const char *name, troupe_kind_t **ret_kind)
+{
+    if (node == NULL || name == NULL || ret_kind == NULL || name[0] == '\0' ||
+        strlen(name) > TROUPE_KIND_NAME_SIZE_MAX) {
+        return TROUPE_EINVAL;
+    }
+    return trp_kind_open(trp_entities_of(node), trp_view_from_string(name), ret_kind);
+}
+
+static troupe_kind_info_t entities_describe(troupe_kind_t *kind)
+{
+    troupe_kind_info_t info = {.name = kind->name,
+                               .entities = atomic_load(&kind->entities_len),
+                               .loading = atomic_load(&kind->loading),
+                               .started = atomic_load(&kind->started),
+                               .failed = atomic_load(&kind->failed)};
+    size_t len = 0;
+    pthread_mutex_lock(&kind->entities->mutex);
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    uint8_t mode = kind->epochs == NULL && len > 0 ? offers[0].flags : kind->mode;
+    for (size_t i = 0; i < len; i++) {
+        info.nodes += offers[i].counts;
+    }
+    info.shards = trp_shard_set_len(&kind->held);
+    info.shards_wanted = trp_shard_set_len(&kind->wanted);
+    info.moved = kind->moved;
+    pthread_mutex_unlock(&kind->entities->mutex);
+    info.is_durable = (mode & TRP_OFFER_DURABLE) != 0;
+    info.is_singleton = (mode & TRP_OFFER_SINGLETON) != 0;
+    return info;
+}
+
+void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
+{
+    if (node == NULL || fn == NULL) {
+        return;
+    }
+    TRP_KINDS_FOREACH (kind, trp_entities_of(node)) {
+        const troupe_kind_info_t info = entities_describe(kind);
+        fn(user, &info);
+    }
+}
+
+troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info)
+{
+    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+        return TROUPE_EINVAL;
+    }
+    trp_entities_t *entities = trp_entities_of(node);
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    if (writer == NULL) {
+        return TROUPE_ENOENT;
+    }
+    trp_writer_info(writer, ret_info);
+    if (atomic_load(&entities->is_store_refused)) {
+        ret_info->is_available = false;
+        trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
+                      "an older member has another store");
+    }
+    return TROUPE_OK;
+}

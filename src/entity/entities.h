@@ -1,0 +1,46 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The entity module as a node sees it. docs/internals/entity.md has the design.
+ *
+ * Thread rule: each function says. */
+
+#ifndef TROUPE_ENTITY_ENTITIES_H
+#define TROUPE_ENTITY_ENTITIES_H
+
+#include <troupe/cluster.h>
+#include <troupe/node.h>
+
+#include "actor/runtime.h"
+
+typedef struct trp_entities trp_entities_t;
+typedef struct trp_link trp_link_t;
+
+/* Registers with the runtime and the link, before either starts. `link` may be NULL. */
+troupe_err_t trp_entities_create(trp_runtime_t *runtime, trp_link_t *link,
+                                 troupe_split_policy_t policy, trp_entities_t **ret_entities);
+/* After the dispatchers have ended. NULL is allowed. */
+void trp_entities_destroy(trp_entities_t **entities_p);
+
+/* Opens the store, after the dispatchers have started. The errors of the store, but for EUNREACHABLE. Blocks. */
+troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url,
+                                     troupe_store_create_fn create);
+/* Commits what entities have written, and closes the store. After they have stopped. Blocks. */
+void trp_entities_close_store(trp_entities_t *entities, uint64_t deadline_ns);
+
+/* On the system dispatcher. */
+void trp_entities_on_member(trp_entities_t *entities, trp_dispatcher_t *d,
+                            const troupe_member_event_t *event);
+
+/* The rest may be called on any thread. */
+
+/* Gives shards to other nodes that offer their kinds, and keeps running the rest. */
+void trp_entities_leave(trp_entities_t *entities);
+/* Gives up all shards. */
+void trp_entities_withdraw(trp_entities_t *entities);
+/* Whether the node holds no shard, and no mail that waits for an owner. */
+bool trp_entities_may_go(trp_entities_t *entities);
+/* Withdraws, and waits until the node may go. ETIMEOUT. Not on a dispatcher. */
+troupe_err_t trp_entities_withdraw_and_wait(trp_entities_t *entities, uint64_t deadline_ns);
+
+#endif

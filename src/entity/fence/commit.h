@@ -1,0 +1,22 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Opening the store, and committing batches under the fence.
+ *
+ * Thread rule: the writer's thread. */
+
+#ifndef TROUPE_ENTITY_FENCE_COMMIT_H
+#define TROUPE_ENTITY_FENCE_COMMIT_H
+
+#include "entity/fence/state.h"
+
+/* Registers a new writer. The store's errors. */
+troupe_err_t trp_commit_open(trp_writer_t *writer);
+
+/* Whether appends wait for their confirmation. */
+bool trp_commit_has_work(trp_writer_t *writer);
+
+/* Sends the open batch again, or else the next one, which may be empty. After an error, call it again. */
+troupe_err_t trp_commit_next(trp_writer_t *writer);
+
+#endif

@@ -1,0 +1,177 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/reads.h"
+
+#include "base/memory.h"
+#include "entity/fence/rows.h"
+
+#define READS_MAX 256u /* In one call of the store. */
+
+typedef struct reads_group {
+    trp_writer_t *writer;
+    trp_read_t *reads[READS_MAX];
+    uint32_t len;
+    trp_map_t nodes; /* Of a look: by writer. */
+} reads_group_t;
+
+void trp_reads_free(trp_read_t *read)
+{
+    trp_buf_fini(&read->rows);
+    trp_free(read);
+}
+
+/* Locked. */
+static trp_read_t *reads_first_ready(trp_writer_t *writer)
+{
+    trp_node_link_t *link = trp_list_first(&writer->reads);
+    trp_read_t *read = link != NULL ? TRP_CONTAINER_OF(link, trp_read_t, link) : NULL;
+    return read != NULL && read->after <= trp_writer_confirmed(writer->options.status) ? read
+                                                                                       : NULL;
+}
+
+bool trp_reads_are_ready(trp_writer_t *writer)
+{
+    pthread_mutex_lock(&writer->mutex);
+    bool are_ready = reads_first_ready(writer) != NULL;
+    pthread_mutex_unlock(&writer->mutex);
+    return are_ready;
+}
+
+static bool reads_is_look(const trp_read_t *read)
+{
+    return (int)read->query.range == 0;
+}
+
+/* Pages go together, and a look goes alone. */
+static void reads_take(reads_group_t *group)
+{
+    trp_writer_t *writer = group->writer;
+    uint32_t len_max = writer->single_reads > 0 ? 1 : READS_MAX;
+    trp_read_t *read = NULL;
+    pthread_mutex_lock(&writer->mutex);
+    while (group->len < len_max && (read = reads_first_ready(writer)) != NULL &&
+           (group->len == 0 || (!reads_is_look(read) && !reads_is_look(group->reads[0])))) {
+        trp_list_remove(&read->link);
+        trp_buf_clear(&read->rows);
+        read->len = 0;
+        read->size = 0;
+        read->error = TROUPE_OK;
+        group->reads[group->len++] = read;
+    }
+    pthread_mutex_unlock(&writer->mutex);
+}
+
+static void reads_put_back(const reads_group_t *group)
+{
+    pthread_mutex_lock(&group->writer->mutex);
+    for (uint32_t i = group->len; i > 0; i--) {
+        trp_list_push_front(&group->writer->reads, &group->reads[i - 1]->link);
+    }
+    pthread_mutex_unlock(&group->writer->mutex);
+}
+
+/* ---- asking the store ------------------------------------------------------------------------ */
+
+static void reads_on_row(void *context, size_t index, const troupe_store_row_t *row)
+{
+    trp_read_t *read = ((reads_group_t *)context)->reads[index];
+    troupe_err_t err = read->error == TROUPE_OK ? trp_rows_add(&read->rows, row) : read->error;
+    read->error = err == TROUPE_ETOOBIG ? TROUPE_EBODY : err;
+    read->len++;
+    read->size += row->body.size;
+}
+
+static void reads_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
+{
+    reads_group_t *group = context;
+    (void)turn;
+    if (id != 0 && trp_map_put(&group->nodes, id, node) != TROUPE_OK) {
+        group->reads[0]->error = TROUPE_ENOMEM;
+    }
+}
+
+static void reads_on_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
+{
+    reads_group_t *group = context;
+    const uint64_t *node = writer != 0 ? trp_map_find(&group->nodes, writer) : NULL;
+    troupe_store_row_t row = {.shard = id, .seq = epoch, .version = node != NULL ? *node : 0};
+    if (node == NULL) {
+        row.op = TROUPE_STORE_FREE;
+    } else if (writer == group->writer->id) {
+        row.op = TROUPE_STORE_CLAIM;
+    }
+    reads_on_row(group, 0, &row);
+}
+
+static troupe_err_t reads_ask(reads_group_t *group)
+{
+    troupe_store_t *store = group->writer->store;
+    if (reads_is_look(group->reads[0])) {
+        const troupe_store_visitor_t visitor = {reads_on_writer, reads_on_shard, group};
+        troupe_err_t err =
+            store->look(store, group->reads[0]->query.from.shard, TROUPE_KIND_SHARDS, &visitor);
+        trp_map_fini(&group->nodes);
+        return err;
+    }
+    troupe_store_query_t queries[READS_MAX];
+    for (uint32_t i = 0; i < group->len; i++) {
+        queries[i] = group->reads[i]->query;
+    }
+    return store->read(store, queries, group->len, reads_on_row, group);
+}
+
+/* ---- answering ------------------------------------------------------------------------------- */
+
+static void reads_on_done(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_read_t *read = NULL;
+    memcpy(&read, payload, size);
+    read->done(d, read);
+}
+
+static void reads_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_read_t *read = NULL;
+    (void)d;
+    memcpy(&read, payload, size);
+    trp_reads_free(read);
+}
+
+/* Leaves those in the group that could not be posted. */
+static troupe_err_t reads_answer(reads_group_t *group, troupe_err_t error)
+{
+    trp_writer_t *writer = group->writer;
+    uint32_t left = 0;
+    for (uint32_t i = 0; i < group->len; i++) {
+        trp_read_t *read = group->reads[i];
+        const trp_task_t task = {reads_on_done, reads_on_abandon, &read, sizeof(trp_read_t *)};
+        read->error = error != TROUPE_OK ? error : read->error;
+        read->is_full = read->len >= read->query.len_max || read->size >= read->query.size_max;
+        read->generation = trp_writer_generation(writer->options.status);
+        if (trp_runtime_post_task(writer->options.runtime, read->dispatcher, &task) != TROUPE_OK) {
+            group->reads[left++] = read;
+        }
+    }
+    pthread_mutex_lock(&writer->mutex);
+    writer->info.reads += group->len - left;
+    pthread_mutex_unlock(&writer->mutex);
+    group->len = left;
+    return left == 0 ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+troupe_err_t trp_reads_run(trp_writer_t *writer)
+{
+    reads_group_t group = {.writer = writer};
+    reads_take(&group);
+    troupe_err_t err = group.len > 0 ? reads_ask(&group) : TROUPE_OK;
+    if (err == TROUPE_EBODY && group.len > 1) { /* One corrupt page must fail only its own read. */
+        writer->single_reads = group.len;
+        err = TROUPE_OK;
+    } else if (err == TROUPE_OK || err == TROUPE_EBODY) {
+        writer->single_reads -= writer->single_reads > 0;
+        err = reads_answer(&group, err);
+    }
+    reads_put_back(&group);
+    return err;
+}

@@ -1,0 +1,102 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/takeover.h"
+
+typedef struct takeover_other {
+    uint64_t id;
+    uint64_t node;
+    uint64_t turn;
+    uint64_t since_ns; /* When the look that first showed this turn was answered. */
+} takeover_other_t;
+
+typedef struct takeover_look {
+    const trp_writer_t *writer;
+    trp_buf_t others;
+    troupe_err_t err;
+} takeover_look_t;
+
+static void takeover_on_writer(void *context, uint64_t id, uint64_t node, uint64_t turn)
+{
+    takeover_look_t *look = context;
+    const takeover_other_t other = {id, node, turn, 0};
+    if (id != look->writer->id && look->err == TROUPE_OK) {
+        look->err = trp_buf_append(&look->others, &other, sizeof(other));
+    }
+}
+
+static void takeover_on_shard(void *context, uint64_t id, uint64_t writer, uint64_t epoch)
+{
+    (void)context;
+    (void)id;
+    (void)writer;
+    (void)epoch;
+}
+
+static uint64_t takeover_since(const trp_writer_t *writer, const takeover_other_t *other,
+                               uint64_t now)
+{
+    const takeover_other_t *before = (void *)writer->others.data;
+    for (size_t i = 0; i < writer->others.size / sizeof(*before); i++) {
+        if (before[i].id == other->id && before[i].turn == other->turn) {
+            return before[i].since_ns;
+        }
+    }
+    return now;
+}
+
+/* An earlier writer of this node is never spared. */
+static bool takeover_spares(trp_writer_t *writer, uint64_t node)
+{
+    pthread_mutex_lock(&writer->mutex);
+    const uint64_t *nodes = (void *)writer->spared.data;
+    bool spares = nodes == NULL;
+    for (size_t i = 0; i < writer->spared.size / sizeof(*nodes) && !spares; i++) {
+        spares = nodes[i] == node;
+    }
+    pthread_mutex_unlock(&writer->mutex);
+    return spares && node != writer->options.runtime->uid;
+}
+
+static troupe_err_t takeover_end(trp_writer_t *writer, const takeover_other_t *other)
+{
+    troupe_err_t err = writer->store->end(writer->store, other->id, other->turn);
+    if (err == TROUPE_OK) {
+        TRP_LOG(writer->options.runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.takeover",
+                "node=%016llx", (unsigned long long)other->node);
+        trp_writer_tell_change(writer);
+    }
+    return err == TROUPE_EREFUSED ? TROUPE_OK : err;
+}
+
+troupe_err_t trp_takeover_look(trp_writer_t *writer)
+{
+    takeover_look_t look = {.writer = writer};
+    const troupe_store_visitor_t visitor = {takeover_on_writer, takeover_on_shard, &look};
+    trp_buf_init(&look.others, writer->others.limit);
+    troupe_err_t err = writer->store->look(writer->store, 0, 0, &visitor);
+    err = err == TROUPE_OK ? look.err : err;
+    uint64_t now = trp_clock_now();
+    takeover_other_t *others = (void *)look.others.data;
+    writer->look_at = now + TRP_LEASE_RENEW_NS;
+    for (size_t i = 0; i < look.others.size / sizeof(*others) && err == TROUPE_OK; i++) {
+        others[i].since_ns = takeover_since(writer, &others[i], now);
+        uint64_t end_at = others[i].since_ns + TRP_LEASE_WAIT_NS;
+        if (takeover_spares(writer, others[i].node)) {
+            continue;
+        }
+        if (now >= end_at) {
+            err = takeover_end(writer, &others[i]);
+        } else if (end_at < writer->look_at) {
+            writer->look_at = end_at;
+        }
+    }
+    trp_buf_fini(&writer->others);
+    writer->others = look.others;
+    return err;
+}
+
+void trp_takeover_forget(trp_writer_t *writer)
+{
+    trp_buf_clear(&writer->others);
+}

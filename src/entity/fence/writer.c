@@ -1,0 +1,319 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/fence/writer.h"
+
+#include "base/backoff.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "base/thread.h"
+#include "entity/fence/commit.h"
+#include "entity/fence/reads.h"
+#include "entity/fence/takeover.h"
+#include "store/load.h"
+
+#define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
+#define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
+#define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
+#define WRITER_PAGE_SIZE_MAX ((size_t)64 * 1024 * 1024)
+
+/* ---- reads ----------------------------------------------------------------------------------- */
+
+trp_read_t *trp_read_create(const troupe_store_query_t *query)
+{
+    const troupe_store_row_t *from = &query->from;
+    trp_read_t *read = trp_calloc(1, sizeof(*read) + from->key.size + from->name.size);
+    if (read == NULL) {
+        return NULL;
+    }
+    read->query = *query;
+    read->query.from.key.data = read->texts;
+    read->query.from.name.data = read->texts + from->key.size;
+    if (from->key.size > 0) {
+        memcpy(read->texts, from->key.data, from->key.size);
+    }
+    if (from->name.size > 0) {
+        memcpy(read->texts + from->key.size, from->name.data, from->name.size);
+    }
+    trp_buf_init(&read->rows, WRITER_PAGE_SIZE_MAX);
+    return read;
+}
+
+void trp_read_destroy(trp_read_t *read)
+{
+    if (read != NULL) {
+        trp_reads_free(read);
+    }
+}
+
+/* ---- the thread ------------------------------------------------------------------------------ */
+
+static const char *writer_problem(const trp_writer_t *writer, troupe_err_t err)
+{
+    return writer->store->problem[0] != '\0' ? writer->store->problem : troupe_err_text(err);
+}
+
+/* Logs the beginning of an outage, its end, and now and then that it lasts. */
+static void writer_report(trp_writer_t *writer, troupe_err_t err)
+{
+    trp_log_t *log = writer->options.runtime->log;
+    const char *problem = err != TROUPE_OK ? writer_problem(writer, err) : "";
+    uint64_t suppressed = 0;
+    pthread_mutex_lock(&writer->mutex);
+    bool was_failing = writer->info.problem[0] != '\0';
+    writer->info.errors += err != TROUPE_OK;
+    trp_text_copy(writer->info.problem, sizeof(writer->info.problem), problem);
+    pthread_mutex_unlock(&writer->mutex);
+    if (err == TROUPE_OK) {
+        TRP_LOG(was_failing ? log : NULL, TROUPE_LOG_ENTITY, TROUPE_LOG_INFO, "store.available",
+                "turn=%llu", (unsigned long long)writer->turn);
+    } else if (trp_log_limit_pass(&writer->log_limit, trp_clock_now(), WRITER_LOG_NS,
+                                  &suppressed)) {
+        TRP_LOG(log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.unavailable",
+                "error=%s problem=%s suppressed=%llu", troupe_err_name(err), problem,
+                (unsigned long long)suppressed);
+    }
+}
+
+/* Does one piece of each kind of work that is due, so that none starves. */
+static troupe_err_t writer_work(trp_writer_t *writer)
+{
+    writer->store->problem[0] = '\0';
+    troupe_err_t err = writer->id == 0 ? trp_commit_open(writer) : TROUPE_OK;
+    if (err == TROUPE_OK && (trp_commit_has_work(writer) || trp_clock_now() >= writer->commit_at)) {
+        err = trp_commit_next(writer);
+    }
+    if (err == TROUPE_OK && writer->id != 0 && trp_reads_are_ready(writer)) {
+        err = trp_reads_run(writer);
+    }
+    if (err == TROUPE_OK && writer->id != 0 && trp_clock_now() >= writer->look_at) {
+        err = trp_takeover_look(writer);
+    }
+    if (err != TROUPE_OK) {
+        trp_takeover_forget(writer);
+    }
+    writer_report(writer, err);
+    return err;
+}
+
+/* Takes note of what other threads have asked for. False: the thread is to end. */
+static bool writer_goes_on(trp_writer_t *writer)
+{
+    trp_latch_shut(&writer->wake);
+    pthread_mutex_lock(&writer->mutex);
+    writer->look_at = writer->is_spared_new ? 0 : writer->look_at;
+    writer->is_spared_new = false;
+    bool is_stopping = writer->is_stopping;
+    bool is_late = trp_clock_now() >= writer->stop_by_ns;
+    pthread_mutex_unlock(&writer->mutex);
+    return !atomic_load(&writer->options.status->has_failed) &&
+           (!is_stopping || (!is_late && trp_commit_has_work(writer)));
+}
+
+static void *writer_run(void *context)
+{
+    trp_writer_t *writer = context;
+    trp_backoff_t backoff;
+    trp_random_t random;
+    uint64_t retry_at = 0;
+    trp_backoff_init(&backoff, WRITER_RETRY_MIN_NS, WRITER_RETRY_MAX_NS, 0.5);
+    trp_random_seed(&random, writer->options.runtime->uid);
+    while (writer_goes_on(writer)) {
+        if (trp_clock_now() < retry_at) {
+            (void)trp_latch_wait(&writer->wake, retry_at);
+        } else if (writer_work(writer) != TROUPE_OK) {
+            retry_at = trp_clock_now() + trp_backoff_next(&backoff, &random);
+        } else {
+            trp_backoff_reset(&backoff);
+            if (writer->id != 0 && writer_goes_on(writer) && !trp_commit_has_work(writer) &&
+                !trp_reads_are_ready(writer)) {
+                uint64_t at =
+                    writer->commit_at < writer->look_at ? writer->commit_at : writer->look_at;
+                (void)trp_latch_wait(&writer->wake, at);
+            }
+        }
+    }
+    atomic_store(&writer->options.status->lease_until, 0);
+    if (writer->id != 0 &&
+        backoff.attempts == 0) { /* Otherwise the others end it after their wait. */
+        (void)!writer->store->end(writer->store, writer->id, writer->turn);
+    }
+    return NULL;
+}
+
+static void writer_wake(trp_writer_t *writer)
+{
+    if (trp_latch_set(&writer->wake)) {
+        trp_latch_wake(&writer->wake);
+    }
+}
+
+/* ---- life ------------------------------------------------------------------------------------ */
+
+static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_PROBLEM_SIZE])
+{
+    troupe_err_t err =
+        trp_store_load(writer->options.url, writer->options.create, &writer->store, problem);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = trp_commit_open(writer);
+    trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, writer_problem(writer, err));
+    if (err == TROUPE_OK || err == TROUPE_EUNREACHABLE) {
+        err = trp_thread_start("troupe-store", writer_run, writer, &writer->thread);
+        writer->has_thread = err == TROUPE_OK;
+        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE, "no thread can be started");
+    }
+    return err;
+}
+
+troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE] = "";
+    trp_writer_t *writer = trp_calloc(1, sizeof(*writer));
+    if (writer == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    writer->options = *options;
+    (void)pthread_mutex_init(&writer->mutex, NULL);
+    trp_latch_init(&writer->wake);
+    trp_list_init(&writer->reads);
+    trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,     &writer->spared,
+                            &writer->batch.rows, &writer->batch.slots, &writer->others};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(buffers); i++) {
+        trp_buf_init(buffers[i], TRP_WRITER_QUEUE_MAX);
+    }
+    troupe_err_t err = writer_open(writer, problem);
+    if (err != TROUPE_OK) {
+        TRP_LOG(options->runtime->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.open_failed",
+                "error=%s problem=%s", troupe_err_name(err), problem);
+        trp_writer_destroy(&writer);
+        return err;
+    }
+    *ret_writer = writer;
+    return TROUPE_OK;
+}
+
+void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns)
+{
+    if (writer == NULL || !writer->has_thread) {
+        return;
+    }
+    pthread_mutex_lock(&writer->mutex);
+    writer->is_stopping = true;
+    writer->stop_by_ns = deadline_ns;
+    pthread_mutex_unlock(&writer->mutex);
+    writer_wake(writer);
+    (void)pthread_join(writer->thread, NULL);
+    writer->has_thread = false;
+    writer->store->destroy(writer->store); /* A file is free for the node's next incarnation. */
+    writer->store = NULL;
+}
+
+void trp_writer_destroy(trp_writer_t **writer_p)
+{
+    trp_writer_t *writer = *writer_p;
+    *writer_p = NULL;
+    if (writer == NULL) {
+        return;
+    }
+    if (writer->store != NULL) {
+        writer->store->destroy(writer->store);
+    }
+    TRP_LIST_FOREACH_SAFE (link, &writer->reads) {
+        trp_reads_free(TRP_CONTAINER_OF(link, trp_read_t, link));
+    }
+    trp_buf_fini(&writer->queue);
+    trp_buf_fini(&writer->backlog);
+    trp_buf_fini(&writer->spared);
+    trp_buf_fini(&writer->batch.rows);
+    trp_buf_fini(&writer->batch.slots);
+    trp_buf_fini(&writer->others);
+    (void)pthread_mutex_destroy(&writer->mutex);
+    trp_free(writer);
+}
+
+/* ---- for other threads ----------------------------------------------------------------------- */
+
+/* Locked. */
+static troupe_err_t writer_enqueue(trp_writer_t *writer, trp_view_t rows)
+{
+    size_t size = sizeof(uint32_t) + rows.size;
+    troupe_err_t err = trp_buf_reserve(&writer->queue, size);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    (void)!trp_buf_append_u32(&writer->queue, (uint32_t)rows.size);
+    (void)!trp_buf_append(&writer->queue, rows.data, rows.size);
+    writer->position++;
+    writer->info.queued_bytes += size;
+    if (writer->info.queued_bytes >= TRP_WRITER_QUEUE_FULL) {
+        atomic_store(&writer->options.status->is_full, true);
+    }
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_writer_append(trp_writer_t *writer, uint32_t dispatcher, uint64_t generation,
+                               trp_view_t rows, uint64_t *ret_position)
+{
+    troupe_err_t err = TROUPE_OK;
+    uint64_t position = (generation << TRP_GENERATION_SHIFT) + 1;
+    pthread_mutex_lock(&writer->mutex);
+    bool is_first = writer->queue.size == 0;
+    if (generation == writer->position >> TRP_GENERATION_SHIFT) {
+        err = writer_enqueue(writer, rows);
+        position = writer->position;
+        writer->appended[dispatcher] = position;
+    }
+    pthread_mutex_unlock(&writer->mutex);
+    if (is_first) {
+        writer_wake(writer);
+    }
+    if (err == TROUPE_OK) {
+        *ret_position = position;
+    }
+    return err;
+}
+
+void trp_writer_read(trp_writer_t *writer, uint32_t dispatcher, trp_read_t *read)
+{
+    read->dispatcher = dispatcher;
+    pthread_mutex_lock(&writer->mutex);
+    read->after = writer->position;
+    trp_list_push_back(&writer->reads, &read->link);
+    pthread_mutex_unlock(&writer->mutex);
+    writer_wake(writer);
+}
+
+troupe_err_t trp_writer_spare(trp_writer_t *writer, const uint64_t *nodes, size_t len)
+{
+    const trp_view_t spared = trp_view_make(nodes, len * sizeof(*nodes));
+    pthread_mutex_lock(&writer->mutex);
+    bool is_new =
+        writer->spared.data == NULL || !trp_view_equal(trp_buf_view(&writer->spared), spared);
+    troupe_err_t err = is_new ? trp_buf_reserve(&writer->spared, spared.size + 1) : TROUPE_OK;
+    if (is_new && err == TROUPE_OK) {
+        trp_buf_clear(&writer->spared);
+        err = trp_buf_append(&writer->spared, spared.data, spared.size);
+        writer->is_spared_new = true;
+    }
+    pthread_mutex_unlock(&writer->mutex);
+    if (is_new) {
+        writer_wake(writer);
+    }
+    return err;
+}
+
+void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
+{
+    const trp_writer_status_t *status = writer->options.status;
+    pthread_mutex_lock(&writer->mutex);
+    *ret_info = writer->info;
+    pthread_mutex_unlock(&writer->mutex);
+    ret_info->size = sizeof(*ret_info);
+    ret_info->is_available = atomic_load(&status->lease_until) > trp_clock_boot();
+    if (atomic_load(&status->has_failed)) {
+        trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
+                      "the database has lost commits");
+    }
+}

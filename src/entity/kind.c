@@ -1,0 +1,118 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/kind.h"
+
+#include "base/memory.h"
+
+#define KIND_OFFERS_MAX 8192u /* Twice as many as there can be members. */
+
+troupe_kind_t *trp_kind_find(trp_entities_t *entities, uint64_t id)
+{
+    TRP_KINDS_FOREACH (kind, entities) {
+        if (kind->id == id) {
+            return kind;
+        }
+    }
+    return NULL;
+}
+
+/* Locked. */
+static troupe_err_t kind_add(trp_entities_t *entities, trp_view_t name, troupe_kind_t **ret_kind)
+{
+    uint32_t index = atomic_load(&entities->kinds_len);
+    if (index == TRP_KINDS_MAX) {
+        return TROUPE_EFULL;
+    }
+    troupe_kind_t *kind = trp_calloc(1, sizeof(*kind));
+    if (kind == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    kind->entities = entities;
+    kind->index = index;
+    kind->id = trp_shard_first_id(name.data, name.size);
+    memcpy(kind->name, name.data, name.size);
+    trp_buf_init(&kind->offers, KIND_OFFERS_MAX * sizeof(trp_offer_t));
+    trp_buf_init(&kind->claim.grants, KIND_OFFERS_MAX * 4 * sizeof(trp_shard_set_t));
+    entities->kinds[index] = kind;
+    atomic_store(&entities->kinds_len, index + 1);
+    *ret_kind = kind;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_kind_open(trp_entities_t *entities, trp_view_t name, troupe_kind_t **ret_kind)
+{
+    TRP_ASSERT(name.size > 0 && name.size <= TROUPE_KIND_NAME_SIZE_MAX);
+    pthread_mutex_lock(&entities->mutex);
+    troupe_kind_t *kind = trp_kind_find(entities, trp_shard_first_id(name.data, name.size));
+    troupe_err_t err = kind == NULL ? kind_add(entities, name, &kind) : TROUPE_OK;
+    pthread_mutex_unlock(&entities->mutex);
+    if (err == TROUPE_OK && !trp_view_equal_string(name, kind->name)) {
+        err = TROUPE_EEXIST;
+    }
+    if (err == TROUPE_OK) {
+        *ret_kind = kind;
+    }
+    return err;
+}
+
+void trp_kind_destroy(troupe_kind_t *kind)
+{
+    trp_buf_fini(&kind->offers);
+    trp_buf_fini(&kind->claim.grants);
+    trp_free(kind->epochs);
+    trp_free(kind);
+}
+
+/* 0: it does not want the shard. Up number 0 means that the node is not yet known to be up, so it is the youngest. */
+static uint64_t kind_rank(const trp_offer_t *offer, uint32_t shard)
+{
+    bool is_singleton = (offer->flags & TRP_OFFER_SINGLETON) != 0;
+    if (!offer->counts || (is_singleton && shard != 0)) {
+        return 0;
+    }
+    uint64_t stays = (offer->flags & TRP_OFFER_LEAVING) == 0 ? UINT64_C(1) << 63 : 0;
+    uint64_t rank = is_singleton ? 0 - offer->up_number * 4 : trp_shard_rank(shard, offer->node);
+    return stays | rank >> 1 | 1u;
+}
+
+const trp_offer_t *trp_kind_wanted_by(const troupe_kind_t *kind, uint32_t shard)
+{
+    size_t len = 0;
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    const trp_offer_t *best = NULL;
+    uint64_t best_rank = 0;
+    for (size_t i = 0; i < len; i++) {
+        uint64_t rank = kind_rank(&offers[i], shard);
+        if (rank > best_rank ||
+            (rank == best_rank && best != NULL && offers[i].node < best->node)) {
+            best = &offers[i];
+            best_rank = rank;
+        }
+    }
+    return best;
+}
+
+troupe_ref_t trp_kind_locate(troupe_kind_t *kind, uint32_t shard)
+{
+    troupe_ref_t target = troupe_ref_none();
+    pthread_mutex_lock(&kind->entities->mutex);
+    const trp_offer_t *offer = trp_kind_wanted_by(kind, shard);
+    if (offer != NULL) {
+        target.node = offer->node;
+        target.id = trp_ticket_make(offer->lane_first + shard % offer->lane_len, offer->index, 0);
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    return target;
+}
+
+void trp_entities_poke(trp_entities_t *entities)
+{
+    const uint8_t nothing = 0;
+    trp_runtime_t *runtime = entities->runtime;
+    if (!atomic_exchange(&entities->is_poked, true) &&
+        trp_runtime_post(runtime, trp_runtime_system_index(runtime), entities->step_fn, &nothing,
+                         sizeof(nothing)) != TROUPE_OK) {
+        atomic_store(&entities->is_poked, false); /* The periodic step makes up for it. */
+    }
+}

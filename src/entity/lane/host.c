@@ -1,0 +1,339 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/lane/host.h"
+
+#include "base/memory.h"
+#include "base/text.h"
+#include "entity/kind.h"
+#include "entity/lane/shard.h"
+
+#define HOST_IDLE_MS 300000u
+#define HOST_IDLE_MAX_MS (UINT32_MAX / 2) /* An entity's last use is kept in 32 bits. */
+#define HOST_ENTITIES_MAX (1u << 22)
+#define HOST_ARGS_SIZE_MAX ((size_t)1024 * 1024 * 1024)
+
+typedef struct host_args {
+    const trp_kind_config_t *config;
+    uint32_t number;
+    uint32_t len;
+} host_args_t;
+
+/* ---- hosts ----------------------------------------------------------------------------------- */
+
+static uint32_t lane_shards_len(uint32_t number, uint32_t len)
+{
+    return (TROUPE_KIND_SHARDS - number + len - 1) / len;
+}
+
+static void lane_destroy(trp_dispatcher_t *d, trp_lane_t *lane)
+{
+    if (lane == NULL) {
+        return;
+    }
+    for (uint32_t i = 0; i < lane_shards_len(lane->number, lane->len); i++) {
+        trp_alarm_cancel(d, &lane->shards[i].alarm);
+    }
+    trp_hash_table_fini(&lane->table);
+    trp_free(lane);
+}
+
+/* When a dispatcher ends, a host may stop before its entities. So a lane stays until the next one replaces it. */
+static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const host_args_t *own = args;
+    trp_dispatcher_t *d = self->dispatcher;
+    troupe_kind_t *kind = own->config->kind;
+    uint32_t shards_len = lane_shards_len(own->number, own->len);
+    trp_lane_t *lane = trp_calloc(1, sizeof(*lane) + shards_len * sizeof(lane->shards[0]));
+    if (lane == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    *lane = (trp_lane_t){.config = own->config,
+                         .host = self,
+                         .front = self->parent,
+                         .seed = trp_random_next(&d->random),
+                         .number = own->number,
+                         .len = own->len};
+    for (uint32_t i = 0; i < shards_len; i++) {
+        trp_shard_init(&lane->shards[i], lane, i * own->len + own->number);
+    }
+    lane_destroy(d, trp_local_of(d)->kinds[kind->index].lane);
+    trp_local_of(d)->kinds[kind->index].lane = lane;
+    *(trp_lane_t **)state = lane;
+    pthread_mutex_lock(&kind->entities->mutex);
+    kind->lanes_running++;
+    pthread_mutex_unlock(&kind->entities->mutex);
+    trp_entities_poke(kind->entities);
+    return TROUPE_OK;
+}
+
+static void host_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    trp_lane_t *lane = *(trp_lane_t **)state;
+    troupe_kind_t *kind = lane->config->kind;
+    (void)self;
+    (void)reason;
+    lane->host = NULL;
+    pthread_mutex_lock(&kind->entities->mutex);
+    kind->lanes_running--;
+    for (uint32_t i = 0; i < lane_shards_len(lane->number, lane->len); i++) {
+        trp_shard_t *shard = &lane->shards[i];
+        shard->state = TRP_SHARD_ABSENT;
+        shard->tenure = 0;
+        if (trp_shard_set_has(&kind->held, shard->number)) {
+            trp_shard_set_add(&kind->closed, shard->number);
+        }
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    trp_entities_poke(kind->entities);
+}
+
+static troupe_err_t host_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
+{
+    (void)self;
+    (void)state;
+    (void)message;
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t host_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.lane",
+    .state_size = sizeof(trp_lane_t *),
+    .init = host_init,
+    .receive = host_receive,
+    .stop = host_stop,
+};
+
+void trp_host_fini(trp_local_t *local)
+{
+    for (uint32_t i = 0; i < atomic_load(&local->entities->kinds_len); i++) {
+        lane_destroy(local->d, local->kinds[i].lane);
+        local->kinds[i].lane = NULL;
+    }
+}
+
+/* ---- offers ---------------------------------------------------------------------------------- */
+
+static uint8_t host_mode(const troupe_kind_options_t *options)
+{
+    return (options->is_durable ? TRP_OFFER_DURABLE : 0) |
+           (options->is_singleton ? TRP_OFFER_SINGLETON : 0);
+}
+
+/* The lanes are the whole group, or one dispatcher for a singleton or a given place. `ret_place` is the first one's. */
+static troupe_err_t host_choose_lanes(trp_dispatcher_t *d, const trp_kind_config_t *config,
+                                      uint32_t *ret_first, uint32_t *ret_len, uint32_t *ret_place)
+{
+    uint32_t index = 0;
+    troupe_err_t err = trp_groups_choose(&d->groups, &config->spawn, &index);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_group_t *group = d->groups.items;
+    while (index < group->first || index >= group->first + group->len) {
+        group++;
+    }
+    bool is_whole = config->spawn.place == TROUPE_PLACE_DEFAULT && !config->options.is_singleton;
+    *ret_first = is_whole ? group->first : index;
+    *ret_len = is_whole ? group->len : 1;
+    *ret_place = TROUPE_PLACE(*ret_first - group->first);
+    return TROUPE_OK;
+}
+
+/* Locked. */
+static troupe_err_t host_enter(troupe_kind_t *kind, const trp_kind_config_t *config)
+{
+    if (kind->config != NULL || kind->lanes_running > 0 ||
+        (kind->epochs != NULL && kind->mode != host_mode(&config->options))) {
+        return TROUPE_EEXIST;
+    }
+    if (kind->epochs == NULL &&
+        (kind->epochs = trp_calloc(TROUPE_KIND_SHARDS, sizeof(uint64_t))) == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    kind->config = config;
+    kind->mode = host_mode(&config->options);
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_host_offer(troupe_actor_t *front, const trp_kind_config_t *config)
+{
+    troupe_kind_t *kind = config->kind;
+    host_args_t args = {.config = config};
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    uint32_t first = 0;
+    troupe_err_t err =
+        host_choose_lanes(front->dispatcher, config, &first, &args.len, &spawn.place);
+    pthread_mutex_lock(&kind->entities->mutex);
+    err = err == TROUPE_OK ? host_enter(kind, config) : err;
+    if (err == TROUPE_OK) {
+        kind->front = front->id;
+        kind->lane_first = first;
+        kind->lane_len = args.len;
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    spawn.args = &args;
+    spawn.args_size = sizeof(args);
+    spawn.group = config->spawn.group;
+    spawn.supervision = config->spawn.supervision;
+    for (; args.number < args.len && err == TROUPE_OK; args.number++, spawn.place++) {
+        err = troupe_spawn(front, &host_behavior, &spawn, NULL);
+    }
+    if (err != TROUPE_OK) {
+        trp_host_withdraw(front, config);
+    }
+    return err;
+}
+
+void trp_host_withdraw(troupe_actor_t *front, const trp_kind_config_t *config)
+{
+    troupe_kind_t *kind = config->kind;
+    pthread_mutex_lock(&kind->entities->mutex);
+    if (kind->front == front->id) {
+        kind->config = NULL;
+        kind->front = 0;
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    trp_entities_poke(kind->entities);
+}
+
+/* ---- options --------------------------------------------------------------------------------- */
+
+static bool host_options_are_good(const troupe_kind_options_t *options)
+{
+    const troupe_behavior_t *behavior = options->behavior;
+    const troupe_spawn_options_t *spawn = options->spawn;
+    return options->name != NULL && options->name[0] != '\0' &&
+           strlen(options->name) <= TROUPE_KIND_NAME_SIZE_MAX && behavior != NULL &&
+           behavior->size == sizeof(*behavior) && behavior->receive != NULL &&
+           (spawn == NULL ||
+            (spawn->size == sizeof(*spawn) && spawn->args_size <= HOST_ARGS_SIZE_MAX &&
+             (spawn->args != NULL || spawn->args_size == 0) &&
+             (spawn->group == NULL || strlen(spawn->group) <= TRP_GROUP_NAME_SIZE_MAX)));
+}
+
+/* NULL: this node can run the kind. */
+static const char *host_refusal(const trp_entities_t *entities,
+                                const troupe_kind_options_t *options)
+{
+    if (options->is_durable) {
+        return atomic_load(&entities->writer) == NULL ? "a durable kind needs the option store.url"
+                                                      : NULL;
+    }
+    return entities->link != NULL && entities->strategy == TRP_QUORUM_KEEP_ALL
+               ? "with cluster.split_brain keep-all, each side of a split would run its own entity "
+                 "for a "
+                 "key; make the kind durable, or choose another strategy"
+               : NULL;
+}
+
+static void host_fill_config(trp_kind_config_t *config, const troupe_kind_options_t *options)
+{
+    troupe_kind_options_t *own = &config->options;
+    *own = *options;
+    own->name = config->kind->name;
+    own->idle_ms = own->idle_ms == 0 ? HOST_IDLE_MS : own->idle_ms;
+    own->idle_ms = own->idle_ms < HOST_IDLE_MAX_MS ? own->idle_ms : HOST_IDLE_MAX_MS;
+    own->entities_max = own->entities_max == 0 ? HOST_ENTITIES_MAX : own->entities_max;
+    own->spawn = &config->spawn;
+    config->is_stateful =
+        own->is_durable || own->restore != NULL || own->apply != NULL || own->start != NULL;
+    config->spawn = options->spawn != NULL ? *options->spawn
+                                           : (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
+    trp_copy(config->args, config->spawn.args, config->spawn.args_size);
+    config->spawn.args = config->args;
+    config->spawn.name = NULL;
+    if (config->spawn.group != NULL) {
+        trp_text_copy(config->group, sizeof(config->group), config->spawn.group);
+        config->spawn.group = config->group;
+    }
+}
+
+troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_options_t *options,
+                                const trp_kind_extension_t *extension,
+                                const trp_kind_config_t **ret_config)
+{
+    if (options->size != sizeof(*options) || !host_options_are_good(options)) {
+        return TROUPE_EINVAL;
+    }
+    const char *refusal = host_refusal(entities, options);
+    if (refusal != NULL) {
+        TRP_LOG(entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused",
+                "kind=%s reason=%s", options->name, refusal);
+        return TROUPE_ECONFIG;
+    }
+    troupe_kind_t *kind = NULL;
+    troupe_err_t err = trp_kind_open(entities, trp_view_from_string(options->name), &kind);
+    size_t args_size = options->spawn != NULL ? options->spawn->args_size : 0;
+    trp_kind_config_t *config =
+        err == TROUPE_OK ? trp_calloc(1, sizeof(*config) + args_size) : NULL;
+    if (config == NULL) {
+        return err != TROUPE_OK ? err : TROUPE_ENOMEM;
+    }
+    config->kind = kind;
+    config->extension = extension != NULL ? *extension : config->extension;
+    host_fill_config(config, options);
+    pthread_mutex_lock(&entities->mutex);
+    config->next = entities->configs;
+    entities->configs = config;
+    pthread_mutex_unlock(&entities->mutex);
+    *ret_config = config;
+    return TROUPE_OK;
+}
+
+/* ---- the front of a kind that is no service -------------------------------------------------- */
+
+static troupe_err_t front_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(const trp_kind_config_t *));
+    return trp_host_offer(self, *(const trp_kind_config_t **)state);
+}
+
+static void front_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)reason;
+    trp_host_withdraw(self, *(const trp_kind_config_t **)state);
+}
+
+static const troupe_behavior_t front_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.kind",
+    .state_size = sizeof(const trp_kind_config_t *),
+    .init = front_init,
+    .receive = host_receive,
+    .stop = front_stop,
+};
+
+troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options_t *options,
+                                  const trp_kind_extension_t *extension, troupe_kind_t **ret_kind)
+{
+    const trp_kind_config_t *config = NULL;
+    troupe_ref_t front;
+    if (node == NULL || options == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = trp_host_configure(trp_entities_of(node), options, extension, &config);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    spawn.name = config->kind->name;
+    spawn.args = &config;
+    spawn.args_size = sizeof(const trp_kind_config_t *);
+    spawn.place = config->spawn.place;
+    spawn.group = config->spawn.group;
+    spawn.supervision = config->spawn.supervision;
+    err = troupe_node_spawn(node, &front_behavior, &spawn, &front);
+    if (err == TROUPE_OK && ret_kind != NULL) {
+        *ret_kind = config->kind;
+    }
+    return err;
+}
+
+troupe_err_t troupe_kind_offer(troupe_node_t *node, const troupe_kind_options_t *options,
+                               troupe_kind_t **ret_kind)
+{
+    return trp_host_spawn_front(node, options, NULL, ret_kind);
+}

@@ -1,0 +1,231 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/lane/instance.h"
+
+#include "actor/delivery/mailbox.h"
+#include "actor/lifecycle/spawn.h"
+#include "actor/scheduler/activation.h"
+#include "base/memory.h"
+#include "entity/mail/router.h"
+#include "entity/state/lease.h"
+#include "entity/state/loader.h"
+#include "entity/state/timers.h"
+#include "entity/state/transaction.h"
+
+#define INSTANCE_RETRY_MS                                                                          \
+    1000u /* Before a timer or a singleton starts an entity that has failed. */
+#define INSTANCE_RESTART_MS 10u /* Before a singleton that has stopped itself starts again. */
+
+/* ---- starting -------------------------------------------------------------------------------- */
+
+/* The record and the key lie behind the program's args, where a restart leaves them alone. */
+static troupe_err_t instance_spawn(trp_local_t *local, const trp_lane_t *lane, troupe_text_t key,
+                                   troupe_actor_t **ret_cell)
+{
+    trp_dispatcher_t *d = local->d;
+    troupe_spawn_options_t options = lane->config->spawn;
+    uint8_t small[TROUPE_ENTITY_KEY_SIZE_MAX * 2];
+    size_t record_at = (options.args_size + key.size + sizeof(void *) - 1) & ~(sizeof(void *) - 1);
+    size_t size = record_at + sizeof(trp_entity_t);
+    uint8_t *args = size <= sizeof(small) ? small : trp_alloc(size);
+    if (args == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    memset(args, 0, size);
+    trp_copy(args, options.args, options.args_size);
+    trp_copy(args + record_at - key.size, key.data, key.size);
+    options.args = args;
+    options.args_size = size;
+    options.place = TROUPE_PLACE_SAME;
+    troupe_ref_t ref;
+    bool is_ending = d->is_ending; /* That is the sender's `stop`, not the parent's. */
+    d->is_ending = false;
+    troupe_err_t err = trp_spawn(lane->host, lane->config->options.behavior, &options, NULL, &ref);
+    d->is_ending = is_ending;
+    if (args != small) {
+        trp_free(args);
+    }
+    if (err == TROUPE_OK) {
+        *ret_cell = trp_cell_find(d, ref.id);
+    }
+    return err;
+}
+
+static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
+                                    troupe_actor_t *cell)
+{
+    trp_lane_t *lane = shard->lane;
+    const trp_kind_config_t *config = lane->config;
+    trp_entity_t *entity = trp_entity_of(cell);
+    entity->cell = cell;
+    entity->key_size = (uint8_t)key.size;
+    entity->shard = shard;
+    entity->used_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS);
+    cell->flags |= TRP_CELL_ENTITY | (config->is_stateful ? TRP_CELL_STATEFUL : 0);
+    cell->flags &= config->spawn.args_size == 0 ? ~(uint32_t)TRP_CELL_ARGS : UINT32_MAX;
+    local->d->has_stateful = local->d->has_stateful || config->is_stateful;
+    uint64_t hash = trp_hash_bytes(key.data, key.size, lane->seed);
+    trp_entity_slot_t *slot = trp_hash_table_add(&lane->table, &trp_entity_slot_kind, hash);
+    *slot = (trp_entity_slot_t){entity, hash};
+    trp_list_push_back(&shard->entities, &entity->link);
+    trp_shard_wake(local->d, shard, local->d->now + trp_clock_from_ms(config->options.idle_ms));
+    atomic_fetch_add(&config->kind->entities_len, 1);
+    atomic_fetch_add(&config->kind->started, 1);
+    return entity;
+}
+
+troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
+                                trp_entity_t **ret_entity)
+{
+    trp_lane_t *lane = shard->lane;
+    if (!trp_lane_is_running(lane)) {
+        return TROUPE_ESTOPPED;
+    }
+    if (atomic_load(&lane->config->kind->entities_len) >= lane->config->options.entities_max) {
+        return TROUPE_EFULL;
+    }
+    trp_read_t *read = trp_loader_prepare(shard, key);
+    troupe_actor_t *cell = NULL;
+    troupe_err_t err = read != NULL ? trp_hash_table_reserve(&lane->table, &trp_entity_slot_kind,
+                                                             lane->table.len + 1, NULL)
+                                    : TROUPE_ENOMEM;
+    if (err == TROUPE_OK) {
+        err = instance_spawn(local, lane, key, &cell);
+    }
+    if (err != TROUPE_OK) {
+        trp_read_destroy(read);
+        return err;
+    }
+    *ret_entity = instance_enter(local, shard, key, cell);
+    trp_loader_begin(local, *ret_entity, read);
+    return TROUPE_OK;
+}
+
+/* ---- stopping -------------------------------------------------------------------------------- */
+
+bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
+{
+    troupe_actor_t *cell = entity->cell;
+    const trp_extra_t *extra = cell->extra;
+    const trp_kind_extension_t *extension = &trp_entity_config(entity)->extension;
+    return cell->head == NULL && cell->urgent == NULL &&
+           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0 &&
+           (extra == NULL || (trp_list_is_empty(&extra->asks) && extra->stash_len == 0)) &&
+           !trp_transaction_is_open(local, entity) &&
+           (extension->is_busy == NULL || !extension->is_busy(cell));
+}
+
+static void instance_stop_inside(troupe_actor_t *self, void *context)
+{
+    (void)context;
+    troupe_stop(self);
+}
+
+void trp_instance_stop(trp_local_t *local, trp_entity_t *entity)
+{
+    if ((entity->cell->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(local->d, entity->cell, false, instance_stop_inside, NULL);
+    }
+}
+
+/* ---- the end --------------------------------------------------------------------------------- */
+
+static bool instance_passes_on(const trp_message_t *message)
+{
+    const uint8_t its_own = TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER | TRP_MESSAGE_PUBLISHED;
+    return (message->flags & its_own) == 0 && !trp_id_is_ask(message->target);
+}
+
+static bool instance_has_mail(const troupe_actor_t *cell)
+{
+    const trp_message_t *message = cell->head;
+    while (message != NULL && !instance_passes_on(message)) {
+        message = message->next;
+    }
+    return message != NULL;
+}
+
+static void instance_pass_mail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_actor_t *successor)
+{
+    for (uint32_t left = cell->mail_len; left > 0; left--) {
+        trp_message_t *message = trp_mailbox_pop(d, cell);
+        bool passes = instance_passes_on(message);
+        message->target = passes ? successor->id : message->target;
+        trp_mailbox_push(d, passes ? successor : cell, message);
+    }
+}
+
+/* A new entity takes over the mail and the saved state. One that never started has no successor, so that this ends. */
+static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_err_t reason)
+{
+    trp_shard_t *shard = entity->shard;
+    troupe_actor_t *cell = entity->cell;
+    trp_view_t saved =
+        entity->extra != NULL ? trp_buf_view(&entity->extra->saved) : trp_view_make(NULL, 0);
+    bool is_closing = shard->state == TRP_SHARD_CLOSING;
+    bool has_work =
+        instance_has_mail(cell) || (saved.size > 0 && entity->has_failed && !is_closing);
+    bool may_follow = entity->has_started && (reason == TROUPE_OK || entity->has_failed) &&
+                      (cell->flags & TRP_CELL_KILLED) == 0 && !trp_shard_is_lost(local, shard) &&
+                      (!is_closing || local->d->now < shard->until_ns);
+    trp_entity_t *successor = NULL;
+    troupe_store_row_t state;
+    if (has_work && may_follow &&
+        trp_instance_start(local, shard, trp_entity_key(entity), &successor) == TROUPE_OK) {
+        instance_pass_mail(local->d, cell, successor->cell);
+        if (saved.size > 0) {
+            successor->extra = entity->extra;
+            successor->extra->entity = successor;
+            entity->extra = NULL;
+        }
+    } else if (is_closing && trp_rows_take(&saved, &state)) {
+        trp_router_send_state(local, entity, &state);
+    }
+}
+
+/* The shard wakes the entity for its timers. After a failure, the store may have a timer that the entity had removed. */
+static void instance_leave_timers(trp_dispatcher_t *d, trp_entity_t *entity, bool has_failed)
+{
+    trp_shard_t *shard = entity->shard;
+    uint64_t due_ms = trp_entity_timers_fini(entity);
+    if (has_failed && trp_entity_config(entity)->options.is_durable) {
+        due_ms = trp_clock_wall_ms() + INSTANCE_RETRY_MS;
+    }
+    if (due_ms != 0 && (shard->due_ms == 0 || due_ms < shard->due_ms)) {
+        shard->due_ms = due_ms;
+        trp_shard_wake(d, shard, trp_wall_deadline(d, due_ms));
+    }
+}
+
+void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason)
+{
+    trp_entity_t *entity = trp_entity_of(cell);
+    trp_shard_t *shard = entity->shard;
+    troupe_kind_t *kind = trp_entity_config(entity)->kind;
+    bool has_failed = reason != TROUPE_OK || !entity->has_started;
+    if (trp_cell_is_stateful(cell)) {
+        trp_transaction_settle(d, cell);
+    }
+    trp_hash_table_remove(&shard->lane->table, &trp_entity_slot_kind,
+                          trp_instance_find(shard->lane, trp_entity_key(entity)), NULL);
+    trp_list_remove(&entity->link);
+    atomic_fetch_sub(&kind->entities_len, 1);
+    atomic_fetch_sub(&kind->loading, (cell->flags & TRP_CELL_LOADING) != 0);
+    atomic_fetch_add(&kind->failed, reason != TROUPE_OK && reason != TROUPE_ESTOPPED);
+    instance_leave_timers(d, entity, has_failed);
+    instance_succeed(trp_local_of(d), entity, reason);
+    if (entity->extra != NULL) {
+        trp_buf_fini(&entity->extra->saved);
+        trp_free(entity->extra);
+    }
+    if (trp_entity_config(entity)->options.is_singleton && shard->state == TRP_SHARD_OPEN) {
+        shard->until_ns =
+            d->now + trp_clock_from_ms(has_failed ? INSTANCE_RETRY_MS : INSTANCE_RESTART_MS);
+        trp_shard_wake(d, shard, shard->until_ns);
+    }
+    /* What happens to the cell from here on is no business of this module. */
+    cell->flags &= ~(uint32_t)(TRP_CELL_ENTITY | TRP_CELL_STATEFUL);
+    d->attention = false;
+    d->park_on = NULL;
+}

@@ -1,0 +1,61 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The running entities of a lane: finding one by its key, starting it, and what follows when it ends.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_LANE_INSTANCE_H
+#define TROUPE_ENTITY_LANE_INSTANCE_H
+
+#include "entity/fence/rows.h"
+#include "entity/local.h"
+
+typedef struct trp_entity_slot {
+    trp_entity_t *entity;
+    uint64_t hash;
+} trp_entity_slot_t;
+
+static inline uint64_t trp_entity_slot_hash(const void *slot, const void *context)
+{
+    (void)context;
+    return ((const trp_entity_slot_t *)slot)->hash;
+}
+
+static const trp_hash_kind_t trp_entity_slot_kind = {
+    sizeof(trp_entity_slot_t), sizeof(trp_entity_t *), trp_entity_slot_hash, false};
+
+typedef struct trp_entity_probe {
+    uint64_t hash;
+    troupe_text_t key;
+} trp_entity_probe_t;
+
+static inline bool trp_entity_slot_matches(const void *slot, const void *key)
+{
+    const trp_entity_slot_t *used = slot;
+    const trp_entity_probe_t *probe = key;
+    return used->hash == probe->hash && trp_bytes_equal(trp_entity_key(used->entity), probe->key);
+}
+
+/* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
+static inline trp_entity_slot_t *trp_instance_find(const trp_lane_t *lane, troupe_text_t key)
+{
+    const trp_entity_probe_t probe = {trp_hash_bytes(key.data, key.size, lane->seed), key};
+    return trp_hash_table_find(&lane->table, &trp_entity_slot_kind, probe.hash,
+                               trp_entity_slot_matches, &probe);
+}
+
+/* Spawns the entity of a key that has none. EFULL, ENOMEM; ESTOPPED: the lane is ending. */
+troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
+                                trp_entity_t **ret_entity);
+
+/* Whether stopping the entity now would lose nothing. */
+bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity);
+
+/* Stops the entity, at once unless it has children. Outside callbacks. */
+void trp_instance_stop(trp_local_t *local, trp_entity_t *entity);
+
+/* The hook `ended`. */
+void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+
+#endif

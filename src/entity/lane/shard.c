@@ -1,0 +1,286 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/lane/shard.h"
+
+#include "actor/delivery/mailbox.h"
+#include "entity/kind.h"
+#include "entity/lane/instance.h"
+#include "entity/lane/wake.h"
+#include "entity/state/lease.h"
+#include "entity/state/timers.h"
+#include "entity/state/transaction.h"
+
+#define SHARD_CLOSE_NS (10 * TRP_NS_PER_S)  /* For entities to work off their mail. */
+#define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For saved states to come. */
+#define SHARD_POLL_NS (2 * TRP_NS_PER_MS)
+#define SHARD_RETRY_NS TRP_NS_PER_S
+#define SHARD_SWEEPS 4u /* In one idle time. */
+
+/* ---- what its alarm does --------------------------------------------------------------------- */
+
+/* A successor is added at the end of the list, so a walk that stops entities is bounded by its first length. */
+static void shard_stop_entities(trp_local_t *local, trp_shard_t *shard,
+                                bool (*must_stop)(const trp_local_t *local,
+                                                  const trp_entity_t *entity))
+{
+    const trp_node_link_t *last = trp_list_last(&shard->entities);
+    trp_node_link_t *link = trp_list_first(&shard->entities);
+    while (link != NULL) {
+        trp_entity_t *entity = TRP_CONTAINER_OF(link, trp_entity_t, link);
+        link = link != last ? link->next : NULL;
+        if (must_stop(local, entity)) {
+            trp_instance_stop(local, entity);
+        }
+    }
+}
+
+static bool shard_entity_is_idle(const trp_local_t *local, const trp_entity_t *entity)
+{
+    uint32_t unused_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS) - entity->used_ms;
+    return unused_ms > trp_entity_config(entity)->options.idle_ms &&
+           (entity->extra == NULL || entity->extra->saved.size == 0) &&
+           trp_instance_is_quiet(local, entity);
+}
+
+static bool shard_entity_is_done(const trp_local_t *local, const trp_entity_t *entity)
+{
+    return local->d->now >= entity->shard->until_ns || trp_shard_is_lost(local, entity->shard) ||
+           trp_instance_is_quiet(local, entity);
+}
+
+static void shard_tend_closing(trp_local_t *local, trp_shard_t *shard)
+{
+    troupe_kind_t *kind = shard->lane->config->kind;
+    shard_stop_entities(local, shard, shard_entity_is_done);
+    if (!trp_list_is_empty(&shard->entities)) {
+        trp_shard_wake(local->d, shard, local->d->now + SHARD_POLL_NS);
+        return;
+    }
+    shard->state = TRP_SHARD_ABSENT;
+    trp_alarm_cancel(local->d, &shard->alarm);
+    pthread_mutex_lock(&kind->entities->mutex);
+    trp_shard_set_add(&kind->closed, shard->number);
+    pthread_mutex_unlock(&kind->entities->mutex);
+    trp_entities_poke(kind->entities);
+}
+
+static void shard_tend_singleton(trp_local_t *local, trp_shard_t *shard)
+{
+    trp_entity_t *entity = NULL;
+    if (!trp_list_is_empty(&shard->entities)) {
+        return;
+    }
+    if (local->d->now < shard->until_ns) {
+        trp_shard_wake(local->d, shard, shard->until_ns);
+    } else if (trp_instance_start(local, shard, (troupe_text_t){"", 0}, &entity) != TROUPE_OK) {
+        trp_shard_wake(local->d, shard, local->d->now + SHARD_RETRY_NS);
+    }
+}
+
+static void shard_tend_open(trp_local_t *local, trp_shard_t *shard)
+{
+    const troupe_kind_options_t *options = &shard->lane->config->options;
+    if (options->is_singleton) {
+        shard_tend_singleton(local, shard);
+        return;
+    }
+    shard_stop_entities(local, shard, shard_entity_is_idle);
+    if (!trp_list_is_empty(&shard->entities)) {
+        trp_shard_wake(local->d, shard,
+                       local->d->now + trp_clock_from_ms(options->idle_ms / SHARD_SWEEPS + 1));
+    }
+    trp_wake_due(local, shard);
+}
+
+static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_shard_t *shard = TRP_CONTAINER_OF(alarm, trp_shard_t, alarm);
+    if (shard->state == TRP_SHARD_RESTORING && d->now < shard->until_ns) {
+        trp_shard_wake(d, shard, shard->until_ns);
+    } else if (shard->state == TRP_SHARD_CLOSING) {
+        shard_tend_closing(trp_local_of(d), shard);
+    } else if (shard->state != TRP_SHARD_ABSENT) {
+        shard->state = TRP_SHARD_OPEN;
+        shard_tend_open(trp_local_of(d), shard);
+    }
+}
+
+/* ---- opening and closing --------------------------------------------------------------------- */
+
+void trp_shard_init(trp_shard_t *shard, trp_lane_t *lane, uint32_t number)
+{
+    *shard = (trp_shard_t){.lane = lane, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
+    trp_list_init(&shard->entities);
+}
+
+/* Locked. */
+static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind_t *kind)
+{
+    bool awaits_states = trp_shard_set_has(&kind->awaits_states, shard->number);
+    local->tenure = local->tenure % ((1u << TRP_TENURE_BITS) - 1) + 1;
+    shard->tenure = local->tenure;
+    shard->state = awaits_states ? TRP_SHARD_RESTORING : TRP_SHARD_OPEN;
+    shard->until_ns = awaits_states ? local->d->now + SHARD_RESTORE_NS : 0;
+    shard->epoch = kind->epochs[shard->number];
+    shard->generation = kind->generation;
+    shard->is_scanning = false;
+    shard->due_ms = (kind->mode & TRP_OFFER_DURABLE) != 0 ? 1 : 0; /* Only the store knows. */
+    if (awaits_states || kind->mode != 0) {
+        trp_shard_wake(local->d, shard, 0);
+    }
+}
+
+void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    uint32_t index = 0;
+    memcpy(&index, payload, size);
+    trp_local_t *local = trp_local_of(d);
+    trp_lane_t *lane = local->kinds[index].lane;
+    if (lane == NULL || lane->host == NULL) {
+        return;
+    }
+    troupe_kind_t *kind = lane->config->kind;
+    pthread_mutex_lock(&local->entities->mutex);
+    const trp_shard_set_t held = trp_shard_set_minus(&kind->held, &kind->closed);
+    TRP_SHARD_SET_FOREACH (number, &held) {
+        trp_shard_t *shard = trp_lane_shard(lane, number);
+        if (shard == NULL || shard->state == TRP_SHARD_CLOSING) {
+            continue;
+        }
+        if (trp_shard_set_has(&kind->closing, number)) {
+            shard->state = TRP_SHARD_CLOSING;
+            shard->tenure = 0;
+            shard->until_ns = trp_dispatcher_now(d) + SHARD_CLOSE_NS;
+            trp_shard_wake(d, shard, 0);
+        } else if (shard->state == TRP_SHARD_ABSENT) {
+            shard_open(local, shard, kind);
+        }
+    }
+    pthread_mutex_unlock(&local->entities->mutex);
+}
+
+/* ---- mail ------------------------------------------------------------------------------------ */
+
+/* The bytes are still as they came, so the type in them is right for the way back. */
+static TRP_NOINLINE void shard_return(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    trp_dispatcher_t *d = local->d;
+    trp_message_t *message = envelope->message;
+    trp_trailer_t trailer = trp_trailer_get(envelope->trailer_at);
+    bool is_local = message->type == local->entities->local_type.id;
+    const troupe_ref_t origin = {
+        is_local ? d->uid : trp_message_sender(d, message).node,
+        trp_ticket_make(trailer.origin_dispatcher, trailer.origin_kind, 0)};
+    trailer.op = TRP_OP_RETURN;
+    trp_trailer_put(envelope->trailer_at, &trailer);
+    trp_send_on(d, message, origin);
+}
+
+static void shard_answer_marker(trp_local_t *local, const trp_shard_t *shard,
+                                trp_envelope_view_t *envelope)
+{
+    uint8_t *body = trp_envelope_bytes(envelope->message);
+    bool is_for_states = (envelope->trailer.flags & TRP_MAIL_STATE) != 0;
+    if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
+        trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->lane->config->kind->index,
+                                                 shard->tenure));
+        trp_store_le64(body + 16, shard->lane->front);
+    }
+    shard_return(local, envelope);
+}
+
+/* NULL: the envelope was dropped. */
+static TRP_NOINLINE trp_entity_t *shard_start(trp_local_t *local, trp_shard_t *shard,
+                                              const trp_envelope_view_t *envelope)
+{
+    trp_entity_t *entity = NULL;
+    troupe_drop_t reason = TROUPE_DROP_NO_ACTOR;
+    if (trp_shard_of_key(envelope->key) != shard->number) {
+        reason = TROUPE_DROP_PROTOCOL;
+    } else if ((envelope->trailer.flags & TRP_MAIL_NO_START) == 0 &&
+               (!shard->lane->config->options.is_singleton || envelope->key.size == 0)) {
+        troupe_err_t err = trp_instance_start(local, shard, envelope->key, &entity);
+        reason = err == TROUPE_EFULL ? TROUPE_DROP_MAILBOX_FULL : TROUPE_DROP_NO_MEMORY;
+    }
+    if (entity == NULL) {
+        trp_envelope_drop(local, envelope, reason);
+    }
+    return entity;
+}
+
+/* A state that comes after its entity has started here is dropped. */
+static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
+                             const trp_envelope_view_t *envelope)
+{
+    const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)envelope->trailer.type);
+    if ((envelope->trailer.flags & TRP_MAIL_LAST) != 0) {
+        shard->state = TRP_SHARD_OPEN;
+        shard->until_ns = 0;
+        trp_shard_wake(local->d, shard, 0);
+    } else if (type == NULL || shard->lane->config->options.is_durable ||
+               !shard->lane->config->is_stateful ||
+               trp_instance_find(shard->lane, envelope->key) != NULL) {
+        trp_envelope_drop(local, envelope,
+                          type == NULL ? TROUPE_DROP_UNKNOWN_TYPE : TROUPE_DROP_STALE);
+        return;
+    } else {
+        const troupe_store_row_t row = {
+            .type = troupe_text_from(type->name),
+            .version = type->version,
+            .body = {(const char *)envelope->body.data, envelope->body.size}};
+        trp_entity_t *entity = shard_start(local, shard, envelope);
+        if (entity == NULL) {
+            return;
+        }
+        if (trp_entity_extra(entity) == NULL ||
+            trp_rows_add(&entity->extra->saved, &row) != TROUPE_OK) {
+            trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
+            return;
+        }
+    }
+    local->d->user.taken++;
+    trp_message_free(&local->d->channel_set.pool, envelope->message);
+}
+
+static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
+                          const trp_envelope_view_t *envelope)
+{
+    trp_dispatcher_t *d = local->d;
+    const trp_entity_slot_t *slot = trp_instance_find(shard->lane, envelope->key);
+    trp_entity_t *entity =
+        TRP_LIKELY(slot != NULL) ? slot->entity : shard_start(local, shard, envelope);
+    trp_message_t *message = TRP_LIKELY(entity != NULL) ? trp_envelope_open(local, envelope) : NULL;
+    if (TRP_UNLIKELY(message == NULL)) {
+        return;
+    }
+    troupe_actor_t *cell = entity->cell;
+    entity->used_ms = (uint32_t)(d->now / TRP_NS_PER_MS);
+    message->target = cell->id;
+    if (TRP_UNLIKELY((cell->flags & TRP_CELL_STOPPING) != 0) && !trp_mailbox_is_full(cell)) {
+        trp_mailbox_push(d, cell, message); /* For its successor. */
+    } else {
+        trp_mailbox_append(d, cell, message);
+    }
+}
+
+void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    uint64_t ticket = envelope->message->target;
+    trp_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
+    trp_shard_t *shard = TRP_LIKELY(lane != NULL && trp_lane_is_running(lane))
+                             ? trp_lane_shard(lane, envelope->trailer.shard)
+                             : NULL;
+    if (shard != NULL && TRP_UNLIKELY(shard->tenure == 0 || trp_shard_is_lost(local, shard))) {
+        shard = NULL;
+    }
+    if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_MARKER) != 0)) {
+        shard_answer_marker(local, shard, envelope);
+    } else if (TRP_UNLIKELY(shard == NULL || shard->tenure != trp_ticket_tenure(ticket))) {
+        shard_return(local, envelope);
+    } else if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_STATE) != 0)) {
+        shard_take_state(local, shard, envelope);
+    } else {
+        shard_deliver(local, shard, envelope);
+    }
+}

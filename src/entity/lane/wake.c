@@ -1,0 +1,86 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/lane/wake.h"
+
+#include "entity/lane/instance.h"
+#include "entity/state/timers.h"
+
+#define WAKE_PAGE_LEN 128u
+#define WAKE_RETRY_MS 1000u
+
+static void wake_at(trp_dispatcher_t *d, trp_shard_t *shard, uint64_t due_ms)
+{
+    shard->due_ms = shard->due_ms != 0 && shard->due_ms < due_ms ? shard->due_ms : due_ms;
+    trp_shard_wake(d, shard, trp_wall_deadline(d, shard->due_ms));
+}
+
+static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
+
+static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
+{
+    const troupe_kind_t *kind = shard->lane->config->kind;
+    troupe_store_query_t query = {TROUPE_STORE_DUE, *from, WAKE_PAGE_LEN, 1};
+    query.from.shard = kind->id + shard->number;
+    trp_read_t *read = trp_read_create(&query);
+    shard->is_scanning = read != NULL;
+    if (read == NULL) {
+        wake_at(local->d, shard, trp_clock_wall_ms() + WAKE_RETRY_MS);
+        return;
+    }
+    read->done = wake_on_page;
+    read->owner = trp_ticket_make(0, kind->index, shard->tenure);
+    trp_writer_read(atomic_load(&local->entities->writer), local->d->index, read);
+}
+
+/* The next page begins with this page's last row again, which does no harm. */
+static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_read_t *read)
+{
+    trp_view_t rows = trp_buf_view(&read->rows);
+    uint64_t now_ms = trp_clock_wall_ms();
+    troupe_store_row_t row = {0};
+    troupe_err_t err = read->error;
+    shard->is_scanning = false;
+    while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
+        trp_entity_t *entity = NULL;
+        if (row.time_ms > now_ms) {
+            wake_at(local->d, shard, row.time_ms);
+            return;
+        }
+        if (row.key.size <= TROUPE_ENTITY_KEY_SIZE_MAX &&
+            trp_instance_find(shard->lane, row.key) == NULL) {
+            err = trp_instance_start(local, shard, row.key, &entity);
+        }
+    }
+    if (err != TROUPE_OK) {
+        wake_at(local->d, shard, now_ms + WAKE_RETRY_MS);
+    } else if (read->is_full) {
+        wake_ask(local, shard, &row);
+    }
+}
+
+static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
+{
+    trp_local_t *local = trp_local_of(d);
+    trp_lane_t *lane = local->kinds[trp_ticket_kind(read->owner)].lane;
+    trp_shard_t *shard =
+        lane != NULL ? trp_lane_shard(lane, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
+    if (shard != NULL && shard->tenure == trp_ticket_tenure(read->owner)) {
+        wake_take_page(local, shard, read);
+        trp_wake_due(local, shard);
+    }
+    trp_read_destroy(read);
+}
+
+void trp_wake_due(trp_local_t *local, trp_shard_t *shard)
+{
+    if (shard->due_ms == 0 || shard->is_scanning) {
+        return;
+    }
+    if (shard->due_ms > trp_clock_wall_ms()) {
+        wake_at(local->d, shard, shard->due_ms);
+        return;
+    }
+    shard->due_ms = 0;
+    wake_ask(local, shard, &(troupe_store_row_t){.time_ms = 1});
+}

@@ -1,0 +1,180 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What the entity module keeps for each dispatcher.
+ *
+ *     local --+-- routes of a kind: by shard, a ticket, or mail that waits for one
+ *             `-- lane of a kind: its shards on this dispatcher --> entities, also found by key
+ *
+ *     an entity's cell: head | the program's state | its args | key | trp_entity_t
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_LOCAL_H
+#define TROUPE_ENTITY_LOCAL_H
+
+#include "actor/scheduler/dispatcher.h"
+#include "base/map.h"
+#include "entity/state.h"
+
+typedef struct trp_lane trp_lane_t;
+typedef struct trp_routes trp_routes_t;
+
+/* Messages that are linked by `next`. All zero is an empty queue. */
+typedef struct trp_mail_queue {
+    trp_message_t *first;
+    trp_message_t *last;
+} trp_mail_queue_t;
+
+static inline void trp_mail_queue_push(trp_mail_queue_t *queue, trp_message_t *message)
+{
+    message->next = NULL;
+    *(queue->first == NULL ? &queue->first : &queue->last->next) = message;
+    queue->last = message;
+}
+
+static inline trp_message_t *trp_mail_queue_pop(trp_mail_queue_t *queue)
+{
+    trp_message_t *message = queue->first;
+    if (message != NULL) {
+        queue->first = message->next;
+    }
+    return message;
+}
+
+typedef enum trp_shard_state {
+    TRP_SHARD_ABSENT = 0,
+    TRP_SHARD_RESTORING, /* Takes only saved states. */
+    TRP_SHARD_OPEN,
+    TRP_SHARD_CLOSING, /* Takes no mail; its entities work off what they have. */
+} trp_shard_state_t;
+
+typedef struct trp_shard {
+    trp_lane_t *lane;
+    uint32_t tenure; /* Of valid tickets; 0: there are none. */
+    uint16_t number;
+    uint8_t state;
+    bool is_scanning; /* The store is being asked for its timers. */
+    uint64_t epoch;
+    uint64_t generation; /* Of the writer that has claimed it. */
+    uint64_t until_ns;   /* RESTORING, CLOSING: the deadline. OPEN: when a singleton may start. */
+    uint64_t due_ms;     /* When a timer of an entity that does not run may be due; 0: never. */
+    trp_list_t entities;
+    trp_alarm_t alarm;
+} trp_shard_t;
+
+struct trp_lane {
+    const trp_kind_config_t *config;
+    troupe_actor_t *host; /* The entities' parent; NULL: it has ended. */
+    uint64_t front;
+    uint64_t seed;
+    trp_hash_table_t table; /* Of trp_entity_slot_t. */
+    uint32_t number;        /* It has the shards s with s % len == number. */
+    uint32_t len;
+    trp_shard_t shards[];
+};
+
+static inline bool trp_lane_is_running(const trp_lane_t *lane)
+{
+    return lane->host != NULL &&
+           (lane->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
+}
+
+static inline trp_shard_t *trp_lane_shard(trp_lane_t *lane, uint32_t number)
+{
+    return number % lane->len == lane->number ? &lane->shards[number / lane->len] : NULL;
+}
+
+/* What only some entities need. */
+typedef struct trp_entity_extra {
+    struct trp_entity *entity;
+    trp_buf_t saved;   /* Without a store: its state, as a row. */
+    trp_list_t timers; /* Durable ones, the earliest first. */
+    uint32_t timers_len;
+    trp_alarm_t alarm;
+} trp_entity_extra_t;
+
+/* The first fields lie beside the key, and are all that delivery touches. */
+typedef struct trp_entity {
+    troupe_actor_t *cell;
+    uint32_t used_ms; /* When it last got mail; wraps. */
+    uint8_t key_size;
+    bool has_started;
+    bool has_failed;
+    bool is_deleted;
+    trp_shard_t *shard;
+    uint64_t position; /* The writer's, that its messages must wait for. */
+    uint64_t seq;
+    trp_entity_extra_t *extra;
+    trp_node_link_t link; /* In its shard. */
+} trp_entity_t;
+
+static inline trp_entity_t *trp_entity_of(const troupe_actor_t *cell)
+{
+    return (trp_entity_t *)((uintptr_t)cell + cell->cell_size - sizeof(trp_entity_t));
+}
+
+static inline troupe_text_t trp_entity_key(const trp_entity_t *entity)
+{
+    return (troupe_text_t){(const char *)entity - entity->key_size, entity->key_size};
+}
+
+static inline const trp_kind_config_t *trp_entity_config(const trp_entity_t *entity)
+{
+    return entity->shard->lane->config;
+}
+
+typedef struct trp_local {
+    trp_entities_t *entities;
+    trp_dispatcher_t *d;
+    trp_buf_t scratch;
+    trp_log_limit_t log_limit;
+    uint32_t tenure; /* The last one that was given out. */
+
+    /* envelope.c */
+    trp_buf_t tags; /* By type id. */
+    trp_map_t ids;  /* By tag. */
+
+    /* router.c */
+    size_t waiting_len;
+    size_t waiting_size;
+    uint64_t serial;
+
+    /* transaction.c */
+    trp_buf_t rows;            /* Written by the callback that runs, */
+    trp_mail_queue_t sent;     /* and sent by it. */
+    trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
+    uint64_t position;         /* Of this dispatcher's last append. */
+
+    /* lease.c */
+    trp_parking_t parking; /* Entities without a lease. */
+    trp_alarm_t lease_alarm;
+    uint64_t boot_read_at; /* The round in which `boot_ns` was read. */
+    uint64_t boot_ns;
+
+    /* loader.c */
+    trp_list_t loads;   /* Not yet asked for. */
+    trp_list_t loaded;  /* Read, and waiting for the lease. */
+    uint32_t loads_len; /* Asked for. */
+    trp_alarm_t load_alarm;
+
+    struct {
+        trp_routes_t *routes;
+        trp_lane_t *lane;
+    } kinds[TRP_KINDS_MAX];
+} trp_local_t;
+
+static inline trp_local_t *trp_local_of(const trp_dispatcher_t *d)
+{
+    return d->ext[TRP_EXT_ENTITY];
+}
+
+/* Lets the shard's alarm go off at that time at the latest. */
+static inline void trp_shard_wake(trp_dispatcher_t *d, trp_shard_t *shard, uint64_t at)
+{
+    if (!trp_wheel_is_armed(&shard->alarm.timer) || at < shard->alarm.timer.deadline_ns) {
+        trp_alarm_set(d, &shard->alarm, at);
+    }
+}
+
+#endif

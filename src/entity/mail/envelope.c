@@ -1,0 +1,196 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/mail/envelope.h"
+
+#include "base/text.h"
+
+#define ENVELOPE_SIZE_MAX TROUPE_BULK_SIZE_MAX
+#define ENVELOPE_OBJECT_SIZE 256u /* Tried first for an object. */
+
+troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body,
+                                   trp_buf_t *scratch, trp_view_t *ret_bytes)
+{
+    const trp_type_t *type = trp_types_at(types, body->type.id);
+    if (type == NULL || type->encode == NULL) {
+        *ret_bytes = trp_view_make(body->data, body->size);
+        troupe_err_t err = trp_types_check(types, body->type, body->size);
+        return err == TROUPE_OK && body->data == NULL && body->size > 0 ? TROUPE_EINVAL : err;
+    }
+    if (body->data == NULL) {
+        return TROUPE_EINVAL;
+    }
+    size_t size = ENVELOPE_OBJECT_SIZE;
+    trp_buf_clear(scratch);
+    do {
+        troupe_err_t err = trp_buf_reserve(scratch, size);
+        if (err == TROUPE_OK) {
+            err = type->encode(body->data, scratch->data, scratch->capacity, &size);
+        }
+        if (err != TROUPE_OK || size > type->size_max) {
+            return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+        }
+    } while (size > scratch->capacity);
+    *ret_bytes = trp_view_make(scratch->data, size);
+    return TROUPE_OK;
+}
+
+/* A message of `size` bytes that are still to be written. */
+static trp_message_t *envelope_take(trp_local_t *local, uint32_t words, size_t size)
+{
+    trp_channel_set_t *channel_set = &local->d->channel_set;
+    if (TRP_LIKELY(size <= TRP_INLINE_SIZE_MAX)) {
+        return trp_message_take(&channel_set->pool, words, size, false);
+    }
+    trp_body_t *body =
+        size <= ENVELOPE_SIZE_MAX ? trp_body_new(&channel_set->runtime->depot, size, false) : NULL;
+    trp_message_t *message =
+        body != NULL ? trp_message_take(&channel_set->pool, words, sizeof(trp_body_t *), false)
+                     : NULL;
+    if (message == NULL) {
+        troupe_body_unref(&body);
+        return NULL;
+    }
+    body->type = local->entities->local_type.id;
+    message->flags |= TRP_MESSAGE_SHARED;
+    message->size = (uint32_t)size;
+    memcpy(trp_message_payload(message), &body, sizeof(trp_body_t *));
+    return message;
+}
+
+trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words, trp_view_t body,
+                                 troupe_text_t key, const trp_trailer_t *trailer)
+{
+    trp_message_t *message = envelope_take(local, words, body.size + key.size + TRP_TRAILER_SIZE);
+    if (TRP_LIKELY(message != NULL)) {
+        message->type = local->entities->local_type.id;
+        trp_envelope_write(trp_envelope_bytes(message), body, key, trailer);
+    }
+    return message;
+}
+
+/* ---- types on the wire ----------------------------------------------------------------------- */
+
+/* Versions of a contract's message may differ, as far as its decoder allows. Other types must have the same version. */
+static uint64_t envelope_tag(const trp_type_t *type)
+{
+    uint64_t version = type->layout != NULL ? 0 : type->version;
+    return trp_hash_bytes(type->name, strlen(type->name), version) | 1u;
+}
+
+/* Adds the types that were registered since the last call, as far as there is memory. */
+static TRP_NOINLINE void envelope_learn_types(trp_local_t *local)
+{
+    for (size_t id = local->tags.size / sizeof(uint64_t); id < TROUPE_TYPES_MAX; id++) {
+        const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)id);
+        uint64_t tag = type != NULL && !type->is_local ? envelope_tag(type) : 0;
+        if ((type == NULL && id > 0) ||
+            (tag != 0 && trp_map_put(&local->ids, tag, id) != TROUPE_OK) ||
+            trp_buf_append_u64(&local->tags, tag) != TROUPE_OK) {
+            return;
+        }
+    }
+}
+
+bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    size_t at = envelope->trailer.type * sizeof(uint64_t);
+    if (TRP_UNLIKELY(at >= local->tags.size)) {
+        envelope_learn_types(local);
+    }
+    uint64_t tag = at < local->tags.size ? trp_load_le64(local->tags.data + at) : 0;
+    if (TRP_UNLIKELY(tag == 0)) {
+        trp_envelope_drop(local, envelope, TROUPE_DROP_UNKNOWN_TYPE);
+        return false;
+    }
+    envelope->trailer.type = tag;
+    envelope->message->type = local->entities->wire_type.id;
+    return true;
+}
+
+void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    uint64_t tag = envelope->trailer.type | 1u;
+    const uint64_t *id = trp_map_find(&local->ids, tag);
+    if (TRP_UNLIKELY(id == NULL)) {
+        envelope_learn_types(local);
+        id = trp_map_find(&local->ids, tag);
+    }
+    envelope->trailer.type = id != NULL ? *id : 0;
+}
+
+/* ---- opening --------------------------------------------------------------------------------- */
+
+void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
+                       troupe_drop_t reason)
+{
+    char key[TROUPE_EVENT_TEXT_SIZE];
+    trp_dispatcher_t *d = local->d;
+    trp_message_t *message = envelope->message;
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message),
+                        (uint16_t)envelope->trailer.type,
+                        trp_text_escape(key, sizeof(key), envelope->key.data, envelope->key.size));
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+static troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type, trp_view_t bytes,
+                                     trp_body_t **ret_body)
+{
+    void *object = NULL;
+    if (bytes.size > type->size_max || type->decode(bytes.data, bytes.size, &object) != TROUPE_OK) {
+        return TROUPE_DROP_BAD_BODY;
+    }
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, 0, false);
+    if (body == NULL ||
+        !trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
+        troupe_body_unref(&body);
+        type->free_object(object);
+        return TROUPE_DROP_OVERLOAD;
+    }
+    body->type = type->id;
+    body->free_object = type->free_object;
+    *ret_body = body;
+    return TROUPE_DROP_LEN;
+}
+
+/* An object, or a large body, needs a message of its own. */
+static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local,
+                                                        const trp_envelope_view_t *envelope)
+{
+    trp_dispatcher_t *d = local->d;
+    trp_incoming_t in = {.sender = trp_message_sender(d, envelope->message),
+                         .data = envelope->body.data,
+                         .size = envelope->body.size,
+                         .type = (uint16_t)envelope->trailer.type};
+    const trp_type_t *type = trp_types_at(d->types, in.type);
+    troupe_drop_t reason = TROUPE_DROP_LEN;
+    if (type == NULL) {
+        reason = TROUPE_DROP_UNKNOWN_TYPE;
+    } else if (type->decode != NULL) {
+        reason = envelope_decode(d, type, envelope->body, &in.shared);
+    } else if (!trp_types_fits(d->types, (troupe_type_t){in.type}, in.size)) {
+        reason = in.size > type->size_max ? TROUPE_DROP_OVERSIZE : TROUPE_DROP_BAD_BODY;
+    }
+    trp_message_t *message = reason == TROUPE_DROP_LEN ? trp_incoming_cell(d, &in, false) : NULL;
+    troupe_body_unref(&in.shared);
+    if (message == NULL) {
+        trp_envelope_drop(local, envelope,
+                          reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
+    } else {
+        trp_message_free(&d->channel_set.pool, envelope->message);
+    }
+    return message;
+}
+
+trp_message_t *trp_envelope_open(trp_local_t *local, const trp_envelope_view_t *envelope)
+{
+    trp_message_t *message = envelope->message;
+    const troupe_type_t type = {(uint16_t)envelope->trailer.type};
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0 ||
+                     !trp_types_fits(local->d->types, type, envelope->body.size))) {
+        return envelope_open_slowly(local, envelope);
+    }
+    message->type = type.id;
+    message->size = (uint32_t)envelope->body.size;
+    return message;
+}

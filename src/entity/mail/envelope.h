@@ -1,0 +1,83 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Envelopes as message cells, and bodies of any type as bytes. wire.h has the format.
+ *
+ * Thread rule: owner dispatcher, unless a function says otherwise. */
+
+#ifndef TROUPE_ENTITY_MAIL_ENVELOPE_H
+#define TROUPE_ENTITY_MAIL_ENVELOPE_H
+
+#include "actor/delivery/send.h"
+#include "entity/local.h"
+
+/* A body as a program gives it: bytes, or an object. */
+typedef struct trp_typed_body {
+    troupe_type_t type;
+    const void *data;
+    size_t size;
+} trp_typed_body_t;
+
+/* Checks a body, and gives its bytes. Those of an object lie in `scratch`. EINVAL, ETYPE, ETOOBIG, EBODY, ENOMEM. Any
+ * thread. */
+troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *body,
+                                   trp_buf_t *scratch, trp_view_t *ret_bytes);
+
+/* Writes `body`, `key` and the trailer. `out` has room for them. Any thread. */
+static inline void trp_envelope_write(uint8_t *out, trp_view_t body, troupe_text_t key,
+                                      const trp_trailer_t *trailer)
+{
+    trp_copy(out, body.data, body.size);
+    trp_copy(out + body.size, key.data, key.size);
+    trp_trailer_put(out + body.size + key.size, trailer);
+}
+
+/* A local envelope without a sender or a target, with `words` words of extension. Counts nothing. NULL: no memory. */
+trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words, trp_view_t body,
+                                 troupe_text_t key, const trp_trailer_t *trailer);
+
+static inline uint8_t *trp_envelope_bytes(trp_message_t *message)
+{
+    uint8_t *bytes = trp_message_payload(message);
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
+        bytes = (uint8_t *)(uintptr_t)trp_body_bytes(*(trp_body_t **)(void *)bytes);
+    }
+    return bytes;
+}
+
+/* An envelope that is known to be valid. Only its holder has its bytes, so it may write the trailer back. */
+typedef struct trp_envelope_view {
+    trp_message_t *message;
+    trp_view_t body;
+    troupe_text_t key;
+    uint8_t *trailer_at;
+    trp_trailer_t trailer;
+} trp_envelope_view_t;
+
+static inline trp_envelope_view_t trp_envelope_view(trp_message_t *message)
+{
+    uint8_t *bytes = trp_envelope_bytes(message);
+    uint8_t *trailer_at = bytes + message->size - TRP_TRAILER_SIZE;
+    const trp_trailer_t trailer = trp_trailer_get(trailer_at);
+    size_t size = message->size - TRP_TRAILER_SIZE - trailer.key_size;
+    return (trp_envelope_view_t){message,
+                                 {bytes, size},
+                                 {(const char *)bytes + size, trailer.key_size},
+                                 trailer_at,
+                                 trailer};
+}
+
+/* Makes a local envelope one for another node. False: it was dropped. */
+bool trp_envelope_export(trp_local_t *local, trp_envelope_view_t *envelope);
+
+/* Sets the view's type to this node's id, or to 0 if the type is unknown. The bytes stay as they are. */
+void trp_envelope_import(trp_local_t *local, trp_envelope_view_t *envelope);
+
+/* Returns the message inside, without a target. NULL: it was dropped. */
+trp_message_t *trp_envelope_open(trp_local_t *local, const trp_envelope_view_t *envelope);
+
+/* Counts, reports and frees it. A dead letter names the inner type and the key. */
+void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
+                       troupe_drop_t reason);
+
+#endif

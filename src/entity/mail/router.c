@@ -1,0 +1,386 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/mail/router.h"
+
+#include "actor/behavior/ask_table.h"
+#include "base/memory.h"
+#include "entity/kind.h"
+
+#define ROUTER_RETRY_MIN_NS (2 * TRP_NS_PER_MS)
+#define ROUTER_RETRY_MAX_NS (200 * TRP_NS_PER_MS)
+#define ROUTER_RESEND_NS TRP_NS_PER_S /* A marker is lost only if a queue is full. */
+#define ROUTER_WAIT_NS (30 * TRP_NS_PER_S)
+/* Above one of these, senders of mail that must wait are parked. Mail is dropped at a mailbox's bounds. */
+#define ROUTER_PARK_LEN 16384u
+#define ROUTER_PARK_SIZE ((size_t)4 * 1024 * 1024)
+
+/* A shard whose owner is being sought. */
+typedef struct router_search {
+    trp_alarm_t alarm;
+    trp_routes_t *routes;
+    uint32_t shard;
+    bool is_flushing;   /* `asked` is the old route. */
+    troupe_ref_t asked; /* Where the marker went. */
+    uint64_t serial;    /* Markers before this one do not count. */
+    uint64_t delay_ns;
+    uint64_t until_ns;
+    trp_mail_queue_t states;
+    trp_mail_queue_t returned;
+    trp_mail_queue_t waiting;
+    trp_parking_t parking;
+} router_search_t;
+
+struct trp_routes {
+    troupe_kind_t *kind;
+    trp_call_forward_fn forward;
+    const void *forward_context;
+    troupe_ref_t tickets[TROUPE_KIND_SHARDS];
+    router_search_t *searches[TROUPE_KIND_SHARDS];
+};
+
+/* NULL: no such kind, or no memory. */
+static trp_routes_t *router_routes(trp_local_t *local, uint32_t kind)
+{
+    trp_routes_t **routes = &local->kinds[kind].routes;
+    if (TRP_UNLIKELY(*routes == NULL) && kind < atomic_load(&local->entities->kinds_len)) {
+        *routes = trp_calloc(1, sizeof(**routes));
+        if (*routes != NULL) {
+            (*routes)->kind = local->entities->kinds[kind];
+        }
+    }
+    return *routes;
+}
+
+/* An ask fails when the node that has its question goes down. */
+static void router_bind_ask(trp_dispatcher_t *d, const trp_message_t *message, uint64_t node)
+{
+    if (TRP_UNLIKELY(trp_id_is_ask(message->sender)) &&
+        (message->flags & TRP_MESSAGE_FOREIGN) == 0) {
+        trp_ask_t *ask = trp_ask_table_find(&d->asks, message->sender);
+        if (ask != NULL) {
+            ask->target_node = node;
+        }
+    }
+}
+
+static void router_send_to(trp_local_t *local, trp_envelope_view_t *envelope, troupe_ref_t ticket)
+{
+    trp_dispatcher_t *d = local->d;
+    if (ticket.node != d->uid) {
+        if (!trp_envelope_export(local, envelope)) {
+            return;
+        }
+        router_bind_ask(d, envelope->message, ticket.node);
+    }
+    envelope->trailer.op = TRP_OP_DELIVER;
+    envelope->trailer.origin_dispatcher = (uint8_t)d->index;
+    trp_trailer_put(envelope->trailer_at, &envelope->trailer);
+    trp_send_on(d, envelope->message, ticket);
+}
+
+/* Sends an envelope of the module's own. Without memory, the next marker or a deadline makes up for it. */
+static void router_signal(trp_local_t *local, const router_search_t *search, uint8_t flags,
+                          trp_view_t body, troupe_ref_t to)
+{
+    const trp_trailer_t trailer = {.type = TROUPE_TYPE_BYTES.id,
+                                   .origin_kind = (uint16_t)search->routes->kind->index,
+                                   .shard = (uint16_t)search->shard,
+                                   .flags = flags};
+    trp_message_t *message = trp_envelope_make(local, 0, body, (troupe_text_t){"", 0}, &trailer);
+    if (message != NULL) {
+        trp_envelope_view_t envelope = trp_envelope_view(message);
+        /* The id of an ask that never exists: a link keeps asks behind the large bodies of their whole dispatcher. */
+        message->sender = trp_id_make(local->d->index, TRP_SLOT_ASK, 0);
+        local->d->user.made++;
+        router_send_to(local, &envelope, to);
+    }
+}
+
+/* ---- mail that waits ------------------------------------------------------------------------- */
+
+static void router_keep(trp_local_t *local, trp_mail_queue_t *queue, trp_envelope_view_t *envelope)
+{
+    trp_trailer_put(envelope->trailer_at, &envelope->trailer);
+    envelope->message->type = local->entities->local_type.id;
+    trp_mail_queue_push(queue, envelope->message);
+    local->d->kept++;
+    local->waiting_len++;
+    local->waiting_size += envelope->message->size;
+}
+
+static void router_mark_states(const router_search_t *search, bool has_states)
+{
+    troupe_kind_t *kind = search->routes->kind;
+    pthread_mutex_lock(&kind->entities->mutex);
+    (has_states ? trp_shard_set_add : trp_shard_set_remove)(&kind->has_states, search->shard);
+    pthread_mutex_unlock(&kind->entities->mutex);
+}
+
+/* Sends a queue with the ticket that was just given, or drops it if that is none. */
+static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mail_queue_t *queue,
+                         troupe_ref_t ticket, uint64_t front)
+{
+    trp_message_t *message = NULL;
+    while ((message = trp_mail_queue_pop(queue)) != NULL) {
+        trp_envelope_view_t envelope = trp_envelope_view(message);
+        local->d->kept--;
+        local->waiting_len--;
+        local->waiting_size -= message->size;
+        if (troupe_ref_is_none(ticket)) {
+            trp_envelope_drop(local, &envelope, TROUPE_DROP_NO_ACTOR);
+        } else if ((envelope.trailer.flags & TRP_MAIL_CALL) == 0 || ticket.node == local->d->uid) {
+            router_send_to(local, &envelope, ticket);
+        } else if ((message = trp_envelope_open(local, &envelope)) != NULL) {
+            routes->forward(local->d, routes->forward_context, message,
+                            (troupe_ref_t){ticket.node, front});
+        }
+    }
+}
+
+static void router_end_search(trp_local_t *local, router_search_t *search, troupe_ref_t ticket,
+                              uint64_t front)
+{
+    trp_routes_t *routes = search->routes;
+    routes->searches[search->shard] = NULL;
+    routes->tickets[search->shard] = ticket;
+    trp_alarm_cancel(local->d, &search->alarm);
+    if (search->states.first != NULL) {
+        router_mark_states(search, false);
+        router_empty(local, routes, &search->states, ticket, front);
+        if (!troupe_ref_is_none(ticket)) {
+            router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0),
+                          ticket);
+        }
+    }
+    router_empty(local, routes, &search->returned, ticket, front);
+    router_empty(local, routes, &search->waiting, ticket, front);
+    trp_parking_release(local->d, &search->parking);
+    atomic_fetch_sub(&local->entities->routes_waiting, 1);
+    trp_free(search);
+}
+
+/* ---- searching ------------------------------------------------------------------------------- */
+
+/* Markers leave only from the alarm, because a lane of this dispatcher answers inside the call. */
+static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_local_t *local = trp_local_of(d);
+    router_search_t *search = TRP_CONTAINER_OF(alarm, router_search_t, alarm);
+    if (!search->is_flushing) {
+        search->asked = trp_kind_locate(search->routes->kind, search->shard);
+    }
+    bool is_needless = !search->is_flushing && search->states.first == NULL &&
+                       search->returned.first == NULL && search->waiting.first == NULL;
+    bool is_hopeless = troupe_ref_is_none(search->asked) &&
+                       atomic_load(&local->entities->phase) == TRP_ENTITIES_WITHDRAWN;
+    if (is_needless || is_hopeless || d->now >= search->until_ns) {
+        router_end_search(local, search, troupe_ref_none(), 0);
+        return;
+    }
+    trp_alarm_set(d, alarm, d->now + ROUTER_RESEND_NS);
+    if (!troupe_ref_is_none(search->asked)) {
+        uint8_t body[TRP_MARKER_SIZE] = {0};
+        trp_store_le64(body, search->serial);
+        router_signal(local, search,
+                      TRP_MAIL_MARKER | (search->states.first != NULL ? TRP_MAIL_STATE : 0),
+                      trp_view_make(body, sizeof(body)), search->asked);
+    }
+}
+
+static void router_ask_at(trp_local_t *local, router_search_t *search, uint64_t at)
+{
+    search->serial = ++local->serial;
+    trp_alarm_set(local->d, &search->alarm, at);
+}
+
+/* The shard's search, which begins now if there is none. NULL: no memory. */
+static router_search_t *router_search(trp_local_t *local, trp_routes_t *routes, uint32_t shard)
+{
+    router_search_t *search = routes != NULL ? routes->searches[shard] : NULL;
+    if (routes == NULL || search != NULL || (search = trp_calloc(1, sizeof(*search))) == NULL) {
+        return search;
+    }
+    search->alarm.fn = router_on_alarm;
+    search->routes = routes;
+    search->shard = shard;
+    search->asked = routes->tickets[shard];
+    search->is_flushing = !troupe_ref_is_none(search->asked);
+    search->delay_ns = ROUTER_RETRY_MIN_NS;
+    search->until_ns = trp_dispatcher_now(local->d) + ROUTER_WAIT_NS;
+    routes->tickets[shard] = troupe_ref_none();
+    routes->searches[shard] = search;
+    atomic_fetch_add(&local->entities->routes_waiting, 1);
+    router_ask_at(local, search, 0);
+    return search;
+}
+
+static void router_on_marker(trp_local_t *local, router_search_t *search, const uint8_t *body)
+{
+    const troupe_ref_t ticket = {search->asked.node, trp_load_le64(body + 8)};
+    bool was_flushing = search->is_flushing;
+    search->is_flushing = false;
+    if (trp_id_slot(ticket.id) == TRP_SLOT_ENTITIES &&
+        trp_kind_locate(search->routes->kind, search->shard).node == ticket.node) {
+        router_end_search(local, search, ticket, trp_load_le64(body + 16));
+    } else if (was_flushing) {
+        router_ask_at(local, search, 0);
+    } else {
+        router_ask_at(local, search, local->d->now + search->delay_ns);
+        search->delay_ns =
+            search->delay_ns * 2 < ROUTER_RETRY_MAX_NS ? search->delay_ns * 2 : ROUTER_RETRY_MAX_NS;
+    }
+}
+
+void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    trp_routes_t *routes = local->kinds[envelope->trailer.origin_kind].routes;
+    uint32_t shard = envelope->trailer.shard;
+    uint8_t flags = envelope->trailer.flags;
+    if ((flags & (TRP_MAIL_MARKER | TRP_MAIL_LAST)) != 0) {
+        router_search_t *search = routes != NULL ? routes->searches[shard] : NULL;
+        if ((flags & TRP_MAIL_MARKER) != 0 && search != NULL &&
+            trp_load_le64(envelope->body.data) == search->serial) {
+            router_on_marker(local, search, envelope->body.data);
+        }
+        local->d->user.taken++;
+        trp_message_free(&local->d->channel_set.pool, envelope->message);
+        return;
+    }
+    router_search_t *search = router_search(local, routes, shard);
+    if (search == NULL) {
+        trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
+        return;
+    }
+    router_bind_ask(local->d, envelope->message, 0);
+    if ((flags & TRP_MAIL_STATE) != 0) {
+        router_mark_states(search, true);
+    }
+    router_keep(local, (flags & TRP_MAIL_STATE) != 0 ? &search->states : &search->returned,
+                envelope);
+}
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+static TRP_NOINLINE void router_send_later(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    trp_dispatcher_t *d = local->d;
+    if (local->waiting_len >= TRP_MAILBOX_LEN_MAX || local->waiting_size >= TRP_MAILBOX_SIZE_MAX) {
+        trp_envelope_drop(local, envelope, TROUPE_DROP_MAILBOX_FULL);
+        return;
+    }
+    router_search_t *search = router_search(
+        local, router_routes(local, envelope->trailer.origin_kind), envelope->trailer.shard);
+    if (search == NULL) {
+        trp_envelope_drop(local, envelope, TROUPE_DROP_NO_MEMORY);
+        return;
+    }
+    /* A front actor serves all keys, so it is not parked for one. */
+    if ((local->waiting_len >= ROUTER_PARK_LEN || local->waiting_size >= ROUTER_PARK_SIZE) &&
+        d->current != NULL && (envelope->trailer.flags & TRP_MAIL_CALL) == 0) {
+        d->park_on = &search->parking;
+        d->attention = true;
+    }
+    router_keep(local, &search->waiting, envelope);
+}
+
+/* A caller would not learn that the node behind a forward is gone. So a call leaves for another node only when that
+ * node has just returned a marker. */
+void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope)
+{
+    const trp_routes_t *routes = local->kinds[envelope->trailer.origin_kind].routes;
+    const troupe_ref_t ticket =
+        TRP_LIKELY(routes != NULL) ? routes->tickets[envelope->trailer.shard] : troupe_ref_none();
+    if (ticket.node == local->d->uid ||
+        (ticket.node != 0 && (envelope->trailer.flags & TRP_MAIL_CALL) == 0)) {
+        router_send_to(local, envelope, ticket);
+    } else {
+        router_send_later(local, envelope);
+    }
+}
+
+troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, trp_call_forward_fn fn,
+                                    const void *context)
+{
+    trp_routes_t *routes = router_routes(local, kind);
+    if (routes == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    routes->forward = fn;
+    routes->forward_context = context;
+    return TROUPE_OK;
+}
+
+void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
+                           const troupe_store_row_t *state)
+{
+    trp_dispatcher_t *d = local->d;
+    troupe_type_t type = {0};
+    (void)!trp_types_find(d->types, state->type.data, state->type.size, &type);
+    const trp_trailer_t trailer = {.type = type.id,
+                                   .origin_kind = (uint16_t)trp_entity_config(entity)->kind->index,
+                                   .shard = entity->shard->number,
+                                   .flags = TRP_MAIL_STATE,
+                                   .key_size = entity->key_size};
+    trp_message_t *message =
+        trp_envelope_make(local, 0, trp_view_make(state->body.data, state->body.size),
+                          trp_entity_key(entity), &trailer);
+    d->user.made++;
+    if (message == NULL || router_routes(local, trailer.origin_kind) == NULL) {
+        trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(), type.id,
+                            NULL);
+        if (message != NULL) {
+            trp_message_free(&d->channel_set.pool, message);
+        }
+        return;
+    }
+    trp_envelope_view_t envelope = trp_envelope_view(message);
+    message->sender = entity->cell->id;
+    trp_router_take_back(local, &envelope);
+}
+
+/* ---- changes --------------------------------------------------------------------------------- */
+
+static void router_review(trp_local_t *local, trp_routes_t *routes, uint32_t shard, uint64_t gone)
+{
+    router_search_t *search = routes->searches[shard];
+    uint64_t node = routes->tickets[shard].node;
+    if (search != NULL) {
+        search->is_flushing = search->is_flushing && search->asked.node != gone;
+        search->delay_ns = ROUTER_RETRY_MIN_NS;
+        if (!search->is_flushing) {
+            router_ask_at(local, search, 0);
+        }
+    } else if (node == gone) {
+        routes->tickets[shard] = troupe_ref_none();
+    } else if (node != 0 && node != local->d->uid &&
+               trp_kind_locate(routes->kind, shard).node != node) {
+        /* That node may stop before this one has more mail for it. */
+        (void)router_search(local, routes, shard);
+    }
+}
+
+void trp_router_on_offers(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    trp_routes_change_t change;
+    memcpy(&change, payload, size);
+    trp_local_t *local = trp_local_of(d);
+    trp_routes_t *routes = local->kinds[change.kind].routes;
+    for (uint32_t shard = 0; routes != NULL && shard < TROUPE_KIND_SHARDS; shard++) {
+        router_review(local, routes, shard, change.gone);
+    }
+}
+
+void trp_router_fini(trp_local_t *local)
+{
+    for (uint32_t i = 0; i < atomic_load(&local->entities->kinds_len); i++) {
+        trp_routes_t *routes = local->kinds[i].routes;
+        for (uint32_t shard = 0; routes != NULL && shard < TROUPE_KIND_SHARDS; shard++) {
+            if (routes->searches[shard] != NULL) {
+                router_end_search(local, routes->searches[shard], troupe_ref_none(), 0);
+            }
+        }
+        trp_free(routes);
+        local->kinds[i].routes = NULL;
+    }
+}

@@ -1,0 +1,46 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The router: finds the owner of a shard for the mail of one dispatcher, and keeps that mail in order when the owner
+ * changes.
+ *
+ *                 .------ an envelope comes back, or another node wants the shard ------.
+ *                 v                                                                     |
+ *     marker along the old route --> markers to the node that wants the shard --> ticket: mail flows
+ *
+ * An owner returns every envelope whose ticket has ended, and a ticket never becomes valid again. So when the marker is
+ * back, all that was not delivered is back too, and goes before the mail that has waited meanwhile.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_MAIL_ROUTER_H
+#define TROUPE_ENTITY_MAIL_ROUTER_H
+
+#include "entity/mail/envelope.h"
+
+/* Sends a service's request, which is a message with its caller as the sender, to the front actor of the node that
+ * owns its key. Takes the message over. */
+typedef void (*trp_call_forward_fn)(trp_dispatcher_t *d, const void *context,
+                                    trp_message_t *request, troupe_ref_t front);
+
+/* Takes over a local envelope, which is counted as made. Parks the running actor if much mail waits. */
+void trp_router_send(trp_local_t *local, trp_envelope_view_t *envelope);
+
+/* Takes over an envelope with TRP_OP_RETURN. */
+void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope);
+
+/* Says what happens to a kind's envelopes with TRP_MAIL_CALL whose owner is another node. ENOMEM. */
+troupe_err_t trp_router_set_forward(trp_local_t *local, uint32_t kind, trp_call_forward_fn fn,
+                                    const void *context);
+
+/* Sends the saved state of an entity that has stopped here to its next owner, ahead of other mail. */
+void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
+                           const troupe_store_row_t *state);
+
+/* A task with a trp_routes_change_t. */
+void trp_router_on_offers(trp_dispatcher_t *d, void *payload, size_t size);
+
+/* Drops what waits. */
+void trp_router_fini(trp_local_t *local);
+
+#endif

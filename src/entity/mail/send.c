@@ -1,0 +1,240 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/mail/send.h"
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/events.h"
+#include "actor/scheduler/thread_check.h"
+#include "actor/threads/inbox.h"
+#include "entity/state/transaction.h"
+
+static troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
+{
+    if (to->kind == NULL || to->kind->entities->runtime != runtime ||
+        (to->key.data == NULL && to->key.size > 0)) {
+        return TROUPE_EINVAL;
+    }
+    return to->key.size <= TROUPE_ENTITY_KEY_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
+}
+
+static trp_trailer_t send_trailer(const troupe_entity_t *to, troupe_type_t type)
+{
+    return (trp_trailer_t){.type = type.id,
+                           .origin_kind = (uint16_t)to->kind->index,
+                           .shard = (uint16_t)trp_shard_of_key(to->key),
+                           .op = TRP_OP_ROUTE,
+                           .key_size = (uint8_t)to->key.size};
+}
+
+/* ---- from actors ----------------------------------------------------------------------------- */
+
+/* As with troupe_tell, a message that cannot be made is counted as made and dropped. */
+static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t type,
+                                             troupe_err_t err)
+{
+    troupe_drop_t reason = err == TROUPE_ETOOBIG     ? TROUPE_DROP_OVERSIZE
+                           : err == TROUPE_ETYPE     ? TROUPE_DROP_UNKNOWN_TYPE
+                           : err == TROUPE_EOVERLOAD ? TROUPE_DROP_OVERLOAD
+                                                     : TROUPE_DROP_BAD_BODY;
+    if (err == TROUPE_EOVERLOAD) {
+        trp_events_overload(d);
+    }
+    d->user.made++;
+    trp_dispatcher_drop(d, reason, troupe_ref_none(), troupe_ref_none(), type.id, NULL);
+    return err;
+}
+
+static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_entity_t *to,
+                            const trp_typed_body_t *body)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_local_t *local = trp_local_of(d);
+    trp_view_t bytes = trp_view_make(body->data, body->size);
+    troupe_err_t err = send_check(d->channel_set.runtime, to);
+    if (err == TROUPE_OK &&
+        TRP_UNLIKELY(!trp_types_fits(d->types, body->type, body->size) || body->data == NULL)) {
+        err = trp_typed_body_encode(d->types, body, &local->scratch, &bytes);
+    }
+    if (TRP_UNLIKELY(err != TROUPE_OK)) {
+        return send_refuse(d, body->type, err);
+    }
+    const trp_trailer_t trailer = send_trailer(to, body->type);
+    bool is_deferred = trp_cell_is_stateful(self);
+    trp_message_t *message =
+        trp_envelope_make(local, is_deferred ? TRP_DEFERRED_WORDS : 0, bytes, to->key, &trailer);
+    if (TRP_UNLIKELY(message == NULL)) {
+        return send_refuse(d, body->type, TROUPE_EOVERLOAD);
+    }
+    message->sender = sender;
+    d->user.made++;
+    if (is_deferred) {
+        trp_transaction_send(local, message,
+                             trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
+    } else {
+        trp_envelope_view_t envelope = trp_envelope_view(message);
+        trp_router_send(local, &envelope);
+    }
+    return TROUPE_OK;
+}
+
+TRP_FLATTEN troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to,
+                                            troupe_type_t type, const void *body, size_t size)
+{
+    return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size})
+                             : trp_here_error(self);
+}
+
+troupe_err_t troupe_entity_ask(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
+                               const void *body, size_t size, uint32_t timeout_ms,
+                               troupe_reply_fn on_reply, void *context)
+{
+    uint64_t ask = 0;
+    troupe_err_t err = trp_is_here(self)
+                           ? trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask)
+                           : trp_here_error(self);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    err = send_as(self, ask, &to, &(trp_typed_body_t){type, body, size});
+    if (err != TROUPE_OK) {
+        trp_ask_cancel(self->dispatcher, ask);
+    }
+    return err;
+}
+
+troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
+                                  const trp_entity_call_t *call)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_local_t *local = trp_local_of(d);
+    trp_trailer_t trailer = send_trailer(&call->to, request->type);
+    trailer.flags = TRP_MAIL_CALL | (call->may_start ? 0 : TRP_MAIL_NO_START);
+    troupe_err_t err =
+        trp_router_set_forward(local, trailer.origin_kind, call->forward, call->context);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    bool is_foreign = request->sender.node != 0 && request->sender.node != d->uid;
+    trp_message_t *message = trp_envelope_make(
+        local, is_foreign, trp_view_make(request->body, request->size), call->to.key, &trailer);
+    if (message == NULL) {
+        return TROUPE_EOVERLOAD;
+    }
+    message->sender = request->sender.id;
+    if (is_foreign) {
+        message->flags |= TRP_MESSAGE_FOREIGN;
+        trp_message_extension(message)[0] = request->sender.node;
+    }
+    trp_envelope_view_t envelope = trp_envelope_view(message);
+    d->user.made++;
+    trp_router_send(local, &envelope);
+    return TROUPE_OK;
+}
+
+/* ---- from threads ---------------------------------------------------------------------------- */
+
+/* A thread cannot be parked, so its mail passes a *relay*: an actor beside its inbox. If the relay is parked, its mailbox
+ * fills, and that makes the thread wait. */
+static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_local_t *local = trp_local_of(d);
+    (void)state;
+    if (message->type.id == local->entities->local_type.id) {
+        trp_envelope_view_t envelope = trp_envelope_view(d->message);
+        d->fate = TRP_FATE_KEPT;
+        d->user.taken--;
+        trp_router_send(local, &envelope);
+    }
+    return TROUPE_OK;
+}
+
+static const troupe_behavior_t relay_behavior = {
+    .size = sizeof(troupe_behavior_t), .name = "troupe.relay", .receive = relay_receive};
+
+static troupe_err_t relay_find(trp_entities_t *entities, uint32_t dispatcher,
+                               troupe_ref_t *ret_relay)
+{
+    trp_runtime_t *runtime = entities->runtime;
+    troupe_ref_t relay = {runtime->uid, atomic_load(&entities->relays[dispatcher])};
+    troupe_err_t err = TROUPE_OK;
+    if (relay.id == 0) {
+        troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+        spawn.place =
+            TROUPE_PLACE(dispatcher); /* Inboxes are in the default group, which comes first. */
+        pthread_mutex_lock(&entities->relay_mutex);
+        relay.id = atomic_load(&entities->relays[dispatcher]);
+        if (relay.id == 0) {
+            err = trp_runtime_spawn(runtime, runtime->guardian_system, &relay_behavior, &spawn,
+                                    &relay);
+            atomic_store(&entities->relays[dispatcher], err == TROUPE_OK ? relay.id : 0);
+        }
+        pthread_mutex_unlock(&entities->relay_mutex);
+    }
+    *ret_relay = relay;
+    return err;
+}
+
+/* Writes the envelope into `out`, and the message for the relay into `ret_letter`. */
+static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *to,
+                                 const trp_typed_body_t *body, trp_buf_t *out,
+                                 trp_letter_spec_t *ret_letter)
+{
+    trp_runtime_t *runtime = inbox != NULL ? trp_inbox_runtime(inbox) : NULL;
+    trp_view_t bytes;
+    troupe_err_t err = send_check(runtime, to);
+    err = err == TROUPE_OK ? trp_typed_body_encode(&runtime->types, body, out, &bytes) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_trailer_t trailer = send_trailer(to, body->type);
+    bool is_encoded = bytes.data == out->data;
+    size_t at = is_encoded ? bytes.size : 0;
+    out->size = at;
+    err = trp_buf_reserve(out, bytes.size - at + to->key.size + TRP_TRAILER_SIZE);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_envelope_write(out->data + at, is_encoded ? trp_view_make("", 0) : bytes, to->key,
+                       &trailer);
+    *ret_letter = (trp_letter_spec_t){.type = to->kind->entities->local_type,
+                                      .body = out->data,
+                                      .size = bytes.size + to->key.size + TRP_TRAILER_SIZE};
+    return relay_find(to->kind->entities, trp_id_dispatcher(troupe_inbox_ref(inbox).id),
+                      &ret_letter->to);
+}
+
+troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
+                                      const void *body, size_t size, uint32_t timeout_ms)
+{
+    trp_buf_t out;
+    trp_letter_spec_t letter;
+    trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
+    troupe_err_t err =
+        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    if (err == TROUPE_OK) {
+        err =
+            troupe_inbox_tell(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms);
+    }
+    trp_buf_fini(&out);
+    return err;
+}
+
+troupe_err_t troupe_inbox_entity_ask(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,
+                                     const void *body, size_t size, uint32_t timeout_ms,
+                                     troupe_letter_t **ret_reply)
+{
+    trp_buf_t out;
+    trp_letter_spec_t letter;
+    trp_buf_init(&out, TROUPE_BULK_SIZE_MAX);
+    troupe_err_t err =
+        send_prepare(inbox, &to, &(trp_typed_body_t){type, body, size}, &out, &letter);
+    if (err == TROUPE_OK) {
+        err = troupe_inbox_ask(inbox, letter.to, letter.type, letter.body, letter.size, timeout_ms,
+                               ret_reply);
+    }
+    trp_buf_fini(&out);
+    return err;
+}

@@ -1,0 +1,25 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Sending to entities, for other modules. The public functions are in the same file.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_MAIL_SEND_H
+#define TROUPE_ENTITY_MAIL_SEND_H
+
+#include "entity/mail/router.h"
+
+/* A request that a service's front passes on. */
+typedef struct trp_entity_call {
+    troupe_entity_t to;
+    bool may_start; /* Otherwise it is dropped if its entity does not run. */
+    trp_call_forward_fn forward;
+    const void *context;
+} trp_entity_call_t;
+
+/* Sends a copy of the message that `self` is handling, in its sender's name. EOVERLOAD, ENOMEM. */
+troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *request,
+                                  const trp_entity_call_t *call);
+
+#endif

@@ -1,0 +1,318 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/placement/claim.h"
+
+#include "entity/fence/rows.h"
+#include "entity/kind.h"
+#include "entity/placement/peers.h"
+
+#define CLAIM_DELAY_MIN_NS (5 * TRP_NS_PER_MS)
+#define CLAIM_DELAY_MAX_NS (250 * TRP_NS_PER_MS)
+#define CLAIM_ROWS_SIZE_MAX ((size_t)1024 * 1024)
+/* The writer of a member that is down is gone by then, so one that stays belongs to another cluster. */
+#define CLAIM_FOREIGN_NS (2 * TRP_LEASE_WAIT_NS)
+#define CLAIM_LOG_NS (60 * TRP_NS_PER_S)
+
+typedef struct claim_grant {
+    uint64_t node;
+    trp_shard_set_t free;
+    trp_shard_set_t states;
+} claim_grant_t;
+
+static trp_shard_set_t claim_missing(troupe_kind_t *kind)
+{
+    pthread_mutex_lock(&kind->entities->mutex);
+    const trp_shard_set_t missing = trp_shard_set_minus(&kind->wanted, &kind->held);
+    pthread_mutex_unlock(&kind->entities->mutex);
+    return missing;
+}
+
+/* Locked. A lane that has ended would never report the shard as closed, so it is closed from the start. */
+static void claim_hold(troupe_kind_t *kind, uint32_t shard, uint64_t epoch)
+{
+    trp_shard_set_add(&kind->held, shard);
+    if (kind->config == NULL || kind->lanes_running < kind->lane_len) {
+        trp_shard_set_add(&kind->closed, shard);
+    }
+    kind->epochs[shard] = epoch;
+    kind->must_poke_lanes = true;
+}
+
+/* ---- with a store ---------------------------------------------------------------------------- */
+
+static troupe_err_t claim_append(troupe_kind_t *kind, troupe_store_op_t op,
+                                 const trp_shard_set_t *shards, const uint64_t *epochs)
+{
+    trp_entities_t *entities = kind->entities;
+    trp_buf_t rows;
+    uint64_t position = 0;
+    troupe_err_t err = TROUPE_OK;
+    trp_buf_init(&rows, CLAIM_ROWS_SIZE_MAX);
+    TRP_SHARD_SET_FOREACH (shard, shards) {
+        const troupe_store_row_t row = {
+            .op = op,
+            .shard = kind->id + shard,
+            .key = troupe_text_from(op == TROUPE_STORE_CLAIM ? kind->name : ""),
+            .seq = op == TROUPE_STORE_CLAIM ? epochs[shard] : 0};
+        err = err == TROUPE_OK ? trp_rows_add(&rows, &row) : err;
+    }
+    if (err == TROUPE_OK && rows.size > 0) {
+        err = trp_writer_append(atomic_load(&entities->writer),
+                                trp_runtime_system_index(entities->runtime), kind->generation,
+                                trp_buf_view(&rows), &position);
+    }
+    trp_buf_fini(&rows);
+    return err;
+}
+
+troupe_err_t trp_claim_release(troupe_kind_t *kind, const trp_shard_set_t *shards)
+{
+    return (kind->mode & TRP_OFFER_DURABLE) != 0
+               ? claim_append(kind, TROUPE_STORE_FREE, shards, NULL)
+               : TROUPE_OK;
+}
+
+/* A node that has no shard of a kind leaves it alone while a stranger has some. */
+static bool claim_yields(troupe_kind_t *kind, uint64_t stranger, uint64_t now)
+{
+    trp_claim_t *claim = &kind->claim;
+    uint64_t suppressed = 0;
+    claim->foreign_since_ns = stranger == 0                  ? 0
+                              : claim->foreign_since_ns != 0 ? claim->foreign_since_ns
+                                                             : now;
+    if (stranger != 0 && now >= claim->foreign_since_ns + CLAIM_FOREIGN_NS &&
+        trp_log_limit_pass(&claim->log_limit, now, CLAIM_LOG_NS, &suppressed)) {
+        TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.other_cluster",
+                "kind=%s node=%016llx text=%s", kind->name, (unsigned long long)stranger,
+                "a node that is no member owns shards of this kind; give each cluster its own "
+                "database");
+    }
+    return stranger != 0 && trp_shard_set_len(&kind->held) == 0;
+}
+
+/* A shard without a row is free, with the epoch 0. Only one look is under way at a time, and it sees all that was
+ * appended before. So a shard that was asked for and names this writer was won. */
+static void claim_take_look(trp_dispatcher_t *d, troupe_kind_t *kind, trp_view_t rows)
+{
+    uint64_t epochs[TROUPE_KIND_SHARDS] = {0};
+    trp_shard_set_t free = claim_missing(kind);
+    troupe_store_row_t row;
+    uint64_t stranger = 0;
+    pthread_mutex_lock(&kind->entities->mutex);
+    while (trp_rows_take(&rows, &row)) {
+        uint32_t shard = (uint32_t)(row.shard % TROUPE_KIND_SHARDS);
+        const trp_entity_peer_t *owner = trp_peers_find(kind->entities, row.version);
+        epochs[shard] = row.seq;
+        if (row.op == TROUPE_STORE_FREE) {
+            continue;
+        }
+        trp_shard_set_remove(&free, shard);
+        if (row.op == TROUPE_STORE_CLAIM && trp_shard_set_has(&kind->claim.asked, shard)) {
+            claim_hold(kind, shard, row.seq);
+        } else if (owner == NULL || owner->state == 0) {
+            stranger = row.version;
+        }
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    kind->claim.asked = (trp_shard_set_t){{0}};
+    if (!claim_yields(kind, stranger, d->now) && trp_shard_set_len(&free) > 0 &&
+        claim_append(kind, TROUPE_STORE_CLAIM, &free, epochs) == TROUPE_OK) {
+        kind->claim.asked = free;
+        kind->claim.at = 0;
+    }
+}
+
+static void claim_on_look(trp_dispatcher_t *d, trp_read_t *read)
+{
+    troupe_kind_t *kind = read->context;
+    kind->claim.is_looking = false;
+    if (read->error == TROUPE_OK && read->generation == kind->generation) {
+        claim_take_look(d, kind, trp_buf_view(&read->rows));
+    }
+    trp_read_destroy(read);
+    trp_entities_poke(kind->entities);
+}
+
+static void claim_look(troupe_kind_t *kind)
+{
+    trp_entities_t *entities = kind->entities;
+    trp_read_t *read = trp_read_create(&(troupe_store_query_t){.from.shard = kind->id});
+    if (read != NULL) {
+        read->done = claim_on_look;
+        read->context = kind;
+        kind->claim.is_looking = true;
+        trp_writer_read(atomic_load(&entities->writer), trp_runtime_system_index(entities->runtime),
+                        read);
+    }
+}
+
+/* ---- without one ----------------------------------------------------------------------------- */
+
+static bool claim_needs(const trp_entity_peer_t *peer)
+{
+    return peer->state != 0 && !peer->is_old;
+}
+
+static claim_grant_t *claim_find_grant(const trp_claim_t *claim, uint64_t node)
+{
+    claim_grant_t *grants = (void *)claim->grants.data;
+    for (size_t i = 0; i < claim->grants.size / sizeof(*grants); i++) {
+        if (grants[i].node == node) {
+            return &grants[i];
+        }
+    }
+    return NULL;
+}
+
+/* Takes the missing shards that every member has granted. */
+static void claim_take_grants(troupe_kind_t *kind)
+{
+    trp_shard_set_t won = claim_missing(kind);
+    trp_shard_set_t states = {{0}};
+    TRP_PEERS_FOREACH (peer, kind->entities) {
+        const claim_grant_t *grant = claim_find_grant(&kind->claim, peer->uid);
+        if (grant == NULL && claim_needs(peer)) {
+            return;
+        }
+        if (grant != NULL) {
+            const trp_shard_set_t refused = trp_shard_set_minus(&won, &grant->free);
+            won = trp_shard_set_minus(&won, &refused);
+            trp_shard_set_add_all(&states, &grant->states);
+        }
+    }
+    pthread_mutex_lock(&kind->entities->mutex);
+    trp_shard_set_add_all(&states, &kind->has_states);
+    TRP_SHARD_SET_FOREACH (shard, &won) {
+        claim_hold(kind, shard, kind->claim.epoch);
+        (trp_shard_set_has(&states, shard) ? trp_shard_set_add
+                                           : trp_shard_set_remove)(&kind->awaits_states, shard);
+    }
+    pthread_mutex_unlock(&kind->entities->mutex);
+    if (trp_shard_set_len(&won) > 0) {
+        trp_entities_poke(kind->entities);
+    }
+}
+
+/* Epochs begin at the wall clock, so that they also rise when the whole cluster restarts. */
+static void claim_ask_peers(troupe_kind_t *kind)
+{
+    trp_claim_t *claim = &kind->claim;
+    if (claim->epoch == 0) {
+        uint64_t wall_ms = trp_clock_wall_ms();
+        claim->epoch = claim->epoch_seen < wall_ms ? wall_ms : claim->epoch_seen + 1;
+        claim->epoch_seen = claim->epoch;
+        trp_buf_clear(&claim->grants);
+    }
+    const trp_control_t control = {
+        .kind = TRP_CONTROL_CLAIM, .id = kind->id, .epoch = claim->epoch, .digest = kind->digest};
+    TRP_PEERS_FOREACH (peer, kind->entities) {
+        if (claim_needs(peer) && peer->is_heard) {
+            trp_peers_send(kind->entities, peer->uid, &control);
+        }
+    }
+    claim_take_grants(kind);
+}
+
+/* A member that sees the same offers does not want the claimant's shards, and can want them again only after a claim
+ * that the claimant has granted. */
+void trp_claim_on_claim(trp_entities_t *entities, const trp_entity_peer_t *peer,
+                        const trp_control_t *claim)
+{
+    troupe_kind_t *kind = trp_kind_find(entities, claim->id);
+    if (kind == NULL || kind->digest != claim->digest || peer->state == 0 ||
+        trp_clock_now() < entities->vacant_until || entities->self.state >= TROUPE_MEMBER_DOWN) {
+        return;
+    }
+    trp_control_t grant = {.kind = TRP_CONTROL_GRANT,
+                           .id = kind->id,
+                           .epoch = claim->epoch,
+                           .floor = kind->claim.epoch_floor};
+    kind->claim.epoch_seen =
+        claim->epoch > kind->claim.epoch_seen ? claim->epoch : kind->claim.epoch_seen;
+    memset(&grant.free, 0xff, sizeof(grant.free));
+    pthread_mutex_lock(&entities->mutex);
+    grant.free = trp_shard_set_minus(&grant.free, &kind->held);
+    grant.states = kind->has_states;
+    pthread_mutex_unlock(&entities->mutex);
+    trp_peers_send(entities, peer->uid, &grant);
+}
+
+void trp_claim_on_grant(trp_entities_t *entities, const trp_entity_peer_t *peer,
+                        const trp_control_t *grant)
+{
+    troupe_kind_t *kind = trp_kind_find(entities, grant->id);
+    trp_claim_t *claim = kind != NULL ? &kind->claim : NULL;
+    if (claim == NULL || claim->epoch == 0 || grant->epoch != claim->epoch) {
+        return;
+    }
+    if (grant->floor >= claim->epoch) {
+        claim->epoch_seen = grant->floor > claim->epoch_seen ? grant->floor : claim->epoch_seen;
+        claim->epoch = 0;
+        return;
+    }
+    const claim_grant_t own = {peer->uid, grant->free, grant->states};
+    claim_grant_t *known = claim_find_grant(claim, peer->uid);
+    if (known != NULL) {
+        *known = own;
+    } else if (trp_buf_append(&claim->grants, &own, sizeof(own)) != TROUPE_OK) {
+        return;
+    }
+    if (trp_clock_now() >= entities->vacant_until) {
+        claim_take_grants(kind);
+    }
+}
+
+/* ---- both ------------------------------------------------------------------------------------ */
+
+void trp_claim_reset(troupe_kind_t *kind, uint64_t now)
+{
+    trp_claim_t *claim = &kind->claim;
+    claim->at = 0;
+    claim->delay_ns = CLAIM_DELAY_MIN_NS;
+    claim->since_ns = now;
+    claim->epoch = 0;
+    claim->epoch_floor = claim->epoch_seen;
+}
+
+/* Before it has heard all members, a node would claim shards that others want, or use the wrong store. */
+static bool claim_knows_offers(const troupe_kind_t *kind)
+{
+    size_t len = 0;
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    for (size_t i = 0; i < len; i++) {
+        if (offers[i].counts && (offers[i].flags & TRP_OFFER_MODE) != kind->mode) {
+            return false;
+        }
+    }
+    TRP_PEERS_FOREACH (peer, kind->entities) {
+        if (claim_needs(peer) && !peer->is_heard && !peer->is_unreachable) {
+            return false;
+        }
+    }
+    return true;
+}
+
+uint64_t trp_claim_step(troupe_kind_t *kind, uint64_t now)
+{
+    trp_claim_t *claim = &kind->claim;
+    const trp_shard_set_t missing = claim_missing(kind);
+    bool is_durable = (kind->mode & TRP_OFFER_DURABLE) != 0;
+    bool has_asked = trp_shard_set_len(&claim->asked) > 0;
+    if ((trp_shard_set_len(&missing) == 0 && !has_asked) || claim->is_looking) {
+        return TRP_CLOCK_NEVER;
+    }
+    if (!is_durable && now < kind->entities->vacant_until) {
+        return kind->entities->vacant_until;
+    }
+    if (now < claim->at) {
+        return claim->at;
+    }
+    claim->at = now + claim->delay_ns;
+    claim->delay_ns =
+        claim->delay_ns * 2 < CLAIM_DELAY_MAX_NS ? claim->delay_ns * 2 : CLAIM_DELAY_MAX_NS;
+    if (has_asked || claim_knows_offers(kind)) {
+        (is_durable ? claim_look : claim_ask_peers)(kind);
+    }
+    return claim->at;
+}

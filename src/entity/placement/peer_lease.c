@@ -1,0 +1,77 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/placement/peer_lease.h"
+
+#include "base/memory.h"
+#include "entity/placement/peers.h"
+
+/* A member of release 0.1.0 answers no ping, so it counts while it is reachable. */
+static trp_quorum_voter_t peer_lease_voter(const trp_entity_peer_t *peer, uint64_t stamp)
+{
+    bool has_promised = peer->is_old ? !peer->is_unreachable : peer->acked >= stamp;
+    return (trp_quorum_voter_t){peer->address, peer->uid, peer->up_number, has_promised};
+}
+
+/* The other strategies let a side survive only with a majority, or never. */
+static void peer_lease_renew(trp_entities_t *entities, uint64_t stamp)
+{
+    trp_quorum_voter_t *voters =
+        stamp > entities->lease_base
+            ? trp_calloc(trp_table_len(&entities->peers) + 1, sizeof(*voters))
+            : NULL;
+    if (voters == NULL) {
+        return;
+    }
+    size_t len = 0;
+    voters[len++] = peer_lease_voter(&entities->self, stamp);
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->state == TROUPE_MEMBER_UP || peer->state == TROUPE_MEMBER_LEAVING) {
+            voters[len++] = peer_lease_voter(peer, stamp);
+        }
+    }
+    bool by_oldest = entities->strategy == TRP_QUORUM_OLDEST;
+    if (trp_quorum_wins(by_oldest ? TRP_QUORUM_OLDEST : TRP_QUORUM_MAJORITY, 0, voters, len)) {
+        entities->lease_base = stamp;
+        atomic_store(&entities->lease_until, stamp + TRP_LEASE_NS);
+    }
+    trp_free(voters);
+}
+
+uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now)
+{
+    if (entities->link == NULL || (entities->self.flags & TRP_STATUS_LEASED) == 0 ||
+        entities->self.state >= TROUPE_MEMBER_DOWN) {
+        return TRP_CLOCK_NEVER;
+    }
+    if (now >= entities->ping_at) {
+        const trp_control_t ping = {.kind = TRP_CONTROL_PING, .id = trp_clock_boot()};
+        entities->ping_at = now + TRP_LEASE_RENEW_NS;
+        entities->self.acked = ping.id;
+        TRP_PEERS_FOREACH (peer, entities) {
+            if (peer->state != 0 && peer->is_heard) {
+                trp_peers_send(entities, peer->uid, &ping);
+            }
+        }
+        peer_lease_renew(entities, ping.id);
+    }
+    return entities->ping_at;
+}
+
+void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp)
+{
+    if (peer->state != 0 && entities->self.state < TROUPE_MEMBER_DOWN) {
+        peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
+        trp_peers_send(entities, peer->uid,
+                       &(trp_control_t){.kind = TRP_CONTROL_PONG, .id = stamp});
+    }
+}
+
+void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp)
+{
+    if (stamp > peer->acked && stamp <= entities->self.acked &&
+        entities->self.state < TROUPE_MEMBER_DOWN) {
+        peer->acked = stamp;
+        peer_lease_renew(entities, stamp);
+    }
+}

@@ -1,0 +1,21 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The lease for kinds without a store. A node pings all members. With its pong, a member promises to let nobody claim
+ * that node's shards for the time of a lease, even if the node goes down. The node may run entities while the members
+ * that have promised could win a split, because every side that survives has one of them.
+ *
+ * Thread rule: the system dispatcher. */
+
+#ifndef TROUPE_ENTITY_PLACEMENT_PEER_LEASE_H
+#define TROUPE_ENTITY_PLACEMENT_PEER_LEASE_H
+
+#include "entity/state.h"
+
+/* Pings if that is due. Returns when to call it again. */
+uint64_t trp_peer_lease_step(trp_entities_t *entities, uint64_t now);
+
+void trp_peer_lease_on_ping(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
+void trp_peer_lease_on_pong(trp_entities_t *entities, trp_entity_peer_t *peer, uint64_t stamp);
+
+#endif

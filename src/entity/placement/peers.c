@@ -1,0 +1,116 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/placement/peers.h"
+
+#include "base/memory.h"
+#include "entity/kind.h"
+#include "net/link/link.h"
+
+trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid)
+{
+    if (uid == entities->self.uid) {
+        return &entities->self;
+    }
+    trp_table_entry_t *entry = trp_table_find(&entities->peers, &uid, sizeof(uid));
+    return entry != NULL ? TRP_CONTAINER_OF(entry, trp_entity_peer_t, entry) : NULL;
+}
+
+/* Until its status says otherwise, it may have a lease from the time before it knew this node. */
+trp_entity_peer_t *trp_peers_add(trp_entities_t *entities, uint64_t uid)
+{
+    trp_entity_peer_t *peer = trp_peers_find(entities, uid);
+    if (peer != NULL || (peer = trp_calloc(1, sizeof(*peer))) == NULL) {
+        return peer;
+    }
+    peer->uid = uid;
+    peer->promised_until = trp_clock_now() + TRP_LEASE_WAIT_NS;
+    if (trp_table_add(&entities->peers, &peer->entry, &peer->uid, sizeof(peer->uid)) != TROUPE_OK) {
+        trp_free(peer);
+        return NULL;
+    }
+    return peer;
+}
+
+/* Locked. */
+static void peers_remove_offers(trp_entities_t *entities, uint64_t uid)
+{
+    TRP_KINDS_FOREACH (kind, entities) {
+        size_t len = 0;
+        trp_offer_t *offers = trp_kind_offers(kind, &len);
+        for (size_t i = len; i > 0; i--) {
+            if (offers[i - 1].node == uid) {
+                kind->offers.size -= sizeof(*offers);
+                offers[i - 1] = offers[kind->offers.size / sizeof(*offers)];
+            }
+        }
+    }
+}
+
+void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer)
+{
+    pthread_mutex_lock(&entities->mutex);
+    peers_remove_offers(entities, peer->uid);
+    pthread_mutex_unlock(&entities->mutex);
+    TRP_KINDS_FOREACH (kind, entities) {
+        trp_peers_tell_routers(entities, kind, peer->uid);
+    }
+    if (peer->state != 0 && !peer->is_old && peer->promised_until > entities->vacant_until) {
+        entities->vacant_until = peer->promised_until;
+    }
+    trp_table_remove(&entities->peers, &peer->entry);
+    trp_free(peer);
+}
+
+troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer,
+                                   const trp_control_t *status)
+{
+    troupe_err_t first = TROUPE_OK;
+    trp_wire_offer_t wire;
+    troupe_kind_t *kind = NULL;
+    for (trp_view_t offers = status->offers; trp_control_take_offer(&offers, &wire);) {
+        troupe_err_t err = trp_kind_open(entities, wire.name, &kind);
+        first = first == TROUPE_OK ? err : first;
+    }
+    pthread_mutex_lock(&entities->mutex);
+    peers_remove_offers(entities, peer->uid);
+    for (trp_view_t offers = status->offers; trp_control_take_offer(&offers, &wire);) {
+        const trp_offer_t offer = {peer->uid,
+                                   peer->up_number,
+                                   wire.index,
+                                   wire.flags,
+                                   wire.lane_first,
+                                   wire.lane_len,
+                                   trp_peer_counts(entities, peer)};
+        kind = trp_kind_find(entities, trp_shard_first_id(wire.name.data, wire.name.size));
+        troupe_err_t err =
+            kind != NULL ? trp_buf_append(&kind->offers, &offer, sizeof(offer)) : first;
+        first = first == TROUPE_OK ? err : first;
+    }
+    pthread_mutex_unlock(&entities->mutex);
+    peer->is_heard = true;
+    peer->flags = status->flags;
+    peer->store_id = status->id;
+    if ((status->flags & TRP_STATUS_LEASED) == 0) {
+        peer->promised_until = 0;
+    }
+    return first;
+}
+
+/* Without memory for the task, a router finds out at its next marker, or at its deadline. */
+void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone)
+{
+    const trp_routes_change_t change = {kind->index, gone};
+    for (uint32_t i = 0; i < entities->runtime->len; i++) {
+        (void)!trp_runtime_post(entities->runtime, i, entities->routes_fn, &change, sizeof(change));
+    }
+}
+
+void trp_peers_send(trp_entities_t *entities, uint64_t uid, const trp_control_t *control)
+{
+    uint8_t bytes[sizeof(*control)];
+    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
+    if (trp_control_write(&out, control) == TROUPE_OK) {
+        (void)!trp_link_control_send(entities->link, uid, TRP_SERVICE_ENTITY, out.data, out.size);
+    }
+}

@@ -1,0 +1,48 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What placement knows of other nodes: their membership, and their offers.
+ *
+ * Thread rule: the system dispatcher. */
+
+#ifndef TROUPE_ENTITY_PLACEMENT_PEERS_H
+#define TROUPE_ENTITY_PLACEMENT_PEERS_H
+
+#include "entity/state.h"
+
+#define TRP_PEERS_FOREACH(peer, entities)                                                          \
+    TRP_TABLE_FOREACH (peer##_entry, &(entities)->peers)                                           \
+        for (trp_entity_peer_t *peer = TRP_CONTAINER_OF(peer##_entry, trp_entity_peer_t, entry);   \
+             peer != NULL; peer = NULL)
+
+/* NULL: it is unknown. */
+trp_entity_peer_t *trp_peers_find(trp_entities_t *entities, uint64_t uid);
+/* Adds it if need be. NULL: no memory. */
+trp_entity_peer_t *trp_peers_add(trp_entities_t *entities, uint64_t uid);
+/* Forgets a node that is gone for good, with its offers. */
+void trp_peers_remove(trp_entities_t *entities, trp_entity_peer_t *peer);
+
+/* Whether its offers count. With keep-all no member goes down, so those that are unreachable are left out. */
+static inline bool trp_peer_counts(const trp_entities_t *entities, const trp_entity_peer_t *peer)
+{
+    return peer->state != 0 && !(peer->is_unreachable && entities->strategy == TRP_QUORUM_KEEP_ALL);
+}
+
+static inline bool trp_peer_is_older(const trp_entity_peer_t *peer, const trp_entity_peer_t *other)
+{
+    /* Up number 0 becomes the highest. */
+    return peer->up_number != other->up_number ? peer->up_number - 1 < other->up_number - 1
+                                               : peer->uid < other->uid;
+}
+
+/* Replaces a node's offers with those of its status, which may be this node's own. ENOMEM, EFULL: some are missing. */
+troupe_err_t trp_peers_take_status(trp_entities_t *entities, trp_entity_peer_t *peer,
+                                   const trp_control_t *status);
+
+/* Tells all routers that a kind's offers have changed. */
+void trp_peers_tell_routers(trp_entities_t *entities, const troupe_kind_t *kind, uint64_t gone);
+
+/* What is lost is sent again by the next step, or when the next session begins. */
+void trp_peers_send(trp_entities_t *entities, uint64_t uid, const trp_control_t *control);
+
+#endif

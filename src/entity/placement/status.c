@@ -1,0 +1,161 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/placement/status.h"
+
+#include "base/memory.h"
+#include "entity/kind.h"
+#include "entity/placement/peers.h"
+#include "net/link/link.h"
+
+/* Each store would give out every shard. So only that of the oldest member counts, and a node with another one stays
+ * out for good: it would otherwise take over with an empty database when the oldest member restarts. */
+static void status_check_store(trp_entities_t *entities)
+{
+    uint64_t own = atomic_load(&entities->store.store_id);
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (own != 0 && peer->store_id != 0 && peer->store_id != own && peer->up_number != 0 &&
+            entities->self.up_number != 0 && trp_peer_is_older(peer, &entities->self) &&
+            !atomic_exchange(&entities->is_store_refused, true)) {
+            TRP_LOG(
+                entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "store.refused",
+                "member=%s text=%s", peer->address,
+                "that member has another store, so this node runs no durable kind; all nodes of a "
+                "cluster need the same PostgreSQL database");
+        }
+    }
+}
+
+/* If members disagree on whether a kind is durable or a singleton, the oldest is right. */
+static void status_check_mode(trp_entities_t *entities, troupe_kind_t *kind)
+{
+    size_t len = 0;
+    const trp_offer_t *offers = trp_kind_offers(kind, &len);
+    const trp_entity_peer_t *other = NULL;
+    for (size_t i = 0; i < len; i++) {
+        const trp_entity_peer_t *peer = trp_peers_find(entities, offers[i].node);
+        if (offers[i].counts && (offers[i].flags & TRP_OFFER_MODE) != kind->mode &&
+            trp_peer_is_older(peer, &entities->self)) {
+            other = peer;
+        }
+    }
+    TRP_LOG(other != NULL && !kind->is_conflicting ? entities->log : NULL, TROUPE_LOG_ENTITY,
+            TROUPE_LOG_ERROR, "kind.conflict", "kind=%s member=%s text=%s", kind->name,
+            other != NULL ? other->address : "",
+            "that member offers the kind with another is_durable or is_singleton, so this node "
+            "does not run it");
+    kind->is_conflicting = other != NULL;
+}
+
+/* A node that has been without its store for a while stops offering, so that others may take over. */
+static bool status_writes(const trp_entities_t *entities)
+{
+    uint64_t lease_until = atomic_load(&entities->store.lease_until);
+    return lease_until != 0 && trp_clock_boot() < lease_until + TRP_LEASE_NS &&
+           !atomic_load(&entities->is_store_refused);
+}
+
+static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *kind,
+                                       trp_buf_t *out, uint8_t *flags)
+{
+    uint32_t phase = atomic_load(&entities->phase);
+    pthread_mutex_lock(&entities->mutex);
+    const trp_wire_offer_t offer = {trp_view_from_string(kind->name), (uint16_t)kind->index,
+                                    kind->mode |
+                                        (phase == TRP_ENTITIES_LEAVING ? TRP_OFFER_LEAVING : 0),
+                                    (uint8_t)kind->lane_first, (uint8_t)kind->lane_len};
+    bool runs = kind->config != NULL && kind->lanes_running == kind->lane_len;
+    bool holds = trp_shard_set_len(&kind->held) > 0;
+    pthread_mutex_unlock(&entities->mutex);
+    bool is_durable = (offer.flags & TRP_OFFER_DURABLE) != 0;
+    if (runs) {
+        status_check_mode(entities, kind);
+    }
+    bool is_offered = runs && !kind->is_conflicting && phase != TRP_ENTITIES_WITHDRAWN &&
+                      entities->self.state == TROUPE_MEMBER_UP &&
+                      (!is_durable || status_writes(entities));
+    *flags |= !is_durable && (is_offered || holds) ? TRP_STATUS_LEASED : 0;
+    return is_offered ? trp_control_write_offer(out, &offer) : TROUPE_OK;
+}
+
+static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
+{
+    bool is_refused = atomic_load(&entities->is_store_refused);
+    trp_control_t status = {.kind = TRP_CONTROL_STATUS,
+                            .flags = status_writes(entities) ? TRP_STATUS_WRITES : 0,
+                            .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
+    troupe_err_t err = trp_control_write(out, &status);
+    TRP_KINDS_FOREACH (kind, entities) {
+        err = err == TROUPE_OK ? status_write_offer(entities, kind, out, &status.flags) : err;
+    }
+    if (err == TROUPE_OK) {
+        out->data[1] = status.flags;
+    }
+    return err;
+}
+
+static troupe_err_t status_update(trp_entities_t *entities)
+{
+    trp_buf_t out;
+    trp_control_t status;
+    trp_buf_init(&out, TRP_LINK_SERVICE_SIZE_MAX);
+    troupe_err_t err = status_write(entities, &out);
+    if (err != TROUPE_OK || trp_view_equal(trp_buf_view(&out), trp_buf_view(&entities->status))) {
+        trp_buf_fini(&out);
+        return err;
+    }
+    err = trp_control_read(trp_buf_view(&out), &status);
+    TRP_ASSERT(err == TROUPE_OK);
+    if ((status.flags & TRP_STATUS_LEASED) == 0 && entities->link != NULL) {
+        atomic_store(&entities->lease_until,
+                     0); /* This status frees the others of their promises. */
+        entities->ping_at = 0;
+    }
+    err = trp_peers_take_status(entities, &entities->self, &status);
+    trp_buf_fini(&entities->status);
+    entities->status = out;
+    entities->status.size = err == TROUPE_OK ? out.size : 0;
+    TRP_PEERS_FOREACH (peer, entities) {
+        peer->needs_status = peer->has_entities;
+    }
+    return err;
+}
+
+bool trp_status_step(trp_entities_t *entities)
+{
+    status_check_store(entities);
+    bool is_done = status_update(entities) == TROUPE_OK;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (peer->needs_status && is_done) {
+            troupe_err_t err = trp_link_control_send(entities->link, peer->uid, TRP_SERVICE_ENTITY,
+                                                     entities->status.data, entities->status.size);
+            /* Without a session, it gets the status when the next one begins. */
+            peer->needs_status = err == TROUPE_EFULL || err == TROUPE_ENOMEM;
+        }
+    }
+    TRP_PEERS_FOREACH (peer, entities) {
+        is_done = is_done && !peer->needs_status;
+    }
+    return is_done;
+}
+
+/* Ending a writer is always safe. Those of members are spared only so that an outage of the database moves nothing. */
+void trp_status_spare_writers(trp_entities_t *entities)
+{
+    trp_writer_t *writer = atomic_load(&entities->writer);
+    uint64_t *nodes = writer != NULL && entities->self.state == TROUPE_MEMBER_UP
+                          ? trp_calloc(trp_table_len(&entities->peers) + 1, sizeof(*nodes))
+                          : NULL;
+    if (nodes == NULL) {
+        return;
+    }
+    size_t len = 0;
+    TRP_PEERS_FOREACH (peer, entities) {
+        if (trp_peer_counts(entities, peer) &&
+            (!peer->is_heard || (peer->flags & TRP_STATUS_WRITES) != 0)) {
+            nodes[len++] = peer->uid;
+        }
+    }
+    (void)!trp_writer_spare(writer, nodes, len); /* The next step tries again. */
+    trp_free(nodes);
+}

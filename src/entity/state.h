@@ -1,0 +1,194 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What all threads of the entity module share: the kinds, who offers them, and which shards this node holds.
+ *
+ * Placement and lanes do not order each other about. Each changes the sets of a kind, and pokes the other:
+ *
+ *     placement: held ------------------> closing ----------------------> (removed from all three)
+ *     lanes:          opens the shard              stops entities: closed
+ *
+ * Thread rule: each group of fields says. */
+
+#ifndef TROUPE_ENTITY_STATE_H
+#define TROUPE_ENTITY_STATE_H
+
+#include <pthread.h>
+
+#include <troupe/cluster.h>
+
+#include "actor/scheduler/dispatcher.h"
+#include "cluster/membership/quorum.h"
+#include "entity/fence/writer.h"
+#include "entity/wire.h"
+
+typedef struct trp_link trp_link_t;
+typedef struct trp_entities trp_entities_t;
+
+/* What other modules add to the kinds that they offer. */
+typedef struct trp_kind_extension {
+    /* Whether the entity has work that its mailbox does not show. */
+    bool (*is_busy)(troupe_actor_t *self);
+    /* Takes each named cell but the timers, after `restore`. An error fails the entity. */
+    troupe_err_t (*on_cell)(troupe_actor_t *self, void *state, const troupe_store_row_t *row);
+    uint64_t linger_ns; /* How long a shard stays open after another node wants it. */
+} trp_kind_extension_t;
+
+/* How this node runs a kind. Immutable, and kept until the node ends. */
+typedef struct trp_kind_config {
+    struct trp_kind_config *next;
+    troupe_kind_t *kind;
+    troupe_kind_options_t options; /* With its defaults; `spawn` points to the next field. */
+    troupe_spawn_options_t spawn;
+    trp_kind_extension_t extension;
+    bool is_stateful;
+    char group[TRP_GROUP_NAME_SIZE_MAX + 1];
+    unsigned char args[];
+} trp_kind_config_t;
+
+typedef struct trp_offer {
+    uint64_t node;
+    uint64_t up_number;
+    uint16_t index; /* These four as in trp_wire_offer_t. */
+    uint8_t flags;
+    uint8_t lane_first;
+    uint8_t lane_len;
+    bool counts; /* Its node is a member. */
+} trp_offer_t;
+
+/* A kind's claim of the shards that it wants and does not hold. */
+typedef struct trp_claim {
+    uint64_t at;       /* When to ask again. */
+    uint64_t delay_ns; /* How long to wait after that. */
+    uint64_t since_ns; /* When the offers last changed. */
+    /* With a store. */
+    bool is_looking;
+    trp_shard_set_t asked; /* A CLAIM of them was appended. */
+    uint64_t foreign_since_ns;
+    trp_log_limit_t log_limit;
+    /* Without one. */
+    uint64_t epoch; /* 0: no claim is open. */
+    trp_buf_t grants;
+    uint64_t epoch_seen;  /* The highest of all claims, */
+    uint64_t epoch_floor; /* and of those that were made for other offers than today's. */
+} trp_claim_t;
+
+struct troupe_kind {
+    trp_entities_t *entities; /* These four never change. */
+    uint32_t index;
+    uint64_t id;
+    char name[TROUPE_KIND_NAME_SIZE_MAX + 1];
+
+    /* Under the mutex. */
+    trp_buf_t offers;                /* Of trp_offer_t. Only the system dispatcher writes it. */
+    const trp_kind_config_t *config; /* NULL: the program does not offer the kind here. */
+    uint8_t mode;                    /* TRP_OFFER_MODE of every config that it has had. */
+    uint64_t front;                  /* The actor that made the offer. */
+    uint32_t lane_first;
+    uint32_t lane_len;
+    uint32_t lanes_running;
+    trp_shard_set_t wanted;
+    trp_shard_set_t held;
+    trp_shard_set_t closing;
+    trp_shard_set_t closed;
+    trp_shard_set_t awaits_states; /* Held, and saved states are coming from the last owner. */
+    trp_shard_set_t has_states;    /* A router of this node has saved states for the next owner. */
+    uint64_t *epochs;              /* By shard. */
+    uint64_t generation;           /* Of the writer that holds the shards. */
+    uint64_t moved;
+
+    /* Any thread. */
+    _Atomic uint64_t entities_len;
+    _Atomic uint64_t loading;
+    _Atomic uint64_t started;
+    _Atomic uint64_t failed;
+
+    /* The system dispatcher. */
+    uint64_t digest; /* Of the offers that count. */
+    bool is_conflicting;
+    bool must_poke_lanes;
+    trp_claim_t claim;
+};
+
+/* Another node, as placement knows it. */
+typedef struct trp_entity_peer {
+    trp_table_entry_t entry;
+    uint64_t uid;
+    uint64_t up_number;
+    uint32_t state; /* troupe_member_state_t; 0: it is no member. */
+    bool is_unreachable;
+    bool has_entities; /* It has greeted with the capability, */
+    bool is_old;       /* or without it. */
+    bool is_heard;     /* It has sent its status. */
+    bool needs_status; /* It lacks this node's. */
+    uint8_t flags;     /* Of its status, as is the next. */
+    uint64_t store_id;
+    uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
+    uint64_t acked;          /* The last ping that it has answered. */
+    char address[TROUPE_MEMBER_ADDRESS_SIZE];
+} trp_entity_peer_t;
+
+/* Tells a router that the offers of a kind have changed. */
+typedef struct trp_routes_change {
+    uint32_t kind;
+    uint64_t gone; /* A node that returns no mail any more; 0: none. */
+} trp_routes_change_t;
+
+typedef enum trp_entities_phase {
+    TRP_ENTITIES_RUNNING = 0,
+    TRP_ENTITIES_LEAVING,   /* Gives shards to those who want them. */
+    TRP_ENTITIES_WITHDRAWN, /* Gives up all shards. */
+} trp_entities_phase_t;
+
+struct trp_entities {
+    /* Fixed after the start. */
+    trp_runtime_t *runtime;
+    trp_link_t *link; /* NULL: there are no other nodes. */
+    trp_log_t *log;
+    trp_quorum_strategy_t strategy;
+    troupe_type_t local_type; /* Of envelopes. */
+    troupe_type_t wire_type;
+    trp_task_fn step_fn;   /* Placement's. */
+    trp_task_fn lanes_fn;  /* Takes a kind's index: its sets have changed. */
+    trp_task_fn routes_fn; /* Takes a trp_routes_change_t. */
+
+    /* Any thread. */
+    trp_writer_t *_Atomic writer; /* NULL without a store, and before the start. */
+    trp_writer_status_t store;
+    _Atomic uint64_t lease_until; /* For kinds without a store; of trp_clock_boot. */
+    _Atomic uint32_t phase;
+    _Atomic bool is_poked;
+    _Atomic bool is_store_refused;   /* An older member has another one. */
+    _Atomic uint32_t routes_waiting; /* Of all dispatchers. */
+    _Atomic uint32_t kinds_len;      /* Raised under the mutex. */
+    troupe_kind_t *kinds[TRP_KINDS_MAX];
+    _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
+    pthread_mutex_t relay_mutex;
+
+    pthread_mutex_t mutex;
+    trp_kind_config_t *configs;
+
+    /* The system dispatcher. */
+    trp_entity_peer_t self;
+    trp_table_t peers;
+    trp_buf_t status; /* As it was last sent. */
+    trp_alarm_t alarm;
+    uint64_t ping_at;
+    uint64_t lease_base;   /* The ping from which the lease counts. */
+    uint64_t vacant_until; /* Members that are down may have a lease until then. */
+};
+
+static inline trp_entities_t *trp_entities_of(const troupe_node_t *node)
+{
+    return node != NULL ? trp_node_runtime(node)->entities.context : NULL;
+}
+
+#define TRP_KINDS_FOREACH(kind, entities)                                                          \
+    for (troupe_kind_t *const *kind##_at = (entities)->kinds, *const *kind##_end =                 \
+                                                                  kind##_at +                      \
+                                                                  atomic_load(                     \
+                                                                      &(entities)->kinds_len);     \
+         kind##_at < kind##_end; kind##_at++)                                                      \
+        for (troupe_kind_t *kind = *kind##_at; kind != NULL; kind = NULL)
+
+#endif

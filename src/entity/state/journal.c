@@ -1,0 +1,180 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What an entity can ask about itself, and its writes. */
+
+#include "entity/state/journal.h"
+
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/scheduler/activation.h"
+#include "actor/scheduler/thread_check.h"
+#include "entity/state/lease.h"
+#include "entity/state/stored.h"
+#include "entity/state/timers.h"
+#include "entity/state/transaction.h"
+
+/* NULL: `self` is no entity, or this is not its callback. */
+static const trp_entity_t *journal_entity(const troupe_actor_t *self)
+{
+    return trp_is_here(self) && (self->flags & TRP_CELL_ENTITY) != 0 ? trp_entity_of(self) : NULL;
+}
+
+troupe_entity_t troupe_entity_self(const troupe_actor_t *self)
+{
+    const trp_entity_t *entity = journal_entity(self);
+    return entity != NULL
+               ? (troupe_entity_t){trp_entity_config(entity)->kind, trp_entity_key(entity)}
+               : (troupe_entity_t){NULL, {"", 0}};
+}
+
+uint64_t troupe_entity_epoch(const troupe_actor_t *self)
+{
+    const trp_entity_t *entity = journal_entity(self);
+    return entity != NULL ? entity->shard->epoch : 0;
+}
+
+uint64_t troupe_entity_seq(const troupe_actor_t *self)
+{
+    const trp_entity_t *entity = journal_entity(self);
+    return entity != NULL ? entity->seq : 0;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row)
+{
+    trp_entity_t *entity = NULL;
+    troupe_err_t err = trp_transaction_enter(self, true, &entity);
+    return err == TROUPE_OK ? trp_transaction_write(entity, row) : err;
+}
+
+troupe_err_t troupe_entity_save(troupe_actor_t *self, troupe_type_t type, const void *body,
+                                size_t size)
+{
+    trp_entity_t *entity = NULL;
+    troupe_store_row_t row;
+    troupe_err_t err = trp_transaction_enter(self, false, &entity);
+    if (err == TROUPE_OK) {
+        err = trp_entity_config(entity)->options.restore != NULL
+                  ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
+                  : TROUPE_EPERM;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    row.op = TROUPE_STORE_PUT;
+    row.seq = entity->seq;
+    return trp_transaction_write(entity, &row);
+}
+
+troupe_err_t troupe_entity_append(troupe_actor_t *self, troupe_type_t type, const void *body,
+                                  size_t size)
+{
+    trp_entity_t *entity = NULL;
+    troupe_store_row_t row;
+    troupe_err_t err = trp_transaction_enter(self, true, &entity);
+    troupe_receive_fn apply = err == TROUPE_OK ? trp_entity_config(entity)->options.apply : NULL;
+    if (err == TROUPE_OK) {
+        err = apply != NULL
+                  ? trp_transaction_encode(entity, &(trp_typed_body_t){type, body, size}, &row)
+                  : TROUPE_EPERM;
+    }
+    if (err == TROUPE_OK) {
+        row.op = TROUPE_STORE_APPEND;
+        row.seq = entity->seq + 1;
+        row.time_ms = trp_clock_wall_ms();
+        err = trp_transaction_write(entity, &row);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    bool is_object = trp_types_at(self->dispatcher->types, type.id)->encode != NULL;
+    const troupe_message_t event = {.body = body, .size = is_object ? 0 : size, .type = type};
+    entity->seq++;
+    err = apply(self, self->state, &event);
+    if (err != TROUPE_OK) { /* Stored, the event would fail every later load. */
+        trp_fail(self->dispatcher, self, err);
+    }
+    return err;
+}
+
+static troupe_err_t journal_trim(trp_entity_t *entity)
+{
+    troupe_store_row_t row = {
+        .op = TROUPE_STORE_TRIM, .key = trp_entity_key(entity), .seq = entity->seq};
+    return entity->seq > 0 ? trp_transaction_write(entity, &row) : TROUPE_OK;
+}
+
+troupe_err_t troupe_entity_compact(troupe_actor_t *self, troupe_type_t type, const void *body,
+                                   size_t size)
+{
+    troupe_err_t err = troupe_entity_save(self, type, body, size);
+    return err == TROUPE_OK ? journal_trim(trp_entity_of(self)) : err;
+}
+
+/* An entity that has had events leaves a cell without a type, which keeps their number. */
+troupe_err_t troupe_entity_delete(troupe_actor_t *self)
+{
+    trp_entity_t *entity = NULL;
+    troupe_err_t err = trp_transaction_enter(self, false, &entity);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    troupe_store_row_t row = {.op = entity->seq > 0 ? TROUPE_STORE_PUT : TROUPE_STORE_DELETE,
+                              .key = trp_entity_key(entity),
+                              .seq = entity->seq};
+    err = trp_transaction_write(entity, &row);
+    err = err == TROUPE_OK ? journal_trim(entity) : err;
+    err = err == TROUPE_OK ? trp_entity_timers_cancel_all(entity) : err;
+    if (err != TROUPE_OK) { /* Half a deletion must not be stored. */
+        trp_fail(self->dispatcher, self, err);
+        return err;
+    }
+    entity->is_deleted = true;
+    troupe_stop(self);
+    return TROUPE_OK;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+static void journal_take_page(troupe_actor_t *self, void *context)
+{
+    const trp_read_t *read = context;
+    trp_journal_page_fn fn = (trp_journal_page_fn)read->fn;
+    troupe_err_t err = read->error;
+    if (err == TROUPE_OK) {
+        err = fn(self, self->state, trp_buf_view(&read->rows), read->is_full, read->context);
+    }
+    if (err != TROUPE_OK) {
+        trp_stored_report(trp_entity_of(self), "read", read->query.from.seq, err);
+        trp_fail(self->dispatcher, self, err);
+    }
+}
+
+static void journal_on_page(trp_dispatcher_t *d, trp_read_t *read)
+{
+    troupe_actor_t *cell = trp_cell_find(d, read->owner);
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0 &&
+        !trp_shard_is_lost(trp_local_of(d), trp_entity_of(cell)->shard)) {
+        trp_activation_call(d, cell, true, journal_take_page, read);
+    }
+    trp_read_destroy(read);
+}
+
+troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
+                              trp_journal_page_fn fn, void *context)
+{
+    const trp_entity_t *entity = trp_entity_of(self);
+    troupe_kind_t *kind = trp_entity_config(entity)->kind;
+    trp_read_t *read = trp_read_create(query);
+    if (read == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    read->query.from.shard = kind->id + entity->shard->number;
+    read->done = journal_on_page;
+    read->owner = self->id;
+    read->fn = (void (*)(void))fn;
+    read->context = context;
+    trp_writer_read(atomic_load(&kind->entities->writer), self->dispatcher->index, read);
+    return TROUPE_OK;
+}

@@ -1,0 +1,26 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The store as the library's own kinds use it, beside the public functions of <troupe/entity.h>.
+ *
+ * Thread rule: in a callback of a durable entity. */
+
+#ifndef TROUPE_ENTITY_STATE_JOURNAL_H
+#define TROUPE_ENTITY_STATE_JOURNAL_H
+
+#include "entity/local.h"
+
+/* Writes any row in the entity's shard, which it fills in. The name of a cell must not begin with "t". The errors of
+ * troupe_entity_save. */
+troupe_err_t trp_journal_write(troupe_actor_t *self, troupe_store_row_t *row);
+
+/* Takes a page. The rows (fence/rows.h) are valid for the call. An error fails the entity. */
+typedef troupe_err_t (*trp_journal_page_fn)(troupe_actor_t *self, void *state, trp_view_t rows,
+                                            bool is_full, void *context);
+
+/* Reads a page of the entity's shard, with all that earlier callbacks have written. `fn` runs as a callback of the
+ * entity, unless that has stopped. If the page is corrupt, the entity fails. ENOMEM. */
+troupe_err_t trp_journal_read(troupe_actor_t *self, const troupe_store_query_t *query,
+                              trp_journal_page_fn fn, void *context);
+
+#endif

@@ -1,0 +1,42 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/state/lease.h"
+
+bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard)
+{
+    const trp_entities_t *entities = local->entities;
+    if (shard->lane->config->options.is_durable) {
+        /* In this order: a lease of the next generation must not count for this one. */
+        return trp_clock_boot() < atomic_load(&entities->store.lease_until) &&
+               !trp_shard_is_lost(local, shard) && !atomic_load(&entities->store.is_full);
+    }
+    /* Reading the clock would cost as much as the message, so it is read once a round. */
+    if (TRP_UNLIKELY(local->boot_read_at != local->d->now)) {
+        local->boot_read_at = local->d->now;
+        local->boot_ns = trp_clock_boot();
+    }
+    /* Relaxed: an older value is only shorter. */
+    return local->boot_ns < atomic_load_explicit(&entities->lease_until, memory_order_relaxed);
+}
+
+/* Those that still cannot run are parked again. */
+static void lease_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    (void)alarm;
+    trp_parking_release(d, &trp_local_of(d)->parking);
+}
+
+bool trp_lease_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_local_t *local = trp_local_of(d);
+    if (TRP_LIKELY(trp_lease_holds(local, trp_entity_of(cell)->shard))) {
+        return true;
+    }
+    d->park_on = &local->parking;
+    if (!trp_wheel_is_armed(&local->lease_alarm.timer)) {
+        local->lease_alarm.fn = lease_on_alarm;
+        trp_alarm_set(d, &local->lease_alarm, d->now + TRP_LEASE_POLL_NS);
+    }
+    return false;
+}

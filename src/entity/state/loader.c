@@ -1,0 +1,245 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/state/loader.h"
+
+#include "actor/delivery/mailbox.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/scheduler/activation.h"
+#include "entity/fence/rows.h"
+#include "entity/state/lease.h"
+#include "entity/state/stored.h"
+#include "entity/state/timers.h"
+
+#define LOADER_LOADS_MAX 256u /* Entities of one dispatcher that are read at a time. */
+#define LOADER_PAGE_LEN 1000u
+#define LOADER_PAGE_SIZE (256u * 1024u)
+
+typedef struct loader_page {
+    const trp_read_t *read;
+    trp_read_t *next; /* NULL: the entity has started, or failed. */
+    const char *what; /* These two say what was being loaded. */
+    uint64_t seq;
+} loader_page_t;
+
+static trp_read_t *loader_read(troupe_store_range_t range, const troupe_store_row_t *from)
+{
+    const troupe_store_query_t query = {range, *from, LOADER_PAGE_LEN, LOADER_PAGE_SIZE};
+    return trp_read_create(&query);
+}
+
+trp_read_t *trp_loader_prepare(const trp_shard_t *shard, troupe_text_t key)
+{
+    const troupe_store_row_t from = {.shard = shard->lane->config->kind->id + shard->number,
+                                     .key = key};
+    return loader_read(TROUPE_STORE_CELLS, &from);
+}
+
+/* ---- in the entity --------------------------------------------------------------------------- */
+
+static troupe_err_t loader_take_cell(troupe_actor_t *self, const troupe_store_row_t *row,
+                                     loader_page_t *page)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    page->what = row->name.size == 0 ? "state" : "cell";
+    page->seq = row->seq;
+    if (row->name.size == 0) {
+        entity->seq = row->seq;
+        if (row->type.size == 0) { /* It was deleted. */
+            return TROUPE_OK;
+        }
+        return config->options.restore != NULL
+                   ? trp_stored_deliver(self, config->options.restore, row)
+                   : TROUPE_ETYPE;
+    }
+    if (trp_cell_is_timer(row)) {
+        return trp_entity_timers_load(entity, row);
+    }
+    return config->extension.on_cell != NULL ? config->extension.on_cell(self, self->state, row)
+                                             : TROUPE_EBODY;
+}
+
+static troupe_err_t loader_take_event(troupe_actor_t *self, const troupe_store_row_t *row,
+                                      loader_page_t *page)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    page->what = "event";
+    page->seq = ++entity->seq;
+    return row->seq == entity->seq
+               ? trp_stored_deliver(self, trp_entity_config(entity)->options.apply, row)
+               : TROUPE_EBODY;
+}
+
+/* Sets the next page, if there is one. `last` is this page's last row. */
+static troupe_err_t loader_plan(const trp_entity_t *entity, const troupe_store_row_t *last,
+                                loader_page_t *page)
+{
+    const trp_read_t *read = page->read;
+    const troupe_kind_options_t *options = &trp_entity_config(entity)->options;
+    troupe_store_row_t from = {.shard = read->query.from.shard, .key = trp_entity_key(entity)};
+    bool has_cells = read->query.range == TROUPE_STORE_CELLS;
+    char name[TROUPE_STORE_KEY_SIZE_MAX + 1] = "";
+    if (has_cells && read->is_full) {
+        if (last->name.size > TROUPE_STORE_KEY_SIZE_MAX) {
+            return TROUPE_EBODY;
+        }
+        memcpy(name, last->name.data, last->name.size);
+        from.name = (troupe_text_t){name, last->name.size + 1};
+        page->next = loader_read(TROUPE_STORE_CELLS, &from);
+    } else if (options->is_durable && options->apply != NULL && (has_cells || read->is_full)) {
+        from.seq = entity->seq + 1;
+        page->next = loader_read(TROUPE_STORE_LOG, &from);
+    } else {
+        return TROUPE_OK;
+    }
+    return page->next != NULL ? TROUPE_OK : TROUPE_ENOMEM;
+}
+
+static troupe_err_t loader_take_rows(troupe_actor_t *self, loader_page_t *page)
+{
+    const trp_entity_t *entity = trp_entity_of(self);
+    const trp_read_t *read = page->read;
+    bool is_saved = !trp_entity_config(entity)->options.is_durable && entity->extra != NULL;
+    trp_view_t rows = trp_buf_view(is_saved ? &entity->extra->saved : &read->rows);
+    troupe_store_row_t row = {.name = {"", 0}};
+    troupe_err_t err = read->error;
+    while (err == TROUPE_OK && trp_rows_take(&rows, &row)) {
+        err = read->query.range == TROUPE_STORE_CELLS ? loader_take_cell(self, &row, page)
+                                                      : loader_take_event(self, &row, page);
+    }
+    return err == TROUPE_OK ? loader_plan(entity, &row, page) : err;
+}
+
+/* Whoever asks gets EBODY. */
+static void loader_fail(troupe_actor_t *self, const loader_page_t *page, troupe_err_t error)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_stored_report(trp_entity_of(self), page->what, page->seq, error);
+    trp_fail(d, self, error);
+    for (uint32_t left = self->mail_len; left > 0 && self->head != NULL; left--) {
+        trp_drop(d, trp_mailbox_pop(d, self), TROUPE_DROP_BAD_BODY);
+    }
+}
+
+static void loader_start(troupe_actor_t *self)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    self->flags &= ~(uint32_t)TRP_CELL_LOADING;
+    atomic_fetch_sub(&config->kind->loading, 1);
+    troupe_err_t err =
+        config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
+    if (err != TROUPE_OK) {
+        trp_stored_report(entity, "start", entity->seq, err);
+        trp_fail(self->dispatcher, self, err);
+    }
+    entity->has_started = err == TROUPE_OK && !self->dispatcher->must_stop;
+    entity->used_ms = (uint32_t)(self->dispatcher->now / TRP_NS_PER_MS);
+}
+
+static void loader_take_page(troupe_actor_t *self, void *context)
+{
+    loader_page_t *page = context;
+    if ((self->flags & TRP_CELL_NEWBORN) != 0) {
+        trp_birth(self->dispatcher, self);
+    }
+    if ((self->flags & TRP_CELL_STOPPING) != 0) {
+        return;
+    }
+    troupe_err_t err = loader_take_rows(self, page);
+    if (err != TROUPE_OK) {
+        loader_fail(self, page, err);
+    } else if (page->next == NULL) {
+        loader_start(self);
+    }
+}
+
+/* ---- on the dispatcher ----------------------------------------------------------------------- */
+
+static void loader_on_page(trp_dispatcher_t *d, trp_read_t *read);
+static void loader_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+static void loader_wake(trp_local_t *local, uint64_t at)
+{
+    local->load_alarm.fn = loader_on_alarm;
+    if (!trp_wheel_is_armed(&local->load_alarm.timer) || at < local->load_alarm.timer.deadline_ns) {
+        trp_alarm_set(local->d, &local->load_alarm, at);
+    }
+}
+
+static void loader_ask(trp_local_t *local, trp_read_t *read, uint64_t owner)
+{
+    read->owner = owner;
+    read->done = loader_on_page;
+    trp_writer_read(atomic_load(&local->entities->writer), local->d->index, read);
+}
+
+/* False: the page must wait for the lease. */
+static bool loader_try_page(trp_local_t *local, trp_read_t *read)
+{
+    troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
+    loader_page_t page = {.read = read, .what = "store"};
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+        if (!trp_lease_holds(local, trp_entity_of(cell)->shard)) {
+            return false;
+        }
+        trp_activation_call(local->d, cell, true, loader_take_page, &page);
+    }
+    if (page.next != NULL) {
+        loader_ask(local, page.next, read->owner);
+    } else if (read->done != NULL) {
+        local->loads_len--;
+        if (!trp_list_is_empty(&local->loads)) {
+            loader_wake(local, 0);
+        }
+    }
+    trp_read_destroy(read);
+    return true;
+}
+
+static void loader_on_page(trp_dispatcher_t *d, trp_read_t *read)
+{
+    trp_local_t *local = trp_local_of(d);
+    if (!loader_try_page(local, read)) {
+        trp_list_push_back(&local->loaded, &read->link);
+        loader_wake(local, d->now + TRP_LEASE_POLL_NS);
+    }
+}
+
+static void loader_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_local_t *local = trp_local_of(d);
+    trp_list_t loaded;
+    (void)alarm;
+    while (local->loads_len < LOADER_LOADS_MAX && !trp_list_is_empty(&local->loads)) {
+        trp_read_t *read = TRP_CONTAINER_OF(trp_list_pop_front(&local->loads), trp_read_t, link);
+        local->loads_len++;
+        loader_ask(local, read, read->owner);
+    }
+    trp_list_init(&loaded);
+    trp_list_append(&loaded, &local->loaded);
+    while (!trp_list_is_empty(&loaded)) {
+        loader_on_page(d, TRP_CONTAINER_OF(trp_list_pop_front(&loaded), trp_read_t, link));
+    }
+}
+
+/* An entity without a store has nothing to read, so its empty page is ready at once. */
+void trp_loader_begin(trp_local_t *local, trp_entity_t *entity, trp_read_t *read)
+{
+    const trp_kind_config_t *config = trp_entity_config(entity);
+    entity->cell->flags |= TRP_CELL_LOADING;
+    atomic_fetch_add(&config->kind->loading, 1);
+    read->owner = entity->cell->id;
+    trp_list_push_back(config->options.is_durable ? &local->loads : &local->loaded, &read->link);
+    loader_wake(local, 0);
+}
+
+void trp_loader_fini(trp_local_t *local)
+{
+    trp_alarm_cancel(local->d, &local->load_alarm);
+    trp_list_append(&local->loads, &local->loaded);
+    while (!trp_list_is_empty(&local->loads)) {
+        trp_read_destroy(TRP_CONTAINER_OF(trp_list_pop_front(&local->loads), trp_read_t, link));
+    }
+}

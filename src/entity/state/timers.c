@@ -1,0 +1,271 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/state/timers.h"
+
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/scheduler/activation.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/memory.h"
+#include "entity/state/lease.h"
+#include "entity/state/stored.h"
+#include "entity/state/transaction.h"
+
+#define TIMERS_MAX 1024u
+#define TIMERS_WAIT_MAX_MS 60000u
+#define TIMERS_DELAY_MAX_MS (UINT64_C(1) << 48)
+
+typedef struct entity_timer {
+    trp_node_link_t link;
+    troupe_store_row_t row; /* Its texts lie in `bytes`. */
+    char bytes[];
+} entity_timer_t;
+
+uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms)
+{
+    uint64_t now_ms = trp_clock_wall_ms();
+    uint64_t wait_ms = due_ms > now_ms ? due_ms - now_ms : 0;
+    return trp_dispatcher_now(d) +
+           trp_clock_from_ms(wait_ms < TIMERS_WAIT_MAX_MS ? wait_ms : TIMERS_WAIT_MAX_MS);
+}
+
+/* ---- the list -------------------------------------------------------------------------------- */
+
+static entity_timer_t *timers_first(const trp_entity_t *entity)
+{
+    trp_node_link_t *link = entity->extra != NULL ? trp_list_first(&entity->extra->timers) : NULL;
+    return link != NULL ? TRP_CONTAINER_OF(link, entity_timer_t, link) : NULL;
+}
+
+static entity_timer_t *timers_find(const trp_entity_t *entity, uint64_t key)
+{
+    if (entity->extra == NULL) {
+        return NULL;
+    }
+    TRP_LIST_FOREACH (link, &entity->extra->timers) {
+        entity_timer_t *timer = TRP_CONTAINER_OF(link, entity_timer_t, link);
+        if (trp_load_be64(timer->row.name.data + 1) == key) {
+            return timer;
+        }
+    }
+    return NULL;
+}
+
+/* NULL: no memory. */
+static entity_timer_t *timers_make(trp_entity_t *entity, const troupe_store_row_t *row)
+{
+    size_t size = sizeof(entity_timer_t) + TRP_TIMER_NAME_SIZE + row->type.size + row->body.size;
+    entity_timer_t *timer = trp_entity_extra(entity) != NULL ? trp_calloc(1, size) : NULL;
+    if (timer == NULL) {
+        return NULL;
+    }
+    timer->row = *row;
+    timer->row.op = TROUPE_STORE_PUT;
+    timer->row.key = trp_entity_key(entity);
+    troupe_text_t *texts[] = {&timer->row.name, &timer->row.type, &timer->row.body};
+    char *at = timer->bytes;
+    for (size_t i = 0; i < TRP_ARRAY_LEN(texts); i++) {
+        trp_copy(at, texts[i]->data, texts[i]->size);
+        texts[i]->data = at;
+        at += texts[i]->size;
+    }
+    return timer;
+}
+
+static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+static void timers_arm(const trp_entity_t *entity)
+{
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    const entity_timer_t *first = timers_first(entity);
+    entity->extra->alarm.fn = timers_on_alarm;
+    if (first != NULL) {
+        trp_alarm_set(d, &entity->extra->alarm, trp_wall_deadline(d, first->row.time_ms));
+    } else {
+        trp_alarm_cancel(d, &entity->extra->alarm);
+    }
+}
+
+static void timers_insert(const trp_entity_t *entity, entity_timer_t *timer)
+{
+    trp_node_link_t *head = &entity->extra->timers.head;
+    trp_node_link_t *before = head->prev;
+    while (before != head &&
+           TRP_CONTAINER_OF(before, entity_timer_t, link)->row.time_ms > timer->row.time_ms) {
+        before = before->prev;
+    }
+    trp_list_insert_before(before->next, &timer->link);
+    entity->extra->timers_len++;
+    timers_arm(entity);
+}
+
+static void timers_remove(const trp_entity_t *entity, entity_timer_t *timer)
+{
+    trp_list_remove(&timer->link);
+    entity->extra->timers_len--;
+    timers_arm(entity);
+}
+
+troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row_t *row)
+{
+    entity_timer_t *timer = timers_make(entity, row);
+    if (timer == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    timers_insert(entity, timer);
+    return TROUPE_OK;
+}
+
+uint64_t trp_entity_timers_fini(trp_entity_t *entity)
+{
+    entity_timer_t *timer = timers_first(entity);
+    uint64_t due_ms = timer != NULL ? timer->row.time_ms : 0;
+    for (; timer != NULL; timer = timers_first(entity)) {
+        timers_remove(entity, timer);
+        trp_free(timer);
+    }
+    return due_ms;
+}
+
+/* ---- setting and cancelling ------------------------------------------------------------------ */
+
+/* Writes the timer's cell, and replaces the one of that key. */
+static troupe_err_t timers_put(trp_entity_t *entity, const troupe_store_row_t *row)
+{
+    entity_timer_t *before = timers_find(entity, trp_load_be64(row->name.data + 1));
+    if (before == NULL && entity->extra != NULL && entity->extra->timers_len >= TIMERS_MAX) {
+        return TROUPE_EFULL;
+    }
+    entity_timer_t *timer = timers_make(entity, row);
+    troupe_err_t err = timer != NULL ? trp_transaction_write(entity, &timer->row) : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(timer);
+        return err;
+    }
+    if (before != NULL) {
+        timers_remove(entity, before);
+        trp_free(before);
+    }
+    timers_insert(entity, timer);
+    return TROUPE_OK;
+}
+
+static troupe_err_t timers_write_removal(trp_entity_t *entity, const entity_timer_t *timer)
+{
+    troupe_store_row_t row = {
+        .op = TROUPE_STORE_DELETE, .key = timer->row.key, .name = timer->row.name};
+    return trp_transaction_write(entity, &row);
+}
+
+static troupe_err_t timers_cancel(trp_entity_t *entity, entity_timer_t *timer)
+{
+    troupe_err_t err = timers_write_removal(entity, timer);
+    if (err == TROUPE_OK) {
+        timers_remove(entity, timer);
+        trp_free(timer);
+    }
+    return err;
+}
+
+troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity)
+{
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK && timers_first(entity) != NULL) {
+        err = timers_cancel(entity, timers_first(entity));
+    }
+    return err;
+}
+
+static troupe_err_t timers_start(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
+                                 uint64_t period_ms, const trp_typed_body_t *body)
+{
+    char name[TRP_TIMER_NAME_SIZE] = "t";
+    trp_entity_t *entity = NULL;
+    troupe_store_row_t row;
+    troupe_err_t err = trp_transaction_enter(self, true, &entity);
+    if (err == TROUPE_OK) {
+        err = delay_ms <= TIMERS_DELAY_MAX_MS ? trp_transaction_encode(entity, body, &row)
+                                              : TROUPE_EINVAL;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    trp_store_be64(name + 1, key);
+    row.name = (troupe_text_t){name, sizeof(name)};
+    row.seq = period_ms;
+    row.time_ms = trp_clock_wall_ms() + delay_ms +
+                  1; /* The clock is rounded down, and no timer fires early. */
+    return timers_put(entity, &row);
+}
+
+troupe_err_t troupe_entity_timer_once(troupe_actor_t *self, uint64_t key, uint64_t delay_ms,
+                                      troupe_type_t type, const void *body, size_t size)
+{
+    return timers_start(self, key, delay_ms, 0, &(trp_typed_body_t){type, body, size});
+}
+
+troupe_err_t troupe_entity_timer_every(troupe_actor_t *self, uint64_t key, uint64_t period_ms,
+                                       troupe_type_t type, const void *body, size_t size)
+{
+    return period_ms == 0 ? TROUPE_EINVAL
+                          : timers_start(self, key, period_ms, period_ms,
+                                         &(trp_typed_body_t){type, body, size});
+}
+
+troupe_err_t troupe_entity_timer_cancel(troupe_actor_t *self, uint64_t key)
+{
+    trp_entity_t *entity = NULL;
+    troupe_err_t err = trp_transaction_enter(self, true, &entity);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    entity_timer_t *timer = timers_find(entity, key);
+    return timer != NULL ? timers_cancel(entity, timer) : TROUPE_ENOENT;
+}
+
+bool troupe_entity_timer_is_active(const troupe_actor_t *self, uint64_t key)
+{
+    return trp_is_here(self) && trp_cell_is_stateful(self) &&
+           timers_find(trp_entity_of(self), key) != NULL;
+}
+
+/* ---- firing ---------------------------------------------------------------------------------- */
+
+/* The timer is removed or reset in the transaction of its own receive. */
+static void timers_fire(troupe_actor_t *self, void *context)
+{
+    trp_entity_t *entity = trp_entity_of(self);
+    entity_timer_t *timer = context;
+    troupe_store_row_t next = timer->row;
+    uint64_t now_ms = trp_clock_wall_ms();
+    uint64_t period_ms = next.seq;
+    timers_remove(entity, timer);
+    if (period_ms != 0 && now_ms >= next.time_ms) {
+        next.time_ms += ((now_ms - next.time_ms) / period_ms + 1) * period_ms;
+    }
+    troupe_err_t err =
+        period_ms != 0 ? timers_put(entity, &next) : timers_write_removal(entity, timer);
+    if (err == TROUPE_OK) {
+        err = trp_stored_deliver(self, self->receive, &timer->row);
+    }
+    trp_free(timer);
+    if (err != TROUPE_OK) {
+        trp_stored_report(entity, "timer", entity->seq, err);
+        trp_fail(self->dispatcher, self, err);
+    }
+}
+
+static void timers_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_entity_t *entity = TRP_CONTAINER_OF(alarm, trp_entity_extra_t, alarm)->entity;
+    entity_timer_t *timer = timers_first(entity);
+    if (timer->row.time_ms > trp_clock_wall_ms()) {
+        timers_arm(entity);
+    } else if ((entity->cell->flags & TRP_CELL_BLOCKED) != 0 ||
+               entity->shard->state != TRP_SHARD_OPEN ||
+               !trp_lease_holds(trp_local_of(d), entity->shard)) {
+        trp_alarm_set(d, alarm, d->now + TRP_LEASE_POLL_NS);
+    } else {
+        trp_activation_call(d, entity->cell, true, timers_fire, timer);
+    }
+}

@@ -1,0 +1,32 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Durable timers of a running entity. Each is a cell whose name is "t" and its key, with its period as `seq`.
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_STATE_TIMERS_H
+#define TROUPE_ENTITY_STATE_TIMERS_H
+
+#include "entity/local.h"
+
+#define TRP_TIMER_NAME_SIZE 9u
+
+static inline bool trp_cell_is_timer(const troupe_store_row_t *row)
+{
+    return row->name.size == TRP_TIMER_NAME_SIZE && row->name.data[0] == 't';
+}
+
+/* Adds a timer that was read from the store. ENOMEM. */
+troupe_err_t trp_entity_timers_load(trp_entity_t *entity, const troupe_store_row_t *row);
+
+/* Writes the removal of all timers. */
+troupe_err_t trp_entity_timers_cancel_all(trp_entity_t *entity);
+
+/* Frees the timers of an entity that has ended. Returns when the first is due; 0: it had none. */
+uint64_t trp_entity_timers_fini(trp_entity_t *entity);
+
+/* When a time of the wall clock comes, on the dispatcher's. The wall clock may jump, so it is a minute at most. */
+uint64_t trp_wall_deadline(trp_dispatcher_t *d, uint64_t due_ms);
+
+#endif

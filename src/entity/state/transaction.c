@@ -1,0 +1,323 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/state/transaction.h"
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/lifecycle/lifecycle.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/memory.h"
+#include "entity/fence/rows.h"
+
+typedef enum transaction_outcome {
+    TRANSACTION_OPEN,
+    TRANSACTION_CONFIRMED,
+    TRANSACTION_LOST,
+} transaction_outcome_t;
+
+static transaction_outcome_t transaction_outcome(const trp_local_t *local, uint64_t position)
+{
+    uint64_t confirmed = trp_writer_confirmed(&local->entities->store);
+    if (position != 0 && position >> TRP_GENERATION_SHIFT != confirmed >> TRP_GENERATION_SHIFT) {
+        return TRANSACTION_LOST;
+    }
+    return position <= confirmed ? TRANSACTION_CONFIRMED : TRANSACTION_OPEN;
+}
+
+bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity)
+{
+    return transaction_outcome(local, entity->position) == TRANSACTION_OPEN;
+}
+
+trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity)
+{
+    if (entity->extra == NULL && (entity->extra = trp_calloc(1, sizeof(*entity->extra))) != NULL) {
+        entity->extra->entity = entity;
+        trp_buf_init(&entity->extra->saved, TRP_TRANSACTION_SIZE_MAX);
+        trp_list_init(&entity->extra->timers);
+    }
+    return entity->extra;
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable,
+                                   trp_entity_t **ret_entity)
+{
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    trp_entity_t *entity = trp_entity_of(self);
+    if (!trp_cell_is_stateful(self) ||
+        (must_be_durable && !trp_entity_config(entity)->options.is_durable)) {
+        return TROUPE_EPERM;
+    }
+    if (entity->has_failed || entity->is_deleted) {
+        return TROUPE_ESTOPPED;
+    }
+    if ((self->flags & TRP_CELL_LOADING) != 0) {
+        return TROUPE_EAGAIN;
+    }
+    *ret_entity = entity;
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_transaction_encode(const trp_entity_t *entity, const trp_typed_body_t *body,
+                                    troupe_store_row_t *ret_row)
+{
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    trp_view_t bytes;
+    troupe_err_t err = trp_typed_body_encode(d->types, body, &trp_local_of(d)->scratch, &bytes);
+    if (err != TROUPE_OK || bytes.size > TROUPE_ENTITY_BODY_SIZE_MAX) {
+        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    }
+    const trp_type_t *type = trp_types_at(d->types, body->type.id);
+    *ret_row = (troupe_store_row_t){.key = trp_entity_key(entity),
+                                    .type = troupe_text_from(type->name),
+                                    .version = type->version,
+                                    .body = {(const char *)bytes.data, bytes.size}};
+    return TROUPE_OK;
+}
+
+troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row)
+{
+    trp_dispatcher_t *d = entity->cell->dispatcher;
+    if (row->key.size > TROUPE_STORE_KEY_SIZE_MAX || row->name.size > TROUPE_STORE_KEY_SIZE_MAX ||
+        row->body.size > TROUPE_STORE_BODY_SIZE_MAX) {
+        return TROUPE_ETOOBIG;
+    }
+    row->shard = trp_entity_config(entity)->kind->id + entity->shard->number;
+    d->attention = true;
+    return trp_rows_add(&trp_local_of(d)->rows, row);
+}
+
+/* ---- deferred messages ----------------------------------------------------------------------- */
+
+static troupe_ref_t transaction_receiver(trp_message_t *message)
+{
+    return (troupe_ref_t){trp_message_extension(message)[0], message->target};
+}
+
+/* A message of type 0 stands for troupe_reply_error, and is not counted. */
+static void transaction_release(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (message->type != 0) {
+        d->kept--;
+        trp_send_on(d, message, transaction_receiver(message));
+        return;
+    }
+    troupe_err_t error = TROUPE_OK;
+    memcpy(&error, trp_message_payload(message), sizeof(error));
+    trp_ask_reply_fail(d, transaction_receiver(message), error);
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+/* If the message is an answer, its ask fails with `error`. */
+static void transaction_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_err_t error)
+{
+    const troupe_ref_t to = transaction_receiver(message);
+    if (trp_id_is_ask(to.id)) {
+        trp_ask_reply_fail(d, to, error);
+    }
+    if (message->type != 0) {
+        d->kept--;
+        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, to, trp_message_sender(d, message),
+                            message->type, NULL);
+    }
+    trp_message_free(&d->channel_set.pool, message);
+}
+
+static void transaction_flush(trp_local_t *local)
+{
+    while (local->deferred.first != NULL) {
+        transaction_outcome_t outcome =
+            transaction_outcome(local, trp_message_extension(local->deferred.first)[1]);
+        if (outcome == TRANSACTION_OPEN) {
+            return;
+        }
+        trp_message_t *message = trp_mail_queue_pop(&local->deferred);
+        if (outcome == TRANSACTION_CONFIRMED) {
+            transaction_release(local->d, message);
+        } else {
+            transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
+        }
+    }
+}
+
+void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size)
+{
+    (void)payload;
+    (void)size;
+    transaction_flush(trp_local_of(d));
+}
+
+/* Sends a message once the writer has reached `position`. Earlier messages with that position go first. */
+static void transaction_send_at(trp_local_t *local, trp_message_t *message, uint64_t position)
+{
+    transaction_outcome_t outcome = transaction_outcome(local, position);
+    if (outcome == TRANSACTION_OPEN) {
+        trp_message_extension(message)[1] = position;
+        trp_mail_queue_push(&local->deferred, message);
+    } else if (outcome == TRANSACTION_CONFIRMED) {
+        transaction_flush(local);
+        transaction_release(local->d, message);
+    } else {
+        transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
+    }
+}
+
+/* The queue is ordered by position, so an entity that must wait at all waits for the dispatcher's last append. */
+static uint64_t transaction_position(const trp_local_t *local, trp_entity_t *entity)
+{
+    if (trp_transaction_is_open(local, entity) && local->position > entity->position) {
+        entity->position = local->position;
+    }
+    return entity->position;
+}
+
+static bool transaction_is_running(const trp_dispatcher_t *d, uint64_t sender)
+{
+    return d->current != NULL && trp_cell_is_stateful(d->current) &&
+           (sender == d->current->id || trp_id_is_ask(sender));
+}
+
+/* Streams and large answers also leave between callbacks, and even after their entity has ended. */
+bool trp_transaction_must_defer(trp_dispatcher_t *d, uint64_t sender)
+{
+    if (transaction_is_running(d, sender)) {
+        return true;
+    }
+    if (d->current != NULL || sender == 0 || trp_id_is_ask(sender) ||
+        trp_id_dispatcher(sender) != d->index) {
+        return false;
+    }
+    const troupe_actor_t *cell = trp_cell_find(d, sender);
+    return cell != NULL ? trp_cell_is_stateful(cell) : trp_local_of(d)->deferred.first != NULL;
+}
+
+void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref_t to)
+{
+    trp_dispatcher_t *d = local->d;
+    trp_message_extension(message)[0] = to.node;
+    message->target = to.id;
+    d->kept += message->type != 0;
+    if (transaction_is_running(d, message->sender)) {
+        trp_mail_queue_push(&local->sent, message);
+        d->attention = true;
+        return;
+    }
+    troupe_actor_t *cell = trp_cell_find(d, message->sender);
+    transaction_send_at(local, message,
+                        cell != NULL ? transaction_position(local, trp_entity_of(cell))
+                                     : local->position);
+}
+
+/* A new reference to a body that holds the message's bytes or object. NULL: no memory. */
+static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *out)
+{
+    if (out->shared != NULL) {
+        return trp_body_ref(out->shared);
+    }
+    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, out->size, false);
+    if (body != NULL) {
+        body->type = out->type;
+        memcpy(body->data, out->data, out->size);
+    }
+    return body;
+}
+
+troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
+{
+    bool is_shared = out->shared != NULL || out->size > TRP_INLINE_SIZE_MAX;
+    trp_body_t *body = is_shared ? transaction_share(d, out) : NULL;
+    size_t size = is_shared ? sizeof(trp_body_t *) : out->size;
+    trp_message_t *message =
+        is_shared && body == NULL
+            ? NULL
+            : trp_message_take(&d->channel_set.pool, TRP_DEFERRED_WORDS, size, false);
+    if (message == NULL) {
+        troupe_body_unref(&body);
+        return TROUPE_EOVERLOAD;
+    }
+    trp_copy(trp_message_payload(message), is_shared ? (const void *)&body : out->data, size);
+    if (is_shared) {
+        message->flags |= TRP_MESSAGE_SHARED;
+        message->size = trp_body_weight(body);
+    }
+    message->type = out->is_system ? 0 : out->type;
+    message->sender = out->sender.id;
+    d->user.made += !out->is_system;
+    trp_transaction_send(trp_local_of(d), message, out->to);
+    return TROUPE_OK;
+}
+
+/* ---- the end of a callback ------------------------------------------------------------------- */
+
+/* An answer fails with EFAILED. If it is for the message that failed, that ask already has its own error. */
+void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_local_t *local = trp_local_of(d);
+    trp_message_t *message = NULL;
+    trp_entity_of(cell)->has_failed = true;
+    trp_buf_clear(&local->rows);
+    while ((message = trp_mail_queue_pop(&local->sent)) != NULL) {
+        transaction_drop(d, message, TROUPE_EFAILED);
+    }
+}
+
+/* Without a store, the rows are states, and the last one counts. One without a type is a deletion. */
+static troupe_err_t transaction_keep(trp_entity_t *entity, trp_view_t rows)
+{
+    troupe_store_row_t last = {0};
+    while (trp_rows_take(&rows, &last)) {
+    }
+    trp_entity_extra_t *extra = trp_entity_extra(entity);
+    if (extra == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    size_t size = extra->saved.size;
+    trp_buf_clear(&extra->saved);
+    troupe_err_t err = last.type.size > 0 ? trp_rows_add(&extra->saved, &last) : TROUPE_OK;
+    extra->saved.size = err == TROUPE_OK ? extra->saved.size : size;
+    return err;
+}
+
+static troupe_err_t transaction_commit(trp_local_t *local, trp_entity_t *entity)
+{
+    if (!trp_entity_config(entity)->options.is_durable) {
+        return transaction_keep(entity, trp_buf_view(&local->rows));
+    }
+    troupe_err_t err =
+        trp_writer_append(atomic_load(&local->entities->writer), local->d->index,
+                          entity->shard->generation, trp_buf_view(&local->rows), &entity->position);
+    local->position = entity->position > local->position ? entity->position : local->position;
+    return err;
+}
+
+void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_local_t *local = trp_local_of(d);
+    trp_entity_t *entity = trp_entity_of(cell);
+    if (entity->has_failed) { /* Its callback may have gone on, and `stop` follows. */
+        trp_transaction_failed(d, cell);
+    }
+    troupe_err_t err = local->rows.size > 0 ? transaction_commit(local, entity) : TROUPE_OK;
+    trp_buf_clear(&local->rows);
+    if (err != TROUPE_OK) {
+        trp_fail(d, cell, err);
+    }
+    trp_mail_queue_t sent = local->sent;
+    trp_message_t *message = NULL;
+    local->sent.first = NULL;
+    while ((message = trp_mail_queue_pop(&sent)) != NULL) {
+        transaction_send_at(local, message, transaction_position(local, entity));
+    }
+}
+
+void trp_transaction_fini(trp_local_t *local)
+{
+    trp_message_t *message = NULL;
+    while ((message = trp_mail_queue_pop(&local->deferred)) != NULL) {
+        transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
+    }
+}

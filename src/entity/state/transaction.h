@@ -1,0 +1,52 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What one callback of a stateful entity writes and sends. Both are collected until the callback has returned:
+ *
+ *     rows --callback succeeded--> the writer --confirmed--.
+ *     sent --------------------------> deferred -----------+--> receivers
+ *
+ * Thread rule: owner dispatcher. */
+
+#ifndef TROUPE_ENTITY_STATE_TRANSACTION_H
+#define TROUPE_ENTITY_STATE_TRANSACTION_H
+
+#include "entity/mail/envelope.h"
+
+#define TRP_TRANSACTION_SIZE_MAX ((size_t)8 * 1024 * 1024)
+#define TRP_DEFERRED_WORDS                                                                         \
+    2u /* Of a deferred message's extension: the receiver's node, and a position. */
+
+/* Gives the entity that may write now. ETHREAD, EINVAL; EPERM: `self` is not stateful, or is not durable although it
+ * must be; EAGAIN: it is loading; ESTOPPED: it has failed. */
+troupe_err_t trp_transaction_enter(troupe_actor_t *self, bool must_be_durable,
+                                   trp_entity_t **ret_entity);
+
+/* A row of the entity's key, with the body and its type. The bytes of an object lie in the dispatcher's scratch
+ * buffer. */
+troupe_err_t trp_transaction_encode(const trp_entity_t *entity, const trp_typed_body_t *body,
+                                    troupe_store_row_t *ret_row);
+
+/* Adds a row for the entity's shard. ETOOBIG, ENOMEM. */
+troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row);
+
+/* Takes over a message with TRP_DEFERRED_WORDS, which the running entity sends and has counted as made. */
+void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref_t to);
+
+/* Whether some of its writes are neither confirmed nor lost. */
+bool trp_transaction_is_open(const trp_local_t *local, const trp_entity_t *entity);
+
+/* The entity's extra part, made if need be. NULL: no memory. */
+trp_entity_extra_t *trp_entity_extra(trp_entity_t *entity);
+
+/* The hooks of these names, and the writer's task. */
+void trp_transaction_failed(trp_dispatcher_t *d, troupe_actor_t *cell);
+void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell);
+bool trp_transaction_must_defer(trp_dispatcher_t *d, uint64_t sender);
+troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *out);
+void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size);
+
+/* Drops what still waits. */
+void trp_transaction_fini(trp_local_t *local);
+
+#endif

@@ -1,0 +1,112 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "entity/wire.h"
+
+#define WIRE_HEAD_SIZE 10u /* Kind, flags and id. */
+#define WIRE_OFFER_SIZE 6u /* Without the name. */
+#define WIRE_CLAIM_SIZE 16u
+#define WIRE_SET_SIZE (TROUPE_KIND_SHARDS / 8u)
+#define WIRE_GRANT_SIZE (WIRE_CLAIM_SIZE + 2 * WIRE_SET_SIZE)
+
+bool trp_envelope_is_valid(trp_view_t envelope)
+{
+    if (envelope.size < TRP_TRAILER_SIZE) {
+        return false;
+    }
+    size_t rest = envelope.size - TRP_TRAILER_SIZE;
+    const trp_trailer_t trailer = trp_trailer_get(envelope.data + rest);
+    return (trailer.op == TRP_OP_DELIVER || trailer.op == TRP_OP_RETURN) &&
+           (trailer.flags & ~TRP_MAIL_WIRE_FLAGS) == 0 && trailer.key_size <= rest &&
+           trailer.shard < TROUPE_KIND_SHARDS && trailer.origin_kind < TRP_KINDS_MAX &&
+           ((trailer.flags & TRP_MAIL_MARKER) == 0 || rest - trailer.key_size == TRP_MARKER_SIZE);
+}
+
+static void wire_put_set(uint8_t *out, const trp_shard_set_t *set)
+{
+    for (size_t i = 0; i < TRP_SHARD_SET_WORDS; i++) {
+        trp_store_le64(out + i * sizeof(uint64_t), set->words[i]);
+    }
+}
+
+static void wire_get_set(const uint8_t *in, trp_shard_set_t *ret_set)
+{
+    for (size_t i = 0; i < TRP_SHARD_SET_WORDS; i++) {
+        ret_set->words[i] = trp_load_le64(in + i * sizeof(uint64_t));
+    }
+}
+
+static size_t wire_fields_size(uint8_t kind)
+{
+    return kind == TRP_CONTROL_GRANT   ? WIRE_GRANT_SIZE
+           : kind == TRP_CONTROL_CLAIM ? WIRE_CLAIM_SIZE
+                                       : 0;
+}
+
+troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
+{
+    uint8_t bytes[WIRE_HEAD_SIZE + WIRE_GRANT_SIZE] = {control->kind, control->flags};
+    uint8_t *fields = bytes + WIRE_HEAD_SIZE;
+    trp_store_le64(bytes + 2, control->id);
+    trp_store_le64(fields, control->epoch);
+    trp_store_le64(fields + 8,
+                   control->kind == TRP_CONTROL_CLAIM ? control->digest : control->floor);
+    wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
+    wire_put_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control->states);
+    return trp_buf_append(out, bytes, WIRE_HEAD_SIZE + wire_fields_size(control->kind));
+}
+
+troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *offer)
+{
+    uint8_t head[WIRE_OFFER_SIZE] = {
+        0, 0, offer->flags, offer->lane_first, offer->lane_len, (uint8_t)offer->name.size};
+    trp_store_le16(head, offer->index);
+    troupe_err_t err = trp_buf_append(out, head, sizeof(head));
+    return err == TROUPE_OK ? trp_buf_append(out, offer->name.data, offer->name.size) : err;
+}
+
+bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer)
+{
+    trp_view_t rest = *offers;
+    const uint8_t *head = NULL;
+    trp_view_t name;
+    if (trp_view_take(&rest, WIRE_OFFER_SIZE, &head) != TROUPE_OK ||
+        trp_view_take_view(&rest, head[5], &name) != TROUPE_OK || name.size == 0 ||
+        memchr(name.data, '\0', name.size) != NULL || trp_load_le16(head) >= TRP_KINDS_MAX ||
+        head[4] == 0 || head[3] + head[4] >= UINT8_MAX) {
+        return false;
+    }
+    *ret_offer = (trp_wire_offer_t){name, trp_load_le16(head), head[2], head[3], head[4]};
+    *offers = rest;
+    return true;
+}
+
+troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
+{
+    const uint8_t *head = NULL;
+    const uint8_t *fields = NULL;
+    if (trp_view_take(&data, WIRE_HEAD_SIZE, &head) != TROUPE_OK ||
+        trp_view_take(&data, wire_fields_size(head[0]), &fields) != TROUPE_OK) {
+        return TROUPE_EPROTOCOL;
+    }
+    trp_control_t control = {.kind = head[0], .flags = head[1], .id = trp_load_le64(head + 2)};
+    if (control.kind == TRP_CONTROL_STATUS) {
+        trp_wire_offer_t offer;
+        control.offers = data;
+        while (data.size > 0) {
+            if (!trp_control_take_offer(&data, &offer)) {
+                return TROUPE_EPROTOCOL;
+            }
+        }
+    } else if (control.kind == TRP_CONTROL_CLAIM) {
+        control.epoch = trp_load_le64(fields);
+        control.digest = trp_load_le64(fields + 8);
+    } else if (control.kind == TRP_CONTROL_GRANT) {
+        control.epoch = trp_load_le64(fields);
+        control.floor = trp_load_le64(fields + 8);
+        wire_get_set(fields + WIRE_CLAIM_SIZE, &control.free);
+        wire_get_set(fields + WIRE_CLAIM_SIZE + WIRE_SET_SIZE, &control.states);
+    }
+    *ret_control = control;
+    return TROUPE_OK;
+}

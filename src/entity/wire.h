@@ -1,0 +1,154 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The bytes of the entity module's messages (docs/wire-entities.md).
+ *
+ * Mail goes from dispatcher to dispatcher in an envelope. Its fields follow the body, so that a receiver opens it
+ * without a copy:
+ *
+ *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
+ *
+ * Nodes place kinds with control messages: status, ping, pong, claim and grant.
+ *
+ * Thread rule: pure functions. */
+
+#ifndef TROUPE_ENTITY_WIRE_H
+#define TROUPE_ENTITY_WIRE_H
+
+#include "actor/memory/message.h"
+#include "base/buf.h"
+#include "base/bytes.h"
+#include "entity/shards.h"
+
+#define TRP_KINDS_MAX 1024u
+#define TRP_TENURE_BITS 22u
+
+/* ---- envelopes ------------------------------------------------------------------------------- */
+
+#define TRP_TRAILER_SIZE 16u
+#define TRP_MARKER_SIZE                                                                            \
+    24u /* A marker's body: serial, and from the owner a ticket and its front actor. */
+
+typedef enum trp_envelope_op {
+    TRP_OP_DELIVER = 1, /* To the owner. */
+    TRP_OP_RETURN = 2,  /* Back to the origin: the ticket was stale, or this is a marker. */
+    TRP_OP_ROUTE = 3,   /* To the origin's own router. Never crosses a link. */
+} trp_envelope_op_t;
+
+enum {
+    TRP_MAIL_MARKER = 1 << 0,
+    /* The body is a saved state that moves. With MARKER, the origin has such states. With LAST, that was all. */
+    TRP_MAIL_STATE = 1 << 1,
+    TRP_MAIL_LAST = 1 << 2,
+    /* These never cross a link. */
+    TRP_MAIL_CALL = 1 << 3,     /* A service's request. */
+    TRP_MAIL_NO_START = 1 << 4, /* Means nothing to an entity that does not run. */
+    TRP_MAIL_WIRE_FLAGS = TRP_MAIL_MARKER | TRP_MAIL_STATE | TRP_MAIL_LAST,
+};
+
+typedef struct trp_trailer {
+    uint64_t type; /* The type's id within a node, and a hash of its name on the wire. */
+    uint16_t origin_kind;
+    uint16_t shard;
+    uint8_t origin_dispatcher;
+    uint8_t op;
+    uint8_t flags;
+    uint8_t key_size;
+} trp_trailer_t;
+
+static inline void trp_trailer_put(uint8_t out[TRP_TRAILER_SIZE], const trp_trailer_t *trailer)
+{
+    trp_store_le64(out, trailer->type);
+    trp_store_le16(out + 8, trailer->origin_kind);
+    trp_store_le16(out + 10, trailer->shard);
+    out[12] = trailer->origin_dispatcher;
+    out[13] = trailer->op;
+    out[14] = trailer->flags;
+    out[15] = trailer->key_size;
+}
+
+static inline trp_trailer_t trp_trailer_get(const uint8_t in[TRP_TRAILER_SIZE])
+{
+    return (trp_trailer_t){trp_load_le64(in),
+                           trp_load_le16(in + 8),
+                           trp_load_le16(in + 10),
+                           in[12],
+                           in[13],
+                           in[14],
+                           in[15]};
+}
+
+/* Whether another node may have sent this envelope. */
+bool trp_envelope_is_valid(trp_view_t envelope);
+
+/* A *ticket* is the target of an envelope: a dispatcher, its index of the kind, and the *tenure*, which names one period
+ * in which that dispatcher has the shard. Tenure 0 is never valid. */
+static inline uint64_t trp_ticket_make(uint32_t dispatcher, uint32_t kind, uint32_t tenure)
+{
+    return trp_id_make(dispatcher, TRP_SLOT_ENTITIES, kind << TRP_TENURE_BITS | tenure);
+}
+
+static inline uint32_t trp_ticket_kind(uint64_t ticket)
+{
+    return trp_id_generation(ticket) >> TRP_TENURE_BITS;
+}
+
+static inline uint32_t trp_ticket_tenure(uint64_t ticket)
+{
+    return trp_id_generation(ticket) & ((1u << TRP_TENURE_BITS) - 1);
+}
+
+/* ---- control messages ------------------------------------------------------------------------ */
+
+typedef enum trp_control_kind {
+    TRP_CONTROL_STATUS = 1,
+    TRP_CONTROL_PING = 2,
+    TRP_CONTROL_PONG = 3,
+    TRP_CONTROL_CLAIM = 4,
+    TRP_CONTROL_GRANT = 5,
+} trp_control_kind_t;
+
+enum {
+    TRP_STATUS_LEASED = 1 << 0, /* The node may run entities on a lease from its peers. */
+    TRP_STATUS_WRITES = 1 << 1, /* Its writer must not be ended. */
+};
+
+enum {
+    TRP_OFFER_DURABLE = 1 << 0,
+    TRP_OFFER_SINGLETON = 1 << 1,
+    TRP_OFFER_LEAVING = 1 << 2, /* It wants shards only if all others are leaving, too. */
+    TRP_OFFER_MODE = TRP_OFFER_DURABLE | TRP_OFFER_SINGLETON,
+};
+
+/* One kind in a status. */
+typedef struct trp_wire_offer {
+    trp_view_t name;
+    uint16_t index;
+    uint8_t flags;
+    uint8_t lane_first; /* Shard s is on the dispatcher lane_first + s % lane_len. */
+    uint8_t lane_len;
+} trp_wire_offer_t;
+
+typedef struct trp_control {
+    uint8_t kind;
+    uint8_t flags; /* STATUS. */
+    uint64_t
+        id; /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. */
+    trp_view_t offers;      /* STATUS. */
+    uint64_t epoch;         /* CLAIM, GRANT. */
+    uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */
+    uint64_t floor;         /* GRANT: the epoch must be above it. */
+    trp_shard_set_t free;   /* GRANT: shards that the sender does not hold. */
+    trp_shard_set_t states; /* GRANT: shards for which it has saved states. */
+} trp_control_t;
+
+/* ETOOBIG, ENOMEM. */
+troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control);
+troupe_err_t trp_control_write_offer(trp_buf_t *out, const trp_wire_offer_t *offer);
+
+/* Also checks all offers. An unknown kind is no error. EPROTOCOL. */
+troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control);
+/* Takes the next offer. False at the end, or if it is malformed. */
+bool trp_control_take_offer(trp_view_t *offers, trp_wire_offer_t *ret_offer);
+
+#endif

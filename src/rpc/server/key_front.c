@@ -1,0 +1,137 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "rpc/server/key_front.h"
+
+#include "entity/lane/host.h"
+#include "entity/mail/send.h"
+#include "net/link/limits.h"
+#include "rpc/payload.h"
+
+/* Callers choose a front by the offers that they know. This long after a change, the calls that they had sent to the old
+ * owner have arrived, so those that wait at the new owner overtake none. */
+#define KEY_FRONT_LINGER_NS (100 * TRP_NS_PER_MS)
+
+/* A service may be served twice on one node. The second front offers the kind when the first has ended. */
+typedef struct key_front {
+    bool is_offering;
+} key_front_t;
+
+static troupe_err_t key_front_init(troupe_actor_t *self, void *state, const void *args)
+{
+    troupe_err_t err = trp_host_offer(self, trp_served_of(self)->kind);
+    (void)args;
+    ((key_front_t *)state)->is_offering = err == TROUPE_OK;
+    return err == TROUPE_EEXIST ? TROUPE_OK : err;
+}
+
+static void key_front_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    (void)state;
+    (void)reason;
+    trp_host_withdraw(self, trp_served_of(self)->kind);
+}
+
+const troupe_behavior_t trp_key_front_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.host",
+    .state_size = sizeof(key_front_t),
+    .init = key_front_init,
+    .stop = key_front_stop,
+};
+
+static bool key_front_is_busy(troupe_actor_t *self)
+{
+    return trp_instance_of(self)->due_len > 0;
+}
+
+troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_options_t *options)
+{
+    static const trp_kind_extension_t extension = {.is_busy = key_front_is_busy,
+                                                   .linger_ns = KEY_FRONT_LINGER_NS};
+    troupe_kind_options_t kind = TROUPE_KIND_OPTIONS_INIT;
+    if (options->kind != NULL && options->kind->size != sizeof(kind)) {
+        return TROUPE_EINVAL;
+    }
+    kind = options->kind != NULL ? *options->kind : kind;
+    kind.name = kind.name != NULL ? kind.name : front->service->name;
+    kind.behavior = &front->worker->behavior;
+    kind.idle_ms = kind.idle_ms != 0 ? kind.idle_ms : options->idle_ms;
+    kind.entities_max = kind.entities_max != 0 ? kind.entities_max : front->instances_max;
+    kind.spawn = &front->spawn;
+    return trp_host_configure(trp_entities_of(front->rpc->runtime->node), &kind, &extension,
+                              &front->kind);
+}
+
+/* ---- to another node ------------------------------------------------------------------------- */
+
+/* Copies a request into the shard's buffer, packed, with the time that is left in place of its deadline. */
+static troupe_err_t key_front_pack(trp_rpc_shard_t *shard, const trp_served_t *front,
+                                   const troupe_message_t *message)
+{
+    const trp_view_t frame = trp_view_make(message->body, message->size);
+    trp_request_t head;
+    trp_view_t headers;
+    trp_view_t body;
+    troupe_err_t err = trp_request_get(frame, &head, &headers, &body);
+    TRP_ASSERT(err == TROUPE_OK); /* The front has read it before. */
+    if (message->type.id == front->rpc->local_request_type.id &&
+        (head.flags & TRP_REQUEST_OBJECT) != 0) {
+        err = trp_request_pack(trp_service_method(front->service, head.method)->request, frame,
+                               &shard->out);
+    } else {
+        err = trp_rpc_buffer_set(&shard->out, frame.data, frame.size) ? TROUPE_OK : TROUPE_ENOMEM;
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    uint64_t now = trp_clock_now();
+    head.flags &= (uint8_t) ~(TRP_REQUEST_LOCAL | TRP_REQUEST_OBJECT);
+    head.flags |= TRP_REQUEST_PASSED;
+    if (shard->out.size > TRP_LINK_ORDINARY_SIZE_MAX) {
+        head.left_ns = 0; /* The link does not convert it, and the caller has its own clock. */
+    } else if (head.left_ns != 0) {
+        head.left_ns = head.left_ns > now ? head.left_ns - now : 1;
+    }
+    trp_request_put(shard->out.data, &head);
+    return TROUPE_OK;
+}
+
+static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_message_t *request,
+                              troupe_ref_t owner)
+{
+    trp_rpc_shard_t *shard = trp_rpc_shard_of(d);
+    const troupe_message_t message = trp_message_view(d, request);
+    troupe_err_t err = key_front_pack(shard, context, &message);
+    const trp_incoming_t packed = {.sender = message.sender,
+                                   .data = shard->out.data,
+                                   .size = shard->out.size,
+                                   .type = shard->rpc->request_type.id};
+    trp_message_t *copy = err == TROUPE_OK ? trp_incoming_cell(d, &packed, false) : NULL;
+    if (copy == NULL) {
+        trp_drop(d, request, TROUPE_DROP_OVERLOAD);
+        return;
+    }
+    trp_message_free(&d->channel_set.pool, request);
+    trp_send_on(d, copy, owner);
+}
+
+/* ---- requests -------------------------------------------------------------------------------- */
+
+void trp_key_front_pass(troupe_actor_t *self, const troupe_message_t *message,
+                        const trp_request_t *request, troupe_text_t key)
+{
+    const trp_served_t *front = trp_served_of(self);
+    key_front_t *state = (void *)self->state;
+    if (TRP_UNLIKELY(!state->is_offering)) {
+        state->is_offering = trp_host_offer(self, front->kind) == TROUPE_OK;
+    }
+    const trp_entity_call_t call = {
+        {front->kind->kind, key}, request->kind == TRP_REQUEST_CALL, key_front_forward, front};
+    troupe_err_t err = key.size <= TROUPE_ENTITY_KEY_SIZE_MAX
+                           ? trp_entity_pass_call(self, message, &call)
+                           : TROUPE_ETOOBIG;
+    if (err != TROUPE_OK && call.may_start) {
+        trp_servant_refuse(self, message, request, err, "the call cannot be passed to its entity");
+    }
+}
