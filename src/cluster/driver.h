@@ -38,6 +38,8 @@ typedef struct trp_cluster_hooks {
     /* Every other seed refuses this node: ECLUSTER, EVERSION, EAUTH. The core goes on trying. */
     void (*on_refused)(void *context, trp_dispatcher_t *d, troupe_err_t reason, const char *address,
                        const char *text);
+    /* The promise has changed. Save trp_cluster_last_view, and then call trp_cluster_promise_saved. */
+    void (*on_promise)(void *context, trp_dispatcher_t *d);
 } trp_cluster_hooks_t;
 
 typedef struct trp_cluster_driver_options {
@@ -45,7 +47,8 @@ typedef struct trp_cluster_driver_options {
     trp_link_t *link;       /* Borrowed. */
     trp_log_t *log;         /* Borrowed; may be NULL. */
     trp_cluster_hooks_t hooks;
-    /* Borrowed until destroy, with what it points to; address, random_seed and wall_ms are filled in. */
+    /* Borrowed until destroy, with what it points to; address, random_seed, wall_ms and saves_promise are
+     * filled in. */
     trp_cluster_options_t core;
 } trp_cluster_driver_options_t;
 
@@ -79,6 +82,8 @@ troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *address
 troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len);
 /* EEXIST. */
 troupe_err_t trp_cluster_found(trp_cluster_t *cluster);
+/* See trp_cluster_core_promise_saved. */
+void trp_cluster_promise_saved(trp_cluster_t *cluster, uint64_t uid);
 /* ENODE, EPERM. */
 troupe_err_t trp_cluster_down(trp_cluster_t *cluster, uint64_t uid);
 troupe_err_t trp_cluster_leave_member(trp_cluster_t *cluster, uint64_t uid);

@@ -251,6 +251,9 @@ void trp_driver_act(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_outpu
     case TRP_OUTPUT_NOTE:
         driver_log_note(cluster, output);
         break;
+    case TRP_OUTPUT_PROMISE:
+        cluster->options.hooks.on_promise(cluster->options.hooks.context, d);
+        break;
     case TRP_OUTPUT_LOST:
         TRP_LOG(cluster->log, TROUPE_LOG_CLUSTER, TROUPE_LOG_ERROR, "cluster.events_lost",
                 "reason=%s", "no memory");

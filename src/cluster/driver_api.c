@@ -309,6 +309,7 @@ troupe_err_t trp_cluster_start(trp_cluster_t *cluster)
     trp_cluster_options_t options = cluster->options.core;
     trp_cluster_core_t *core = NULL;
     options.address = trp_link_address(cluster->link);
+    options.saves_promise = cluster->options.hooks.on_promise != NULL;
     options.wall_ms = trp_clock_wall_ms();
     troupe_err_t err = trp_random_system(&options.random_seed, sizeof(options.random_seed));
     if (err == TROUPE_OK) {
@@ -414,6 +415,16 @@ troupe_err_t trp_cluster_join(trp_cluster_t *cluster, const char *const *address
 troupe_err_t trp_cluster_seeds(trp_cluster_t *cluster, const char *const *addresses, size_t len)
 {
     return driver_seek(cluster, addresses, len, trp_cluster_core_seeds);
+}
+
+void trp_cluster_promise_saved(trp_cluster_t *cluster, uint64_t uid)
+{
+    trp_cluster_core_t *core = driver_enter(cluster);
+    if (core != NULL) {
+        trp_cluster_core_promise_saved(core, trp_clock_now(), uid);
+        driver_leave(cluster);
+        (void)!driver_poll(cluster); /* If this fails, the answer goes out with the next tick. */
+    }
 }
 
 troupe_err_t trp_cluster_found(trp_cluster_t *cluster)

@@ -41,6 +41,7 @@ struct trp_node_cluster {
     trp_shared_settings_t shared;
     /* Of the system dispatcher. */
     trp_known_peers_t peers;
+    troupe_ref_t saver; /* Writes the peers file. Set before the cluster starts. */
     bool was_member;
     trp_alarm_t sync;
     uint64_t sync_until;
@@ -199,6 +200,21 @@ static void cluster_on_stop(void *context, trp_dispatcher_t *d, trp_stop_reason_
                        has_left ? TROUPE_OK : TROUPE_EUNREACHABLE);
 }
 
+/* The peers carry the promise to the next incarnation, in the file or through troupe_node_recreate. */
+static void cluster_on_promise(void *context, trp_dispatcher_t *d)
+{
+    trp_node_cluster_t *own = context;
+    if (!trp_cluster_last_view(own->cluster, &own->peers.last_view)) {
+        return;
+    }
+    own->peers.is_changed = true;
+    if (own->node->settings.values.node.peers_file != NULL) {
+        trp_known_peers_write_soon(d, own->saver);
+    } else {
+        trp_cluster_promise_saved(own->cluster, own->peers.last_view.promise.uid);
+    }
+}
+
 static void cluster_on_refused(void *context, trp_dispatcher_t *d, troupe_err_t reason,
                                const char *address, const char *text)
 {
@@ -314,8 +330,8 @@ static troupe_err_t cluster_make(trp_node_cluster_t *own)
     options.runtime = own->node->base.runtime;
     options.link = own->node->link;
     options.log = &own->node->log;
-    options.hooks =
-        (trp_cluster_hooks_t){own, cluster_on_event, cluster_on_stop, cluster_on_refused};
+    options.hooks = (trp_cluster_hooks_t){own, cluster_on_event, cluster_on_stop,
+                                          cluster_on_refused, cluster_on_promise};
     cluster_fill_options(own, &options.core);
     const trp_runtime_hook_t hook = {own, cluster_attach, cluster_detach};
     troupe_err_t err = trp_runtime_add_hook(own->node->base.runtime, &hook);
@@ -383,13 +399,15 @@ static troupe_err_t cluster_on_seeds(trp_node_t *node, const troupe_string_list_
 
 troupe_err_t trp_node_cluster_start(trp_node_cluster_t *own)
 {
-    troupe_err_t err =
-        own->late_seed == NULL ? cluster_begin(own) : trp_subscribers_start(own->cluster);
+    troupe_err_t err = TROUPE_OK;
+    if (own->node->settings.values.node.peers_file != NULL) {
+        err = trp_known_peers_keep(own->node, own->cluster, &own->peers, &own->saver);
+    }
+    if (err == TROUPE_OK) {
+        err = own->late_seed == NULL ? cluster_begin(own) : trp_subscribers_start(own->cluster);
+    }
     if (err == TROUPE_OK && trp_seeds_may_change(&own->node->settings)) {
         err = trp_seeds_seek(own->node, cluster_on_seeds);
-    }
-    if (err == TROUPE_OK && own->node->settings.values.node.peers_file != NULL) {
-        err = trp_known_peers_keep(own->node, &own->peers);
     }
     return err;
 }

@@ -69,6 +69,7 @@ typedef struct trp_cluster_options {
     size_t peers_len;
     bool is_rejoin; /* Without seeds, it waits for its old cluster to call before it founds one. */
     const trp_last_view_t *last_view; /* Of the incarnation before; may be NULL. */
+    bool saves_promise;               /* The driver acts on TRP_OUTPUT_PROMISE. */
     uint64_t wall_ms;                 /* The time of day at creation. */
     bool hold_ready;                  /* Not to become up before trp_cluster_core_ready. */
     uint32_t form_quorum;             /* Seeds, self among them, that must agree to form; 0: 1. */
@@ -135,6 +136,8 @@ void trp_cluster_core_dial_failed(trp_cluster_core_t *core, const char *address,
 /* An operator's word to found a cluster, whatever the seeds and the last view say. The node still
  * joins a cluster that it finds. EEXIST: it is a member. */
 troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now);
+/* A last view with a promise to `uid` is saved, or cannot be. The candidate now gets its answer. */
+void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid);
 /* Further addresses to seek the cluster at; those past the bound are left out. */
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,
                            size_t len);

@@ -99,6 +99,10 @@ static troupe_err_t core_recall(trp_cluster_core_t *core, const trp_last_view_t 
             err = trp_contacts_add(core, view->members[i].address, TRP_CONTACT_MET);
         }
     }
+    /* The candidate need not be a remembered member, and only a call from its address frees this node. */
+    if (err == TROUPE_OK && view->promise.uid != 0) {
+        err = trp_contacts_add(core, view->promise.address, TRP_CONTACT_MET);
+    }
     return err;
 }
 
@@ -157,6 +161,7 @@ troupe_err_t trp_cluster_core_create(const trp_cluster_options_t *options, uint6
         err = trp_contacts_add(core, options->address, TRP_CONTACT_TOLD);
     }
     if (err == TROUPE_OK && has_last_view) {
+        core->join.saves_promise = options->saves_promise;
         err = core_recall(core, options->last_view);
     }
     if (err == TROUPE_OK) {
@@ -402,6 +407,14 @@ troupe_err_t trp_cluster_core_found(trp_cluster_core_t *core, uint64_t now)
     core->join.is_forced = true;
     core_end(core);
     return TROUPE_OK;
+}
+
+void trp_cluster_core_promise_saved(trp_cluster_core_t *core, uint64_t now, uint64_t uid)
+{
+    if (core->phase == TRP_PHASE_SEEKING && core_begin(core, now)) {
+        trp_join_on_promise_saved(core, uid);
+        core_end(core);
+    }
 }
 
 void trp_cluster_core_join(trp_cluster_core_t *core, uint64_t now, const char *const *addresses,

@@ -29,6 +29,8 @@ typedef enum trp_output_kind {
     TRP_OUTPUT_STOP_SELF,  /* This incarnation has ended, see `stop`. Nothing follows. */
     TRP_OUTPUT_NOTE,       /* For the log: `note`, about `uid` or `who` where there is one. */
     TRP_OUTPUT_LOST,       /* Events were lost for want of memory: look at all members anew. */
+    TRP_OUTPUT_PROMISE,    /* The promise has changed: save the last view, and then call
+                              trp_cluster_core_promise_saved. Only with `saves_promise`. */
 } trp_output_kind_t;
 
 typedef enum trp_stop_reason {

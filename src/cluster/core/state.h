@@ -160,10 +160,12 @@ typedef struct trp_join {
     trp_last_view_t *last_view; /* Owned. NULL: the last incarnation lost no split. */
     bool is_forced;             /* An operator told this node to found a cluster. */
     trp_promise_t promise;      /* That this node has given. */
-    uint64_t promised_until;    /* Raw. */
-    uint64_t withdrawn_raw;     /* Raw time of the last SEEK that asked for no promise. */
-    uint64_t dial_at;           /* As a member: when to look for lost seeds. */
-    uint64_t welcome_until;     /* Until then the whole picture must have come. */
+    bool saves_promise;         /* A promise is sent only after the driver has saved it. */
+    bool is_promise_saved;
+    uint64_t promised_until; /* Raw. */
+    uint64_t withdrawn_raw;  /* Raw time of the last SEEK that asked for no promise. */
+    uint64_t dial_at;        /* As a member: when to look for lost seeds. */
+    uint64_t welcome_until;  /* Until then the whole picture must have come. */
 } trp_join_t;
 
 typedef struct trp_split {

@@ -235,6 +235,20 @@ static bool founding_is_released(trp_cluster_core_t *core, uint64_t uid, const c
     return strcmp(promise->address, address) == 0 && (contact == NULL || contact->uid == uid);
 }
 
+static bool founding_awaits_save(const trp_join_t *join)
+{
+    return join->saves_promise && join->promise.uid != 0 && !join->is_promise_saved;
+}
+
+static void founding_save_promise(trp_cluster_core_t *core)
+{
+    if (core->join.saves_promise) {
+        trp_output_t output = {.kind = TRP_OUTPUT_PROMISE};
+        core->join.is_promise_saved = false;
+        trp_outputs_push(&core->outputs, &output);
+    }
+}
+
 bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
                           const trp_wire_t *seek)
 {
@@ -242,8 +256,9 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
     bool is_forced = seek->to == 1;
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
     trp_item_copy_address(seeker, address);
-    if (founding_is_released(core, seeker->uid, address, seek)) {
+    if (join->promise.uid != 0 && founding_is_released(core, seeker->uid, address, seek)) {
         join->promise.uid = 0;
+        founding_save_promise(core);
     }
     if (seek->code != 1 || (!is_forced && !founding_last_view_allows(core)) ||
         (founding_ineligible(core) == NULL &&
@@ -251,12 +266,17 @@ bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
         (founding_is_bound(core, is_forced) && join->promise.uid != seeker->uid)) {
         return false;
     }
+    /* Each request repeats the output, which is lost if memory is short. */
+    if (join->promise.uid != seeker->uid || founding_awaits_save(join)) {
+        founding_save_promise(core);
+    }
     if (join->promise.uid != seeker->uid || join->promise.seq < seek->seq) {
         join->promise = (trp_promise_t){.uid = seeker->uid, .seq = seek->seq};
         (void)trp_text_copy(join->promise.address, sizeof(join->promise.address), address);
     }
     join->promised_until = core->time.raw + core->timings.seek_interval * FOUNDING_PROMISE_FACTOR;
-    return true;
+    /* An operator's choice does not wait for a disk that hangs. */
+    return is_forced || !founding_awaits_save(join);
 }
 
 static const char *founding_unpromised(const trp_cluster_core_t *core)
@@ -294,6 +314,9 @@ const char *trp_founding_obstacle(const trp_cluster_core_t *core)
     uint32_t quorum = join->is_forced ? 1 : core->form_quorum;
     if (founding_has_only_callers(join)) {
         return quorum <= 1 ? NULL : too_few;
+    }
+    if (founding_awaits_save(join) && core->time.raw < join->promised_until) {
+        return "this node agrees to a founder as soon as cluster.peers_file is written";
     }
     const char *obstacle = founding_ineligible(core);
     if (obstacle != NULL) {

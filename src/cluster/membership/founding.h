@@ -21,6 +21,9 @@
  * A candidate stops counting a promise no later than the giver is free of it. Both sides order
  * requests and withdrawals by the candidate's clock, not by their arrival.
  *
+ * A promise that does not lapse must also bind the next incarnation. It binds the giver at once, but
+ * is sent only after the driver has saved it.
+ *
  * Thread rule: the core's thread. */
 
 #ifndef TROUPE_CLUSTER_MEMBERSHIP_FOUNDING_H
@@ -35,7 +38,8 @@ const char *trp_founding_obstacle(const trp_cluster_core_t *core);
  * and this node gives up all promises that it has asked for so far. */
 bool trp_founding_ask_or_withdraw(trp_cluster_core_t *core);
 
-/* Gives, renews or withdraws the promise to the sender of a SEEK. True if the sender has it. */
+/* Gives, renews or withdraws the promise to the sender of a SEEK. True if the answer is to
+ * carry the promise. */
 bool trp_founding_promise(trp_cluster_core_t *core, const trp_item_t *seeker,
                           const trp_wire_t *seek);
 

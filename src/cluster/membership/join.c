@@ -293,6 +293,21 @@ void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t 
     }
 }
 
+void trp_join_on_promise_saved(trp_cluster_core_t *core, uint64_t uid)
+{
+    trp_join_t *join = &core->join;
+    if (uid == 0 || uid != join->promise.uid || join->is_promise_saved) {
+        return;
+    }
+    join->is_promise_saved = true;
+    /* An inherited promise answers no request to this incarnation. */
+    if (core->time.raw < join->promised_until) {
+        trp_wire_t answer = {.type = TRP_WIRE_ANSWER, .seq = join->promise.seq, .code = 1};
+        (void)trp_gossip_send(core, uid, &answer,
+                              NULL); /* If it is lost, the candidate asks again. */
+    }
+}
+
 void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire)
 {
     if (core->phase != TRP_PHASE_SEEKING || wire->seq > core->time.raw) {

@@ -27,6 +27,8 @@ void trp_join_on_self(trp_cluster_core_t *core, const char *address);
 
 void trp_join_on_seek(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,
                       trp_unpack_t items);
+/* Sends the promise that was held back, if `uid` still has it. */
+void trp_join_on_promise_saved(trp_cluster_core_t *core, uint64_t uid);
 void trp_join_on_answer(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire);
 void trp_join_on_announce(trp_cluster_core_t *core, uint64_t from, trp_unpack_t items);
 void trp_join_on_welcome(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,

@@ -6,11 +6,13 @@
 #include "node/discovery/known_peers.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include <troupe/offload.h>
 #include <troupe/timer.h>
 
+#include "actor/delivery/send.h"
 #include "actor/runtime.h"
 #include "base/assert.h"
 #include "base/file.h"
@@ -24,12 +26,13 @@
     1000u /* Between two writes: membership may change a lot in a moment. */
 #define KNOWN_PEERS_TIMER_KEY 1u
 #define KNOWN_PEERS_LOST "# lost-split "
+#define KNOWN_PEERS_UID_LEN 16u /* Hexadecimal digits, as in the log. */
 
 static const char known_peers_head[] =
     "# Addresses of members that this node knew, the newest first. It writes this file anew.\n";
 
 _Static_assert(sizeof(known_peers_head) + TRP_KNOWN_PEERS_MAX * TROUPE_MEMBER_ADDRESS_SIZE +
-                       (TRP_LAST_VIEW_MAX + 1) *
+                       (TRP_LAST_VIEW_MAX + 3) *
                            (sizeof(KNOWN_PEERS_LOST "member ") + TROUPE_MEMBER_ADDRESS_SIZE) <=
                    TRP_KNOWN_PEERS_FILE_SIZE_MAX,
                "what is written can be read");
@@ -77,16 +80,39 @@ void trp_known_peers_remove(trp_known_peers_t *peers, const char *address)
 
 /* ---- the file ------------------------------------------------------------------------------------ */
 
-/* Takes one line of the last view, without its prefix. A member that cannot be read counts as
- * unlisted, so that a damaged file never makes founding easier. */
+/* Takes "UID ADDRESS". The request's seq is not kept: a candidate that calls a new process has given up
+ * the promise of the old one, so any withdrawal counts. */
+static bool known_peers_take_promise(trp_promise_t *promise, const char *text)
+{
+    trp_node_address_t parsed;
+    if (strspn(text, "0123456789abcdef") != KNOWN_PEERS_UID_LEN ||
+        text[KNOWN_PEERS_UID_LEN] != ' ') {
+        return false;
+    }
+    const char *address = text + KNOWN_PEERS_UID_LEN + 1;
+    if (strlen(address) >= sizeof(promise->address) ||
+        trp_node_address_parse(address, &parsed) != TROUPE_OK) {
+        return false;
+    }
+    promise->uid = strtoull(text, NULL, 16);
+    (void)trp_text_copy(promise->address, sizeof(promise->address), address);
+    return true;
+}
+
+/* Takes one line of the last view, without its prefix. A line that cannot be read counts as
+ * an unlisted member, so that a damaged member never makes founding easier. */
 static void known_peers_take_last(trp_last_view_t *view, const char *text)
 {
-    char line[TROUPE_MEMBER_ADDRESS_SIZE + sizeof("unlisted ")];
+    char line[TROUPE_MEMBER_ADDRESS_SIZE + sizeof("unlisted ") + KNOWN_PEERS_UID_LEN + 1];
     trp_node_address_t address;
     uint64_t unlisted = 1;
     trp_text_format(line, sizeof(line), "%.*s", (int)strcspn(text, "\r\n"), text);
     char *value = line;
     const char *kind = strsep(&value, " ");
+    if (value != NULL && strcmp(kind, "promise") == 0) {
+        view->unlisted += known_peers_take_promise(&view->promise, value) ? 0 : 1;
+        return;
+    }
     if (value != NULL && view->len < TRP_LAST_VIEW_MAX &&
         strlen(value) < TROUPE_MEMBER_ADDRESS_SIZE &&
         trp_node_address_parse(value, &address) == TROUPE_OK) {
@@ -114,6 +140,11 @@ static size_t known_peers_put_last(const trp_last_view_t *view, char *text, size
     if (view->len > 0 && view->unlisted > 0) {
         size += trp_text_format(text + size, capacity - size, KNOWN_PEERS_LOST "unlisted %u\n",
                                 view->unlisted);
+    }
+    if (view->len > 0 && view->promise.uid != 0) {
+        size +=
+            trp_text_format(text + size, capacity - size, KNOWN_PEERS_LOST "promise %016llx %s\n",
+                            (unsigned long long)view->promise.uid, view->promise.address);
     }
     return size;
 }
@@ -181,6 +212,7 @@ troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *p
 
 typedef struct saver {
     trp_node_t *node;
+    trp_cluster_t *cluster;
     trp_known_peers_t *peers;
     bool is_writing;
     bool has_failed; /* And was told. */
@@ -192,6 +224,8 @@ typedef struct known_peers_work {
     trp_known_peers_t peers; /* As they were. */
     char problem[TRP_OPTION_PROBLEM_SIZE];
 } known_peers_work_t;
+
+static void saver_write(troupe_actor_t *self, saver_t *saver);
 
 static troupe_err_t known_peers_work_run(void *context)
 {
@@ -211,6 +245,13 @@ static troupe_err_t known_peers_work_done(troupe_actor_t *self, void *state, tro
                 TROUPE_LOG_NODE, TROUPE_LOG_WARN, "node.peers_file", "path=%s problem=%s",
                 work->path, work->problem);
         saver->has_failed = result != TROUPE_OK;
+        uint64_t uid = work->peers.last_view.promise.uid;
+        if (uid != saver->peers->last_view.promise.uid) {
+            saver_write(self, saver);
+        } else if (uid != 0) {
+            /* A file that cannot be written is logged, and does not keep the cluster from forming. */
+            trp_cluster_promise_saved(saver->cluster, uid);
+        }
     }
     trp_free(work);
     return TROUPE_OK;
@@ -223,15 +264,12 @@ static troupe_err_t saver_init(troupe_actor_t *self, void *state, const void *ar
                               NULL, 0);
 }
 
-static troupe_err_t saver_receive(troupe_actor_t *self, void *state,
-                                  const troupe_message_t *message)
+static void saver_write(troupe_actor_t *self, saver_t *saver)
 {
-    saver_t *saver = state;
     bool is_due = saver->peers->is_changed && !saver->is_writing;
     known_peers_work_t *work = is_due ? trp_calloc(1, sizeof(*work)) : NULL;
-    (void)message; /* Only the timer sends. */
     if (work == NULL) {
-        return TROUPE_OK;
+        return;
     }
     work->path = saver->node->settings.values.node.peers_file;
     work->peers = *saver->peers;
@@ -242,6 +280,13 @@ static troupe_err_t saver_receive(troupe_actor_t *self, void *state,
     } else {
         trp_free(work);
     }
+}
+
+static troupe_err_t saver_receive(troupe_actor_t *self, void *state,
+                                  const troupe_message_t *message)
+{
+    (void)message; /* From the timer, or from trp_known_peers_write_soon. */
+    saver_write(self, state);
     return TROUPE_OK;
 }
 
@@ -253,13 +298,19 @@ static const troupe_behavior_t saver_behavior = {
     .receive = saver_receive,
 };
 
-troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_known_peers_t *peers)
+troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_cluster_t *cluster,
+                                  trp_known_peers_t *peers, troupe_ref_t *ret_saver)
 {
-    troupe_ref_t ref = troupe_ref_none();
-    const saver_t saver = {.node = node, .peers = peers};
+    const saver_t saver = {.node = node, .cluster = cluster, .peers = peers};
     troupe_spawn_options_t options = TROUPE_SPAWN_OPTIONS_INIT;
     options.name = "peers";
     options.args = &saver;
     options.args_size = sizeof(saver);
-    return trp_runtime_spawn_system(node->base.runtime, &saver_behavior, &options, &ref);
+    return trp_runtime_spawn_system(node->base.runtime, &saver_behavior, &options, ret_saver);
+}
+
+void trp_known_peers_write_soon(trp_dispatcher_t *d, troupe_ref_t saver)
+{
+    const trp_letter_spec_t spec = {.to = saver, .type = TROUPE_TYPE_BYTES};
+    (void)!trp_send(d, &spec); /* If this fails, the timer starts the write. */
 }

@@ -12,6 +12,9 @@
  *
  *     # lost-split member 10.0.0.1:7000      or "self" or "gone" in place of "member"
  *     # lost-split unlisted 36               further members, in a large cluster
+ *     # lost-split promise 00c0ffee00c0ffee 10.0.0.2:7000      the founder that this node agreed to
+ *
+ * A promise is written at once, because the cluster holds back its answer until the write has ended.
  *
  * Thread rule: a list belongs to the system dispatcher once the node has started; before that, and after
  * the dispatchers have ended, to who makes and destroys the node. */
@@ -22,10 +25,12 @@
 #include <stdbool.h>
 #include <stddef.h>
 
+#include <troupe/actor.h>
 #include <troupe/cluster.h>
 #include <troupe/error.h>
 
 #include "cluster/core/last_view.h"
+#include "cluster/driver.h"
 #include "node/config/option.h"
 
 typedef struct trp_node trp_node_t;
@@ -55,7 +60,12 @@ troupe_err_t trp_known_peers_read(trp_known_peers_t *peers, const char *path,
 troupe_err_t trp_known_peers_write(const trp_known_peers_t *peers, const char *path,
                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
-/* Spawns the actor that writes the list when it has changed. Not on a dispatcher. */
-troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_known_peers_t *peers);
+/* Spawns the actor that writes the list when it has changed. After each write, even a failed one, it
+ * reports the list's promise to the cluster as saved. Not on a dispatcher. */
+troupe_err_t trp_known_peers_keep(trp_node_t *node, trp_cluster_t *cluster,
+                                  trp_known_peers_t *peers, troupe_ref_t *ret_saver);
+
+/* Has that actor write a changed list without waiting for its timer. On the system dispatcher. */
+void trp_known_peers_write_soon(trp_dispatcher_t *d, troupe_ref_t saver);
 
 #endif

@@ -63,6 +63,7 @@ static void drain(trp_cluster_core_t *core, wanted_t *wanted)
         case TRP_OUTPUT_DISCONNECT:
         case TRP_OUTPUT_DOWNED:
         case TRP_OUTPUT_LOST:
+        case TRP_OUTPUT_PROMISE:
             break;
         }
         trp_output_fini(&output);

@@ -4,6 +4,8 @@
 /* Promises between nodes that lost a split, with messages that cross or come late. One core is real,
  * and the test speaks for the others. */
 
+#include <string.h>
+
 #include "base/clock.h"
 #include "cluster/core/core.h"
 #include "cluster/wire/wire.h"
@@ -16,8 +18,17 @@ static const char *const addresses[] = {"a:1", "b:1", "c:1"};
 typedef struct node {
     trp_cluster_core_t *core;
     uint64_t now;
+    bool is_disk_slow; /* The test itself reports a promise as saved. */
+    uint32_t saves;
     trp_wire_t sent[TRP_WIRE_TYPE_LAST + 1]; /* The last of each type. */
 } node_t;
+
+static uint64_t promised_uid(const node_t *node)
+{
+    trp_last_view_t view = {0};
+    REQUIRE(trp_cluster_core_last_view(node->core, &view));
+    return view.promise.uid;
+}
 
 static void drain(node_t *node)
 {
@@ -31,6 +42,10 @@ static void drain(node_t *node)
                 trp_wire_decode(&zone, trp_view_make(output.data, output.size), &wire, &items));
             trp_unpack_zone_destroy(&zone);
             node->sent[wire.type] = wire;
+        }
+        node->saves += output.kind == TRP_OUTPUT_PROMISE ? 1 : 0;
+        if (output.kind == TRP_OUTPUT_PROMISE && !node->is_disk_slow) {
+            trp_cluster_core_promise_saved(node->core, node->now, promised_uid(node));
         }
         trp_output_fini(&output);
     }
@@ -109,6 +124,7 @@ static node_t start(uint64_t uid, const trp_last_view_t *view)
                                            .address = addresses[uid % 10],
                                            .seeds = addresses,
                                            .seeds_len = 3,
+                                           .saves_promise = true,
                                            .last_view = view != NULL ? view : &all};
     node_t node = {.now = TRP_NS_PER_S};
     REQUIRE_OK(trp_cluster_core_create(&options, node.now, &node.core));
@@ -207,12 +223,57 @@ static void a_promise_binds_the_next_incarnation_if_the_join_fails(void)
     trp_cluster_core_destroy(&node.core);
 }
 
+/* True if the node's last answer is a promise, after a write has ended. */
+static bool save(node_t *node, uint64_t uid)
+{
+    trp_cluster_core_promise_saved(node->core, node->now, uid);
+    drain(node);
+    return node->sent[TRP_WIRE_ANSWER].code == 1;
+}
+
+static void a_promise_is_sent_only_after_it_is_saved(void)
+{
+    node_t node = start(C, NULL);
+    node.is_disk_slow = true;
+    meet(&node, A);
+    meet(&node, B);
+    CHECK(!ask(&node, A, 100));
+    CHECK(!ask(&node, B, 101));
+    CHECK(!ask(&node, A, 102));
+    CHECK_EQ_U64(promised_uid(&node), A);
+    CHECK(strstr(trp_cluster_core_obstacle(node.core), "peers_file") != NULL);
+    CHECK(save(&node, A));
+    CHECK_EQ_U64(node.sent[TRP_WIRE_ANSWER].seq, 102);
+
+    node.saves = 0;
+    CHECK(ask(&node, A, 103));
+    CHECK_EQ_U64(node.saves, 0);
+    withdraw(&node, A, 104);
+    CHECK_EQ_U64(node.saves, 1);
+    CHECK(!ask(&node, B, 105));
+    CHECK(!save(&node, A));
+    CHECK(save(&node, B));
+    trp_cluster_core_destroy(&node.core);
+}
+
+static void an_operator_waits_neither_for_a_promise_nor_for_the_disk(void)
+{
+    node_t node = start_promised(A);
+    node.is_disk_slow = true;
+    run(&node, 4000);
+    say(&node, B, (trp_wire_t){.type = TRP_WIRE_SEEK, .seq = 102, .code = 1, .to = 1});
+    CHECK_EQ_U64(node.sent[TRP_WIRE_ANSWER].code, 1);
+    trp_cluster_core_destroy(&node.core);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(a_candidate_does_not_use_a_promise_that_crossed_its_withdrawal),
     CHECK_CASE(a_candidate_does_not_use_the_promise_of_a_replaced_process),
     CHECK_CASE(only_a_withdrawal_after_the_request_ends_a_promise),
     CHECK_CASE(only_a_later_process_at_the_address_ends_a_promise),
     CHECK_CASE(a_promise_binds_the_next_incarnation_if_the_join_fails),
+    CHECK_CASE(a_promise_is_sent_only_after_it_is_saved),
+    CHECK_CASE(an_operator_waits_neither_for_a_promise_nor_for_the_disk),
 };
 
 CHECK_MAIN("unit.cluster.founding", cases)

@@ -12,8 +12,13 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include <troupe/troupe.h>
+
+#include "base/clock.h"
 #include "base/file.h"
 #include "base/memory.h"
+#include "node/node_cluster.h"
+#include "node/node_private.h"
 #include "support/check.h"
 
 typedef struct fixture {
@@ -122,7 +127,8 @@ static void a_lost_split_is_kept_in_comments(void)
     const trp_last_view_t view = {
         .members = {{"a:1", false, false}, {"b:2", true, false}, {"[::1]:3", false, true}},
         .len = 3,
-        .unlisted = 7};
+        .unlisted = 7,
+        .promise = {.uid = UINT64_C(0x0fedcba987654321), .address = "d:4"}};
     f.peers.last_view = view;
     CHECK_OK(trp_known_peers_write(&f.peers, f.path, f.problem));
     CHECK_OK(fixture_read(&f));
@@ -130,11 +136,13 @@ static void a_lost_split_is_kept_in_comments(void)
     CHECK(memcmp(&f.peers.last_view, &view, sizeof(view)) == 0);
 
     static const char damaged[] =
-        "# lost-split self a:1\r\n# lost-split member ???\n# lost-split x";
+        "# lost-split self a:1\r\n# lost-split member ???\n# lost-split promise 12 d:4\n"
+        "# lost-split promise 0123456789abcdef\n# lost-split x";
     fixture_write(&f, damaged, sizeof(damaged) - 1);
     CHECK_OK(fixture_read(&f));
     CHECK_EQ_U64(f.peers.last_view.len, 1);
-    CHECK_EQ_U64(f.peers.last_view.unlisted, 2);
+    CHECK_EQ_U64(f.peers.last_view.unlisted, 4);
+    CHECK_EQ_U64(f.peers.last_view.promise.uid, 0);
     fixture_fini(&f);
 }
 
@@ -273,6 +281,87 @@ static void writing_and_reading_survive_want_of_memory(void)
     fixture_fini(&f);
 }
 
+/* ---- promises of running nodes ------------------------------------------------------------------ */
+
+#define WAIT_MS 30000u
+
+/* Starts a node that lost a split. It remembers itself and, if given, the candidate. */
+static troupe_node_t *start_after_split(const fixture_t *f, const troupe_node_t *candidate,
+                                        uint32_t form_quorum)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    troupe_node_t *node = NULL;
+    const char *seed = troupe_node_address(candidate);
+    char text[512] = "# lost-split self 127.0.0.1:1\n";
+    if (candidate != NULL) {
+        (void)snprintf(text + strlen(text), sizeof(text) - strlen(text), "# lost-split member %s\n",
+                       seed);
+        options.seeds = (troupe_string_list_t){&seed, 1};
+    }
+    FILE *file = fopen(f->path, "w");
+    REQUIRE(file != NULL && fputs(text, file) >= 0 && fclose(file) == 0);
+    options.cluster_name = "peers";
+    options.bind = "127.0.0.1:0";
+    options.peers_file = f->path;
+    options.form_quorum = form_quorum;
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    REQUIRE_OK(troupe_node_start(node));
+    return node;
+}
+
+static void a_seeking_node_hands_its_promise_to_the_file_and_to_the_next_node(void)
+{
+    fixture_t first;
+    fixture_t second;
+    fixture_init(&first);
+    fixture_init(&second);
+    troupe_node_t *candidate = start_after_split(&first, NULL, 3); /* It asks, but never founds. */
+    troupe_node_t *giver = start_after_split(&second, candidate, 0);
+    const uint64_t uid = troupe_node_uid(candidate);
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(WAIT_MS);
+    while (fixture_read(&second) == TROUPE_OK && second.peers.last_view.promise.uid == 0 &&
+           trp_clock_now() < deadline) {
+        (void)usleep(10000);
+    }
+    CHECK_EQ_U64(second.peers.last_view.promise.uid, uid);
+
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.cluster_name = "peers";
+    options.bind = "127.0.0.1:0";
+    REQUIRE_OK(troupe_node_recreate(&options, &giver));
+    CHECK_EQ_U64(trp_node_cluster_peers(trp_node_of(giver)->cluster)->last_view.promise.uid, uid);
+    troupe_node_destroy(&giver);
+    troupe_node_destroy(&candidate);
+    fixture_fini(&first);
+    fixture_fini(&second);
+}
+
+static void a_file_that_cannot_be_written_does_not_stop_the_founder(void)
+{
+    fixture_t first;
+    fixture_t second;
+    char beside[sizeof(second.path) + 16];
+    fixture_init(&first);
+    fixture_init(&second);
+    (void)snprintf(beside, sizeof(beside),
+                   "%s"
+                   ".new",
+                   second.path);
+    REQUIRE(mkdir(beside, 0700) == 0);
+    troupe_node_t *candidate = start_after_split(&first, NULL, 0);
+    troupe_node_t *giver = start_after_split(&second, candidate, 0);
+    const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(WAIT_MS);
+    while (troupe_node_state(giver) != TROUPE_NODE_UP && trp_clock_now() < deadline) {
+        (void)usleep(10000);
+    }
+    CHECK_EQ_U64(troupe_node_state(giver), TROUPE_NODE_UP);
+    troupe_node_destroy(&giver);
+    troupe_node_destroy(&candidate);
+    CHECK(rmdir(beside) == 0);
+    fixture_fini(&first);
+    fixture_fini(&second);
+}
+
 static const check_case_t cases[] = {
     CHECK_CASE(the_newest_comes_first_and_each_once),
     CHECK_CASE(the_oldest_goes_when_there_are_too_many),
@@ -287,5 +376,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(what_can_not_be_read_or_written_is_told),
     CHECK_CASE(a_link_in_the_way_is_not_followed),
     CHECK_CASE(writing_and_reading_survive_want_of_memory),
+    CHECK_CASE(a_seeking_node_hands_its_promise_to_the_file_and_to_the_next_node),
+    CHECK_CASE(a_file_that_cannot_be_written_does_not_stop_the_founder),
 };
 CHECK_MAIN("node.peers", cases)
