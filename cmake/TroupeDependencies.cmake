@@ -39,6 +39,7 @@ foreach(room IN LISTS TROUPE_ROOMS)
     list(APPEND troupe_all_sources ${room_sources})
 endforeach()
 list(FILTER troupe_all_sources EXCLUDE REGEX "/testkit/(store/)?[^/]*$") # That is libtroupe-sim (TroupeSim.cmake).
+list(FILTER troupe_all_sources EXCLUDE REGEX "/store/(engine\\.c|(sqlite|postgres)/[^/]*)$") # TroupeStore.cmake
 if(NOT TROUPE_HUB)
     # The checkout itself may lie below a folder src/hub, so the files are listed instead of matched.
     file(GLOB_RECURSE hub_sources "${PROJECT_SOURCE_DIR}/src/./hub/*.c" "${PROJECT_SOURCE_DIR}/src/hub/*.c")

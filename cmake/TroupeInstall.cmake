@@ -8,7 +8,7 @@ include(CMakePackageConfigHelpers)
 install(DIRECTORY "${PROJECT_SOURCE_DIR}/include/troupe" DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}"
         FILES_MATCHING PATTERN "*.h")
 if(NOT TROUPE_SANITIZE)
-    install(TARGETS troupe_shared EXPORT troupe-shared
+    install(TARGETS troupe_shared ${troupe_engines} EXPORT troupe-shared
             LIBRARY DESTINATION "${CMAKE_INSTALL_LIBDIR}")
 endif()
 install(TARGETS troupe_static EXPORT troupe-static

@@ -4,7 +4,7 @@
 /* The store: where durable entities and durable topics keep their data (docs/entities.md).
  *
  * Most programs only set the option `store.url`, and the node loads the engine that the URL names. This header is for
- * those who link an engine statically, or write one. tests/store has the conformance suite.
+ * those who link an engine themselves, or write one. tests/store has the conformance suite.
  *
  *     writers  (id, node, turn)
  *     shards   (id, kind, writer, epoch)
@@ -27,12 +27,14 @@ TROUPE_BEGIN_DECLS
 #define TROUPE_STORE_PROBLEM_SIZE 256u
 
 typedef enum troupe_store_op {
-    TROUPE_STORE_APPEND = 1, /* Adds the row to the log. */
-    TROUPE_STORE_PUT,        /* Creates or replaces a cell. */
-    TROUPE_STORE_DELETE,     /* Removes a cell, if it exists. */
+    TROUPE_STORE_APPEND =
+        1, /* Adds the row to the log. If it is there already, the batch fails with EBODY. */
+    TROUPE_STORE_PUT,    /* Creates or replaces a cell. */
+    TROUPE_STORE_DELETE, /* Removes a cell, if it exists. */
     TROUPE_STORE_TRIM, /* Removes a key's log up to and including `seq`, also rows of this batch. */
     /* Makes this writer the shard's owner with the epoch `seq` + 1, if the shard is free and its epoch is `seq`.
-     * Otherwise it does nothing, and the batch goes on. `key` is the kind. A shard without a row has the epoch 0. */
+     * Otherwise it does nothing, and the batch goes on. `key` is the kind. A shard without a row has the epoch 0.
+     * While another writer is stalled in a batch with claims, a claim may also do nothing, until that writer ends. */
     TROUPE_STORE_CLAIM,
     TROUPE_STORE_FREE, /* Frees the shard, if this writer owns it. The epoch stays. */
 } troupe_store_op_t;
@@ -52,7 +54,7 @@ typedef struct troupe_store_row {
 } troupe_store_row_t;
 
 /* Changes that are stored together or not at all. A cell has at most one PUT or DELETE in a batch, and a shard at most
- * one CLAIM or FREE. */
+ * one CLAIM or FREE. A server must finish a batch within 3 s, so trim a long log in steps. */
 typedef struct troupe_store_batch {
     uint64_t writer;
     uint64_t
@@ -95,13 +97,14 @@ typedef struct troupe_store_visitor {
  *
  * Errors of all calls: EUNREACHABLE: no answer, so a change may or may not have happened; EFULL: the disk is full;
  * EPERM: the database is read-only or forbidden; EAUTH: wrong credentials; EBODY: the database is corrupt, or was
- * replaced by another; EBUSY: another process has it; ESYSTEM; ENOMEM. */
+ * replaced by another; EBUSY: another process has it, or holds a lock;
+ * EVERSION: another node has migrated the schema; ESYSTEM; ENOMEM. */
 typedef struct troupe_store troupe_store_t;
 struct troupe_store {
     size_t size; /* sizeof(troupe_store_t) */
     /* Creates or migrates the schema, and adds a writer with the turn 1. Each call has a new `writer`, which is not 0.
      * `ret_id` gets the database's random id, which is not 0 and never changes. EVERSION: the schema is newer, and
-     * nothing was changed; ENOENT: no such folder or database. */
+     * nothing was changed; ENOENT: no such folder or database. SQLite also ends all earlier writers. */
     troupe_err_t (*open)(troupe_store_t *store, uint64_t writer, uint64_t node, uint64_t *ret_id);
     /* Returns OK once the batch would survive a power failure. EREFUSED: the writer has another turn, which `ret_turn`
      * gets, or no row, and then it gets 0. Nothing was changed then, and no earlier attempt is still under way. */

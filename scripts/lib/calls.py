@@ -17,6 +17,7 @@ import sys
 from layers import BELOW, find_cycles, layer_of
 
 CYCLE_FILES_MAX = 8
+OTHER_LIBRARIES = ("src/testkit/", "src/store/engine.c", "src/store/sqlite/", "src/store/postgres/")
 
 # For each file: the files that it calls, each with one of the symbols that it uses there.
 Calls = dict[str, dict[str, str]]
@@ -24,7 +25,7 @@ Calls = dict[str, dict[str, str]]
 
 def read_calls(folder: pathlib.Path) -> Calls:
     sources = {f"{folder / source}.o": str(source) for source in sorted(pathlib.Path("src").rglob("*.c"))
-               if layer_of(source) != "testkit"}
+               if not str(source).startswith(OTHER_LIBRARIES)}
     missing = [path for path in sources if not pathlib.Path(path).exists()]
     if missing:
         sys.exit(f"{missing[0]} is missing: build the whole library first")

@@ -26,6 +26,8 @@ FOREIGN = [
     (r"zlib\.h", r"src/net/gateway/websocket/deflate\.c|tests/"),
     (r"llhttp\.h", r"src/net/gateway/websocket/http\.c"),
     (r"hiredis/", r"src/hub/backplane/redis_connection\.c|bench/|tests/"),
+    (r"sqlite3\.h", r"src/store/sqlite/|bench/|tests/"),
+    (r"libpq-fe\.h", r"src/store/postgres/|bench/|tests/"),
     (r"nats/", r"examples/nats_backplane/|bench/peers/"),
     (r"zenoh\.h", r"bench/peers/"),
     (r"uthash\.h", r"src/base/table\.h"),

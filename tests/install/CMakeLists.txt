@@ -14,6 +14,11 @@ foreach(library troupe static)
     add_test(NAME version-${library} COMMAND version-${library})
 endforeach()
 
+# The engines of the store need no libtroupe.
+add_executable(engines engines.c)
+target_link_libraries(engines PRIVATE troupe::sqlite troupe::postgres)
+add_test(NAME engines COMMAND engines)
+
 # Its contracts, in C and in C++.
 add_library(greetings STATIC)
 troupe_contract(greetings greeting.troupe words/language.troupe)

@@ -47,9 +47,9 @@ ls /usr/share/man/man1/troupe{,-bench}.1.gz /usr/share/{bash-completion/completi
 three_nodes_carry_a_message
 troupe bench pubsub --case clients --shape cluster --load oneway --clients 2 --runs 1 --seconds 0.2
 
-install_packages ./libtroupe0.1_*.deb ./libtroupe-dev_*.deb gcc libc6-dev pkg-config cmake make
+install_packages ./libtroupe{0.1,-sqlite0.1,-postgres0.1,-dev}_*.deb gcc libc6-dev pkg-config cmake make
 tests/install/first_program.sh installed
 "$(pkg-config --variable=troupec troupe)" check tests/install/greeting.troupe
 
-dpkg --purge troupe-tools libtroupe-dev libtroupe0.1
+dpkg --purge troupe-tools libtroupe{-dev,-sqlite0.1,-postgres0.1,0.1}
 [ ! -e /etc/troupe ]

@@ -1,0 +1,48 @@
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The engines of the store: libtroupe-sqlite and libtroupe-postgres. libtroupe loads them by their sonames
+# (src/store/load.c). They do not link libtroupe, but have hidden copies of what they use of src/base.
+
+set(troupe_engines "")
+set(engine_base assert clock memory random text)
+list(TRANSFORM engine_base REPLACE ".+" "${PROJECT_SOURCE_DIR}/src/base/\\0.c")
+
+function(troupe_add_engine name module)
+    string(TOUPPER ${name} prefix)
+    pkg_check_modules(${prefix} IMPORTED_TARGET ${module})
+    if(NOT ${prefix}_FOUND)
+        message(FATAL_ERROR "${module} is missing: run scripts/bootstrap, or pass -DTROUPE_${prefix}=OFF")
+    endif()
+    file(GLOB sources CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/src/store/${name}/*.c")
+    add_library(troupe_${name}_objects OBJECT ${sources} "${PROJECT_SOURCE_DIR}/src/store/engine.c")
+    add_library(troupe_${name} SHARED ${engine_base})
+    foreach(target troupe_${name}_objects troupe_${name})
+        target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/include")
+    endforeach()
+    target_link_libraries(troupe_${name}_objects PRIVATE troupe_flags PUBLIC PkgConfig::${prefix})
+    target_link_libraries(troupe_${name} PRIVATE troupe_flags troupe_${name}_objects)
+    target_include_directories(troupe_${name} INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>"
+                                                        "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
+    target_link_options(troupe_${name} PRIVATE "-Wl,--version-script=${PROJECT_SOURCE_DIR}/cmake/troupe.map")
+    if(NOT TROUPE_SANITIZE)
+        target_link_options(troupe_${name} PRIVATE -Wl,--no-undefined)
+    endif()
+    set_target_properties(troupe_${name} PROPERTIES OUTPUT_NAME troupe-${name} EXPORT_NAME ${name}
+                                                    VERSION ${PROJECT_VERSION} SOVERSION 0.1)
+    add_library(troupe::${name} ALIAS troupe_${name})
+    # Whoever links libtroupe may load the engine.
+    foreach(target troupe_shared troupe_static troupe_testing)
+        if(TARGET ${target})
+            add_dependencies(${target} troupe_${name})
+        endif()
+    endforeach()
+    set(troupe_engines ${troupe_engines} troupe_${name} PARENT_SCOPE)
+endfunction()
+
+if(TROUPE_SQLITE)
+    troupe_add_engine(sqlite sqlite3>=3.24)
+endif()
+if(TROUPE_POSTGRES)
+    troupe_add_engine(postgres libpq>=14) # For pipeline mode.
+endif()

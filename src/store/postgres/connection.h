@@ -1,0 +1,68 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* One connection to PostgreSQL, non-blocking and in pipeline mode. The caller queues statements, and then syncs. The
+ * statements of one sync are one transaction and one round trip.
+ *
+ * Thread rule: the engine's thread. */
+
+#ifndef TROUPE_STORE_POSTGRES_CONNECTION_H
+#define TROUPE_STORE_POSTGRES_CONNECTION_H
+
+#include <libpq-fe.h>
+
+#include <troupe/store.h>
+
+#define TRP_PG_PARAMS_LEN_MAX 9
+#define TRP_PG_STATE_SIZE 6
+
+typedef struct trp_pg {
+    troupe_store_t *store; /* Gets the problems. */
+    PQconninfoOption *options;
+    PGconn *conn; /* NULL: not connected. */
+    size_t host;  /* Of the URL's hosts: the current one, or the next to try. */
+    size_t hosts_len;
+    troupe_err_t err;              /* The first one since the last sync. */
+    char state[TRP_PG_STATE_SIZE]; /* The SQLSTATE of the last error, or empty. */
+} trp_pg_t;
+
+/* A statement's parameters, in binary format. Zeroed memory has none. */
+typedef struct trp_pg_params {
+    int len;
+    const char *values[TRP_PG_PARAMS_LEN_MAX];
+    int sizes[TRP_PG_PARAMS_LEN_MAX];
+    char numbers[TRP_PG_PARAMS_LEN_MAX][sizeof(uint64_t)];
+} trp_pg_params_t;
+
+/* Takes the result of a statement that selects rows. The result is valid for the call. */
+typedef void (*trp_pg_rows_fn)(void *context, const PGresult *result);
+
+/* Parses the URL. EINVAL, ENOMEM. After an error, no fini is needed. */
+troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url);
+void trp_pg_fini(trp_pg_t *pg);
+
+/* Connects to a host that accepts writes. Gives up at a silent host; the next call begins with the host after it. */
+troupe_err_t trp_pg_connect(trp_pg_t *pg, const char *application_name);
+/* Does nothing without a connection. */
+void trp_pg_disconnect(trp_pg_t *pg);
+
+void trp_pg_add_number(trp_pg_params_t *params, uint64_t number);
+/* The bytes are borrowed until the statement is queued. */
+void trp_pg_add_bytes(trp_pg_params_t *params, troupe_text_t bytes);
+
+/* These queue a statement, and leave errors to the sync. `params` may be NULL. */
+void trp_pg_prepare(trp_pg_t *pg, const char *name, const char *sql);
+void trp_pg_execute(trp_pg_t *pg, const char *name, const trp_pg_params_t *params);
+void trp_pg_query(trp_pg_t *pg, const char *sql, const trp_pg_params_t *params);
+/* Makes the sync fail, so that the queued statements are not committed. */
+void trp_pg_abort(trp_pg_t *pg, troupe_err_t err, const char *text);
+
+/* Commits the queued statements, and returns the first error. `fn` may be NULL. A division by zero is EREFUSED. If the
+ * server has not answered all statements, the connection is closed. */
+troupe_err_t trp_pg_sync(trp_pg_t *pg, trp_pg_rows_fn fn, void *context);
+
+/* Fields of a result. NULL is 0, or empty. */
+uint64_t trp_pg_number(const PGresult *result, int row, int column);
+troupe_text_t trp_pg_bytes(const PGresult *result, int row, int column);
+
+#endif

@@ -1,0 +1,494 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The PostgreSQL engine (docs/internals/store.md). A batch is the fence, one statement for each kind of change, and
+ * one Sync. A statement gets its rows as one array for each column. */
+
+#include "base/bytes.h"
+#include "base/memory.h"
+#include "base/text.h"
+#include "store/engine.h"
+#include "store/postgres/connection.h"
+#include "store/postgres/schema.h"
+
+#define POSTGRES_NAME_SIZE 32
+#define POSTGRES_OID_BYTEA 17
+#define POSTGRES_OID_INT8 20
+#define POSTGRES_ARRAY_HEAD_LEN 5
+
+/* The planner's settings keep every statement on its index, also if it was prepared while the table was small. */
+static const char postgres_settings[] =
+    "SELECT set_config(name, value, false) FROM (VALUES"
+    " ('synchronous_commit',"
+    "  CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply'"
+    "  ELSE 'on' END),"
+    " ('default_transaction_isolation', 'read committed'), ('lock_timeout', '2s'),"
+    " ('tcp_keepalives_idle', '60'), ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'),"
+    " ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'),"
+    " ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'), ('enable_material', 'off'),"
+    " ('max_parallel_workers_per_gather', '0')) settings (name, value)";
+
+#define POSTGRES_TERMINATE                                                                         \
+    "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE application_name = $1::text"     \
+    " AND datname = current_database() AND pid <> pg_backend_pid()"
+
+/* A page of `rows`, which are ordered by `order`. $5 is its size_max. */
+#define POSTGRES_PAGE(rows, order)                                                                 \
+    "SELECT seq, time_ms, version, key, name, type, body FROM (SELECT *,"                          \
+    " sum(length(body)) OVER (ORDER BY " order " ROWS UNBOUNDED PRECEDING) - length(body) AS size" \
+    " FROM (" rows " ORDER BY " order " LIMIT $4) page) sized WHERE size < $5::int8"
+
+/* `columns` has a letter for each parameter: shard, key, name, seQ, time_ms, tYpe, version or body. A capital W is the
+ * batch's writer. */
+typedef struct postgres_statement {
+    const char *name;
+    const char *columns;
+    const char *sql;
+} postgres_statement_t;
+
+/* By troupe_store_op_t. The parameters are arrays. OFFSET 0 keeps the planner from making a join of a subquery, which
+ * could scan the whole table. */
+static const postgres_statement_t postgres_changes[] = {
+    [TROUPE_STORE_APPEND] = {"append", "skqtyvb",
+                             "INSERT INTO troupe_log SELECT unnest($1::int8[]),"
+                             " unnest($2::bytea[]), unnest($3::int8[]), unnest($4::int8[]),"
+                             " unnest($5::bytea[]), unnest($6::int8[]), unnest($7::bytea[])"},
+    [TROUPE_STORE_PUT] = {"put", "sknqtyvb",
+                          "INSERT INTO troupe_cells SELECT unnest($1::int8[]), unnest($2::bytea[]),"
+                          " unnest($3::bytea[]), unnest($4::int8[]), unnest($5::int8[]),"
+                          " unnest($6::bytea[]), unnest($7::int8[]), unnest($8::bytea[])"
+                          " ON CONFLICT (shard, key, name) DO UPDATE SET seq = excluded.seq,"
+                          " time_ms = excluded.time_ms, type = excluded.type,"
+                          " version = excluded.version, body = excluded.body"},
+    [TROUPE_STORE_DELETE] = {"delete", "skn",
+                             "DELETE FROM troupe_cells WHERE ctid = ANY (ARRAY (SELECT c.ctid"
+                             " FROM unnest($1::int8[], $2::bytea[], $3::bytea[]) r (s, k, n),"
+                             " LATERAL (SELECT ctid FROM troupe_cells"
+                             " WHERE shard = s AND key = k AND name = n OFFSET 0) c))"},
+    [TROUPE_STORE_TRIM] = {"trim", "skq",
+                           "DELETE FROM troupe_log WHERE ctid = ANY (ARRAY (SELECT l.ctid"
+                           " FROM unnest($1::int8[], $2::bytea[], $3::int8[]) r (s, k, q),"
+                           " LATERAL (SELECT ctid FROM troupe_log"
+                           " WHERE shard = s AND key = k AND seq <= q OFFSET 0) l))"},
+    [TROUPE_STORE_CLAIM] = {"claim", "sqW",
+                            "UPDATE troupe_shards SET writer = $3, epoch = epoch + 1"
+                            " WHERE id = ANY (ARRAY (SELECT free.id"
+                            " FROM unnest($1::int8[], $2::int8[]) r (s, q),"
+                            " LATERAL (SELECT id FROM troupe_shards WHERE id = s AND epoch = q"
+                            " AND NOT EXISTS (SELECT FROM troupe_writers w WHERE w.id = writer)"
+                            " FOR UPDATE SKIP LOCKED) free))"},
+    [TROUPE_STORE_FREE] = {"free", "sW",
+                           "UPDATE troupe_shards SET writer = 0"
+                           " WHERE id = ANY ($1::int8[]) AND writer = $2"},
+};
+
+/* Trims follow appends. Claims come last: a batch that holds their locks waits for no other lock. */
+static const troupe_store_op_t postgres_order[] = {TROUPE_STORE_APPEND, TROUPE_STORE_PUT,
+                                                   TROUPE_STORE_DELETE, TROUPE_STORE_TRIM,
+                                                   TROUPE_STORE_FREE,   TROUPE_STORE_CLAIM};
+
+/* By troupe_store_range_t. len_max and size_max follow the columns. */
+static const postgres_statement_t postgres_reads[] = {
+    [TROUPE_STORE_CELLS] = {"cells", "skn",
+                            POSTGRES_PAGE("SELECT * FROM troupe_cells"
+                                          " WHERE shard = $1 AND key = $2 AND name >= $3",
+                                          "name")},
+    [TROUPE_STORE_LOG] = {"log", "skq",
+                          POSTGRES_PAGE("SELECT *, NULL::bytea AS name FROM troupe_log"
+                                        " WHERE shard = $1 AND key = $2 AND seq >= $3",
+                                        "seq")},
+    [TROUPE_STORE_DUE] = {"due", "stkn",
+                          "SELECT seq, time_ms, version, key, name, NULL, NULL FROM troupe_cells"
+                          " WHERE shard = $1 AND time_ms <> 0 AND $6::int8 > 0"
+                          " AND (time_ms, key, name) >= ($2, $3, $4)"
+                          " ORDER BY time_ms, key, name LIMIT $5"},
+};
+
+static const postgres_statement_t postgres_others[] = {
+    /* Only an error keeps the rest of a pipeline from running. */
+    {"fence", NULL,
+     "WITH fence AS (UPDATE troupe_writers SET turn = turn + 1 WHERE id = $1 AND turn = $2"
+     " RETURNING 1) SELECT 1 / count(*) FROM fence"},
+    {"turn", NULL, "SELECT turn FROM troupe_writers WHERE id = $1"},
+    {"look", NULL,
+     "SELECT 0::int8, id, node, turn FROM troupe_writers UNION ALL"
+     " SELECT 1, id, writer, epoch FROM troupe_shards WHERE id BETWEEN $1 AND $2 AND epoch > 0"},
+};
+
+typedef struct postgres_store {
+    troupe_store_t base;
+    trp_pg_t pg;
+    uint64_t id;     /* Of the database; 0 before the first connection. */
+    uint64_t writer; /* Of the last `open`. It names the connection. */
+} postgres_store_t;
+
+typedef struct postgres_reader {
+    const troupe_store_query_t *queries;
+    size_t index; /* Of the query that the next result answers. */
+    troupe_store_row_fn fn;
+    void *context;
+} postgres_reader_t;
+
+/* ---- the connection -------------------------------------------------------------------------- */
+
+static troupe_text_t postgres_name(char out[POSTGRES_NAME_SIZE], uint64_t writer)
+{
+    return (troupe_text_t){out, trp_text_format(out, POSTGRES_NAME_SIZE, "troupe-%016llx",
+                                                (unsigned long long)writer)};
+}
+
+static void postgres_prepare(trp_pg_t *pg, const postgres_statement_t *statements, size_t len)
+{
+    for (size_t i = 0; i < len; i++) {
+        if (statements[i].name != NULL) {
+            trp_pg_prepare(pg, statements[i].name, statements[i].sql);
+        }
+    }
+}
+
+static troupe_err_t postgres_connect(postgres_store_t *self)
+{
+    trp_pg_t *pg = &self->pg;
+    if (pg->conn != NULL) {
+        return TROUPE_OK;
+    }
+    char name[POSTGRES_NAME_SIZE];
+    trp_pg_params_t params = {0};
+    trp_pg_add_bytes(&params, postgres_name(name, self->writer));
+    troupe_err_t err = trp_pg_connect(pg, name);
+    if (err == TROUPE_OK) {
+        trp_pg_query(pg, postgres_settings, NULL);
+        err = trp_pg_sync(pg, NULL, NULL);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_pg_schema_open(pg, &self->id);
+    }
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    if (self->writer != 0) { /* The writer's last backend may still hold its row. */
+        trp_pg_query(pg, POSTGRES_TERMINATE, &params);
+    }
+    postgres_prepare(pg, postgres_changes, TRP_ARRAY_LEN(postgres_changes));
+    postgres_prepare(pg, postgres_reads, TRP_ARRAY_LEN(postgres_reads));
+    postgres_prepare(pg, postgres_others, TRP_ARRAY_LEN(postgres_others));
+    return trp_pg_sync(pg, NULL, NULL);
+}
+
+/* Ends a call. After a failure, the next call chooses a host and checks the database again. */
+static troupe_err_t postgres_finish(postgres_store_t *self, troupe_err_t err)
+{
+    if (err != TROUPE_OK && err != TROUPE_EREFUSED) {
+        trp_pg_disconnect(&self->pg);
+    }
+    return err;
+}
+
+/* ---- parameters ------------------------------------------------------------------------------ */
+
+static bool postgres_is_number(char column)
+{
+    return strchr("sqtv", column) != NULL;
+}
+
+static uint64_t postgres_number(const troupe_store_row_t *row, char column)
+{
+    return column == 's'   ? row->shard
+           : column == 'q' ? row->seq
+           : column == 't' ? row->time_ms
+                           : row->version;
+}
+
+static troupe_text_t postgres_bytes(const troupe_store_row_t *row, char column)
+{
+    return column == 'k'   ? row->key
+           : column == 'n' ? row->name
+           : column == 'y' ? row->type
+                           : row->body;
+}
+
+/* Writes a column of the batch's `len` rows with that op as a binary array, and returns its end. */
+static char *postgres_put_array(char *at, const troupe_store_batch_t *batch, troupe_store_op_t op,
+                                char column, size_t len)
+{
+    const bool is_number = postgres_is_number(column);
+    /* Dimensions, whether there are NULLs, the elements' type, their count and the first index. */
+    const uint32_t head[POSTGRES_ARRAY_HEAD_LEN] = {
+        1, 0, is_number ? POSTGRES_OID_INT8 : POSTGRES_OID_BYTEA, (uint32_t)len, 1};
+    for (size_t i = 0; i < TRP_ARRAY_LEN(head); i++, at += sizeof(uint32_t)) {
+        trp_store_be32(at, head[i]);
+    }
+    for (size_t i = 0; i < batch->len; i++) {
+        const troupe_store_row_t *row = &batch->rows[i];
+        if (row->op != op) {
+            continue;
+        }
+        const troupe_text_t bytes = postgres_bytes(row, column);
+        const size_t size = is_number ? sizeof(uint64_t) : bytes.size;
+        trp_store_be32(at, (uint32_t)size);
+        at += sizeof(uint32_t);
+        if (is_number) {
+            trp_store_be64(at, postgres_number(row, column));
+        } else if (size > 0) {
+            memcpy(at, bytes.data, size);
+        }
+        at += size;
+    }
+    return at;
+}
+
+/* Queues a prepared statement for the batch's rows with that op, if there are any. */
+static void postgres_queue_rows(trp_pg_t *pg, const char *name, const char *columns,
+                                const troupe_store_batch_t *batch, troupe_store_op_t op)
+{
+    size_t len = 0;
+    size_t size = strlen(columns) * POSTGRES_ARRAY_HEAD_LEN * sizeof(uint32_t);
+    for (size_t i = 0; i < batch->len; i++) {
+        const troupe_store_row_t *row = &batch->rows[i];
+        if (row->op == op) {
+            len += 1;
+            size += TRP_PG_PARAMS_LEN_MAX * (sizeof(uint32_t) + sizeof(uint64_t)) + row->key.size +
+                    row->name.size + row->type.size + row->body.size;
+        }
+    }
+    if (len == 0) {
+        return;
+    }
+    char *arrays = size <= INT32_MAX ? trp_alloc(size) : NULL;
+    if (arrays == NULL) {
+        trp_pg_abort(pg, TROUPE_ENOMEM, "out of memory");
+        return;
+    }
+    trp_pg_params_t params = {0};
+    for (char *at = arrays; *columns != '\0'; columns++) {
+        if (*columns == 'W') {
+            trp_pg_add_number(&params, batch->writer);
+            continue;
+        }
+        const char *start = at;
+        at = postgres_put_array(at, batch, op, *columns, len);
+        trp_pg_add_bytes(&params, (troupe_text_t){start, (size_t)(at - start)});
+    }
+    trp_pg_execute(pg, name, &params);
+    trp_free(arrays);
+}
+
+/* ---- calls ----------------------------------------------------------------------------------- */
+
+static troupe_err_t postgres_open(troupe_store_t *store, uint64_t writer, uint64_t node,
+                                  uint64_t *ret_id)
+{
+    postgres_store_t *self = (postgres_store_t *)store;
+    trp_pg_disconnect(&self->pg);
+    self->writer = writer;
+    troupe_err_t err = postgres_connect(self);
+    if (err == TROUPE_OK) {
+        trp_pg_params_t params = {0};
+        trp_pg_add_number(&params, writer);
+        trp_pg_add_number(&params, node);
+        trp_pg_query(&self->pg, "INSERT INTO troupe_writers VALUES ($1, $2, 1)", &params);
+        err = trp_pg_sync(&self->pg, NULL, NULL);
+    }
+    if (err == TROUPE_OK) {
+        *ret_id = self->id;
+    }
+    return postgres_finish(self, err);
+}
+
+static void postgres_take_turn(void *context, const PGresult *result)
+{
+    *(uint64_t *)context = PQntuples(result) > 0 ? trp_pg_number(result, 0, 0) : 0;
+}
+
+/* Ends the queued statements with a look at the writer's turn, which is 0 if it has no row. */
+static troupe_err_t postgres_sync_turn(trp_pg_t *pg, uint64_t writer, uint64_t *ret_turn)
+{
+    trp_pg_params_t params = {0};
+    trp_pg_add_number(&params, writer);
+    trp_pg_execute(pg, "turn", &params);
+    return trp_pg_sync(pg, postgres_take_turn, ret_turn);
+}
+
+/* Gives new shards a row with the epoch 0, in a transaction of its own. An insert cannot skip another writer's insert,
+ * so in the batch it could wait for a stalled writer, or deadlock. If it waits here, those claims are lost. */
+static troupe_err_t postgres_add_shards(trp_pg_t *pg, const troupe_store_batch_t *batch)
+{
+    bool has_new = false;
+    for (size_t i = 0; i < batch->len; i++) {
+        has_new |= batch->rows[i].op == TROUPE_STORE_CLAIM && batch->rows[i].seq == 0;
+    }
+    if (!has_new) {
+        return TROUPE_OK;
+    }
+    /* The batch's own commit flushes these rows. */
+    trp_pg_query(pg,
+                 "SELECT set_config('lock_timeout', '100ms', true),"
+                 " set_config('synchronous_commit', 'off', true)",
+                 NULL);
+    trp_pg_prepare(pg, "",
+                   "INSERT INTO troupe_shards SELECT s, k, 0, 0"
+                   " FROM unnest($1::int8[], $2::bytea[]) r (s, k)"
+                   " WHERE NOT EXISTS (SELECT FROM troupe_shards WHERE id = s OFFSET 0)"
+                   " ORDER BY s ON CONFLICT DO NOTHING");
+    postgres_queue_rows(pg, "", "sk", batch, TROUPE_STORE_CLAIM);
+    const troupe_err_t err = trp_pg_sync(pg, NULL, NULL);
+    return err == TROUPE_EBUSY && pg->conn != NULL ? TROUPE_OK : err;
+}
+
+static troupe_err_t postgres_commit(troupe_store_t *store, const troupe_store_batch_t *batch,
+                                    uint64_t *ret_turn)
+{
+    postgres_store_t *self = (postgres_store_t *)store;
+    trp_pg_t *pg = &self->pg;
+    troupe_err_t err = postgres_connect(self);
+    if (err == TROUPE_OK) {
+        err = postgres_add_shards(pg, batch);
+    }
+    if (err != TROUPE_OK) {
+        return postgres_finish(self, err);
+    }
+    trp_pg_params_t params = {0};
+    trp_pg_add_number(&params, batch->writer);
+    trp_pg_add_number(&params, batch->turn);
+    trp_pg_execute(pg, "fence", &params);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(postgres_order); i++) {
+        const postgres_statement_t *change = &postgres_changes[postgres_order[i]];
+        postgres_queue_rows(pg, change->name, change->columns, batch, postgres_order[i]);
+    }
+    err = trp_pg_sync(pg, NULL, NULL);
+    if (err == TROUPE_EREFUSED) {
+        err = postgres_sync_turn(pg, batch->writer, ret_turn);
+        err = err == TROUPE_OK ? trp_engine_refuse(store) : err;
+    }
+    return postgres_finish(self, err);
+}
+
+static void postgres_take_page(void *context, const PGresult *result)
+{
+    postgres_reader_t *reader = context;
+    for (int i = 0; i < PQntuples(result); i++) {
+        const troupe_store_row_t row = {.shard = reader->queries[reader->index].from.shard,
+                                        .seq = trp_pg_number(result, i, 0),
+                                        .time_ms = trp_pg_number(result, i, 1),
+                                        .version = trp_pg_number(result, i, 2),
+                                        .key = trp_pg_bytes(result, i, 3),
+                                        .name = trp_pg_bytes(result, i, 4),
+                                        .type = trp_pg_bytes(result, i, 5),
+                                        .body = trp_pg_bytes(result, i, 6)};
+        reader->fn(reader->context, reader->index, &row);
+    }
+    reader->index += 1;
+}
+
+static troupe_err_t postgres_read(troupe_store_t *store, const troupe_store_query_t *queries,
+                                  size_t len, troupe_store_row_fn fn, void *context)
+{
+    postgres_store_t *self = (postgres_store_t *)store;
+    troupe_err_t err = postgres_connect(self);
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        const postgres_statement_t *statement = &postgres_reads[queries[i].range];
+        trp_pg_params_t params = {0};
+        for (const char *column = statement->columns; *column != '\0'; column++) {
+            if (postgres_is_number(*column)) {
+                trp_pg_add_number(&params, postgres_number(&queries[i].from, *column));
+            } else {
+                trp_pg_add_bytes(&params, postgres_bytes(&queries[i].from, *column));
+            }
+        }
+        trp_pg_add_number(&params, queries[i].len_max);
+        trp_pg_add_number(&params, queries[i].size_max);
+        trp_pg_execute(&self->pg, statement->name, &params);
+    }
+    if (err == TROUPE_OK) {
+        err = trp_pg_sync(&self->pg, postgres_take_page,
+                          &(postgres_reader_t){queries, 0, fn, context});
+    }
+    return postgres_finish(self, err);
+}
+
+/* The first column is 0 for a writer, and 1 for a shard. */
+static void postgres_take_look(void *context, const PGresult *result)
+{
+    const troupe_store_visitor_t *visitor = context;
+    for (uint64_t table = 0; table < 2; table++) {
+        for (int i = 0; i < PQntuples(result); i++) {
+            if (trp_pg_number(result, i, 0) == table) {
+                (table == 0 ? visitor->writer : visitor->shard)(
+                    visitor->context, trp_pg_number(result, i, 1), trp_pg_number(result, i, 2),
+                    trp_pg_number(result, i, 3));
+            }
+        }
+    }
+}
+
+static troupe_err_t postgres_look(troupe_store_t *store, uint64_t first, uint64_t len,
+                                  const troupe_store_visitor_t *visitor)
+{
+    postgres_store_t *self = (postgres_store_t *)store;
+    troupe_err_t err = postgres_connect(self);
+    if (err == TROUPE_OK) {
+        troupe_store_visitor_t context = *visitor;
+        trp_pg_params_t params = {0};
+        trp_pg_add_number(&params, first);
+        trp_pg_add_number(&params, trp_engine_last_id(first, len));
+        trp_pg_execute(&self->pg, "look", &params);
+        err = trp_pg_sync(&self->pg, postgres_take_look, &context);
+    }
+    return postgres_finish(self, err);
+}
+
+static troupe_err_t postgres_end(troupe_store_t *store, uint64_t writer, uint64_t turn)
+{
+    postgres_store_t *self = (postgres_store_t *)store;
+    troupe_err_t err = postgres_connect(self);
+    if (err != TROUPE_OK) {
+        return postgres_finish(self, err);
+    }
+    char name[POSTGRES_NAME_SIZE];
+    trp_pg_params_t params = {0};
+    trp_pg_add_bytes(&params, postgres_name(name, writer));
+    trp_pg_add_number(&params, writer);
+    trp_pg_add_number(&params, turn);
+    /* A backend that has a transaction id is in a batch. No timeout of the server would free its locks. */
+    trp_pg_query(&self->pg,
+                 POSTGRES_TERMINATE
+                 " AND backend_xid IS NOT NULL"
+                 " AND EXISTS (SELECT FROM troupe_writers WHERE id = $2 AND turn = $3)",
+                 &params);
+    params.len = 0;
+    trp_pg_add_number(&params, writer);
+    trp_pg_add_number(&params, turn);
+    trp_pg_query(&self->pg, "DELETE FROM troupe_writers WHERE id = $1 AND turn = $2", &params);
+    uint64_t turn_left = 0;
+    err = postgres_sync_turn(&self->pg, writer, &turn_left);
+    return postgres_finish(self,
+                           err == TROUPE_OK && turn_left != 0 ? trp_engine_refuse(store) : err);
+}
+
+static void postgres_destroy(troupe_store_t *store)
+{
+    trp_pg_fini(&((postgres_store_t *)store)->pg);
+    trp_free(store);
+}
+
+troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store)
+{
+    if (url == NULL || ret_store == NULL) {
+        return TROUPE_EINVAL;
+    }
+    postgres_store_t *self = trp_calloc(1, sizeof(*self));
+    troupe_err_t err = self != NULL ? trp_pg_init(&self->pg, &self->base, url) : TROUPE_ENOMEM;
+    if (err != TROUPE_OK) {
+        trp_free(self);
+        return err;
+    }
+    self->base = (troupe_store_t){.size = sizeof(troupe_store_t),
+                                  .open = postgres_open,
+                                  .commit = postgres_commit,
+                                  .read = postgres_read,
+                                  .look = postgres_look,
+                                  .end = postgres_end,
+                                  .destroy = postgres_destroy};
+    *ret_store = &self->base;
+    return TROUPE_OK;
+}
