@@ -57,7 +57,7 @@ set(troupe_test_environment
 # Seconds. Sanitizers and emulators cost a factor of 5 to 15, the full counts as much again.
 function(troupe_test_timeout label ret_timeout)
     set(timeout 60)
-    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor)$")
+    if(label MATCHES "^(sim|simulator|cluster|cli|compat|examples|install|gateway|hub|interop|monitor|store)$")
         set(timeout 180)
     endif()
     if(TROUPE_SANITIZE OR TROUPE_COVERAGE OR CMAKE_CROSSCOMPILING)
@@ -180,6 +180,16 @@ foreach(name messages frames told)
     troupe_contract(test_contracts_${name} "${contracts}/kinds.troupe")
 endforeach()
 troupe_contract(test_contracts_services "${contracts}/bank.troupe" "${contracts}/market.troupe")
+
+# The engines are tested with the library's allocator, which can be made to fail.
+target_sources(test_store_memory PRIVATE "${PROJECT_SOURCE_DIR}/src/testkit/store/memory_store.c")
+set(store_tests "${PROJECT_SOURCE_DIR}/tests/store")
+target_sources(test_store_sqlite PRIVATE "${store_tests}/sqlite/disk.c")
+target_link_libraries(test_store_sqlite PRIVATE troupe_sqlite_objects)
+add_executable(troupe-postgres-cases "${store_tests}/postgres/cases.c" "${store_tests}/postgres/proxy.c")
+troupe_compile_as_test(troupe-postgres-cases)
+target_link_libraries(troupe-postgres-cases PRIVATE shared_store troupe_postgres_objects)
+set_target_properties(troupe-postgres-cases PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 
 # A program that scripts drive. It is linked from the machine code in the library's objects: optimizing the whole
 # library anew for each would take most of the build's time.

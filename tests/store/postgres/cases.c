@@ -1,0 +1,422 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The PostgreSQL engine on a real server: the conformance suite, bad URLs, stalled writers and a failover.
+ * test_postgres.sh starts the server, and passes its folder and URL in the environment. */
+
+#include <libpq-fe.h>
+#include <stdio.h>
+
+#include "base/text.h"
+#include "store/conformance.h"
+#include "store/postgres/proxy.h"
+
+#define URL_SIZE 256
+#define WAIT_MS 10000
+#define STALLED                                                                                    \
+    "SELECT count(*) FROM pg_stat_activity"                                                        \
+    " WHERE backend_xid IS NOT NULL AND wait_event = 'ClientRead'"
+
+static PGconn *admin;
+static char server_url[URL_SIZE];
+static char password[URL_SIZE];
+static uint16_t port;
+
+/* Runs statements that must succeed. Returns the first field of the result, which is valid until the next call. */
+static const char *sql(const char *text)
+{
+    static char field[64];
+    PGresult *result = PQexec(admin, text);
+    CHECK_STR(PQresultErrorMessage(result), "");
+    trp_text_copy(field, sizeof(field), PQntuples(result) > 0 ? PQgetvalue(result, 0, 0) : "");
+    PQclear(result);
+    return field;
+}
+
+static void drop_tables(void)
+{
+    sql("SET client_min_messages = error; DROP SCHEMA public CASCADE; CREATE SCHEMA public");
+}
+
+static void load_version_1(void)
+{
+    drop_tables();
+    sql(read_fixture("postgres/version-1.sql"));
+}
+
+/* Runs a command of postgres.sh. A URL that it prints becomes `server_url`. */
+static void control(const char *command)
+{
+    char line[URL_SIZE];
+    trp_text_format(line, sizeof(line), "\"$POSTGRES_SCRIPT\" %s \"$POSTGRES_DIR\"", command);
+    FILE *output = popen(line, "r");
+    REQUIRE_NOT_NULL(output);
+    if (fgets(server_url, sizeof(server_url), output) != NULL) {
+        server_url[strcspn(server_url, "\n")] = '\0';
+    }
+    REQUIRE(pclose(output) == 0);
+}
+
+static troupe_store_t *create(const char *url)
+{
+    troupe_store_t *store = NULL;
+    REQUIRE_OK(troupe_postgres_create(url, &store));
+    return store;
+}
+
+/* An engine for a URL with two hosts on 127.0.0.1, or with one if `second` is 0. */
+static troupe_store_t *create_at(uint16_t first, uint16_t second)
+{
+    char url[URL_SIZE];
+    size_t size =
+        trp_text_format(url, sizeof(url), "postgresql://troupe:%s@127.0.0.1:%u", password, first);
+    if (second != 0) {
+        size += trp_text_format(url + size, sizeof(url) - size, ",127.0.0.1:%u", second);
+    }
+    trp_text_copy(url + size, sizeof(url) - size, "/postgres");
+    return create(url);
+}
+
+/* An engine for the server's URL with these parameters. */
+static troupe_store_t *create_with(const char *parameters)
+{
+    char url[URL_SIZE];
+    trp_text_format(url, sizeof(url), "%s?%s", server_url, parameters);
+    return create(url);
+}
+
+troupe_store_t *engine_create_empty(void)
+{
+    drop_tables();
+    return create(server_url);
+}
+
+troupe_store_t *engine_restart(troupe_store_t *store)
+{
+    store->destroy(store);
+    return create(server_url);
+}
+
+/* Destroys the engine. Its problem must have that part. */
+static void check_refusal(troupe_store_t *store, troupe_err_t expected, const char *part)
+{
+    CHECK_ERR(try_open(store), expected);
+    if (strstr(store->problem, part) == NULL || strstr(store->problem, "secret") != NULL ||
+        strstr(store->problem, password) != NULL) {
+        CHECK_FAIL("%s", store->problem);
+    }
+    store->destroy(store);
+}
+
+/* ---- the schema ------------------------------------------------------------------------------ */
+
+static void a_database_of_version_1_opens(void)
+{
+    load_version_1();
+    check_version_1(create(server_url));
+}
+
+static void a_newer_schema_is_refused_untouched(void)
+{
+    load_version_1();
+    sql("UPDATE troupe_meta SET version = 1000");
+    check_refusal(create(server_url), TROUPE_EVERSION, "version 1000");
+    CHECK_STR(sql("SELECT version + (SELECT count(*) FROM troupe_writers) FROM troupe_meta"),
+              "1001");
+}
+
+static void a_failed_migration_leaves_nothing(void)
+{
+    troupe_store_t *store = engine_create_empty();
+    sql("CREATE TABLE troupe_cells ()");
+    check_refusal(store, TROUPE_EBODY, "troupe_cells");
+    CHECK_STR(sql("SELECT count(*) FROM pg_tables WHERE schemaname = 'public'"), "1");
+}
+
+static void *open_in_thread(void *argument)
+{
+    writer_t *writer = argument;
+    CHECK_OK(writer->store->open(writer->store, writer->id, 0, &writer->database));
+    return NULL;
+}
+
+static void nodes_may_create_the_schema_at_once(void)
+{
+    writer_t writers[4];
+    pthread_t threads[TRP_ARRAY_LEN(writers)];
+    drop_tables();
+    sql("BEGIN; CREATE TABLE troupe_meta ()"); /* All wait for this transaction, and then race. */
+    for (size_t i = 0; i < TRP_ARRAY_LEN(writers); i++) {
+        writers[i] = (writer_t){.store = create(server_url), .id = i + 1};
+        REQUIRE(pthread_create(&threads[i], NULL, open_in_thread, &writers[i]) == 0);
+    }
+    CHECK_EVENTUALLY(strcmp(sql("SELECT count(*) >= 2 FROM pg_locks WHERE NOT granted"), "t") == 0,
+                     WAIT_MS);
+    sql("ROLLBACK");
+    for (size_t i = 0; i < TRP_ARRAY_LEN(writers); i++) {
+        (void)pthread_join(threads[i], NULL);
+        CHECK_EQ_U64(writers[i].database, writers[0].database);
+        writers[i].store->destroy(writers[i].store);
+    }
+}
+
+static void a_reconnect_notices_another_database(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    sql("UPDATE troupe_meta SET id = id # 1;"
+        "SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity"
+        " WHERE application_name = 'troupe-0000000000000001'");
+    CHECK_ERR(writer_commit(&writer, NULL, 0), TROUPE_EUNREACHABLE);
+    CHECK_ERR(writer_commit(&writer, NULL, 0), TROUPE_EBODY);
+    sql("UPDATE troupe_meta SET id = id # 1, version = 1000");
+    CHECK_ERR(writer_commit(&writer, NULL, 0), TROUPE_EVERSION);
+    drop_tables();
+    check_refusal(writer.store, TROUPE_EBODY, "replaced");
+    CHECK_STR(sql("SELECT to_regclass('troupe_meta')"), "");
+}
+
+/* ---- servers that refuse --------------------------------------------------------------------- */
+
+static void each_refusal_has_its_error(void)
+{
+    load_version_1();
+    check_refusal(create_with("password=secret"), TROUPE_EAUTH, "password authentication");
+    check_refusal(create_with("password=&passfile=/nonexistent"), TROUPE_EAUTH, "no password");
+    check_refusal(create_with("dbname=missing"), TROUPE_ENOENT, "missing");
+    sql("CREATE ROLE guest LOGIN PASSWORD 'secret'; GRANT USAGE ON SCHEMA public TO guest");
+    check_refusal(create_with("user=guest&password=secret"), TROUPE_EPERM, "permission denied");
+    check_refusal(create_with("options=-cdefault_transaction_read_only%3Don"), TROUPE_EUNREACHABLE,
+                  "read-only");
+    uint16_t closed_port = 0;
+    const int closed = proxy_bind(false, &closed_port);
+    check_refusal(create_at(closed_port, 0), TROUPE_EUNREACHABLE, "refused");
+    (void)close(closed);
+}
+
+/* Runs PL/pgSQL in the engine's session whenever the log gets a row. */
+static void add_trigger(const char *body)
+{
+    char text[512];
+    trp_text_format(text, sizeof(text),
+                    "CREATE FUNCTION hook() RETURNS trigger LANGUAGE plpgsql AS"
+                    " $$ BEGIN %s RETURN NEW; END $$;"
+                    "CREATE TRIGGER hook BEFORE INSERT ON troupe_log EXECUTE FUNCTION hook()",
+                    body);
+    sql(text);
+}
+
+static void a_full_disk_loses_nothing(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    add_trigger("RAISE disk_full;");
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))), TROUPE_EFULL);
+    sql("DROP TRIGGER hook ON troupe_log");
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
+    writer.store->destroy(writer.store);
+}
+
+static void weaker_settings_are_overridden_and_notices_stay_unseen(void)
+{
+    drop_tables();
+    writer_t writer = writer_open(create_with("options=-csynchronous_commit%3Doff%20"
+                                              "-cdefault_transaction_isolation%3Dserializable"),
+                                  1);
+    add_trigger("RAISE WARNING 'stray notice';" /* test_postgres.sh looks for this text. */
+                "ASSERT current_setting('synchronous_commit') = 'on';"
+                "ASSERT current_setting('transaction_isolation') = 'read committed';");
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1), ROW(CLAIM, .shard = 5))));
+    writer.store->destroy(writer.store);
+}
+
+/* ---- faults of the network ------------------------------------------------------------------- */
+
+static void a_silent_host_is_passed_over(void)
+{
+    uint16_t silent_port = 0;
+    const int silent = proxy_bind(true, &silent_port);
+    drop_tables();
+    troupe_store_t *store = create_at(silent_port, port);
+    CHECK_ERR(try_open(store), TROUPE_EUNREACHABLE);
+    CHECK_NOT_NULL(strstr(store->problem, "silent"));
+    CHECK_OK(try_open(store));
+    store->destroy(store);
+    (void)close(silent);
+}
+
+static writer_t open_behind(proxy_t *proxy)
+{
+    drop_tables();
+    proxy_start(proxy, port);
+    return writer_open(create_at(proxy->port, 0), 1);
+}
+
+static void a_server_that_stops_reading_blocks_nobody(void)
+{
+    static const char body[TROUPE_STORE_BODY_SIZE_MAX];
+    troupe_store_row_t rows[4]; /* More than the sockets can hold. */
+    for (size_t i = 0; i < TRP_ARRAY_LEN(rows); i++) {
+        rows[i] = ROW(APPEND, .seq = i, .body = {body, sizeof(body)});
+    }
+    proxy_t proxy;
+    writer_t writer = open_behind(&proxy);
+    atomic_store(&proxy.fault, PROXY_SILENCE);
+    CHECK_ERR(writer_commit(&writer, rows, TRP_ARRAY_LEN(rows)), TROUPE_EUNREACHABLE);
+    CHECK_OK(writer_commit(&writer, rows, TRP_ARRAY_LEN(rows)));
+    writer.store->destroy(writer.store);
+    proxy_stop(&proxy);
+}
+
+static void a_batch_whose_answer_was_lost_is_stored_once(void)
+{
+    proxy_t proxy;
+    writer_t writer = open_behind(&proxy);
+    atomic_store(&proxy.fault, PROXY_LOSE_ANSWER);
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))), TROUPE_EUNREACHABLE);
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))), TROUPE_EREFUSED);
+    CHECK_EQ_U64(writer.found_turn, 2);
+    CHECK_STR(show_page(writer.store, QUERY(LOG, 0)), "/#1=");
+    writer.store->destroy(writer.store);
+    proxy_stop(&proxy);
+}
+
+/* Leaves the writer's backend waiting for a Sync, with its locks. */
+static void stall(proxy_t *proxy, writer_t *writer, const troupe_store_row_t *rows, size_t len)
+{
+    atomic_store(&proxy->fault, PROXY_STALL);
+    CHECK_ERR(writer_commit(writer, rows, len), TROUPE_EUNREACHABLE);
+    CHECK_EVENTUALLY(strcmp(sql(STALLED), "1") == 0, WAIT_MS);
+}
+
+static void a_writer_ends_its_own_stalled_backend(void)
+{
+    proxy_t proxy;
+    writer_t writer = open_behind(&proxy);
+    stall(&proxy, &writer, ROWS(ROW(APPEND, .seq = 1)));
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
+    writer.store->destroy(writer.store);
+    proxy_stop(&proxy);
+}
+
+static void a_stalled_writer_keeps_its_shards_until_it_is_ended(void)
+{
+    proxy_t proxy;
+    writer_t old = open_behind(&proxy);
+    troupe_store_t *store = create(server_url);
+    writer_t next = writer_open(store, 2);
+    CHECK_OK(writer_commit(&old, ROWS(ROW(CLAIM, .shard = 5), ROW(CLAIM, .shard = 6))));
+    CHECK_OK(writer_commit(&old, ROWS(ROW(FREE, .shard = 6))));
+    stall(&proxy, &old, ROWS(ROW(PUT, .shard = 5, .seq = 1), ROW(CLAIM, .shard = 6, .seq = 1)));
+    const troupe_store_row_t claims[] = {ROW(CLAIM, .shard = 5, .seq = 1),
+                                         ROW(CLAIM, .shard = 6, .seq = 1), ROW(CLAIM, .shard = 7)};
+    CHECK_OK(writer_commit(&next, claims, TRP_ARRAY_LEN(claims)));
+    CHECK_STR(show_look(store, 0, 9), "w1@3 w2@2 s5:1#1 s6:0#1 s7:2#1");
+    CHECK_ERR(store->end(store, 1, 2), TROUPE_EREFUSED);
+    CHECK_STR(sql(STALLED), "1");
+    CHECK_OK(store->end(store, 1, 3));
+    CHECK_OK(writer_commit(&next, claims, TRP_ARRAY_LEN(claims)));
+    CHECK_STR(show_look(store, 0, 9), "w2@3 s5:2#2 s6:2#2 s7:2#1");
+    CHECK_ERR(writer_commit(&old, ROWS(ROW(PUT, .shard = 5, .seq = 1))), TROUPE_EREFUSED);
+    CHECK_STR(show_page(store, QUERY(CELLS, .shard = 5)), "");
+    store->destroy(store);
+    old.store->destroy(old.store);
+    proxy_stop(&proxy);
+}
+
+static void a_stalled_first_claim_fails_no_other_batch(void)
+{
+    proxy_t proxy;
+    writer_t old = open_behind(&proxy);
+    troupe_store_t *store = create(server_url);
+    writer_t next = writer_open(store, 2);
+    stall(&proxy, &old, ROWS(ROW(CLAIM, .shard = 5)));
+    CHECK_OK(writer_commit(&next, ROWS(ROW(CLAIM, .shard = 5))));
+    CHECK_STR(show_look(store, 0, 9), "w1@1 w2@2");
+    CHECK_OK(store->end(store, 1, 1));
+    CHECK_OK(writer_commit(&next, ROWS(ROW(CLAIM, .shard = 5))));
+    CHECK_STR(show_look(store, 0, 9), "w2@3 s5:2#1");
+    store->destroy(store);
+    old.store->destroy(old.store);
+    proxy_stop(&proxy);
+}
+
+/* ---- crash and failover ---------------------------------------------------------------------- */
+
+static void *cancel_wait_for_standby(void *unused)
+{
+    CHECK_EVENTUALLY(strcmp(sql("SELECT pg_cancel_backend(pid) FROM pg_stat_activity"
+                                " WHERE wait_event = 'SyncRep'"),
+                            "t") == 0,
+                     WAIT_MS);
+    return unused;
+}
+
+static void a_commit_that_no_standby_has_is_not_confirmed(void)
+{
+    writer_t writer = writer_open(engine_create_empty(), 1);
+    pthread_t thread;
+    sql("ALTER SYSTEM SET synchronous_standby_names = 'absent'");
+    sql("SELECT pg_reload_conf()");
+    REQUIRE(pthread_create(&thread, NULL, cancel_wait_for_standby, NULL) == 0);
+    CHECK_EVENTUALLY(writer_commit(&writer, NULL, 0) == TROUPE_EUNREACHABLE, WAIT_MS);
+    (void)pthread_join(thread, NULL);
+    sql("ALTER SYSTEM RESET synchronous_standby_names");
+    sql("SELECT pg_reload_conf()");
+    writer.store->destroy(writer.store);
+}
+
+/* This case ends the first server, so it comes last. */
+static void writes_go_on_after_a_crash_and_a_failover(void)
+{
+    drop_tables();
+    control("standby");
+    const uint16_t standby_port = (uint16_t)strtoul(strrchr(server_url, ':') + 1, NULL, 10);
+    check_refusal(create_at(standby_port, 0), TROUPE_EUNREACHABLE, "read-only");
+    writer_t writer = writer_open(create_at(standby_port, port), 1);
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1))));
+    control("crash");
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))), TROUPE_EUNREACHABLE);
+    CHECK_ERR(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))), TROUPE_EUNREACHABLE);
+    control("promote");
+    CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 2))));
+    control("crash");
+    control("start");
+    CHECK_EVENTUALLY(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 3))) == TROUPE_OK, WAIT_MS);
+    CHECK_STR(show_page(writer.store, QUERY(LOG, 0)), "/#1= /#2= /#3=");
+    writer.store->destroy(writer.store);
+}
+
+static const check_case_t cases[] = {
+    CONFORMANCE_CASES CHECK_CASE(a_shard_has_one_owner_among_writers),
+    CHECK_CASE(a_database_of_version_1_opens),
+    CHECK_CASE(a_newer_schema_is_refused_untouched),
+    CHECK_CASE(a_failed_migration_leaves_nothing),
+    CHECK_CASE(nodes_may_create_the_schema_at_once),
+    CHECK_CASE(a_reconnect_notices_another_database),
+    CHECK_CASE(each_refusal_has_its_error),
+    CHECK_CASE(a_full_disk_loses_nothing),
+    CHECK_CASE(weaker_settings_are_overridden_and_notices_stay_unseen),
+    CHECK_CASE(a_silent_host_is_passed_over),
+    CHECK_CASE(a_server_that_stops_reading_blocks_nobody),
+    CHECK_CASE(a_batch_whose_answer_was_lost_is_stored_once),
+    CHECK_CASE(a_writer_ends_its_own_stalled_backend),
+    CHECK_CASE(a_stalled_writer_keeps_its_shards_until_it_is_ended),
+    CHECK_CASE(a_stalled_first_claim_fails_no_other_batch),
+    CHECK_CASE(a_commit_that_no_standby_has_is_not_confirmed),
+    CHECK_CASE(writes_go_on_after_a_crash_and_a_failover),
+};
+
+int main(int argc, char **argv)
+{
+    const char *url = getenv("POSTGRES_URL"); /* NOLINT(concurrency-mt-unsafe) */
+    if (url == NULL) {
+        (void)fputs("Run this program through tests/store/test_postgres.sh.\n", stderr);
+        return 2;
+    }
+    trp_text_copy(server_url, sizeof(server_url), url);
+    admin = PQconnectdb(server_url);
+    trp_text_copy(password, sizeof(password), PQpass(admin));
+    port = (uint16_t)strtoul(PQport(admin), NULL, 10);
+    const int status = check_main("store.postgres", cases, TRP_ARRAY_LEN(cases), argc, argv);
+    PQfinish(admin);
+    return status;
+}
