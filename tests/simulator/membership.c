@@ -26,6 +26,11 @@ static uint32_t cluster_of(const life_t *life)
     return life->index;
 }
 
+bool membership_are_one_cluster(const life_t *a, const life_t *b)
+{
+    return cluster_of(a) == cluster_of(b);
+}
+
 /* ---- no second cluster ----------------------------------------------------------------------- */
 
 /* Whether more than half of the members that this one knows to be up are alive and well. */

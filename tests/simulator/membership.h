@@ -14,6 +14,8 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
 void membership_on_log(const troupe_log_record_t *line, void *user);
 void membership_on_event(life_t *life, const troupe_member_event_t *event);
 
+bool membership_are_one_cluster(const life_t *a, const life_t *b);
+
 /* Called as time passes. */
 void membership_check(uint64_t elapsed_ms);
 

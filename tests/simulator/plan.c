@@ -19,8 +19,9 @@
 #define PLAN_TIME_MS_MAX 3600000
 
 static const char *const fault_names[FAULT_KINDS] = {
-    "partition", "cut",  "delay", "bandwidth", "break", "silence",  "pause",
-    "crash",     "stop", "loss",  "late",      "drift", "dns-slow", "dns-fail"};
+    "partition", "cut",      "delay",       "bandwidth",    "break",     "silence",
+    "pause",     "crash",    "stop",        "loss",         "late",      "drift",
+    "dns-slow",  "dns-fail", "store-delay", "store-outage", "store-loss"};
 
 static const struct {
     const char *name;
@@ -35,6 +36,7 @@ static const struct {
     {"dispatchers", offsetof(plan_t, dispatchers), 1, 8},
     {"names", offsetof(plan_t, names), 0, PLAN_NAMES_SEEDS_DNS},
     {"peers_file", offsetof(plan_t, peers_file), 0, 1},
+    {"store", offsetof(plan_t, store), 0, 1},
 };
 
 /* ---- drawing --------------------------------------------------------------------------------- */
@@ -88,6 +90,10 @@ static int32_t draw_value(trp_random_t *random, fault_kind_t kind)
     case FAULT_DNS_SLOW:
     case FAULT_DNS_FAIL:
         return (int32_t)between(random, 0, one_in(random, 2) ? 1000 : 20000);
+    case FAULT_STORE_DELAY:
+        return (int32_t)between(random, 5, one_in(random, 2) ? 500 : 4000);
+    case FAULT_STORE_LOSS:
+        return (int32_t)between(random, 1, one_in(random, 2) ? 3 : 30);
     default:
         return 0;
     }
@@ -118,7 +124,8 @@ static void draw_fault(trp_random_t *random, plan_t *plan, fault_kind_t kind)
     if (plan->faults_len > 0 && one_in(random, 5)) { /* While the split of the first is decided. */
         fault.at_ms = plan->faults[0].at_ms + between(random, 4200, 5200);
     }
-    if (kind == FAULT_BREAK || kind == FAULT_SILENCE || kind == FAULT_LOSS) {
+    if (kind == FAULT_BREAK || kind == FAULT_SILENCE || kind == FAULT_LOSS ||
+        kind == FAULT_STORE_LOSS) {
         fault.duration_ms = 0;
     }
     if (kind == FAULT_LATE || (kind == FAULT_LOSS && one_in(random, 4))) {
@@ -152,7 +159,7 @@ plan_t plan_draw(uint64_t seed)
     fault_kind_t kinds[5];
     const uint32_t kinds_len = between(&random, 2, TRP_ARRAY_LEN(kinds));
     for (uint32_t i = 0; i < kinds_len; i++) {
-        kinds[i] = (fault_kind_t)between(&random, 0, FAULT_KINDS - 1);
+        kinds[i] = (fault_kind_t)between(&random, 0, FAULT_DNS_FAIL);
     }
     if (one_in(&random, 2)) {
         kinds[0] = one_in(&random, 2) ? FAULT_PARTITION : FAULT_CRASH;
@@ -163,6 +170,11 @@ plan_t plan_draw(uint64_t seed)
     for (uint32_t len = between(&random, 1, 8); plan.faults_len < len;) {
         fault_kind_t kind = kinds[between(&random, 0, kinds_len - 1)];
         draw_fault(&random, &plan, plan_allows(&plan, kind) ? kind : FAULT_PARTITION);
+    }
+    plan.store = 1;
+    for (uint32_t len = between(&random, 0, 3); len > 0; len--) {
+        draw_fault(&random, &plan,
+                   (fault_kind_t)between(&random, FAULT_STORE_DELAY, FAULT_STORE_LOSS));
     }
     return plan;
 }
@@ -253,6 +265,10 @@ bool plan_parse(const char *text, plan_t *ret_plan)
     plan.seed = strtoull(text, &end, 10);
     text = end;
     for (size_t i = 0; i < TRP_ARRAY_LEN(settings) && is_good; i++) {
+        if (settings[i].offset == offsetof(plan_t, store) &&
+            strncmp(text, " store=", strlen(" store=")) != 0) {
+            continue;
+        }
         is_good = take_word(&text, " ") && take_word(&text, settings[i].name) &&
                   take_number(&text, "=", settings[i].min, settings[i].max,
                               (char *)&plan + settings[i].offset);

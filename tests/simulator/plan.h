@@ -35,6 +35,9 @@ typedef enum fault_kind {
     FAULT_DRIFT,    /* VALUE: parts per million. */
     FAULT_DNS_SLOW, /* VALUE: milliseconds for each lookup. */
     FAULT_DNS_FAIL,
+    FAULT_STORE_DELAY, /* VALUE: milliseconds for each call. */
+    FAULT_STORE_OUTAGE,
+    FAULT_STORE_LOSS, /* VALUE: answers to commits that are lost. */
     FAULT_KINDS,
 } fault_kind_t;
 
@@ -56,6 +59,7 @@ typedef struct plan {
     uint32_t dispatchers;
     uint32_t names;      /* 0, or PLAN_NAMES_... */
     uint32_t peers_file; /* Not 0: the nodes have one. */
+    uint32_t store; /* Not 0: they have a store, and run entities. The text may leave it out. */
     uint32_t faults_len;
     fault_t faults[PLAN_FAULTS_MAX];
 } plan_t;

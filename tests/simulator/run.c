@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "simulator/flood.h"
+#include "simulator/ledger.h"
 #include "simulator/membership.h"
 #include "simulator/workload.h"
 
@@ -77,6 +78,7 @@ static troupe_err_t run_on_start(uint32_t index, troupe_node_t *node, void *user
     (void)user;
     workload_start(record_find_life(troupe_node_uid(node)), node);
     flood_start(record_find_life(troupe_node_uid(node)), node);
+    ledger_start(record_find_life(troupe_node_uid(node)), node);
     return TROUPE_OK;
 }
 
@@ -145,7 +147,7 @@ static void run_judge_faults(void)
         bool is_severe = fault->kind == FAULT_PARTITION || fault->kind == FAULT_CUT ||
                          fault->kind == FAULT_BANDWIDTH || fault->kind == FAULT_PAUSE ||
                          delay_ms > RUN_MILD_DELAY_MS;
-        bool is_dns = fault->kind >= FAULT_DNS_SLOW;
+        bool is_dns = fault->kind == FAULT_DNS_SLOW || fault->kind == FAULT_DNS_FAIL;
         if (is_severe || is_dns) {
             run_hinder(record_now());
         }
@@ -200,6 +202,9 @@ static void run_begin_fault(const fault_t *fault)
         if (has(fault->from, from) && fault->kind >= FAULT_CRASH && fault->kind <= FAULT_LOSS) {
             run_end_process(from, fault->kind);
         }
+        if (has(fault->from, from) && fault->kind == FAULT_STORE_LOSS) {
+            (void)!troupe_sim_store_lose_answers(record.sim, from, (uint32_t)fault->value);
+        }
         for (uint32_t to = 0; to < record.plan->nodes && has(fault->from, from); to++) {
             if (has(fault->to, to) && fault->kind == FAULT_BREAK) {
                 (void)!troupe_sim_break_connection(record.sim, from, to);
@@ -245,6 +250,10 @@ static void run_set_host(uint32_t i)
     int32_t lookup_ms = run_sum(FAULT_DNS_SLOW, i, i, false) + run_sum(FAULT_DNS_FAIL, i, i, false);
     MUST(troupe_sim_name_service(sim, i, (uint32_t)lookup_ms, run_has(FAULT_DNS_FAIL, i)));
     MUST(troupe_sim_drift(sim, i, run_sum(FAULT_DRIFT, i, i, false)));
+    if (record.plan->store) {
+        MUST(troupe_sim_store_delay(sim, i, (uint32_t)run_sum(FAULT_STORE_DELAY, i, i, false)));
+        MUST(troupe_sim_store_outage(sim, i, run_has(FAULT_STORE_OUTAGE, i)));
+    }
 }
 
 /* Starts the process if it should run. One that is still stopping is tried again later. */
@@ -347,6 +356,7 @@ static void run_converge(void)
         problem = membership_divergence();
         record.is_quiet = record.is_quiet || problem == NULL;
         problem = problem != NULL ? problem : workload_divergence();
+        problem = problem != NULL ? problem : ledger_divergence();
         if (problem != NULL && record_now() > begin + RUN_CONVERGE_MS) {
             record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
                         problem);
@@ -368,7 +378,8 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
                                           .configure = run_configure,
                                           .on_create = run_on_create,
                                           .on_start = run_on_start,
-                                          .on_stop = run_on_stop};
+                                          .on_stop = run_on_stop,
+                                          .has_store = plan->store != 0};
     record.plan = plan;
     record.outcome = outcome;
     record.is_verbose = is_verbose;
@@ -389,6 +400,7 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
     for (uint32_t i = 0; i < plan->nodes; i++) {
         run_audit(i);
     }
+    ledger_audit();
     record.is_over = true;
     outcome->virtual_ms = record_now();
     outcome->incarnations = record.lives_len;

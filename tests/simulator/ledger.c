@@ -1,0 +1,406 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "simulator/ledger.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/random.h"
+#include "entity/shards.h"
+#include "simulator/membership.h"
+
+#define LEDGER_KEYS 3u
+#define LEDGER_TICK_MS 450u
+#define LEDGER_ALIVE_MS 200u /* Between two signs of life of an entity. */
+#define LEDGER_IDLE_MS 1200u
+#define LEDGER_TIMEOUT_MS 8000u
+#define LEDGER_VALUES_MAX 65536u
+#define LEDGER_COMPACT_LEN 16u
+#define LEDGER_DRIFT_PPM 45000 /* Leases allow clocks to differ by 5 %. */
+
+typedef enum ledger_kind { LEDGER_BOOK, LEDGER_ROOM, LEDGER_CLOCK, LEDGER_KINDS } ledger_kind_t;
+
+static const char *const kind_names[LEDGER_KINDS] = {"book", "room", "clock"};
+static const char *const key_names[LEDGER_KEYS] = {"ann", "bob", "cid"};
+
+/* A message, an event and a reply. It has no padding. */
+typedef struct item {
+    uint32_t sender; /* Its life. */
+    uint32_t is_ask;
+    uint64_t value; /* Unique. */
+    uint64_t stamp; /* Counts the sender's messages to this entity. */
+    uint64_t epoch; /* These two are set by the entity. */
+    uint64_t count;
+} item_t;
+
+/* What is known of one key. */
+typedef struct account {
+    ledger_kind_t kind;
+    const char *key;
+    const life_t *owner; /* That ran it last, */
+    uint64_t epoch;      /* and its epoch. */
+    uint64_t count;
+    uint64_t sent[RECORD_LIVES_MAX];
+    uint64_t heard[RECORD_LIVES_MAX];
+    bool has_answered[RECORD_LIVES_MAX]; /* Since the views converged. */
+    bool is_asked[RECORD_LIVES_MAX];
+} account_t;
+
+typedef struct entity {
+    const life_t *life;
+    account_t *account;
+    uint64_t count;
+} entity_t;
+
+typedef struct entity_args {
+    const life_t *life;
+    ledger_kind_t kind;
+} entity_args_t;
+
+typedef struct client {
+    const life_t *life;
+    trp_random_t random;
+    troupe_kind_t *kinds[LEDGER_KINDS];
+} client_t;
+
+static account_t accounts[2 * LEDGER_KEYS + 1];
+static uint64_t values_len;
+static uint64_t confirmed[LEDGER_VALUES_MAX]; /* The seq of each confirmed value of a book. */
+static uint8_t stored[LEDGER_VALUES_MAX];
+static uint64_t stored_epoch;
+
+/* ---- what the plan excuses ------------------------------------------------------------------- */
+
+static bool plan_has(fault_kind_t first, fault_kind_t last, uint32_t hosts)
+{
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const fault_t *fault = &record.plan->faults[i];
+        if (fault->kind >= first && fault->kind <= last && (fault->from & hosts) != 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool plan_keeps_all(void)
+{
+    return record.plan->strategy == TROUPE_SPLIT_KEEP_ALL;
+}
+
+static bool account_is_durable(const account_t *account)
+{
+    return account->kind == LEDGER_BOOK || plan_keeps_all();
+}
+
+/* A pause can fall between the check of the lease and the callback. Without a store, two clusters know nothing of each
+ * other. */
+static bool may_overlap(const account_t *account, const life_t *life)
+{
+    int32_t drift = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        const fault_t *fault = &record.plan->faults[i];
+        drift += fault->kind == FAULT_DRIFT ? abs(fault->value) : 0;
+    }
+    return plan_has(FAULT_PAUSE, FAULT_PAUSE, 1u << life->host) || drift > LEDGER_DRIFT_PPM ||
+           (!account_is_durable(account) && !membership_are_one_cluster(life, account->owner));
+}
+
+/* A lease may run out in a long silence, and the last node that stops has nobody to hand over to. */
+static bool may_lose(void)
+{
+    uint32_t stops = 0;
+    for (uint32_t i = 0; i < record.plan->faults_len; i++) {
+        stops |= record.plan->faults[i].kind == FAULT_STOP ? record.plan->faults[i].from : 0;
+    }
+    return record.may_down || plan_has(FAULT_CRASH, FAULT_CRASH, UINT32_MAX) ||
+           plan_has(FAULT_LOSS, FAULT_LATE, UINT32_MAX) ||
+           plan_has(FAULT_STORE_DELAY, FAULT_STORE_OUTAGE, UINT32_MAX) ||
+           stops == (1u << record.plan->nodes) - 1;
+}
+
+/* ---- entities -------------------------------------------------------------------------------- */
+
+static void entity_check_owner(troupe_actor_t *self, const entity_t *entity)
+{
+    account_t *account = entity->account;
+    uint64_t epoch = troupe_entity_epoch(self);
+    if (epoch > account->epoch || (epoch == account->epoch && entity->life == account->owner)) {
+        account->epoch = epoch;
+        account->owner = entity->life;
+    } else if (!may_overlap(account, entity->life)) {
+        record_fail("one-owner",
+                    "%s/%s runs on node %u in epoch %" PRIu64 ", after node %u in %" PRIu64,
+                    kind_names[account->kind], account->key, entity->life->host, epoch,
+                    account->owner->host, account->epoch);
+    }
+}
+
+static troupe_err_t entity_init(troupe_actor_t *self, void *state, const void *args)
+{
+    const entity_args_t *own = args;
+    entity_t *entity = state;
+    const troupe_text_t key = troupe_entity_self(self).key;
+    entity->life = own->life;
+    entity->account =
+        &accounts[own->kind * LEDGER_KEYS + (key.size > 0 ? (uint32_t)(key.data[0] - 'a') : 0)];
+    entity_check_owner(self, entity);
+    return troupe_timer_every(self, 1, LEDGER_ALIVE_MS, TROUPE_TYPE_TEXT, NULL, 0);
+}
+
+static troupe_err_t entity_restore(troupe_actor_t *self, void *state, const troupe_message_t *saved)
+{
+    (void)self;
+    memcpy(&((entity_t *)state)->count, saved->body, sizeof(uint64_t));
+    return TROUPE_OK;
+}
+
+static troupe_err_t entity_apply(troupe_actor_t *self, void *state, const troupe_message_t *event)
+{
+    (void)self;
+    (void)event;
+    ((entity_t *)state)->count++;
+    return TROUPE_OK;
+}
+
+/* With keep-all, mail for an unreachable owner can come back after later mail has reached its successor. */
+static void entity_check_item(const entity_t *entity, const item_t *item)
+{
+    account_t *account = entity->account;
+    uint64_t *heard = &account->heard[item->sender];
+    bool is_in_order = item->stamp > *heard || (plan_keeps_all() && record.may_down) ||
+                       may_overlap(account, entity->life);
+    bool is_whole = may_lose() || (item->stamp == *heard + 1 && (account->kind == LEDGER_CLOCK ||
+                                                                 entity->count == account->count));
+    if (!is_in_order || !is_whole) {
+        record_fail(is_in_order ? "no-loss" : "order",
+                    "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64
+                    ", and counts %" PRIu64 " of %" PRIu64,
+                    kind_names[account->kind], account->key, entity->life->host, item->stamp,
+                    record.lives[item->sender]->host, *heard, entity->count, account->count);
+    }
+    *heard = item->stamp;
+    account->count++;
+    record.outcome->messages++;
+}
+
+static troupe_err_t entity_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    entity_t *entity = state;
+    item_t item;
+    entity_check_owner(self, entity);
+    if (message->size != sizeof(item) || record.is_over) {
+        return TROUPE_OK;
+    }
+    memcpy(&item, message->body, sizeof(item));
+    entity_check_item(entity, &item);
+    item.epoch = troupe_entity_epoch(self);
+    item.count = entity->count + 1;
+    if (entity->account->kind == LEDGER_BOOK) {
+        MUST(troupe_entity_append(self, TROUPE_TYPE_BYTES, &item, sizeof(item)));
+    } else {
+        entity->count++;
+    }
+    if (entity->account->kind == LEDGER_ROOM ||
+        (entity->account->kind == LEDGER_BOOK && entity->count % LEDGER_COMPACT_LEN == 0)) {
+        MUST(troupe_entity_save(self, TROUPE_TYPE_BYTES, &entity->count, sizeof(entity->count)));
+    }
+    return item.is_ask ? troupe_reply(self, TROUPE_TYPE_BYTES, &item, sizeof(item)) : TROUPE_OK;
+}
+
+/* ---- the store ------------------------------------------------------------------------------- */
+
+static void store_read(const account_t *account, uint64_t seq, uint32_t len_max,
+                       troupe_store_row_fn fn, void *context)
+{
+    const troupe_text_t key = troupe_text_from(account->key);
+    const char *name = kind_names[account->kind];
+    const troupe_store_query_t query = {
+        TROUPE_STORE_LOG,
+        {.shard = trp_shard_first_id(name, strlen(name)) + trp_shard_of_key(key),
+         .key = key,
+         .seq = seq},
+        len_max,
+        UINT32_MAX};
+    troupe_store_t *store = troupe_sim_store(record.sim);
+    MUST(store->read(store, &query, 1, fn, context));
+}
+
+static void store_copy_item(void *context, size_t index, const troupe_store_row_t *row)
+{
+    (void)index;
+    memcpy(context, row->body.data, sizeof(item_t));
+}
+
+static void store_check_item(void *context, size_t index, const troupe_store_row_t *row)
+{
+    item_t item;
+    store_copy_item(&item, index, row);
+    if (++stored[item.value] > 1 || item.count != row->seq ||
+        (confirmed[item.value] != 0 && confirmed[item.value] != row->seq)) {
+        record_fail("durable", "event %" PRIu64 " of book/%s is a duplicate, or is misplaced",
+                    row->seq, (const char *)context);
+    }
+    if (item.epoch < stored_epoch) {
+        record_fail("fence", "event %" PRIu64 " of book/%s has epoch %" PRIu64 ", after %" PRIu64,
+                    row->seq, (const char *)context, item.epoch, stored_epoch);
+    }
+    stored_epoch = item.epoch;
+}
+
+void ledger_audit(void)
+{
+    for (uint32_t i = 0; record.plan->store && i < LEDGER_KEYS; i++) {
+        stored_epoch = 0;
+        store_read(&accounts[i], 1, UINT32_MAX, store_check_item,
+                   (void *)(uintptr_t)accounts[i].key);
+    }
+    for (uint64_t value = 0; value < values_len; value++) {
+        if (confirmed[value] != 0 && stored[value] == 0) {
+            record_fail("durable", "value %" PRIu64 " was confirmed, but is not in the store",
+                        value);
+        }
+    }
+}
+
+/* ---- clients --------------------------------------------------------------------------------- */
+
+static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const troupe_reply_t *reply,
+                                    void *context)
+{
+    const life_t *life = ((client_t *)state)->life;
+    account_t *account = context;
+    item_t item;
+    item_t found = {0};
+    (void)self;
+    account->has_answered[life->index] |=
+        account->is_asked[life->index] && reply->error == TROUPE_OK;
+    account->is_asked[life->index] = false;
+    if (reply->error != TROUPE_OK || account->kind != LEDGER_BOOK || record.is_over) {
+        return TROUPE_OK;
+    }
+    memcpy(&item, reply->message.body, sizeof(item));
+    store_read(account, item.count, 1, store_copy_item, &found);
+    if (memcmp(&item, &found, sizeof(item)) != 0) {
+        record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
+                    item.count, account->key);
+    }
+    confirmed[item.value] = item.count;
+    return TROUPE_OK;
+}
+
+static void client_send(troupe_actor_t *self, const client_t *client, account_t *account,
+                        bool is_ask)
+{
+    const uint32_t index = client->life->index;
+    const troupe_entity_t to = troupe_entity(client->kinds[account->kind], account->key);
+    MUST(values_len < LEDGER_VALUES_MAX ? TROUPE_OK : TROUPE_EFULL);
+    const item_t item = {index, is_ask, values_len++, ++account->sent[index], 0, 0};
+    MUST(is_ask ? troupe_entity_ask(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item),
+                                    LEDGER_TIMEOUT_MS, client_on_reply, account)
+                : troupe_entity_tell(self, to, TROUPE_TYPE_BYTES, &item, sizeof(item)));
+}
+
+static troupe_err_t client_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    client_t *client = state;
+    const uint32_t index = client->life->index;
+    (void)message;
+    if (record.is_over || client->life->has_ended) {
+        return TROUPE_OK;
+    }
+    if (!record.is_quiet) {
+        account_t *account = &accounts[trp_random_below(&client->random, TRP_ARRAY_LEN(accounts))];
+        client_send(self, client, account, false);
+        client_send(self, client, account, true);
+    }
+    for (account_t *account = accounts;
+         record.is_quiet && account < accounts + TRP_ARRAY_LEN(accounts); account++) {
+        if (!account->has_answered[index] && !account->is_asked[index]) {
+            account->is_asked[index] = true;
+            client_send(self, client, account, true);
+        }
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t client_init(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(client_t));
+    return troupe_timer_every(self, 1, LEDGER_TICK_MS, TROUPE_TYPE_BYTES, NULL, 0);
+}
+
+/* ---- starting and converging ----------------------------------------------------------------- */
+
+static troupe_err_t ledger_offer(troupe_node_t *node, client_t *client, ledger_kind_t kind)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .name = "ledger",
+                                               .state_size = sizeof(entity_t),
+                                               .init = entity_init,
+                                               .receive = entity_receive};
+    const entity_args_t args = {client->life, kind};
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .args = &args, .args_size = sizeof(args)};
+    const troupe_kind_options_t options = {.size = sizeof(options),
+                                           .name = kind_names[kind],
+                                           .behavior = &behavior,
+                                           .is_durable =
+                                               account_is_durable(&accounts[kind * LEDGER_KEYS]),
+                                           .is_singleton = kind == LEDGER_CLOCK,
+                                           .idle_ms = LEDGER_IDLE_MS,
+                                           .restore = kind != LEDGER_CLOCK ? entity_restore : NULL,
+                                           .apply = kind == LEDGER_BOOK ? entity_apply : NULL,
+                                           .spawn = &spawn};
+    return troupe_kind_offer(node, &options, &client->kinds[kind]);
+}
+
+void ledger_start(life_t *life, troupe_node_t *node)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .name = "client",
+                                               .state_size = sizeof(client_t),
+                                               .init = client_init,
+                                               .receive = client_receive};
+    client_t client = {.life = life};
+    const troupe_spawn_options_t spawn = {
+        .size = sizeof(spawn), .args = &client, .args_size = sizeof(client)};
+    troupe_ref_t ref;
+    troupe_err_t err = TROUPE_OK;
+    if (!record.plan->store) {
+        return;
+    }
+    for (uint32_t i = 0; i < TRP_ARRAY_LEN(accounts); i++) {
+        accounts[i].kind = (ledger_kind_t)(i / LEDGER_KEYS);
+        accounts[i].key = accounts[i].kind != LEDGER_CLOCK ? key_names[i % LEDGER_KEYS] : "";
+    }
+    trp_random_seed(&client.random, ~life->uid);
+    for (uint32_t kind = 0; kind < LEDGER_KINDS && err == TROUPE_OK; kind++) {
+        err = ledger_offer(node, &client, (ledger_kind_t)kind);
+    }
+    err = err == TROUPE_OK ? troupe_node_spawn(node, &behavior, &spawn, &ref) : err;
+    MUST(life->has_ended ? TROUPE_OK : err);
+}
+
+const char *ledger_divergence(void)
+{
+    static char text[80];
+    for (uint32_t i = 0; record.plan->store && i < record.lives_len; i++) {
+        const life_t *life = record.lives[i];
+        bool is_alive = record.hosts[life->host].life == life && !record.hosts[life->host].is_lost;
+        for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts);
+             account++) {
+            if ((is_alive && !account->has_answered[i]) ||
+                (!may_lose() && account->heard[i] != account->sent[i])) {
+                (void)snprintf(text, sizeof(text),
+                               "%s/%s does not answer node %u, or lacks its mail",
+                               kind_names[account->kind], account->key, life->host);
+                return text;
+            }
+        }
+    }
+    return NULL;
+}
