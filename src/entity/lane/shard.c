@@ -114,12 +114,18 @@ void trp_shard_init(trp_shard_t *shard, trp_lane_t *lane, uint32_t number)
     trp_list_init(&shard->entities);
 }
 
+/* Ends all tickets so far. */
+static void shard_begin_tenure(trp_local_t *local, trp_shard_t *shard)
+{
+    local->tenure = local->tenure % ((1u << TRP_TENURE_BITS) - 1) + 1;
+    shard->tenure = local->tenure;
+}
+
 /* Locked. */
 static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind_t *kind)
 {
     bool awaits_states = trp_shard_set_has(&kind->awaits_states, shard->number);
-    local->tenure = local->tenure % ((1u << TRP_TENURE_BITS) - 1) + 1;
-    shard->tenure = local->tenure;
+    shard_begin_tenure(local, shard);
     shard->state = awaits_states ? TRP_SHARD_RESTORING : TRP_SHARD_OPEN;
     shard->until_ns = awaits_states ? local->d->now + SHARD_RESTORE_NS : 0;
     shard->epoch = kind->epochs[shard->number];
@@ -271,7 +277,10 @@ void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
     trp_shard_t *shard = TRP_LIKELY(lane != NULL && trp_lane_is_running(lane))
                              ? trp_lane_shard(lane, envelope->trailer.shard)
                              : NULL;
-    if (shard != NULL && TRP_UNLIKELY(shard->tenure == 0 || trp_shard_is_lost(local, shard))) {
+    shard = shard != NULL && shard->tenure != 0 ? shard : NULL;
+    if (shard != NULL && TRP_UNLIKELY(!trp_lease_held(local, shard))) {
+        shard_begin_tenure(local,
+                           shard); /* Mail waits at its senders, in case another node takes over. */
         shard = NULL;
     }
     if (TRP_UNLIKELY((envelope->trailer.flags & TRP_MAIL_MARKER) != 0)) {

@@ -19,7 +19,7 @@ static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read);
 
 static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_row_t *from)
 {
-    const troupe_kind_t *kind = shard->lane->config->kind;
+    troupe_kind_t *kind = shard->lane->config->kind;
     troupe_store_query_t query = {TROUPE_STORE_DUE, *from, WAKE_PAGE_LEN, 1};
     query.from.shard = kind->id + shard->number;
     trp_read_t *read = trp_read_create(&query);
@@ -29,7 +29,8 @@ static void wake_ask(trp_local_t *local, trp_shard_t *shard, const troupe_store_
         return;
     }
     read->done = wake_on_page;
-    read->owner = trp_ticket_make(0, kind->index, shard->tenure);
+    read->owner = shard->epoch;
+    read->context = kind;
     trp_writer_read(atomic_load(&local->entities->writer), local->d->index, read);
 }
 
@@ -62,10 +63,10 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
 {
     trp_local_t *local = trp_local_of(d);
-    trp_lane_t *lane = local->kinds[trp_ticket_kind(read->owner)].lane;
+    trp_lane_t *lane = local->kinds[((troupe_kind_t *)read->context)->index].lane;
     trp_shard_t *shard =
         lane != NULL ? trp_lane_shard(lane, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
-    if (shard != NULL && shard->tenure == trp_ticket_tenure(read->owner)) {
+    if (shard != NULL && shard->state == TRP_SHARD_OPEN && shard->epoch == read->owner) {
         wake_take_page(local, shard, read);
         trp_wake_due(local, shard);
     }

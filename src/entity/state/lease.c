@@ -5,19 +5,11 @@
 
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard)
 {
-    const trp_entities_t *entities = local->entities;
-    if (shard->lane->config->options.is_durable) {
-        /* In this order: a lease of the next generation must not count for this one. */
-        return trp_clock_boot() < atomic_load(&entities->store.lease_until) &&
-               !trp_shard_is_lost(local, shard) && !atomic_load(&entities->store.is_full);
+    if (!shard->lane->config->options.is_durable) {
+        return trp_lease_held(local, shard);
     }
-    /* Reading the clock would cost as much as the message, so it is read once a round. */
-    if (TRP_UNLIKELY(local->boot_read_at != local->d->now)) {
-        local->boot_read_at = local->d->now;
-        local->boot_ns = trp_clock_boot();
-    }
-    /* Relaxed: an older value is only shorter. */
-    return local->boot_ns < atomic_load_explicit(&entities->lease_until, memory_order_relaxed);
+    local->boot_read_at = 0;
+    return trp_lease_held(local, shard) && !atomic_load(&local->entities->store.is_full);
 }
 
 /* Those that still cannot run are parked again. */

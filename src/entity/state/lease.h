@@ -19,7 +19,23 @@ static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t
            shard->generation != trp_writer_generation(&local->entities->store);
 }
 
-/* Also false while the writer's queue is full. */
+/* Whether the lease held when this round began. Reading the clock would cost as much as a message. */
+static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
+{
+    const trp_entities_t *entities = local->entities;
+    if (TRP_UNLIKELY(local->boot_read_at != local->d->now)) {
+        local->boot_read_at = local->d->now;
+        local->boot_ns = trp_clock_boot();
+    }
+    if (!shard->lane->config->options.is_durable) {
+        return local->boot_ns < atomic_load(&entities->lease_until);
+    }
+    /* In this order: a lease of the next generation must not count for this one. */
+    return local->boot_ns < atomic_load(&entities->store.lease_until) &&
+           !trp_shard_is_lost(local, shard);
+}
+
+/* For a durable kind, it reads the clock anew, and is also false while the writer's queue is full. */
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard);
 
 /* The hook `may_run`. */

@@ -1,0 +1,255 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Durable entities on whole nodes, with faults of the nodes and of the store. */
+
+#include "simulator/counter.h"
+
+static void restart(uint32_t nodes, uint64_t pause_ms)
+{
+    for (uint32_t node = 0; node < nodes; node++) {
+        scene_stop(node);
+    }
+    troupe_sim_sleep(scene.sim, pause_ms);
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+}
+
+static troupe_store_info_t store_info(uint32_t node)
+{
+    troupe_store_info_t info = {.size = sizeof(info)};
+    CHECK_OK(troupe_store_info(troupe_sim_node(scene.sim, node), &info));
+    return info;
+}
+
+/* ---- commits --------------------------------------------------------------------------------- */
+
+static void replies_and_errors_wait_for_the_commit(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "get?");
+    (void)scene_do(0, "bob", "get?");
+    REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 500));
+    CHECK_ERR(scene_ask(0, "ann", "add?", 100, NULL), TROUPE_ETIMEOUT);
+    CHECK_ERR(scene_ask(0, "ann", "get?", 100, NULL), TROUPE_ETIMEOUT);
+    CHECK_OK(scene_ask(0, "bob", "get?", 10, NULL));
+    CHECK_ERR(scene_ask(0, "bob", "refuse", 100, NULL), TROUPE_ETIMEOUT);
+    CHECK_ERR(scene_ask(0, "bob", "refuse", PATIENCE_MS, NULL), TROUPE_EEXIST);
+    CHECK_EQ_U64(scene_do(0, "ann", "get?").count, 1);
+    scene_check_balance(0);
+    scene_end();
+}
+
+static void a_hundred_lost_answers_add_nothing_twice(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    for (uint64_t i = 1; i <= 100; i++) {
+        REQUIRE_OK(troupe_sim_store_lose_answers(scene.sim, 0, 1));
+        CHECK_EQ_U64(scene_do(0, "ann", "add?").count, i);
+    }
+    CHECK_EQ_U64(store_info(0).errors, 100);
+    restart(1, 0);
+    CHECK_EQ_U64(scene_do(0, "ann", "get?").count, 100);
+    scene_end();
+}
+
+static void a_database_that_loses_a_commit_stops_the_kinds(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "add?");
+    REQUIRE_OK(troupe_sim_store_roll_back(scene.sim));
+    CHECK_ERR(scene_ask(0, "ann", "add?", PATIENCE_MS, NULL), TROUPE_EUNREACHABLE);
+    troupe_sim_sleep(scene.sim, 3000);
+    CHECK_NOT_NULL(strstr(scene.errors, "store.commits_lost"));
+    CHECK_FALSE(store_info(0).is_available);
+    CHECK_EQ_U64(scene.alive, 0);
+    scene_end();
+}
+
+/* ---- owners ---------------------------------------------------------------------------------- */
+
+/* The pause begins before, in, or after the commit of an addition. */
+static void a_suspended_owner_stores_and_answers_nothing(void)
+{
+    for (uint32_t wait_ms = 0; wait_ms <= 400; wait_ms += 100) {
+        scene_prepare(3, true);
+        scene.policy = TROUPE_SPLIT_KEEP_ALL; /* The old owner goes on running when it wakes. */
+        scene_begin();
+        const char *key = scene_key_on(2);
+        const answer_t before = scene_do(0, key, "add?");
+        REQUIRE_OK(troupe_sim_store_delay(scene.sim, 2, 300));
+        scene_tell(2, key, "add");
+        troupe_sim_sleep(scene.sim, wait_ms + 1);
+        REQUIRE_OK(troupe_sim_pause(scene.sim, 2, true));
+        troupe_sim_sleep(scene.sim, 15000);
+        const answer_t after = scene_do(0, key, "add?");
+        CHECK_GT_U64(after.epoch, before.epoch);
+        REQUIRE_OK(troupe_sim_pause(scene.sim, 2, false));
+        const answer_t woken = scene_do(2, key, "get?");
+        CHECK_GE_U64(woken.epoch, after.epoch);
+        CHECK_EQ_U64(woken.count, after.count);
+        scene_end();
+    }
+}
+
+static void a_second_cluster_on_the_database_owns_nothing(void)
+{
+    scene_prepare(2, true);
+    scene.apart = 1;
+    REQUIRE_OK(troupe_sim_create(&scene.options, &scene.sim));
+    REQUIRE_OK(troupe_sim_start(scene.sim, 0));
+    (void)scene_do(0, "ann", "add?");
+    REQUIRE_OK(troupe_sim_start_all(scene.sim));
+    CHECK_ERR(scene_ask(1, "ann", "add?", 20000, NULL), TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(scene_info(1).shards, 0);
+    CHECK_EQ_U64(scene_info(0).shards, TROUPE_KIND_SHARDS);
+    CHECK_NOT_NULL(strstr(scene.errors, "kind.other_cluster"));
+    scene_end();
+}
+
+static void a_node_that_alone_loses_the_store_is_taken_over(void)
+{
+    scene_prepare(3, true);
+    scene_begin();
+    const char *key = scene_key_on(2);
+    (void)scene_do(0, key, "add?");
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 2, true));
+    troupe_sim_sleep(scene.sim, 15000);
+    CHECK_EQ_U64(scene_do(0, key, "add?").count, 2);
+    CHECK_EQ_U64(scene_do(2, key, "add?").count, 3);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, 2, false));
+    troupe_sim_sleep(scene.sim, 8000);
+    CHECK_EQ_U64(scene_do(0, key, "add?").node, troupe_node_uid(troupe_sim_node(scene.sim, 2)));
+    scene_end();
+}
+
+static void a_singleton_answers_again_after_its_stop_and_after_an_outage(void)
+{
+    scene_prepare(3, true);
+    scene.kind.is_singleton = true;
+    scene_begin();
+    const answer_t before = scene_do(1, NULL, "add?");
+    scene_tell(1, NULL, "stop");
+    troupe_sim_sleep(scene.sim, 1000);
+    CHECK_EQ_U64(scene.starts, 2);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, true));
+    scene_tell(1, NULL, "add");
+    troupe_sim_sleep(scene.sim, 7000);
+    uint64_t taken = scene.taken;
+    scene_tell(1, NULL, "add");
+    troupe_sim_sleep(scene.sim, 13000);
+    CHECK_EQ_U64(scene.taken, taken); /* It is held, and not stopped. */
+    CHECK_EQ_U64(scene.alive, 1);
+    REQUIRE_OK(troupe_sim_store_outage(scene.sim, TROUPE_SIM_ALL, false));
+    const answer_t after = scene_do(1, NULL, "add?");
+    CHECK_EQ_U64(after.count, 4);
+    CHECK_GE_U64(after.epoch, before.epoch);
+    scene_end();
+}
+
+/* ---- loading --------------------------------------------------------------------------------- */
+
+static void a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time(void)
+{
+    const uint64_t len = check_count(5000, 200000); /* Half of them move. */
+    char key[24];
+    scene_prepare(2, true);
+    scene.policy = TROUPE_SPLIT_KEEP_ALL;
+    scene_begin();
+    for (uint32_t round = 1; round <= 2; round++) {
+        for (uint64_t i = 0; i < len; i++) {
+            (void)snprintf(key, sizeof(key), "%llu", (unsigned long long)i);
+            scene_tell(0, key, "add?");
+        }
+        for (uint64_t i = 0, reads = store_info(0).reads; i < len; i++) {
+            troupe_letter_t *letter = NULL;
+            REQUIRE_OK(troupe_inbox_receive(scene.inboxes[0], PATIENCE_MS, &letter));
+            CHECK_EQ_U64(((const answer_t *)troupe_letter_message(letter)->body)->count, round);
+            troupe_letter_free(&letter);
+            /* Each has two reads. If all were read at once, the first reply would come after half of the reads. */
+            CHECK(round == 1 || i != len / 2 + len / 20 || store_info(0).reads - reads < len / 2);
+        }
+        if (round == 1) {
+            REQUIRE_OK(troupe_sim_crash(scene.sim, 1));
+            troupe_sim_sleep(scene.sim, 15000);
+            REQUIRE_OK(troupe_sim_store_delay(scene.sim, 0, 20));
+        }
+    }
+    scene_end();
+}
+
+static void numbers_go_on_after_all_events_were_removed(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    for (uint32_t i = 0; i < 2500; i++) { /* More than two pages. */
+        scene_tell(0, "long", "add");
+        scene_tell(0, "ann", i < 100 ? "add" : "get");
+    }
+    (void)scene_do(0, "ann", "compact?");
+    restart(1, 0);
+    CHECK_EQ_U64(scene_do(0, "long", "get?").count, 2500);
+    answer_t answer = scene_do(0, "ann", "add?");
+    CHECK_EQ_U64(answer.seq, 101);
+    CHECK_EQ_U64(answer.count, 101);
+    scene_tell(0, "ann", "delete");
+    answer = scene_do(0, "ann", "add?");
+    CHECK_EQ_U64(answer.seq, 102);
+    CHECK_EQ_U64(answer.count, 1);
+    scene_end();
+}
+
+static void an_unreadable_state_fails_its_entity_alone(void)
+{
+    scene_prepare(0, true);
+    scene_begin();
+    (void)scene_do(0, "ann", "corrupt?");
+    (void)scene_do(0, "bob", "add?");
+    restart(1, 0);
+    CHECK_ERR(scene_ask(0, "ann", "get?", PATIENCE_MS, NULL), TROUPE_EBODY);
+    CHECK_NOT_NULL(strstr(scene.errors, "key=ann"));
+    CHECK_EQ_U64(scene_do(0, "bob", "get?").count, 1);
+    scene_check_balance(0);
+    scene_end();
+}
+
+/* ---- timers ---------------------------------------------------------------------------------- */
+
+static void timers_that_were_missed_fire_once(void)
+{
+    scene_prepare(0, true);
+    scene.kind.idle_ms = 50; /* So each firing must start the entity. */
+    scene_begin();
+    (void)scene_do(0, "ann", "timers?");
+    restart(1, 100000);
+    troupe_sim_sleep(scene.sim, 500);
+    CHECK_EQ_U64(scene.ticks[0], 1);
+    CHECK_EQ_U64(scene.ticks[1], 1);
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK_EQ_U64(scene.ticks[0], 1);
+    CHECK_EQ_U64(scene.ticks[1], 11);
+    CHECK_EQ_U64(scene.ticks[2], 0);
+    CHECK_GE_U64(scene.starts, 12);
+    (void)scene_do(0, "ann", "delete?");
+    troupe_sim_sleep(scene.sim, 10000);
+    CHECK_EQ_U64(scene.ticks[1], 11);
+    scene_end();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(replies_and_errors_wait_for_the_commit),
+    CHECK_CASE(a_hundred_lost_answers_add_nothing_twice),
+    CHECK_CASE(a_database_that_loses_a_commit_stops_the_kinds),
+    CHECK_CASE(a_suspended_owner_stores_and_answers_nothing),
+    CHECK_CASE(a_second_cluster_on_the_database_owns_nothing),
+    CHECK_CASE(a_node_that_alone_loses_the_store_is_taken_over),
+    CHECK_CASE(a_singleton_answers_again_after_its_stop_and_after_an_outage),
+    CHECK_CASE(a_crowd_that_is_called_at_once_is_loaded_a_few_at_a_time),
+    CHECK_CASE(numbers_go_on_after_all_events_were_removed),
+    CHECK_CASE(an_unreadable_state_fails_its_entity_alone),
+    CHECK_CASE(timers_that_were_missed_fire_once),
+};
+
+CHECK_MAIN("simulator.durable_entities", cases)
