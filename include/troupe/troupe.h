@@ -17,6 +17,7 @@
 #include <troupe/cluster.h>
 #include <troupe/config.h>
 #include <troupe/contract.h>
+#include <troupe/durable.h>
 #include <troupe/endpoint.h>
 #include <troupe/entity.h>
 #include <troupe/error.h>
