@@ -88,7 +88,7 @@ typedef struct troupe_entry {
 } troupe_entry_t;
 
 /* For a consumer, OK acknowledges the entry, and an error has it delivered again later. TROUPE_EEND acknowledges the
- * entry and ends the worker. */
+ * entry and ends the worker. TROUPE_ECANCELED ends the worker, and gives the entry back without a failure. */
 typedef troupe_err_t (*troupe_entry_fn)(const troupe_entry_t *entry, void *context);
 
 /* Workers that give the same topic and name share the entries, and should give the same options. Zero means the
@@ -111,9 +111,10 @@ typedef struct troupe_consumer_options {
         sizeof(troupe_consumer_options_t), 0, 0, 0, 0, 0, 0, 0, 0                                  \
     }
 
-/* Makes the calling thread a worker, and calls `fn` for each entry. Returns OK when `fn` has returned TROUPE_EEND and
- * the acknowledgements are committed, or ETIMEOUT when no entry has come for `timeout_ms`. EFULL: the topic has 256
- * consumers, or the consumer has 1,024 waiting workers. */
+/* Makes the calling thread a worker, and calls `fn` for each entry. Returns OK when `fn` has ended the worker and
+ * the acknowledgements are committed, or ETIMEOUT when no entry has come for `timeout_ms`. If the topic does not
+ * answer, that can take 10 s longer. EFULL: the topic has 256 consumers,
+ * or the consumer has 1,024 waiting workers. */
 TROUPE_API troupe_err_t troupe_consumer_run(troupe_node_t *node,
                                             const troupe_consumer_options_t *options,
                                             uint32_t timeout_ms, troupe_entry_fn fn, void *context);

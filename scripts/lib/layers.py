@@ -16,6 +16,7 @@ BELOW: dict[str, list[str]] = {
     "cluster": ["base", "actor", "net/link"],
     "pubsub": ["base", "actor", "net/link", "cluster"],
     "entity": ["base", "actor", "net/link", "cluster", "store"],
+    "durable": ["base", "actor", "entity"],
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }

@@ -14,6 +14,7 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
+#include "durable/owner/topic.h"
 #include "net/link/link.h"
 #include "node/admin/admin.h"
 #include "node/drain.h"
@@ -251,6 +252,9 @@ static troupe_err_t node_start_rooms(trp_node_t *node)
         err = trp_node_cluster_start(node->cluster);
     } else if (err == TROUPE_OK) {
         trp_node_set_state(node, TROUPE_NODE_UP, TROUPE_OK);
+    }
+    if (err == TROUPE_OK && options->store_url != NULL) {
+        err = trp_durable_offer(&node->base);
     }
     return err;
 }

@@ -1,0 +1,189 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Requests to a topic. */
+
+#include "durable/client.h"
+
+#include <troupe/timer.h>
+
+#include "actor/runtime.h"
+#include "actor/threads/external_send.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "base/random.h"
+
+#define CLIENT_TIMEOUT_MS 2000u /* Doubles with each miss, so that a slow store can answer. */
+#define CLIENT_DOUBLINGS_MAX 2u
+#define CLIENT_PAUSE_DOUBLINGS_MAX 4u
+#define CLIENT_PAUSE_TIMER 1u
+
+troupe_err_t trp_durable_check_name(const char *name)
+{
+    if (name == NULL || name[0] == '\0') {
+        return TROUPE_EINVAL;
+    }
+    return strlen(name) <= TROUPE_DURABLE_NAME_SIZE_MAX ? TROUPE_OK : TROUPE_ETOOBIG;
+}
+
+troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t *node,
+                                     const char *topic)
+{
+    troupe_err_t err = node != NULL ? trp_durable_check_name(topic) : TROUPE_EINVAL;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    *client = (trp_durable_client_t){.node = node};
+    memcpy(client->topic, topic, strlen(topic) + 1);
+    while (err == TROUPE_OK && client->id == 0) {
+        err = trp_random_system(&client->id, sizeof(client->id));
+    }
+    err = err == TROUPE_OK ? trp_durable_type(node, &client->type) : err;
+    return err == TROUPE_OK ? troupe_kind_open(node, TRP_DURABLE_KIND, &client->kind) : err;
+}
+
+troupe_err_t trp_durable_client_open(const trp_durable_client_t *client, troupe_inbox_t **ret_inbox)
+{
+    return trp_external_is_inside(trp_node_runtime(client->node))
+               ? TROUPE_ETHREAD
+               : troupe_inbox_open(client->node, NULL, ret_inbox);
+}
+
+troupe_err_t trp_durable_client_read(const trp_durable_client_t *client,
+                                     const troupe_message_t *message, trp_durable_op_t op,
+                                     trp_durable_frame_t *ret_frame)
+{
+    bool is_good =
+        message->type.id == client->type.id &&
+        trp_durable_read_frame(trp_view_make(message->body, message->size), ret_frame) == TROUPE_OK;
+    return is_good && ret_frame->op == op ? TROUPE_OK : TROUPE_EPROTOCOL;
+}
+
+static uint32_t client_timeout_ms(const trp_durable_client_t *client,
+                                  const trp_durable_frame_t *frame)
+{
+    return (uint32_t)frame->wait_ms +
+           (CLIENT_TIMEOUT_MS << trp_durable_min(client->misses, CLIENT_DOUBLINGS_MAX));
+}
+
+static uint32_t client_miss(trp_durable_client_t *client)
+{
+    return TRP_DURABLE_PAUSE_MS << trp_durable_min(client->misses++, CLIENT_PAUSE_DOUBLINGS_MAX);
+}
+
+/* ---- from actors ----------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_client_t *client,
+                                     const trp_durable_frame_t *frame, troupe_reply_fn on_reply)
+{
+    const troupe_entity_t to = troupe_entity(client->kind, client->topic);
+    trp_buf_t out;
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
+    troupe_err_t err = trp_durable_put_frame(&out, frame);
+    if (err == TROUPE_OK) {
+        err = on_reply != NULL ? troupe_entity_ask(self, to, client->type, out.data, out.size,
+                                                   client_timeout_ms(client, frame), on_reply, NULL)
+                               : troupe_entity_tell(self, to, client->type, out.data, out.size);
+    }
+    trp_buf_fini(&out);
+    return err;
+}
+
+troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client)
+{
+    return troupe_timer_once(self, CLIENT_PAUSE_TIMER, client_miss(client), client->type, NULL, 0);
+}
+
+/* ---- from threads ---------------------------------------------------------------------------- */
+
+static bool client_may_retry(troupe_err_t err)
+{
+    return err == TROUPE_ETIMEOUT || err == TROUPE_EUNREACHABLE || err == TROUPE_ENODE ||
+           err == TROUPE_ENOACTOR || err == TROUPE_ESTOPPED || err == TROUPE_EFAILED ||
+           err == TROUPE_EBUSY || err == TROUPE_EOVERLOAD;
+}
+
+/* Nothing is sent to the inbox itself. ESTOPPED: the node has stopped. */
+static troupe_err_t client_sleep(trp_durable_client_t *client, troupe_inbox_t *inbox,
+                                 uint64_t deadline_ns)
+{
+    troupe_letter_t *letter = NULL;
+    uint64_t pause_ms = trp_durable_min(client_miss(client), trp_clock_left_ms(deadline_ns));
+    troupe_err_t err = troupe_inbox_receive(inbox, (uint32_t)pause_ms, &letter);
+    troupe_letter_free(&letter);
+    if (err != TROUPE_OK && err != TROUPE_ETIMEOUT) {
+        return err;
+    }
+    return trp_clock_now() < deadline_ns ? TROUPE_OK : TROUPE_ETIMEOUT;
+}
+
+troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_t *inbox,
+                                     const trp_durable_frame_t *frame, uint64_t deadline_ns,
+                                     trp_durable_answer_t *answer)
+{
+    trp_buf_t out;
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
+    troupe_letter_free(&answer->letter);
+    troupe_err_t err = trp_durable_put_frame(&out, frame);
+    while (err == TROUPE_OK && answer->letter == NULL) {
+        uint64_t timeout_ms = client_timeout_ms(client, frame);
+        if (frame->op != TRP_DURABLE_FETCH) {
+            timeout_ms = trp_durable_min(timeout_ms, trp_clock_left_ms(deadline_ns));
+        }
+        err =
+            troupe_inbox_entity_ask(inbox, troupe_entity(client->kind, client->topic), client->type,
+                                    out.data, out.size, (uint32_t)timeout_ms, &answer->letter);
+        err = client_may_retry(err) ? client_sleep(client, inbox, deadline_ns) : err;
+    }
+    trp_buf_fini(&out);
+    client->misses = 0;
+    return err == TROUPE_OK ? trp_durable_client_read(client, troupe_letter_message(answer->letter),
+                                                      TRP_DURABLE_ANSWER, &answer->frame)
+                            : err;
+}
+
+/* ---- entries --------------------------------------------------------------------------------- */
+
+/* Returns the object, or an aligned copy of the bytes. NULL: the body does not fit the type. */
+static void *client_decode(trp_types_t *types, troupe_type_t id, const trp_durable_entry_t *entry)
+{
+    const trp_type_t *type = trp_types_at(types, id.id);
+    void *body = NULL;
+    if (type->layout == NULL && type->version != entry->version) {
+        return NULL;
+    }
+    if (type->decode != NULL) {
+        return type->decode(entry->body.data, entry->body.size, &body) == TROUPE_OK ? body : NULL;
+    }
+    return trp_types_fits(types, id, entry->body.size)
+               ? trp_memdup(entry->body.data, entry->body.size)
+               : NULL;
+}
+
+troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
+                                 troupe_entry_fn fn, void *context)
+{
+    trp_types_t *types = &trp_node_runtime(node)->types;
+    troupe_entry_t out = {.seq = entry->seq,
+                          .time_ms = entry->time_ms,
+                          .missed = entry->missed,
+                          .failures = (uint32_t)entry->failures,
+                          .message.body = "",
+                          .type_name = trp_durable_text(entry->type),
+                          .bytes = trp_durable_text(entry->body),
+                          .consumer = trp_durable_text(entry->consumer),
+                          .origin_seq = entry->origin_seq};
+    troupe_type_t id;
+    void *body = trp_types_find(types, out.type_name.data, out.type_name.size, &id) == TROUPE_OK
+                     ? client_decode(types, id, entry)
+                     : NULL;
+    if (body == NULL) {
+        return fn(&out, context);
+    }
+    const trp_type_t *type = trp_types_at(types, id.id);
+    out.message = (troupe_message_t){
+        .body = body, .size = type->decode != NULL ? 0 : entry->body.size, .type = id};
+    troupe_err_t err = fn(&out, context);
+    (type->decode != NULL ? type->free_object : trp_free)(body);
+    return err;
+}

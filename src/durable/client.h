@@ -1,0 +1,62 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What producers, workers and readers share: a topic's address, requests with retries, and entries for callbacks.
+ *
+ * Thread rule: a client belongs to its actor or thread. */
+
+#ifndef TROUPE_DURABLE_CLIENT_H
+#define TROUPE_DURABLE_CLIENT_H
+
+#include <troupe/entity.h>
+
+#include "durable/wire.h"
+
+#define TRP_DURABLE_PAUSE_MS 100u /* Before a request that has failed is sent again. */
+
+/* Holds no resource, so it can be an actor's args. */
+typedef struct trp_durable_client {
+    troupe_node_t *node;
+    troupe_kind_t *kind;
+    troupe_type_t type;
+    uint64_t id;     /* Random, and not 0. */
+    uint32_t misses; /* Requests in a row that got no answer. */
+    char topic[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+} trp_durable_client_t;
+
+/* An answer for a thread. The frame points into the letter. */
+typedef struct trp_durable_answer {
+    troupe_letter_t *letter;
+    trp_durable_frame_t frame;
+} trp_durable_answer_t;
+
+/* EINVAL, ETOOBIG. */
+troupe_err_t trp_durable_check_name(const char *name);
+troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t *node,
+                                     const char *topic);
+/* Opens an inbox for a thread's requests. ETHREAD. */
+troupe_err_t trp_durable_client_open(const trp_durable_client_t *client,
+                                     troupe_inbox_t **ret_inbox);
+
+/* EPROTOCOL: the message is no frame with that op. */
+troupe_err_t trp_durable_client_read(const trp_durable_client_t *client,
+                                     const troupe_message_t *message, trp_durable_op_t op,
+                                     trp_durable_frame_t *ret_frame);
+
+/* From an actor: asks the topic, or tells it if `on_reply` is NULL. */
+troupe_err_t trp_durable_client_send(troupe_actor_t *self, const trp_durable_client_t *client,
+                                     const trp_durable_frame_t *frame, troupe_reply_fn on_reply);
+/* From an actor: counts a miss, and sends the actor an empty message when it is time to try again. */
+troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t *client);
+
+/* From a thread: asks the topic until it answers or refuses. Frees the letter that `answer` has from an earlier call. A
+ * FETCH that is under way is not cut short by the deadline. */
+troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_t *inbox,
+                                     const trp_durable_frame_t *frame, uint64_t deadline_ns,
+                                     trp_durable_answer_t *answer);
+
+/* Decodes the entry's body, and returns what `fn` returns. */
+troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
+                                 troupe_entry_fn fn, void *context);
+
+#endif

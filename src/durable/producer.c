@@ -1,0 +1,359 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A producer is an actor that gathers entries into batches, and sends each batch until the topic has answered it. What
+ * arrives meanwhile forms the next batch. A thread's handle is such an actor and an inbox for its receipts.
+ *
+ *     entries   | the batch under way | waiting ...
+ *     senders   |  batch_len refs     | ...
+ *
+ * Its mail is one encoded entry for each message. A receipt is the entry's number; 0 says that it has given up. */
+
+#include "actor/behavior/ask_reply.h"
+#include "actor/scheduler/thread_check.h"
+#include "base/clock.h"
+#include "base/memory.h"
+#include "durable/client.h"
+#include "entity/mail/envelope.h"
+
+#define PRODUCER_WINDOW 1000u
+#define PRODUCER_QUEUE_SIZE_MAX (64u * 1024u * 1024u)
+#define PRODUCER_THREAD_SIZE_MAX                                                                   \
+    (16u * 1024u * 1024u)         /* In flight; well below the queue's bound. */
+#define PRODUCER_RECEIPTS_LEN 64u /* That a thread takes at a time. */
+
+typedef struct producer_state {
+    trp_durable_client_t client;
+    trp_buf_t entries;
+    trp_buf_t senders; /* Of troupe_ref_t. */
+    uint64_t batch;    /* The number of the last batch. */
+    size_t batch_len;  /* 0: no batch is under way. */
+    size_t batch_size;
+    uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
+    bool has_retried;
+} producer_state_t;
+
+struct troupe_producer {
+    trp_durable_client_t client;
+    troupe_inbox_t *inbox;
+    troupe_port_t *port;
+    troupe_ref_t actor;
+    uint32_t window;
+    uint32_t in_flight;
+    size_t sent_size; /* Since nothing was in flight. */
+    uint64_t last;
+    bool has_given_up;
+    trp_buf_t entry;
+    trp_buf_t scratch;
+};
+
+/* ---- the actor ------------------------------------------------------------------------------- */
+
+static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context);
+
+static troupe_err_t producer_send_batch(troupe_actor_t *self, producer_state_t *producer)
+{
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_PUBLISH,
+                                       .id = producer->client.id,
+                                       .seq = producer->batch,
+                                       .items = {producer->entries.data, producer->batch_size}};
+    if (trp_clock_boot() - producer->batch_ns > trp_clock_from_ms(TRP_DURABLE_MARK_MS / 2)) {
+        troupe_stop(self); /* The topic might forget the batch before a retry arrives. */
+        return TROUPE_OK;
+    }
+    if (trp_durable_client_send(self, &producer->client, &frame, producer_on_answer) != TROUPE_OK &&
+        trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
+        troupe_stop(self);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t producer_begin_batch(troupe_actor_t *self, producer_state_t *producer)
+{
+    trp_view_t rest = trp_buf_view(&producer->entries);
+    trp_durable_entry_t entry;
+    if (producer->batch_len > 0 || rest.size == 0) {
+        return TROUPE_OK;
+    }
+    producer->batch_size = 0;
+    while (producer->batch_len < TRP_DURABLE_BATCH_LEN &&
+           producer->batch_size < TRP_DURABLE_BATCH_SIZE && trp_durable_take_entry(&rest, &entry)) {
+        producer->batch_len++;
+        producer->batch_size = producer->entries.size - rest.size;
+    }
+    producer->batch++;
+    producer->batch_ns = trp_clock_boot();
+    return producer_send_batch(self, producer);
+}
+
+static void producer_send_receipt(troupe_actor_t *self, const producer_state_t *producer,
+                                  size_t index, uint64_t seq)
+{
+    troupe_ref_t to;
+    uint8_t receipt[sizeof(seq)];
+    memcpy(&to, producer->senders.data + index * sizeof(to), sizeof(to));
+    trp_store_le64(receipt, seq);
+    if (seq == 0 && trp_id_is_ask(to.id)) {
+        trp_ask_reply_fail(self->dispatcher, to, TROUPE_ESTOPPED);
+    } else {
+        (void)!troupe_tell(self, to, producer->client.type, receipt, sizeof(receipt));
+    }
+}
+
+static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context)
+{
+    producer_state_t *producer = state;
+    trp_durable_frame_t frame;
+    (void)context;
+    if (reply->error != TROUPE_OK ||
+        trp_durable_client_read(&producer->client, &reply->message, TRP_DURABLE_ANSWER, &frame) !=
+            TROUPE_OK) {
+        producer->has_retried = true;
+        if (trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
+            troupe_stop(self);
+        }
+        return TROUPE_OK;
+    }
+    for (size_t i = 0; i < producer->batch_len; i++) {
+        producer_send_receipt(self, producer, i, frame.seq - producer->batch_len + 1 + i);
+    }
+    trp_buf_consume(&producer->entries, producer->batch_size);
+    trp_buf_consume(&producer->senders, producer->batch_len * sizeof(troupe_ref_t));
+    producer->batch_len = 0;
+    producer->client.misses = 0;
+    return producer_begin_batch(self, producer);
+}
+
+/* A restart counts its batches from 1 again, so it needs a new id. */
+static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void *args)
+{
+    producer_state_t *producer = state;
+    const trp_durable_client_t *client = args;
+    trp_buf_init(&producer->entries, PRODUCER_QUEUE_SIZE_MAX);
+    trp_buf_init(&producer->senders, PRODUCER_QUEUE_SIZE_MAX);
+    return trp_durable_client_init(&producer->client, troupe_actor_node(self), client->topic);
+}
+
+/* It stops rather than fails, since a restart would store later entries without the earlier ones. */
+static troupe_err_t producer_receive(troupe_actor_t *self, void *state,
+                                     const troupe_message_t *message)
+{
+    producer_state_t *producer = state;
+    trp_view_t body = trp_view_make(message->body, message->size);
+    trp_durable_entry_t entry;
+    bool is_own = message->type.id == producer->client.type.id;
+    if (is_own && body.size == 0) { /* The end of a pause. */
+        return producer->batch_len > 0 ? producer_send_batch(self, producer) : TROUPE_OK;
+    }
+    if (!is_own || !trp_durable_take_entry(&body, &entry) || body.size > 0) {
+        (void)!troupe_reply_error(self, TROUPE_ETYPE);
+    } else if (trp_buf_reserve(&producer->senders, sizeof(troupe_ref_t)) == TROUPE_OK &&
+               trp_buf_append(&producer->entries, message->body, message->size) == TROUPE_OK) {
+        (void)!trp_buf_append(&producer->senders, &message->sender, sizeof(troupe_ref_t));
+    } else if (troupe_reply_error(self, TROUPE_EFULL) != TROUPE_OK) {
+        troupe_stop(self); /* A thread's later entries must not be stored without this one. */
+    }
+    return producer_begin_batch(self, producer);
+}
+
+/* After a retry, a copy of a batch may still be under way, so the mark must stay until it expires. */
+static void producer_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    producer_state_t *producer = state;
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_FORGET, .id = producer->client.id};
+    (void)reason;
+    for (size_t i = 0; i < producer->senders.size / sizeof(troupe_ref_t); i++) {
+        producer_send_receipt(self, producer, i, 0);
+    }
+    if (producer->batch > 0 && !producer->has_retried) {
+        (void)!trp_durable_client_send(self, &producer->client, &frame, NULL);
+    }
+    trp_buf_fini(&producer->entries);
+    trp_buf_fini(&producer->senders);
+}
+
+static const troupe_behavior_t producer_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.producer",
+    .state_size = sizeof(producer_state_t),
+    .init = producer_init,
+    .receive = producer_receive,
+    .stop = producer_stop,
+};
+
+static troupe_err_t producer_encode(troupe_node_t *node, const trp_typed_body_t *body,
+                                    trp_buf_t *scratch, trp_buf_t *out)
+{
+    trp_types_t *types = &trp_node_runtime(node)->types;
+    trp_durable_entry_t entry = {0};
+    troupe_err_t err = trp_typed_body_encode(types, body, scratch, &entry.body);
+    if (err != TROUPE_OK || entry.body.size > TROUPE_DURABLE_BODY_SIZE_MAX) {
+        return err != TROUPE_OK ? err : TROUPE_ETOOBIG;
+    }
+    const trp_type_t *type = trp_types_at(types, body->type.id);
+    entry.type = trp_view_from_string(type->name);
+    entry.version = type->version;
+    trp_buf_clear(out);
+    return trp_durable_put_entry(out, &entry);
+}
+
+/* ---- for actors ------------------------------------------------------------------------------ */
+
+troupe_err_t troupe_producer_spawn(troupe_actor_t *self, const char *topic,
+                                   troupe_ref_t *ret_producer)
+{
+    trp_durable_client_t client;
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    spawn.args = &client;
+    spawn.args_size = sizeof(client);
+    spawn.place = TROUPE_PLACE_SAME;
+    troupe_err_t err = trp_is_here(self)
+                           ? trp_durable_client_init(&client, troupe_actor_node(self), topic)
+                           : trp_here_error(self);
+    return err == TROUPE_OK ? troupe_spawn(self, &producer_behavior, &spawn, ret_producer) : err;
+}
+
+troupe_err_t troupe_producer_ask(troupe_actor_t *self, troupe_ref_t producer, troupe_type_t type,
+                                 const void *body, size_t size, uint32_t timeout_ms,
+                                 troupe_reply_fn on_reply, void *context)
+{
+    troupe_type_t own;
+    trp_buf_t out;
+    if (!trp_is_here(self)) {
+        return trp_here_error(self);
+    }
+    troupe_node_t *node = troupe_actor_node(self);
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
+    troupe_err_t err = trp_durable_type(node, &own);
+    if (err == TROUPE_OK) {
+        err = producer_encode(node, &(trp_typed_body_t){type, body, size},
+                              &trp_local_of(self->dispatcher)->scratch, &out);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_ask(self, producer, own, out.data, out.size, timeout_ms, on_reply, context);
+    }
+    trp_buf_fini(&out);
+    return err;
+}
+
+static uint64_t producer_read_receipt(const troupe_message_t *message)
+{
+    return message->size == sizeof(uint64_t) ? trp_load_le64(message->body) : 0;
+}
+
+uint64_t troupe_producer_seq(const troupe_reply_t *reply)
+{
+    return reply != NULL && reply->error == TROUPE_OK ? producer_read_receipt(&reply->message) : 0;
+}
+
+/* ---- for threads ----------------------------------------------------------------------------- */
+
+troupe_err_t troupe_producer_open(troupe_node_t *node, const char *topic, uint32_t window,
+                                  troupe_producer_t **ret_producer)
+{
+    if (ret_producer == NULL || window > TROUPE_PRODUCER_WINDOW_MAX) {
+        return TROUPE_EINVAL;
+    }
+    troupe_producer_t *producer = trp_calloc(1, sizeof(*producer));
+    if (producer == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    producer->window = window != 0 ? window : PRODUCER_WINDOW;
+    trp_buf_init(&producer->entry, TRP_DURABLE_FRAME_SIZE_MAX);
+    trp_buf_init(&producer->scratch, TRP_DURABLE_FRAME_SIZE_MAX);
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    spawn.args = &producer->client;
+    spawn.args_size = sizeof(producer->client);
+    troupe_err_t err = trp_durable_client_init(&producer->client, node, topic);
+    err = err == TROUPE_OK ? trp_durable_client_open(&producer->client, &producer->inbox) : err;
+    err = err == TROUPE_OK ? troupe_port_open(node, &producer->port) : err;
+    err = err == TROUPE_OK ? troupe_node_spawn(node, &producer_behavior, &spawn, &producer->actor)
+                           : err;
+    if (err != TROUPE_OK) {
+        troupe_producer_close(&producer);
+        return err;
+    }
+    *ret_producer = producer;
+    return TROUPE_OK;
+}
+
+void troupe_producer_close(troupe_producer_t **producer)
+{
+    if (producer == NULL || *producer == NULL) {
+        return;
+    }
+    if (!troupe_ref_is_none((*producer)->actor)) {
+        troupe_port_poison((*producer)->port, (*producer)->actor);
+    }
+    troupe_port_close(&(*producer)->port);
+    troupe_inbox_close(&(*producer)->inbox);
+    trp_buf_fini(&(*producer)->entry);
+    trp_buf_fini(&(*producer)->scratch);
+    trp_free(*producer);
+    *producer = NULL;
+}
+
+/* Takes receipts until at most `in_flight_max` are missing. */
+static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_flight_max,
+                                  uint32_t timeout_ms)
+{
+    const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    while (producer->in_flight > in_flight_max && !producer->has_given_up) {
+        troupe_letter_t *letters[PRODUCER_RECEIPTS_LEN];
+        size_t len = trp_durable_min(producer->in_flight, PRODUCER_RECEIPTS_LEN);
+        troupe_err_t err = troupe_inbox_receive_many(producer->inbox,
+                                                     trp_clock_left_ms(deadline_ns), letters, &len);
+        if (err != TROUPE_OK) {
+            return err;
+        }
+        producer->last = producer_read_receipt(troupe_letter_message(letters[len - 1]));
+        producer->has_given_up = producer->last == 0;
+        producer->in_flight -= (uint32_t)len;
+        troupe_letters_free(letters, len);
+    }
+    producer->sent_size = producer->in_flight > 0 ? producer->sent_size : 0;
+    return producer->has_given_up ? TROUPE_ESTOPPED : TROUPE_OK;
+}
+
+troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type, const void *body,
+                                  size_t size, uint32_t timeout_ms)
+{
+    if (producer == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = producer_encode(producer->client.node, &(trp_typed_body_t){type, body, size},
+                                       &producer->scratch, &producer->entry);
+    bool must_drain = producer->sent_size >= PRODUCER_THREAD_SIZE_MAX;
+    if (err == TROUPE_OK) {
+        err = producer_wait(producer, must_drain ? 0 : producer->window - 1, timeout_ms);
+    }
+    if (err == TROUPE_OK) {
+        err = troupe_inbox_tell(producer->inbox, producer->actor, producer->client.type,
+                                producer->entry.data, producer->entry.size, timeout_ms);
+    }
+    if (err == TROUPE_OK) {
+        producer->in_flight++;
+        producer->sent_size += producer->entry.size;
+    }
+    return err == TROUPE_EFULL ? TROUPE_ETIMEOUT : err;
+}
+
+troupe_err_t troupe_producer_flush(troupe_producer_t *producer, uint32_t timeout_ms,
+                                   uint64_t *ret_seq)
+{
+    troupe_err_t err = producer != NULL ? producer_wait(producer, 0, timeout_ms) : TROUPE_EINVAL;
+    if (err == TROUPE_OK && ret_seq != NULL) {
+        *ret_seq = producer->last;
+    }
+    return err;
+}
+
+troupe_err_t troupe_producer_publish(troupe_producer_t *producer, troupe_type_t type,
+                                     const void *body, size_t size, uint32_t timeout_ms,
+                                     uint64_t *ret_seq)
+{
+    troupe_err_t err = troupe_producer_send(producer, type, body, size, timeout_ms);
+    return err == TROUPE_OK ? troupe_producer_flush(producer, timeout_ms, ret_seq) : err;
+}

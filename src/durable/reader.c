@@ -1,0 +1,162 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A thread's requests about a topic: reading without a consumer, finding a time, retention, and moving a consumer. */
+
+#include "base/clock.h"
+#include "durable/client.h"
+
+typedef struct durable_reader {
+    trp_durable_client_t client;
+    troupe_inbox_t *inbox;
+    uint32_t timeout_ms;
+    trp_durable_answer_t answer;
+} reader_t;
+
+/* Call reader_close even after an error. */
+static troupe_err_t reader_open(reader_t *reader, troupe_node_t *node, const char *topic,
+                                uint32_t timeout_ms)
+{
+    *reader = (reader_t){.timeout_ms = timeout_ms};
+    troupe_err_t err = trp_durable_client_init(&reader->client, node, topic);
+    return err == TROUPE_OK ? trp_durable_client_open(&reader->client, &reader->inbox) : err;
+}
+
+static void reader_close(reader_t *reader)
+{
+    troupe_letter_free(&reader->answer.letter);
+    troupe_inbox_close(&reader->inbox);
+}
+
+static troupe_err_t reader_call(reader_t *reader, const trp_durable_frame_t *frame)
+{
+    return trp_durable_client_call(&reader->client, reader->inbox, frame,
+                                   trp_clock_now() + trp_clock_from_ms(reader->timeout_ms),
+                                   &reader->answer);
+}
+
+/* ---- single requests ------------------------------------------------------------------------- */
+
+static troupe_err_t reader_call_once(troupe_node_t *node, const char *topic,
+                                     const trp_durable_frame_t *frame, uint32_t timeout_ms)
+{
+    reader_t reader;
+    troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
+    err = err == TROUPE_OK ? reader_call(&reader, frame) : err;
+    reader_close(&reader);
+    return err;
+}
+
+troupe_err_t troupe_durable_retain(troupe_node_t *node, const char *topic, uint64_t age_ms,
+                                   uint64_t size, uint32_t timeout_ms)
+{
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_RETAIN, .age_ms = age_ms, .size = size};
+    return reader_call_once(node, topic, &frame, timeout_ms);
+}
+
+troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic, const char *name,
+                                  uint64_t seq, uint32_t timeout_ms)
+{
+    troupe_err_t err = trp_durable_check_name(name);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_durable_frame_t frame = {
+        .op = TRP_DURABLE_SEEK, .name = trp_view_from_string(name), .seq = seq};
+    return reader_call_once(node, topic, &frame, timeout_ms);
+}
+
+troupe_err_t troupe_consumer_delete(troupe_node_t *node, const char *topic, const char *name,
+                                    uint32_t timeout_ms)
+{
+    troupe_err_t err = trp_durable_check_name(name);
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    const trp_durable_frame_t frame = {.op = TRP_DURABLE_DELETE,
+                                       .name = trp_view_from_string(name)};
+    return reader_call_once(node, topic, &frame, timeout_ms);
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+/* The first answer fixes the end, so that a busy topic cannot keep the reader for ever. */
+static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t seq,
+                                troupe_entry_fn fn, void *context)
+{
+    trp_durable_frame_t frame = {.op = (uint8_t)op, .seq = seq, .len = TRP_DURABLE_BATCH_LEN};
+    trp_view_t *items = &reader->answer.frame.items;
+    trp_durable_entry_t entry;
+    troupe_err_t err = fn != NULL ? reader_call(reader, &frame) : TROUPE_EINVAL;
+    const uint64_t last = reader->answer.frame.seq;
+    while (err == TROUPE_OK && trp_durable_take_entry(items, &entry)) {
+        entry.missed = frame.seq > 0 && entry.seq > frame.seq ? entry.seq - frame.seq : 0;
+        frame.seq = entry.seq + 1;
+        err = trp_durable_deliver(reader->client.node, &entry, fn, context);
+        err = err == TROUPE_OK && entry.seq >= last ? TROUPE_EEND : err;
+        err = err == TROUPE_OK && items->size == 0 ? reader_call(reader, &frame) : err;
+    }
+    return err == TROUPE_EEND ? TROUPE_OK : err;
+}
+
+troupe_err_t troupe_durable_read(troupe_node_t *node, const char *topic, uint64_t seq,
+                                 uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+{
+    reader_t reader;
+    troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
+    err = err == TROUPE_OK ? reader_read(&reader, TRP_DURABLE_READ, seq, fn, context) : err;
+    reader_close(&reader);
+    return err;
+}
+
+troupe_err_t troupe_durable_read_dead(troupe_node_t *node, const char *topic, uint64_t seq,
+                                      uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+{
+    reader_t reader;
+    troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
+    err = err == TROUPE_OK ? reader_read(&reader, TRP_DURABLE_READ_DEAD, seq, fn, context) : err;
+    reader_close(&reader);
+    return err;
+}
+
+/* The store has no index of times, but they rise with the numbers. A read of an expired number gives the oldest entry. */
+static troupe_err_t reader_search(reader_t *reader, uint64_t time_ms, uint64_t *ret_seq)
+{
+    trp_durable_frame_t frame = {.op = TRP_DURABLE_READ};
+    trp_durable_entry_t entry;
+    troupe_err_t err = reader_call(reader, &frame);
+    uint64_t low = 1;
+    uint64_t high = reader->answer.frame.seq + 1;
+    uint64_t found = high;
+    frame.len = 1;
+    while (err == TROUPE_OK && low < high) {
+        frame.seq = low + (high - low) / 2;
+        err = reader_call(reader, &frame);
+        if (err != TROUPE_OK || !trp_durable_take_entry(&reader->answer.frame.items, &entry)) {
+            break;
+        }
+        if (entry.time_ms < time_ms) {
+            low = frame.seq + 1;
+        } else {
+            high = frame.seq;
+            found = entry.seq;
+        }
+    }
+    if (err == TROUPE_OK) {
+        *ret_seq = found;
+    }
+    return err;
+}
+
+troupe_err_t troupe_durable_find(troupe_node_t *node, const char *topic, uint64_t time_ms,
+                                 uint32_t timeout_ms, uint64_t *ret_seq)
+{
+    reader_t reader;
+    if (ret_seq == NULL) {
+        return TROUPE_EINVAL;
+    }
+    troupe_err_t err = reader_open(&reader, node, topic, timeout_ms);
+    err = err == TROUPE_OK ? reader_search(&reader, time_ms, ret_seq) : err;
+    reader_close(&reader);
+    return err;
+}

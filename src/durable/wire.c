@@ -1,0 +1,142 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Writes and reads the frames of durable topics. */
+
+#include "durable/wire.h"
+
+troupe_err_t trp_durable_type(troupe_node_t *node, troupe_type_t *ret_type)
+{
+    troupe_type_options_t options = TROUPE_TYPE_OPTIONS_INIT;
+    options.name = TRP_DURABLE_TYPE;
+    options.version = 1;
+    options.size_max = TRP_DURABLE_FRAME_SIZE_MAX;
+    return troupe_type_register(node, &options, ret_type);
+}
+
+/* ---- writing --------------------------------------------------------------------------------- */
+
+troupe_err_t trp_durable_put_numbers(trp_buf_t *out, const uint64_t *numbers, size_t len)
+{
+    troupe_err_t err = TROUPE_OK;
+    for (size_t i = 0; i < len && err == TROUPE_OK; i++) {
+        err = trp_buf_append_varint(out, numbers[i]);
+    }
+    return err;
+}
+
+troupe_err_t trp_durable_put_frame(trp_buf_t *out, const trp_durable_frame_t *frame)
+{
+    const uint64_t numbers[] = {frame->id,        frame->seq,        frame->len,
+                                frame->wait_ms,   frame->window,     frame->ack_timeout_ms,
+                                frame->tries_max, frame->backoff_ms, frame->age_ms,
+                                frame->size};
+    troupe_err_t err = trp_buf_append_u8(out, frame->op);
+    err = err == TROUPE_OK ? trp_buf_append_block(out, frame->name.data, frame->name.size) : err;
+    err = err == TROUPE_OK ? trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)) : err;
+    return err == TROUPE_OK ? trp_buf_append(out, frame->items.data, frame->items.size) : err;
+}
+
+troupe_err_t trp_durable_put_entry(trp_buf_t *out, const trp_durable_entry_t *entry)
+{
+    const uint64_t numbers[] = {entry->seq,      entry->time_ms,    entry->missed,
+                                entry->failures, entry->origin_seq, entry->version};
+    const trp_view_t blocks[] = {entry->consumer, entry->type, entry->body};
+    troupe_err_t err = trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers));
+    for (size_t i = 0; i < TRP_ARRAY_LEN(blocks) && err == TROUPE_OK; i++) {
+        err = trp_buf_append_block(out, blocks[i].data, blocks[i].size);
+    }
+    return err;
+}
+
+/* ---- reading --------------------------------------------------------------------------------- */
+
+bool trp_durable_take_numbers(trp_view_t *in, uint64_t *const *numbers, size_t len)
+{
+    size_t taken = 0;
+    while (taken < len && trp_view_take_varint(in, numbers[taken]) == TROUPE_OK) {
+        taken++;
+    }
+    return taken == len;
+}
+
+bool trp_durable_take_entry(trp_view_t *in, trp_durable_entry_t *ret_entry)
+{
+    trp_view_t rest = *in;
+    trp_durable_entry_t entry;
+    uint64_t *const numbers[] = {&entry.seq,      &entry.time_ms,    &entry.missed,
+                                 &entry.failures, &entry.origin_seq, &entry.version};
+    if (!trp_durable_take_numbers(&rest, numbers, TRP_ARRAY_LEN(numbers)) ||
+        trp_view_take_block(&rest, TROUPE_DURABLE_NAME_SIZE_MAX, &entry.consumer) != TROUPE_OK ||
+        trp_view_take_block(&rest, TROUPE_TYPE_NAME_SIZE_MAX, &entry.type) != TROUPE_OK ||
+        trp_view_take_block(&rest, TROUPE_DURABLE_BODY_SIZE_MAX, &entry.body) != TROUPE_OK) {
+        return false;
+    }
+    *in = rest;
+    *ret_entry = entry;
+    return true;
+}
+
+bool trp_durable_take_verdict(trp_view_t *in, uint64_t *ret_seq, bool *ret_is_done)
+{
+    uint64_t verdict = 0;
+    if (trp_view_take_varint(in, &verdict) != TROUPE_OK) {
+        return false;
+    }
+    *ret_seq = verdict >> 1;
+    *ret_is_done = (verdict & 1) != 0;
+    return true;
+}
+
+static bool wire_items_are_good(uint8_t op, trp_view_t items)
+{
+    trp_durable_entry_t entry;
+    bool is_done = false;
+    for (uint32_t len = 0; len < TRP_DURABLE_BATCH_LEN && items.size > 0; len++) {
+        if (op == TRP_DURABLE_FETCH ? !trp_durable_take_verdict(&items, &entry.seq, &is_done)
+                                    : !trp_durable_take_entry(&items, &entry)) {
+            return false;
+        }
+    }
+    return items.size == 0;
+}
+
+static bool wire_fields_are_good(const trp_durable_frame_t *frame)
+{
+    switch (frame->op) {
+    case TRP_DURABLE_PUBLISH:
+    case TRP_DURABLE_FORGET:
+        return frame->id != 0;
+    case TRP_DURABLE_FETCH:
+        return frame->name.size > 0 && frame->id != 0 && frame->len <= TRP_DURABLE_BATCH_LEN &&
+               frame->wait_ms <= TRP_DURABLE_WAIT_MAX_MS && frame->window > 0 &&
+               frame->window <= TROUPE_CONSUMER_WINDOW_MAX && frame->ack_timeout_ms > 0 &&
+               frame->ack_timeout_ms <= UINT32_MAX && frame->tries_max <= TRP_DURABLE_TRIES_MAX &&
+               frame->backoff_ms <= UINT32_MAX;
+    case TRP_DURABLE_SEEK:
+        return frame->name.size > 0;
+    case TRP_DURABLE_READ:
+    case TRP_DURABLE_READ_DEAD:
+        return frame->len <= TRP_DURABLE_BATCH_LEN;
+    default:
+        return frame->op >= TRP_DURABLE_PUBLISH && frame->op <= TRP_DURABLE_WAKE;
+    }
+}
+
+troupe_err_t trp_durable_read_frame(trp_view_t in, trp_durable_frame_t *ret_frame)
+{
+    trp_durable_frame_t frame;
+    uint64_t *const numbers[] = {&frame.id,        &frame.seq,        &frame.len,
+                                 &frame.wait_ms,   &frame.window,     &frame.ack_timeout_ms,
+                                 &frame.tries_max, &frame.backoff_ms, &frame.age_ms,
+                                 &frame.size};
+    if (trp_view_take_u8(&in, &frame.op) != TROUPE_OK ||
+        trp_view_take_block(&in, TROUPE_DURABLE_NAME_SIZE_MAX, &frame.name) != TROUPE_OK ||
+        !trp_durable_take_numbers(&in, numbers, TRP_ARRAY_LEN(numbers)) ||
+        !wire_fields_are_good(&frame) || !wire_items_are_good(frame.op, in)) {
+        return TROUPE_EPROTOCOL;
+    }
+    frame.items = in;
+    *ret_frame = frame;
+    return TROUPE_OK;
+}

@@ -1,0 +1,266 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The workers of a consumer. A thread fetches for itself, and an actor has a child that fetches for it.
+ *
+ *     topic --- entries ---> child --- entries ---> parent
+ *           <-- FETCH with -       <-- verdicts ---
+ *               verdicts */
+
+#include "actor/scheduler/thread_check.h"
+#include "base/clock.h"
+#include "durable/client.h"
+
+#define WORKER_BATCH_LEN 64u
+#define WORKER_ACK_TIMEOUT_MS 30000u
+#define WORKER_TRIES 5u
+#define WORKER_BACKOFF_MS 1000u
+#define WORKER_WAIT_MS 2000u /* So long a crash of the owner can go unnoticed. */
+#define WORKER_VERDICTS_SIZE_MAX (TRP_DURABLE_BATCH_LEN * TRP_VARINT_SIZE_MAX)
+
+typedef struct worker {
+    trp_durable_client_t client;
+    trp_durable_frame_t fetch; /* Without its views. */
+    char name[TROUPE_DURABLE_NAME_SIZE_MAX + 1];
+    trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
+    bool is_ending;
+} worker_t;
+
+static uint32_t worker_or(uint32_t value, uint32_t otherwise)
+{
+    return value != 0 ? value : otherwise;
+}
+
+static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
+                                const troupe_consumer_options_t *options)
+{
+    if (options == NULL || options->size != sizeof(*options) ||
+        options->window > TROUPE_CONSUMER_WINDOW_MAX ||
+        options->tries_max > TRP_DURABLE_TRIES_MAX) {
+        return TROUPE_EINVAL;
+    }
+    *worker = (worker_t){0};
+    troupe_err_t err = trp_durable_check_name(options->name);
+    err = err == TROUPE_OK ? trp_durable_client_init(&worker->client, node, options->topic) : err;
+    if (err != TROUPE_OK) {
+        return err;
+    }
+    memcpy(worker->name, options->name, strlen(options->name) + 1);
+    trp_buf_init(&worker->verdicts, WORKER_VERDICTS_SIZE_MAX);
+    worker->fetch = (trp_durable_frame_t){
+        .op = TRP_DURABLE_FETCH,
+        .id = worker->client.id,
+        .seq = options->start_seq,
+        .len =
+            trp_durable_min(worker_or(options->batch_len, WORKER_BATCH_LEN), TRP_DURABLE_BATCH_LEN),
+        .window = worker_or(options->window, TROUPE_CONSUMER_WINDOW_MAX),
+        .ack_timeout_ms = worker_or(options->ack_timeout_ms, WORKER_ACK_TIMEOUT_MS),
+        .tries_max = worker_or(options->tries_max, WORKER_TRIES),
+        .backoff_ms = worker_or(options->backoff_ms, WORKER_BACKOFF_MS)};
+    return TROUPE_OK;
+}
+
+/* A worker that is ending asks for no entries. */
+static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms)
+{
+    trp_durable_frame_t frame = worker->fetch;
+    frame.name = trp_view_from_string(worker->name);
+    frame.items = trp_buf_view(&worker->verdicts);
+    frame.len = worker->is_ending ? 0 : frame.len;
+    frame.wait_ms = worker->is_ending ? 0 : trp_durable_min(wait_ms, WORKER_WAIT_MS);
+    return frame;
+}
+
+/* Calls `fn` for the entries, and appends the verdicts. Returns false if `fn` ends the worker. An entry whose verdict
+ * finds no memory is delivered again. */
+static bool worker_handle(troupe_node_t *node, trp_view_t items, troupe_entry_fn fn, void *context,
+                          trp_buf_t *verdicts)
+{
+    trp_durable_entry_t entry;
+    troupe_err_t err = TROUPE_OK;
+    while (err != TROUPE_EEND && trp_durable_take_entry(&items, &entry)) {
+        err = trp_durable_deliver(node, &entry, fn, context);
+        if (err == TROUPE_ECANCELED) {
+            return false;
+        }
+        bool is_done = err == TROUPE_OK || err == TROUPE_EEND;
+        (void)!trp_buf_append_varint(verdicts, entry.seq << 1 | is_done);
+    }
+    return err != TROUPE_EEND;
+}
+
+/* ---- a thread -------------------------------------------------------------------------------- */
+
+static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms,
+                               troupe_entry_fn fn, void *context)
+{
+    trp_durable_answer_t answer = {0};
+    uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    troupe_err_t err = TROUPE_OK;
+    while (err == TROUPE_OK) {
+        const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
+        err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
+        if (err != TROUPE_OK || worker->is_ending) {
+            break;
+        }
+        trp_buf_clear(&worker->verdicts);
+        if (answer.frame.items.size > 0) {
+            worker->is_ending = !worker_handle(worker->client.node, answer.frame.items, fn, context,
+                                               &worker->verdicts);
+            deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+        } else if (trp_clock_now() >= deadline_ns) {
+            err = TROUPE_ETIMEOUT;
+        }
+    }
+    troupe_letter_free(&answer.letter);
+    return err;
+}
+
+troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_options_t *options,
+                                 uint32_t timeout_ms, troupe_entry_fn fn, void *context)
+{
+    worker_t worker;
+    troupe_inbox_t *inbox = NULL;
+    troupe_err_t err = fn != NULL ? worker_init(&worker, node, options) : TROUPE_EINVAL;
+    err = err == TROUPE_OK ? trp_durable_client_open(&worker.client, &inbox) : err;
+    if (err == TROUPE_OK) {
+        err = worker_run(&worker, inbox, timeout_ms, fn, context);
+        trp_buf_fini(&worker.verdicts);
+        troupe_inbox_close(&inbox);
+    }
+    return err;
+}
+
+/* ---- an actor's child ------------------------------------------------------------------------ */
+
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context);
+
+static troupe_err_t worker_fetch(troupe_actor_t *self, worker_t *worker)
+{
+    const trp_durable_frame_t frame = worker_frame(worker, WORKER_WAIT_MS);
+    return trp_durable_client_send(self, &worker->client, &frame, worker_on_entries) == TROUPE_OK
+               ? TROUPE_OK
+               : trp_durable_client_pause(self, &worker->client);
+}
+
+/* The verdicts that worker_on_entries has prepared are failures. They stand if the parent fails or is late. */
+static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
+                                       const troupe_reply_t *reply, void *context)
+{
+    worker_t *worker = state;
+    trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
+    uint8_t goes_on = 0;
+    (void)context;
+    if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
+        trp_view_take_u8(&verdicts, &goes_on) == TROUPE_OK) {
+        worker->is_ending = goes_on == 0;
+        trp_buf_clear(&worker->verdicts);
+        (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
+    }
+    return worker_fetch(self, worker);
+}
+
+static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
+                                      const troupe_reply_t *reply, void *context)
+{
+    worker_t *worker = state;
+    trp_durable_frame_t frame;
+    trp_durable_entry_t entry;
+    (void)context;
+    if (reply->error != TROUPE_OK ||
+        trp_durable_client_read(&worker->client, &reply->message, TRP_DURABLE_ANSWER, &frame) !=
+            TROUPE_OK) {
+        return trp_durable_client_pause(self, &worker->client);
+    }
+    worker->client.misses = 0;
+    trp_buf_clear(&worker->verdicts);
+    if (worker->is_ending) {
+        troupe_stop(self);
+        return TROUPE_OK;
+    }
+    uint64_t timeout_ms = trp_durable_min(worker->fetch.ack_timeout_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
+    if (frame.items.size == 0) {
+        return worker_fetch(self, worker);
+    }
+    if (troupe_ask(self, troupe_parent(self), worker->client.type, reply->message.body,
+                   reply->message.size, (uint32_t)timeout_ms, worker_on_verdicts,
+                   NULL) != TROUPE_OK) {
+        return trp_durable_client_pause(self, &worker->client);
+    }
+    while (trp_durable_take_entry(&frame.items, &entry)) {
+        (void)!trp_buf_append_varint(&worker->verdicts, entry.seq << 1);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t worker_start(troupe_actor_t *self, void *state, const void *args)
+{
+    memcpy(state, args, sizeof(worker_t));
+    return worker_fetch(self, state);
+}
+
+/* Its only mail is the end of a pause. */
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state,
+                                   const troupe_message_t *message)
+{
+    worker_t *worker = state;
+    return message->type.id == worker->client.type.id ? worker_fetch(self, worker) : TROUPE_OK;
+}
+
+/* Gives back what the worker holds. If the parent has failed in a batch, that counts as a failure of its entries. */
+static void worker_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
+{
+    worker_t *worker = state;
+    (void)reason;
+    worker->is_ending = true;
+    const trp_durable_frame_t frame = worker_frame(worker, 0);
+    (void)!trp_durable_client_send(self, &worker->client, &frame, NULL);
+    trp_buf_fini(&worker->verdicts);
+}
+
+static const troupe_behavior_t worker_behavior = {
+    .size = sizeof(troupe_behavior_t),
+    .name = "troupe.worker",
+    .state_size = sizeof(worker_t),
+    .init = worker_start,
+    .receive = worker_receive,
+    .stop = worker_stop,
+};
+
+troupe_err_t troupe_consumer_spawn(troupe_actor_t *self, const troupe_consumer_options_t *options,
+                                   troupe_ref_t *ret_child)
+{
+    worker_t worker;
+    troupe_ref_t child;
+    troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
+    spawn.args = &worker;
+    spawn.args_size = sizeof(worker);
+    spawn.place = TROUPE_PLACE_SAME;
+    troupe_err_t err = trp_is_here(self) ? worker_init(&worker, troupe_actor_node(self), options)
+                                         : trp_here_error(self);
+    return err == TROUPE_OK ? troupe_spawn(self, &worker_behavior, &spawn,
+                                           ret_child != NULL ? ret_child : &child)
+                            : err;
+}
+
+bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
+                             troupe_entry_fn fn, void *context)
+{
+    uint8_t bytes[1 + WORKER_VERDICTS_SIZE_MAX];
+    trp_buf_t verdicts = trp_buf_fixed(bytes + 1, sizeof(bytes) - 1);
+    trp_durable_frame_t frame;
+    if (!trp_is_here(self) || message == NULL || fn == NULL) {
+        return false;
+    }
+    troupe_node_t *node = troupe_actor_node(self);
+    const char *type = troupe_type_name(node, message->type);
+    if (type == NULL || strcmp(type, TRP_DURABLE_TYPE) != 0 ||
+        trp_durable_read_frame(trp_view_make(message->body, message->size), &frame) != TROUPE_OK ||
+        frame.op != TRP_DURABLE_ANSWER) {
+        return false;
+    }
+    bytes[0] = worker_handle(node, frame.items, fn, context, &verdicts);
+    (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
+    return true;
+}
