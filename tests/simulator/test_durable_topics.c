@@ -1,0 +1,405 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Durable topics on whole nodes in virtual time. Nodes 0 and 1 have a store, and node 2 has none. */
+
+#include <troupe/durable.h>
+#include <troupe/entity.h>
+#include <troupe/testkit.h>
+
+#include "support/check.h"
+
+#define CLIENT 2u
+#define TOPIC "orders"
+#define PATIENCE_MS 120000u
+#define ENTRIES_MAX 4096u
+#define SEEDS 24u
+
+/* What a reader or a worker has seen. The body of an entry is one number. */
+typedef struct seen {
+    uint32_t len;
+    uint32_t len_max; /* The worker ends here; 0: never. */
+    uint64_t bad_seq; /* The worker fails at this entry. */
+    uint32_t bad_tries;
+    uint64_t missed;
+    troupe_entry_t last; /* Without its texts. */
+    uint64_t seqs[ENTRIES_MAX];
+    uint64_t values[ENTRIES_MAX];
+} seen_t;
+
+static troupe_sim_t *sim;
+static seen_t seen;
+static seen_t stored;
+static troupe_consumer_options_t consumer;
+static uint64_t receipts[ENTRIES_MAX];
+static bool all_have_stores;
+
+static void configure(uint32_t index, troupe_node_options_t *options, void *user TRP_UNUSED)
+{
+    if (index == CLIENT && !all_have_stores) {
+        options->store_url = NULL;
+        options->store_create = NULL;
+    }
+}
+
+static troupe_node_t *begin(uint64_t seed)
+{
+    troupe_sim_options_t options = TROUPE_SIM_OPTIONS_INIT;
+    options.seed = seed;
+    options.nodes = 3;
+    options.has_store = true;
+    options.configure = configure;
+    memset(&seen, 0, sizeof(seen));
+    consumer =
+        (troupe_consumer_options_t){.size = sizeof(consumer), .topic = TOPIC, .name = "billing"};
+    REQUIRE_OK(troupe_sim_create(&options, &sim));
+    REQUIRE_OK(troupe_sim_start_all(sim));
+    return troupe_sim_node(sim, CLIENT);
+}
+
+static troupe_err_t note(const troupe_entry_t *entry, void *context)
+{
+    seen_t *into = context;
+    if (entry->seq == into->bad_seq) {
+        CHECK_EQ_U64(entry->failures, into->bad_tries);
+        into->bad_tries++;
+        return TROUPE_EFAILED;
+    }
+    REQUIRE(into->len < ENTRIES_MAX && entry->message.size >= sizeof(uint64_t));
+    into->last = *entry;
+    into->missed += entry->missed;
+    into->seqs[into->len] = entry->seq;
+    into->values[into->len++] = *(const uint64_t *)entry->message.body;
+    return into->len == into->len_max ? TROUPE_EEND : TROUPE_OK;
+}
+
+static void send_values(troupe_producer_t *producer, uint64_t first, uint64_t last)
+{
+    for (uint64_t value = first; value <= last; value++) {
+        REQUIRE_OK(
+            troupe_producer_send(producer, TROUPE_TYPE_BYTES, &value, sizeof(value), PATIENCE_MS));
+    }
+}
+
+/* The values equal the numbers that they must get. */
+static void publish(troupe_node_t *node, uint64_t first, uint64_t last)
+{
+    troupe_producer_t *producer = NULL;
+    uint64_t seq = 0;
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    send_values(producer, first, last);
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, last);
+    troupe_producer_close(&producer);
+}
+
+static void read_log(troupe_node_t *node, uint64_t seq)
+{
+    memset(&stored, 0, sizeof(stored));
+    CHECK_OK(troupe_durable_read(node, TOPIC, seq, PATIENCE_MS, note, &stored));
+}
+
+static void check_run(const seen_t *what, uint64_t first, uint64_t last)
+{
+    REQUIRE_EQ_U64(what->len, last + 1 - first);
+    for (uint32_t i = 0; i < what->len; i++) {
+        REQUIRE_EQ_U64(what->seqs[i], first + i);
+        REQUIRE_EQ_U64(what->values[i], first + i);
+    }
+}
+
+static void consume(troupe_node_t *node, uint64_t first, uint64_t last)
+{
+    memset(&seen, 0, sizeof(seen));
+    seen.len_max = (uint32_t)(last + 1 - first);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, note, &seen));
+    check_run(&seen, first, last);
+}
+
+static void count_entities(void *user, const troupe_kind_info_t *info)
+{
+    *(uint64_t *)user += info->entities;
+}
+
+static uint32_t find_owner(void)
+{
+    for (uint32_t index = 0; index <= CLIENT; index++) {
+        uint64_t entities = 0;
+        if (troupe_sim_node(sim, index) != NULL) {
+            troupe_kinds(troupe_sim_node(sim, index), count_entities, &entities);
+        }
+        if (entities > 0) {
+            return index;
+        }
+    }
+    CHECK_FAIL("the topic does not run");
+    return 0;
+}
+
+/* ---- actors ---------------------------------------------------------------------------------- */
+
+static troupe_err_t worker_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    return troupe_consumer_spawn(self, &consumer, NULL);
+}
+
+static troupe_err_t worker_receive(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const troupe_message_t *message)
+{
+    CHECK(troupe_consumer_receive(self, message, note, &seen));
+    return TROUPE_OK;
+}
+
+static void spawn_worker(troupe_node_t *node)
+{
+    static const troupe_behavior_t behavior = {
+        .size = sizeof(behavior), .name = "worker", .init = worker_init, .receive = worker_receive};
+    troupe_ref_t ref;
+    REQUIRE_OK(troupe_node_spawn(node, &behavior, NULL, &ref));
+}
+
+static troupe_err_t on_receipt(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                               const troupe_reply_t *reply, void *context)
+{
+    *(uint64_t *)context = troupe_producer_seq(reply);
+    return TROUPE_OK;
+}
+
+static troupe_err_t publisher_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                   const void *args TRP_UNUSED)
+{
+    troupe_ref_t producer;
+    troupe_producer_t *handle = NULL;
+    CHECK_ERR(troupe_producer_open(troupe_actor_node(self), TOPIC, 0, &handle), TROUPE_ETHREAD);
+    troupe_err_t err = troupe_producer_spawn(self, TOPIC, &producer);
+    for (uint64_t value = 1; value <= 300 && err == TROUPE_OK; value++) {
+        err = troupe_producer_ask(self, producer, TROUPE_TYPE_BYTES, &value, sizeof(value),
+                                  PATIENCE_MS, on_receipt, &receipts[value]);
+    }
+    return err;
+}
+
+static void actors_publish_and_share_a_consumer(void)
+{
+    static const troupe_behavior_t behavior = {.size = sizeof(behavior),
+                                               .name = "publisher",
+                                               .init = publisher_init,
+                                               .receive = worker_receive};
+    troupe_node_t *node = begin(1);
+    troupe_ref_t ref;
+    uint64_t sum = 0;
+    spawn_worker(troupe_sim_node(sim, 0));
+    spawn_worker(node);
+    CHECK_OK(troupe_node_spawn(node, &behavior, NULL, &ref));
+    troupe_sim_sleep(sim, 10000);
+    REQUIRE_EQ_U64(seen.len, 300);
+    for (uint64_t value = 1; value <= 300; value++) {
+        CHECK_EQ_U64(receipts[value], value);
+        sum += seen.values[value - 1];
+    }
+    CHECK_EQ_U64(sum, 300 * 301 / 2);
+    troupe_sim_destroy(&sim);
+}
+
+/* ---- faults ---------------------------------------------------------------------------------- */
+
+static void a_consumer_skips_no_entry_that_commits_late(void)
+{
+    troupe_producer_t *producers[3] = {NULL};
+    all_have_stores = true;
+    troupe_node_t *node = begin(2);
+    all_have_stores = false;
+    spawn_worker(node);
+    for (uint32_t i = 0; i < 3; i++) {
+        REQUIRE_OK(troupe_producer_open(troupe_sim_node(sim, i), TOPIC, 0, &producers[i]));
+    }
+    for (uint64_t round = 0; round < 4; round++) {
+        CHECK_OK(troupe_sim_store_delay(sim, TROUPE_SIM_ALL, round == 1 ? 3000 : 0));
+        CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, round == 2));
+        for (uint64_t i = 0; i < 3; i++) {
+            send_values(producers[i], i * 100 + round * 10, i * 100 + round * 10 + 9);
+        }
+        troupe_sim_sleep(sim, 3000);
+    }
+    for (uint32_t i = 0; i < 3; i++) {
+        CHECK_OK(troupe_producer_flush(producers[i], PATIENCE_MS, NULL));
+        troupe_producer_close(&producers[i]);
+    }
+    troupe_sim_sleep(sim, 10000);
+    uint64_t next[3] = {0, 100, 200};
+    REQUIRE_EQ_U64(seen.len, 120);
+    for (uint32_t i = 0; i < seen.len; i++) {
+        CHECK_EQ_U64(seen.seqs[i], i + 1);
+        CHECK_EQ_U64(seen.values[i], next[seen.values[i] / 100]++);
+    }
+    troupe_sim_destroy(&sim);
+}
+
+static void an_entry_that_always_fails_is_a_dead_letter_once(void)
+{
+    troupe_node_t *node = begin(3);
+    publish(node, 1, 10);
+    seen.bad_seq = 5;
+    consumer.tries_max = 3;
+    consumer.backoff_ms = 200;
+    uint64_t start_ms = troupe_sim_now_ms(sim);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 1000, note, &seen), TROUPE_ETIMEOUT);
+    CHECK_GE_U64(troupe_sim_now_ms(sim) - start_ms, 200 + 400 + 1000);
+    CHECK_OK(troupe_sim_crash(sim, find_owner()));
+    memset(&stored, 0, sizeof(stored));
+    CHECK_OK(troupe_durable_read_dead(node, TOPIC, 0, PATIENCE_MS, note, &stored));
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 3000, note, &seen), TROUPE_ETIMEOUT);
+    CHECK_EQ_U64(seen.len, 9);
+    CHECK_EQ_U64(seen.bad_tries, 3);
+    CHECK_EQ_U64(stored.len, 1);
+    CHECK_EQ_U64(stored.values[0], 5);
+    CHECK_EQ_U64(stored.last.origin_seq, 5);
+    CHECK_EQ_U64(stored.last.failures, 3);
+    troupe_sim_destroy(&sim);
+}
+
+/* The owner loses answers of the store or of its own, and then crashes or leaves, at a moment that the seed picks. */
+static void run_with_faults(uint64_t seed)
+{
+    troupe_node_t *node = begin(seed);
+    troupe_producer_t *producer = NULL;
+    uint64_t seq = 0;
+    publish(node, 1, 10);
+    const uint32_t owner = find_owner();
+    spawn_worker(node);
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_OK(troupe_sim_store_lose_answers(sim, owner, seed % 2));
+    CHECK_OK(troupe_sim_cut(sim, owner, CLIENT, seed % 3 == 0));
+    send_values(producer, 11, 100);
+    troupe_sim_sleep(sim, seed % 8);
+    CHECK_OK(seed % 5 == 4 ? troupe_sim_stop(sim, owner) : troupe_sim_crash(sim, owner));
+    CHECK_OK(troupe_sim_heal(sim));
+    send_values(producer, 101, 200);
+    CHECK_OK(troupe_producer_flush(producer, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, 200);
+    troupe_producer_close(&producer);
+    read_log(node, 0);
+    check_run(&stored, 1, 200);
+    for (uint32_t i = 0; i < 100 && seen.last.seq < 200; i++) {
+        troupe_sim_sleep(sim, 200);
+    }
+    uint64_t next = 1;
+    for (uint32_t i = 0; i < seen.len; i++) {
+        CHECK_LE_U64(seen.values[i], next);
+        next += seen.values[i] == next;
+    }
+    CHECK_EQ_U64(next, 201);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_retried_publish_is_stored_once_and_in_order(void)
+{
+    for (uint64_t seed = 0; seed < SEEDS; seed++) {
+        run_with_faults(seed);
+    }
+}
+
+static void the_entries_of_a_crashed_worker_go_to_another(void)
+{
+    troupe_node_t *node = begin(4);
+    publish(node, 1, 1);
+    consumer.ack_timeout_ms = 3000;
+    consume(node, 1, 1);
+    const uint32_t other = 1 - find_owner();
+    spawn_worker(troupe_sim_node(sim, other));
+    troupe_sim_sleep(sim, 100);
+    CHECK_OK(troupe_sim_crash(sim, other));
+    publish(node, 2, 2);
+    consume(node, 2, 2);
+    CHECK_EQ_U64(seen.last.failures, 1);
+    troupe_sim_destroy(&sim);
+}
+
+/* ---- replay and retention -------------------------------------------------------------------- */
+
+static void a_consumer_replays_from_a_number_or_a_time(void)
+{
+    troupe_node_t *node = begin(5);
+    uint64_t seq = 0;
+    publish(node, 1, 2500);
+    consume(node, 1, 2000);
+    const uint64_t time_ms = seen.last.time_ms;
+    troupe_sim_sleep(sim, 2000);
+    publish(node, 2501, 2510);
+    consume(node, 2001, 2510);
+    CHECK_OK(troupe_durable_find(node, TOPIC, time_ms + 1000, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, 2501);
+    CHECK_OK(troupe_consumer_seek(node, TOPIC, "billing", seq, PATIENCE_MS));
+    consume(node, 2501, 2510);
+    CHECK_OK(troupe_durable_find(node, TOPIC, UINT64_MAX, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, 2511);
+    read_log(node, 7);
+    check_run(&stored, 7, 2510);
+    CHECK_OK(troupe_consumer_delete(node, TOPIC, "billing", PATIENCE_MS));
+    consumer.start_seq = 2505;
+    consumer.window = 1;
+    consume(node, 2505, 2510);
+    troupe_sim_destroy(&sim);
+}
+
+static void expired_entries_are_reported_as_a_gap(void)
+{
+    troupe_node_t *node = begin(6);
+    CHECK_OK(troupe_consumer_seek(node, TOPIC, "billing", TROUPE_DURABLE_END, PATIENCE_MS));
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 30000, 10 * sizeof(uint64_t), PATIENCE_MS));
+    publish(node, 1, 1000);
+    troupe_sim_sleep(sim, 2000);
+    read_log(node, 1);
+    check_run(&stored, 991, 1000);
+    CHECK_EQ_U64(stored.missed, 990);
+    consume(node, 991, 1000);
+    CHECK_EQ_U64(seen.missed, 990);
+    CHECK_OK(troupe_sim_crash(sim, find_owner()));
+    troupe_sim_sleep(sim, 45000);
+    read_log(node, 0);
+    CHECK_EQ_U64(stored.len, 0);
+    publish(node, 1001, 1001);
+    consume(node, 1001, 1001);
+    CHECK_EQ_U64(seen.missed, 0);
+    troupe_sim_destroy(&sim);
+}
+
+static void the_largest_entry_passes_and_bad_input_is_refused(void)
+{
+    static uint64_t big[TROUPE_DURABLE_BODY_SIZE_MAX / sizeof(uint64_t) + 1] = {1};
+    char name[TROUPE_DURABLE_NAME_SIZE_MAX + 2] = "";
+    troupe_node_t *node = begin(7);
+    troupe_producer_t *producer = NULL;
+    troupe_type_options_t options = {
+        .size = sizeof(options), .name = "big", .size_max = sizeof(big)};
+    troupe_type_t type;
+    REQUIRE_OK(troupe_type_register(node, &options, &type));
+    memset(name, 'x', sizeof(name) - 1);
+    CHECK_ERR(troupe_producer_open(node, name, 0, &producer), TROUPE_ETOOBIG);
+    CHECK_ERR(troupe_producer_open(node, "", 0, &producer), TROUPE_EINVAL);
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_ERR(troupe_producer_send(producer, type, big, sizeof(big), 1), TROUPE_ETOOBIG);
+    CHECK_OK(troupe_producer_publish(producer, type, big, sizeof(big) - sizeof(big[0]), PATIENCE_MS,
+                                     NULL));
+    troupe_producer_close(&producer);
+    consume(node, 1, 1);
+    CHECK_EQ_U64(seen.last.message.size, TROUPE_DURABLE_BODY_SIZE_MAX);
+    consumer.window = TROUPE_CONSUMER_WINDOW_MAX + 1;
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 1, note, &seen), TROUPE_EINVAL);
+    CHECK_ERR(troupe_consumer_seek(node, TOPIC, NULL, 0, 1), TROUPE_EINVAL);
+    troupe_sim_destroy(&sim);
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(actors_publish_and_share_a_consumer),
+    CHECK_CASE(a_consumer_skips_no_entry_that_commits_late),
+    CHECK_CASE(an_entry_that_always_fails_is_a_dead_letter_once),
+    CHECK_CASE(a_retried_publish_is_stored_once_and_in_order),
+    CHECK_CASE(the_entries_of_a_crashed_worker_go_to_another),
+    CHECK_CASE(a_consumer_replays_from_a_number_or_a_time),
+    CHECK_CASE(expired_entries_are_reported_as_a_gap),
+    CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
+};
+
+CHECK_MAIN("simulator.durable_topics", cases)
