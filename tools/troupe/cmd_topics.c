@@ -45,6 +45,9 @@ static cJSON *pub_request(const tool_args_t *args, trp_view_t part, bool is_last
     if (!is_last) {
         cJSON_AddBoolToObject(request, "parts", true);
     }
+    if (tool_flag(args, "durable") != NULL) {
+        cJSON_AddBoolToObject(request, "durable", true);
+    }
     cJSON_AddBoolToObject(request, "confirm", tool_flag(args, "confirm") != NULL || wait_ms > 0);
     cJSON_AddBoolToObject(request, "to_groups", tool_flag(args, "groups") != NULL);
     cJSON_AddNumberToObject(request, "wait_ms", wait_ms);
@@ -55,9 +58,12 @@ static tool_exit_t pub_print(const tool_args_t *args, const cJSON *reply)
 {
     const cJSON *subscribers = cJSON_GetObjectItemCaseSensitive(reply, "subscribers");
     const cJSON *nodes = cJSON_GetObjectItemCaseSensitive(reply, "nodes");
+    const cJSON *seq = cJSON_GetObjectItemCaseSensitive(reply, "seq");
     bool is_confirmed = cJSON_IsNumber(subscribers) && cJSON_IsNumber(nodes);
     if (args->is_json) {
         print_json(reply);
+    } else if (cJSON_IsNumber(seq)) {
+        printf("stored as %.0f\n", seq->valuedouble);
     } else if (is_confirmed) {
         printf("taken by %.0f subscribers on %.0f nodes\n", subscribers->valuedouble,
                nodes->valuedouble);
@@ -172,6 +178,10 @@ static bool sub_print(const tool_args_t *args, const cJSON *reply)
 {
     const cJSON *lost = cJSON_GetObjectItemCaseSensitive(reply, "lost_before");
     bool is_complete = !cJSON_IsTrue(cJSON_GetObjectItemCaseSensitive(reply, "continued"));
+    const cJSON *missed = cJSON_GetObjectItemCaseSensitive(reply, "missed");
+    if (cJSON_IsNumber(missed)) {
+        tool_complain("%.0f entries expired before they were read", missed->valuedouble);
+    }
     if (cJSON_IsNumber(lost)) {
         tool_complain("too slow: %.0f messages were dropped", lost->valuedouble);
     }
@@ -210,11 +220,12 @@ static tool_exit_t sub_receive(const tool_args_t *args, tool_client_t *client, c
     return code == TOOL_OK ? tool_client_judge(*ret_reply) : code;
 }
 
-/* Prints messages until there were enough. */
+/* Prints messages until there were enough. An entry of a durable topic is acknowledged once it is printed. */
 static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *client)
 {
     uint32_t left = tool_flag_number(args, "count", 0);
     bool is_bounded = left > 0;
+    bool is_durable = tool_flag(args, "consumer") != NULL;
     tool_exit_t code = TOOL_OK;
     while (code == TOOL_OK && (!is_bounded || left > 0)) {
         cJSON *reply = NULL;
@@ -222,9 +233,18 @@ static tool_exit_t sub_receive_all(const tool_args_t *args, tool_client_t *clien
         if (code == TOOL_OK) {
             cJSON_DeleteItemFromObjectCaseSensitive(reply, "ok");
             cJSON_DeleteItemFromObjectCaseSensitive(reply, "more");
-            left -= sub_print(args, reply) && is_bounded ? 1 : 0;
+            bool is_complete = sub_print(args, reply);
+            left -= is_complete && is_bounded ? 1 : 0;
             code = ferror(stdout) ? TOOL_FAILED : TOOL_OK;
+            if (code == TOOL_OK && is_complete && is_durable) {
+                code = tool_client_send(client, tool_request("ping"));
+            }
         }
+        cJSON_Delete(reply);
+    }
+    if (code == TOOL_OK && is_durable) { /* The last answer follows the commit. */
+        cJSON *reply = NULL;
+        code = tool_client_receive(client, args->timeout_ms, &reply);
         cJSON_Delete(reply);
     }
     return code;
@@ -241,6 +261,10 @@ static tool_exit_t sub_begin(tool_client_t *client, const tool_args_t *args, boo
     }
     if (request != NULL && group != NULL) {
         tool_request_add(request, "group", group, strlen(group));
+    }
+    if (request != NULL && tool_flag(args, "consumer") != NULL) {
+        cJSON_AddStringToObject(request, "consumer", tool_flag(args, "consumer"));
+        cJSON_AddNumberToObject(request, "limit", tool_flag_number(args, "count", 0));
     }
     if (request != NULL && with_parts) {
         cJSON_AddBoolToObject(request, "parts", true);

@@ -60,6 +60,7 @@ static const tool_flag_t tool_pub_flags[] = {
     {TOOL_FLAG_BOOL, "groups", "", "to one subscriber of each group"},
     {TOOL_FLAG_BOOL, "confirm", "", "wait for how many took it"},
     {TOOL_FLAG_MS, "wait", "MS", "wait so long for somebody to subscribe"},
+    {TOOL_FLAG_BOOL, "durable", "", "store it in the durable topic, and print its number"},
     {TOOL_FLAG_BOOL, "lines", "", "publish each line of the input as a message"},
     {TOOL_FLAG_TEXT, "file", "FILE", "read the input from this file"},
     {TOOL_FLAG_END, "", "", ""},
@@ -67,6 +68,7 @@ static const tool_flag_t tool_pub_flags[] = {
 
 static const tool_flag_t tool_sub_flags[] = {
     {TOOL_FLAG_TEXT, "group", "NAME", "subscribe as a member of this group"},
+    {TOOL_FLAG_TEXT, "consumer", "NAME", "read the durable topic as a worker of this consumer"},
     {TOOL_FLAG_BOOL, "pattern", "", "TOPIC is a pattern: * is one word, > the rest"},
     {TOOL_FLAG_BOOL, "hex", "", "TOPIC is in hexadecimal"},
     {TOOL_FLAG_NUMBER, "count", "N", "end after so many messages"},

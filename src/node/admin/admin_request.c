@@ -48,6 +48,8 @@ static const admin_field_t admin_fields[] = {
     {"wait_ms", ADMIN_U32, offsetof(trp_admin_request_t, wait_ms), TRP_ADMIN_TIMEOUT_MAX_MS, 0},
     {"limit", ADMIN_U32, offsetof(trp_admin_request_t, limit), UINT32_MAX, 0},
     {"confirm", ADMIN_BOOL, offsetof(trp_admin_request_t, confirm), 0, 0},
+    {"durable", ADMIN_BOOL, offsetof(trp_admin_request_t, is_durable), 0, 0},
+    {"consumer", ADMIN_TEXT, offsetof(trp_admin_request_t, consumer), 0, 0},
     {"to_groups", ADMIN_BOOL, offsetof(trp_admin_request_t, to_groups), 0, 0},
     {"pattern", ADMIN_BOOL, offsetof(trp_admin_request_t, is_pattern), 0, 0},
     {"off", ADMIN_BOOL, offsetof(trp_admin_request_t, is_off), 0, 0},

@@ -81,10 +81,12 @@ typedef struct trp_admin_request {
     const char *type;             /* Name of a registered message type; NULL: text. */
     const char *level;            /* Of a log. */
     const char *room;
+    const char *consumer; /* Of a durable topic. */
     uint32_t timeout_ms;
     uint32_t wait_ms;
     uint32_t limit; /* Of rows or messages; 0: none. */
     bool confirm;
+    bool is_durable;
     bool to_groups;
     bool is_pattern;
     bool is_off;

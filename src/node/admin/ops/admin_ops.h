@@ -40,6 +40,12 @@ troupe_err_t trp_admin_stats(trp_admin_session_t *session, const trp_admin_reque
 troupe_err_t trp_admin_tree(trp_admin_session_t *session, const trp_admin_request_t *request);
 troupe_err_t trp_admin_log(trp_admin_session_t *session, const trp_admin_request_t *request);
 
+/* admin_durable.c */
+troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin_request_t *request,
+                                   troupe_type_t type, trp_view_t body);
+troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session,
+                                   const trp_admin_request_t *request);
+
 /* admin_gateway.c */
 troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_request_t *request);
 /* A part of the statistics: the arrays `listeners` and `connectors`. With `wait_ms` it looks twice, so far

@@ -102,6 +102,11 @@ troupe_err_t trp_admin_pub(trp_admin_session_t *session, const trp_admin_request
         err = fits ? trp_buf_append(&session->parts, request->body.data, request->body.size)
                    : TROUPE_ETOOBIG;
     }
+    if (err == TROUPE_OK && !request->has_parts && request->is_durable) {
+        err = trp_admin_durable_pub(session, request, type, trp_buf_view(&session->parts));
+        trp_buf_fini(&session->parts);
+        return err;
+    }
     if (err == TROUPE_OK && !request->has_parts) {
         err = topics_pub(session, request, type, trp_buf_view(&session->parts), &published);
     }
@@ -232,6 +237,9 @@ static troupe_err_t topics_subscribe(troupe_node_t *node, const trp_admin_reques
 
 troupe_err_t trp_admin_sub(trp_admin_session_t *session, const trp_admin_request_t *request)
 {
+    if (request->consumer != NULL) {
+        return trp_admin_durable_sub(session, request);
+    }
     troupe_inbox_t *inbox = NULL;
     troupe_err_t err = troupe_inbox_open(&session->node->base, NULL, &inbox);
     if (err == TROUPE_OK) {
