@@ -191,6 +191,10 @@ troupe_compile_as_test(troupe-postgres-cases)
 target_link_libraries(troupe-postgres-cases PRIVATE shared_store troupe_postgres_objects)
 set_target_properties(troupe-postgres-cases PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 
+if(NOT "$ENV{TROUPE_TEST_FULL}" STREQUAL "")
+    troupe_add_script_test(store store "${store_tests}/orders.sh" test)
+endif()
+
 # A program that scripts drive. It is linked from the machine code in the library's objects: optimizing the whole
 # library anew for each would take most of the build's time.
 function(troupe_add_driven_program name)
@@ -229,7 +233,7 @@ troupe_add_driven_program(troupe-watched "${PROJECT_SOURCE_DIR}/tests/monitor/wa
 troupe_contract(troupe-watched "${PROJECT_SOURCE_DIR}/examples/bank/bank.troupe")
 
 # Servers for the command line, and for a browser.
-foreach(example "bank bank" "quotes market" "webchat chat" "dashboard stress")
+foreach(example "bank bank" "orders shop" "quotes market" "webchat chat" "dashboard stress")
     separate_arguments(example)
     list(GET example 0 program)
     list(GET example 1 contract)
