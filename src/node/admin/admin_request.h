@@ -43,6 +43,7 @@
     X(SERVICES, "services", 0)                                                                     \
     X(CONTRACT, "contract", TRP_ADMIN_HAS_TARGET)                                                  \
     X(CALL, "call", TRP_ADMIN_HAS_TARGET)                                                          \
+    X(ENTITIES, "entities", 0)                                                                     \
     X(DUMP, "dump", 0)                                                                             \
     X(FOUND, "found", 0)                                                                           \
     X(TOP, "top", 0)

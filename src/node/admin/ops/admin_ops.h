@@ -46,6 +46,9 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
 troupe_err_t trp_admin_durable_sub(trp_admin_session_t *session,
                                    const trp_admin_request_t *request);
 
+/* admin_entities.c */
+troupe_err_t trp_admin_entities(trp_admin_session_t *session, const trp_admin_request_t *request);
+
 /* admin_gateway.c */
 troupe_err_t trp_admin_sessions(trp_admin_session_t *session, const trp_admin_request_t *request);
 /* A part of the statistics: the arrays `listeners` and `connectors`. With `wait_ms` it looks twice, so far

@@ -1,0 +1,67 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "node/monitor/entity_report.h"
+
+#include "base/clock.h"
+
+typedef struct entity_report {
+    trp_json_t *json;
+    size_t rows_left;
+} entity_report_t;
+
+static const char *entity_report_mode(const troupe_kind_info_t *kind)
+{
+    if (kind->is_singleton) {
+        return kind->is_durable ? "durable singleton" : "singleton";
+    }
+    return kind->is_durable ? "durable" : "in memory";
+}
+
+static void entity_report_kind(void *user, const troupe_kind_info_t *kind)
+{
+    entity_report_t *report = user;
+    trp_json_t *json = report->json;
+    if (report->rows_left == 0) {
+        return;
+    }
+    report->rows_left--;
+    trp_json_object_begin(json, NULL);
+    trp_json_text(json, "kind", kind->name);
+    trp_json_text(json, "mode", entity_report_mode(kind));
+    trp_json_u64(json, "nodes", kind->nodes);
+    trp_json_u64(json, "shards", kind->shards);
+    trp_json_u64(json, "shards_wanted", kind->shards_wanted);
+    trp_json_u64(json, "entities", kind->entities);
+    trp_json_u64(json, "loading", kind->loading);
+    trp_json_u64(json, "started", kind->started);
+    trp_json_u64(json, "failed", kind->failed);
+    trp_json_u64(json, "moved", kind->moved);
+    trp_json_object_end(json);
+}
+
+static void entity_report_store(trp_json_t *json, const troupe_store_info_t *store)
+{
+    trp_json_object_begin(json, "store");
+    trp_json_text(json, "state", store->is_available ? "available" : "unavailable");
+    trp_json_u64(json, "commits", store->commits);
+    trp_json_u64(json, "commit_mean_us",
+                 store->commits > 0 ? store->commit_ns / store->commits / TRP_NS_PER_US : 0);
+    trp_json_u64(json, "rows", store->rows);
+    trp_json_u64(json, "reads", store->reads);
+    trp_json_u64(json, "errors", store->errors);
+    trp_json_u64(json, "queue_bytes", store->queued_bytes);
+    trp_json_text(json, "problem", store->problem);
+    trp_json_object_end(json);
+}
+
+void trp_entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds_max)
+{
+    troupe_store_info_t store = {.size = sizeof(store)};
+    trp_json_array_begin(json, "kinds");
+    troupe_kinds(node, entity_report_kind, &(entity_report_t){json, kinds_max});
+    trp_json_array_end(json);
+    if (troupe_store_info(node, &store) == TROUPE_OK) {
+        entity_report_store(json, &store);
+    }
+}
