@@ -186,13 +186,14 @@ static void entities_on_store(trp_dispatcher_t *d, void *payload, size_t size)
 }
 
 troupe_err_t trp_entities_open_store(trp_entities_t *entities, const char *url,
-                                     troupe_store_create_fn create)
+                                     troupe_store_create_fn create,
+                                     char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
     const trp_writer_options_t options = {
         entities->runtime, url, create, &entities->store, trp_transaction_on_confirmed,
         entities_on_store};
     trp_writer_t *writer = NULL;
-    troupe_err_t err = trp_writer_start(&options, &writer);
+    troupe_err_t err = trp_writer_start(&options, &writer, problem);
     atomic_store(&entities->writer, writer);
     return err;
 }

@@ -57,6 +57,8 @@ typedef struct trp_node {
     _Atomic pid_t *threads;
     bool has_runtime_started;
     bool has_link_started;
+    bool has_store_failed; /* At the start, for the reason below. */
+    char store_problem[TROUPE_STORE_PROBLEM_SIZE];
     pthread_mutex_t mutex;
     pthread_mutex_t telling; /* Held while the program is told of a change. */
     pthread_cond_t changed;  /* The state, is_starting or is_stop_done. On the monotonic clock. */

@@ -167,9 +167,9 @@ static troupe_err_t writer_open(trp_writer_t *writer, char problem[TROUPE_STORE_
     return err;
 }
 
-troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer)
+troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer,
+                              char problem[TROUPE_STORE_PROBLEM_SIZE])
 {
-    char problem[TROUPE_STORE_PROBLEM_SIZE] = "";
     trp_writer_t *writer = trp_calloc(1, sizeof(*writer));
     if (writer == NULL) {
         return TROUPE_ENOMEM;

@@ -79,8 +79,9 @@ trp_read_t *trp_read_create(const troupe_store_query_t *query);
 void trp_read_destroy(trp_read_t *read);
 
 /* Loads the engine, tries to open the store, and starts the thread. Only an unreachable server is no error. The log
- * gives the reason of an error. */
-troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer);
+ * and `problem` give the reason of an error. */
+troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t **ret_writer,
+                              char problem[TROUPE_STORE_PROBLEM_SIZE]);
 /* Commits what is queued, until the deadline, frees all shards and joins the thread. NULL is allowed. */
 void trp_writer_stop(trp_writer_t *writer, uint64_t deadline_ns);
 /* After the stop, and after the dispatchers have ended. */

@@ -20,6 +20,7 @@
 #include "node/program/program.h"
 #include "node/program/program_config.h"
 #include "node/subsystem_options.h"
+#include "store/load.h"
 
 /* 0 if a file can be created at the path, otherwise errno. */
 static int check_folder_of(const char *path)
@@ -100,6 +101,22 @@ static bool check_listeners(const char *name, const troupe_node_options_t *optio
            is_good;
 }
 
+/* Leaves the database alone, since the running node may hold it. */
+static bool check_store(const char *name, const troupe_node_options_t *options)
+{
+    char problem[TROUPE_STORE_PROBLEM_SIZE];
+    troupe_store_t *store = NULL;
+    if (options->store_url == NULL) {
+        return true;
+    }
+    if (trp_store_load(options->store_url, options->store_create, &store, problem) != TROUPE_OK) {
+        trp_program_complain(name, "store.url: %s", problem);
+        return false;
+    }
+    store->destroy(store);
+    return true;
+}
+
 static void check_client(const char *name, const trp_client_t *client)
 {
     char text[TRP_TLS_TEXT_SIZE];
@@ -154,6 +171,7 @@ trp_exit_t trp_program_check(const char *name, const troupe_config_t *config)
     bool is_good = check_log_file(name, log_file);
     is_good = check_admin_socket(name, settings.values.node.admin_socket) && is_good;
     is_good = check_listeners(name, &settings.values.node) && is_good;
+    is_good = check_store(name, &settings.values.node) && is_good;
     check_warn(name, &settings);
     trp_settings_fini(&settings);
     return is_good ? TRP_EXIT_OK : TRP_EXIT_USAGE;

@@ -25,6 +25,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "base/thread.h"
+#include "node/node_private.h"
 #include "node/program/log_sink.h"
 #include "node/program/notify.h"
 #include "node/program/program_config.h"
@@ -304,9 +305,17 @@ static troupe_err_t node_stop(node_program_t *program)
 
 /* ---- one incarnation ------------------------------------------------------------------------------- */
 
-static void node_complain_start(const node_program_t *program, troupe_err_t err)
+/* Returns the exit code. */
+static trp_exit_t node_complain_start(const node_program_t *program, troupe_err_t err)
 {
     const troupe_node_options_t *options = &program->options;
+    const trp_node_t *node = program->node != NULL ? trp_node_of(program->node) : NULL;
+    if (node != NULL && node->has_store_failed) {
+        trp_program_complain(program->name, "store.url: %s",
+                             node->store_problem[0] != '\0' ? node->store_problem
+                                                            : troupe_err_text(err));
+        return err == TROUPE_EINVAL ? TRP_EXIT_USAGE : TRP_EXIT_FAILED;
+    }
     if (err == TROUPE_EADDRINUSE) {
         trp_program_complain(program->name,
                              "node.bind %s or admin.socket %s is in use by another process",
@@ -315,6 +324,7 @@ static void node_complain_start(const node_program_t *program, troupe_err_t err)
     } else {
         trp_program_complain(program->name, "the node can't be started: %s", troupe_err_text(err));
     }
+    return TRP_EXIT_FAILED;
 }
 
 /* Starts, waits and stops. The stopped node is kept, for the next incarnation to inherit from. */
@@ -329,8 +339,7 @@ static trp_exit_t node_live_once(node_program_t *program, node_end_t *ret_end)
         err = troupe_node_start(program->node);
     }
     if (err != TROUPE_OK) {
-        node_complain_start(program, err);
-        return TRP_EXIT_FAILED;
+        return node_complain_start(program, err);
     }
     err = program->setup != NULL ? program->setup(program->node, program->config, program->user)
                                  : TROUPE_OK;
