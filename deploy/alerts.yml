@@ -60,3 +60,23 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "Hub {{ $labels.hub }} on {{ $labels.instance }} has lost its backplane."}
+      - alert: TroupeStoreUnavailable
+        expr: troupe_store_available == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} cannot commit, so its durable entities wait."}
+      - alert: TroupeStoreSlow
+        expr: rate(troupe_store_commit_seconds_total[5m]) / rate(troupe_store_commits_total[5m]) > 0.25
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Commits of {{ $labels.instance }} take more than 250 ms on average."}
+      - alert: TroupeShardsUnclaimed
+        expr: troupe_shards_owned < troupe_shards_wanted
+        for: 2m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} cannot claim its shards of {{ $labels.kind }}."}
+      - alert: TroupeEntitiesFailing
+        expr: increase(troupe_entities_failed_total[5m]) > 0
+        for: 10m
+        labels: {severity: warning}
+        annotations: {summary: "Entities of {{ $labels.kind }} keep failing on {{ $labels.instance }}."}

@@ -15,7 +15,7 @@ const TIMEOUT_MS = 5000;
 const HISTORY = 300; // Points of a chart.
 const ROWS = 10;
 const FINDINGS = 5;
-const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "down"]);
+const BAD_STATES = new Set(["slow", "dropping", "stalled", "lost", "dead", "unreachable", "down", "unavailable"]);
 
 const exact = new Intl.NumberFormat("en");
 const compact = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 3 });
@@ -112,6 +112,28 @@ function showBalance(members) {
     ], [column("Messages", "term"), column("Total", "total"), column("A second", "per_s")]);
 }
 
+/** @param {Member[]} members @returns {Row[]} */
+const stores = (members) => members.flatMap(
+    (member) => (member.report?.store ? [{ ...member.report.store, node: label(member) }] : []));
+
+/** The two panels are hidden while they have no rows. @param {Member[]} members */
+function showEntities(members) {
+    const kinds = gather(members, "kinds", "entities").slice(0, 10 * ROWS)
+        .sort((a, b) => `${a.kind} ${a.node}`.localeCompare(`${b.kind} ${b.node}`));
+    showTable("kinds", kinds, [
+        column("Kind", "kind"), column("Node", "node"), column("Mode", "mode"), column("Shards", "shards"),
+        column("Wanted", "shards_wanted"), column("Entities", "entities"), column("Loading", "loading"),
+        column("Started", "started"), column("Failed", "failed"), column("Moved shards", "moved"),
+    ]);
+    showTable("stores", stores(members), [
+        column("Node", "node"), column("State", "state"), column("Commits", "commits"),
+        column("Mean commit µs", "commit_mean_us"), column("Rows", "rows"), column("Reads", "reads"),
+        column("Errors", "errors"), column("Queued bytes", "queue_bytes"), column("Problem", "problem"),
+    ]);
+    byId("kinds-panel").hidden = kinds.length === 0;
+    byId("stores-panel").hidden = stores(members).length === 0;
+}
+
 /** @param {Member[]} members */
 function showTree(members) {
     const reporting = members.filter((member) => member.report);
@@ -150,6 +172,7 @@ function showTables(members) {
     showTable("drops", gather(members, "drops", "per_s"),
         [column("Reason", "reason"), node, column("Drops/s", "per_s"), column("Total", "total")]);
     showBalance(members);
+    showEntities(members);
     showTable("links", gather(members, "links", "queue_bytes").slice(0, 10 * ROWS), [
         node, column("To", "to"), column("State", "state"), column("Ping µs", "rtt_us"),
         column("Queued bytes", "queue_bytes"), column("Sent", "messages_out"),
@@ -169,6 +192,8 @@ function diagnose(members) {
         ...members.filter((member) => member.state === "unreachable").map((member) => `${label(member)} is unreachable.`),
         ...gather(members, "blocking", "held_ms").map((row) => `${row.path} on ${row.node} has blocked its ` +
             `dispatcher for ${Math.round(row.held_ms / 1000)} s.`),
+        ...stores(members).filter((row) => row.state === "unavailable")
+            .map((row) => `The store of ${row.node} is unavailable: ${row.problem || "no commit is confirmed"}.`),
         ...receivers.map((row) => `${row.path} on ${row.node} does not keep up${row.topics && ` with ${row.topics}`}: ` +
             `${exact.format(row.mail)} messages wait${row.state === "dropping" ? ", and more are dropped" : ""}.`),
         ...gather(members, "links", "queue_bytes").filter((row) => row.state === "stalled")

@@ -31,10 +31,22 @@ tests:
       - {series: 'troupe_message_memory_limit_bytes{instance="good"}', values: 200x20}
       - {series: 'troupe_hub_backplane_disconnected{instance="bad",hub="chat"}', values: 1x20}
       - {series: 'troupe_hub_backplane_disconnected{instance="good",hub="chat"}', values: 0x19 1}
+      - {series: 'troupe_store_available{instance="bad"}', values: 0x20}
+      - {series: 'troupe_store_available{instance="good"}', values: 1x19 0}
+      - {series: 'troupe_store_commit_seconds_total{instance="bad"}', values: 0+30x20}
+      - {series: 'troupe_store_commits_total{instance="bad"}', values: 0+60x20}
+      - {series: 'troupe_store_commit_seconds_total{instance="good"}', values: 0+59x20}
+      - {series: 'troupe_store_commits_total{instance="good"}', values: 0+6000x20}
+      - {series: 'troupe_shards_owned{instance="bad",kind="cart"}', values: 300x20}
+      - {series: 'troupe_shards_wanted{instance="bad",kind="cart"}', values: 512x20}
+      - {series: 'troupe_shards_owned{instance="good",kind="cart"}', values: 300x20}
+      - {series: 'troupe_shards_wanted{instance="good",kind="cart"}', values: 300x19 512}
+      - {series: 'troupe_entities_failed_total{instance="bad",kind="cart"}', values: 0+1x20}
+      - {series: 'troupe_entities_failed_total{instance="good",kind="cart"}', values: 0x18 1 1}
     promql_expr_test:
       - expr: count by (instance) (count by (instance, alertname) (ALERTS{alertstate="firing"}))
         eval_time: 20m
-        exp_samples: [{labels: '{instance="bad"}', value: 11}]
+        exp_samples: [{labels: '{instance="bad"}', value: 15}]
     alert_rule_test:
       - alertname: TroupeMessagesDropped
         eval_time: 20m

@@ -9,7 +9,7 @@ import os
 import sys
 import time
 
-from watched import cluster, overload
+from watched import ABSENT_SERVER, cluster, node_with_store, overload
 
 from browser import chromium
 from fleet import run, wait
@@ -41,6 +41,7 @@ def the_page_names_the_slow_subscriber_of_another_node():
         wait(30, "it is busy", lambda: "/user/shop/billing" in column(browser, "running", 1))
         assert len(column(browser, "links", 1)) == 6 and len(browser.texts("canvas")) == 2
         assert "shop" in [name.strip() for name in column(browser, "tree", 1)]
+        wait(30, "one singleton runs", lambda: sorted(column(browser, "kinds", 6)) == ["0", "0", "1"])
         look(browser, "desktop", 1280, 820)
         look(browser, "phone", 375, 1500)
 
@@ -57,6 +58,11 @@ def the_page_names_the_slow_subscriber_of_another_node():
 
         fleet[1].kill()
         wait(30, "the page says that it is stale", lambda: "does not answer" in browser.texts("#findings li")[0])
+
+        with node_with_store(ABSENT_SERVER) as node:
+            browser.visit(f"http://127.0.0.1:{node.monitor}/")
+            wait(30, "the store is shown", lambda: column(browser, "stores", 2) == ["unavailable"])
+            assert browser.texts("#findings li")[0].startswith("The store of shop-1 is unavailable: ")
 
 
 def top_shows_the_same_without_a_monitor_address():

@@ -17,7 +17,7 @@ import tempfile
 import urllib.parse
 import urllib.request
 
-from watched import Watched, cluster
+from watched import ABSENT_SERVER, Watched, cluster, node_with_store
 
 from fleet import TOOL, Fleet, free_port, run, wait
 from gate import certificate
@@ -60,6 +60,26 @@ def a_hung_dispatcher_makes_a_node_unready_and_the_monitor_goes_on():
         wait(30, "it is ready again", lambda: node.get("/ready")[0] == 200)
         busy = [value for series, value in node.metrics().items() if series.startswith("troupe_dispatcher_busy")]
         assert max(busy) >= 6.9 and min(busy) < 6.9, busy
+
+
+def a_node_with_entities_is_unready_while_all_its_user_dispatchers_hang():
+    with node_with_store(**{"dispatchers.threads": 1}) as node:
+        wait(30, "the singleton runs", lambda: node.metrics()['troupe_entities{kind="clock"}'] == 1)
+        node.order("block - - 60000000")
+        wait(30, "it is unready", lambda: node.get("/ready")[0] == 503)
+        assert node.get("/ready")[1].startswith("dispatcher default-0 has been in one callback for ")
+        metrics = node.metrics()
+        assert metrics["troupe_store_available"] == metrics['troupe_shards_owned{kind="clock"}'] == 1
+        assert metrics["troupe_store_commits_total"] > 0 and 0 < metrics["troupe_store_commit_seconds_total"] < 600
+        subprocess.run([need("promtool"), "check", "metrics"], input=node.get("/metrics")[1], text=True, check=True)
+
+
+def a_node_whose_store_is_away_stays_ready_and_shows_no_password():
+    with node_with_store(ABSENT_SERVER) as node:
+        wait(30, "the problem is told", lambda: node.view()["shop-1"]["report"]["store"]["problem"])
+        assert node.get("/ready") == (200, "ready\n")
+        assert node.metrics()["troupe_store_available"] == node.metrics()['troupe_shards_owned{kind="clock"}'] == 0
+        assert "s3cr3t" not in node.get("/metrics")[1] + node.get("/cluster.json")[1] + node.log()
 
 
 def the_metrics_count_what_happened_and_prometheus_reads_them():
@@ -109,8 +129,8 @@ def ask_prometheus(folder, fleet, query, wanted):
 def the_alerts_fire_when_they_should_and_use_metrics_that_exist():
     subprocess.run([need("promtool"), "test", "rules", os.path.join(os.path.dirname(__file__), "alerts.test.yml")],
                    check=True)
-    with cluster(2) as fleet, open(f"{DEPLOY}/alerts.yml", encoding="utf-8") as file:
-        names = {series.split("{")[0] for series in fleet[0].metrics()}
+    with cluster(2) as fleet, node_with_store() as node, open(f"{DEPLOY}/alerts.yml", encoding="utf-8") as file:
+        names = {series.split("{")[0] for series in fleet[0].metrics() | node.metrics()}
         used = set(re.findall(r"\btroupe_\w+", file.read()))
         assert used and used <= names, used - names
 
@@ -198,6 +218,8 @@ def odd_requests_get_an_answer_and_drop_no_message():
 sys.exit(run([
     a_node_is_unready_while_it_joins_while_a_check_fails_and_while_it_drains,
     a_hung_dispatcher_makes_a_node_unready_and_the_monitor_goes_on,
+    a_node_with_entities_is_unready_while_all_its_user_dispatchers_hang,
+    a_node_whose_store_is_away_stays_ready_and_shows_no_password,
     the_metrics_count_what_happened_and_prometheus_reads_them,
     the_alerts_fire_when_they_should_and_use_metrics_that_exist,
     a_token_guards_all_but_the_probes,

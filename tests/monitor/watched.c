@@ -1,8 +1,8 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* A program on troupe_main with a check, metrics, a hub and a service. `troupe tell` gives /user/shop these
- * commands:
+/* A program on troupe_main with a check, metrics, a hub, a service and a singleton. `troupe tell` gives
+ * /user/shop these commands:
  *
  *     subscriber NAME TOPIC MICROSECONDS   starts /user/shop/NAME, which takes so long for each message
  *     publisher NAME TOPIC 0               starts /user/shop/NAME, which publishes as fast as it may
@@ -144,6 +144,22 @@ static troupe_err_t sign_in(troupe_actor_t *self, void *state, troupe_call_t *ca
     return TROUPE_EPERM;
 }
 
+/* The singleton is durable if the node has a store. */
+static troupe_err_t offer_clock(troupe_node_t *node)
+{
+    static const troupe_behavior_t clock = {.size = sizeof(troupe_behavior_t),
+                                            .name = "clock",
+                                            .receive = subscriber_receive,
+                                            .state_size = sizeof(order_t)};
+    troupe_store_info_t store = {.size = sizeof(store)};
+    troupe_kind_options_t options = TROUPE_KIND_OPTIONS_INIT;
+    options.name = "clock";
+    options.behavior = &clock;
+    options.is_singleton = true;
+    options.is_durable = troupe_store_info(node, &store) == TROUPE_OK;
+    return troupe_kind_offer(node, &options, NULL);
+}
+
 static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *user)
 {
     static const troupe_behavior_t control = {
@@ -164,7 +180,7 @@ static troupe_err_t setup(troupe_node_t *node, troupe_config_t *config, void *us
                    add_metric(node, "shop_orders_total", paid) ||
                    add_metric(node, "shop_carts", paid) ||
                    add_metric(node, "shop_orders_total", odd) ||
-                   troupe_hub_open(node, &hub_options, &hub) ||
+                   troupe_hub_open(node, &hub_options, &hub) || offer_clock(node) ||
                    troupe_serve(node, &servant, &serve_options, &(troupe_ref_t){0}) ||
                    troupe_node_spawn(node, &control, &options, NULL)
                ? TROUPE_EINVAL

@@ -9,11 +9,13 @@ import json
 import os
 import subprocess
 import sys
+import tempfile
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import SLOWNESS, TOOL, Fleet, Node, are_whole, free_port, wait  # noqa: E402
 
 PROGRAM = os.path.join(os.environ["TROUPE_BUILD_DIR"], "tests", "troupe-watched")
+ABSENT_SERVER = "postgresql://ann:s3cr3t@/shop?host={folder}"  # No server has its socket in that folder.
 
 
 class Watched(Node):
@@ -70,6 +72,14 @@ def cluster(count, **options):
         fleet.start()
         wait(30, "the cluster is whole", lambda: are_whole(fleet.nodes) and all(n.has_set_up() for n in fleet.nodes))
         yield fleet
+
+
+@contextlib.contextmanager
+def node_with_store(url="{folder}/shop.db", **options):
+    """One node. In the URL, {folder} stands for an empty folder."""
+    with tempfile.TemporaryDirectory() as folder:
+        with cluster(1, **{"store.url": url.format(folder=folder)} | options) as (node,):
+            yield node
 
 
 def overload(fleet, topic="orders"):

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include <troupe/backplane.h>
+#include <troupe/entity.h>
 #include <troupe/services.h>
 #include <troupe/version.h>
 
@@ -365,6 +366,56 @@ static void metrics_calls(trp_prometheus_t *writer, trp_node_t *node)
     trp_prometheus_table_end(writer);
 }
 
+/* ---- entities -------------------------------------------------------------------------------- */
+
+static void metrics_kind(void *writer, const troupe_kind_info_t *kind)
+{
+    trp_prometheus_row(writer, kind->name,
+                       TRP_PROMETHEUS_VALUES(kind->nodes, kind->shards, kind->shards_wanted,
+                                             kind->moved, kind->entities, kind->loading,
+                                             kind->started, kind->failed));
+}
+
+static void metrics_kinds(trp_prometheus_t *writer, trp_node_t *node)
+{
+    static const trp_prometheus_family_t families[] = {
+        MAXIMUM("kind_nodes", "Members that offer the kind."),
+        SUM("shards_owned", "Shards that this node owns."),
+        SUM("shards_wanted", "Shards that this node should own."),
+        SUM("shards_moved_total", "Shards that this node has given up."),
+        SUM("entities", "Entities on this node."),
+        SUM("entities_loading", "Entities that are being read from the store."),
+        SUM("entities_started_total", "Entities that were started."),
+        SUM("entities_failed_total", "Entities that could not start, or ended with an error."),
+        END,
+    };
+    trp_prometheus_table_begin(writer, "kind", families);
+    troupe_kinds(&node->base, metrics_kind, writer);
+    trp_prometheus_table_end(writer);
+}
+
+static void metrics_store(trp_prometheus_t *writer, trp_node_t *node)
+{
+    static const char seconds[] = "troupe_store_commit_seconds_total";
+    troupe_store_info_t store = {.size = sizeof(store)};
+    if (troupe_store_info(&node->base, &store) != TROUPE_OK) {
+        return;
+    }
+    trp_prometheus_single(writer, "troupe_store_available",
+                          "1 if the node may run durable entities.", store.is_available);
+    trp_prometheus_single(writer, "troupe_store_commits_total", "Batches that were committed.",
+                          store.commits);
+    trp_prometheus_family(writer, seconds, "Time that the commits took.");
+    trp_prometheus_series(writer, seconds, "", "", (double)store.commit_ns / (double)TRP_NS_PER_S);
+    trp_prometheus_single(writer, "troupe_store_rows_total", "Rows that were committed.",
+                          store.rows);
+    trp_prometheus_single(writer, "troupe_store_reads_total", "Reads from the store.", store.reads);
+    trp_prometheus_single(writer, "troupe_store_errors_total", "Calls to the store that failed.",
+                          store.errors);
+    trp_prometheus_single(writer, "troupe_store_queue_bytes",
+                          "Written by entities, and not yet committed.", store.queued_bytes);
+}
+
 /* ---- the whole ------------------------------------------------------------------------------- */
 
 static void metrics_program(trp_prometheus_t *writer, const trp_monitor_t *monitor)
@@ -405,6 +456,8 @@ troupe_err_t trp_metrics_write(trp_monitor_t *monitor, trp_buf_t *out)
     metrics_hubs(&writer, node->base.runtime);
 #endif
     metrics_calls(&writer, node);
+    metrics_kinds(&writer, node);
+    metrics_store(&writer, node);
     metrics_program(&writer, monitor);
     return err == TROUPE_OK ? writer.error : err;
 }

@@ -8,12 +8,14 @@
 
 #include "base/memory.h"
 #include "node/admin/json.h"
+#include "node/monitor/entity_report.h"
 #include "node/monitor/snapshot.h"
 #include "node/monitor/worker.h"
 
 #define REPORT_FRESH_MS 700u
 #define REPORT_WATCHED_MS 5000u /* A report after a longer break has no rates. */
 #define REPORT_LINKS_LEN 32u
+#define REPORT_KINDS_LEN 32u
 #define REPORT_TREE_LEN 200u
 #define REPORT_RUNNING_SAMPLES 2u /* One sample finds some actor by chance. */
 
@@ -283,6 +285,7 @@ static troupe_err_t report_write(report_t *report)
     trp_json_u64(json, "memory_limit", runtime->options.ceiling);
     report_messages(report);
     report_dispatchers(report);
+    trp_entity_report_write(json, &report->monitor->node->base, REPORT_KINDS_LEN);
     troupe_err_t err = report_links(report);
     err = err == TROUPE_OK ? report_lists(report) : err;
     trp_json_object_end(json);
