@@ -225,6 +225,9 @@ set_target_properties(troupe-hubgate PROPERTIES RUNTIME_OUTPUT_DIRECTORY
 # A program on troupe_main whose dispatchers a script can block.
 troupe_add_driven_program(troupe-blocker "${PROJECT_SOURCE_DIR}/tests/cli/blocker.c")
 
+# A node with durable entities and their client, for tests/entities/faults.py.
+troupe_add_driven_program(troupe-ledger "${PROJECT_SOURCE_DIR}/tests/entities/ledger/ledger.c")
+
 # A server for clients that nobody here wrote.
 troupe_add_driven_program(troupe-chatserver "${PROJECT_SOURCE_DIR}/examples/chatserver/chatserver.c")
 

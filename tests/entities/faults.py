@@ -1,0 +1,314 @@
+#!/usr/bin/env python3
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+"""Durable entities on three node processes and a real PostgreSQL server with a synchronous standby, under faults.
+
+    TROUPE_BUILD_DIR=build/strict python3 tests/entities/faults.py [CASE...]
+
+Each node has a client that writes unique values (ledger/ledger.c). Each case ends by comparing the acknowledgements
+with the database's log. TROUPE_SOAK_SECONDS (600) is the length of the case with random faults. TROUPE_TEST_SEED
+repeats its choices, though not its timing."""
+
+import collections
+import contextlib
+import os
+import random
+import shutil
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+from urllib.parse import urlsplit
+
+SOURCE, BUILD = Path(__file__).resolve().parents[2], Path(os.environ["TROUPE_BUILD_DIR"]).resolve()
+os.environ.update(TROUPE_TOOL=str(BUILD / "troupe"), TROUPE_PUPPET="")
+sys.path.insert(0, str(SOURCE / "tests" / "support"))
+from fleet import Fleet, Node, are_whole, run, wait  # noqa: E402
+from network import DATABASE, Network  # noqa: E402
+from skips import need  # noqa: E402
+
+SEED = int(os.environ.get("TROUPE_TEST_SEED", "1"))
+SECONDS = float(os.environ.get("TROUPE_SOAK_SECONDS", "600"))
+KEYS = 32
+ACKNOWLEDGED_PER_SECOND_MIN = 100  # The three clients send 300.
+
+Row = collections.namedtuple("Row", "key seq value epoch owner")
+
+
+def parse_row(key, seq, value, epoch, owner):
+    return Row(key, int(seq), value, int(epoch), owner)
+
+
+class Ledger(Node):
+    def launch(self, flags, log):
+        with open(f"{self.folder}/clients", "ab") as output:
+            self.process = subprocess.Popen([BUILD / "tests" / "troupe-ledger", *flags, "--", f"{self.folder}/stop"],
+                                            stdout=output, stderr=log)
+
+
+class Cluster:
+    """The nodes, the database, the network between them, and what the clients have printed."""
+
+    def __enter__(self):
+        need("psql")
+        with contextlib.ExitStack() as stack:
+            self.folder = tempfile.mkdtemp(prefix="troupe-postgres-")
+            stack.callback(shutil.rmtree, self.folder)
+            self.postgres("start")
+            stack.callback(self.postgres, "stop")
+            self.url = self.postgres("standby")
+            fleet = stack.enter_context(Fleet(3, kind=Ledger, **{"dispatchers.threads": 2}))
+            self.nodes = fleet.nodes
+            self.network = Network(self.nodes)
+            stack.callback(self.network.close)
+            self.add_proxies()
+            self.stop_file = Path(fleet.folder, "stop")
+            self.output = stack.enter_context(open(f"{fleet.folder}/clients", "w+", encoding="ascii"))
+            self.unread, self.sent, self.acknowledged = "", set(), []
+            fleet.start()
+            self.recover()
+            self.stack = stack.pop_all()
+        return self
+
+    def __exit__(self, *error):
+        return self.stack.__exit__(*error)
+
+    def postgres(self, command):
+        return subprocess.run([SOURCE / "examples/orders/postgres.sh", command, self.folder], check=True,
+                              stdout=subprocess.PIPE, text=True, timeout=120).stdout.strip()
+
+    def sql(self, query):
+        return subprocess.run(["psql", "-XAtF", " ", f"{self.url}?target_session_attrs=read-write", "-c", query],
+                              check=True, stdout=subprocess.PIPE, text=True, timeout=120).stdout.splitlines()
+
+    def add_proxies(self):
+        hosts = urlsplit(self.url).netloc.split("@")[1]
+        ports = [int(host.split(":")[1]) for host in hosts.split(",")]
+        for node in self.nodes:
+            node.bind = node.address
+            node.port = self.network.proxy(node, node.port)
+            proxies = [f"127.0.0.1:{self.network.proxy(DATABASE, port, node)}" for port in ports]
+            node.options["store.url"] = self.url.replace(hosts, ",".join(proxies))
+        for node in self.nodes:
+            node.seeds = [seed.address for seed in self.nodes]
+
+    def read_clients(self):
+        *lines, self.unread = (self.unread + self.output.read()).split("\n")
+        for word, *fields in map(str.split, lines):
+            if word == "sent":
+                self.sent.add(fields[0])
+            elif word == "acknowledged":
+                self.acknowledged.append(parse_row(*fields))
+
+    def wait_for_writes(self, seconds):
+        """Waits until each key has acknowledged a value that was sent after this call."""
+        self.read_clients()
+        old, first = set(self.sent), len(self.acknowledged)
+
+        def have_all_keys():
+            self.read_clients()
+            return len({row.key for row in self.acknowledged[first:] if row.value not in old}) == KEYS
+
+        return wait(seconds, "every key takes a write", have_all_keys)
+
+    def recover(self):
+        def is_whole():
+            for node in self.nodes:
+                assert node.process.poll() is None, f"node {node.index} has ended with {node.process.returncode}"
+            time.sleep(0.3)
+            return are_whole(self.nodes)
+
+        wait(90, "all nodes are up", is_whole)
+        self.wait_for_writes(60)
+
+    def stored(self):
+        return [parse_row(*line.split()) for line in self.sql(
+            "SELECT encode(key, 'escape'), seq, encode(body, 'escape') FROM troupe_log ORDER BY key, seq")]
+
+    def check(self):
+        """Stops the clients, and returns the database's log."""
+        self.stop_file.touch()
+        self.read_clients()
+        acknowledged = set(self.acknowledged)
+        stored = self.stored()
+        self.read_clients()
+        lost = acknowledged - set(stored)
+        assert not lost, f"{len(lost)} acknowledged values are not stored as acknowledged: {sorted(lost)[:5]}"
+        twice = [value for value, count in collections.Counter(row.value for row in stored).items() if count > 1]
+        assert not twice, f"{len(twice)} values are stored twice: {twice[:5]}"
+        assert {row.value for row in stored} <= self.sent, "a value is stored that nobody sent"
+        for before, row in zip([None, *stored], stored):
+            if before is None or before.key != row.key:
+                assert row.seq == 1, f"a log begins with {row}"
+                continue
+            assert row.seq == before.seq + 1, f"a gap between {before} and {row}"
+            assert row.epoch >= before.epoch, f"the epoch falls from {before} to {row}"
+            assert row.epoch > before.epoch or row.owner == before.owner, f"one epoch, two owners: {before}, {row}"
+        print(f"        sent {len(self.sent)}, acknowledged {len(acknowledged)}, stored {len(stored)}, "
+              f"highest epoch {max(row.epoch for row in stored)}; none lost, none twice", flush=True)
+        return stored
+
+
+# ---- Faults. Each lasts while its context is open. ----
+
+@contextlib.contextmanager
+def kill(_, node):
+    node.kill()
+    yield
+    node.start()
+
+
+@contextlib.contextmanager
+def pause(_, node):
+    node.signal(signal.SIGSTOP)
+    yield
+    node.signal(signal.SIGCONT)
+
+
+@contextlib.contextmanager
+def cut(cluster, node, others):
+    cluster.network.cut(node, others)
+    yield
+    cluster.network.heal()
+
+
+def cut_from_nodes(cluster, node):
+    return cut(cluster, node, cluster.nodes)
+
+
+def cut_from_database(cluster, node):
+    return cut(cluster, node, [DATABASE])
+
+
+def cut_from_all(cluster, node):
+    return cut(cluster, node, [*cluster.nodes, DATABASE])
+
+
+@contextlib.contextmanager
+def crash_database(cluster, _):
+    cluster.postgres("crash")
+    yield
+    cluster.postgres("start")
+
+
+@contextlib.contextmanager
+def fail_over(cluster, _):
+    cluster.postgres("promote")
+    yield
+    cluster.postgres("standby")
+
+
+NODE_FAULTS = (kill, pause, cut_from_nodes, cut_from_database, cut_from_all)
+DATABASE_FAULTS = (crash_database, fail_over)
+
+
+def rounds(choices):
+    """Yields the faults of each round: all kinds in turn, and every other node fault with one of the database."""
+    while True:
+        for fault in choices.sample(NODE_FAULTS + DATABASE_FAULTS, len(NODE_FAULTS + DATABASE_FAULTS)):
+            is_double = fault in NODE_FAULTS and choices.random() < 0.5
+            yield [fault, choices.choice(DATABASE_FAULTS)] if is_double else [fault]
+
+
+# ---- Cases ----
+
+def suspend_an_owner(is_mid_batch):
+    with Cluster() as cluster:
+        node = cluster.nodes[1]
+        uid = node.members()[node.address][0]
+
+        def own_rows():
+            return [row for row in cluster.stored() if row.owner == uid]
+
+        wait(30, "the node owns a key", own_rows)
+        if is_mid_batch:
+            cluster.network.node_to_stall = node
+            wait(30, "the node sends a batch", lambda: cluster.network.node_to_stall is None)
+        with pause(cluster, node):
+            end = time.monotonic() + 15
+            if is_mid_batch:
+                wait(5, "the batch is open in the database", lambda: cluster.sql(
+                    "SELECT 1 FROM pg_stat_activity "
+                    "WHERE backend_xid IS NOT NULL AND xact_start < now() - interval '1 s'"))
+            cluster.wait_for_writes(15)
+            time.sleep(max(0, end - time.monotonic()))
+            before = own_rows()
+            cluster.network.heal()
+        cluster.recover()
+        cluster.check()
+        assert own_rows() == before, "the old owner has stored values after its pause"
+
+
+def a_suspended_owner_stores_and_answers_nothing():
+    suspend_an_owner(is_mid_batch=False)
+
+
+def an_owner_suspended_in_mid_batch_stores_and_answers_nothing():
+    suspend_an_owner(is_mid_batch=True)
+
+
+def a_hundred_commits_without_an_answer_count_once_each():
+    with Cluster() as cluster:
+        earlier = set(cluster.sent)
+        cluster.network.answers_to_drop = 100
+        wait(120, "100 answers are dropped", lambda: cluster.network.answers_to_drop == 0)
+        cluster.recover()
+        cluster.stop_file.touch()
+
+        def are_all_acknowledged():
+            cluster.read_clients()
+            return cluster.sent - earlier <= {row.value for row in cluster.acknowledged}
+
+        wait(30, "every value is acknowledged", are_all_acknowledged)
+        cluster.check()
+
+
+def writes_resume_within_ten_seconds_of_a_failover():
+    with Cluster() as cluster:
+        members = cluster.nodes[0].members()
+        for _ in range(2):  # After the second, the URL's first server is the primary again.
+            begin = time.monotonic()
+            with fail_over(cluster, None):
+                seconds = cluster.wait_for_writes(10 - (time.monotonic() - begin)) - begin
+            print(f"        every key took a write {seconds:.1f} s after the failover began", flush=True)
+        assert cluster.nodes[0].members() == members, "a node has restarted"
+        cluster.check()
+
+
+def no_acknowledged_value_is_lost_under_random_faults():
+    print(f"        TROUPE_TEST_SEED={SEED}, {SECONDS:.0f} s", flush=True)
+    choices, counts = random.Random(SEED), collections.Counter()
+    with Cluster() as cluster:
+        end = time.monotonic() + SECONDS
+        for faults in rounds(choices):
+            # The lengths lie on both sides of the lease, and of the time after which a member is down.
+            node, seconds = choices.choice(cluster.nodes), choices.uniform(0.5, 12)
+            names = [fault.__name__ for fault in faults]
+            counts.update(names)
+            try:
+                with contextlib.ExitStack() as stack:
+                    for fault in faults:
+                        stack.enter_context(fault(cluster, node))
+                        time.sleep(seconds / len(faults))
+                cluster.recover()
+            except AssertionError as error:
+                raise AssertionError(f"after {names} for {seconds:.1f} s, node {node.index}: {error}") from error
+            if time.monotonic() >= end:
+                break
+        print("        " + ", ".join(f"{name} {count}" for name, count in sorted(counts.items())))
+        cluster.check()
+        assert len(cluster.acknowledged) >= ACKNOWLEDGED_PER_SECOND_MIN * SECONDS, "too few values were acknowledged"
+
+
+if __name__ == "__main__":
+    signal.signal(signal.SIGTERM, signal.default_int_handler)  # The servers are stopped after a timeout, too.
+    sys.exit(run([
+        a_suspended_owner_stores_and_answers_nothing,
+        an_owner_suspended_in_mid_batch_stores_and_answers_nothing,
+        a_hundred_commits_without_an_answer_count_once_each,
+        writes_resume_within_ten_seconds_of_a_failover,
+        no_acknowledged_value_is_lost_under_random_faults,
+    ]))
