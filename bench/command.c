@@ -25,6 +25,8 @@ static const bench_command_t command_table[] = {
      BENCH_COMMAND_HUB, bench_hub_cases},
     {"cluster", "Membership: up to 1,000 simulated nodes, and 60 real ones.", BENCH_COMMAND_CLUSTER,
      bench_cluster_cases},
+    {"entities", "Entities, beside plain actors and the bare engines in the same run.",
+     BENCH_COMMAND_ENTITIES, bench_entity_cases},
     {"box", "What the bare machine costs at this moment.", BENCH_COMMAND_BOX, NULL},
 };
 

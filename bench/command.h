@@ -37,7 +37,8 @@ enum {
     BENCH_COMMAND_GATEWAY = 16,
     BENCH_COMMAND_RPC = 32,
     BENCH_COMMAND_HUB = 64,
-    BENCH_COMMAND_CLUSTER = 128
+    BENCH_COMMAND_CLUSTER = 128,
+    BENCH_COMMAND_ENTITIES = 256
 };
 
 typedef struct bench_command {
@@ -65,6 +66,7 @@ void bench_command_list_cases(const bench_command_t *command);
 /* The cases of each command, up to one without a name; each table lies beside its benchmarks. */
 extern const bench_case_t bench_actor_cases[];
 extern const bench_case_t bench_cluster_cases[];
+extern const bench_case_t bench_entity_cases[];
 extern const bench_case_t bench_gateway_cases[];
 extern const bench_case_t bench_hub_cases[];
 extern const bench_case_t bench_link_cases[];

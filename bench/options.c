@@ -80,7 +80,7 @@ static const option_word_t option_ways[] = {{"process", BENCH_WAY_PROCESS},
 #define OPTION_FIELD(field) offsetof(bench_options_t, field)
 #define OPTION_MEASURING                                                                           \
     (BENCH_COMMAND_PUBSUB | BENCH_COMMAND_ACTOR | BENCH_COMMAND_LINK | BENCH_COMMAND_GATEWAY |     \
-     BENCH_COMMAND_RPC | BENCH_COMMAND_HUB)
+     BENCH_COMMAND_RPC | BENCH_COMMAND_HUB | BENCH_COMMAND_ENTITIES)
 #define OPTION_WITH_CASES (OPTION_MEASURING | BENCH_COMMAND_CLUSTER)
 #define OPTION_ALL (OPTION_WITH_CASES | BENCH_COMMAND_BOX)
 

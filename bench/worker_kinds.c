@@ -12,6 +12,7 @@
 #include "cluster_worker.h"
 #include "echo_wire.h"
 #include "echo_worker.h"
+#include "entity_workers.h"
 #include "hub_clients.h"
 #include "link_pair.h"
 #include "pubsub_place.h"
@@ -41,6 +42,8 @@ static const struct {
     {BENCH_RPC_KIND, bench_rpc_worker},
     {BENCH_BARE_KIND, bench_bare_worker},
     {BENCH_ACTOR_MEMORY_KIND, bench_actor_memory_worker},
+    {BENCH_ENTITY_NODE_KIND, bench_entity_node_worker},
+    {BENCH_ENTITY_STORE_KIND, bench_entity_store_worker},
 };
 
 int bench_worker_main(const char *kind)

@@ -6,7 +6,8 @@
 
 add_custom_target(bench-peers)
 
-# A script, which only has to lie beside the benchmark.
+# Scripts, which only have to lie beside the benchmark.
+configure_file("${PROJECT_SOURCE_DIR}/examples/orders/postgres.sh" troupe-bench-postgres COPYONLY)
 configure_file("${PROJECT_SOURCE_DIR}/bench/peers/ws/server.js" troupe-bench-ws COPYONLY)
 
 # The programs of `scripts/bench peers`: one harness, and a transport for each system. Each links a shared library.

@@ -145,6 +145,14 @@ if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
     has OUT '"unit":"messages","median":120,'
 fi
 
+# ---- entities; the cases with a PostgreSQL server take half a minute
+run 0 "$BENCH" entities --case tells --dispatchers 2 --runs 1 --messages 1000 --json
+has_cases entities tells
+if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
+    run 0 "$BENCH" entities --case writes,write,kill,memory,more-entities,more-entries --runs 1 --messages 1000 --json
+    has_cases entities writes write kill kill-total memory more-entities more-entries
+fi
+
 # ---- the codec, by way of the command line, which passes on arguments and status
 run 0 "$TROUPE" bench rpc --case codec --runs 1 --messages 100 --json
 has_cases rpc codec
