@@ -3,14 +3,17 @@
 
 /* The benchmarks of entities. docs/benchmarks.md has their methods. */
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include <troupe/cluster.h>
+#include <troupe/durable.h>
 
 #include "clock.h"
 #include "entity_load.h"
 #include "entity_workers.h"
 #include "measure.h"
+#include "peers/jetstream.h"
 #include "say.h"
 #include "store/load.h"
 
@@ -19,6 +22,7 @@
 #define WRITES_WINDOW 2000u   /* Each entity has its next write waiting while one is committed. */
 #define WRITES_MESSAGES 50000u
 #define WRITE_MESSAGES 1000u
+#define TOPIC_MESSAGES 50000u
 #define GROWTH 10u
 #define GROWTH_ENTRIES 50000u /* In the smaller store, before its first run. */
 #define GROWTH_MESSAGES 10000u
@@ -329,6 +333,92 @@ static bool entity_more_entries(bench_context_t *context)
            growth_measure(context, BENCH_ENGINE_POSTGRES);
 }
 
+/* ---- a durable topic -------------------------------------------------------------------------- */
+
+typedef struct topic {
+    bench_node_t node;
+    troupe_producer_t *producer;
+    uint64_t published;
+    bench_worker_t jetstream;
+    uint64_t jetstream_published;
+} topic_t;
+
+static bool topic_run(void *context, uint64_t messages, bench_sample_t *ret_sample)
+{
+    static const char body[BENCH_JETSTREAM_BODY_SIZE];
+    topic_t *topic = context;
+    const uint64_t start = bench_clock_now();
+    uint64_t seq = 0;
+    for (uint64_t i = 0; i < messages; i++) {
+        bench_must(troupe_producer_send(topic->producer, topic->node.bytes, body, sizeof(body),
+                                        BENCH_COLLECT_TIMEOUT_MS),
+                   "publish");
+    }
+    bench_must(troupe_producer_flush(topic->producer, BENCH_COLLECT_TIMEOUT_MS, &seq), "flush");
+    ret_sample->elapsed_ns = bench_clock_now() - start;
+    ret_sample->messages = messages;
+    topic->published += messages;
+    return seq == topic->published;
+}
+
+static bool topic_run_jetstream(void *context, uint64_t messages, bench_sample_t *ret_sample)
+{
+    topic_t *topic = context;
+    bench_jetstream_result_t result = {0};
+    const bool ok = bench_worker_ask(&topic->jetstream, BENCH_JETSTREAM_PUBLISH, &messages,
+                                     sizeof(messages), &result, sizeof(result));
+    ret_sample->elapsed_ns = result.elapsed_ns;
+    ret_sample->messages = messages;
+    topic->jetstream_published += messages;
+    return ok && result.stored == topic->jetstream_published;
+}
+
+static bool topic_measure(bench_context_t *context, bench_engine_t engine)
+{
+    char path[BENCH_WORKER_PATH_SIZE] = "";
+    bench_database_t database = {0};
+    bench_database_t folder = {0}; /* JetStream makes its folder where the SQLite file would be. */
+    topic_t topic = {0};
+    bench_plan_t plan = {.run = topic_run,
+                         .context = &topic,
+                         .baseline_context = &topic,
+                         .messages_start = TOPIC_MESSAGES,
+                         .fixed = true};
+    bool ok = true;
+    if (bench_worker_find_peer(BENCH_JETSTREAM_PROGRAM, path)) {
+        plan.baseline = topic_run_jetstream;
+        ok = bench_database_start(BENCH_ENGINE_SQLITE, &folder) &&
+             bench_worker_start_peer(BENCH_JETSTREAM_PROGRAM, "", &topic.jetstream);
+        (void)snprintf(path, sizeof(path), "%s", folder.url);
+        ok = ok && bench_worker_send(topic.jetstream.fd, BENCH_JETSTREAM_START, path, sizeof(path));
+    } else {
+        bench_complain("JetStream is left out: " BENCH_JETSTREAM_PROGRAM
+                       " needs libnats and nats-server");
+    }
+    ok = ok && bench_database_start(engine, &database) &&
+         bench_entity_node_open(NULL, database.url, context->options->dispatchers, &topic.node);
+    if (ok) {
+        bench_must(
+            troupe_producer_open(topic.node.node, "bench", BENCH_JETSTREAM_WINDOW, &topic.producer),
+            "open a producer");
+        ok = bench_measure(
+            context, &plan,
+            entity_add_row(context, "topic", "msg/s", "store", bench_engine_name(engine)));
+    }
+    troupe_producer_close(&topic.producer);
+    bench_node_close(&topic.node);
+    bench_worker_stop(&database.worker);
+    bench_worker_stop(&topic.jetstream);
+    bench_worker_stop(&folder.worker);
+    return ok;
+}
+
+static bool entity_topic(bench_context_t *context)
+{
+    return topic_measure(context, BENCH_ENGINE_SQLITE) &&
+           topic_measure(context, BENCH_ENGINE_POSTGRES);
+}
+
 /* ---- kill -9 ---------------------------------------------------------------------------------- */
 
 static bool kill_await_down(troupe_node_t *node, uint64_t uid)
@@ -458,6 +548,8 @@ const bench_case_t bench_entity_cases[] = {
     {"writes", "1,000 busy durable entities, beside bare batches of 1,000 rows", entity_writes,
      NULL},
     {"write", "one write at a time, beside bare commits of one row", entity_write, NULL},
+    {"topic", "one durable topic with 1,000 publishes in flight, beside NATS JetStream",
+     entity_topic, NULL},
     {"kill", "time until all keys answer after a member is killed", entity_kill, "kill,kill-total"},
     {"memory", "bytes of an idle entity with 64 B of state, among a million", entity_memory, NULL},
     {"more-entities", "tells to 100,000 entities, beside tells to 10,000", entity_more_entities,
