@@ -17,7 +17,7 @@
 #include "base/map.h"
 #include "entity/state.h"
 
-typedef struct trp_lane trp_lane_t;
+typedef struct trp_kind_lane trp_kind_lane_t;
 typedef struct trp_routes trp_routes_t;
 
 /* Messages that are linked by `next`. All zero is an empty queue. */
@@ -50,7 +50,7 @@ typedef enum trp_shard_state {
 } trp_shard_state_t;
 
 typedef struct trp_shard {
-    trp_lane_t *lane;
+    trp_kind_lane_t *lane;
     uint32_t tenure; /* Of valid tickets; 0: there are none. */
     uint16_t number;
     uint8_t state;
@@ -63,7 +63,7 @@ typedef struct trp_shard {
     trp_alarm_t alarm;
 } trp_shard_t;
 
-struct trp_lane {
+struct trp_kind_lane {
     const trp_kind_config_t *config;
     troupe_actor_t *host; /* The entities' parent; NULL: it has ended. */
     uint64_t front;
@@ -71,18 +71,20 @@ struct trp_lane {
     trp_hash_table_t table; /* Of trp_entity_slot_t. */
     uint32_t number;        /* It has the shards s with s % len == number. */
     uint32_t len;
+    uint16_t places
+        [TROUPE_KIND_SHARDS]; /* Index in `shards` + 1, or 0. Saves each message a division. */
     trp_shard_t shards[];
 };
 
-static inline bool trp_lane_is_running(const trp_lane_t *lane)
+static inline bool trp_lane_is_running(const trp_kind_lane_t *lane)
 {
     return lane->host != NULL &&
            (lane->host->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING)) == 0;
 }
 
-static inline trp_shard_t *trp_lane_shard(trp_lane_t *lane, uint32_t number)
+static inline trp_shard_t *trp_lane_shard(trp_kind_lane_t *lane, uint32_t number)
 {
-    return number % lane->len == lane->number ? &lane->shards[number / lane->len] : NULL;
+    return lane->places[number] != 0 ? &lane->shards[lane->places[number] - 1] : NULL;
 }
 
 /* What only some entities need. */
@@ -160,7 +162,7 @@ typedef struct trp_local {
 
     struct {
         trp_routes_t *routes;
-        trp_lane_t *lane;
+        trp_kind_lane_t *lane;
     } kinds[TRP_KINDS_MAX];
 } trp_local_t;
 

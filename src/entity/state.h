@@ -123,6 +123,7 @@ typedef struct trp_entity_peer {
     bool needs_status; /* It lacks this node's. */
     uint8_t flags;     /* Of its status, as is the next. */
     uint64_t store_id;
+    uint64_t status_at;      /* When to send this node's status to it again. */
     uint64_t promised_until; /* Its lease from this node's last pong has ended by then. */
     uint64_t acked;          /* The last ping that it has answered. */
     char address[TROUPE_MEMBER_ADDRESS_SIZE];
@@ -173,6 +174,7 @@ struct trp_entities {
     trp_table_t peers;
     trp_buf_t status; /* As it was last sent. */
     trp_alarm_t alarm;
+    uint64_t status_serial;
     uint64_t ping_at;
     uint64_t lease_base;   /* The ping from which the lease counts. */
     uint64_t vacant_until; /* Members that are down may have a lease until then. */

@@ -38,9 +38,16 @@ static void wire_get_set(const uint8_t *in, trp_shard_set_t *ret_set)
 
 static size_t wire_fields_size(uint8_t kind)
 {
-    return kind == TRP_CONTROL_GRANT   ? WIRE_GRANT_SIZE
-           : kind == TRP_CONTROL_CLAIM ? WIRE_CLAIM_SIZE
-                                       : 0;
+    switch (kind) {
+    case TRP_CONTROL_STATUS:
+        return sizeof(uint64_t);
+    case TRP_CONTROL_CLAIM:
+        return WIRE_CLAIM_SIZE;
+    case TRP_CONTROL_GRANT:
+        return WIRE_GRANT_SIZE;
+    default:
+        return 0;
+    }
 }
 
 troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
@@ -48,7 +55,7 @@ troupe_err_t trp_control_write(trp_buf_t *out, const trp_control_t *control)
     uint8_t bytes[WIRE_HEAD_SIZE + WIRE_GRANT_SIZE] = {control->kind, control->flags};
     uint8_t *fields = bytes + WIRE_HEAD_SIZE;
     trp_store_le64(bytes + 2, control->id);
-    trp_store_le64(fields, control->epoch);
+    trp_store_le64(fields, control->kind == TRP_CONTROL_STATUS ? control->serial : control->epoch);
     trp_store_le64(fields + 8,
                    control->kind == TRP_CONTROL_CLAIM ? control->digest : control->floor);
     wire_put_set(fields + WIRE_CLAIM_SIZE, &control->free);
@@ -93,6 +100,7 @@ troupe_err_t trp_control_read(trp_view_t data, trp_control_t *ret_control)
     if (control.kind == TRP_CONTROL_STATUS) {
         trp_wire_offer_t offer;
         control.offers = data;
+        control.serial = trp_load_le64(fields);
         while (data.size > 0) {
             if (!trp_control_take_offer(&data, &offer)) {
                 return TROUPE_EPROTOCOL;

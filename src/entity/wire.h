@@ -8,7 +8,7 @@
  *
  *     body | key | type 8 | origin's kind 2 | shard 2 | origin's dispatcher 1 | op 1 | flags 1 | key size 1
  *
- * Nodes place kinds with control messages: status, ping, pong, claim and grant.
+ * Nodes place kinds with control messages: status, heard, ping, pong, claim and grant.
  *
  * Thread rule: pure functions. */
 
@@ -106,6 +106,7 @@ typedef enum trp_control_kind {
     TRP_CONTROL_PONG = 3,
     TRP_CONTROL_CLAIM = 4,
     TRP_CONTROL_GRANT = 5,
+    TRP_CONTROL_HEARD = 6,
 } trp_control_kind_t;
 
 enum {
@@ -133,7 +134,8 @@ typedef struct trp_control {
     uint8_t kind;
     uint8_t flags; /* STATUS. */
     uint64_t
-        id; /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. */
+        id; /* STATUS: the store's, or 0. PING, PONG: the pinger's clock. CLAIM, GRANT: the kind's. HEARD: a status's serial. */
+    uint64_t serial;        /* STATUS. */
     trp_view_t offers;      /* STATUS. */
     uint64_t epoch;         /* CLAIM, GRANT. */
     uint64_t digest;        /* CLAIM: of the offers that the claimant sees. */

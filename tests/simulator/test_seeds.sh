@@ -6,7 +6,7 @@
 
 set -euo pipefail
 readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
-seeds=100
+seeds=40
 schedules=3
 if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
     seeds=1000

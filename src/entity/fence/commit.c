@@ -50,7 +50,7 @@ static void commit_take_queue(trp_writer_t *writer)
     writer->backlog_at = 0;
 }
 
-static troupe_err_t commit_add_rows(trp_batch_t *batch, trp_view_t rows)
+static troupe_err_t commit_add_rows(trp_commit_batch_t *batch, trp_view_t rows)
 {
     troupe_store_row_t row;
     troupe_err_t err = TROUPE_OK;
@@ -62,7 +62,7 @@ static troupe_err_t commit_add_rows(trp_batch_t *batch, trp_view_t rows)
 
 static troupe_err_t commit_form(trp_writer_t *writer)
 {
-    trp_batch_t *batch = &writer->batch;
+    trp_commit_batch_t *batch = &writer->batch;
     if (writer->backlog_at == writer->backlog.size) {
         commit_take_queue(writer);
     }
@@ -108,7 +108,7 @@ static void commit_tell_dispatchers(trp_writer_t *writer)
 
 static void commit_landed(trp_writer_t *writer)
 {
-    trp_batch_t *batch = &writer->batch;
+    trp_commit_batch_t *batch = &writer->batch;
     batch->is_open = false;
     writer->turn++;
     writer->landed = batch->position;
@@ -185,7 +185,7 @@ static void commit_refused(trp_writer_t *writer, uint64_t turn)
 
 troupe_err_t trp_commit_next(trp_writer_t *writer)
 {
-    trp_batch_t *batch = &writer->batch;
+    trp_commit_batch_t *batch = &writer->batch;
     troupe_err_t err = batch->is_open ? TROUPE_OK : commit_form(writer);
     if (err != TROUPE_OK) {
         return err;

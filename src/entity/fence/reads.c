@@ -3,7 +3,6 @@
 
 #include "entity/fence/reads.h"
 
-#include "base/memory.h"
 #include "entity/fence/rows.h"
 
 #define READS_MAX 256u /* In one call of the store. */
@@ -14,12 +13,6 @@ typedef struct reads_group {
     uint32_t len;
     trp_map_t nodes; /* Of a look: by writer. */
 } reads_group_t;
-
-void trp_reads_free(trp_read_t *read)
-{
-    trp_buf_fini(&read->rows);
-    trp_free(read);
-}
 
 /* Locked. */
 static trp_read_t *reads_first_ready(trp_writer_t *writer)
@@ -135,7 +128,7 @@ static void reads_on_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     trp_read_t *read = NULL;
     (void)d;
     memcpy(&read, payload, size);
-    trp_reads_free(read);
+    trp_read_destroy(read);
 }
 
 /* Leaves those in the group that could not be posted. */

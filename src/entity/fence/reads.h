@@ -16,7 +16,4 @@ bool trp_reads_are_ready(trp_writer_t *writer);
 /* Runs some of those. After an error they wait for the next call. */
 troupe_err_t trp_reads_run(trp_writer_t *writer);
 
-/* Frees a read and its rows. Any thread. */
-void trp_reads_free(trp_read_t *read);
-
 #endif

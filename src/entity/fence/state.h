@@ -12,20 +12,21 @@
 
 #include "base/latch.h"
 #include "base/map.h"
-#include "entity/fence/writer.h"
+#include "entity/fence/read.h"
+#include "entity/fence/status.h"
 
 #define TRP_WRITER_QUEUE_FULL ((size_t)32 * 1024 * 1024)
 #define TRP_WRITER_QUEUE_MAX ((size_t)1024 * 1024 * 1024)
 
 /* The batch that is being committed. It is sent again until the store answers. */
-typedef struct trp_batch {
+typedef struct trp_commit_batch {
     bool is_open;
     uint64_t first_sent_ns; /* Of trp_clock_boot; 0: not yet. */
     uint64_t position;      /* Of its last append. */
     size_t size;            /* Of its appends in `backlog`. */
     trp_buf_t rows;         /* Of troupe_store_row_t, which point into `backlog`. */
     trp_buf_t slots;
-} trp_batch_t;
+} trp_commit_batch_t;
 
 struct trp_writer {
     trp_writer_options_t options;
@@ -51,7 +52,7 @@ struct trp_writer {
     size_t backlog_at; /* of which so much is stored. */
     uint64_t
         landed; /* The position up to which the store has the appends, but may still lose them. */
-    trp_batch_t batch;
+    trp_commit_batch_t batch;
     uint64_t commit_at;    /* When to commit although nothing waits. */
     uint32_t single_reads; /* So many reads go alone, to find the one that fails. */
     trp_log_limit_t log_limit;

@@ -15,36 +15,6 @@
 #define WRITER_RETRY_MIN_NS (10 * TRP_NS_PER_MS)
 #define WRITER_RETRY_MAX_NS (500 * TRP_NS_PER_MS)
 #define WRITER_LOG_NS (10 * TRP_NS_PER_S) /* Between two records of one outage. */
-#define WRITER_PAGE_SIZE_MAX ((size_t)64 * 1024 * 1024)
-
-/* ---- reads ----------------------------------------------------------------------------------- */
-
-trp_read_t *trp_read_create(const troupe_store_query_t *query)
-{
-    const troupe_store_row_t *from = &query->from;
-    trp_read_t *read = trp_calloc(1, sizeof(*read) + from->key.size + from->name.size);
-    if (read == NULL) {
-        return NULL;
-    }
-    read->query = *query;
-    read->query.from.key.data = read->texts;
-    read->query.from.name.data = read->texts + from->key.size;
-    if (from->key.size > 0) {
-        memcpy(read->texts, from->key.data, from->key.size);
-    }
-    if (from->name.size > 0) {
-        memcpy(read->texts + from->key.size, from->name.data, from->name.size);
-    }
-    trp_buf_init(&read->rows, WRITER_PAGE_SIZE_MAX);
-    return read;
-}
-
-void trp_read_destroy(trp_read_t *read)
-{
-    if (read != NULL) {
-        trp_reads_free(read);
-    }
-}
 
 /* ---- the thread ------------------------------------------------------------------------------ */
 
@@ -221,7 +191,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
         writer->store->destroy(writer->store);
     }
     TRP_LIST_FOREACH_SAFE (link, &writer->reads) {
-        trp_reads_free(TRP_CONTAINER_OF(link, trp_read_t, link));
+        trp_read_destroy(TRP_CONTAINER_OF(link, trp_read_t, link));
     }
     trp_buf_fini(&writer->queue);
     trp_buf_fini(&writer->backlog);

@@ -26,7 +26,7 @@ static uint32_t lane_shards_len(uint32_t number, uint32_t len)
     return (TROUPE_KIND_SHARDS - number + len - 1) / len;
 }
 
-static void lane_destroy(trp_dispatcher_t *d, trp_lane_t *lane)
+static void lane_destroy(trp_dispatcher_t *d, trp_kind_lane_t *lane)
 {
     if (lane == NULL) {
         return;
@@ -45,22 +45,23 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
     trp_dispatcher_t *d = self->dispatcher;
     troupe_kind_t *kind = own->config->kind;
     uint32_t shards_len = lane_shards_len(own->number, own->len);
-    trp_lane_t *lane = trp_calloc(1, sizeof(*lane) + shards_len * sizeof(lane->shards[0]));
+    trp_kind_lane_t *lane = trp_calloc(1, sizeof(*lane) + shards_len * sizeof(lane->shards[0]));
     if (lane == NULL) {
         return TROUPE_ENOMEM;
     }
-    *lane = (trp_lane_t){.config = own->config,
-                         .host = self,
-                         .front = self->parent,
-                         .seed = trp_random_next(&d->random),
-                         .number = own->number,
-                         .len = own->len};
+    *lane = (trp_kind_lane_t){.config = own->config,
+                              .host = self,
+                              .front = self->parent,
+                              .seed = trp_random_next(&d->random),
+                              .number = own->number,
+                              .len = own->len};
     for (uint32_t i = 0; i < shards_len; i++) {
         trp_shard_init(&lane->shards[i], lane, i * own->len + own->number);
+        lane->places[lane->shards[i].number] = (uint16_t)(i + 1);
     }
     lane_destroy(d, trp_local_of(d)->kinds[kind->index].lane);
     trp_local_of(d)->kinds[kind->index].lane = lane;
-    *(trp_lane_t **)state = lane;
+    *(trp_kind_lane_t **)state = lane;
     pthread_mutex_lock(&kind->entities->mutex);
     kind->lanes_running++;
     pthread_mutex_unlock(&kind->entities->mutex);
@@ -70,7 +71,7 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
 
 static void host_stop(troupe_actor_t *self, void *state, troupe_err_t reason)
 {
-    trp_lane_t *lane = *(trp_lane_t **)state;
+    trp_kind_lane_t *lane = *(trp_kind_lane_t **)state;
     troupe_kind_t *kind = lane->config->kind;
     (void)self;
     (void)reason;
@@ -100,7 +101,7 @@ static troupe_err_t host_receive(troupe_actor_t *self, void *state, const troupe
 static const troupe_behavior_t host_behavior = {
     .size = sizeof(troupe_behavior_t),
     .name = "troupe.lane",
-    .state_size = sizeof(trp_lane_t *),
+    .state_size = sizeof(trp_kind_lane_t *),
     .init = host_init,
     .receive = host_receive,
     .stop = host_stop,

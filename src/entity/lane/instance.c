@@ -20,8 +20,8 @@
 /* ---- starting -------------------------------------------------------------------------------- */
 
 /* The record and the key lie behind the program's args, where a restart leaves them alone. */
-static troupe_err_t instance_spawn(trp_local_t *local, const trp_lane_t *lane, troupe_text_t key,
-                                   troupe_actor_t **ret_cell)
+static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_lane_t *lane,
+                                   troupe_text_t key, troupe_actor_t **ret_cell)
 {
     trp_dispatcher_t *d = local->d;
     troupe_spawn_options_t options = lane->config->spawn;
@@ -55,7 +55,7 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_lane_t *lane, t
 static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                     troupe_actor_t *cell)
 {
-    trp_lane_t *lane = shard->lane;
+    trp_kind_lane_t *lane = shard->lane;
     const trp_kind_config_t *config = lane->config;
     trp_entity_t *entity = trp_entity_of(cell);
     entity->cell = cell;
@@ -78,7 +78,7 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
 troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
                                 trp_entity_t **ret_entity)
 {
-    trp_lane_t *lane = shard->lane;
+    trp_kind_lane_t *lane = shard->lane;
     if (!trp_lane_is_running(lane)) {
         return TROUPE_ESTOPPED;
     }

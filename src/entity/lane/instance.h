@@ -38,7 +38,7 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
-static inline trp_entity_slot_t *trp_instance_find(const trp_lane_t *lane, troupe_text_t key)
+static inline trp_entity_slot_t *trp_instance_find(const trp_kind_lane_t *lane, troupe_text_t key)
 {
     const trp_entity_probe_t probe = {trp_hash_bytes(key.data, key.size, lane->seed), key};
     return trp_hash_table_find(&lane->table, &trp_entity_slot_kind, probe.hash,

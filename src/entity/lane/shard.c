@@ -108,7 +108,7 @@ static void shard_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 /* ---- opening and closing --------------------------------------------------------------------- */
 
-void trp_shard_init(trp_shard_t *shard, trp_lane_t *lane, uint32_t number)
+void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number)
 {
     *shard = (trp_shard_t){.lane = lane, .number = (uint16_t)number, .alarm.fn = shard_on_alarm};
     trp_list_init(&shard->entities);
@@ -142,7 +142,7 @@ void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size)
     uint32_t index = 0;
     memcpy(&index, payload, size);
     trp_local_t *local = trp_local_of(d);
-    trp_lane_t *lane = local->kinds[index].lane;
+    trp_kind_lane_t *lane = local->kinds[index].lane;
     if (lane == NULL || lane->host == NULL) {
         return;
     }
@@ -273,7 +273,7 @@ static void shard_deliver(trp_local_t *local, trp_shard_t *shard,
 void trp_shard_take(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     uint64_t ticket = envelope->message->target;
-    trp_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
+    trp_kind_lane_t *lane = local->kinds[trp_ticket_kind(ticket)].lane;
     trp_shard_t *shard = TRP_LIKELY(lane != NULL && trp_lane_is_running(lane))
                              ? trp_lane_shard(lane, envelope->trailer.shard)
                              : NULL;

@@ -12,7 +12,7 @@
 
 #include "entity/mail/envelope.h"
 
-void trp_shard_init(trp_shard_t *shard, trp_lane_t *lane, uint32_t number);
+void trp_shard_init(trp_shard_t *shard, trp_kind_lane_t *lane, uint32_t number);
 
 /* A task with a kind's index: opens and closes the shards of its lane, as the kind's sets say. */
 void trp_shards_follow(trp_dispatcher_t *d, void *payload, size_t size);

@@ -63,7 +63,7 @@ static void wake_take_page(trp_local_t *local, trp_shard_t *shard, const trp_rea
 static void wake_on_page(trp_dispatcher_t *d, trp_read_t *read)
 {
     trp_local_t *local = trp_local_of(d);
-    trp_lane_t *lane = local->kinds[((troupe_kind_t *)read->context)->index].lane;
+    trp_kind_lane_t *lane = local->kinds[((troupe_kind_t *)read->context)->index].lane;
     trp_shard_t *shard =
         lane != NULL ? trp_lane_shard(lane, read->query.from.shard % TROUPE_KIND_SHARDS) : NULL;
     if (shard != NULL && shard->state == TRP_SHARD_OPEN && shard->epoch == read->owner) {

@@ -171,7 +171,7 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     TRP_KINDS_FOREACH (kind, entities) {
         is_done = placement_release(entities, kind) && is_done;
     }
-    is_done = trp_status_step(entities) && is_done;
+    is_done = trp_status_step(entities, now) && is_done;
     trp_status_spare_writers(entities);
     uint64_t next = trp_peer_lease_step(entities, now);
     TRP_KINDS_FOREACH (kind, entities) {
@@ -228,6 +228,7 @@ void trp_placement_on_link(void *context, trp_dispatcher_t *d, const trp_link_ev
         peer->has_entities = info.has_entities;
         peer->is_old = !info.has_entities;
         peer->needs_status = info.has_entities;
+        peer->status_at = 0;
         placement_changed(entities, d);
     } else if (is_gone && peer->state == 0) {
         trp_peers_remove(entities, peer);
@@ -247,6 +248,11 @@ void trp_placement_on_control(void *context, trp_dispatcher_t *d, uint64_t uid, 
         case TRP_CONTROL_STATUS:
             err = trp_peers_take_status(entities, peer, &control);
             placement_changed(entities, d);
+            trp_peers_send(entities, uid,
+                           &(trp_control_t){.kind = TRP_CONTROL_HEARD, .id = control.serial});
+            break;
+        case TRP_CONTROL_HEARD:
+            peer->needs_status = peer->needs_status && control.id != entities->status_serial;
             break;
         case TRP_CONTROL_PING:
             trp_peer_lease_on_ping(entities, peer, control.id);

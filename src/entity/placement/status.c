@@ -8,6 +8,8 @@
 #include "entity/placement/peers.h"
 #include "net/link/link.h"
 
+#define STATUS_RESEND_NS TRP_NS_PER_S
+
 /* Each store would give out every shard. So only that of the oldest member counts, and a node with another one stays
  * out for good: it would otherwise take over with an empty database when the oldest member restarts. */
 static void status_check_store(trp_entities_t *entities)
@@ -78,20 +80,27 @@ static troupe_err_t status_write_offer(trp_entities_t *entities, troupe_kind_t *
     return is_offered ? trp_control_write_offer(out, &offer) : TROUPE_OK;
 }
 
+static troupe_err_t status_write_head(trp_buf_t *out, const trp_control_t *status)
+{
+    size_t size = out->size;
+    trp_buf_clear(out);
+    troupe_err_t err = trp_control_write(out, status);
+    out->size = size > out->size ? size : out->size;
+    return err;
+}
+
 static troupe_err_t status_write(trp_entities_t *entities, trp_buf_t *out)
 {
     bool is_refused = atomic_load(&entities->is_store_refused);
     trp_control_t status = {.kind = TRP_CONTROL_STATUS,
+                            .serial = entities->status_serial,
                             .flags = status_writes(entities) ? TRP_STATUS_WRITES : 0,
                             .id = is_refused ? 0 : atomic_load(&entities->store.store_id)};
-    troupe_err_t err = trp_control_write(out, &status);
+    troupe_err_t err = status_write_head(out, &status);
     TRP_KINDS_FOREACH (kind, entities) {
         err = err == TROUPE_OK ? status_write_offer(entities, kind, out, &status.flags) : err;
     }
-    if (err == TROUPE_OK) {
-        out->data[1] = status.flags;
-    }
-    return err;
+    return err == TROUPE_OK ? status_write_head(out, &status) : err;
 }
 
 static troupe_err_t status_update(trp_entities_t *entities)
@@ -105,6 +114,8 @@ static troupe_err_t status_update(trp_entities_t *entities)
         return err;
     }
     err = trp_control_read(trp_buf_view(&out), &status);
+    status.serial = ++entities->status_serial;
+    err = err == TROUPE_OK ? status_write_head(&out, &status) : err;
     TRP_ASSERT(err == TROUPE_OK);
     if ((status.flags & TRP_STATUS_LEASED) == 0 && entities->link != NULL) {
         atomic_store(&entities->lease_until,
@@ -117,20 +128,23 @@ static troupe_err_t status_update(trp_entities_t *entities)
     entities->status.size = err == TROUPE_OK ? out.size : 0;
     TRP_PEERS_FOREACH (peer, entities) {
         peer->needs_status = peer->has_entities;
+        peer->status_at = 0;
     }
     return err;
 }
 
-bool trp_status_step(trp_entities_t *entities)
+/* A link may renew a session without an event, and lose what was under way. So a status is sent until it is heard. */
+bool trp_status_step(trp_entities_t *entities, uint64_t now)
 {
     status_check_store(entities);
     bool is_done = status_update(entities) == TROUPE_OK;
     TRP_PEERS_FOREACH (peer, entities) {
-        if (peer->needs_status && is_done) {
+        if (peer->needs_status && is_done && now >= peer->status_at) {
             troupe_err_t err = trp_link_control_send(entities->link, peer->uid, TRP_SERVICE_ENTITY,
                                                      entities->status.data, entities->status.size);
             /* Without a session, it gets the status when the next one begins. */
-            peer->needs_status = err == TROUPE_EFULL || err == TROUPE_ENOMEM;
+            peer->needs_status = err != TROUPE_EUNREACHABLE && err != TROUPE_ENODE;
+            peer->status_at = now + STATUS_RESEND_NS;
         }
     }
     TRP_PEERS_FOREACH (peer, entities) {

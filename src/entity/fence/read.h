@@ -1,0 +1,47 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A read of the store, on its way from a dispatcher to the writer and back.
+ *
+ * Thread rule: whoever holds it owns it. */
+
+#ifndef TROUPE_ENTITY_FENCE_READ_H
+#define TROUPE_ENTITY_FENCE_READ_H
+
+#include <troupe/store.h>
+
+#include "base/buf.h"
+#include "base/list.h"
+
+typedef struct trp_dispatcher trp_dispatcher_t;
+
+/* A page or a look that a dispatcher asks for. It sees all that was appended before. */
+typedef struct trp_read trp_read_t;
+struct trp_read {
+    trp_node_link_t link;
+    /* With the range 0, a look at the kind whose id is `from.shard`. Each shard becomes a row with its epoch as `seq`.
+     * `op` is CLAIM if this writer owns it, FREE if nobody does, and otherwise 0, with the owner's node as `version`. */
+    troupe_store_query_t query;
+    /* Runs in a task of the dispatcher, and takes the read over. */
+    void (*done)(trp_dispatcher_t *d, trp_read_t *read);
+    uint64_t owner; /* These three are the caller's. */
+    void (*fn)(void);
+    void *context;
+    /* The result. */
+    troupe_err_t error; /* EBODY: the database is corrupt; ENOMEM. */
+    trp_buf_t rows;
+    bool is_full; /* More rows may follow. */
+    uint64_t generation;
+    /* The writer's. */
+    uint32_t dispatcher;
+    uint32_t len;
+    size_t size;
+    uint64_t after;
+    char texts[];
+};
+
+/* Copies the query with its key and name. NULL: no memory. */
+trp_read_t *trp_read_create(const troupe_store_query_t *query);
+void trp_read_destroy(trp_read_t *read);
+
+#endif

@@ -1,0 +1,54 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* What a node gives its writer, and what it can see of it without a lock.
+ *
+ * Thread rule: any thread. */
+
+#ifndef TROUPE_ENTITY_FENCE_STATUS_H
+#define TROUPE_ENTITY_FENCE_STATUS_H
+
+#include <troupe/entity.h>
+
+#include "actor/runtime.h"
+#include "base/clock.h"
+
+#define TRP_LEASE_NS (5 * TRP_NS_PER_S)
+#define TRP_LEASE_WAIT_NS (TRP_LEASE_NS + TRP_LEASE_NS / 20) /* Clocks may differ in rate by 5 %. */
+#define TRP_LEASE_RENEW_NS TRP_NS_PER_S
+#define TRP_GENERATION_SHIFT 48u
+
+typedef struct trp_writer trp_writer_t;
+
+/* What dispatchers read without a lock. */
+typedef struct trp_writer_status {
+    _Atomic uint64_t confirmed;   /* The last position that is stored. */
+    _Atomic uint64_t lease_until; /* Of trp_clock_boot. */
+    _Atomic uint64_t store_id;    /* 0: the store has not been open yet. */
+    _Atomic bool is_full;         /* Entities must wait until the queue is shorter. */
+    _Atomic bool has_failed;      /* For good: the database has lost commits. */
+} trp_writer_status_t;
+
+typedef struct trp_writer_options {
+    trp_runtime_t *runtime;
+    const char *url;
+    troupe_store_create_fn create;
+    trp_writer_status_t *status; /* Zeroed; outlives the writer. */
+    trp_task_fn
+        on_confirmed; /* For a dispatcher that has appended, when `confirmed` has changed. */
+    trp_task_fn
+        on_change; /* For the system dispatcher, when the lease begins or shards were freed. */
+} trp_writer_options_t;
+
+/* Acquire: pairs with the writer's release, so that a new generation is never seen with the old lease. */
+static inline uint64_t trp_writer_confirmed(const trp_writer_status_t *status)
+{
+    return atomic_load_explicit(&status->confirmed, memory_order_acquire);
+}
+
+static inline uint64_t trp_writer_generation(const trp_writer_status_t *status)
+{
+    return trp_writer_confirmed(status) >> TRP_GENERATION_SHIFT;
+}
+
+#endif
