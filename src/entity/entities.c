@@ -25,7 +25,7 @@
 
 /* ---- dispatchers ----------------------------------------------------------------------------- */
 
-static TRP_FLATTEN void entities_arrive(trp_dispatcher_t *d, trp_message_t *message)
+static void entities_arrive(trp_dispatcher_t *d, trp_message_t *message)
 {
     trp_local_t *local = trp_local_of(d);
     bool is_local = message->type == local->entities->local_type.id;

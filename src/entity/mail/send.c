@@ -78,8 +78,8 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     return TROUPE_OK;
 }
 
-TRP_FLATTEN troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to,
-                                            troupe_type_t type, const void *body, size_t size)
+troupe_err_t troupe_entity_tell(troupe_actor_t *self, troupe_entity_t to, troupe_type_t type,
+                                const void *body, size_t size)
 {
     return trp_is_here(self) ? send_as(self, self->id, &to, &(trp_typed_body_t){type, body, size})
                              : trp_here_error(self);
