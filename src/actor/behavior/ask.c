@@ -351,7 +351,7 @@ troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
     }
     if (trp_cell_is_stateful(self)) {
         const trp_outgoing_t out = {.to = asker,
-                                    .sender = troupe_self(self),
+                                    .sender = trp_dispatcher_ref(self->dispatcher, self->id),
                                     .data = &error,
                                     .size = sizeof(error),
                                     .is_system = true};
