@@ -153,6 +153,7 @@ typedef struct trp_local {
     trp_alarm_t lease_alarm;
     uint64_t boot_read_at; /* The round in which `boot_ns` was read. */
     uint64_t boot_ns;
+    bool has_durable; /* A durable entity has run here. */
 
     /* loader.c */
     trp_list_t loads;   /* Not yet asked for. */

@@ -65,9 +65,10 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     cell->flags |= TRP_CELL_ENTITY | (config->is_stateful ? TRP_CELL_STATEFUL : 0);
     cell->flags &= config->spawn.args_size == 0 ? ~(uint32_t)TRP_CELL_ARGS : UINT32_MAX;
     local->d->has_stateful = local->d->has_stateful || config->is_stateful;
-    uint64_t hash = trp_hash_bytes(key.data, key.size, lane->seed);
+    local->has_durable = local->has_durable || config->options.is_durable;
+    uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, lane->seed);
     trp_entity_slot_t *slot = trp_hash_table_add(&lane->table, &trp_entity_slot_kind, hash);
-    *slot = (trp_entity_slot_t){entity, hash};
+    *slot = (trp_entity_slot_t){entity, hash, cell->cell_size - (uint32_t)sizeof(*entity)};
     trp_list_push_back(&shard->entities, &entity->link);
     trp_shard_wake(local->d, shard, local->d->now + trp_clock_from_ms(config->options.idle_ms));
     atomic_fetch_add(&config->kind->entities_len, 1);

@@ -11,9 +11,11 @@
 #include "entity/fence/rows.h"
 #include "entity/local.h"
 
+/* Delivery reads the record and the head of the cell. With `record_at`, both cache lines are fetched at once. */
 typedef struct trp_entity_slot {
     trp_entity_t *entity;
-    uint64_t hash;
+    uint32_t hash;
+    uint32_t record_at; /* In the cell. */
 } trp_entity_slot_t;
 
 static inline uint64_t trp_entity_slot_hash(const void *slot, const void *context)
@@ -23,10 +25,10 @@ static inline uint64_t trp_entity_slot_hash(const void *slot, const void *contex
 }
 
 static const trp_hash_kind_t trp_entity_slot_kind = {
-    sizeof(trp_entity_slot_t), sizeof(trp_entity_t *), trp_entity_slot_hash, false};
+    sizeof(trp_entity_slot_t), sizeof(trp_entity_t *), trp_entity_slot_hash, true};
 
 typedef struct trp_entity_probe {
-    uint64_t hash;
+    uint32_t hash;
     troupe_text_t key;
 } trp_entity_probe_t;
 
@@ -34,13 +36,18 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
 {
     const trp_entity_slot_t *used = slot;
     const trp_entity_probe_t *probe = key;
-    return used->hash == probe->hash && trp_bytes_equal(trp_entity_key(used->entity), probe->key);
+    if (used->hash != probe->hash) {
+        return false;
+    }
+    __builtin_prefetch((const char *)used->entity - used->record_at);
+    return trp_bytes_equal(trp_entity_key(used->entity), probe->key);
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */
 static inline trp_entity_slot_t *trp_instance_find(const trp_kind_lane_t *lane, troupe_text_t key)
 {
-    const trp_entity_probe_t probe = {trp_hash_bytes(key.data, key.size, lane->seed), key};
+    const trp_entity_probe_t probe = {(uint32_t)trp_hash_bytes(key.data, key.size, lane->seed),
+                                      key};
     return trp_hash_table_find(&lane->table, &trp_entity_slot_kind, probe.hash,
                                trp_entity_slot_matches, &probe);
 }

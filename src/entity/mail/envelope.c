@@ -35,13 +35,9 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
     return TROUPE_OK;
 }
 
-/* A message of `size` bytes that are still to be written. */
-static trp_message_t *envelope_take(trp_local_t *local, uint32_t words, size_t size)
+trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
     trp_channel_set_t *channel_set = &local->d->channel_set;
-    if (TRP_LIKELY(size <= TRP_INLINE_SIZE_MAX)) {
-        return trp_message_take(&channel_set->pool, words, size, false);
-    }
     trp_body_t *body =
         size <= ENVELOPE_SIZE_MAX ? trp_body_new(&channel_set->runtime->depot, size, false) : NULL;
     trp_message_t *message =
@@ -55,17 +51,6 @@ static trp_message_t *envelope_take(trp_local_t *local, uint32_t words, size_t s
     message->flags |= TRP_MESSAGE_SHARED;
     message->size = (uint32_t)size;
     memcpy(trp_message_payload(message), &body, sizeof(trp_body_t *));
-    return message;
-}
-
-trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words, trp_view_t body,
-                                 troupe_text_t key, const trp_trailer_t *trailer)
-{
-    trp_message_t *message = envelope_take(local, words, body.size + key.size + TRP_TRAILER_SIZE);
-    if (TRP_LIKELY(message != NULL)) {
-        message->type = local->entities->local_type.id;
-        trp_envelope_write(trp_envelope_bytes(message), body, key, trailer);
-    }
     return message;
 }
 

@@ -32,10 +32,6 @@ static inline void trp_envelope_write(uint8_t *out, trp_view_t body, troupe_text
     trp_trailer_put(out + body.size + key.size, trailer);
 }
 
-/* A local envelope without a sender or a target, with `words` words of extension. Counts nothing. NULL: no memory. */
-trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words, trp_view_t body,
-                                 troupe_text_t key, const trp_trailer_t *trailer);
-
 static inline uint8_t *trp_envelope_bytes(trp_message_t *message)
 {
     uint8_t *bytes = trp_message_payload(message);
@@ -43,6 +39,25 @@ static inline uint8_t *trp_envelope_bytes(trp_message_t *message)
         bytes = (uint8_t *)(uintptr_t)trp_body_bytes(*(trp_body_t **)(void *)bytes);
     }
     return bytes;
+}
+
+/* A message with a shared body of `size` bytes that are still to be written. NULL: no memory. */
+trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size);
+
+/* A local envelope without a sender or a target, with `words` words of extension. Counts nothing. NULL: no memory. */
+static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, uint32_t words,
+                                                          trp_view_t body, troupe_text_t key,
+                                                          const trp_trailer_t *trailer)
+{
+    size_t size = body.size + key.size + TRP_TRAILER_SIZE;
+    trp_message_t *message = TRP_LIKELY(size <= TRP_INLINE_SIZE_MAX)
+                                 ? trp_message_take(&local->d->channel_set.pool, words, size, false)
+                                 : trp_envelope_take_large(local, words, size);
+    if (TRP_LIKELY(message != NULL)) {
+        message->type = local->entities->local_type.id;
+        trp_envelope_write(trp_envelope_bytes(message), body, key, trailer);
+    }
+    return message;
 }
 
 /* An envelope that is known to be valid. Only its holder has its bytes, so it may write the trailer back. */

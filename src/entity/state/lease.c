@@ -22,7 +22,9 @@ static void lease_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 bool trp_lease_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     trp_local_t *local = trp_local_of(d);
-    if (TRP_LIKELY(trp_lease_holds(local, trp_entity_of(cell)->shard))) {
+    /* The way to the entity's shard costs two cache misses. */
+    if (TRP_LIKELY(local->has_durable ? trp_lease_holds(local, trp_entity_of(cell)->shard)
+                                      : trp_lease_held_from_peers(local))) {
         return true;
     }
     d->park_on = &local->parking;

@@ -19,19 +19,29 @@ static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t
            shard->generation != trp_writer_generation(&local->entities->store);
 }
 
-/* Whether the lease held when this round began. Reading the clock would cost as much as a message. */
-static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
+/* The boot clock when this round began. Reading it anew would cost as much as a message. */
+static inline uint64_t trp_lease_now(trp_local_t *local)
 {
-    const trp_entities_t *entities = local->entities;
     if (TRP_UNLIKELY(local->boot_read_at != local->d->now)) {
         local->boot_read_at = local->d->now;
         local->boot_ns = trp_clock_boot();
     }
+    return local->boot_ns;
+}
+
+static inline bool trp_lease_held_from_peers(trp_local_t *local)
+{
+    return trp_lease_now(local) < atomic_load(&local->entities->lease_until);
+}
+
+/* Whether the lease held when this round began. */
+static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
+{
     if (!shard->lane->config->options.is_durable) {
-        return local->boot_ns < atomic_load(&entities->lease_until);
+        return trp_lease_held_from_peers(local);
     }
     /* In this order: a lease of the next generation must not count for this one. */
-    return local->boot_ns < atomic_load(&entities->store.lease_until) &&
+    return trp_lease_now(local) < atomic_load(&local->entities->store.lease_until) &&
            !trp_shard_is_lost(local, shard);
 }
 
