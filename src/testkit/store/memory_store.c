@@ -270,20 +270,28 @@ static troupe_err_t memory_end(troupe_store_t *store, uint64_t writer, uint64_t 
     return TROUPE_OK;
 }
 
+/* In order. Simulations spend much of their time here, so this does not seek each row from the root. */
+/* NOLINTNEXTLINE(misc-no-recursion): as deep as the treap. */
+static void memory_visit(const memory_node_t *at, uint64_t first, uint64_t len,
+                         void (*visit)(void *context, uint64_t, uint64_t, uint64_t), void *context)
+{
+    while (at != NULL) {
+        bool is_below = at->row.shard < first;
+        bool is_inside = !is_below && at->row.shard - first < len;
+        if (is_inside) {
+            memory_visit(at->children[0], first, len, visit, context);
+            visit(context, at->row.shard, at->row.version, at->row.seq);
+        }
+        at = at->children[is_below || is_inside];
+    }
+}
+
 static troupe_err_t memory_look(troupe_store_t *store, uint64_t first, uint64_t len,
                                 const troupe_store_visitor_t *visitor)
 {
     const memory_store_t *self = (memory_store_t *)store;
-    memory_node_t *root = self->roots[MEMORY_WRITERS];
-    for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){0}, true); at != NULL;
-         at = memory_seek(root, &at->row, false)) {
-        visitor->writer(visitor->context, at->row.shard, at->row.version, at->row.seq);
-    }
-    root = self->roots[MEMORY_SHARDS];
-    for (const memory_node_t *at = memory_seek(root, &(troupe_store_row_t){.shard = first}, true);
-         at != NULL && at->row.shard - first < len; at = memory_seek(root, &at->row, false)) {
-        visitor->shard(visitor->context, at->row.shard, at->row.version, at->row.seq);
-    }
+    memory_visit(self->roots[MEMORY_WRITERS], 0, UINT64_MAX, visitor->writer, visitor->context);
+    memory_visit(self->roots[MEMORY_SHARDS], first, len, visitor->shard, visitor->context);
     return TROUPE_OK;
 }
 
