@@ -135,6 +135,43 @@ static void draw_fault(trp_random_t *random, plan_t *plan, fault_kind_t kind)
     plan->faults[plan->faults_len++] = fault;
 }
 
+/* A host's network fails: its store gets slow, and then it reaches neither the store nor its peers. */
+static void draw_isolation(trp_random_t *random, plan_t *plan)
+{
+    const uint32_t one = 1u << between(random, 0, plan->nodes - 1);
+    const uint32_t others = ((1u << plan->nodes) - 1) & ~one;
+    const uint32_t slow_at_ms = between(random, PLAN_FORMED_MS, 10000);
+    const uint32_t slow_ms = between(random, 1000, 4000);
+    const uint32_t cut_ms = between(random, 5000, 12000);
+    fault_t fault = {.kind = FAULT_STORE_DELAY,
+                     .at_ms = slow_at_ms,
+                     .duration_ms = slow_ms,
+                     .from = one,
+                     .value = (int32_t)between(random, 1000, 2900)};
+    plan->faults[plan->faults_len++] = fault;
+    fault = (fault_t){.kind = FAULT_STORE_OUTAGE,
+                      .at_ms = slow_at_ms + slow_ms,
+                      .duration_ms = cut_ms,
+                      .from = one};
+    plan->faults[plan->faults_len++] = fault;
+    fault.kind = FAULT_PARTITION;
+    fault.to = others;
+    plan->faults[plan->faults_len++] = fault;
+}
+
+static void draw_store_faults(trp_random_t *random, plan_t *plan)
+{
+    plan->store = 1;
+    for (uint32_t len = between(random, 0, 3); len > 0; len--) {
+        draw_fault(random, plan,
+                   (fault_kind_t)between(random, FAULT_STORE_DELAY, FAULT_STORE_LOSS));
+    }
+    /* Only with keep-all does such a host go on running. */
+    if (one_in(random, plan->strategy == TROUPE_SPLIT_KEEP_ALL ? 2 : 16)) {
+        draw_isolation(random, plan);
+    }
+}
+
 plan_t plan_draw(uint64_t seed)
 {
     static const troupe_split_policy_t strategies[] = {
@@ -171,11 +208,7 @@ plan_t plan_draw(uint64_t seed)
         fault_kind_t kind = kinds[between(&random, 0, kinds_len - 1)];
         draw_fault(&random, &plan, plan_allows(&plan, kind) ? kind : FAULT_PARTITION);
     }
-    plan.store = 1;
-    for (uint32_t len = between(&random, 0, 3); len > 0; len--) {
-        draw_fault(&random, &plan,
-                   (fault_kind_t)between(&random, FAULT_STORE_DELAY, FAULT_STORE_LOSS));
-    }
+    draw_store_faults(&random, &plan);
     return plan;
 }
 
