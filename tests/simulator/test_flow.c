@@ -22,6 +22,7 @@ typedef struct part {
     troupe_ref_t next;
     uint64_t floods;  /* Messages that it makes itself. */
     uint32_t work_ms; /* For each 4 messages. */
+    bool bursts;      /* Makes them all in one callback, where nothing can park it. */
     bool forwards;
     bool replies;
     bool holds;
@@ -50,7 +51,8 @@ static troupe_err_t part_send(troupe_actor_t *self, part_t *part)
 static troupe_err_t part_flood(troupe_actor_t *self, part_t *part)
 {
     troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; i < 50 && part->sent < part->floods && err == TROUPE_OK; i++) {
+    for (size_t i = 0; (i < 50 || part->bursts) && part->sent < part->floods && err == TROUPE_OK;
+         i++) {
         err = part_send(self, part);
     }
     bool is_done = err != TROUPE_OK || part->sent == part->floods;
@@ -332,7 +334,7 @@ static void a_topic_that_may_drop_is_not_paused_by_another_node(void)
 static void a_priority_topic_passes_a_link_that_is_full(void)
 {
     part_t hog = {.name = "hog", .subscribes = "flood", .work_ms = 500};
-    part_t flood = {.name = "flood", .publishes = "flood", .floods = 700};
+    part_t flood = {.name = "flood", .publishes = "flood", .floods = 700, .bursts = true};
     part_t sinks[] = {{.name = "a", .subscribes = "plain"}, {.name = "b", .subscribes = "urgent"}};
     part_t sources[] = {{.name = "a", .publishes = "plain", .floods = 1},
                         {.name = "b", .publishes = "urgent", .floods = 1}};
