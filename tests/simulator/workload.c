@@ -452,12 +452,33 @@ static bool knows_subscribers(const life_t *life, uint32_t topic)
     return known >= living && known <= living + lost;
 }
 
+static void note_servant(void *user, const troupe_service_info_t *info)
+{
+    const life_t *life = record_find_life(info->servant.node);
+    if (life != NULL && !life->has_ended && info->is_reachable) {
+        *(uint32_t *)user |= 1u << life->host;
+    }
+}
+
+static bool knows_servants(const life_t *life)
+{
+    uint32_t hosts = 0;
+    troupe_services(troupe_sim_node(record.sim, life->host), note_servant, &hosts);
+    for (uint32_t i = 0; i < record.plan->nodes; i++) {
+        hosts |= record.hosts[i].is_lost ? 1u << i : 0;
+    }
+    return hosts == (1u << record.plan->nodes) - 1;
+}
+
 static const char *life_divergence(const life_t *life)
 {
     for (uint32_t topic = 0; topic < RECORD_TOPICS; topic++) {
         if (!knows_subscribers(life, topic)) {
             return "has a wrong count of subscribers";
         }
+    }
+    if (!knows_servants(life)) {
+        return "lacks a servant";
     }
     if (converged_stamps[life->index] == 0) {
         converged_stamps[life->index] = life->published_stamp + 1;

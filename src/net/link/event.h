@@ -22,7 +22,7 @@ typedef enum trp_link_state {
 } trp_link_state_t;
 
 typedef enum trp_link_event_kind {
-    TRP_LINK_EVENT_UP = 1,   /* A session stands. */
+    TRP_LINK_EVENT_UP = 1,   /* A session stands. No LOST need come before it. */
     TRP_LINK_EVENT_LOST,     /* It doesn't any more; `reason` says why. */
     TRP_LINK_EVENT_REPLACED, /* Another incarnation listens at its address: it is gone for good. */
     TRP_LINK_EVENT_GONE, /* It was lost, nobody had asked for it, and it can't be reached: forgotten. */
@@ -39,7 +39,7 @@ typedef struct trp_link_event {
     troupe_err_t reason;
     uint64_t uid;    /* 0 when not known. */
     bool by_us;      /* REFUSED: we refused them. */
-    bool is_repeat;  /* LOST, UP: the session is renewed for a lane that was reported as STALLED. */
+    bool is_repeat;  /* LOST, UP: a session that stood is replaced, or a STALLED lane is retried. */
     uint64_t missed; /* Events before it that were not told: no memory, or too many refusals. */
     char name[64];   /* The node's, cut off. */
     char address[304]; /* Advertised, or the one dialled. */

@@ -138,7 +138,7 @@ struct trp_peer {
     trp_dial_t dial;
     trp_session_t session;
     trp_silence_t silence;
-    bool is_renewing; /* Its session was ended only to try a blocked data lane again. */
+    bool is_renewing; /* Its session is replaced, or was ended only to try a blocked lane again. */
     char user_id[TRP_LINK_KEY_SIZE + 1]; /* With CURVE: the key of its last session. */
     uint64_t generation;                 /* For the next session. */
     uint64_t tables;                     /* Names our `numbers`, for the peer to know them again. */

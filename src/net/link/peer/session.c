@@ -147,14 +147,13 @@ static void session_stand(trp_link_t *link, trp_peer_t *peer, const trp_session_
 static void session_begin(trp_link_t *link, trp_peer_t *peer, const trp_session_t *session,
                           const trp_hello_pair_t *theirs)
 {
-    bool was_up = trp_peer_state(peer) == TRP_LINK_UP;
+    peer->is_renewing = peer->is_renewing || trp_peer_state(peer) == TRP_LINK_UP;
     session_stand(link, peer, session);
     session_resume(link, peer, theirs);
     trp_peer_set_state(peer, TRP_LINK_UP);
     trp_credit_begin(link, peer);
-    if (!was_up) {
-        trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
-    }
+    /* Also if the last session was never seen to end: control services must repeat what it has lost. */
+    trp_events_peer(link, TRP_LINK_EVENT_UP, peer, TROUPE_OK, NULL);
     peer->is_renewing = false;
     trp_credit_unpark(link, peer);
     trp_transmit_add(link, peer);
