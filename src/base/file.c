@@ -7,6 +7,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <libgen.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -113,6 +114,13 @@ static bool file_write(const char *path, const void *data, size_t size)
     return fd >= 0 && file_write_all(fd, data, size) && fsync(fd) == 0;
 }
 
+/* Makes a rename survive a power failure, if the folder can be opened and its file system can do that. Changes `path`. */
+static bool file_sync_folder(char *path)
+{
+    TRP_CLEANUP(file_close) int fd = open(dirname(path), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return fd < 0 || fsync(fd) == 0 || errno == EINVAL;
+}
+
 troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
 {
     TRP_ASSERT(path != NULL);
@@ -124,7 +132,10 @@ troupe_err_t trp_file_replace(const char *path, const void *data, size_t size)
     trp_text_format(beside, room, "%s" FILE_BESIDE, path);
     bool is_done = file_write(beside, data, size) && rename(beside, path) == 0;
     int saved = errno;
-    if (!is_done) {
+    if (is_done) {
+        is_done = file_sync_folder(beside);
+        saved = errno;
+    } else {
         (void)unlink(beside);
     }
     trp_free(beside);
