@@ -61,6 +61,7 @@ static troupe_err_t entities_attach(void *context, trp_dispatcher_t *d)
     trp_buf_init(&local->rows, TRP_TRANSACTION_SIZE_MAX);
     trp_list_init(&local->loads);
     trp_list_init(&local->loaded);
+    trp_list_init(&local->retries);
     d->ext[TRP_EXT_ENTITY] = local;
     return TROUPE_OK;
 }

@@ -140,13 +140,15 @@ typedef struct trp_local {
     /* router.c */
     size_t waiting_len;
     size_t waiting_size;
+    size_t states_size; /* Of saved states that are sent, and that no marker has confirmed. */
     uint64_t serial;
 
     /* transaction.c */
     trp_buf_t rows;            /* Written by the callback that runs, */
     trp_mail_queue_t sent;     /* and sent by it. */
     trp_mail_queue_t deferred; /* Waiting for commits, in the order of their positions. */
-    uint64_t position;         /* Of this dispatcher's last append. */
+    size_t deferred_size;
+    uint64_t position; /* Of this dispatcher's last append. */
 
     /* lease.c */
     trp_parking_t parking; /* Entities without a lease. */
@@ -160,6 +162,8 @@ typedef struct trp_local {
     trp_list_t loaded;  /* Read, and waiting for the lease. */
     uint32_t loads_len; /* Asked for. */
     trp_alarm_t load_alarm;
+    trp_list_t retries; /* Of entities whose predecessors have failed. */
+    trp_alarm_t retry_alarm;
 
     struct {
         trp_routes_t *routes;

@@ -82,8 +82,9 @@ struct troupe_kind {
     /* Under the mutex. */
     trp_buf_t offers;                /* Of trp_offer_t. Only the system dispatcher writes it. */
     const trp_kind_config_t *config; /* NULL: the program does not offer the kind here. */
-    uint8_t mode;                    /* TRP_OFFER_MODE of every config that it has had. */
-    uint64_t front;                  /* The actor that made the offer. */
+    _Atomic uint8_t
+        mode;       /* TRP_OFFER_MODE of every config that it has had. Any thread may read it. */
+    uint64_t front; /* The actor that made the offer. */
     uint32_t lane_first;
     uint32_t lane_len;
     uint32_t lanes_running;
@@ -102,6 +103,7 @@ struct troupe_kind {
     _Atomic uint64_t loading;
     _Atomic uint64_t started;
     _Atomic uint64_t failed;
+    _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
 
     /* The system dispatcher. */
     uint64_t digest; /* Of the offers that count. */
@@ -163,7 +165,6 @@ struct trp_entities {
     _Atomic uint32_t routes_waiting; /* Of all dispatchers. */
     _Atomic uint32_t kinds_len;      /* Raised under the mutex. */
     troupe_kind_t *kinds[TRP_KINDS_MAX];
-    _Atomic uint64_t relays[TRP_DISPATCHERS_MAX]; /* Ids; see send.c. */
     pthread_mutex_t relay_mutex;
 
     pthread_mutex_t mutex;

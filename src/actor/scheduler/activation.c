@@ -146,11 +146,11 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
 }
 
 /* An answer or a signal that overtook the mail of a held actor; it is no business of one that is
- * suspended, restarts or stops. */
-static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *message)
+ * suspended, restarts or stops, or that may not run. */
+static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *message, bool may_run)
 {
     const uint32_t waiting = TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING | TRP_CELL_STOPPING;
-    if (TRP_LIKELY((cell->flags & waiting) == 0)) {
+    if (TRP_LIKELY((cell->flags & waiting) == 0 && may_run)) {
         return false;
     }
     return trp_id_is_ask(message->target) || message->type == TRP_SYSTEM_TERMINATED ||
@@ -159,7 +159,7 @@ static bool urgent_must_wait(const troupe_actor_t *cell, const trp_message_t *me
 }
 
 /* False: it has had its turn, and there is more. One that stops takes all at once. */
-static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
+static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_run)
 {
     trp_message_t *message = NULL;
     uint32_t taken = 0;
@@ -168,7 +168,7 @@ static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell)
         activation_attend(d, cell);
     }
     while ((message = trp_mailbox_pop_urgent(d, cell)) != NULL) {
-        if (TRP_UNLIKELY(urgent_must_wait(cell, message))) {
+        if (TRP_UNLIKELY(urgent_must_wait(cell, message, may_run))) {
             trp_mailbox_push(d, cell, message);
             continue;
         }
@@ -318,6 +318,21 @@ static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
 }
 
+/* An entity that may not run still obeys its parent. Its answers and its own steps wait, until the release of its
+ * parking sets TRP_CELL_PENDING again. */
+static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    const uint32_t resumes_hold = TRP_CELL_PENDING | TRP_CELL_HELD;
+    bool may_run =
+        (cell->flags & TRP_CELL_STOPPING) != 0 || d->channel_set.runtime->entities.may_run(d, cell);
+    if (!may_run) {
+        cell->flags &= ~(uint32_t)TRP_CELL_PENDING;
+    } else if ((cell->flags & resumes_hold) == resumes_hold && cell->head != NULL) {
+        trp_mailbox_promote_answers(d, cell);
+    }
+    return activation_take_urgent(d, cell, may_run) && may_run;
+}
+
 /* What goes before its mail. Returns how many messages go before a look at the clock; 0: none, since its turn
  * is over. */
 static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_actor_t *cell)
@@ -329,9 +344,8 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
         trp_time_slice_start(&d->slices);
         look_len = LOOK_LEN_TIMED;
     }
-    bool goes_on =
-        activation_take_urgent(d, cell) &&
-        ((cell->flags & TRP_CELL_ENTITY) == 0 || d->channel_set.runtime->entities.may_run(d, cell));
+    bool goes_on = (cell->flags & TRP_CELL_ENTITY) != 0 ? activation_prepare_entity(d, cell)
+                                                        : activation_take_urgent(d, cell, true);
     return goes_on ? look_len : 0;
 }
 

@@ -68,6 +68,9 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
         troupe_actor_t *next = cell->park_next;
         cell->flags &= ~(uint32_t)TRP_CELL_PARKED;
         cell->parking = NULL;
+        if (TRP_UNLIKELY((cell->flags & TRP_CELL_ENTITY) != 0) && cell->extra != NULL) {
+            cell->flags |= TRP_CELL_PENDING; /* See activation_prepare_entity. */
+        }
         if (trp_cell_is_runnable(cell)) {
             trp_schedule(d, cell);
         }

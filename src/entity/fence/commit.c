@@ -6,6 +6,7 @@
 #include "base/bytes.h"
 #include "base/random.h"
 #include "entity/fence/rows.h"
+#include "entity/fence/trims.h"
 
 #define COMMIT_ROWS_MAX 1000u /* A batch ends with the append that reaches one of these. */
 #define COMMIT_SIZE_MAX ((size_t)1024 * 1024)
@@ -85,6 +86,7 @@ static troupe_err_t commit_form(trp_writer_t *writer)
         err = trp_rows_merge((void *)batch->rows.data, len, &batch->slots, &len);
     }
     batch->rows.size = len * sizeof(troupe_store_row_t);
+    err = err == TROUPE_OK ? trp_trims_add_step(writer) : err;
     batch->is_open = err == TROUPE_OK;
     return err;
 }
@@ -133,7 +135,8 @@ static void commit_confirm(trp_writer_t *writer)
     /* Release: pairs with trp_writer_confirmed. */
     atomic_store_explicit(&status->confirmed, writer->landed, memory_order_release);
     uint64_t renew_at = writer->batch.first_sent_ns + TRP_LEASE_RENEW_NS;
-    writer->commit_at = trp_clock_now() + (renew_at > now ? renew_at - now : 0);
+    writer->commit_at =
+        trp_clock_now() + (renew_at > now && !writer->batch.has_step ? renew_at - now : 0);
     commit_tell_dispatchers(writer);
     if (is_new) {
         trp_writer_tell_change(writer);
@@ -148,6 +151,7 @@ static void commit_end_generation(trp_writer_t *writer)
     writer->id = 0;
     writer->batch.is_open = false;
     writer->backlog_at = writer->backlog.size;
+    writer->trims_at = writer->trims.size;
     writer->landed = (trp_writer_generation(status) + 1) << TRP_GENERATION_SHIFT;
     pthread_mutex_lock(&writer->mutex);
     trp_buf_clear(&writer->queue);
@@ -203,6 +207,8 @@ troupe_err_t trp_commit_next(trp_writer_t *writer)
     } else if (err == TROUPE_EREFUSED) {
         commit_refused(writer, turn);
         err = TROUPE_OK;
+    } else if (err == TROUPE_EUNREACHABLE) {
+        trp_trims_postpone(writer);
     }
     return err;
 }

@@ -21,6 +21,7 @@
 /* The batch that is being committed. It is sent again until the store answers. */
 typedef struct trp_commit_batch {
     bool is_open;
+    bool has_step;          /* Its last row is a step of a postponed trim. */
     uint64_t first_sent_ns; /* Of trp_clock_boot; 0: not yet. */
     uint64_t position;      /* Of its last append. */
     size_t size;            /* Of its appends in `backlog`. */
@@ -56,6 +57,9 @@ struct trp_writer {
     uint64_t commit_at;    /* When to commit although nothing waits. */
     uint32_t single_reads; /* So many reads go alone, to find the one that fails. */
     trp_log_limit_t log_limit;
+
+    trp_buf_t trims; /* Rows that were postponed, */
+    size_t trims_at; /* of which so much is done. */
 
     trp_buf_t others; /* The other writers, as takeover.c has last seen them. */
     uint64_t look_at;

@@ -149,7 +149,8 @@ troupe_err_t trp_writer_start(const trp_writer_options_t *options, trp_writer_t 
     trp_latch_init(&writer->wake);
     trp_list_init(&writer->reads);
     trp_buf_t *buffers[] = {&writer->queue,      &writer->backlog,     &writer->spared,
-                            &writer->batch.rows, &writer->batch.slots, &writer->others};
+                            &writer->batch.rows, &writer->batch.slots, &writer->others,
+                            &writer->trims};
     for (size_t i = 0; i < TRP_ARRAY_LEN(buffers); i++) {
         trp_buf_init(buffers[i], TRP_WRITER_QUEUE_MAX);
     }
@@ -199,6 +200,7 @@ void trp_writer_destroy(trp_writer_t **writer_p)
     trp_buf_fini(&writer->batch.rows);
     trp_buf_fini(&writer->batch.slots);
     trp_buf_fini(&writer->others);
+    trp_buf_fini(&writer->trims);
     (void)pthread_mutex_destroy(&writer->mutex);
     trp_free(writer);
 }

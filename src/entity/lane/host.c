@@ -46,7 +46,10 @@ static troupe_err_t host_init(troupe_actor_t *self, void *state, const void *arg
     troupe_kind_t *kind = own->config->kind;
     uint32_t shards_len = lane_shards_len(own->number, own->len);
     trp_kind_lane_t *lane = trp_calloc(1, sizeof(*lane) + shards_len * sizeof(lane->shards[0]));
-    if (lane == NULL) {
+    if (lane == NULL) { /* Without this lane, the offer would never count. */
+        TRP_LOG(kind->entities->log, TROUPE_LOG_ENTITY, TROUPE_LOG_ERROR, "kind.refused",
+                "kind=%s reason=%s", kind->name, troupe_err_text(TROUPE_ENOMEM));
+        troupe_kill(self, troupe_parent(self));
         return TROUPE_ENOMEM;
     }
     *lane = (trp_kind_lane_t){.config = own->config,

@@ -10,6 +10,7 @@
 #include "entity/mail/router.h"
 #include "entity/state/lease.h"
 #include "entity/state/loader.h"
+#include "entity/state/stored.h"
 #include "entity/state/timers.h"
 #include "entity/state/transaction.h"
 
@@ -76,15 +77,12 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     return entity;
 }
 
-troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
-                                trp_entity_t **ret_entity)
+static troupe_err_t instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
+                                   bool is_retry, trp_entity_t **ret_entity)
 {
     trp_kind_lane_t *lane = shard->lane;
     if (!trp_lane_is_running(lane)) {
         return TROUPE_ESTOPPED;
-    }
-    if (atomic_load(&lane->config->kind->entities_len) >= lane->config->options.entities_max) {
-        return TROUPE_EFULL;
     }
     trp_read_t *read = trp_loader_prepare(shard, key);
     troupe_actor_t *cell = NULL;
@@ -99,8 +97,17 @@ troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_t
         return err;
     }
     *ret_entity = instance_enter(local, shard, key, cell);
-    trp_loader_begin(local, *ret_entity, read);
+    trp_loader_begin(local, *ret_entity, read, is_retry);
     return TROUPE_OK;
+}
+
+troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_text_t key,
+                                trp_entity_t **ret_entity)
+{
+    const trp_kind_config_t *config = shard->lane->config;
+    return atomic_load(&config->kind->entities_len) < config->options.entities_max
+               ? instance_start(local, shard, key, false, ret_entity)
+               : TROUPE_EFULL;
 }
 
 /* ---- stopping -------------------------------------------------------------------------------- */
@@ -172,8 +179,10 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
                       (!is_closing || local->d->now < shard->until_ns);
     trp_entity_t *successor = NULL;
     troupe_store_row_t state;
-    if (has_work && may_follow &&
-        trp_instance_start(local, shard, trp_entity_key(entity), &successor) == TROUPE_OK) {
+    troupe_err_t err = has_work && may_follow ? instance_start(local, shard, trp_entity_key(entity),
+                                                               entity->has_failed, &successor)
+                                              : TROUPE_ESTOPPED;
+    if (err == TROUPE_OK) {
         instance_pass_mail(local->d, cell, successor->cell);
         if (saved.size > 0) {
             successor->extra = entity->extra;
@@ -182,6 +191,8 @@ static void instance_succeed(trp_local_t *local, trp_entity_t *entity, troupe_er
         }
     } else if (is_closing && trp_rows_take(&saved, &state)) {
         trp_router_send_state(local, entity, &state);
+    } else if (err != TROUPE_ESTOPPED) {
+        trp_stored_report(entity, "successor", entity->seq, err);
     }
 }
 

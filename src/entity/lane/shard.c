@@ -12,7 +12,7 @@
 #include "entity/state/transaction.h"
 
 #define SHARD_CLOSE_NS (10 * TRP_NS_PER_S)  /* For entities to work off their mail. */
-#define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For saved states to come. */
+#define SHARD_RESTORE_NS (5 * TRP_NS_PER_S) /* For the next sign of saved states. */
 #define SHARD_POLL_NS (2 * TRP_NS_PER_MS)
 #define SHARD_RETRY_NS TRP_NS_PER_S
 #define SHARD_SWEEPS 4u /* In one idle time. */
@@ -183,11 +183,14 @@ static TRP_NOINLINE void shard_return(trp_local_t *local, trp_envelope_view_t *e
     trp_send_on(d, message, origin);
 }
 
-static void shard_answer_marker(trp_local_t *local, const trp_shard_t *shard,
+static void shard_answer_marker(trp_local_t *local, trp_shard_t *shard,
                                 trp_envelope_view_t *envelope)
 {
     uint8_t *body = trp_envelope_bytes(envelope->message);
     bool is_for_states = (envelope->trailer.flags & TRP_MAIL_STATE) != 0;
+    if (shard != NULL && shard->state == TRP_SHARD_RESTORING && is_for_states) {
+        shard->until_ns = local->d->now + SHARD_RESTORE_NS;
+    }
     if (shard != NULL && (shard->state == TRP_SHARD_OPEN || is_for_states)) {
         trp_store_le64(body + 8, trp_ticket_make(local->d->index, shard->lane->config->kind->index,
                                                  shard->tenure));

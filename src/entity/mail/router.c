@@ -14,6 +14,7 @@
 /* Above one of these, senders of mail that must wait are parked. Mail is dropped at a mailbox's bounds. */
 #define ROUTER_PARK_LEN 16384u
 #define ROUTER_PARK_SIZE ((size_t)4 * 1024 * 1024)
+#define ROUTER_STATES_SIZE ((size_t)1024 * 1024) /* In flight from one dispatcher. */
 
 /* A shard whose owner is being sought. */
 typedef struct router_search {
@@ -25,6 +26,8 @@ typedef struct router_search {
     uint64_t serial;    /* Markers before this one do not count. */
     uint64_t delay_ns;
     uint64_t until_ns;
+    bool has_states;    /* It has had some, so it owes their end. */
+    size_t states_size; /* Sent before the marker that is under way. */
     trp_mail_queue_t states;
     trp_mail_queue_t returned;
     trp_mail_queue_t waiting;
@@ -99,19 +102,39 @@ static void router_signal(trp_local_t *local, const router_search_t *search, uin
 
 /* ---- mail that waits ------------------------------------------------------------------------- */
 
+/* Saved states do not count: they take no more memory than their entities did. */
+static bool router_counts(const trp_envelope_view_t *envelope)
+{
+    return (envelope->trailer.flags & TRP_MAIL_STATE) == 0;
+}
+
 static void router_keep(trp_local_t *local, trp_mail_queue_t *queue, trp_envelope_view_t *envelope)
 {
     trp_trailer_put(envelope->trailer_at, &envelope->trailer);
     envelope->message->type = local->entities->local_type.id;
     trp_mail_queue_push(queue, envelope->message);
     local->d->kept++;
-    local->waiting_len++;
-    local->waiting_size += envelope->message->size;
+    if (router_counts(envelope)) {
+        local->waiting_len++;
+        local->waiting_size += envelope->message->size;
+    }
 }
 
-static void router_mark_states(const router_search_t *search, bool has_states)
+static trp_envelope_view_t router_unkeep(trp_local_t *local, trp_mail_queue_t *queue)
+{
+    trp_envelope_view_t envelope = trp_envelope_view(trp_mail_queue_pop(queue));
+    local->d->kept--;
+    if (router_counts(&envelope)) {
+        local->waiting_len--;
+        local->waiting_size -= envelope.message->size;
+    }
+    return envelope;
+}
+
+static void router_mark_states(router_search_t *search, bool has_states)
 {
     troupe_kind_t *kind = search->routes->kind;
+    search->has_states = has_states;
     pthread_mutex_lock(&kind->entities->mutex);
     (has_states ? trp_shard_set_add : trp_shard_set_remove)(&kind->has_states, search->shard);
     pthread_mutex_unlock(&kind->entities->mutex);
@@ -122,11 +145,8 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
                          troupe_ref_t ticket, uint64_t front)
 {
     trp_message_t *message = NULL;
-    while ((message = trp_mail_queue_pop(queue)) != NULL) {
-        trp_envelope_view_t envelope = trp_envelope_view(message);
-        local->d->kept--;
-        local->waiting_len--;
-        local->waiting_size -= message->size;
+    while (queue->first != NULL) {
+        trp_envelope_view_t envelope = router_unkeep(local, queue);
         if (troupe_ref_is_none(ticket)) {
             trp_envelope_drop(local, &envelope, TROUPE_DROP_NO_ACTOR);
         } else if ((envelope.trailer.flags & TRP_MAIL_CALL) == 0 || ticket.node == local->d->uid) {
@@ -138,6 +158,24 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
     }
 }
 
+/* No actor sends the states, so the link cannot park one. False: none could be sent now. */
+static bool router_send_states(trp_local_t *local, router_search_t *search, troupe_ref_t ticket)
+{
+    trp_dispatcher_t *d = local->d;
+    const trp_remote_port_t *remote = &d->channel_set.runtime->remote;
+    if (ticket.node != d->uid && remote->is_waiting != NULL &&
+        remote->is_waiting(remote->context, d, ticket.node)) {
+        return false;
+    }
+    while (search->states.first != NULL && local->states_size < ROUTER_STATES_SIZE) {
+        trp_envelope_view_t envelope = router_unkeep(local, &search->states);
+        search->states_size += envelope.message->size;
+        local->states_size += envelope.message->size;
+        router_send_to(local, &envelope, ticket);
+    }
+    return search->states_size > 0;
+}
+
 static void router_end_search(trp_local_t *local, router_search_t *search, troupe_ref_t ticket,
                               uint64_t front)
 {
@@ -145,7 +183,8 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
     routes->searches[search->shard] = NULL;
     routes->tickets[search->shard] = ticket;
     trp_alarm_cancel(local->d, &search->alarm);
-    if (search->states.first != NULL) {
+    local->states_size -= search->states_size;
+    if (search->has_states) {
         router_mark_states(search, false);
         router_empty(local, routes, &search->states, ticket, front);
         if (!troupe_ref_is_none(ticket)) {
@@ -170,7 +209,7 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (!search->is_flushing) {
         search->asked = trp_kind_locate(search->routes->kind, search->shard);
     }
-    bool is_needless = !search->is_flushing && search->states.first == NULL &&
+    bool is_needless = !search->is_flushing && !search->has_states &&
                        search->returned.first == NULL && search->waiting.first == NULL;
     bool is_hopeless = troupe_ref_is_none(search->asked) &&
                        atomic_load(&local->entities->phase) == TRP_ENTITIES_WITHDRAWN;
@@ -182,8 +221,7 @@ static void router_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
     if (!troupe_ref_is_none(search->asked)) {
         uint8_t body[TRP_MARKER_SIZE] = {0};
         trp_store_le64(body, search->serial);
-        router_signal(local, search,
-                      TRP_MAIL_MARKER | (search->states.first != NULL ? TRP_MAIL_STATE : 0),
+        router_signal(local, search, TRP_MAIL_MARKER | (search->has_states ? TRP_MAIL_STATE : 0),
                       trp_view_make(body, sizeof(body)), search->asked);
     }
 }
@@ -219,11 +257,14 @@ static void router_on_marker(trp_local_t *local, router_search_t *search, const 
 {
     const troupe_ref_t ticket = {search->asked.node, trp_load_le64(body + 8)};
     bool was_flushing = search->is_flushing;
+    bool is_owner = trp_id_slot(ticket.id) == TRP_SLOT_ENTITIES &&
+                    trp_kind_locate(search->routes->kind, search->shard).node == ticket.node;
     search->is_flushing = false;
-    if (trp_id_slot(ticket.id) == TRP_SLOT_ENTITIES &&
-        trp_kind_locate(search->routes->kind, search->shard).node == ticket.node) {
+    local->states_size -= search->states_size;
+    search->states_size = 0;
+    if (is_owner && search->states.first == NULL) {
         router_end_search(local, search, ticket, trp_load_le64(body + 16));
-    } else if (was_flushing) {
+    } else if (was_flushing || (is_owner && router_send_states(local, search, ticket))) {
         router_ask_at(local, search, 0);
     } else {
         router_ask_at(local, search, local->d->now + search->delay_ns);

@@ -134,8 +134,8 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
 
 /* ---- from threads ---------------------------------------------------------------------------- */
 
-/* A thread cannot be parked, so its mail passes a *relay*: an actor beside its inbox. If the relay is parked, its mailbox
- * fills, and that makes the thread wait. */
+/* A thread cannot be parked, so its mail passes a *relay*: an actor beside its inbox, one for each kind. If the relay is
+ * parked, its mailbox fills, and that makes the thread wait. */
 static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
@@ -154,22 +154,22 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
 static const troupe_behavior_t relay_behavior = {
     .size = sizeof(troupe_behavior_t), .name = "troupe.relay", .receive = relay_receive};
 
-static troupe_err_t relay_find(trp_entities_t *entities, uint32_t dispatcher,
-                               troupe_ref_t *ret_relay)
+static troupe_err_t relay_find(troupe_kind_t *kind, uint32_t dispatcher, troupe_ref_t *ret_relay)
 {
+    trp_entities_t *entities = kind->entities;
     trp_runtime_t *runtime = entities->runtime;
-    troupe_ref_t relay = {runtime->uid, atomic_load(&entities->relays[dispatcher])};
+    troupe_ref_t relay = {runtime->uid, atomic_load(&kind->relays[dispatcher])};
     troupe_err_t err = TROUPE_OK;
     if (relay.id == 0) {
         troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
         spawn.place =
             TROUPE_PLACE(dispatcher); /* Inboxes are in the default group, which comes first. */
         pthread_mutex_lock(&entities->relay_mutex);
-        relay.id = atomic_load(&entities->relays[dispatcher]);
+        relay.id = atomic_load(&kind->relays[dispatcher]);
         if (relay.id == 0) {
             err = trp_runtime_spawn(runtime, runtime->guardian_system, &relay_behavior, &spawn,
                                     &relay);
-            atomic_store(&entities->relays[dispatcher], err == TROUPE_OK ? relay.id : 0);
+            atomic_store(&kind->relays[dispatcher], err == TROUPE_OK ? relay.id : 0);
         }
         pthread_mutex_unlock(&entities->relay_mutex);
     }
@@ -202,8 +202,7 @@ static troupe_err_t send_prepare(troupe_inbox_t *inbox, const troupe_entity_t *t
     *ret_letter = (trp_letter_spec_t){.type = to->kind->entities->local_type,
                                       .body = out->data,
                                       .size = bytes.size + to->key.size + TRP_TRAILER_SIZE};
-    return relay_find(to->kind->entities, trp_id_dispatcher(troupe_inbox_ref(inbox).id),
-                      &ret_letter->to);
+    return relay_find(to->kind, trp_id_dispatcher(troupe_inbox_ref(inbox).id), &ret_letter->to);
 }
 
 troupe_err_t troupe_inbox_entity_tell(troupe_inbox_t *inbox, troupe_entity_t to, troupe_type_t type,

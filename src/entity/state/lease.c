@@ -9,7 +9,8 @@ bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard)
         return trp_lease_held(local, shard);
     }
     local->boot_read_at = 0;
-    return trp_lease_held(local, shard) && !atomic_load(&local->entities->store.is_full);
+    return trp_lease_held(local, shard) && !atomic_load(&local->entities->store.is_full) &&
+           local->deferred_size < TRP_DEFERRED_SIZE_FULL;
 }
 
 /* Those that still cannot run are parked again. */

@@ -11,6 +11,7 @@
 #include "entity/local.h"
 
 #define TRP_LEASE_POLL_NS (10 * TRP_NS_PER_MS)
+#define TRP_DEFERRED_SIZE_FULL ((size_t)4 * 1024 * 1024) /* A quarter of what a link queues. */
 
 /* The writer that claimed the shard was ended, so the lease never comes back. */
 static inline bool trp_shard_is_lost(const trp_local_t *local, const trp_shard_t *shard)
@@ -45,7 +46,7 @@ static inline bool trp_lease_held(trp_local_t *local, const trp_shard_t *shard)
            !trp_shard_is_lost(local, shard);
 }
 
-/* For a durable kind, it reads the clock anew, and is also false while the writer's queue is full. */
+/* For a durable kind, it reads the clock anew, and is also false while too much waits for commits. */
 bool trp_lease_holds(trp_local_t *local, const trp_shard_t *shard);
 
 /* The hook `may_run`. */

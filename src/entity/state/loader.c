@@ -13,6 +13,7 @@
 
 #define LOADER_LOADS_MAX 256u /* Entities of one dispatcher that are read at a time. */
 #define LOADER_PAGE_LEN 1000u
+#define LOADER_RETRY_NS (10 * TRP_NS_PER_MS)
 #define LOADER_PAGE_SIZE (256u * 1024u)
 
 typedef struct loader_page {
@@ -111,14 +112,15 @@ static troupe_err_t loader_take_rows(troupe_actor_t *self, loader_page_t *page)
     return err == TROUPE_OK ? loader_plan(entity, &row, page) : err;
 }
 
-/* Whoever asks gets EBODY. */
+/* Whoever asks gets EBODY, unless only memory was short. */
 static void loader_fail(troupe_actor_t *self, const loader_page_t *page, troupe_err_t error)
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_stored_report(trp_entity_of(self), page->what, page->seq, error);
     trp_fail(d, self, error);
     for (uint32_t left = self->mail_len; left > 0 && self->head != NULL; left--) {
-        trp_drop(d, trp_mailbox_pop(d, self), TROUPE_DROP_BAD_BODY);
+        trp_drop(d, trp_mailbox_pop(d, self),
+                 error == TROUPE_ENOMEM ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_BAD_BODY);
     }
 }
 
@@ -225,19 +227,45 @@ static void loader_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 }
 
 /* An entity without a store has nothing to read, so its empty page is ready at once. */
-void trp_loader_begin(trp_local_t *local, trp_entity_t *entity, trp_read_t *read)
+static void loader_queue(trp_local_t *local, trp_read_t *read)
 {
-    const trp_kind_config_t *config = trp_entity_config(entity);
-    entity->cell->flags |= TRP_CELL_LOADING;
-    atomic_fetch_add(&config->kind->loading, 1);
-    read->owner = entity->cell->id;
-    trp_list_push_back(config->options.is_durable ? &local->loads : &local->loaded, &read->link);
+    const troupe_actor_t *cell = trp_cell_find(local->d, read->owner);
+    bool is_durable = cell != NULL && trp_entity_config(trp_entity_of(cell))->options.is_durable;
+    trp_list_push_back(is_durable ? &local->loads : &local->loaded, &read->link);
     loader_wake(local, 0);
+}
+
+static void loader_on_retry(trp_dispatcher_t *d, trp_alarm_t *alarm)
+{
+    trp_local_t *local = trp_local_of(d);
+    (void)alarm;
+    while (!trp_list_is_empty(&local->retries)) {
+        loader_queue(local,
+                     TRP_CONTAINER_OF(trp_list_pop_front(&local->retries), trp_read_t, link));
+    }
+}
+
+void trp_loader_begin(trp_local_t *local, trp_entity_t *entity, trp_read_t *read, bool is_retry)
+{
+    entity->cell->flags |= TRP_CELL_LOADING;
+    atomic_fetch_add(&trp_entity_config(entity)->kind->loading, 1);
+    read->owner = entity->cell->id;
+    if (!is_retry) {
+        loader_queue(local, read);
+        return;
+    }
+    if (trp_list_is_empty(&local->retries)) {
+        local->retry_alarm.fn = loader_on_retry;
+        trp_alarm_set(local->d, &local->retry_alarm, local->d->now + LOADER_RETRY_NS);
+    }
+    trp_list_push_back(&local->retries, &read->link);
 }
 
 void trp_loader_fini(trp_local_t *local)
 {
     trp_alarm_cancel(local->d, &local->load_alarm);
+    trp_alarm_cancel(local->d, &local->retry_alarm);
+    trp_list_append(&local->loads, &local->retries);
     trp_list_append(&local->loads, &local->loaded);
     while (!trp_list_is_empty(&local->loads)) {
         trp_read_destroy(TRP_CONTAINER_OF(trp_list_pop_front(&local->loads), trp_read_t, link));

@@ -5,9 +5,11 @@
 
 #include "actor/behavior/ask_reply.h"
 #include "actor/lifecycle/lifecycle.h"
+#include "actor/scheduler/activation.h"
 #include "actor/scheduler/thread_check.h"
 #include "base/memory.h"
 #include "entity/fence/rows.h"
+#include "entity/state/lease.h"
 
 typedef enum transaction_outcome {
     TRANSACTION_OPEN,
@@ -127,7 +129,24 @@ static void transaction_drop(trp_dispatcher_t *d, trp_message_t *message, troupe
     trp_message_free(&d->channel_set.pool, message);
 }
 
-static void transaction_flush(trp_local_t *local)
+static void transaction_release_inside(troupe_actor_t *self, void *message)
+{
+    transaction_release(self->dispatcher, message);
+}
+
+/* Outside callbacks. In its sender's name, so that a slow receiver parks that entity. */
+static void transaction_release_as_sender(trp_dispatcher_t *d, trp_message_t *message)
+{
+    troupe_actor_t *cell = trp_cell_find(d, message->sender);
+    if (cell != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
+        trp_activation_call(d, cell, true, transaction_release_inside, message);
+    } else {
+        transaction_release(d, message);
+    }
+}
+
+static void transaction_flush(trp_local_t *local,
+                              void (*release)(trp_dispatcher_t *d, trp_message_t *message))
 {
     while (local->deferred.first != NULL) {
         transaction_outcome_t outcome =
@@ -136,8 +155,9 @@ static void transaction_flush(trp_local_t *local)
             return;
         }
         trp_message_t *message = trp_mail_queue_pop(&local->deferred);
+        local->deferred_size -= message->size;
         if (outcome == TRANSACTION_CONFIRMED) {
-            transaction_release(local->d, message);
+            release(local->d, message);
         } else {
             transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
         }
@@ -146,9 +166,13 @@ static void transaction_flush(trp_local_t *local)
 
 void trp_transaction_on_confirmed(trp_dispatcher_t *d, void *payload, size_t size)
 {
+    trp_local_t *local = trp_local_of(d);
     (void)payload;
     (void)size;
-    transaction_flush(trp_local_of(d));
+    if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL) {
+        trp_parking_release(d, &local->parking); /* First, so that a link can park them. */
+    }
+    transaction_flush(local, transaction_release_as_sender);
 }
 
 /* Sends a message once the writer has reached `position`. Earlier messages with that position go first. */
@@ -158,8 +182,9 @@ static void transaction_send_at(trp_local_t *local, trp_message_t *message, uint
     if (outcome == TRANSACTION_OPEN) {
         trp_message_extension(message)[1] = position;
         trp_mail_queue_push(&local->deferred, message);
+        local->deferred_size += message->size;
     } else if (outcome == TRANSACTION_CONFIRMED) {
-        transaction_flush(local);
+        transaction_flush(local, transaction_release);
         transaction_release(local->d, message);
     } else {
         transaction_drop(local->d, message, TROUPE_EUNREACHABLE);
@@ -311,6 +336,9 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     local->sent.first = NULL;
     while ((message = trp_mail_queue_pop(&sent)) != NULL) {
         transaction_send_at(local, message, transaction_position(local, entity));
+    }
+    if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL && d->park_on == NULL) {
+        (void)trp_lease_may_run(d, cell); /* Ends its turn. */
     }
 }
 
