@@ -144,24 +144,26 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
 
 /* ---- entries --------------------------------------------------------------------------------- */
 
-/* Returns the object, or an aligned copy of the bytes. NULL: the body does not fit the type. */
-static void *client_decode(trp_types_t *types, troupe_type_t id, const trp_durable_entry_t *entry)
+/* Gives the object, or an aligned copy of the bytes. ENOMEM; any other error: the body does not fit the type. */
+static troupe_err_t client_decode(trp_types_t *types, troupe_type_t id,
+                                  const trp_durable_entry_t *entry, void **ret_body)
 {
     const trp_type_t *type = trp_types_at(types, id.id);
-    void *body = NULL;
     if (type->layout == NULL && type->version != entry->version) {
-        return NULL;
+        return TROUPE_EVERSION;
     }
     if (type->decode != NULL) {
-        return type->decode(entry->body.data, entry->body.size, &body) == TROUPE_OK ? body : NULL;
+        return type->decode(entry->body.data, entry->body.size, ret_body);
     }
-    return trp_types_fits(types, id, entry->body.size)
-               ? trp_memdup(entry->body.data, entry->body.size)
-               : NULL;
+    if (!trp_types_fits(types, id, entry->body.size)) {
+        return TROUPE_EBODY;
+    }
+    *ret_body = trp_memdup(entry->body.data, entry->body.size);
+    return *ret_body != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }
 
 troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
-                                 troupe_entry_fn fn, void *context)
+                                 troupe_entry_fn fn, void *context, troupe_err_t *ret_result)
 {
     trp_types_t *types = &trp_node_runtime(node)->types;
     troupe_entry_t out = {.seq = entry->seq,
@@ -174,16 +176,20 @@ troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t 
                           .consumer = trp_durable_text(entry->consumer),
                           .origin_seq = entry->origin_seq};
     troupe_type_t id;
-    void *body = trp_types_find(types, out.type_name.data, out.type_name.size, &id) == TROUPE_OK
-                     ? client_decode(types, id, entry)
-                     : NULL;
-    if (body == NULL) {
-        return fn(&out, context);
+    void *body = NULL;
+    troupe_err_t err = trp_types_find(types, out.type_name.data, out.type_name.size, &id);
+    err = err == TROUPE_OK ? client_decode(types, id, entry, &body) : err;
+    if (err == TROUPE_ENOMEM) {
+        return err;
+    }
+    if (err != TROUPE_OK || body == NULL) {
+        *ret_result = fn(&out, context);
+        return TROUPE_OK;
     }
     const trp_type_t *type = trp_types_at(types, id.id);
     out.message = (troupe_message_t){
         .body = body, .size = type->decode != NULL ? 0 : entry->body.size, .type = id};
-    troupe_err_t err = fn(&out, context);
+    *ret_result = fn(&out, context);
     (type->decode != NULL ? type->free_object : trp_free)(body);
-    return err;
+    return TROUPE_OK;
 }

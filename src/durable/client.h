@@ -55,8 +55,8 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
                                      const trp_durable_frame_t *frame, uint64_t deadline_ns,
                                      trp_durable_answer_t *answer);
 
-/* Decodes the entry's body, and returns what `fn` returns. */
+/* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */
 troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,
-                                 troupe_entry_fn fn, void *context);
+                                 troupe_entry_fn fn, void *context, troupe_err_t *ret_result);
 
 #endif

@@ -92,7 +92,9 @@ static troupe_err_t reader_read(reader_t *reader, trp_durable_op_t op, uint64_t 
     while (err == TROUPE_OK && trp_durable_take_entry(items, &entry)) {
         entry.missed = frame.seq > 0 && entry.seq > frame.seq ? entry.seq - frame.seq : 0;
         frame.seq = entry.seq + 1;
-        err = trp_durable_deliver(reader->client.node, &entry, fn, context);
+        troupe_err_t result = TROUPE_OK;
+        err = trp_durable_deliver(reader->client.node, &entry, fn, context, &result);
+        err = err == TROUPE_OK ? result : err;
         err = err == TROUPE_OK && entry.seq >= last ? TROUPE_EEND : err;
         err = err == TROUPE_OK && items->size == 0 ? reader_call(reader, &frame) : err;
     }

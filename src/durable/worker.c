@@ -71,22 +71,22 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     return frame;
 }
 
-/* Calls `fn` for the entries, and appends the verdicts. Returns false if `fn` ends the worker. An entry whose verdict
- * finds no memory is delivered again. */
-static bool worker_handle(troupe_node_t *node, trp_view_t items, troupe_entry_fn fn, void *context,
-                          trp_buf_t *verdicts)
+/* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. EEND: `fn` has
+ * ended the worker. ENOMEM: an entry could not be decoded, and the rest of the batch is left. */
+static troupe_err_t worker_handle(troupe_node_t *node, trp_view_t items, troupe_entry_fn fn,
+                                  void *context, trp_buf_t *verdicts)
 {
     trp_durable_entry_t entry;
-    troupe_err_t err = TROUPE_OK;
-    while (err != TROUPE_EEND && trp_durable_take_entry(&items, &entry)) {
-        err = trp_durable_deliver(node, &entry, fn, context);
-        if (err == TROUPE_ECANCELED) {
-            return false;
+    troupe_err_t result = TROUPE_OK;
+    while (result != TROUPE_EEND && trp_durable_take_entry(&items, &entry)) {
+        troupe_err_t err = trp_durable_deliver(node, &entry, fn, context, &result);
+        if (err != TROUPE_OK || result == TROUPE_ECANCELED) {
+            return err != TROUPE_OK ? err : TROUPE_EEND;
         }
-        bool is_done = err == TROUPE_OK || err == TROUPE_EEND;
+        bool is_done = result == TROUPE_OK || result == TROUPE_EEND;
         (void)!trp_buf_append_varint(verdicts, entry.seq << 1 | is_done);
     }
-    return err != TROUPE_EEND;
+    return result == TROUPE_EEND ? TROUPE_EEND : TROUPE_OK;
 }
 
 /* ---- a thread -------------------------------------------------------------------------------- */
@@ -96,6 +96,7 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
 {
     trp_durable_answer_t answer = {0};
     uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
+    troupe_err_t handled = TROUPE_OK;
     troupe_err_t err = TROUPE_OK;
     while (err == TROUPE_OK) {
         const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
@@ -105,15 +106,16 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         }
         trp_buf_clear(&worker->verdicts);
         if (answer.frame.items.size > 0) {
-            worker->is_ending = !worker_handle(worker->client.node, answer.frame.items, fn, context,
-                                               &worker->verdicts);
+            handled = worker_handle(worker->client.node, answer.frame.items, fn, context,
+                                    &worker->verdicts);
+            worker->is_ending = handled != TROUPE_OK;
             deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
         } else if (trp_clock_now() >= deadline_ns) {
             err = TROUPE_ETIMEOUT;
         }
     }
     troupe_letter_free(&answer.letter);
-    return err;
+    return handled == TROUPE_ENOMEM ? handled : err;
 }
 
 troupe_err_t troupe_consumer_run(troupe_node_t *node, const troupe_consumer_options_t *options,
@@ -150,15 +152,16 @@ static troupe_err_t worker_on_verdicts(troupe_actor_t *self, void *state,
 {
     worker_t *worker = state;
     trp_view_t verdicts = trp_view_make(reply->message.body, reply->message.size);
-    uint8_t goes_on = 0;
+    uint8_t handled = TROUPE_OK; /* The result of the parent's worker_handle. */
     (void)context;
     if (reply->error == TROUPE_OK && reply->message.type.id == worker->client.type.id &&
-        trp_view_take_u8(&verdicts, &goes_on) == TROUPE_OK) {
-        worker->is_ending = goes_on == 0;
+        trp_view_take_u8(&verdicts, &handled) == TROUPE_OK) {
+        worker->is_ending = handled == TROUPE_EEND;
         trp_buf_clear(&worker->verdicts);
         (void)!trp_buf_append(&worker->verdicts, verdicts.data, verdicts.size);
     }
-    return worker_fetch(self, worker);
+    return handled == TROUPE_ENOMEM ? trp_durable_client_pause(self, &worker->client)
+                                    : worker_fetch(self, worker);
 }
 
 static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
@@ -260,7 +263,8 @@ bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *messa
         frame.op != TRP_DURABLE_ANSWER) {
         return false;
     }
-    bytes[0] = worker_handle(node, frame.items, fn, context, &verdicts);
+    troupe_err_t err = worker_handle(node, frame.items, fn, context, &verdicts);
+    bytes[0] = (uint8_t)err;
     (void)!troupe_reply(self, message->type, bytes, 1 + verdicts.size);
     return true;
 }

@@ -316,6 +316,66 @@ static void the_entries_of_a_crashed_worker_go_to_another(void)
     troupe_sim_destroy(&sim);
 }
 
+static uint32_t decodes_to_fail;
+
+static troupe_err_t encode_value(const void *object, void *out, size_t capacity, size_t *ret_size)
+{
+    *ret_size = sizeof(uint64_t);
+    if (capacity < sizeof(uint64_t)) {
+        return TROUPE_ETOOBIG;
+    }
+    memcpy(out, object, sizeof(uint64_t));
+    return TROUPE_OK;
+}
+
+static troupe_err_t decode_value(const void *data, size_t size TRP_UNUSED, void **ret_object)
+{
+    static uint64_t value;
+    if (decodes_to_fail > 0) {
+        decodes_to_fail--;
+        return TROUPE_ENOMEM;
+    }
+    memcpy(&value, data, sizeof(value));
+    *ret_object = &value;
+    return TROUPE_OK;
+}
+
+static void free_value(void *object TRP_UNUSED)
+{
+}
+
+static troupe_err_t take_value(const troupe_entry_t *entry, void *context)
+{
+    CHECK(entry->message.type.id != 0);
+    CHECK_EQ_U64(entry->failures, 0);
+    *(uint64_t *)context = entry->seq;
+    return TROUPE_EEND;
+}
+
+static void an_entry_that_finds_no_memory_is_not_acknowledged(void)
+{
+    troupe_node_t *node = begin(8);
+    troupe_producer_t *producer = NULL;
+    const troupe_type_options_t options = {.size = sizeof(options),
+                                           .name = "value",
+                                           .encode = encode_value,
+                                           .decode = decode_value,
+                                           .free_object = free_value};
+    troupe_type_t type;
+    uint64_t seq = 0;
+    REQUIRE_OK(troupe_type_register(node, &options, &type));
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    CHECK_OK(troupe_producer_publish(producer, type, &seq, 0, PATIENCE_MS, NULL));
+    troupe_producer_close(&producer);
+    decodes_to_fail = 3;
+    CHECK_ERR(troupe_durable_read(node, TOPIC, 0, PATIENCE_MS, take_value, &seq), TROUPE_ENOMEM);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, PATIENCE_MS, take_value, &seq), TROUPE_ENOMEM);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, PATIENCE_MS, take_value, &seq), TROUPE_ENOMEM);
+    CHECK_OK(troupe_consumer_run(node, &consumer, 1000, take_value, &seq));
+    CHECK_EQ_U64(seq, 1);
+    troupe_sim_destroy(&sim);
+}
+
 /* ---- replay and retention -------------------------------------------------------------------- */
 
 static void a_consumer_replays_from_a_number_or_a_time(void)
@@ -399,6 +459,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(the_entries_of_a_crashed_worker_go_to_another),
     CHECK_CASE(a_consumer_replays_from_a_number_or_a_time),
     CHECK_CASE(expired_entries_are_reported_as_a_gap),
+    CHECK_CASE(an_entry_that_finds_no_memory_is_not_acknowledged),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 
