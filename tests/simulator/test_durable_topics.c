@@ -7,6 +7,8 @@
 #include <troupe/entity.h>
 #include <troupe/testkit.h>
 
+#include "actor/runtime.h"
+#include "durable/client.h"
 #include "support/check.h"
 
 #define CLIENT 2u
@@ -376,6 +378,53 @@ static void an_entry_that_finds_no_memory_is_not_acknowledged(void)
     troupe_sim_destroy(&sim);
 }
 
+/* Sends a frame as a producer or a worker would, and ignores the answer. */
+static void tell_topic(troupe_node_t *node, const trp_durable_frame_t *frame)
+{
+    uint8_t bytes[256];
+    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
+    trp_durable_client_t client;
+    troupe_inbox_t *inbox = NULL;
+    REQUIRE_OK(trp_durable_client_init(&client, node, TOPIC));
+    REQUIRE_OK(trp_durable_client_open(&client, &inbox));
+    CHECK_OK(trp_durable_put_frame(&out, frame));
+    CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(client.kind, TOPIC), client.type,
+                                      out.data, out.size, 1000));
+    troupe_sim_sleep(sim, 100);
+    troupe_inbox_close(&inbox);
+}
+
+/* The first batch of the producer `id`, with that id as its value. */
+static void tell_batch(troupe_node_t *node, uint64_t id)
+{
+    uint8_t bytes[64];
+    trp_buf_t items = trp_buf_fixed(bytes, sizeof(bytes));
+    const trp_type_t *type = trp_types_at(&trp_node_runtime(node)->types, TROUPE_TYPE_BYTES.id);
+    const trp_durable_entry_t entry = {.version = type->version,
+                                       .type = trp_view_from_string(type->name),
+                                       .body = trp_view_make(&id, sizeof(id))};
+    CHECK_OK(trp_durable_put_entry(&items, &entry));
+    tell_topic(node,
+               &(trp_durable_frame_t){
+                   .op = TRP_DURABLE_PUBLISH, .id = id, .seq = 1, .items = trp_buf_view(&items)});
+}
+
+static void a_retry_that_waits_out_a_long_outage_is_stored_once(void)
+{
+    troupe_node_t *node = begin(9);
+    publish(node, 1, 1);
+    tell_batch(node, 2);
+    troupe_sim_sleep(sim, 600000); /* The topic stops, so the next batches wait for its load. */
+    CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, true));
+    tell_batch(node, 3);
+    tell_batch(node, 2);
+    troupe_sim_sleep(sim, TRP_DURABLE_MARK_MS);
+    CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, false));
+    read_log(node, 0);
+    check_run(&stored, 1, 3);
+    troupe_sim_destroy(&sim);
+}
+
 /* ---- replay and retention -------------------------------------------------------------------- */
 
 static void a_consumer_replays_from_a_number_or_a_time(void)
@@ -460,6 +509,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_consumer_replays_from_a_number_or_a_time),
     CHECK_CASE(expired_entries_are_reported_as_a_gap),
     CHECK_CASE(an_entry_that_finds_no_memory_is_not_acknowledged),
+    CHECK_CASE(a_retry_that_waits_out_a_long_outage_is_stored_once),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

@@ -37,6 +37,9 @@ typedef struct trp_durable_topic {
     uint32_t reads_len;
     trp_list_t marks; /* Of producers. */
     trp_map_t marks_by_id;
+    uint64_t mail_ns; /* When the last message was handled, by trp_clock_boot. */
+    uint64_t
+        sweep_ns; /* No mark expires before this time. 0: no message has come since the load. */
     trp_list_t cursors;
     uint32_t cursors_len;
     uintptr_t cursors_made;

@@ -15,6 +15,7 @@
 
 #define TOPIC_MARKS_MAX 65536u
 #define TOPIC_MARKS_SWEEP_LEN 16u /* Marks that are checked for each new producer. */
+#define TOPIC_GRACE_NS (60000 * TRP_NS_PER_MS)
 #define TOPIC_MARK_NAME_SIZE 9u
 
 typedef struct topic_mark {
@@ -76,6 +77,17 @@ static troupe_err_t topic_forget(trp_durable_topic_t *topic, topic_mark_t *mark)
     return err;
 }
 
+/* After a load or a long gap, such as an outage of the store, old retries may still wait in the mailbox. Their marks
+ * must stay until those retries are handled. */
+static void topic_note_mail(trp_durable_topic_t *topic)
+{
+    const uint64_t now_ns = trp_clock_boot();
+    if (topic->sweep_ns == 0 || now_ns - topic->mail_ns > TOPIC_GRACE_NS) {
+        topic->sweep_ns = now_ns + TOPIC_GRACE_NS;
+    }
+    topic->mail_ns = now_ns;
+}
+
 /* Checks the next few marks in turn, and removes those that have expired. */
 static troupe_err_t topic_sweep_marks(trp_durable_topic_t *topic, uint64_t now_ms)
 {
@@ -127,7 +139,8 @@ static troupe_err_t topic_publish(trp_durable_topic_t *topic, const trp_durable_
 {
     const uint64_t now_ms = trp_clock_wall_ms();
     topic_mark_t *mark = topic_find_mark(topic, frame->id);
-    troupe_err_t err = mark == NULL ? topic_sweep_marks(topic, now_ms) : TROUPE_OK;
+    bool must_sweep = mark == NULL && topic->mail_ns >= topic->sweep_ns;
+    troupe_err_t err = must_sweep ? topic_sweep_marks(topic, now_ms) : TROUPE_OK;
     if (err != TROUPE_OK) {
         return err;
     }
@@ -193,6 +206,7 @@ static troupe_err_t topic_receive(troupe_actor_t *self, void *state,
     bool is_good =
         message->type.id == topic->type.id &&
         trp_durable_read_frame(trp_view_make(message->body, message->size), &frame) == TROUPE_OK;
+    topic_note_mail(topic);
     switch (is_good ? frame.op : 0) {
     case TRP_DURABLE_PUBLISH:
         return topic_publish(topic, &frame);
