@@ -142,6 +142,20 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
                             : err;
 }
 
+troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
+                                     const trp_durable_frame_t *frame)
+{
+    trp_buf_t out;
+    trp_buf_init(&out, TRP_DURABLE_FRAME_SIZE_MAX);
+    troupe_err_t err = trp_durable_put_frame(&out, frame);
+    if (err == TROUPE_OK) {
+        err = troupe_inbox_entity_tell(inbox, troupe_entity(client->kind, client->topic),
+                                       client->type, out.data, out.size, TRP_DURABLE_PAUSE_MS);
+    }
+    trp_buf_fini(&out);
+    return err;
+}
+
 /* ---- entries --------------------------------------------------------------------------------- */
 
 /* Gives the object, or an aligned copy of the bytes. ENOMEM; any other error: the body does not fit the type. */

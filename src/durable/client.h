@@ -54,6 +54,9 @@ troupe_err_t trp_durable_client_pause(troupe_actor_t *self, trp_durable_client_t
 troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_t *inbox,
                                      const trp_durable_frame_t *frame, uint64_t deadline_ns,
                                      trp_durable_answer_t *answer);
+/* From a thread: sends the frame once, and waits for no answer. */
+troupe_err_t trp_durable_client_tell(const trp_durable_client_t *client, troupe_inbox_t *inbox,
+                                     const trp_durable_frame_t *frame);
 
 /* Decodes the entry's body, and gives what `fn` returns. ENOMEM: `fn` was not called. */
 troupe_err_t trp_durable_deliver(troupe_node_t *node, const trp_durable_entry_t *entry,

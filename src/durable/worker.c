@@ -91,6 +91,14 @@ static troupe_err_t worker_handle(troupe_node_t *node, trp_view_t items, troupe_
 
 /* ---- a thread -------------------------------------------------------------------------------- */
 
+/* A FETCH without an answer may still wait for the topic, which would hand entries to a worker that has gone. */
+static void worker_give_back(worker_t *worker, troupe_inbox_t *inbox)
+{
+    worker->is_ending = true;
+    const trp_durable_frame_t frame = worker_frame(worker, 0);
+    (void)!trp_durable_client_tell(&worker->client, inbox, &frame);
+}
+
 static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t timeout_ms,
                                troupe_entry_fn fn, void *context)
 {
@@ -101,7 +109,10 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
     while (err == TROUPE_OK) {
         const trp_durable_frame_t frame = worker_frame(worker, trp_clock_left_ms(deadline_ns));
         err = trp_durable_client_call(&worker->client, inbox, &frame, deadline_ns, &answer);
-        if (err != TROUPE_OK || worker->is_ending) {
+        if (err != TROUPE_OK) {
+            worker_give_back(worker, inbox);
+        }
+        if (worker->is_ending) {
             break;
         }
         trp_buf_clear(&worker->verdicts);

@@ -381,15 +381,11 @@ static void an_entry_that_finds_no_memory_is_not_acknowledged(void)
 /* Sends a frame as a producer or a worker would, and ignores the answer. */
 static void tell_topic(troupe_node_t *node, const trp_durable_frame_t *frame)
 {
-    uint8_t bytes[256];
-    trp_buf_t out = trp_buf_fixed(bytes, sizeof(bytes));
     trp_durable_client_t client;
     troupe_inbox_t *inbox = NULL;
     REQUIRE_OK(trp_durable_client_init(&client, node, TOPIC));
     REQUIRE_OK(trp_durable_client_open(&client, &inbox));
-    CHECK_OK(trp_durable_put_frame(&out, frame));
-    CHECK_OK(troupe_inbox_entity_tell(inbox, troupe_entity(client.kind, TOPIC), client.type,
-                                      out.data, out.size, 1000));
+    CHECK_OK(trp_durable_client_tell(&client, inbox, frame));
     troupe_sim_sleep(sim, 100);
     troupe_inbox_close(&inbox);
 }
@@ -422,6 +418,22 @@ static void a_retry_that_waits_out_a_long_outage_is_stored_once(void)
     CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, false));
     read_log(node, 0);
     check_run(&stored, 1, 3);
+    troupe_sim_destroy(&sim);
+}
+
+static void a_worker_that_times_out_in_an_outage_holds_no_entries(void)
+{
+    troupe_node_t *node = begin(10);
+    publish(node, 1, 1);
+    consume(node, 1, 1);
+    publish(node, 2, 2);
+    CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, true));
+    troupe_sim_sleep(sim, 10000);
+    CHECK_ERR(troupe_consumer_run(node, &consumer, 250, note, &seen), TROUPE_ETIMEOUT);
+    CHECK_OK(troupe_sim_store_outage(sim, TROUPE_SIM_ALL, false));
+    troupe_sim_sleep(sim, 10000);
+    consume(node, 2, 2);
+    CHECK_EQ_U64(seen.last.failures, 0);
     troupe_sim_destroy(&sim);
 }
 
@@ -510,6 +522,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(expired_entries_are_reported_as_a_gap),
     CHECK_CASE(an_entry_that_finds_no_memory_is_not_acknowledged),
     CHECK_CASE(a_retry_that_waits_out_a_long_outage_is_stored_once),
+    CHECK_CASE(a_worker_that_times_out_in_an_outage_holds_no_entries),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 
