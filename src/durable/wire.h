@@ -3,7 +3,7 @@
 
 /* The frames of durable topics. docs/durable-topics.md specifies them.
  *
- *     frame    op | name | 10 numbers | items
+ *     frame    op | name | 11 numbers | items
  *     items    entries, or the verdicts of a FETCH
  *
  * Thread rule: any thread. */
@@ -54,6 +54,7 @@ typedef struct trp_durable_frame {
     uint64_t backoff_ms;
     uint64_t age_ms;
     uint64_t size;
+    uint64_t serial; /* Of a FETCH: how many of its worker's fetches were answered. */
     trp_view_t items;
 } trp_durable_frame_t;
 

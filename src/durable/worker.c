@@ -71,6 +71,13 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     return frame;
 }
 
+/* The verdicts have arrived, so the next FETCH is a new one. */
+static void worker_note_answer(worker_t *worker)
+{
+    trp_buf_clear(&worker->verdicts);
+    worker->fetch.serial++;
+}
+
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. EEND: `fn` has
  * ended the worker. ENOMEM: an entry could not be decoded, and the rest of the batch is left. */
 static troupe_err_t worker_handle(troupe_node_t *node, trp_view_t items, troupe_entry_fn fn,
@@ -115,7 +122,7 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         if (worker->is_ending) {
             break;
         }
-        trp_buf_clear(&worker->verdicts);
+        worker_note_answer(worker);
         if (answer.frame.items.size > 0) {
             handled = worker_handle(worker->client.node, answer.frame.items, fn, context,
                                     &worker->verdicts);
@@ -188,7 +195,7 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         return trp_durable_client_pause(self, &worker->client);
     }
     worker->client.misses = 0;
-    trp_buf_clear(&worker->verdicts);
+    worker_note_answer(worker);
     if (worker->is_ending) {
         troupe_stop(self);
         return TROUPE_OK;

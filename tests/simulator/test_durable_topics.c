@@ -437,6 +437,25 @@ static void a_worker_that_times_out_in_an_outage_holds_no_entries(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The answer with the failed entry is late, so the worker repeats its FETCH with the same verdict. */
+static void a_failure_that_is_sent_again_counts_once(void)
+{
+    troupe_node_t *node = begin(11);
+    publish(node, 1, 1);
+    const uint32_t owner = find_owner();
+    seen.bad_seq = 1;
+    consumer.tries_max = 2;
+    spawn_worker(node);
+    troupe_sim_sleep(sim, 900);
+    CHECK_EQ_U64(seen.bad_tries, 1);
+    CHECK_OK(troupe_sim_cut(sim, owner, CLIENT, true));
+    troupe_sim_sleep(sim, 3500);
+    CHECK_OK(troupe_sim_heal(sim));
+    troupe_sim_sleep(sim, 20000);
+    CHECK_EQ_U64(seen.bad_tries, 2);
+    troupe_sim_destroy(&sim);
+}
+
 /* ---- replay and retention -------------------------------------------------------------------- */
 
 static void a_consumer_replays_from_a_number_or_a_time(void)
@@ -523,6 +542,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(an_entry_that_finds_no_memory_is_not_acknowledged),
     CHECK_CASE(a_retry_that_waits_out_a_long_outage_is_stored_once),
     CHECK_CASE(a_worker_that_times_out_in_an_outage_holds_no_entries),
+    CHECK_CASE(a_failure_that_is_sent_again_counts_once),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

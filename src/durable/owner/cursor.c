@@ -22,6 +22,7 @@
 
 typedef struct cursor_slot {
     uint64_t worker;           /* That holds the entry; 0: none. */
+    uint64_t serial;           /* Of the FETCH that took the entry. */
     uint64_t due_ns;           /* When the worker's time is up, or else the back-off. */
     trp_durable_entry_t entry; /* Its views lie in `bytes`. */
     uint8_t bytes[];
@@ -31,6 +32,7 @@ typedef struct cursor_waiter {
     trp_node_link_t link;
     troupe_ref_t asker;
     uint64_t worker;
+    uint64_t serial;
     uint64_t len;
     uint64_t until_ns;
 } cursor_waiter_t;
@@ -296,6 +298,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, cursor_t *cur
             continue;
         }
         slot->worker = waiter->worker;
+        slot->serial = waiter->serial;
         slot->due_ns = now + trp_clock_from_ms(cursor->options.ack_timeout_ms);
         slot->entry.failures = failures;
         slot->entry.missed = seq == cursor->finished + 1 ? cursor->missed : 0;
@@ -387,7 +390,7 @@ troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 /* ---- requests -------------------------------------------------------------------------------- */
 
 /* An acknowledgement also counts if the entry came from an earlier owner. What the worker holds without a verdict has
- * not reached it, or was left when it ended. */
+ * not reached it, or was left when it ended. A repeated FETCH says nothing about the entries that it took itself. */
 static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *cursor,
                                          const trp_durable_frame_t *frame)
 {
@@ -402,7 +405,7 @@ static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *c
         }
         if (is_done) {
             cursor_finish(cursor, seq);
-        } else if (slot != NULL && slot->worker == frame->id) {
+        } else if (slot != NULL && slot->worker == frame->id && slot->serial < frame->serial) {
             err = cursor_fail(topic, cursor, slot);
         }
     }
@@ -441,6 +444,7 @@ static troupe_err_t cursor_fetch(trp_durable_topic_t *topic, cursor_t *cursor,
         }
         *waiter = (cursor_waiter_t){.asker = asker,
                                     .worker = frame->id,
+                                    .serial = frame->serial,
                                     .len = frame->len,
                                     .until_ns = troupe_now(topic->self) +
                                                 trp_clock_from_ms(frame->wait_ms)};
