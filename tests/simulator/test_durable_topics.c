@@ -505,6 +505,18 @@ static void expired_entries_are_reported_as_a_gap(void)
     troupe_sim_destroy(&sim);
 }
 
+static void a_shorter_age_limit_replaces_the_timer_of_an_empty_topic(void)
+{
+    troupe_node_t *node = begin(12);
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 86400000, 0, PATIENCE_MS));
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 1000, 0, PATIENCE_MS));
+    publish(node, 1, 1);
+    troupe_sim_sleep(sim, 5000);
+    read_log(node, 0);
+    CHECK_EQ_U64(stored.len, 0);
+    troupe_sim_destroy(&sim);
+}
+
 static void the_largest_entry_passes_and_bad_input_is_refused(void)
 {
     static uint64_t big[TROUPE_DURABLE_BODY_SIZE_MAX / sizeof(uint64_t) + 1] = {1};
@@ -543,6 +555,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_retry_that_waits_out_a_long_outage_is_stored_once),
     CHECK_CASE(a_worker_that_times_out_in_an_outage_holds_no_entries),
     CHECK_CASE(a_failure_that_is_sent_again_counts_once),
+    CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

@@ -187,7 +187,11 @@ troupe_err_t trp_durable_log_trim(trp_durable_topic_t *topic)
     if (topic->trim_len > 0) {
         return log_trim_later(topic, LOG_TRIM_RETRY_MS);
     }
-    return topic->expired < topic->last ? log_trim_read(topic, LOG_TRIM_LEN_MIN) : TROUPE_OK;
+    if (topic->expired < topic->last) {
+        return log_trim_read(topic, LOG_TRIM_LEN_MIN);
+    }
+    troupe_err_t err = troupe_entity_timer_cancel(topic->self, LOG_TRIM_TIMER);
+    return err == TROUPE_ENOENT ? TROUPE_OK : err;
 }
 
 /* ---- appending ------------------------------------------------------------------------------- */
