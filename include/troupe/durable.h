@@ -129,7 +129,8 @@ TROUPE_API troupe_err_t troupe_consumer_spawn(troupe_actor_t *self,
 TROUPE_API bool troupe_consumer_receive(troupe_actor_t *self, const troupe_message_t *message,
                                         troupe_entry_fn fn, void *context);
 
-/* Makes `seq` the consumer's next entry; 0: the oldest. Creates the consumer if it is new. EFULL. */
+/* Makes `seq` the consumer's next entry; 0: the oldest. Creates the consumer if it is new. Acknowledgements
+ * of entries that were delivered before the seek are ignored. EFULL. */
 TROUPE_API troupe_err_t troupe_consumer_seek(troupe_node_t *node, const char *topic,
                                              const char *name, uint64_t seq, uint32_t timeout_ms);
 /* Removes the consumer, if it exists. A worker that still runs creates it again. */

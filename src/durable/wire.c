@@ -30,7 +30,7 @@ troupe_err_t trp_durable_put_frame(trp_buf_t *out, const trp_durable_frame_t *fr
     const uint64_t numbers[] = {frame->id,        frame->seq,        frame->len,
                                 frame->wait_ms,   frame->window,     frame->ack_timeout_ms,
                                 frame->tries_max, frame->backoff_ms, frame->age_ms,
-                                frame->size,      frame->serial};
+                                frame->size,      frame->serial,     frame->generation};
     troupe_err_t err = trp_buf_append_u8(out, frame->op);
     err = err == TROUPE_OK ? trp_buf_append_block(out, frame->name.data, frame->name.size) : err;
     err = err == TROUPE_OK ? trp_durable_put_numbers(out, numbers, TRP_ARRAY_LEN(numbers)) : err;
@@ -129,7 +129,7 @@ troupe_err_t trp_durable_read_frame(trp_view_t in, trp_durable_frame_t *ret_fram
     uint64_t *const numbers[] = {&frame.id,        &frame.seq,        &frame.len,
                                  &frame.wait_ms,   &frame.window,     &frame.ack_timeout_ms,
                                  &frame.tries_max, &frame.backoff_ms, &frame.age_ms,
-                                 &frame.size,      &frame.serial};
+                                 &frame.size,      &frame.serial,     &frame.generation};
     if (trp_view_take_u8(&in, &frame.op) != TROUPE_OK ||
         trp_view_take_block(&in, TROUPE_DURABLE_NAME_SIZE_MAX, &frame.name) != TROUPE_OK ||
         !trp_durable_take_numbers(&in, numbers, TRP_ARRAY_LEN(numbers)) ||

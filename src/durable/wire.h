@@ -3,7 +3,7 @@
 
 /* The frames of durable topics. docs/durable-topics.md specifies them.
  *
- *     frame    op | name | 11 numbers | items
+ *     frame    op | name | 12 numbers | items
  *     items    entries, or the verdicts of a FETCH
  *
  * Thread rule: any thread. */
@@ -55,6 +55,8 @@ typedef struct trp_durable_frame {
     uint64_t age_ms;
     uint64_t size;
     uint64_t serial; /* Of a FETCH: how many of its worker's fetches were answered. */
+    uint64_t
+        generation; /* Of a FETCH: that of the cursor which gave the entries of its verdicts. */
     trp_view_t items;
 } trp_durable_frame_t;
 

@@ -72,10 +72,11 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
 }
 
 /* The verdicts have arrived, so the next FETCH is a new one. */
-static void worker_note_answer(worker_t *worker)
+static void worker_note_answer(worker_t *worker, const trp_durable_frame_t *answer)
 {
     trp_buf_clear(&worker->verdicts);
     worker->fetch.serial++;
+    worker->fetch.generation = answer->seq;
 }
 
 /* Calls `fn` for the entries, and appends the verdicts. An entry without a verdict is delivered again. EEND: `fn` has
@@ -122,7 +123,7 @@ static troupe_err_t worker_run(worker_t *worker, troupe_inbox_t *inbox, uint32_t
         if (worker->is_ending) {
             break;
         }
-        worker_note_answer(worker);
+        worker_note_answer(worker, &answer.frame);
         if (answer.frame.items.size > 0) {
             handled = worker_handle(worker->client.node, answer.frame.items, fn, context,
                                     &worker->verdicts);
@@ -195,7 +196,7 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         return trp_durable_client_pause(self, &worker->client);
     }
     worker->client.misses = 0;
-    worker_note_answer(worker);
+    worker_note_answer(worker, &frame);
     if (worker->is_ending) {
         troupe_stop(self);
         return TROUPE_OK;

@@ -483,6 +483,29 @@ static void a_consumer_replays_from_a_number_or_a_time(void)
     troupe_sim_destroy(&sim);
 }
 
+/* Moves the consumer back while its worker holds a batch. With `context`, the topic's node then crashes. */
+static troupe_err_t seek_back(const troupe_entry_t *entry, void *context)
+{
+    if (entry->seq < 10) {
+        return TROUPE_OK;
+    }
+    CHECK_OK(troupe_consumer_seek(troupe_sim_node(sim, CLIENT), TOPIC, "billing", 1, PATIENCE_MS));
+    if (context != NULL) {
+        CHECK_OK(troupe_sim_crash(sim, find_owner()));
+    }
+    return TROUPE_EEND;
+}
+
+static void a_running_worker_does_not_undo_a_seek(void)
+{
+    troupe_node_t *node = begin(13);
+    publish(node, 1, 10);
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, seek_back, NULL));
+    CHECK_OK(troupe_consumer_run(node, &consumer, PATIENCE_MS, seek_back, sim));
+    consume(node, 1, 10);
+    troupe_sim_destroy(&sim);
+}
+
 static void expired_entries_are_reported_as_a_gap(void)
 {
     troupe_node_t *node = begin(6);
@@ -556,6 +579,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_worker_that_times_out_in_an_outage_holds_no_entries),
     CHECK_CASE(a_failure_that_is_sent_again_counts_once),
     CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
+    CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

@@ -39,9 +39,10 @@ typedef struct cursor_waiter {
 
 typedef struct cursor {
     trp_node_link_t link;
-    uintptr_t id;      /* Lets a page find its cursor, unless that was removed or moved. */
-    uint64_t finished; /* All entries up to this one are acknowledged, dead or expired. */
-    uint64_t missed;   /* Entries that expired just before the next one. */
+    uintptr_t id;        /* Lets a page find its cursor, unless that was removed or moved. */
+    uint64_t finished;   /* All entries up to this one are acknowledged, dead or expired. */
+    uint64_t missed;     /* Entries that expired just before the next one. */
+    uint64_t generation; /* Each seek raises it, which voids the verdicts on earlier deliveries. */
     uint64_t loaded;
     size_t loaded_size;
     uint64_t reading; /* The first entry of the page that is being read; 0: none. */
@@ -151,7 +152,7 @@ static troupe_err_t cursor_fail(trp_durable_topic_t *topic, cursor_t *cursor, cu
 
 static troupe_err_t cursor_save(trp_durable_topic_t *topic, cursor_t *cursor)
 {
-    const uint64_t numbers[] = {cursor->finished, cursor->missed};
+    const uint64_t numbers[] = {cursor->finished, cursor->missed, cursor->generation};
     uint8_t failures[CURSOR_SLOTS];
     size_t len = 0;
     if (!cursor->is_changed) {
@@ -189,7 +190,8 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t n
 {
     uint64_t finished = 0;
     uint64_t missed = 0;
-    if (!trp_durable_take_numbers(&body, (uint64_t *const[]){&finished, &missed}, 2) ||
+    uint64_t generation = 0;
+    if (!trp_durable_take_numbers(&body, (uint64_t *const[]){&finished, &missed, &generation}, 3) ||
         name.size > TROUPE_DURABLE_NAME_SIZE_MAX || body.size > CURSOR_SLOTS ||
         finished >= INT64_MAX) {
         return TROUPE_EBODY;
@@ -199,6 +201,7 @@ troupe_err_t trp_durable_cursor_restore(trp_durable_topic_t *topic, trp_view_t n
         return TROUPE_ENOMEM;
     }
     cursor->missed = missed;
+    cursor->generation = generation;
     for (size_t i = 0; i < body.size; i++) {
         cursor->failures[(finished + 1 + i) % CURSOR_SLOTS] = body.data[i];
     }
@@ -290,7 +293,7 @@ static troupe_err_t cursor_write_batch(trp_durable_topic_t *topic, cursor_t *cur
     const uint64_t now = troupe_now(topic->self);
     uint64_t len = 0;
     bool is_full = waiter->len == 0;
-    troupe_err_t err = trp_durable_answer_begin(topic, 0);
+    troupe_err_t err = trp_durable_answer_begin(topic, cursor->generation);
     for (uint64_t seq = cursor->finished + 1; seq <= cursor->loaded && !is_full; seq++) {
         cursor_slot_t *slot = cursor->slots[seq % CURSOR_SLOTS];
         const uint8_t failures = cursor->failures[seq % CURSOR_SLOTS];
@@ -394,7 +397,8 @@ troupe_err_t trp_durable_cursors_serve(trp_durable_topic_t *topic)
 static troupe_err_t cursor_take_verdicts(trp_durable_topic_t *topic, cursor_t *cursor,
                                          const trp_durable_frame_t *frame)
 {
-    trp_view_t verdicts = frame->items;
+    trp_view_t verdicts =
+        frame->generation == cursor->generation ? frame->items : trp_view_make(NULL, 0);
     uint64_t seq = 0;
     bool is_done = false;
     troupe_err_t err = TROUPE_OK;
@@ -458,12 +462,14 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
                                         const trp_durable_frame_t *frame)
 {
     cursor_t *cursor = NULL;
+    uint64_t generation = trp_clock_wall_ms(); /* Differs from that of a deleted consumer. */
     troupe_err_t err = TROUPE_OK;
     TRP_LIST_FOREACH (link, &topic->cursors) {
         cursor =
             trp_view_equal(cursor_name(CURSOR_OF(link)), frame->name) ? CURSOR_OF(link) : cursor;
     }
     if (cursor != NULL && frame->op != TRP_DURABLE_FETCH) {
+        generation = generation > cursor->generation ? generation : cursor->generation + 1;
         err = trp_durable_log_put(topic, trp_view_make(cursor->name, cursor->name_size), NULL, 0,
                                   trp_view_make(NULL, 0));
         cursor_destroy(topic, cursor);
@@ -480,6 +486,7 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
         if (cursor == NULL) {
             return TROUPE_ENOMEM;
         }
+        cursor->generation = generation;
         cursor->is_changed = true;
         err = cursor_save(topic, cursor);
     }
