@@ -9,11 +9,13 @@
  *
  * Its mail is one encoded entry for each message. A receipt is the entry's number; 0 says that it has given up. */
 
+#include "durable/producer.h"
+
 #include "actor/behavior/ask_reply.h"
 #include "actor/scheduler/thread_check.h"
 #include "base/clock.h"
 #include "base/memory.h"
-#include "durable/client.h"
+#include "base/text.h"
 #include "entity/mail/envelope.h"
 
 #define PRODUCER_WINDOW 1000u
@@ -21,6 +23,7 @@
 #define PRODUCER_THREAD_SIZE_MAX                                                                   \
     (16u * 1024u * 1024u)         /* In flight; well below the queue's bound. */
 #define PRODUCER_RECEIPTS_LEN 64u /* That a thread takes at a time. */
+#define PRODUCER_CHECK_MS 1000u   /* So often a waiting thread checks that the actor runs. */
 
 typedef struct producer_state {
     trp_durable_client_t client;
@@ -32,20 +35,6 @@ typedef struct producer_state {
     uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
     bool has_retried;
 } producer_state_t;
-
-struct troupe_producer {
-    trp_durable_client_t client;
-    troupe_inbox_t *inbox;
-    troupe_port_t *port;
-    troupe_ref_t actor;
-    uint32_t window;
-    uint32_t in_flight;
-    size_t sent_size; /* Since nothing was in flight. */
-    uint64_t last;
-    bool has_given_up;
-    trp_buf_t entry;
-    trp_buf_t scratch;
-};
 
 /* ---- the actor ------------------------------------------------------------------------------- */
 
@@ -87,7 +76,8 @@ static troupe_err_t producer_begin_batch(troupe_actor_t *self, producer_state_t 
     return producer_send_batch(self, producer);
 }
 
-static void producer_send_receipt(troupe_actor_t *self, const producer_state_t *producer,
+/* False: a thread will miss this receipt. An ask ends by its own timeout. */
+static bool producer_send_receipt(troupe_actor_t *self, const producer_state_t *producer,
                                   size_t index, uint64_t seq)
 {
     troupe_ref_t to;
@@ -96,9 +86,10 @@ static void producer_send_receipt(troupe_actor_t *self, const producer_state_t *
     trp_store_le64(receipt, seq);
     if (seq == 0 && trp_id_is_ask(to.id)) {
         trp_ask_reply_fail(self->dispatcher, to, TROUPE_ESTOPPED);
-    } else {
-        (void)!troupe_tell(self, to, producer->client.type, receipt, sizeof(receipt));
+        return true;
     }
+    return troupe_tell(self, to, producer->client.type, receipt, sizeof(receipt)) == TROUPE_OK ||
+           trp_id_is_ask(to.id);
 }
 
 static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
@@ -116,13 +107,19 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
         }
         return TROUPE_OK;
     }
-    for (size_t i = 0; i < producer->batch_len; i++) {
-        producer_send_receipt(self, producer, i, frame.seq - producer->batch_len + 1 + i);
+    bool are_sent = true;
+    for (size_t i = 0; i < producer->batch_len && are_sent; i++) {
+        are_sent =
+            producer_send_receipt(self, producer, i, frame.seq - producer->batch_len + 1 + i);
     }
     trp_buf_consume(&producer->entries, producer->batch_size);
     trp_buf_consume(&producer->senders, producer->batch_len * sizeof(troupe_ref_t));
     producer->batch_len = 0;
     producer->client.misses = 0;
+    if (!are_sent) {
+        troupe_stop(self);
+        return TROUPE_OK;
+    }
     return producer_begin_batch(self, producer);
 }
 
@@ -154,6 +151,7 @@ static troupe_err_t producer_receive(troupe_actor_t *self, void *state,
         (void)!trp_buf_append(&producer->senders, &message->sender, sizeof(troupe_ref_t));
     } else if (troupe_reply_error(self, TROUPE_EFULL) != TROUPE_OK) {
         troupe_stop(self); /* A thread's later entries must not be stored without this one. */
+        return TROUPE_OK;
     }
     return producer_begin_batch(self, producer);
 }
@@ -165,7 +163,7 @@ static void producer_stop(troupe_actor_t *self, void *state, troupe_err_t reason
     const trp_durable_frame_t frame = {.op = TRP_DURABLE_FORGET, .id = producer->client.id};
     (void)reason;
     for (size_t i = 0; i < producer->senders.size / sizeof(troupe_ref_t); i++) {
-        producer_send_receipt(self, producer, i, 0);
+        (void)producer_send_receipt(self, producer, i, 0);
     }
     if (producer->batch > 0 && !producer->has_retried) {
         (void)!trp_durable_client_send(self, &producer->client, &frame, NULL);
@@ -295,6 +293,16 @@ void troupe_producer_close(troupe_producer_t **producer)
     *producer = NULL;
 }
 
+/* An actor that is short of memory can stop without a receipt. This check allocates nothing. */
+static bool producer_has_stopped(const troupe_producer_t *producer)
+{
+    char path[sizeof("/user/$") + 2 * sizeof(uint64_t)];
+    troupe_ref_t ref;
+    (void)trp_text_format(path, sizeof(path), "/user/$%llx",
+                          (unsigned long long)producer->actor.id);
+    return troupe_node_lookup(producer->client.node, path, &ref) == TROUPE_ENOENT;
+}
+
 /* Takes receipts until at most `in_flight_max` are missing. */
 static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_flight_max,
                                   uint32_t timeout_ms)
@@ -303,8 +311,16 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
     while (producer->in_flight > in_flight_max && !producer->has_given_up) {
         troupe_letter_t *letters[PRODUCER_RECEIPTS_LEN];
         size_t len = trp_durable_min(producer->in_flight, PRODUCER_RECEIPTS_LEN);
-        troupe_err_t err = troupe_inbox_receive_many(producer->inbox,
-                                                     trp_clock_left_ms(deadline_ns), letters, &len);
+        uint64_t wait_ms = trp_durable_min(trp_clock_left_ms(deadline_ns), PRODUCER_CHECK_MS);
+        troupe_err_t err =
+            troupe_inbox_receive_many(producer->inbox, (uint32_t)wait_ms, letters, &len);
+        if (err == TROUPE_ETIMEOUT || err == TROUPE_EAGAIN) {
+            producer->has_given_up = producer_has_stopped(producer);
+            if (!producer->has_given_up && trp_clock_now() >= deadline_ns) {
+                return TROUPE_ETIMEOUT;
+            }
+            continue;
+        }
         if (err != TROUPE_OK) {
             return err;
         }

@@ -8,7 +8,7 @@
 #include <troupe/testkit.h>
 
 #include "actor/runtime.h"
-#include "durable/client.h"
+#include "durable/producer.h"
 #include "support/check.h"
 
 #define CLIENT 2u
@@ -456,6 +456,20 @@ static void a_failure_that_is_sent_again_counts_once(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The actor also stops when it has no memory for an entry or for a receipt. */
+static void a_flush_ends_if_the_producer_stops_without_a_receipt(void)
+{
+    troupe_node_t *node = begin(14);
+    troupe_producer_t *producer = NULL;
+    REQUIRE_OK(troupe_producer_open(node, TOPIC, 0, &producer));
+    troupe_port_kill(producer->port, producer->actor);
+    troupe_sim_sleep(sim, 100);
+    send_values(producer, 1, 1);
+    CHECK_ERR(troupe_producer_flush(producer, PATIENCE_MS, NULL), TROUPE_ESTOPPED);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
 /* ---- replay and retention -------------------------------------------------------------------- */
 
 static void a_consumer_replays_from_a_number_or_a_time(void)
@@ -580,6 +594,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_failure_that_is_sent_again_counts_once),
     CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
+    CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

@@ -1,0 +1,27 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A thread's handle of a producer: the actor, and an inbox for its receipts.
+ *
+ * Thread rule: one thread at a time. */
+
+#ifndef TROUPE_DURABLE_PRODUCER_H
+#define TROUPE_DURABLE_PRODUCER_H
+
+#include "durable/client.h"
+
+struct troupe_producer {
+    trp_durable_client_t client;
+    troupe_inbox_t *inbox;
+    troupe_port_t *port;
+    troupe_ref_t actor;
+    uint32_t window;
+    uint32_t in_flight;
+    size_t sent_size; /* Since nothing was in flight. */
+    uint64_t last;
+    bool has_given_up;
+    trp_buf_t entry;
+    trp_buf_t scratch;
+};
+
+#endif
