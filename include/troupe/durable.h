@@ -50,7 +50,8 @@ TROUPE_API void troupe_producer_close(troupe_producer_t **producer);
 TROUPE_API troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type,
                                              const void *body, size_t size, uint32_t timeout_ms);
 /* Waits until all queued entries are committed. `ret_seq` gets the number of the last, and may be NULL. After ETIMEOUT,
- * call it again. ESTOPPED: the producer has given up after 30 minutes without an answer, or for lack of memory. */
+ * call it again. ESTOPPED: the producer has given up after 30 minutes without an answer, or for lack of memory.
+ * EBODY: the stored topic is corrupt; EPROTOCOL. After these three errors, the producer takes no more entries. */
 TROUPE_API troupe_err_t troupe_producer_flush(troupe_producer_t *producer, uint32_t timeout_ms,
                                               uint64_t *ret_seq);
 /* Sends and flushes. */

@@ -7,7 +7,8 @@
  *     entries   | the batch under way | waiting ...
  *     senders   |  batch_len refs     | ...
  *
- * Its mail is one encoded entry for each message. A receipt is the entry's number; 0 says that it has given up. */
+ * Its mail is one encoded entry for each message. A receipt is the entry's number in 8 bytes. If the producer gives
+ * up, it is the error in 1 byte. */
 
 #include "durable/producer.h"
 
@@ -34,6 +35,7 @@ typedef struct producer_state {
     size_t batch_size;
     uint64_t batch_ns; /* When it was first sent, by trp_clock_boot. */
     bool has_retried;
+    troupe_err_t error; /* What the senders get if the actor stops. */
 } producer_state_t;
 
 /* ---- the actor ------------------------------------------------------------------------------- */
@@ -83,12 +85,13 @@ static bool producer_send_receipt(troupe_actor_t *self, const producer_state_t *
     troupe_ref_t to;
     uint8_t receipt[sizeof(seq)];
     memcpy(&to, producer->senders.data + index * sizeof(to), sizeof(to));
-    trp_store_le64(receipt, seq);
+    trp_store_le64(receipt, seq != 0 ? seq : (uint64_t)producer->error);
     if (seq == 0 && trp_id_is_ask(to.id)) {
-        trp_ask_reply_fail(self->dispatcher, to, TROUPE_ESTOPPED);
+        trp_ask_reply_fail(self->dispatcher, to, producer->error);
         return true;
     }
-    return troupe_tell(self, to, producer->client.type, receipt, sizeof(receipt)) == TROUPE_OK ||
+    return troupe_tell(self, to, producer->client.type, receipt, seq != 0 ? sizeof(receipt) : 1) ==
+               TROUPE_OK ||
            trp_id_is_ask(to.id);
 }
 
@@ -98,11 +101,16 @@ static troupe_err_t producer_on_answer(troupe_actor_t *self, void *state,
     producer_state_t *producer = state;
     trp_durable_frame_t frame;
     (void)context;
-    if (reply->error != TROUPE_OK ||
-        trp_durable_client_read(&producer->client, &reply->message, TRP_DURABLE_ANSWER, &frame) !=
-            TROUPE_OK) {
+    troupe_err_t err = reply->error;
+    if (err == TROUPE_OK) {
+        err =
+            trp_durable_client_read(&producer->client, &reply->message, TRP_DURABLE_ANSWER, &frame);
+    }
+    if (err != TROUPE_OK) {
+        bool is_final = err == TROUPE_EBODY || err == TROUPE_EPROTOCOL;
         producer->has_retried = true;
-        if (trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
+        producer->error = is_final ? err : producer->error;
+        if (is_final || trp_durable_client_pause(self, &producer->client) != TROUPE_OK) {
             troupe_stop(self);
         }
         return TROUPE_OK;
@@ -128,6 +136,7 @@ static troupe_err_t producer_init(troupe_actor_t *self, void *state, const void 
 {
     producer_state_t *producer = state;
     const trp_durable_client_t *client = args;
+    producer->error = TROUPE_ESTOPPED;
     trp_buf_init(&producer->entries, PRODUCER_QUEUE_SIZE_MAX);
     trp_buf_init(&producer->senders, PRODUCER_QUEUE_SIZE_MAX);
     return trp_durable_client_init(&producer->client, troupe_actor_node(self), client->topic);
@@ -308,15 +317,15 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
                                   uint32_t timeout_ms)
 {
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
-    while (producer->in_flight > in_flight_max && !producer->has_given_up) {
+    while (producer->in_flight > in_flight_max && producer->error == TROUPE_OK) {
         troupe_letter_t *letters[PRODUCER_RECEIPTS_LEN];
         size_t len = trp_durable_min(producer->in_flight, PRODUCER_RECEIPTS_LEN);
         uint64_t wait_ms = trp_durable_min(trp_clock_left_ms(deadline_ns), PRODUCER_CHECK_MS);
         troupe_err_t err =
             troupe_inbox_receive_many(producer->inbox, (uint32_t)wait_ms, letters, &len);
         if (err == TROUPE_ETIMEOUT || err == TROUPE_EAGAIN) {
-            producer->has_given_up = producer_has_stopped(producer);
-            if (!producer->has_given_up && trp_clock_now() >= deadline_ns) {
+            producer->error = producer_has_stopped(producer) ? TROUPE_ESTOPPED : TROUPE_OK;
+            if (producer->error == TROUPE_OK && trp_clock_now() >= deadline_ns) {
                 return TROUPE_ETIMEOUT;
             }
             continue;
@@ -324,13 +333,15 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
         if (err != TROUPE_OK) {
             return err;
         }
-        producer->last = producer_read_receipt(troupe_letter_message(letters[len - 1]));
-        producer->has_given_up = producer->last == 0;
+        const troupe_message_t *receipt = troupe_letter_message(letters[len - 1]);
+        producer->last = producer_read_receipt(receipt);
+        producer->error =
+            receipt->size == 1 ? (troupe_err_t)((const uint8_t *)receipt->body)[0] : TROUPE_OK;
         producer->in_flight -= (uint32_t)len;
         troupe_letters_free(letters, len);
     }
     producer->sent_size = producer->in_flight > 0 ? producer->sent_size : 0;
-    return producer->has_given_up ? TROUPE_ESTOPPED : TROUPE_OK;
+    return producer->error;
 }
 
 troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type, const void *body,

@@ -19,7 +19,7 @@ struct troupe_producer {
     uint32_t in_flight;
     size_t sent_size; /* Since nothing was in flight. */
     uint64_t last;
-    bool has_given_up;
+    troupe_err_t error; /* Not OK: the actor has given up. */
     trp_buf_t entry;
     trp_buf_t scratch;
 };

@@ -5,6 +5,7 @@
 
 #include <troupe/durable.h>
 #include <troupe/entity.h>
+#include <troupe/store.h>
 #include <troupe/testkit.h>
 
 #include "actor/runtime.h"
@@ -470,6 +471,57 @@ static void a_flush_ends_if_the_producer_stops_without_a_receipt(void)
     troupe_sim_destroy(&sim);
 }
 
+typedef struct shards {
+    size_t len;
+    troupe_store_row_t rows[ENTRIES_MAX];
+} shards_t;
+
+static void skip_writer(void *context TRP_UNUSED, uint64_t id TRP_UNUSED, uint64_t node TRP_UNUSED,
+                        uint64_t turn TRP_UNUSED)
+{
+}
+
+static void note_shard(void *context, uint64_t id, uint64_t writer TRP_UNUSED,
+                       uint64_t epoch TRP_UNUSED)
+{
+    shards_t *shards = context;
+    REQUIRE(shards->len < ENTRIES_MAX);
+    shards->rows[shards->len++].shard = id;
+}
+
+/* Writes the row behind the nodes' backs, in every shard. A simulation allows one call. */
+static void plant_row(troupe_store_row_t row)
+{
+    static shards_t shards;
+    troupe_store_t *store = troupe_sim_store(sim);
+    uint64_t unused = 0;
+    shards.len = 0;
+    REQUIRE_OK(store->open(store, 1, 1, &unused));
+    REQUIRE_OK(store->look(store, 0, INT64_MAX,
+                           &(troupe_store_visitor_t){skip_writer, note_shard, &shards}));
+    for (size_t i = 0; i < shards.len; i++) {
+        row.shard = shards.rows[i].shard;
+        shards.rows[i] = row;
+    }
+    REQUIRE_OK(
+        store->commit(store, &(troupe_store_batch_t){1, 1, shards.rows, shards.len}, &unused));
+}
+
+static void a_producer_reports_a_corrupt_topic(void)
+{
+    troupe_node_t *node = begin(15);
+    troupe_producer_t *producer = NULL;
+    publish(node, 1, 1);
+    troupe_sim_sleep(sim, 5000);
+    plant_row((troupe_store_row_t){.op = TROUPE_STORE_PUT, .key = {"broken", 6}, .name = {"?", 1}});
+    REQUIRE_OK(troupe_producer_open(node, "broken", 0, &producer));
+    send_values(producer, 1, 3);
+    CHECK_ERR(troupe_producer_flush(producer, PATIENCE_MS, NULL), TROUPE_EBODY);
+    CHECK_ERR(troupe_producer_send(producer, TROUPE_TYPE_TEXT, "tea", 3, 1), TROUPE_EBODY);
+    troupe_producer_close(&producer);
+    troupe_sim_destroy(&sim);
+}
+
 /* ---- replay and retention -------------------------------------------------------------------- */
 
 static void a_consumer_replays_from_a_number_or_a_time(void)
@@ -595,6 +647,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_shorter_age_limit_replaces_the_timer_of_an_empty_topic),
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
+    CHECK_CASE(a_producer_reports_a_corrupt_topic),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 
