@@ -606,6 +606,25 @@ static void a_shorter_age_limit_replaces_the_timer_of_an_empty_topic(void)
     troupe_sim_destroy(&sim);
 }
 
+/* The store may remove the rows later than it commits the topic's state. */
+static void an_expired_row_that_is_still_stored_is_not_read(void)
+{
+    troupe_node_t *node = begin(16);
+    uint64_t seq = 0;
+    publish(node, 1, 10);
+    CHECK_OK(troupe_durable_retain(node, TOPIC, 0, 2 * sizeof(uint64_t), PATIENCE_MS));
+    troupe_sim_sleep(sim, 5000);
+    plant_row((troupe_store_row_t){
+        .op = TROUPE_STORE_APPEND, .key = {TOPIC, sizeof(TOPIC) - 1}, .seq = 8, .time_ms = 1});
+    CHECK_OK(troupe_durable_find(node, TOPIC, 0, PATIENCE_MS, &seq));
+    CHECK_EQ_U64(seq, 9);
+    read_log(node, 1);
+    check_run(&stored, 9, 10);
+    CHECK_EQ_U64(stored.missed, 8);
+    consume(node, 9, 10);
+    troupe_sim_destroy(&sim);
+}
+
 static void the_largest_entry_passes_and_bad_input_is_refused(void)
 {
     static uint64_t big[TROUPE_DURABLE_BODY_SIZE_MAX / sizeof(uint64_t) + 1] = {1};
@@ -648,6 +667,7 @@ static const check_case_t cases[] = {
     CHECK_CASE(a_running_worker_does_not_undo_a_seek),
     CHECK_CASE(a_flush_ends_if_the_producer_stops_without_a_receipt),
     CHECK_CASE(a_producer_reports_a_corrupt_topic),
+    CHECK_CASE(an_expired_row_that_is_still_stored_is_not_read),
     CHECK_CASE(the_largest_entry_passes_and_bad_input_is_refused),
 };
 

@@ -280,12 +280,15 @@ static troupe_err_t log_read_page(troupe_actor_t *self, void *state, trp_view_t 
     return err;
 }
 
+/* The store may still have expired rows, so the read begins after them. */
 troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_frame_t *frame)
 {
     char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
     bool is_dead = frame->op == TRP_DURABLE_READ_DEAD;
     uint64_t last = is_dead ? topic->dead_last : topic->last;
-    if (frame->len == 0 || frame->seq > last) {
+    uint64_t expired = is_dead ? last - trp_durable_min(last, LOG_DEAD_LEN_MAX) : topic->expired;
+    uint64_t first = frame->seq > expired ? frame->seq : expired + 1;
+    if (frame->len == 0 || first > last) {
         return trp_durable_answer(topic, troupe_sender(topic->self), last);
     }
     log_read_t *read = topic->reads_len < LOG_READS_MAX ? trp_alloc(sizeof(*read)) : NULL;
@@ -298,7 +301,7 @@ troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_
     topic->reads_len++;
     const troupe_store_query_t query = {
         TROUPE_STORE_LOG,
-        {.key = is_dead ? log_dead_key(topic, key) : log_key(topic), .seq = frame->seq},
+        {.key = is_dead ? log_dead_key(topic, key) : log_key(topic), .seq = first},
         (uint32_t)frame->len,
         TRP_DURABLE_BATCH_SIZE};
     return trp_journal_read(topic->self, &query, log_read_page, read);
