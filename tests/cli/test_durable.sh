@@ -25,6 +25,16 @@ run 0 "$TROUPE" sub "${at[@]}" --consumer audit --count 1 --json orders
 has OUT '"seq":1'
 run 4 "$TROUPE" sub "${at[@]}" --consumer billing --timeout 100 orders
 
+# The largest entry, of bytes that JSON writes as six characters. No other type of a plain node allows this size.
+{ head -c $((1024 * 1024 - 3)) /dev/zero | tr '\0' '\1' && printf end; } >"$WORK/large"
+run 0 "$TROUPE" pub "${at[@]}" --durable --type troupe.durable --file "$WORK/large" large
+for format in "" --json --raw; do
+    run 0 "$TROUPE" sub "${at[@]}" --consumer "reader$format" --count 1 ${format:+"$format"} large
+    OUT=${OUT: -200}
+    has OUT end
+    lacks ERR "not shown whole"
+done
+
 run 1 "$TROUPE" pub "${at[@]}" --durable "$(printf 'x%.0s' {1..256})" tea
 has ERR "1 to 255 bytes"
 run 1 "$TROUPE" sub "${at[@]}" --consumer billing --pattern 'orders.*'

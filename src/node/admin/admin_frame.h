@@ -16,7 +16,7 @@
 #include "base/buf.h"
 
 #define TRP_ADMIN_REQUEST_SIZE_MAX (256u * 1024u)
-#define TRP_ADMIN_REPLY_SIZE_MAX (4u * 1024u * 1024u)
+#define TRP_ADMIN_REPLY_SIZE_MAX (8u * 1024u * 1024u)
 
 /* Reads one whole frame to `out`, which is cleared first and whose limit bounds it, by the deadline
  * (trp_clock_now). `stop_fd`, unless -1, ends the wait when it becomes readable. ETIMEOUT; ECANCELED:

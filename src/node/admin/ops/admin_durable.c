@@ -102,30 +102,23 @@ troupe_err_t trp_admin_durable_pub(trp_admin_session_t *session, const trp_admin
 
 /* ---- sub ------------------------------------------------------------------------------------- */
 
+_Static_assert(6 * TROUPE_DURABLE_BODY_SIZE_MAX < TRP_ADMIN_REPLY_SIZE_MAX,
+               "JSON writes a byte as up to six");
+
+/* An entry is never cut, because the client acknowledges it. */
 static troupe_err_t durable_send(const durable_sub_t *sub, const troupe_entry_t *entry)
 {
-    const trp_admin_request_t *request = sub->request;
     trp_json_t *json = &sub->session->json;
-    troupe_err_t err = TROUPE_OK;
-    size_t at = 0;
-    do {
-        size_t size = trp_durable_min(entry->bytes.size - at, TRP_ADMIN_BODY_SIZE_MAX);
-        trp_admin_reply_begin(sub->session);
-        trp_json_bytes(json, "topic", request->topic.data, request->topic.size);
-        trp_json_u64(json, "seq", entry->seq);
-        trp_json_u64(json, "time_ms", entry->time_ms);
-        trp_json_bytes(json, "type", entry->type_name.data, entry->type_name.size);
-        trp_json_bytes(json, "body", entry->bytes.data + at, size);
-        if (at == 0 && entry->missed > 0) {
-            trp_json_u64(json, "missed", entry->missed);
-        }
-        at += size;
-        if (at < entry->bytes.size) {
-            trp_json_bool(json, request->has_parts ? "continued" : "cut", true);
-        }
-        err = trp_admin_reply_send(sub->session, true);
-    } while (err == TROUPE_OK && at < entry->bytes.size && request->has_parts);
-    return err;
+    trp_admin_reply_begin(sub->session);
+    trp_json_bytes(json, "topic", sub->request->topic.data, sub->request->topic.size);
+    trp_json_u64(json, "seq", entry->seq);
+    trp_json_u64(json, "time_ms", entry->time_ms);
+    trp_json_bytes(json, "type", entry->type_name.data, entry->type_name.size);
+    trp_json_bytes(json, "body", entry->bytes.data, entry->bytes.size);
+    if (entry->missed > 0) {
+        trp_json_u64(json, "missed", entry->missed);
+    }
+    return trp_admin_reply_send(sub->session, true);
 }
 
 /* The client's next frame acknowledges the entry. */
