@@ -16,13 +16,15 @@
 #define POSTGRES_OID_INT8 20
 #define POSTGRES_ARRAY_HEAD_LEN 5
 
-/* The planner's settings keep every statement on its index, also if it was prepared while the table was small. */
+/* The planner's settings keep every statement on its index, also if it was prepared while the table was small.
+ * Only a warning tells of a cancelled wait for the standby. */
 static const char postgres_settings[] =
     "SELECT set_config(name, value, false) FROM (VALUES"
     " ('synchronous_commit',"
     "  CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply'"
     "  ELSE 'on' END),"
     " ('default_transaction_isolation', 'read committed'), ('lock_timeout', '2s'),"
+    " ('client_min_messages', 'warning'),"
     " ('tcp_keepalives_idle', '60'), ('plan_cache_mode', 'force_generic_plan'), ('jit', 'off'),"
     " ('enable_seqscan', 'off'), ('enable_bitmapscan', 'off'), ('enable_sort', 'off'),"
     " ('enable_hashjoin', 'off'), ('enable_mergejoin', 'off'), ('enable_material', 'off'),"

@@ -218,11 +218,13 @@ static void a_full_disk_loses_nothing(void)
 static void weaker_settings_are_overridden_and_notices_stay_unseen(void)
 {
     drop_tables();
-    writer_t writer = writer_open(create_with("options=-csynchronous_commit%3Doff%20"
-                                              "-cdefault_transaction_isolation%3Dserializable"),
-                                  1);
+    writer_t writer = writer_open(
+        create_with("options=-csynchronous_commit%3Doff%20-cclient_min_messages%3Derror%20"
+                    "-cdefault_transaction_isolation%3Dserializable"),
+        1);
     add_trigger("RAISE WARNING 'stray notice';" /* test_postgres.sh looks for this text. */
                 "ASSERT current_setting('synchronous_commit') = 'on';"
+                "ASSERT current_setting('client_min_messages') = 'warning';"
                 "ASSERT current_setting('transaction_isolation') = 'read committed';");
     CHECK_OK(writer_commit(&writer, ROWS(ROW(APPEND, .seq = 1), ROW(CLAIM, .shard = 5))));
     writer.store->destroy(writer.store);
