@@ -189,7 +189,7 @@ typedef struct trp_keep_all {
     uint64_t checked_at;
     uint64_t due_at;        /* When to check, even if the view does not change. */
     uint64_t welcomed_len;  /* Members that the welcomer knew. 0: they are no longer waited for. */
-    trp_uids_t larger_side; /* Members that were lost while this side was the smaller one. */
+    trp_uids_t larger_side; /* Members that were long lost while this side was the smaller one. */
 } trp_keep_all_t;
 
 struct trp_cluster_core {

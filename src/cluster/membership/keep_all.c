@@ -60,7 +60,8 @@ static bool keep_all_is_replaced(const trp_cluster_core_t *core, const trp_membe
     return other != NULL && (other == core->self || trp_view_is_connected(core, other->uid));
 }
 
-/* Returns when the member is due for removal. */
+/* Returns when to look at the member again. A member that is removed early was not given up by this side: it has left,
+ * and its process may still be calling. */
 static uint64_t keep_all_watch(trp_cluster_core_t *core, trp_member_t *member, bool is_outnumbered)
 {
     trp_uids_t *larger_side = &core->keep_all.larger_side;
@@ -73,12 +74,14 @@ static uint64_t keep_all_watch(trp_cluster_core_t *core, trp_member_t *member, b
     if (larger_side->len == TRP_TOMBSTONES_MAX + core->members.len_max) {
         trp_uids_clear(larger_side);
     }
-    if (is_outnumbered && trp_uids_add(larger_side, member->uid) != TROUPE_OK) {
+    uint64_t due = member->suspect_until + core->timings.remove_after;
+    uint64_t long_lost_at = due - core->timings.remove_after / 2;
+    if (is_outnumbered && core->time.now >= long_lost_at &&
+        trp_uids_add(larger_side, member->uid) != TROUPE_OK) {
         core->stats.out_of_memory++;
     }
-    uint64_t due = member->suspect_until + core->timings.remove_after;
     if (core->time.now < due && !keep_all_is_replaced(core, member)) {
-        return due;
+        return core->time.now < long_lost_at ? long_lost_at : due;
     }
     trp_view_set_state(core, member, TROUPE_MEMBER_DOWN);
     return TRP_CLOCK_NEVER;
