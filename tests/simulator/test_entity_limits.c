@@ -55,7 +55,7 @@ static void a_move_keeps_more_states_than_a_link_can_queue(void)
             failures += scene_do(0, key, round == 1 ? "grow" : "add").count != round;
         }
         if (round == 1) {
-            REQUIRE_OK(troupe_sim_bandwidth(scene.sim, 1, 0, 6000000));
+            REQUIRE_OK(troupe_sim_bandwidth(scene.sim, 1, 0, 20000000));
             scene_stop(1);
         }
     }

@@ -175,9 +175,9 @@ static TRP_NOINLINE void shard_return(trp_local_t *local, trp_envelope_view_t *e
     trp_message_t *message = envelope->message;
     trp_trailer_t trailer = trp_trailer_get(envelope->trailer_at);
     bool is_local = message->type == local->entities->local_type.id;
-    const troupe_ref_t origin = {
-        is_local ? d->uid : trp_message_sender(d, message).node,
-        trp_ticket_make(trailer.origin_dispatcher, trailer.origin_kind, 0)};
+    const troupe_ref_t origin = {is_local ? d->uid : trp_message_sender(d, message).node,
+                                 trp_ticket_make(trailer.origin_dispatcher, trailer.origin_kind,
+                                                 trp_ticket_tenure(message->target))};
     trailer.op = TRP_OP_RETURN;
     trp_trailer_put(envelope->trailer_at, &trailer);
     trp_send_on(d, message, origin);

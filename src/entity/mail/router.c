@@ -273,6 +273,17 @@ static void router_on_marker(trp_local_t *local, router_search_t *search, const 
     }
 }
 
+/* Whether later mail has left with another ticket than this envelope did. Its route was given up without a marker. */
+static bool router_is_overtaken(const trp_routes_t *routes, const trp_envelope_view_t *envelope)
+{
+    const router_search_t *search = routes->searches[envelope->trailer.shard];
+    const troupe_ref_t ticket = search != NULL && search->is_flushing
+                                    ? search->asked
+                                    : routes->tickets[envelope->trailer.shard];
+    return !troupe_ref_is_none(ticket) &&
+           trp_ticket_tenure(ticket.id) != trp_ticket_tenure(envelope->message->target);
+}
+
 void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
 {
     trp_routes_t *routes = local->kinds[envelope->trailer.origin_kind].routes;
@@ -286,6 +297,10 @@ void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
         }
         local->d->user.taken++;
         trp_message_free(&local->d->channel_set.pool, envelope->message);
+        return;
+    }
+    if ((flags & TRP_MAIL_STATE) == 0 && routes != NULL && router_is_overtaken(routes, envelope)) {
+        trp_envelope_drop(local, envelope, TROUPE_DROP_NODE_UNREACHABLE);
         return;
     }
     router_search_t *search = router_search(local, routes, shard);
