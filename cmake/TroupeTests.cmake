@@ -182,7 +182,11 @@ endforeach()
 troupe_contract(test_contracts_services "${contracts}/bank.troupe" "${contracts}/market.troupe")
 
 # The engines are tested with the library's allocator, which can be made to fail.
-target_sources(test_store_memory PRIVATE "${PROJECT_SOURCE_DIR}/src/testkit/store/memory_store.c")
+foreach(target test_store_memory test_unit_entity_memory)
+    if(TARGET ${target})
+        target_sources(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src/testkit/store/memory_store.c")
+    endif()
+endforeach()
 set(store_tests "${PROJECT_SOURCE_DIR}/tests/store")
 target_sources(test_store_sqlite PRIVATE "${store_tests}/sqlite/disk.c")
 target_link_libraries(test_store_sqlite PRIVATE troupe_sqlite_objects)
@@ -264,6 +268,9 @@ foreach(version old new)
     troupe_contract(troupe-shift-${version}
                     "${PROJECT_SOURCE_DIR}/tests/rpc/${version}/shift.troupe")
 endforeach()
+
+troupe_add_driven_program(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/compat/keyed.c")
+troupe_contract(troupe-keyed "${PROJECT_SOURCE_DIR}/tests/simulator/load.troupe")
 
 if(TARGET troupe_sim)
     include(TroupeSimTests)

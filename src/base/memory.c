@@ -31,13 +31,30 @@ typedef struct memory_switch {
 
 static _Thread_local memory_switch_t memory_switch;
 static _Atomic int64_t memory_live;
+static _Atomic uint64_t memory_countdown;
+
+uint64_t trp_memory_fail_in(uint64_t count)
+{
+    return atomic_exchange(&memory_countdown, count);
+}
+
+/* Relaxed, so that ThreadSanitizer sees no order that the library lacks. */
+static bool memory_counts_down(void)
+{
+    uint64_t left = atomic_load_explicit(&memory_countdown, memory_order_relaxed);
+    while (left > 0 &&
+           !atomic_compare_exchange_weak_explicit(&memory_countdown, &left, left - 1,
+                                                  memory_order_relaxed, memory_order_relaxed)) {
+    }
+    return left == 1;
+}
 
 static bool memory_must_fail(void)
 {
     memory_switch_t *s = &memory_switch;
     s->allocs++;
     if (s->mode == MEMORY_SOUND) {
-        return false;
+        return memory_counts_down();
     }
     if (s->left > 0) {
         s->left--;

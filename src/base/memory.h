@@ -62,6 +62,10 @@ void trp_memory_fail_once(uint64_t len);
 /* No more failures. Returns how many this thread has seen since the switch was set. */
 uint64_t trp_memory_fail_off(void);
 
+/* The process's allocation number `count` from now fails, on whichever thread; 0: none. Returns what was left of the last
+ * count, so 0 if that allocation has failed. */
+uint64_t trp_memory_fail_in(uint64_t count);
+
 /* Blocks that the whole process has allocated and not yet freed. */
 int64_t trp_memory_live(void);
 

@@ -84,10 +84,35 @@ def services_are_called_in_both_directions():
         assert server.returncode == 0
 
 
+def a_keyed_service_of_both_releases_has_one_instance_for_each_key():
+    def call_all(node):
+        print(file=node.stdin, flush=True)
+        return [int(count) for count in node.stdout.readline().split()]
+
+    for builds in BOTH_ORDERS:
+        with contextlib.ExitStack() as stack:
+            nodes, seeds = [], []
+            for build in (*builds, NEW):
+                nodes.append(stack.enter_context(subprocess.Popen([build / "tests" / "troupe-keyed", *seeds], text=True,
+                                                                  stdin=subprocess.PIPE, stdout=subprocess.PIPE)))
+                seeds = [nodes[-1].stdout.readline().strip()]
+
+            def all_agree():
+                first, *others = (call_all(node) for node in nodes)
+                return others == [[count + i for count in first] for i in (1, 2)]
+
+            wait(20, "one instance for each key", all_agree)
+            assert all_agree()
+            nodes.pop(0).stdin.close()
+            assert len(call_all(nodes[0])) == 200
+            wait(20, "the same after a leave", lambda: [n + 1 for n in call_all(nodes[0])] == call_all(nodes[1]))
+
+
 CASES = [
     publishes_arrive_in_both_directions,
     asks_and_watches_work_in_both_directions,
     services_are_called_in_both_directions,
+    a_keyed_service_of_both_releases_has_one_instance_for_each_key,
 ]
 
 if __name__ == "__main__":
