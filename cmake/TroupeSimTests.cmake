@@ -5,8 +5,11 @@
 
 set(folder "${PROJECT_SOURCE_DIR}/tests/simulator")
 
+add_custom_target(simulator-tests)
+
 function(troupe_add_sim_program target)
     add_executable(${target} ${ARGN})
+    add_dependencies(simulator-tests ${target})
     target_link_libraries(${target} PRIVATE troupe_flags troupe_sim)
     target_include_directories(${target} PRIVATE "${PROJECT_SOURCE_DIR}/src" "${PROJECT_SOURCE_DIR}/tests")
     set_target_properties(${target} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")

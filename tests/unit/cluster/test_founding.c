@@ -118,7 +118,8 @@ static void withdraw(node_t *node, uint64_t from, uint64_t seq)
 /* Starts a node, and lets its waits for the others pass. Without a view it remembers all three. */
 static node_t start(uint64_t uid, const trp_last_view_t *view)
 {
-    trp_last_view_t all = {.members = {{"a:1"}, {"b:1"}, {"c:1"}}, .len = 3};
+    trp_last_view_t all = {.members = {{.address = "a:1"}, {.address = "b:1"}, {.address = "c:1"}},
+                           .len = 3};
     all.members[uid % 10].is_self = true;
     const trp_cluster_options_t options = {.uid = uid,
                                            .address = addresses[uid % 10],
