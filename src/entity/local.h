@@ -55,6 +55,7 @@ typedef struct trp_shard {
     uint16_t number;
     uint8_t state;
     bool is_scanning; /* The store is being asked for its timers. */
+    uint8_t senders;  /* RESTORING: nodes whose last saved state is still to come. */
     uint64_t epoch;
     uint64_t generation; /* Of the writer that has claimed it. */
     uint64_t until_ns;   /* RESTORING, CLOSING: the deadline. OPEN: when a singleton may start. */

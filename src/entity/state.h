@@ -92,10 +92,11 @@ struct troupe_kind {
     trp_shard_set_t held;
     trp_shard_set_t closing;
     trp_shard_set_t closed;
-    trp_shard_set_t awaits_states; /* Held, and saved states are coming from the last owner. */
-    trp_shard_set_t has_states;    /* A router of this node has saved states for the next owner. */
-    uint64_t *epochs;              /* By shard. */
-    uint64_t generation;           /* Of the writer that holds the shards. */
+    uint8_t senders
+        [TROUPE_KIND_SHARDS];   /* Of a held shard: nodes from which saved states are coming. */
+    trp_shard_set_t has_states; /* A router of this node has saved states for the next owner. */
+    uint64_t *epochs;           /* By shard. */
+    uint64_t generation;        /* Of the writer that holds the shards. */
     uint64_t moved;
 
     /* Any thread. */

@@ -124,7 +124,8 @@ static void shard_begin_tenure(trp_local_t *local, trp_shard_t *shard)
 /* Locked. */
 static void shard_open(trp_local_t *local, trp_shard_t *shard, const troupe_kind_t *kind)
 {
-    bool awaits_states = trp_shard_set_has(&kind->awaits_states, shard->number);
+    bool awaits_states = kind->senders[shard->number] > 0;
+    shard->senders = kind->senders[shard->number];
     shard_begin_tenure(local, shard);
     shard->state = awaits_states ? TRP_SHARD_RESTORING : TRP_SHARD_OPEN;
     shard->until_ns = awaits_states ? local->d->now + SHARD_RESTORE_NS : 0;
@@ -224,9 +225,11 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
 {
     const trp_type_t *type = trp_types_at(local->d->types, (uint16_t)envelope->trailer.type);
     if ((envelope->trailer.flags & TRP_MAIL_LAST) != 0) {
-        shard->state = TRP_SHARD_OPEN;
-        shard->until_ns = 0;
-        trp_shard_wake(local->d, shard, 0);
+        if (shard->state == TRP_SHARD_RESTORING && --shard->senders == 0) {
+            shard->state = TRP_SHARD_OPEN;
+            shard->until_ns = 0;
+            trp_shard_wake(local->d, shard, 0);
+        }
     } else if (type == NULL || shard->lane->config->options.is_durable ||
                !shard->lane->config->is_stateful ||
                trp_instance_find(shard->lane, envelope->key) != NULL) {

@@ -158,11 +158,17 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
     }
 }
 
-/* No actor sends the states, so the link cannot park one. False: none could be sent now. */
+/* No actor sends the states, so the link cannot park one. False: nothing could be sent now.
+ * Other mail needs a later ticket, because the owner may await the states of further nodes. */
 static bool router_send_states(trp_local_t *local, router_search_t *search, troupe_ref_t ticket)
 {
     trp_dispatcher_t *d = local->d;
     const trp_remote_port_t *remote = &d->channel_set.runtime->remote;
+    if (search->states.first == NULL) {
+        router_mark_states(search, false);
+        router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0), ticket);
+        return true;
+    }
     if (ticket.node != d->uid && remote->is_waiting != NULL &&
         remote->is_waiting(remote->context, d, ticket.node)) {
         return false;
@@ -187,10 +193,6 @@ static void router_end_search(trp_local_t *local, router_search_t *search, troup
     if (search->has_states) {
         router_mark_states(search, false);
         router_empty(local, routes, &search->states, ticket, front);
-        if (!troupe_ref_is_none(ticket)) {
-            router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0),
-                          ticket);
-        }
     }
     router_empty(local, routes, &search->returned, ticket, front);
     router_empty(local, routes, &search->waiting, ticket, front);
@@ -262,7 +264,7 @@ static void router_on_marker(trp_local_t *local, router_search_t *search, const 
     search->is_flushing = false;
     local->states_size -= search->states_size;
     search->states_size = 0;
-    if (is_owner && search->states.first == NULL) {
+    if (is_owner && !search->has_states) {
         router_end_search(local, search, ticket, trp_load_le64(body + 16));
     } else if (was_flushing || (is_owner && router_send_states(local, search, ticket))) {
         router_ask_at(local, search, 0);

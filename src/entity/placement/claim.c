@@ -165,11 +165,21 @@ static claim_grant_t *claim_find_grant(const trp_claim_t *claim, uint64_t node)
     return NULL;
 }
 
+/* Locked. After moves in quick succession, several nodes have saved states of one shard. */
+static uint8_t claim_count_senders(const troupe_kind_t *kind, uint32_t shard)
+{
+    const claim_grant_t *grants = (void *)kind->claim.grants.data;
+    uint8_t count = trp_shard_set_has(&kind->has_states, shard);
+    for (size_t i = 0; i < kind->claim.grants.size / sizeof(*grants) && count < UINT8_MAX; i++) {
+        count += trp_shard_set_has(&grants[i].states, shard);
+    }
+    return count;
+}
+
 /* Takes the missing shards that every member has granted. */
 static void claim_take_grants(troupe_kind_t *kind)
 {
     trp_shard_set_t won = claim_missing(kind);
-    trp_shard_set_t states = {{0}};
     TRP_PEERS_FOREACH (peer, kind->entities) {
         const claim_grant_t *grant = claim_find_grant(&kind->claim, peer->uid);
         if (grant == NULL && claim_needs(peer)) {
@@ -178,15 +188,12 @@ static void claim_take_grants(troupe_kind_t *kind)
         if (grant != NULL) {
             const trp_shard_set_t refused = trp_shard_set_minus(&won, &grant->free);
             won = trp_shard_set_minus(&won, &refused);
-            trp_shard_set_add_all(&states, &grant->states);
         }
     }
     pthread_mutex_lock(&kind->entities->mutex);
-    trp_shard_set_add_all(&states, &kind->has_states);
     TRP_SHARD_SET_FOREACH (shard, &won) {
         claim_hold(kind, shard, kind->claim.epoch);
-        (trp_shard_set_has(&states, shard) ? trp_shard_set_add
-                                           : trp_shard_set_remove)(&kind->awaits_states, shard);
+        kind->senders[shard] = claim_count_senders(kind, shard);
     }
     pthread_mutex_unlock(&kind->entities->mutex);
     if (trp_shard_set_len(&won) > 0) {
