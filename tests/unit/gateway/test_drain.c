@@ -188,14 +188,15 @@ static bool has_output(int client)
     return ioctl(client, SIOCINQ, &waiting) == 0 && waiting > 0;
 }
 
-static void check_refused(const char *address)
+static bool is_refused(const char *address)
 {
     trp_sockaddr_t place;
     REQUIRE_OK(trp_sockaddr_parse(address, &place));
     int fd = socket(place.address.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
-    CHECK_EQ_I64(connect(fd, (const struct sockaddr *)&place.address, place.size), -1);
-    CHECK_TRUE(errno == ECONNREFUSED || errno == ENOENT);
+    bool refused = connect(fd, (const struct sockaddr *)&place.address, place.size) == -1 &&
+                   (errno == ECONNREFUSED || errno == ENOENT);
     (void)close(fd);
+    return refused;
 }
 
 static void check_flood(int client)
@@ -306,8 +307,9 @@ static void what_waits_for_a_client_leaves_while_new_ones_are_refused(void)
     CHECK_EVENTUALLY(atomic_load(&frames) == 1, STAGE_PATIENCE_MS);
     drain_begin(&drain, 60000);
     CHECK_EVENTUALLY(atomic_load(&book.closed) == 1, STAGE_PATIENCE_MS);
-    check_refused(info.address);
-    CHECK_EQ_U64(lobby_info(&lobby).connections, 1);
+    /* Each dispatcher closes its own socket. */
+    CHECK_EVENTUALLY(is_refused(info.address), STAGE_PATIENCE_MS);
+    CHECK_EVENTUALLY(lobby_info(&lobby).connections == 1, STAGE_PATIENCE_MS);
     check_flood(client);
     CHECK_TRUE(client_is_closed(client));
     (void)close(client);
@@ -431,7 +433,7 @@ static void check_taken_over(const char *wish)
     CHECK_EQ_I64(client_receive(client, body, sizeof(body)), 4);
     (void)close(client);
     CHECK_OK(troupe_listener_drain(&lobby.stage.node, next, 60000, &info));
-    check_refused(address);
+    CHECK_TRUE(is_refused(address));
     lobby_close(&lobby);
 }
 
@@ -524,7 +526,7 @@ static void a_gateway_that_drains_lets_nobody_begin(void)
     CHECK_EVENTUALLY(is_connected(connector), STAGE_PATIENCE_MS);
     CHECK_OK(trp_gateway_drain(lobby.gateway, trp_clock_now() + trp_clock_from_ms(60000)));
     CHECK_EQ_U64(atomic_load(&book.closed), 2);
-    check_refused(address);
+    CHECK_TRUE(is_refused(address));
     CHECK_ERR(troupe_node_listen(&lobby.stage.node, &lobby.options, &who), TROUPE_ESTOPPED);
     lobby_close(&lobby);
 }

@@ -328,7 +328,8 @@ static void a_client_of_an_endpoint_meets_the_next_version(void)
         const troupe_servant_t servant = {
             sizeof(servant), &versions[i]->service, any_functions, NULL, NULL, NULL};
         troupe_ref_t ref;
-        REQUIRE_OK(troupe_serve(node, &servant, NULL, &ref));
+        /* The last servant is withdrawn a moment before its name is free. */
+        REQUIRE(CHECK_EVENTUALLY(troupe_serve(node, &servant, NULL, &ref) == TROUPE_OK, UP_MS));
         CHECK_ERR(troupe_proxy_call(&ping, &result), errors[i]);
         troupe_port_kill(port, ref);
         CHECK_EVENTUALLY(troupe_proxy_call(&ping, &result) == TROUPE_ENOENT, UP_MS);
