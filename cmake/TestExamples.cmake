@@ -19,7 +19,7 @@ endfunction()
 function(run_project source folder)
     file(REMOVE_RECURSE "${folder}")
     run("${CMAKE_COMMAND}" -S "${source}" -B "${folder}" -G "${GENERATOR}"
-        -DCMAKE_BUILD_TYPE=Release -DCMAKE_EXPORT_COMPILE_COMMANDS=ON "-DCMAKE_PREFIX_PATH=${prefix}")
+        -DCMAKE_BUILD_TYPE=None -DCMAKE_EXPORT_COMPILE_COMMANDS=ON "-DCMAKE_PREFIX_PATH=${prefix}")
     run("${CMAKE_COMMAND}" --build "${folder}")
     run("${CMAKE_CTEST_COMMAND}" --test-dir "${folder}" --output-on-failure --no-tests=error
         --timeout 60)

@@ -90,7 +90,14 @@ endfunction()
 set(troupe_tool_command ${CMAKE_CROSSCOMPILING_EMULATOR} "${PROJECT_BINARY_DIR}/troupe")
 list(JOIN troupe_tool_command " " troupe_tool_command)
 
+# Hundreds of tests link the library, and gold does that in half the time.
+include(CheckLinkerFlag)
+if(NOT TROUPE_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
+    check_linker_flag(C -fuse-ld=gold TROUPE_HAS_GOLD)
+endif()
+
 function(troupe_compile_as_test target)
+    target_link_options(${target} PRIVATE $<$<BOOL:${TROUPE_HAS_GOLD}>:-fuse-ld=gold>)
     target_link_libraries(${target} PRIVATE troupe_test_support)
     # Compiled once and run for a moment; and deliberate misuse is no fault to be deduced at length.
     target_compile_options(${target} PRIVATE -O1)
@@ -286,5 +293,5 @@ if(NOT TROUPE_SANITIZE AND NOT TROUPE_COVERAGE)
             "-DLIBDIR=${CMAKE_INSTALL_LIBDIR}" -P
             "${PROJECT_SOURCE_DIR}/cmake/TestExamples.cmake")
     troupe_describe_test(examples.installed examples)
-    set_tests_properties(examples.installed PROPERTIES COST 100) # Long, so it starts first.
+    set_tests_properties(examples.installed PROPERTIES COST 100 TIMEOUT 400) # Long, so it starts first.
 endif()
