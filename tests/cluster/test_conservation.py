@@ -12,7 +12,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import FULL, Fleet, Puppets, hexed, quiet, run, wait  # noqa: E402
+from fleet import FULL, Fleet, PatientPuppets, Puppets, hexed, quiet, run, wait  # noqa: E402
 
 TOPIC = hexed("stream")
 COUNT = 900000 if FULL else 200000  # A sink that its own node floods takes a million.
@@ -30,9 +30,9 @@ def begin(node):
 
 
 @contextlib.contextmanager
-def stream():
+def stream(kind=Puppets):
     """Three nodes; the first publishes to all, and tells an actor of each of the others."""
-    with Fleet(3, Puppets, **{"cluster.split_brain": "keep-oldest"}) as fleet:
+    with Fleet(3, kind, **{"cluster.split_brain": "keep-oldest"}) as fleet:
         for node in fleet.nodes:
             node.seeds = [] if node.index == 0 else [fleet[0].address]
             begin(node)
@@ -88,7 +88,7 @@ def of_what_a_killed_node_misses_all_is_counted():
 
 
 def a_pause_loses_nothing():
-    with stream() as (a, b, c):
+    with stream(PatientPuppets) as (a, b, c):
         c.signal(signal.SIGSTOP)
         time.sleep(1)
         c.signal(signal.SIGCONT)

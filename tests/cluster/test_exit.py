@@ -13,7 +13,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import FULL, SLOWNESS, Fleet, Node, Puppets, are_whole, run, wait  # noqa: E402
+from fleet import FULL, SLOWNESS, Fleet, Node, PatientPuppets, Puppets, are_whole, run, wait  # noqa: E402
 
 RUNS = 100 if FULL else 5
 QUARTER = RUNS // 4 if FULL else 1  # Of the slow ones, some seconds each.
@@ -31,7 +31,7 @@ def begin(node):
 @contextlib.contextmanager
 def full_queues(fate, **options):
     """Node a, whose queue to b is full as b was stopped; with SIGKILL it is dead in the end."""
-    with Fleet(2, Puppets, **options, **{"link.stall_ms": 200}) as fleet:
+    with Fleet(2, PatientPuppets, **options, **{"link.stall_ms": 200}) as fleet:
         a, b = fleet.nodes
         a.seeds, b.seeds = [], [a.address]
         begin(a)

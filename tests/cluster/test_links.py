@@ -16,8 +16,8 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import (FULL, SLOWNESS, TOOL, Fleet, Node, Puppets, are_whole, balanced, hexed,  # noqa: E402
-                   quiet, run, wait)
+from fleet import (FULL, SLOWNESS, TOOL, Fleet, Node, PatientPuppets, Puppets, are_whole,  # noqa: E402
+                   balanced, hexed, quiet, run, wait)
 from forwarder import Forwarder  # noqa: E402
 
 MIB = 1 << 20
@@ -28,10 +28,10 @@ FOR_EVER = {"cluster.stable_after_ms": 3600000}  # The cluster declares nobody d
 
 
 @contextlib.contextmanager
-def two_nodes(between=(None, None), **options):
+def two_nodes(between=(None, None), kind=Puppets, **options):
     """`a` founds the cluster, `b` joins it; `between` are the forwarders through which they are reached.
     Who is older stays when they lose each other."""
-    with Fleet(2, Puppets, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
+    with Fleet(2, kind, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
         for node, forwarder in zip(fleet.nodes, between):
             if forwarder is not None:
                 forwarder.target = ("127.0.0.1", node.port)
@@ -101,7 +101,7 @@ def open_lane(a, b, ref, size):
 
 def a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted():
     count = 200000
-    with two_nodes(**FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
+    with two_nodes(kind=PatientPuppets, **FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
         ref = spawn(b, "r")
         spawn(a, "s")
         open_lane(a, b, ref, 1000)
@@ -129,7 +129,7 @@ def a_stopped_peer_takes_bounded_memory_and_what_is_dropped_is_counted():
 
 def what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed():
     """Nobody is removed while another member can't be reached."""
-    with Fleet(3, Puppets, **FOR_EVER) as fleet:
+    with Fleet(3, PatientPuppets, **FOR_EVER) as fleet:
         a, b, c = fleet.nodes
         for node in fleet.nodes:
             node.seeds = [] if node is a else [a.address]
@@ -154,7 +154,7 @@ def what_waits_for_a_node_that_is_down_is_dropped_before_it_can_be_removed():
 
 def who_sends_large_bodies_to_a_stopped_peer_is_let_go_and_the_drops_are_counted():
     count = 20
-    with two_nodes(**FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
+    with two_nodes(kind=PatientPuppets, **FOR_EVER, **{"link.stall_ms": 300}) as (a, b):
         ref = spawn(b, "r", f"mailbox-size={1024 * MIB}")
         spawn(a, "s")
         open_lane(a, b, ref, 32 * MIB)

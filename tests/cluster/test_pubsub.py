@@ -13,7 +13,7 @@ import sys
 import time
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
-from fleet import FULL, Fleet, Puppets, hexed, quiet, run, wait  # noqa: E402
+from fleet import FULL, Fleet, PatientPuppets, Puppets, hexed, quiet, run, wait  # noqa: E402
 from forwarder import Forwarder  # noqa: E402
 
 NODES = 3
@@ -28,10 +28,10 @@ def begin(node):
 
 
 @contextlib.contextmanager
-def cluster(between=(), **options):
+def cluster(between=(), kind=Puppets, **options):
     """Three nodes that know each other; the first founds the cluster. `between` are the forwarders
     through which the first ones are reached."""
-    with Fleet(NODES, Puppets, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
+    with Fleet(NODES, kind, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
         for node, forwarder in zip(fleet.nodes, between):
             forwarder.target = ("127.0.0.1", node.port)
             node.options["node.advertise"] = forwarder.address
@@ -337,7 +337,7 @@ def what_a_stopped_node_misses_is_dropped_where_the_topic_says_so():
     count = 100000
     # Who is parked would be for ten minutes.
     options = {"cluster.stable_after_ms": 3600000, "link.stall_ms": 600000}
-    with cluster(**options) as nodes:
+    with cluster(kind=PatientPuppets, **options) as nodes:
         a, b, c = nodes
         a.ask("spawn publisher")
         for node in nodes:

@@ -247,6 +247,14 @@ class Puppets(Node):
         return self.process.wait(seconds * SLOWNESS)
 
 
+class PatientPuppets(Puppets):
+    """Keeps its session with a stopped peer for an hour instead of a few seconds."""
+
+    def launch(self, flags, log):
+        self.prefix = ["env", "TROUPE_PUPPET_SILENT_MS=3600000"]
+        super().launch(flags, log)
+
+
 def hexed(name):
     """A topic, group or pattern as commands have it."""
     return (name.encode() if isinstance(name, str) else name).hex()
