@@ -72,8 +72,8 @@ static void prepare(void)
     lobby.options.session.framing = (troupe_framing_t)TROUPE_FRAMING_INIT;
 }
 
-/* A client at 127.0.0.`host`. */
-static int client_at(uint8_t host)
+/* A client at 127.0.0.0 + `host`. */
+static int client_at(uint32_t host)
 {
     trp_sockaddr_t place;
     struct sockaddr_in from = {.sin_family = AF_INET};
@@ -179,12 +179,13 @@ static void a_flood_takes_no_place_of_who_goes_on_talking(void)
     lobby.options.replaces_silent = true;
     lobby_start(&lobby);
     int client = client_at(1);
+    check_count_of(client, ++said);
     for (uint32_t i = 1; i <= len; i++) {
-        int forged = client_at((uint8_t)(2 + i % 250));
+        int forged = client_at(1 + i);
         CHECK_TRUE(udp_send(forged, "c", 1));
         (void)close(forged);
         if (i % 20 == 0) {
-            REQUIRE(CHECK_EVENTUALLY(lobby_info(&lobby).accepted + lobby_info(&lobby).refused >= i,
+            REQUIRE(CHECK_EVENTUALLY(lobby_info(&lobby).accepted + lobby_info(&lobby).refused > i,
                                      STAGE_PATIENCE_MS));
             check_count_of(client, ++said);
         }
