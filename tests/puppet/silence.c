@@ -18,6 +18,7 @@ troupe_err_t wrap_link_create(const trp_link_options_t *options,
 troupe_err_t wrap_link_create(const trp_link_options_t *options, trp_link_t **ret_link)
 {
     trp_link_options_t changed = *options;
+    /* NOLINTNEXTLINE(concurrency-mt-unsafe): nothing changes the environment. */
     const char *text = getenv("TROUPE_PUPPET_SILENT_MS");
     if (text != NULL) {
         changed.silent_ms = (uint32_t)strtoul(text, NULL, 10);

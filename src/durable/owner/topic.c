@@ -32,21 +32,15 @@ typedef struct topic_mark {
 
 static topic_mark_t *topic_find_mark(const trp_durable_topic_t *topic, uint64_t producer)
 {
-    topic_mark_t *mark = NULL;
     const uint64_t *value = trp_map_find(&topic->marks_by_id, producer);
-    if (value != NULL) {
-        memcpy((void *)&mark, value, sizeof(topic_mark_t *));
-    }
-    return mark;
+    return value != NULL ? (topic_mark_t *)(uintptr_t)*value : NULL;
 }
 
 /* NULL: no memory. */
 static topic_mark_t *topic_add_mark(trp_durable_topic_t *topic, uint64_t producer)
 {
-    uint64_t value = 0;
     topic_mark_t *mark = trp_calloc(1, sizeof(*mark));
-    memcpy(&value, (const void *)&mark, sizeof(topic_mark_t *));
-    if (mark == NULL || trp_map_put(&topic->marks_by_id, producer, value) != TROUPE_OK) {
+    if (mark == NULL || trp_map_put(&topic->marks_by_id, producer, (uintptr_t)mark) != TROUPE_OK) {
         trp_free(mark);
         return NULL;
     }
