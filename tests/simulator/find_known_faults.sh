@@ -10,6 +10,20 @@ cd "$(dirname "$0")/../.."
 source scripts/lib/common.sh
 readonly copy=$PWD/build/known-faults
 readonly build=$copy/build/sim
+readonly seeds=2000
+
+# find_failure INVARIANT: goes on after a seed that fails otherwise, because one fault can break several invariants.
+find_failure() {
+    local seed=0 report
+    while [ "$seed" -lt "$seeds" ]; do
+        report=$("$build/tests/troupe-sim" --from $((seed + 1)) --count $((seeds - seed)) --failures 1) && return 1
+        sed -n '/FAILED\|^shrunk/p' <<<"$report"
+        grep -qE "FAILED ($1) " <<<"$report" && return 0
+        seed=$(sed -nE '/^seed [0-9]+ FAILED/{s/^seed ([0-9]+).*/\1/p;q}' <<<"$report")
+        [ -n "$seed" ] || return 1
+    done
+    return 1
+}
 
 rm -rf "$copy"
 mkdir -p "$copy"
@@ -22,10 +36,8 @@ for patch in tests/simulator/known_faults/*.patch; do
     echo "== $(head -n 1 "$patch")"
     quietly patch -d "$copy" -p1 -i "$PWD/$patch"
     build_targets "$build" troupe-sim
-    report=$("$build/tests/troupe-sim" --from 1 --count 2000 --failures 1) || true
-    sed -n '/FAILED\|^shrunk/p' <<<"$report"
-    if ! grep -qE "FAILED ($invariant) " <<<"$report"; then
-        echo "MISSED: the first failure should be one of $invariant"
+    if ! find_failure "$invariant"; then
+        echo "MISSED: no seed breaks $invariant"
         missed=$((missed + 1))
     fi
     quietly patch -d "$copy" -p1 -R -i "$PWD/$patch"
