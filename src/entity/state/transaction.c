@@ -264,10 +264,12 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
         troupe_body_unref(&body);
         return TROUPE_EOVERLOAD;
     }
-    trp_copy(trp_message_payload(message), is_shared ? (const void *)&body : out->data, size);
     if (is_shared) {
+        memcpy(trp_message_payload(message), (const void *)&body, sizeof(trp_body_t *));
         message->flags |= TRP_MESSAGE_SHARED;
         message->size = trp_body_weight(body);
+    } else {
+        trp_copy(trp_message_payload(message), out->data, out->size);
     }
     message->type = out->is_system ? 0 : out->type;
     message->sender = out->sender.id;

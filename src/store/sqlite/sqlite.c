@@ -32,7 +32,7 @@ static const char *const sqlite_migrations[] = {
 /* The statements from 1 on are those of troupe_store_op_t. */
 typedef enum sqlite_statement {
     SQLITE_SQL_FENCE,
-    SQLITE_SQL_CELLS = TROUPE_STORE_FREE + TROUPE_STORE_CELLS,
+    SQLITE_SQL_CELLS = TROUPE_STORE_FREE + 1,
     SQLITE_SQL_LOG,
     SQLITE_SQL_DUE,
     SQLITE_SQL_TURN,
