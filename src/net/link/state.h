@@ -151,6 +151,7 @@ struct trp_link {
     trp_bulk_budget_t budget;
     trp_connection_slots_t connection_slots; /* Inbound TCP connections. */
     trp_timer_t connection_slots_timer, reserve_timer, intake_timer;
+    uint32_t intake_reads; /* Messages to read before unverified connections are checked again. */
     trp_log_limit_t log_limit; /* For debug lines. */
     trp_log_budget_t log_budgets[TRP_LINK_LOG_SUBJECTS];
     trp_log_budget_t log_budget; /* Of all subjects together. */

@@ -409,6 +409,7 @@ bool trp_receive_run(trp_link_t *link, size_t budget)
         (void)zmq_msg_init(&parts.frame);
         (void)zmq_msg_init(&parts.bytes);
         bool is_there = receive_parts(link, &parts);
+        link->intake_reads = is_there && link->intake_reads > 0 ? link->intake_reads - 1 : 0;
         if (is_there) {
             taken += receive_cost(&parts);
             receive_message(link, &parts);

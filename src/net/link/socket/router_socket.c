@@ -172,14 +172,23 @@ static void router_on_reserve_timer(trp_link_t *link, void *owner)
     (void)router_restock(link);
 }
 
-/* With many unverified connections the checks are rarer, so that they take a bounded share of the thread. */
+/* With many unverified connections the checks are rarer, so that they take a bounded share of the thread.
+ *
+ * Between two checks, the first message of each connection must be read, because it may be a WELCOME. The ROUTER takes
+ * one message from each connection in turn, so two such turns are enough, or reading until nothing is left. */
 static void router_on_intake_timer(trp_link_t *link, void *owner)
 {
     (void)owner;
+    const uint64_t interval = trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS);
+    if (link->intake_reads > 0) {
+        trp_timer_set(link, &link->intake_timer, interval);
+        return;
+    }
     trp_router_take_events(link); /* A descriptor may be another's by now. */
     uint32_t len = trp_connection_slots_check(&link->connection_slots, &link->listener_fd);
     if (len > 0) {
-        uint64_t interval = trp_clock_from_ms(TRP_LINK_UNVERIFIED_CHECK_MS);
+        trp_zmq_refresh(link->router);
+        link->intake_reads = 2 * link->connection_slots.len;
         trp_timer_set(link, &link->intake_timer, interval * (1 + len / ROUTER_CHECKS_MAX));
     }
 }

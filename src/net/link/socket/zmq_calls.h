@@ -24,6 +24,15 @@ static inline bool trp_zmq_receive(zmq_msg_t *part, void *socket)
     return true;
 }
 
+/* Makes the socket see its new connections. While it has messages to give, it does that only now and then. */
+static inline void trp_zmq_refresh(void *socket)
+{
+    int events = 0;
+    size_t size = sizeof(events);
+    while (zmq_getsockopt(socket, ZMQ_EVENTS, &events, &size) != 0 && errno == EINTR) {
+    }
+}
+
 /* Sends a copy of one part, without waiting. */
 static inline bool trp_zmq_send(void *socket, const void *data, size_t size, int flags)
 {
