@@ -37,8 +37,9 @@ troupe_err_t trp_redis_server_set_login(trp_redis_server_t *server, const char *
 /* An empty part is left unset. */
 static troupe_err_t url_take_part(char **field, char *text)
 {
-    size_t size = strlen(text);
-    if (trp_text_percent_decode(text, size, text, size, &size) != TROUPE_OK ||
+    const size_t encoded = strlen(text);
+    size_t size = 0;
+    if (trp_text_percent_decode(text, encoded, text, encoded, &size) != TROUPE_OK ||
         memchr(text, '\0', size) != NULL) {
         return TROUPE_EINVAL;
     }

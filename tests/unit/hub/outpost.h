@@ -185,7 +185,9 @@ static inline const char *outpost_next_data(const outpost_t *outpost)
 static inline char *json_of_size(size_t size)
 {
     char *json = calloc(1, size + 1);
-    REQUIRE_NOT_NULL(json);
+    if (json == NULL) {
+        abort();
+    }
     memset(json, 'x', size);
     json[0] = json[size - 1] = '"';
     return json;
