@@ -49,14 +49,14 @@ CLAIM, PORTS = claim_ports()
 
 
 def free_ports(count):
-    """Different ones."""
+    """Different ones, in ascending order: the first node of a fleet wins ties, as it has the lowest address."""
     ports = set()
     while len(ports) < count:
         port = next(PORTS)
         with socket.socket() as probe, contextlib.suppress(OSError):
             probe.bind(("127.0.0.1", port))
             ports.add(port)
-    return list(ports)
+    return sorted(ports)
 
 
 def free_port():
