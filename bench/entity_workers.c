@@ -85,7 +85,9 @@ int bench_entity_store_worker(int fd)
     bench_engine_t engine;
     /* The worker outlives its parent, to clean up. The server must not inherit the order socket. */
     (void)prctl(PR_SET_PDEATHSIG, 0);
+    (void)signal(SIGHUP, SIG_IGN);
     (void)signal(SIGINT, SIG_IGN);
+    (void)signal(SIGTERM, SIG_IGN);
     (void)fcntl(fd, F_SETFD, FD_CLOEXEC);
     (void)snprintf(folder, sizeof(folder), "%s/troupe-bench-XXXXXX",
                    parent != NULL ? parent : "/var/tmp");
