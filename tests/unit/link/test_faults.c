@@ -249,7 +249,7 @@ static void large_bodies_do_not_delay_the_control_lane(void)
     stage_post(&faults.a.stage, a, scene_send_burst, &bulk.plan);
     stage_post(&faults.a.stage, other, scene_send_burst, &small.plan);
     uint64_t worst = 0;
-    uint64_t end = check_now_ms() + 60000;
+    uint64_t end = check_now_ms() + 60000 * check_slowness();
     while (atomic_load(&bulk.ledger.total) < len && check_now_ms() < end) {
         uint64_t rtt = faults_rtt(&faults);
         worst = rtt > worst ? rtt : worst;

@@ -565,7 +565,7 @@ static void a_client_that_reads_no_errors_is_not_sent_more_than_it_may(void)
         memcpy(block + size, "\x02\x00\x00\x00\x99\x99", 6);
     }
     troupe_protocol_info_t info = {.size = sizeof(info)};
-    uint64_t end = check_now_ms() + 60000;
+    uint64_t end = check_now_ms() + 60000 * check_slowness();
     while (info.answers_lost == 0 && check_now_ms() < end) {
         REQUIRE(client_write(client, block, size));
         REQUIRE_OK(troupe_protocol_get(protocol, &info));
