@@ -8,7 +8,8 @@
 set -euo pipefail
 readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
 seeds=8
-[ "${TROUPE_TEST_FULL:-0}" = 0 ] || seeds=200
+# A sanitizer has its own heap, so more seeds would prove nothing about glibc's.
+[ "${TROUPE_TEST_FULL:-0}" = 0 ] || [ -n "${TROUPE_TEST_SANITIZER:-}" ] || seeds=200
 
 # hashes FILL ARGUMENT...: glibc fills a block only if it does not come from the thread's cache.
 hashes() {

@@ -8,12 +8,14 @@ set -euo pipefail
 readonly program=$TROUPE_BUILD_DIR/tests/troupe-sim
 seeds=40
 schedules=3
-if [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
-    seeds=1000
-    schedules=30
-elif [ -n "${TROUPE_TEST_SANITIZER:-}" ]; then
+# A seed takes seconds under a sanitizer.
+if [ -n "${TROUPE_TEST_SANITIZER:-}" ]; then
     seeds=16
     schedules=1
+    [ "${TROUPE_TEST_FULL:-0}" = 0 ] || seeds=100
+elif [ "${TROUPE_TEST_FULL:-0}" != 0 ]; then
+    seeds=1000
+    schedules=30
 fi
 
 "$program" --from "${TROUPE_SIM_SEED:-1}" --count "$seeds"
