@@ -73,6 +73,48 @@ static void who_follows_takes_the_leader_s_choice_and_matches_the_other_anew(voi
     finish();
 }
 
+/* The restarted peer refuses that connection, so it would wait for an answer until its handshake timed out. */
+static void a_connection_for_an_earlier_incarnation_is_no_partner(void)
+{
+    puppet_open(&puppet, HIGH);
+    pair_open(&end, LOW);
+    CHECK_OK(trp_link_dial(end.link, puppet.address, HIGH - 1));
+    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_HELLO).pair.echo, 0);
+    uint32_t one = puppet_hello(&puppet, end.link, 77, 0);
+    puppet_frame_t hello = puppet_hear(&puppet, TRP_FRAME_HELLO);
+    CHECK_EQ_U64(hello.pair.echo, 77);
+    puppet_welcome(&puppet, one, 77, hello.pair.nonce);
+    CHECK_TRUE(is_standing(one));
+    finish();
+}
+
+static void a_hangup_leaves_the_peer_its_partner(void)
+{
+    uint64_t ours = begin(LOW, HIGH);
+    uint32_t one = puppet_hello(&puppet, end.link, 77, 0);
+    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_WELCOME).pair.echo, 77);
+    trp_link_hangup(end.link, puppet.address);
+    /* Commands run in order, so the HELLO of this dial shows that the hangup is done. */
+    CHECK_OK(trp_link_dial(end.link, puppet.address, HIGH - 1));
+    (void)puppet_hear(&puppet, TRP_FRAME_HELLO);
+    puppet_welcome(&puppet, one, 77, ours);
+    CHECK_TRUE(is_standing(one));
+    finish();
+}
+
+/* The partner fails because the puppet does not answer it in time. */
+static void a_peer_whose_partner_fails_is_dialled_back(void)
+{
+    (void)begin(LOW, HIGH);
+    uint32_t one = puppet_hello(&puppet, end.link, 77, 0);
+    CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_WELCOME).pair.echo, 77);
+    puppet_frame_t hello = puppet_hear(&puppet, TRP_FRAME_HELLO);
+    CHECK_EQ_U64(hello.pair.echo, 77);
+    puppet_welcome(&puppet, one, 77, hello.pair.nonce);
+    CHECK_TRUE(is_standing(one));
+    finish();
+}
+
 static void a_peer_that_believes_in_another_session_hears_of_it(void)
 {
     uint64_t ours = begin(LOW, HIGH);
@@ -197,6 +239,9 @@ static void attempts_to_dial_back_are_bounded(void)
 static const check_case_t cases[] = {
     CHECK_CASE(the_leader_s_choice_holds_though_the_peer_answers_twice),
     CHECK_CASE(who_follows_takes_the_leader_s_choice_and_matches_the_other_anew),
+    CHECK_CASE(a_connection_for_an_earlier_incarnation_is_no_partner),
+    CHECK_CASE(a_hangup_leaves_the_peer_its_partner),
+    CHECK_CASE(a_peer_whose_partner_fails_is_dialled_back),
     CHECK_CASE(a_peer_that_believes_in_another_session_hears_of_it),
     CHECK_CASE(a_better_pair_takes_over),
     CHECK_CASE(a_good_bye_on_the_pair_before_is_heard),

@@ -294,6 +294,15 @@ static void handshake_match(trp_link_t *link, trp_in_t *in)
     }
 }
 
+void trp_handshake_match_again(trp_link_t *link, uint64_t nonce)
+{
+    trp_in_t *in = trp_inbound_find_nonce(link, nonce);
+    if (in != NULL && in->session == 0 && !link->is_ending &&
+        trp_peer_state(in->peer) != TRP_LINK_DEAD) {
+        handshake_match(link, in);
+    }
+}
+
 /* The pair is a session from now on. Who does not lead may have had the connection in mind for another of
  * the peer's, which needs a new partner then. */
 static void handshake_prove(trp_link_t *link, trp_outbound_t *conn, trp_in_t *in,
@@ -516,7 +525,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
     if (refusal.uid == link->options.uid) {
         if (dial != NULL) {
             trp_events_dialled(link, dial->address, link->options.uid);
-            trp_dial_hang_up(link, dial); /* Closes the connection. */
+            trp_dial_hang_up(link, dial);
         }
         return;
     }
@@ -525,7 +534,7 @@ void trp_handshake_refused(trp_link_t *link, trp_outbound_t *conn, trp_view_t fr
         dial->told = NULL;
         trp_dial_note_failure(link, dial, refusal.reason, refusal.text);
     }
-    trp_outbound_close(link, conn);
+    trp_outbound_abandon(link, conn);
     if (refusal.reason == TROUPE_ENODE && expect != 0 && refusal.uid != expect) {
         handshake_lost_incarnation(link, expect);
     } else if (dial != NULL) {

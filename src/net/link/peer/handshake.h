@@ -33,6 +33,8 @@ troupe_err_t trp_handshake_welcome(trp_link_t *link, trp_outbound_t *conn, trp_s
                                    uint64_t echo);
 /* Tells the peer that it can't be dialled back on `conn`. */
 void trp_handshake_unreachable(trp_link_t *link, const trp_outbound_t *conn, const char *why);
+/* Finds a new partner for the peer's connection with that nonce, if it still waits for one. */
+void trp_handshake_match_again(trp_link_t *link, uint64_t nonce);
 
 /* Tells a peer, on its own connection, that its session doesn't stand here any more, or (EFULL) that its
  * handshake is given up. */

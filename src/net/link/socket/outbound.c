@@ -126,6 +126,7 @@ static void outbound_resolve(trp_link_t *link, trp_outbound_t *conn)
     if (outbound_leads_here(link, conn)) {
         trp_events_dialled(link, conn->address, link->options.uid);
         trp_dial_hang_up(link, conn->dial);
+        trp_outbound_close(link, conn); /* Even if a peer that claims this address waits for it. */
         return;
     }
     err = outbound_connect(link, conn);
@@ -248,6 +249,16 @@ void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn)
     trp_list_push_back(&link->graveyard, &conn->link);
 }
 
+void trp_outbound_abandon(trp_link_t *link, trp_outbound_t *conn)
+{
+    /* A dial-back is not repeated: the peer would keep this node dialling an address that fails. */
+    uint64_t partner = conn->dial != NULL ? conn->partner : 0;
+    trp_outbound_close(link, conn);
+    if (partner != 0) {
+        trp_handshake_match_again(link, partner);
+    }
+}
+
 void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer)
 {
     TRP_LIST_FOREACH_SAFE (at, &link->conns) {
@@ -309,7 +320,7 @@ void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reas
     if (dial == NULL && conn->peer != NULL) {
         trp_handshake_unreachable(link, conn, text);
     }
-    trp_outbound_close(link, conn);
+    trp_outbound_abandon(link, conn);
     if (dial != NULL) {
         trp_dial_later(link, dial);
     }
@@ -340,7 +351,8 @@ trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
     TRP_LIST_FOREACH (at, &link->conns) {
         trp_outbound_t *conn = TRP_CONTAINER_OF(at, trp_outbound_t, link);
         if (conn->partner == 0 && trp_outbound_leads_to(conn, address) &&
-            (conn->peer == NULL || conn->peer == peer)) {
+            (conn->peer == NULL || conn->peer == peer) &&
+            (conn->expect == 0 || conn->expect == peer->uid)) {
             return conn;
         }
     }
@@ -509,7 +521,7 @@ void trp_dial_later(trp_link_t *link, trp_dial_t *dial)
     }
 }
 
-/* Gives up the attempt that is on. */
+/* Gives up the current attempt. If the peer waits for it as a partner, it goes on as a dial-back. */
 static void dial_drop(trp_link_t *link, trp_dial_t *dial)
 {
     trp_outbound_t *conn = dial->conn;
@@ -518,7 +530,7 @@ static void dial_drop(trp_link_t *link, trp_dial_t *dial)
     }
     dial->conn = NULL;
     conn->dial = NULL;
-    if (!conn->is_session) {
+    if (conn->partner == 0) {
         trp_outbound_close(link, conn);
     }
 }

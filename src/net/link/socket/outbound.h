@@ -34,6 +34,8 @@ troupe_err_t trp_outbound_open(trp_link_t *link, const trp_outbound_plan_t *plan
 /* Closes its sockets; it is freed at the end of the round. Its dial, if any, is not told. */
 void trp_outbound_close(trp_link_t *link, trp_outbound_t *conn);
 void trp_outbound_close_peer(trp_link_t *link, const trp_peer_t *peer);
+/* Closes a failed attempt. If a dial made it and the peer waits for it as a partner, the peer gets another. */
+void trp_outbound_abandon(trp_link_t *link, trp_outbound_t *conn);
 /* Frees those that were closed. */
 void trp_outbound_bury(trp_link_t *link);
 
@@ -42,7 +44,7 @@ void trp_outbound_bury(trp_link_t *link);
 void trp_outbound_fail(trp_link_t *link, trp_outbound_t *conn, troupe_err_t reason,
                        const char *text);
 
-/* The open connection with that nonce, or the first to that address that is nobody's partner yet. */
+/* The open connection with that nonce, or the first to that address that could become the peer's partner. */
 trp_outbound_t *trp_outbound_find(trp_link_t *link, uint64_t nonce);
 trp_outbound_t *trp_outbound_find_free(trp_link_t *link, const char *address,
                                        const trp_peer_t *peer);

@@ -55,7 +55,7 @@ static bool outbound_try_next_key(trp_link_t *link, trp_outbound_t *conn)
         return false;
     }
     dial->keys_failed += 1;
-    trp_outbound_close(link, conn);
+    trp_outbound_abandon(link, conn);
     if (dial->keys_failed % OUTBOUND_KEYS_AT_ONCE == 0) {
         trp_dial_later(link, dial);
     } else {
