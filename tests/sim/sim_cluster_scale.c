@@ -187,9 +187,10 @@ static void a_node_that_hears_nothing_causes_no_storm(void)
     world_run(&world, 60 * WORLD_S);
     /* An idle node sends four messages a second, and the whole minute has less than twice as many. */
     CHECK_LE_U64(deafness.sent, len * 2 * 4 * 60);
-    for (size_t i = 0; i < len; i++) {
-        CHECK_EQ_U64(world.processes[i].downed, i == 13 ? len - 1 : 0);
-    }
+    /* All remove it, but gossip may bring one of them the removal before the verdict. */
+    CHECK_EQ_U64(world.counts.removed, len - 1);
+    CHECK_GT_U64(world.processes[13].downed, len * 9 / 10);
+    CHECK_EQ_U64(world.counts.down, world.processes[13].downed);
     trp_sim_heal(world.sim);
     world.filter = NULL;
     CHECK(world_settle(&world, len, 30 * WORLD_S));
@@ -258,23 +259,28 @@ static bool lose_all_pings(world_t *world, size_t index, const trp_output_t *out
            sent_type(output) != TRP_WIRE_PING;
 }
 
+static void run_without_pings(uint64_t seed, size_t len)
+{
+    world_t world;
+    start(&world, seed, len, len);
+    world.filter = lose_all_pings;
+    world_run(&world, 300 * WORLD_S);
+    nobody_changed_state(&world);
+    /* Process 1 and each other process warn of each other, once. */
+    CHECK_GE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], len - 1);
+    CHECK_LE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));
+    world.filter = NULL;
+    CHECK(world_settle(&world, len, 30 * WORLD_S));
+    world_fini(&world);
+}
+
 static void a_member_whose_probes_all_fail_while_gossip_passes_stays_up_with_a_warning(void)
 {
     static const size_t lens[] = {2, 3, 5, 20};
     for (size_t i = 0; i < TRP_ARRAY_LEN(lens) * check_count(2, 20); i++) {
-        size_t len = lens[i % TRP_ARRAY_LEN(lens)];
-        world_t world;
-        start(&world, base_seed() + i, len, len);
-        world.filter = lose_all_pings;
-        world_run(&world, 300 * WORLD_S);
-        nobody_changed_state(&world);
-        /* Process 1 and each other process warn of each other, once. */
-        CHECK_GE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], len - 1);
-        CHECK_LE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));
-        world.filter = NULL;
-        CHECK(world_settle(&world, len, 30 * WORLD_S));
-        world_fini(&world);
+        run_without_pings(base_seed() + i, lens[i % TRP_ARRAY_LEN(lens)]);
     }
+    run_without_pings(449828392, 5); /* Random gossip alone would miss the suspect here. */
 }
 
 static void a_member_whose_answers_come_late_stays_up_with_a_warning(void)
@@ -291,7 +297,9 @@ static void a_member_whose_answers_come_late_stays_up_with_a_warning(void)
         world_run(&world, 240 * WORLD_S);
         nobody_changed_state(&world);
         CHECK_EQ_U64(world.counts.notes[TRP_NOTE_SUSPECT], 0);
-        CHECK_EQ_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));
+        /* Of two members that share their probes, one may never ping. */
+        CHECK_GE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], len - 1);
+        CHECK_LE_U64(world.counts.notes[TRP_NOTE_PROBES_FAIL], 2 * (len - 1));
         world_kill(&world, 1, true); /* Its crash is still found. */
         CHECK(world_settle(&world, len - 1, 30 * WORLD_S));
         world_fini(&world);

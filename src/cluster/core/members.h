@@ -66,7 +66,7 @@ typedef struct trp_member {
     uint64_t suspect_until;
     uint64_t confirmed_by[TRP_CONFIRM_MAX];
     uint32_t confirmed_len;
-    bool was_asked; /* It was pinged to refute the present suspicion. */
+    bool was_asked; /* It was asked to refute the present suspicion. */
 } trp_member_t;
 
 typedef struct trp_members {

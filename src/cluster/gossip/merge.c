@@ -6,6 +6,7 @@
 #include "cluster/gossip/merge.h"
 
 #include "base/assert.h"
+#include "cluster/core/send.h"
 #include "cluster/core/view.h"
 #include "cluster/gossip/suspicion.h"
 #include "cluster/membership/voter_set.h"
@@ -89,11 +90,16 @@ static void merge_status(trp_cluster_core_t *core, uint64_t from, const trp_item
     merge_unknown(core, from, item);
 }
 
-static void merge_suspect(trp_cluster_core_t *core, const trp_item_t *item)
+static void merge_suspect(trp_cluster_core_t *core, uint64_t from, const trp_item_t *item)
 {
     trp_member_t *member = trp_members_find(&core->members, item->uid);
     if (member != NULL && item->by != 0) {
         trp_suspicion_confirm(core, member, item->incarnation, item->by, true);
+    }
+    /* A member that brings its own suspicion of this node gets the refutation directly. */
+    if (member == core->self && item->by == from) {
+        const trp_wire_t gossip = {.type = TRP_WIRE_GOSSIP};
+        (void)trp_gossip_send_self(core, from, &gossip);
     }
 }
 
@@ -105,7 +111,7 @@ static void merge_item(trp_cluster_core_t *core, uint64_t from, const trp_item_t
         merge_status(core, from, item);
         break;
     case TRP_ITEM_SUSPECT:
-        merge_suspect(core, item);
+        merge_suspect(core, from, item);
         break;
     case TRP_ITEM_PROPOSED:
         trp_voters_on_proposed(core, from, &item->change);

@@ -32,11 +32,16 @@ static uint64_t suspicion_scale(size_t len)
     return len <= power ? scale : scale + 1000 * (len - power) / (power * 9);
 }
 
+static uint64_t suspicion_shortest(uint64_t base, size_t live_len)
+{
+    return base * suspicion_scale(live_len) / 1000;
+}
+
 uint64_t trp_suspicion_time(uint64_t base, size_t live_len, size_t reachable_len,
                             size_t confirmed_len)
 {
     TRP_ASSERT(confirmed_len > 0);
-    uint64_t shortest = base * suspicion_scale(live_len) / 1000;
+    uint64_t shortest = suspicion_shortest(base, live_len);
     uint64_t longest = shortest * SUSPICION_MAX_FACTOR;
     size_t expected = reachable_len;
     size_t further = confirmed_len - 1;
@@ -55,11 +60,15 @@ static bool suspicion_is_confirmed_by(const trp_member_t *member, uint64_t by)
     return false;
 }
 
-/* When the next step of a suspicion is due: the ping at half of its time, or its end. */
-static uint64_t suspicion_due_at(const trp_member_t *member)
+/* When the next step of a suspicion is due: asking the member, or the end. Confirmations can cut the
+ * time to the shortest at any moment, so the member is asked at half of that. */
+static uint64_t suspicion_due_at(const trp_cluster_core_t *core, const trp_member_t *member)
 {
-    uint64_t time = member->suspect_until - member->suspect_since;
-    return member->suspect_since + (member->was_asked ? time : time / 2);
+    if (member->was_asked) {
+        return member->suspect_until;
+    }
+    return member->suspect_since +
+           suspicion_shortest(core->timings.suspicion, (size_t)core->totals.live_len) / 2;
 }
 
 /* Works all deadlines out anew: a new suspect is also one voice less for the others. */
@@ -78,8 +87,8 @@ static void suspicion_reckon(trp_cluster_core_t *core)
         member->suspect_until =
             member->suspect_since + trp_suspicion_time(core->timings.suspicion, live_len,
                                                        reachable_len, member->confirmed_len);
-        if (suspicion_due_at(member) < core->detector.suspicion_at) {
-            core->detector.suspicion_at = suspicion_due_at(member);
+        if (suspicion_due_at(core, member) < core->detector.suspicion_at) {
+            core->detector.suspicion_at = suspicion_due_at(core, member);
         }
     }
 }
@@ -123,16 +132,20 @@ void trp_suspicion_confirm(trp_cluster_core_t *core, trp_member_t *member, uint3
 }
 
 /* Gossip may not have brought the suspicion to the member, or its refutation back. Its next probe may
- * be minutes away, so it is asked directly before the time runs out. */
+ * be minutes away, so it is asked directly before the time runs out. This is no ping, because lost pings may
+ * be the reason for the suspicion. */
 static void suspicion_ask(trp_cluster_core_t *core, trp_member_t *member)
 {
-    trp_wire_t ping = {.type = TRP_WIRE_PING,
-                       .seq = core->detector.next_seq,
-                       .uid = member->uid,
-                       .incarnation = member->incarnation};
-    core->detector.next_seq++;
+    const trp_wire_t gossip = {.type = TRP_WIRE_GOSSIP};
+    const trp_item_t item = {.kind = TRP_ITEM_SUSPECT,
+                             .uid = member->uid,
+                             .incarnation = member->incarnation,
+                             .by = core->self->uid};
     member->was_asked = true;
-    (void)trp_gossip_send_news(core, member->uid, &ping, 0);
+    trp_items_clear(&core->items);
+    if (trp_items_add(&core->items, &item, TRP_ITEMS_SIZE_MAX)) {
+        (void)trp_gossip_send(core, member->uid, &gossip, &core->items);
+    }
 }
 
 static void suspicion_expire(trp_cluster_core_t *core, trp_member_t *member)
@@ -162,10 +175,10 @@ void trp_suspicion_tick(trp_cluster_core_t *core)
             suspicion_expire(core, member);
             continue;
         }
-        if (suspicion_due_at(member) <= core->time.now) {
+        if (suspicion_due_at(core, member) <= core->time.now) {
             suspicion_ask(core, member);
         }
-        next = suspicion_due_at(member) < next ? suspicion_due_at(member) : next;
+        next = suspicion_due_at(core, member) < next ? suspicion_due_at(core, member) : next;
     }
     core->detector.suspicion_at = next;
 }
