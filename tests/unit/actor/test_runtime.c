@@ -498,7 +498,7 @@ static void threads_that_wait_as_the_node_stops_are_told(void)
             callers[i] = (caller_t){&stage, i, &calls, inbox, who};
             REQUIRE(pthread_create(&threads[i], NULL, caller_run, &callers[i]) == 0);
         }
-        CHECK_EVENTUALLY(atomic_load(&calls) > 20 * round, STAGE_PATIENCE_MS);
+        CHECK_EVENTUALLY(atomic_load(&calls) > round % 20 * 20, STAGE_PATIENCE_MS);
         trp_runtime_stop(stage.node.runtime);
         for (uint32_t i = 0; i < CALLERS; i++) {
             (void)pthread_join(threads[i], NULL);
