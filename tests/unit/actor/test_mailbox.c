@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/scheduler/dispatcher.h"
 #include "support/runtime.h"
 
 #define MIB ((size_t)1024 * 1024)
@@ -72,6 +73,8 @@ static troupe_err_t send_batch(troupe_actor_t *self, probe_t *probe, void *argum
         memcpy(body, &number, sizeof(number));
         CHECK_OK(troupe_tell(self, sink_ref, TROUPE_TYPE_BYTES, body, batch->size));
     }
+    /* Otherwise the last ones could still be here when the test lets the sink go on. */
+    (void)trp_channel_set_flush(&self->dispatcher->channel_set);
     return TROUPE_OK;
 }
 

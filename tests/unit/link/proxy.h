@@ -202,4 +202,18 @@ static inline void proxy_end(proxy_t *proxy)
     (void)close(proxy->listener);
 }
 
+/* For cases that need the kernel's counts of a connection's bytes. Says so if the case must be skipped. */
+static inline bool proxy_lacks_tcp_info(void)
+{
+    struct tcp_info info;
+    socklen_t size = sizeof(info);
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+    bool lacks = getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || size < sizeof(info);
+    (void)close(fd);
+    if (lacks) {
+        (void)printf("(skipped: no TCP_INFO here, as under qemu-user) ");
+    }
+    return lacks;
+}
+
 #endif

@@ -173,6 +173,9 @@ static size_t zmtp_flood(int fd)
 
 static void an_endless_message_of_an_unverified_peer_is_cut_off(void)
 {
+    if (proxy_lacks_tcp_info()) {
+        return;
+    }
     pair_end_t a;
     pair_open(&a, UID_A);
     CHECK_LT_U64(zmtp_flood(zmtp_connect(&a)), FLOOD_SIZE_MAX);
@@ -181,6 +184,9 @@ static void an_endless_message_of_an_unverified_peer_is_cut_off(void)
 
 static void an_endless_answer_of_a_dialled_address_is_cut_off(void)
 {
+    if (proxy_lacks_tcp_info()) {
+        return;
+    }
     pair_end_t a;
     char address[64];
     struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};

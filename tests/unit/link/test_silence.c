@@ -98,6 +98,9 @@ static void let_some_through(int from, int to)
 
 static void a_lane_on_which_tcp_moves_a_backlog_is_only_slow(void)
 {
+    if (proxy_lacks_tcp_info()) {
+        return;
+    }
     static char backlog[1 << 20];
     const int small = 4096;
     struct sockaddr_in at = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
