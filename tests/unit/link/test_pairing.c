@@ -35,6 +35,15 @@ static bool is_standing(uint32_t conn)
     return puppet_hear(&puppet, TRP_FRAME_PONG).sequence == 1234;
 }
 
+/* The link answers the puppet's connection with a new one of its own, and the two carry a session. */
+static void check_dialled_back(uint32_t conn, uint64_t nonce)
+{
+    puppet_frame_t hello = puppet_hear(&puppet, TRP_FRAME_HELLO);
+    CHECK_EQ_U64(hello.pair.echo, nonce);
+    puppet_welcome(&puppet, conn, nonce, hello.pair.nonce);
+    CHECK_TRUE(is_standing(conn));
+}
+
 /* ---- cases ----------------------------------------------------------------------------------- */
 
 static void the_leader_s_choice_holds_though_the_peer_answers_twice(void)
@@ -81,10 +90,7 @@ static void a_connection_for_an_earlier_incarnation_is_no_partner(void)
     CHECK_OK(trp_link_dial(end.link, puppet.address, HIGH - 1));
     CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_HELLO).pair.echo, 0);
     uint32_t one = puppet_hello(&puppet, end.link, 77, 0);
-    puppet_frame_t hello = puppet_hear(&puppet, TRP_FRAME_HELLO);
-    CHECK_EQ_U64(hello.pair.echo, 77);
-    puppet_welcome(&puppet, one, 77, hello.pair.nonce);
-    CHECK_TRUE(is_standing(one));
+    check_dialled_back(one, 77);
     finish();
 }
 
@@ -108,10 +114,7 @@ static void a_peer_whose_partner_fails_is_dialled_back(void)
     (void)begin(LOW, HIGH);
     uint32_t one = puppet_hello(&puppet, end.link, 77, 0);
     CHECK_EQ_U64(puppet_hear(&puppet, TRP_FRAME_WELCOME).pair.echo, 77);
-    puppet_frame_t hello = puppet_hear(&puppet, TRP_FRAME_HELLO);
-    CHECK_EQ_U64(hello.pair.echo, 77);
-    puppet_welcome(&puppet, one, 77, hello.pair.nonce);
-    CHECK_TRUE(is_standing(one));
+    check_dialled_back(one, 77);
     finish();
 }
 
