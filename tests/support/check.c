@@ -33,29 +33,26 @@ void check_begin_child(void)
     check_is_child = true;
 }
 
-static bool check_report_child(check_place_t place, bool held, const char *message)
+/* A check that holds takes no lock: the lock would order the threads, and hide their races from ThreadSanitizer. */
+static bool check_report(check_place_t place, bool held, const char *message)
 {
-    if (!held) {
+    if (held) {
+        return true;
+    }
+    if (check_is_child) {
         (void)fprintf(stderr, "%s:%d: in a child process: %s\n", place.file, place.line, message);
         _exit(1);
     }
-    return held;
-}
-
-static bool check_report(check_place_t place, bool held, const char *message)
-{
-    if (check_is_child) {
-        return check_report_child(place, held, message);
-    }
     (void)pthread_mutex_lock(&check_lock);
-    (void)CU_assertImplementation(held, (unsigned)place.line, message, place.file, "", CU_FALSE);
+    (void)CU_assertImplementation(CU_FALSE, (unsigned)place.line, message, place.file, "",
+                                  CU_FALSE);
     (void)pthread_mutex_unlock(&check_lock);
-    if (!held && place.fatal) {
+    if (place.fatal) {
         /* Once more and fatal, without the lock: it leaves by a long jump. */
         (void)CU_assertImplementation(CU_FALSE, (unsigned)place.line, "the case ends here",
                                       place.file, "", CU_TRUE);
     }
-    return held;
+    return false;
 }
 
 bool check_true(check_place_t place, bool held, const char *text)
