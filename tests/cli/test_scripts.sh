@@ -90,7 +90,7 @@ done
 
 ci 0 none nightly memory full-sanitizers
 has CALLS "ctest full=0 seed=42 --test-dir build/coverage"
-for preset in coverage tsan; do
+for preset in asan tsan; do
     has CALLS "cmake full=1 seed=42 --preset $preset"
     has CALLS "ctest full=1 seed=42 --test-dir build/$preset"
 done
