@@ -410,7 +410,8 @@ static troupe_err_t grow(troupe_actor_t *self, probe_t *probe)
         CHECK_OK(troupe_watch(self, ref));
         CHECK_OK(puppet_tell(self, ref, 1));
         CHECK_OK(troupe_ask(self, ref, TROUPE_TYPE_BYTES, NULL, 0, 3600000, puppet_reply, NULL));
-        CHECK_OK(troupe_timer_every(self, i, 1, TROUPE_TYPE_BYTES, NULL, 0));
+        /* With all at 1 ms, a slow build would only fire timers, and the tree would not grow. */
+        CHECK_OK(troupe_timer_every(self, i, 1 + number, TROUPE_TYPE_BYTES, NULL, 0));
         CHECK_OK(troupe_tell_selection(self, "/user/*/*", TROUPE_TYPE_BYTES, NULL, 0));
     }
     return TROUPE_OK;
