@@ -1,8 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The scheduler. A fiber is entered with setcontext, and from then on with _longjmp, which makes no
- * system call. */
+/* The scheduler. A fiber is entered with setcontext, and from then on with siglongjmp, which makes
+ * no system call without a saved mask. ThreadSanitizer does not see _longjmp: with it, its record of
+ * a fiber's stack would grow by a frame at each switch. */
 
 #undef _FORTIFY_SOURCE /* Its longjmp refuses to jump to another stack. */
 
@@ -53,7 +54,7 @@ typedef struct fiber {
     void *stack; /* Its lowest address. */
     size_t stack_size;
     void *tsan;
-    jmp_buf jump;
+    sigjmp_buf jump;
 } fiber_t;
 
 typedef struct fiber_list {
@@ -151,13 +152,13 @@ static TRP_NOINLINE void fiber_enter(fiber_t *next, void **asan)
     if (is_new) {
         (void)setcontext(&fiber_scheduler.entry);
     }
-    _longjmp(next->jump, 1);
+    siglongjmp(next->jump, 1);
 }
 
 static TRP_NOINLINE void fiber_jump(fiber_t *self, fiber_t *next)
 {
     void *asan = NULL;
-    if (_setjmp(self->jump) == 0) {
+    if (sigsetjmp(self->jump, 0) == 0) {
         fiber_enter(next, self->has_ended ? NULL : &asan);
     }
     fiber_arrive(asan);

@@ -366,7 +366,24 @@ static void a_wait_without_end_aborts(void)
     end();
 }
 
+#ifdef TRP_TSAN
+uintptr_t __tsan_testonly_shadow_stack_current_size(void);
+
+/* Else reports have false frames, each allocation gets slower, and a long run overflows the record. */
+static void switches_leave_no_frames_in_thread_sanitizer(void)
+{
+    troupe_sim_t *sim = begin((troupe_sim_options_t){0});
+    uintptr_t frames = __tsan_testonly_shadow_stack_current_size();
+    troupe_sim_sleep(sim, 1000);
+    CHECK_EQ_U64(__tsan_testonly_shadow_stack_current_size(), frames);
+    end();
+}
+#endif
+
 static const check_case_t cases[] = {
+#ifdef TRP_TSAN
+    CHECK_CASE(switches_leave_no_frames_in_thread_sanitizer),
+#endif
     CHECK_CASE(a_crashed_node_is_removed_and_restarts_at_its_address),
     CHECK_CASE(a_stopped_node_leaves),
     CHECK_CASE(the_minority_of_a_partition_goes_down),
