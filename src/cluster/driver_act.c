@@ -128,14 +128,15 @@ static void act_event(trp_cluster_t *cluster, trp_dispatcher_t *d, const trp_out
     event.kind = (uint32_t)output->event;
     act_fill_member(cluster, output, &event.member);
     trp_event_log_add(&cluster->event_log, d, cluster->log, &event);
+    /* First, so that the routes to a node are gone when its asks fail, and a retry finds the successor. */
+    if (hooks->on_event != NULL) {
+        hooks->on_event(hooks->context, d, &event);
+    }
     /* Telling twice is telling once: who left was never down, and who is down is removed later. */
     bool is_gone =
         output->event == TROUPE_MEMBER_EVENT_DOWN || output->event == TROUPE_MEMBER_EVENT_REMOVED;
     if (is_gone && !event.member.is_self) {
         trp_runtime_node_down(cluster->runtime, output->uid, TROUPE_EUNREACHABLE);
-    }
-    if (hooks->on_event != NULL) {
-        hooks->on_event(hooks->context, d, &event);
     }
     trp_subscribers_tell(cluster, d, &event);
 }

@@ -122,9 +122,10 @@ static void a_broken_link_moves_nothing(void)
     scene_end();
 }
 
-static void an_ask_fails_with_its_owner_and_the_next_one_finds_the_successor(void)
+static void ask_twice_after_a_crash(uint64_t seed)
 {
     scene_prepare(3, false);
+    scene.options.seed = seed;
     scene_begin();
     const char *key = scene_key_on(2);
     const answer_t before = scene_do(0, key, "add?");
@@ -136,6 +137,14 @@ static void an_ask_fails_with_its_owner_and_the_next_one_finds_the_successor(voi
     CHECK_EQ_U64(after.count, 1);
     CHECK_GT_U64(after.epoch, before.epoch);
     scene_end();
+}
+
+/* Few schedules let the second ask come before the node has finished with the owner's end. */
+static void an_ask_fails_with_its_owner_and_the_next_one_finds_the_successor(void)
+{
+    for (uint64_t i = 0; i < check_count(60, 500); i++) {
+        ask_twice_after_a_crash(check_seed() + i);
+    }
 }
 
 static void large_mail_keeps_its_place_in_a_move(void)
