@@ -64,6 +64,7 @@ const char *read_fixture(const char *name);
     X(a_claim_needs_a_free_shard_and_its_epoch)                                                    \
     X(look_keeps_to_its_range)                                                                     \
     X(many_queries_are_answered_in_order)                                                          \
+    X(retention_removes_the_rows_of_a_long_topic)                                                  \
     X(a_batch_without_memory_changes_nothing)
 
 #define CONFORMANCE_DECLARE(name) void name(void);
