@@ -16,6 +16,7 @@
 
 #define NODES 24u
 #define RESTARTS_MAX 3u
+#define GUARDIAN_RESTARTS_MAX 10u /* The default of `restarts_max`. */
 
 typedef struct node {
     uint32_t parent; /* Itself: the root. */
@@ -144,8 +145,8 @@ static void model_apply(uint32_t index, troupe_directive_t directive)
 static void model_fail(uint32_t index)
 {
     node_t *node = &nodes[index];
-    if (node->parent == index) { /* The guardian restarts, and has had enough at its own bound. */
-        model_restart(index);
+    if (node->parent == index) { /* The guardian supervises the root. */
+        model_apply(index, ++node->restarts > GUARDIAN_RESTARTS_MAX ? TROUPE_STOP : TROUPE_RESTART);
         return;
     }
     node_t *parent = &nodes[node->parent];
