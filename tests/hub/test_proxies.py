@@ -104,7 +104,9 @@ def clients_are_told_apart(kind, is_tcp, **papers):
         with proxy(gate, kind, is_tcp) as front, Client(front, source="127.0.0.2", **secure).open("/", forged) as ann:
             with Client(front, source="127.0.0.3", **secure).open() as ben:
                 check([ann.call("test:echo", 1), ben.call("test:echo", 2)], [1, 2])
-                check([name.split(":")[0] for name in clients(gate)], ["127.0.0.2", "127.0.0.3"])
+                # A health check is a short session from the proxy's own address.
+                wait(20, "only the two clients are listed",
+                     lambda: [name.split(":")[0] for name in clients(gate)] == ["127.0.0.2", "127.0.0.3"])
             check(status(front, upgrade(), source="127.0.0.2", **secure), 429)
             check(status(front, b"GET /index.html HTTP/1.1\r\nHost: a\r\n\r\n", source="127.0.0.2", **secure), 200)
             assert re.search(r"client.disconnected peer=127.0.0.2:.*connections_per_address_max", gate.log())
