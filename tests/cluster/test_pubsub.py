@@ -11,6 +11,7 @@ import random
 import signal
 import sys
 import time
+import unittest.mock
 
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import FULL, Fleet, PatientPuppets, Puppets, hexed, quiet, run, wait  # noqa: E402
@@ -168,7 +169,9 @@ def nobody_is_seen(nodes, name):
 
 
 def ended_subscribers_leave_nothing_on_any_node():
-    with cluster() as nodes:
+    # AddressSanitizer delays the reuse of freed memory and of stack frames, which would look like a leak.
+    asan = os.environ.get("ASAN_OPTIONS", "") + ":quarantine_size_mb=0:detect_stack_use_after_return=0"
+    with unittest.mock.patch.dict(os.environ, ASAN_OPTIONS=asan), cluster() as nodes:
         a, b, c = nodes
         count = 1000
         names = max(a.ask("pubsub")["names"], 1)  # The keepers' path may not be counted yet.
