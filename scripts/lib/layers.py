@@ -7,7 +7,6 @@
 BELOW: dict[str, list[str]] = {
     "base": [],
     "contract": ["base"],
-    "sim": ["base"],
     "store": ["base"],
     "actor": ["base"],
     "net/link": ["base", "contract", "actor"],
@@ -20,7 +19,7 @@ BELOW: dict[str, list[str]] = {
     "rpc": ["base", "contract", "actor", "net/link", "net/gateway", "entity"],
     "hub": ["base", "contract", "actor", "net/gateway", "cluster", "pubsub"],
 }
-BELOW["node"] = [module for module in BELOW if module != "sim"]
+BELOW["node"] = list(BELOW)
 BELOW["testkit"] = ["base", "actor", "rpc"]
 
 
