@@ -87,6 +87,11 @@ TROUPE_API const char *troupe_config_warnings(const troupe_config_t *config);
 /* The options for troupe_node_create, valid as long as the configuration; sink and callbacks are the
  * caller's to set in a copy. */
 TROUPE_API const troupe_node_options_t *troupe_config_node_options(const troupe_config_t *config);
+/* The same with the program's `size`, so that a copy is valid with any later library. Since 0.3. */
+TROUPE_API const troupe_node_options_t *
+troupe_config_node_options_sized(const troupe_config_t *config, size_t size);
+#define troupe_config_node_options(config)                                                         \
+    troupe_config_node_options_sized(config, sizeof(troupe_node_options_t))
 /* Writes the value in force as text (secrets as "***"), and where it comes from. ENOENT, ETOOBIG. */
 TROUPE_API troupe_err_t troupe_config_get(const troupe_config_t *config, const char *key,
                                           char *ret_text, size_t capacity,

@@ -81,6 +81,7 @@ int trp_fake_sched_yield(void)
 }
 
 TRP_FAKE_FAILS(tgkill, ESRCH); /* It only asks whether a joined thread is gone. */
+TRP_FAKE_FAILS(process_vm_readv, ENOSYS);
 TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
 TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);

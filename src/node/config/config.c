@@ -276,6 +276,7 @@ void troupe_config_destroy(troupe_config_t **config)
     trp_buf_fini(&(*config)->errors);
     trp_buf_fini(&(*config)->warnings);
     trp_arena_fini(&(*config)->arena);
+    explicit_bzero(*config, sizeof(**config)); /* No mark may remain: see node_options.c. */
     trp_free(*config);
     *config = NULL;
 }
@@ -394,7 +395,9 @@ troupe_err_t troupe_config_check(troupe_config_t *config)
     trp_config_begin(config);
     trp_settings_t settings;
     char problem[TRP_OPTION_PROBLEM_SIZE];
-    troupe_err_t err = trp_settings_init(&settings, &config->values.node, problem);
+    size_t size = config->values.node.size; /* The program's. */
+    troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
+    config->values.node.size = size;
     if (err == TROUPE_OK) {
         trp_settings_fini(&settings);
         return TROUPE_OK;
@@ -421,11 +424,6 @@ const char *troupe_config_errors(const troupe_config_t *config)
 const char *troupe_config_warnings(const troupe_config_t *config)
 {
     return config != NULL ? config_text(&config->warnings) : "";
-}
-
-const troupe_node_options_t *troupe_config_node_options(const troupe_config_t *config)
-{
-    return config != NULL ? &config->values.node : NULL;
 }
 
 troupe_err_t troupe_config_get(const troupe_config_t *config, const char *key, char *ret_text,

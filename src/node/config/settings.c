@@ -34,8 +34,10 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
 {
     trp_option_values_t from;
     memset(&from, 0, sizeof(from));
-    memcpy(&from.node, options,
-           options->size < sizeof(from.node) ? options->size : sizeof(from.node));
+    if (!trp_node_options_read(options, &from.node)) {
+        return settings_problem(ret_problem, TROUPE_EINVAL, "options",
+                                "the size is none that this version knows");
+    }
     settings->values.node = from.node;
     for (size_t i = 0; i < trp_option_len(); i++) {
         const trp_option_t *option = trp_option_at(i);
@@ -50,21 +52,6 @@ static troupe_err_t settings_adopt(trp_settings_t *settings, const troupe_node_o
         }
     }
     return TROUPE_OK;
-}
-
-/* Options of another version of the header: what this library doesn't know must be zero. */
-static bool settings_size_is_good(const troupe_node_options_t *options)
-{
-    if (options->size < offsetof(troupe_node_options_t, seeds)) {
-        return false;
-    }
-    const unsigned char *bytes = (const unsigned char *)options;
-    for (size_t i = sizeof(*options); i < options->size; i++) {
-        if (bytes[i] != 0) {
-            return false;
-        }
-    }
-    return true;
 }
 
 /* ---- addresses --------------------------------------------------------------------------------- */
@@ -359,10 +346,6 @@ troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_optio
     TRP_ASSERT(options != NULL);
     ret_problem[0] = '\0';
     memset(settings, 0, sizeof(*settings));
-    if (!settings_size_is_good(options)) {
-        return settings_problem(ret_problem, TROUPE_EINVAL, "options",
-                                "the size is none that this version knows");
-    }
     trp_arena_init(&settings->arena);
     troupe_err_t err = settings_fill(settings, options, ret_problem);
     if (err != TROUPE_OK) {

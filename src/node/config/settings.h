@@ -55,6 +55,9 @@ typedef struct trp_settings {
     const char *monitor_token; /* Of the option or of the file; NULL: none. */
 } trp_settings_t;
 
+/* Copies a program's options into `options`, which is all zero. False: their size is invalid. */
+bool trp_node_options_read(const troupe_node_options_t *given, troupe_node_options_t *options);
+
 /* EINVAL: the struct's size is unknown; ECONFIG, EPERM: `ret_problem` says what and what to do, as
  * "key: ..."; ENOMEM. On error there is nothing to fini. */
 troupe_err_t trp_settings_init(trp_settings_t *settings, const troupe_node_options_t *options,
