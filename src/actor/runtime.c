@@ -3,7 +3,6 @@
 
 #include "actor/runtime.h"
 
-#include <errno.h>
 #include <sched.h>
 #include <stdio.h>
 #include <string.h>
@@ -26,7 +25,7 @@
 #include "actor/threads/external_send.h"
 #include "actor/threads/offload.h"
 #include "base/assert.h"
-#include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
@@ -120,19 +119,6 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
     return err;
 }
 
-static troupe_err_t life_init(trp_runtime_t *runtime)
-{
-    pthread_condattr_t attributes;
-    (void)pthread_mutex_init(&runtime->life_mutex, NULL);
-    if (pthread_condattr_init(&attributes) != 0) {
-        return TROUPE_ESYSTEM;
-    }
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    int failed = pthread_cond_init(&runtime->life_changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
-    return failed == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
-}
-
 static troupe_err_t dispatchers_create(trp_runtime_t *runtime)
 {
     for (uint32_t i = 0; i < runtime->len; i++) {
@@ -165,10 +151,9 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     runtime->system = (trp_system_hooks_t){trp_system_arrive, trp_system_abandon,
                                            trp_congestion_offer, trp_pause_forwarder};
     options_fill(&runtime->options);
+    (void)pthread_mutex_init(&runtime->life_mutex, NULL);
+    trp_cond_init(&runtime->life_changed);
     troupe_err_t err = groups_fill(runtime);
-    if (err == TROUPE_OK) {
-        err = life_init(runtime);
-    }
     if (err == TROUPE_OK) {
         err = trp_paused_keys_init(&runtime->paused);
     }

@@ -3,29 +3,15 @@
 
 #include "base/space_wait.h"
 
-#include <errno.h>
-#include <time.h>
-
-#include "base/clock.h"
+#include "base/cond.h"
 
 troupe_err_t trp_space_wait_init(trp_space_wait_t *room)
 {
-    pthread_condattr_t attributes;
     atomic_init(&room->waiting, 0);
     if (pthread_mutex_init(&room->mutex, NULL) != 0) {
         return TROUPE_ESYSTEM;
     }
-    if (pthread_condattr_init(&attributes) != 0) {
-        (void)pthread_mutex_destroy(&room->mutex);
-        return TROUPE_ESYSTEM;
-    }
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    int failed = pthread_cond_init(&room->changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
-    if (failed != 0) {
-        (void)pthread_mutex_destroy(&room->mutex);
-        return TROUPE_ESYSTEM;
-    }
+    trp_cond_init(&room->changed);
     return TROUPE_OK;
 }
 
@@ -38,18 +24,11 @@ void trp_space_wait_fini(trp_space_wait_t *room)
 troupe_err_t trp_space_wait_block(trp_space_wait_t *room, trp_space_wait_is_full_fn is_full,
                                   void *context, uint64_t deadline_ns)
 {
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                      (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    bool must_wait = true;
     (void)pthread_mutex_lock(&room->mutex);
     atomic_fetch_add(&room->waiting, 1);
-    for (;;) {
-        must_wait = is_full(context);
-        if (!must_wait || result == ETIMEDOUT) {
-            break;
-        }
-        result = pthread_cond_timedwait(&room->changed, &room->mutex, &deadline);
+    bool must_wait = is_full(context);
+    for (bool has_time = true; must_wait && has_time; must_wait = is_full(context)) {
+        has_time = trp_cond_wait(&room->changed, &room->mutex, deadline_ns);
     }
     atomic_fetch_sub(&room->waiting, 1);
     (void)pthread_mutex_unlock(&room->mutex);

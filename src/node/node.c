@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
@@ -61,19 +62,6 @@ static void node_complain(const troupe_node_options_t *options, const char *prob
     TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.options", "problem=%s", problem);
 }
 
-/* Deadlines are of the monotonic clock. These calls fail only for want of memory. */
-static bool node_init_changed(pthread_cond_t *changed)
-{
-    pthread_condattr_t attributes;
-    if (pthread_condattr_init(&attributes) != 0) {
-        return false;
-    }
-    bool is_good = pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC) == 0 &&
-                   pthread_cond_init(changed, &attributes) == 0;
-    pthread_condattr_destroy(&attributes);
-    return is_good;
-}
-
 static troupe_err_t node_init_state(trp_node_t *node)
 {
     node->stop_error = TROUPE_OK;
@@ -86,11 +74,9 @@ static troupe_err_t node_init_state(trp_node_t *node)
         return TROUPE_ENOMEM;
     }
     troupe_err_t err = trp_refusals_init(&node->refusals);
-    if (err == TROUPE_OK && !node_init_changed(&node->changed)) {
-        trp_refusals_fini(&node->refusals);
-        err = TROUPE_ENOMEM;
-    }
-    if (err != TROUPE_OK) {
+    if (err == TROUPE_OK) {
+        trp_cond_init(&node->changed);
+    } else {
         pthread_mutex_destroy(&node->telling);
         pthread_mutex_destroy(&node->mutex);
     }

@@ -3,13 +3,12 @@
 
 /* A node's state: changing it, waiting for it, telling of it. */
 
-#include <errno.h>
-
 #include <troupe/version.h>
 
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/text.h"
 #include "node/node_private.h"
 
@@ -84,13 +83,10 @@ void trp_node_set_state(trp_node_t *node, troupe_node_state_t state, troupe_err_
 troupe_err_t trp_node_wait_state(trp_node_t *node, uint32_t mask, uint64_t deadline_ns,
                                  troupe_node_state_t *ret_state, troupe_err_t *ret_reason)
 {
-    struct timespec until = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                             (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
     pthread_mutex_lock(&node->mutex);
     uint32_t state = atomic_load(&node->state);
-    while ((TRP_NODE_STATE_BIT(state) & mask) == 0 && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&node->changed, &node->mutex, &until);
+    for (bool has_time = true; (TRP_NODE_STATE_BIT(state) & mask) == 0 && has_time;) {
+        has_time = trp_cond_wait(&node->changed, &node->mutex, deadline_ns);
         state = atomic_load(&node->state);
     }
     bool is_there = (TRP_NODE_STATE_BIT(state) & mask) != 0;

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/memory.h"
 
 uint8_t *trp_rpc_buffer_reserve(trp_rpc_buffer_t *bytes, size_t size)
@@ -38,13 +39,8 @@ bool trp_rpc_buffer_append(trp_rpc_buffer_t *bytes, const void *data, size_t siz
     if (size == 0) {
         return true;
     }
-    if (whole > bytes->capacity) {
-        void *grown = whole <= UINT32_MAX / 2 ? trp_realloc(bytes->data, whole * 2) : NULL;
-        if (grown == NULL) {
-            return false;
-        }
-        bytes->data = grown;
-        bytes->capacity = (uint32_t)whole * 2;
+    if (TRP_ARRAY_RESERVE(bytes->data, bytes->capacity, whole, 2 * whole) != TROUPE_OK) {
+        return false;
     }
     memcpy(bytes->data + bytes->size, data, size);
     bytes->size = (uint32_t)whole;

@@ -17,6 +17,7 @@
 #include "actor/delivery/send.h"
 #include "actor/memory/cell_extra.h"
 #include "actor/scheduler/thread_check.h"
+#include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
 
@@ -63,18 +64,6 @@ static size_t router_find(const router_t *router, troupe_ref_t routee)
     return at;
 }
 
-static troupe_err_t router_grow(router_t *router)
-{
-    size_t capacity = router->capacity == 0 ? 8 : router->capacity * 2;
-    routee_t *routees = trp_realloc(router->routees, capacity * sizeof(*routees));
-    if (routees == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    router->routees = routees;
-    router->capacity = capacity;
-    return TROUPE_OK;
-}
-
 /* Whether the routee lives on another dispatcher of this node. */
 static bool routee_is_beside(const trp_dispatcher_t *d, troupe_ref_t routee)
 {
@@ -88,11 +77,8 @@ static troupe_err_t router_put(troupe_actor_t *self, router_t *router, troupe_re
     if (router->len >= TROUPE_ROUTEES_MAX) {
         return TROUPE_EFULL;
     }
-    if (router->len == router->capacity) {
-        troupe_err_t err = router_grow(router);
-        if (err != TROUPE_OK) {
-            return err;
-        }
+    if (TRP_ARRAY_RESERVE(router->routees, router->capacity, router->len + 1, 8) != TROUPE_OK) {
+        return TROUPE_ENOMEM;
     }
     troupe_err_t err = troupe_watch(self, routee);
     if (err != TROUPE_OK) {

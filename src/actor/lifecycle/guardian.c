@@ -3,7 +3,6 @@
 
 /* Guardians: the actors at the top of the tree, and who may end them and what is the node's own. */
 
-#include <errno.h>
 #include <sched.h>
 #include <string.h>
 #include <time.h>
@@ -13,6 +12,7 @@
 #include "actor/lifecycle/spawn.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 
 /* ---- their life ------------------------------------------------------------------------------ */
 
@@ -82,9 +82,6 @@ static void guardian_kill_task(trp_dispatcher_t *d, void *payload, size_t size)
 static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, const bool *is_ended,
                                   uint64_t deadline_ns)
 {
-    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
     if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
         return TROUPE_OK;
     }
@@ -94,8 +91,7 @@ static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, con
         (void)sched_yield();
     }
     pthread_mutex_lock(&runtime->life_mutex);
-    while (!*is_ended && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&runtime->life_changed, &runtime->life_mutex, &deadline);
+    while (!*is_ended && trp_cond_wait(&runtime->life_changed, &runtime->life_mutex, deadline_ns)) {
     }
     troupe_err_t err = *is_ended ? TROUPE_OK : TROUPE_ETIMEOUT;
     pthread_mutex_unlock(&runtime->life_mutex);

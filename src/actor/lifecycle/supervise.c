@@ -9,6 +9,7 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/lifecycle.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -305,18 +306,6 @@ uint32_t trp_restart_window_count(trp_restart_window_t *restarts, const troupe_s
                : (restarts->len - 1) * restart_window_share(wish) + restarts->last_len;
 }
 
-static bool restart_window_grow(trp_restart_window_t *restarts)
-{
-    uint32_t capacity = restarts->capacity == 0 ? CAPACITY_MIN : restarts->capacity * 2;
-    uint64_t *times = trp_realloc(restarts->times, capacity * sizeof(*times));
-    if (times == NULL) {
-        return false;
-    }
-    restarts->times = times;
-    restarts->capacity = capacity;
-    return true;
-}
-
 bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervision_t *wish,
                             uint64_t now)
 {
@@ -324,7 +313,8 @@ bool trp_restart_window_add(trp_restart_window_t *restarts, const troupe_supervi
         return false;
     }
     if (restarts->len == 0 || restarts->last_len == restart_window_share(wish)) {
-        if (restarts->len == restarts->capacity && !restart_window_grow(restarts)) {
+        if (TRP_ARRAY_RESERVE(restarts->times, restarts->capacity, restarts->len + 1,
+                              CAPACITY_MIN) != TROUPE_OK) {
             return false;
         }
         restarts->len++;

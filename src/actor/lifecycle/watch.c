@@ -11,6 +11,7 @@
 #include "actor/lifecycle/remote_watch.h"
 #include "actor/memory/slot_table.h"
 #include "actor/scheduler/thread_check.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -39,27 +40,13 @@ static void tell_terminated(trp_dispatcher_t *d, troupe_ref_t watcher, troupe_re
     trp_system_send(d, watcher, TRP_SYSTEM_TERMINATED, who.id, &terminated, sizeof(terminated));
 }
 
-static bool watchers_grow(trp_watchers_t *watchers)
-{
-    uint32_t capacity = watchers->capacity == 0 ? 4 : watchers->capacity * 2;
-    if (capacity > TRP_WATCHERS_MAX) {
-        return false;
-    }
-    troupe_ref_t *refs = trp_realloc(watchers->refs, capacity * sizeof(*refs));
-    if (refs == NULL) {
-        return false;
-    }
-    watchers->refs = refs;
-    watchers->capacity = capacity;
-    return true;
-}
-
 /* The watcher's own table keeps it from asking twice, so there is no search here. */
 void trp_watchers_add(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_ref_t watcher)
 {
     trp_extra_t *extra = trp_extra_get(cell);
-    if (extra == NULL ||
-        (extra->watchers.len == extra->watchers.capacity && !watchers_grow(&extra->watchers))) {
+    if (extra == NULL || extra->watchers.len == TRP_WATCHERS_MAX ||
+        TRP_ARRAY_RESERVE(extra->watchers.refs, extra->watchers.capacity, extra->watchers.len + 1,
+                          4) != TROUPE_OK) {
         tell_terminated(d, watcher, trp_dispatcher_ref(d, cell->id), TROUPE_ENOMEM);
         return;
     }

@@ -3,7 +3,6 @@
 
 #include "actor/threads/offload.h"
 
-#include <errno.h>
 #include <string.h>
 #include <time.h>
 
@@ -14,6 +13,7 @@
 #include "actor/threads/detached_job.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/thread.h"
 
@@ -125,13 +125,9 @@ static void *offload_run(void *argument)
 
 static void offload_init(trp_offload_t *offload)
 {
-    pthread_condattr_t attributes;
     (void)pthread_mutex_init(&offload->mutex, NULL);
     (void)pthread_cond_init(&offload->filled, NULL);
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&offload->worked, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
+    trp_cond_init(&offload->worked);
 }
 
 troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32_t queue_max,
@@ -182,11 +178,8 @@ static void offload_wait(trp_offload_t *offload)
 {
     uint64_t patience_ns = offload->runtime->options.slow_receive_ns;
     uint64_t end_ns = trp_clock_add(trp_clock_now(), patience_ns);
-    struct timespec end = {(time_t)(end_ns / TRP_NS_PER_S), (long)(end_ns % TRP_NS_PER_S)};
-    int result = 0;
     pthread_mutex_lock(&offload->mutex);
-    while (offload_is_busy(offload) && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&offload->worked, &offload->mutex, &end);
+    while (offload_is_busy(offload) && trp_cond_wait(&offload->worked, &offload->mutex, end_ns)) {
     }
     pthread_mutex_unlock(&offload->mutex);
     for (uint32_t i = 0; i < offload->workers_len; i++) {

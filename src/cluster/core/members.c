@@ -10,6 +10,7 @@
 
 #include <troupe/cluster.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/memory.h"
@@ -119,17 +120,8 @@ static troupe_err_t members_reserve(trp_members_t *members)
         trp_map_reserve(&members->by_address) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    if (members->len < members->capacity) {
-        return TROUPE_OK;
-    }
-    size_t capacity = members->capacity == 0 ? MEMBERS_CAPACITY_MIN : members->capacity * 2;
-    trp_member_t **items = trp_realloc(members->items, capacity * sizeof(trp_member_t *));
-    if (items == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    members->items = items;
-    members->capacity = capacity;
-    return TROUPE_OK;
+    return TRP_ARRAY_RESERVE(members->items, members->capacity, members->len + 1,
+                             MEMBERS_CAPACITY_MIN);
 }
 
 troupe_err_t trp_members_add(trp_members_t *members, trp_identity_t **identity_p,

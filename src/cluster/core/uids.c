@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -28,24 +29,6 @@ static size_t uids_position(const trp_uids_t *uids, uint64_t uid)
     return low;
 }
 
-static troupe_err_t uids_reserve(trp_uids_t *uids, size_t len)
-{
-    if (len <= uids->capacity) {
-        return TROUPE_OK;
-    }
-    size_t capacity = uids->capacity == 0 ? UIDS_CAPACITY_MIN : uids->capacity;
-    while (capacity < len) {
-        capacity *= 2;
-    }
-    uint64_t *items = trp_realloc(uids->items, capacity * sizeof(*items));
-    if (items == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    uids->items = items;
-    uids->capacity = capacity;
-    return TROUPE_OK;
-}
-
 void trp_uids_fini(trp_uids_t *uids)
 {
     trp_free(uids->items);
@@ -64,7 +47,8 @@ troupe_err_t trp_uids_add(trp_uids_t *uids, uint64_t uid)
     if (position < uids->len && uids->items[position] == uid) {
         return TROUPE_OK;
     }
-    troupe_err_t err = uids_reserve(uids, uids->len + 1);
+    troupe_err_t err =
+        TRP_ARRAY_RESERVE(uids->items, uids->capacity, uids->len + 1, UIDS_CAPACITY_MIN);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -89,7 +73,8 @@ void trp_uids_remove(trp_uids_t *uids, uint64_t uid)
 troupe_err_t trp_uids_copy(trp_uids_t *uids, const trp_uids_t *other)
 {
     TRP_ASSERT(uids != other);
-    troupe_err_t err = uids_reserve(uids, other->len);
+    troupe_err_t err =
+        TRP_ARRAY_RESERVE(uids->items, uids->capacity, other->len, UIDS_CAPACITY_MIN);
     if (err != TROUPE_OK) {
         return err;
     }

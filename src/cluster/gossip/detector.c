@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "cluster/core/send.h"
@@ -76,15 +77,10 @@ static bool detector_may_probe(const trp_cluster_core_t *core, const trp_member_
 static bool detector_shuffle(trp_cluster_core_t *core)
 {
     trp_detector_t *detector = &core->detector;
-    if (core->members.len > detector->order_capacity) {
-        size_t capacity = core->members.len * 2;
-        uint64_t *order = trp_realloc(detector->order, capacity * sizeof(*order));
-        if (order == NULL) {
-            core->stats.out_of_memory++;
-            return false;
-        }
-        detector->order = order;
-        detector->order_capacity = capacity;
+    if (TRP_ARRAY_RESERVE(detector->order, detector->order_capacity, core->members.len, 8) !=
+        TROUPE_OK) {
+        core->stats.out_of_memory++;
+        return false;
     }
     for (size_t i = 0; i < core->members.len; i++) {
         detector->order[i] = core->members.items[i]->uid;

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "cluster/limits.h"
@@ -81,17 +82,10 @@ static void rumors_restore(trp_rumors_t *rumors, size_t heap_len)
 
 static trp_rumor_t *rumors_make_room(trp_rumors_t *rumors)
 {
-    if (rumors->len == TRP_RUMORS_MAX) {
+    if (rumors->len == TRP_RUMORS_MAX ||
+        TRP_ARRAY_RESERVE(rumors->items, rumors->capacity, rumors->len + 1, RUMORS_CAPACITY_MIN) !=
+            TROUPE_OK) {
         return NULL;
-    }
-    if (rumors->len == rumors->capacity) {
-        size_t capacity = rumors->capacity == 0 ? RUMORS_CAPACITY_MIN : rumors->capacity * 2;
-        trp_rumor_t *items = trp_realloc(rumors->items, capacity * sizeof(*items));
-        if (items == NULL) {
-            return NULL;
-        }
-        rumors->items = items;
-        rumors->capacity = capacity;
     }
     rumors->items[rumors->len].left = 0;
     return &rumors->items[rumors->len++];

@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -48,18 +49,8 @@ static troupe_err_t tombstones_reserve(trp_tombstones_t *tombstones)
     if (tombstones->len == TRP_TOMBSTONES_MAX) {
         tombstones_drop_first(tombstones, 1);
     }
-    if (tombstones->len < tombstones->capacity) {
-        return TROUPE_OK;
-    }
-    size_t capacity =
-        tombstones->capacity == 0 ? TOMBSTONES_CAPACITY_MIN : tombstones->capacity * 2;
-    trp_tombstone_t *items = trp_realloc(tombstones->items, capacity * sizeof(*items));
-    if (items == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    tombstones->items = items;
-    tombstones->capacity = capacity;
-    return TROUPE_OK;
+    return TRP_ARRAY_RESERVE(tombstones->items, tombstones->capacity, tombstones->len + 1,
+                             TOMBSTONES_CAPACITY_MIN);
 }
 
 troupe_err_t trp_tombstones_add(trp_tombstones_t *tombstones, uint64_t uid,

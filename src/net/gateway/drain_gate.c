@@ -3,20 +3,15 @@
 
 #include "net/gateway/drain_gate.h"
 
-#include <errno.h>
 #include <time.h>
 
-#include "base/clock.h"
+#include "base/cond.h"
 
 void trp_drain_gate_init(trp_drain_gate_t *drain_gate, trp_runtime_t *runtime)
 {
-    pthread_condattr_t attributes;
     drain_gate->runtime = runtime;
     (void)pthread_mutex_init(&drain_gate->mutex, NULL);
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&drain_gate->changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
+    trp_cond_init(&drain_gate->changed);
 }
 
 void trp_drain_gate_fini(trp_drain_gate_t *drain_gate)
@@ -43,12 +38,9 @@ troupe_err_t trp_drain_gate_wait(trp_drain_gate_t *drain_gate,
                                                  const void *what),
                                  const void *what, uint64_t deadline_ns)
 {
-    struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
     pthread_mutex_lock(&drain_gate->mutex);
-    while (!is_over(drain_gate, what) && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&drain_gate->changed, &drain_gate->mutex, &deadline);
+    while (!is_over(drain_gate, what) &&
+           trp_cond_wait(&drain_gate->changed, &drain_gate->mutex, deadline_ns)) {
     }
     troupe_err_t err = is_over(drain_gate, what) ? TROUPE_OK : TROUPE_ETIMEOUT;
     pthread_mutex_unlock(&drain_gate->mutex);

@@ -3,12 +3,11 @@
 
 /* What other threads call: dialling, peers, counters, and registering before the start. */
 
-#include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/loop.h"
@@ -68,12 +67,8 @@ static bool api_await(trp_link_t *link, trp_command_t *command, uint64_t deadlin
 {
     command->item = (trp_work_item_t){NULL, TRP_WORK_ITEM_COMMAND};
     trp_work_queue_push(&link->work_queue, &command->item);
-    struct timespec end = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                           (long)(deadline_ns % TRP_NS_PER_S)};
     (void)pthread_mutex_lock(&link->wait_mutex);
-    int rc = 0;
-    while (!command->is_done && rc == 0) {
-        rc = pthread_cond_timedwait(&link->wait_cond, &link->wait_mutex, &end);
+    while (!command->is_done && trp_cond_wait(&link->wait_cond, &link->wait_mutex, deadline_ns)) {
     }
     bool is_done = command->is_done;
     command->is_abandoned = !is_done;

@@ -12,6 +12,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/thread.h"
@@ -146,11 +147,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
     trp_thread_lock_init(&link->thread_lock);
     trp_objects_init(&link->objects, link->runtime != NULL ? &link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);
-    pthread_condattr_t monotonic;
-    (void)pthread_condattr_init(&monotonic);
-    (void)pthread_condattr_setclock(&monotonic, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&link->wait_cond, &monotonic);
-    (void)pthread_condattr_destroy(&monotonic);
+    trp_cond_init(&link->wait_cond);
     return TROUPE_OK;
 }
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/protocol/limits.h"
@@ -257,22 +258,6 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol,
     return text != NULL ? text : builder_check_middleware(protocol, handler);
 }
 
-/* Room for one more, and at the end for nobody's row. */
-static troupe_err_t builder_reserve(troupe_protocol_t *protocol)
-{
-    if (protocol->len + 1 < protocol->capacity) {
-        return TROUPE_OK;
-    }
-    uint32_t capacity = protocol->capacity == 0 ? BUILDER_CAPACITY : 2 * protocol->capacity;
-    trp_protocol_row_t *rows = trp_realloc(protocol->rows, capacity * sizeof(*rows));
-    if (rows == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    protocol->rows = rows;
-    protocol->capacity = capacity;
-    return TROUPE_OK;
-}
-
 troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
     if (protocol == NULL || handler == NULL || handler->size != sizeof(*handler)) {
@@ -290,7 +275,9 @@ troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handl
     if (protocol->len == TROUPE_HANDLERS_MAX) {
         return trp_protocol_fail(protocol, TROUPE_EFULL, "there are too many handlers");
     }
-    if (builder_reserve(protocol) != TROUPE_OK) {
+    /* The last row is kept for frames that no handler takes. */
+    if (TRP_ARRAY_RESERVE(protocol->rows, protocol->capacity, protocol->len + 2,
+                          BUILDER_CAPACITY) != TROUPE_OK) {
         return trp_protocol_fail(protocol, TROUPE_ENOMEM, "out of memory");
     }
     trp_protocol_row_t row = {*handler, trp_view_from_string(name), NULL, 0, 0};

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "pubsub/directory/directory.h"
@@ -25,20 +26,10 @@ static trp_place_t *destinations_find(const trp_places_t *places, const trp_plac
 
 static troupe_err_t destinations_grow(trp_places_t *places)
 {
-    if (places->len < places->capacity) {
-        return TROUPE_OK;
-    }
     if (places->len >= TRP_PLACES_MAX) {
         return TROUPE_EFULL;
     }
-    uint32_t capacity = places->capacity == 0 ? 1 : places->capacity * 2;
-    trp_place_t *items = trp_realloc(places->items, capacity * sizeof(*items));
-    if (items == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    places->items = items;
-    places->capacity = capacity;
-    return TROUPE_OK;
+    return TRP_ARRAY_RESERVE(places->items, places->capacity, places->len + 1, 1);
 }
 
 static troupe_err_t destinations_add(trp_places_t *places, trp_intern_t *names,
@@ -96,14 +87,9 @@ void trp_destinations_fini(trp_places_t *places, trp_intern_t *names)
 
 troupe_err_t trp_topic_add_pattern(trp_topic_t *topic, trp_pattern_t *pattern)
 {
-    if (topic->pattern_len == topic->pattern_capacity) {
-        uint32_t capacity = topic->pattern_capacity == 0 ? 1 : topic->pattern_capacity * 2;
-        trp_pattern_t **patterns = trp_realloc(topic->patterns, capacity * sizeof(*patterns));
-        if (patterns == NULL) {
-            return TROUPE_ENOMEM;
-        }
-        topic->patterns = patterns;
-        topic->pattern_capacity = capacity;
+    if (TRP_ARRAY_RESERVE(topic->patterns, topic->pattern_capacity, topic->pattern_len + 1, 1) !=
+        TROUPE_OK) {
+        return TROUPE_ENOMEM;
     }
     topic->patterns[topic->pattern_len++] = pattern;
     return TROUPE_OK;

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "pubsub/directory/topic.h"
@@ -70,22 +71,13 @@ void trp_directory_fini(trp_directory_t *directory)
 
 static troupe_err_t directory_reserve(trp_directory_t *directory, uint32_t id)
 {
-    if (id < directory->topic_capacity) {
-        return TROUPE_OK;
-    }
-    uint32_t capacity =
-        directory->topic_capacity == 0 ? DIRECTORY_CAPACITY_MIN : directory->topic_capacity;
-    while (capacity <= id) {
-        capacity *= 2;
-    }
-    trp_topic_t **topics = trp_realloc(directory->topics, capacity * sizeof(*topics));
-    if (topics == NULL) {
+    const uint32_t before = directory->topic_capacity;
+    if (TRP_ARRAY_RESERVE(directory->topics, directory->topic_capacity, id + 1,
+                          DIRECTORY_CAPACITY_MIN) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    memset(topics + directory->topic_capacity, 0,
-           (capacity - directory->topic_capacity) * sizeof(*topics));
-    directory->topics = topics;
-    directory->topic_capacity = capacity;
+    memset(directory->topics + before, 0,
+           (directory->topic_capacity - before) * sizeof(*directory->topics));
     return TROUPE_OK;
 }
 

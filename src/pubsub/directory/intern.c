@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/hash.h"
@@ -120,14 +121,9 @@ static uint32_t intern_take_id(trp_intern_t *atoms)
         atoms->free_len--;
         return id;
     }
-    if (atoms->entry_len == atoms->entry_capacity) {
-        trp_intern_entry_t *entries =
-            trp_realloc(atoms->entries, (size_t)atoms->entry_capacity * 2 * sizeof(*entries));
-        if (entries == NULL) {
-            return 0;
-        }
-        atoms->entries = entries;
-        atoms->entry_capacity *= 2;
+    if (TRP_ARRAY_RESERVE(atoms->entries, atoms->entry_capacity, atoms->entry_len + 1, 1) !=
+        TROUPE_OK) {
+        return 0;
     }
     id = atoms->entry_len++;
     memset(&atoms->entries[id], 0, sizeof(atoms->entries[id]));

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "pubsub/directory/topic.h"
@@ -18,7 +19,7 @@ struct trp_snapshot_builder {
     trp_target_group_t *groups;
     uint32_t *patterns;
     uint8_t caches[TRP_ROUTE_CACHES_MAX];
-    uint32_t capacity;
+    uint32_t nodes_capacity, members_capacity, groups_capacity, patterns_capacity;
     trp_snapshot_parts_t parts;
 };
 
@@ -45,40 +46,15 @@ void trp_snapshot_builder_destroy(trp_builder_t **builder_p)
     }
 }
 
-static bool snapshot_builder_resize(void **array, size_t len, size_t size)
-{
-    void *grown = trp_realloc(*array, len * size);
-    if (grown != NULL) {
-        *array = grown;
-    }
-    return grown != NULL;
-}
-
 static troupe_err_t snapshot_builder_reserve(trp_builder_t *builder, uint32_t len)
 {
-    if (len <= builder->capacity) {
-        return TROUPE_OK;
-    }
-    uint32_t capacity = builder->capacity == 0 ? SNAPSHOT_BUILDER_CAPACITY_MIN : builder->capacity;
-    while (capacity < len) {
-        capacity *= 2;
-    }
-    void *nodes = builder->nodes;
-    void *members = builder->members;
-    void *groups = builder->groups;
-    void *patterns = builder->patterns;
-    bool is_done = snapshot_builder_resize(&nodes, capacity, sizeof(*builder->nodes)) &&
-                   snapshot_builder_resize(&members, capacity, sizeof(*builder->members)) &&
-                   snapshot_builder_resize(&groups, capacity, sizeof(*builder->groups)) &&
-                   snapshot_builder_resize(&patterns, capacity, sizeof(*builder->patterns));
-    builder->nodes = nodes;
-    builder->members = members;
-    builder->groups = groups;
-    builder->patterns = patterns;
-    if (!is_done) {
+    const size_t first = SNAPSHOT_BUILDER_CAPACITY_MIN;
+    if (TRP_ARRAY_RESERVE(builder->nodes, builder->nodes_capacity, len, first) != TROUPE_OK ||
+        TRP_ARRAY_RESERVE(builder->members, builder->members_capacity, len, first) != TROUPE_OK ||
+        TRP_ARRAY_RESERVE(builder->groups, builder->groups_capacity, len, first) != TROUPE_OK ||
+        TRP_ARRAY_RESERVE(builder->patterns, builder->patterns_capacity, len, first) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
-    builder->capacity = capacity;
     return TROUPE_OK;
 }
 

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -70,19 +71,11 @@ trp_route_cache_topic_t *trp_route_cache_any(const trp_route_cache_t *cache, uin
 static troupe_err_t cache_reserve(trp_route_cache_t *cache, uint32_t id)
 {
     uint32_t chunk = id >> TRP_ROUTE_CACHE_CHUNK_BITS;
-    if (chunk >= cache->chunk_len) {
-        uint32_t len = cache->chunk_len == 0 ? 16 : cache->chunk_len;
-        while (len <= chunk) {
-            len *= 2;
-        }
-        trp_route_cache_topic_t **chunks = trp_realloc(cache->chunks, len * sizeof(*chunks));
-        if (chunks == NULL) {
-            return TROUPE_ENOMEM;
-        }
-        memset(chunks + cache->chunk_len, 0, (len - cache->chunk_len) * sizeof(*chunks));
-        cache->chunks = chunks;
-        cache->chunk_len = len;
+    const uint32_t before = cache->chunk_len;
+    if (TRP_ARRAY_RESERVE(cache->chunks, cache->chunk_len, chunk + 1, 16) != TROUPE_OK) {
+        return TROUPE_ENOMEM;
     }
+    memset(cache->chunks + before, 0, (cache->chunk_len - before) * sizeof(*cache->chunks));
     if (cache->chunks[chunk] == NULL) {
         size_t size = TRP_ROUTE_CACHE_CHUNK_LEN * sizeof(trp_route_cache_topic_t);
         cache->chunks[chunk] = trp_alloc_aligned(TRP_CACHE_LINE, size);

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
@@ -91,22 +92,6 @@ static void node_entries_log_compact(trp_node_entries_t *bucket)
     bucket->log_holes = 0;
 }
 
-static troupe_err_t node_entries_log_reserve(trp_node_entries_t *bucket)
-{
-    node_entries_log_compact(bucket);
-    if (bucket->log_len < bucket->log_capacity) {
-        return TROUPE_OK;
-    }
-    size_t capacity = bucket->log_capacity == 0 ? NODE_ENTRIES_LOG_MIN : bucket->log_capacity * 2;
-    trp_log_item_t *log = trp_realloc(bucket->log, capacity * sizeof(*log));
-    if (log == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    bucket->log = log;
-    bucket->log_capacity = capacity;
-    return TROUPE_OK;
-}
-
 static void node_entries_log_clear(trp_node_entries_t *bucket, const trp_registry_entry_t *entry)
 {
     if (entry->version != 0) {
@@ -151,7 +136,9 @@ troupe_err_t trp_node_entries_write(trp_node_entries_t *bucket, const trp_atom_t
     if (entry == NULL ? weight == 0 : entry->weight == weight) {
         return TROUPE_OK;
     }
-    troupe_err_t err = node_entries_log_reserve(bucket);
+    node_entries_log_compact(bucket);
+    troupe_err_t err = TRP_ARRAY_RESERVE(bucket->log, bucket->log_capacity, bucket->log_len + 1,
+                                         NODE_ENTRIES_LOG_MIN);
     if (err == TROUPE_OK && entry == NULL) {
         err = node_entries_make(bucket, name, group, &entry);
     }

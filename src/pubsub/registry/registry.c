@@ -8,6 +8,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/hash.h"
@@ -123,26 +124,11 @@ static bool registry_is_gone(const trp_registry_t *registry, uint64_t uid)
     return false;
 }
 
-static troupe_err_t registry_reserve(trp_registry_t *registry)
-{
-    if (registry->peer_len < registry->peer_capacity) {
-        return TROUPE_OK;
-    }
-    uint32_t capacity = registry->peer_capacity == 0 ? 8 : registry->peer_capacity * 2;
-    trp_registry_peer_t **peers =
-        trp_realloc(registry->peers, capacity * sizeof(trp_registry_peer_t *));
-    if (peers == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    registry->peers = peers;
-    registry->peer_capacity = capacity;
-    return TROUPE_OK;
-}
-
 static troupe_err_t registry_make_peer(trp_registry_t *registry, uint64_t uid,
                                        trp_registry_peer_t **ret_peer)
 {
-    troupe_err_t err = registry_reserve(registry);
+    troupe_err_t err =
+        TRP_ARRAY_RESERVE(registry->peers, registry->peer_capacity, registry->peer_len + 1, 8);
     if (err != TROUPE_OK) {
         return err;
     }

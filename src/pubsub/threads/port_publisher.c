@@ -20,6 +20,7 @@
 #include "actor/threads/letter.h"
 #include "actor/threads/port.h"
 #include "actor/threads/thread_ask.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
@@ -236,11 +237,7 @@ static TRP_NOINLINE troupe_err_t port_open(troupe_port_t *port, port_publisher_t
         return TROUPE_ENOMEM;
     }
     memset(publisher, 0, offsetof(port_publisher_t, buffers[0].data));
-    pthread_condattr_t attributes;
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&publisher->changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
+    trp_cond_init(&publisher->changed);
     (void)pthread_mutex_init(&publisher->mutex, NULL);
     atomic_init(&publisher->refs, 1);
     publisher->runtime = port->runtime;
@@ -291,10 +288,8 @@ static bool port_wait(port_publisher_t *publisher, uint32_t timeout_ms, uint64_t
 {
     uint64_t now = trp_clock_now();
     *deadline_ns = *deadline_ns != 0 ? *deadline_ns : now + trp_clock_from_ms(timeout_ms);
-    const struct timespec until = {(time_t)(*deadline_ns / TRP_NS_PER_S),
-                                   (long)(*deadline_ns % TRP_NS_PER_S)};
     if (now < *deadline_ns) {
-        (void)pthread_cond_timedwait(&publisher->changed, &publisher->mutex, &until);
+        (void)trp_cond_wait(&publisher->changed, &publisher->mutex, *deadline_ns);
     }
     return now < *deadline_ns;
 }

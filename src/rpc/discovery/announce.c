@@ -4,12 +4,13 @@
 #include "rpc/discovery/announce.h"
 
 #include <string.h>
-#include <time.h>
 
 #include <troupe/service.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/limits.h"
@@ -26,14 +27,10 @@ static void announce_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
 
 void trp_announce_init(trp_announce_t *tell)
 {
-    pthread_condattr_t attributes;
     memset(tell, 0, sizeof(*tell));
     tell->again.fn = announce_on_alarm;
     (void)pthread_mutex_init(&tell->mutex, NULL);
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&tell->changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
+    trp_cond_init(&tell->changed);
 }
 
 void trp_announce_fini(trp_announce_t *tell)
@@ -42,26 +39,6 @@ void trp_announce_fini(trp_announce_t *tell)
     trp_free(tell->peers);
     (void)pthread_cond_destroy(&tell->changed);
     (void)pthread_mutex_destroy(&tell->mutex);
-}
-
-/* Room for one more element. */
-static troupe_err_t announce_reserve(void **items, size_t len, size_t *capacity, size_t size,
-                                     size_t max)
-{
-    if (len < *capacity) {
-        return TROUPE_OK;
-    }
-    if (len == max) {
-        return TROUPE_EFULL;
-    }
-    size_t wanted = len * 2 + 8;
-    void *grown = trp_realloc(*items, wanted * size);
-    if (grown == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    *items = grown;
-    *capacity = wanted;
-    return TROUPE_OK;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */
@@ -165,10 +142,9 @@ troupe_err_t trp_announce_add(trp_rpc_t *rpc, const trp_servant_info_t *info)
     troupe_err_t err = TROUPE_OK;
     (void)pthread_mutex_lock(&tell->mutex);
     if (announce_find(tell, info->servant) == NULL) {
-        void *own = tell->own;
-        err = announce_reserve(&own, tell->own_len, &tell->own_capacity, sizeof(*tell->own),
-                               TRP_ANNOUNCEMENT_LEN_MAX);
-        tell->own = own;
+        err = tell->own_len == TRP_ANNOUNCEMENT_LEN_MAX
+                  ? TROUPE_EFULL
+                  : TRP_ARRAY_RESERVE(tell->own, tell->own_capacity, tell->own_len + 1, 8);
         if (err == TROUPE_OK) {
             tell->own[tell->own_len++] = *info;
             err = announce_changed(rpc);
@@ -207,11 +183,9 @@ static size_t announce_find_peer(const trp_announce_t *tell, uint64_t uid)
 static void announce_add_peer(trp_announce_t *tell, uint64_t uid)
 {
     (void)pthread_mutex_lock(&tell->mutex);
-    void *peers = tell->peers;
     if (announce_find_peer(tell, uid) == tell->peers_len &&
-        announce_reserve(&peers, tell->peers_len, &tell->peers_capacity, sizeof(*tell->peers),
-                         TRP_ANNOUNCE_PEERS_MAX) == TROUPE_OK) {
-        tell->peers = peers;
+        tell->peers_len < TRP_ANNOUNCE_PEERS_MAX &&
+        TRP_ARRAY_RESERVE(tell->peers, tell->peers_capacity, tell->peers_len + 1, 8) == TROUPE_OK) {
         tell->peers[tell->peers_len++] = (trp_announce_peer_t){.uid = uid};
     }
     (void)pthread_mutex_unlock(&tell->mutex);

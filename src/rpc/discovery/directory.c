@@ -3,13 +3,12 @@
 
 #include "rpc/discovery/directory.h"
 
-#include <errno.h>
 #include <string.h>
-#include <time.h>
 
 #include "actor/memory/message.h"
+#include "base/array.h"
 #include "base/assert.h"
-#include "base/clock.h"
+#include "base/cond.h"
 #include "base/memory.h"
 #include "base/text.h"
 
@@ -19,13 +18,9 @@
 
 void trp_service_directory_init(trp_service_directory_t *known)
 {
-    pthread_condattr_t attributes;
     memset(known, 0, sizeof(*known));
     (void)pthread_mutex_init(&known->mutex, NULL);
-    (void)pthread_condattr_init(&attributes);
-    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
-    (void)pthread_cond_init(&known->changed, &attributes);
-    (void)pthread_condattr_destroy(&attributes);
+    trp_cond_init(&known->changed);
 }
 
 static void entry_free(trp_entry_t *entry)
@@ -130,16 +125,7 @@ static troupe_err_t servants_reserve(trp_service_directory_t *known, size_t len)
     if (len > TRP_SERVICE_DIRECTORY_SERVANTS_MAX) {
         return TROUPE_EFULL;
     }
-    if (len <= known->servants_capacity) {
-        return TROUPE_OK;
-    }
-    trp_servant_info_t *servants = trp_realloc(known->servants, len * 2 * sizeof(*servants));
-    if (servants == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    known->servants = servants;
-    known->servants_capacity = len * 2;
-    return TROUPE_OK;
+    return TRP_ARRAY_RESERVE(known->servants, known->servants_capacity, len, 2);
 }
 
 /* Locked. */
@@ -393,14 +379,11 @@ troupe_err_t trp_service_directory_explain(trp_service_directory_t *known, const
 troupe_err_t trp_service_directory_wait(trp_service_directory_t *known, trp_entry_t *entry,
                                         uint64_t deadline_ns)
 {
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                      (long)(deadline_ns % TRP_NS_PER_S)};
     char text[TRP_SERVICE_DIRECTORY_TEXT_SIZE];
     troupe_err_t err = TROUPE_OK;
-    int result = 0;
     (void)pthread_mutex_lock(&known->mutex);
-    while (trp_balancer_are_none(&entry->choices) && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&known->changed, &known->mutex, &deadline);
+    while (trp_balancer_are_none(&entry->choices) &&
+           trp_cond_wait(&known->changed, &known->mutex, deadline_ns)) {
     }
     if (trp_balancer_are_none(&entry->choices)) {
         err = entry_explain(known, entry, text);
@@ -547,12 +530,10 @@ troupe_err_t trp_service_directory_compare(trp_service_directory_t *known, const
                                            uint64_t contract, uint64_t deadline_ns,
                                            char ret_text[TRP_SERVICE_DIRECTORY_TEXT_SIZE])
 {
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                      (long)(deadline_ns % TRP_NS_PER_S)};
     (void)pthread_mutex_lock(&known->mutex);
     troupe_err_t err = known_compare(entry, contract, ret_text);
     while (err == TROUPE_ENOTREADY && deadline_ns != 0 &&
-           pthread_cond_timedwait(&known->changed, &known->mutex, &deadline) != ETIMEDOUT) {
+           trp_cond_wait(&known->changed, &known->mutex, deadline_ns)) {
         err = known_compare(entry, contract, ret_text);
     }
     (void)pthread_mutex_unlock(&known->mutex);

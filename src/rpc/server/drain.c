@@ -3,12 +3,10 @@
 
 #include "rpc/server/drain.h"
 
-#include <errno.h>
-#include <time.h>
-
 #include "actor/behavior/ask_reply.h"
 #include "base/attr.h"
 #include "base/clock.h"
+#include "base/cond.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/frame.h"
 #include "rpc/rpc.h"
@@ -69,11 +67,7 @@ static bool drain_awaits_dues(const trp_rpc_t *rpc)
 /* Locked. False: the deadline has passed. */
 static bool drain_wait(trp_rpc_t *rpc, bool (*awaits)(const trp_rpc_t *rpc), uint64_t deadline_ns)
 {
-    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
-                                      (long)(deadline_ns % TRP_NS_PER_S)};
-    int result = 0;
-    while (awaits(rpc) && result != ETIMEDOUT) {
-        result = pthread_cond_timedwait(&rpc->tell.changed, &rpc->tell.mutex, &deadline);
+    while (awaits(rpc) && trp_cond_wait(&rpc->tell.changed, &rpc->tell.mutex, deadline_ns)) {
     }
     return !awaits(rpc);
 }

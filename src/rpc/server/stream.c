@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "actor/delivery/deliver.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -168,25 +169,11 @@ void trp_reply_stream_close(trp_due_t *due)
     trp_free(stream);
 }
 
-/* Room behind what is there, which stays. */
-static bool items_grow(trp_rpc_buffer_t *items, size_t size)
-{
-    if (size <= items->capacity) {
-        return true;
-    }
-    void *data = trp_realloc(items->data, size * 2);
-    if (data != NULL) {
-        items->data = data;
-        items->capacity = (uint32_t)size * 2;
-    }
-    return data != NULL;
-}
-
 /* Writes a reply behind the others, where it is no part of them yet. EFULL. */
 static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload, size_t *ret_end)
 {
     const size_t at = items->size + TRP_REPLY_STREAM_ITEM_HEAD;
-    if (!items_grow(items, at)) {
+    if (TRP_ARRAY_RESERVE(items->data, items->capacity, at, 2 * at) != TROUPE_OK) {
         return TROUPE_ENOMEM;
     }
     trp_payload_room_t room = {items->data, at, items->capacity};
@@ -199,7 +186,8 @@ static troupe_err_t items_write(trp_rpc_buffer_t *items, trp_payload_t *payload,
         return TROUPE_EFULL;
     }
     if (room.size > items->capacity) {
-        if (!items_grow(items, room.size)) {
+        if (TRP_ARRAY_RESERVE(items->data, items->capacity, room.size, 2 * room.size) !=
+            TROUPE_OK) {
             return TROUPE_ENOMEM;
         }
         room = (trp_payload_room_t){items->data, at, items->capacity};

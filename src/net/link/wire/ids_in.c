@@ -10,6 +10,7 @@
 #include <troupe/contract.h>
 
 #include "actor/memory/types.h"
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -219,15 +220,9 @@ static uint32_t *ids_in_slot(trp_ids_in_t *numbers, uint32_t number)
 /* False: there is no room. */
 static bool ids_in_retire(trp_ids_in_turn_t *turn, uint32_t id)
 {
-    if (turn->len == turn->capacity) {
-        uint32_t capacity = turn->capacity == 0 ? TRP_IDS_IN_PAGE : 2 * turn->capacity;
-        uint32_t *ids =
-            capacity <= IDS_IN_RETIRED_MAX ? trp_realloc(turn->ids, capacity * sizeof(*ids)) : NULL;
-        if (ids == NULL) {
-            return false;
-        }
-        turn->ids = ids;
-        turn->capacity = capacity;
+    if (turn->len == IDS_IN_RETIRED_MAX ||
+        TRP_ARRAY_RESERVE(turn->ids, turn->capacity, turn->len + 1, TRP_IDS_IN_PAGE) != TROUPE_OK) {
+        return false;
     }
     turn->ids[turn->len++] = id;
     return true;

@@ -1,0 +1,22 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+#include "base/cond.h"
+
+#include "base/clock.h"
+
+void trp_cond_init(pthread_cond_t *cond)
+{
+    pthread_condattr_t attributes;
+    (void)pthread_condattr_init(&attributes);
+    (void)pthread_condattr_setclock(&attributes, CLOCK_MONOTONIC);
+    (void)pthread_cond_init(cond, &attributes);
+    (void)pthread_condattr_destroy(&attributes);
+}
+
+bool trp_cond_wait(pthread_cond_t *cond, pthread_mutex_t *mutex, uint64_t deadline_ns)
+{
+    const struct timespec deadline = {(time_t)(deadline_ns / TRP_NS_PER_S),
+                                      (long)(deadline_ns % TRP_NS_PER_S)};
+    return pthread_cond_timedwait(cond, mutex, &deadline) == 0;
+}
