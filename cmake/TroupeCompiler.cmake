@@ -69,8 +69,7 @@ target_compile_options(
 if(TROUPE_SANITIZE)
     target_compile_options(
         troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE} -fno-sanitize-recover=all)
-    # The sanitizer's library calls dlopen in our place. It inherits the program's RPATH, but not its RUNPATH.
-    target_link_options(troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE} -Wl,--disable-new-dtags)
+    target_link_options(troupe_flags INTERFACE -fsanitize=${TROUPE_SANITIZE})
     if(CMAKE_C_COMPILER_ID STREQUAL "GNU")
         # gcc's own manual: with a sanitizer its flow analysis warns of what can't happen.
         target_compile_options(
@@ -79,7 +78,7 @@ if(TROUPE_SANITIZE)
     endif()
     if(TROUPE_SANITIZE MATCHES "thread" AND CMAKE_C_COMPILER_ID STREQUAL "GNU")
         # libtsan knows no atomic_thread_fence; gcc says so for each use. Code that synchronizes by
-        # fences alone marks it with TRP_HANDOFF_GIVE and TRP_HANDOFF_TAKE.
+        # fences alone marks it with TRP_TSAN_GIVE and TRP_TSAN_TAKE.
         target_compile_options(troupe_flags INTERFACE -Wno-tsan)
     endif()
 endif()

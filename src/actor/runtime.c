@@ -29,6 +29,7 @@
 #include "base/memory.h"
 #include "base/random.h"
 #include "base/thread.h"
+#include "base/tsan.h"
 
 #define STALL_MS_DEFAULT 10000u
 #define CEILING_DEFAULT ((size_t)1024 * 1024 * 1024)
@@ -145,6 +146,7 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
         return TROUPE_ENOMEM;
     }
     atomic_init(&runtime->refs, 1);
+    atomic_init(&runtime->fork_depth, UINT32_MAX);
     runtime->uid = options->uid;
     runtime->options = *options;
     runtime->log = options->log;
@@ -268,6 +270,7 @@ static troupe_err_t threads_await(trp_runtime_t *runtime)
 troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 {
     TRP_ASSERT(!atomic_load_explicit(&runtime->is_running, memory_order_relaxed));
+    atomic_store_explicit(&runtime->fork_depth, trp_fork_depth, memory_order_relaxed);
     troupe_err_t err = trp_offload_create(runtime, runtime->options.offload_threads,
                                           runtime->options.offload_queue_max, &runtime->offload);
     /* The system's first: the guardians are there before any other dispatcher runs. */
@@ -360,8 +363,7 @@ trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
 
 void trp_runtime_unref(trp_runtime_t *runtime)
 {
-    /* Release and acquire: all that was done with the depot comes before its end. */
-    if (atomic_fetch_sub_explicit(&runtime->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&runtime->refs)) {
         trp_paused_keys_fini(&runtime->paused);
         trp_depot_fini(&runtime->depot);
         trp_free(runtime);
@@ -470,7 +472,7 @@ troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behav
 troupe_err_t troupe_node_spawn(troupe_node_t *node, const troupe_behavior_t *behavior,
                                const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -489,7 +491,7 @@ static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
 
 troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_ref_t *ret_ref)
 {
-    if (node == NULL || ret_ref == NULL) {
+    if (!trp_node_is_usable(node) || ret_ref == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -504,7 +506,7 @@ troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_re
 troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options_t *options,
                                   troupe_type_t *ret_type)
 {
-    if (node == NULL || ret_type == NULL) {
+    if (!trp_node_is_usable(node) || ret_type == NULL) {
         return TROUPE_EINVAL;
     }
     return trp_types_register(&trp_node_runtime(node)->types, options, ret_type);
@@ -512,7 +514,7 @@ troupe_err_t troupe_type_register(troupe_node_t *node, const troupe_type_options
 
 troupe_err_t troupe_type_find(troupe_node_t *node, const char *name, troupe_type_t *ret_type)
 {
-    if (node == NULL || name == NULL || ret_type == NULL) {
+    if (!trp_node_is_usable(node) || name == NULL || ret_type == NULL) {
         return TROUPE_EINVAL;
     }
     return trp_types_find(&trp_node_runtime(node)->types, name, strlen(name), ret_type);

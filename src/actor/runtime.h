@@ -28,6 +28,7 @@
 #include "actor/scheduler/groups.h"
 #include "actor/threads/blocking_caller.h"
 #include "base/log.h"
+#include "base/thread.h"
 #include "base/view.h"
 
 typedef struct trp_offload trp_offload_t;
@@ -128,7 +129,8 @@ struct trp_runtime {
     uint64_t guardian_temp;
     uint64_t guardian_remote;
     _Atomic bool is_running;
-    _Atomic uint32_t posting; /* Threads inside trp_runtime_post_task. */
+    _Atomic uint32_t fork_depth; /* Of the process that started it; before that UINT32_MAX. */
+    _Atomic uint32_t posting;    /* Threads inside trp_runtime_post_task. */
     struct trp_watchdog *watchdog;
     /* Starting and stopping. */
     pthread_mutex_t life_mutex;
@@ -142,6 +144,7 @@ struct trp_runtime {
     _Atomic uint64_t external_refused; /* By the ceiling. */
     _Atomic uint32_t refs;             /* The node's, and one for each letter that a thread has. */
     trp_node_cleanups_t cleanups;
+    sigset_t program_signals;
 };
 
 /* The node begins with its runtime (see src/node). */
@@ -152,6 +155,25 @@ struct troupe_node {
 static inline trp_runtime_t *trp_node_runtime(const troupe_node_t *node)
 {
     return node->runtime;
+}
+
+/* True in a forked child of the process that runs it. The child has none of its threads, and may find its locks held. */
+static inline bool trp_runtime_is_inherited(const trp_runtime_t *runtime)
+{
+    return TRP_UNLIKELY(atomic_load_explicit(&runtime->fork_depth, memory_order_relaxed) <
+                        trp_fork_depth);
+}
+
+/* Public functions refuse an inherited node as they refuse NULL. */
+static inline bool trp_node_is_usable(const troupe_node_t *node)
+{
+    return node != NULL && !trp_runtime_is_inherited(node->runtime);
+}
+
+/* The signals that stay blocked in offloaded jobs. Set before the start. */
+static inline sigset_t *trp_runtime_signals(trp_runtime_t *runtime)
+{
+    return &runtime->program_signals;
 }
 
 /* Reserves everything and starts nothing. */

@@ -150,7 +150,7 @@ static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
 
 troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_stats_t *ret_stats)
 {
-    if (node == NULL || ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
+    if (!trp_node_is_usable(node) || ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);

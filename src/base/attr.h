@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* The one place for what C11 itself can't say: hints, cleanup, format checks, and the hand-off
- * marks that tell ThreadSanitizer about libraries it can't see into. */
+/* The one place for what C11 itself can't say: hints, cleanup and format checks. */
 
 #ifndef TROUPE_BASE_ATTR_H
 #define TROUPE_BASE_ATTR_H
@@ -16,6 +15,9 @@
 #define TRP_FLATTEN                                                                                \
     __attribute__((flatten)) /* All that it calls is inlined, but for TRP_NOINLINE. */
 #define TRP_COLD __attribute__((cold))
+#define TRP_WEAK __attribute__((weak))
+#define TRP_HIDDEN __attribute__((visibility("hidden")))
+#define TRP_AT_LOAD __attribute__((constructor))
 #define TRP_UNUSED __attribute__((unused))
 #define TRP_MUST_USE __attribute__((warn_unused_result))
 #define TRP_MALLOC __attribute__((malloc, warn_unused_result))
@@ -68,25 +70,12 @@ static TRP_ALWAYS_INLINE void trp_prefetch_some(const void *at)
     }
 }
 
-/* ---- Hand-off of a pointer between threads ----------------------------------------------------
- * Where a pointer crosses through code that ThreadSanitizer can't see into (libzmq, the kernel), the
- * giver calls TRP_HANDOFF_GIVE(ptr) before and the taker TRP_HANDOFF_TAKE(ptr) after. */
 #if defined(__SANITIZE_THREAD__)
 #define TRP_TSAN 1
 #elif defined(__has_feature)
 #if __has_feature(thread_sanitizer)
 #define TRP_TSAN 1
 #endif
-#endif
-
-#ifdef TRP_TSAN
-void __tsan_acquire(void *addr);
-void __tsan_release(void *addr);
-#define TRP_HANDOFF_GIVE(ptr) __tsan_release((void *)(ptr))
-#define TRP_HANDOFF_TAKE(ptr) __tsan_acquire((void *)(ptr))
-#else
-#define TRP_HANDOFF_GIVE(ptr) ((void)(ptr))
-#define TRP_HANDOFF_TAKE(ptr) ((void)(ptr))
 #endif
 
 #endif

@@ -17,6 +17,8 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "base/tsan.h"
+
 typedef struct trp_latch {
     _Atomic uint32_t state;
 } trp_latch_t;
@@ -40,17 +42,21 @@ static inline void trp_latch_shut(trp_latch_t *latch)
     /* An exchange, and not a store: what was done before an opening that it undoes is seen by who shuts it. Sequentially
      * consistent, for those who only look whether it is open already. */
     (void)atomic_exchange(&latch->state, TRP_LATCH_SHUT);
+    trp_tsan_take(latch);
 }
 
 static inline bool trp_latch_is_set(trp_latch_t *latch)
 {
     /* Acquire: pairs with the release in trp_latch_set. */
-    return atomic_load_explicit(&latch->state, memory_order_acquire) == TRP_LATCH_OPEN;
+    bool is_set = atomic_load_explicit(&latch->state, memory_order_acquire) == TRP_LATCH_OPEN;
+    trp_tsan_take(latch);
+    return is_set;
 }
 
 /* True: the sleeper must be woken. */
 static inline bool trp_latch_set(trp_latch_t *latch)
 {
+    trp_tsan_give(latch);
     /* Release: what was done before is seen by who finds it open. */
     return atomic_exchange_explicit(&latch->state, TRP_LATCH_OPEN, memory_order_release) ==
            TRP_LATCH_SLEEPING;
@@ -60,6 +66,7 @@ static inline bool trp_latch_set(trp_latch_t *latch)
 static inline bool trp_latch_rouse(trp_latch_t *latch)
 {
     uint32_t state = atomic_load_explicit(&latch->state, memory_order_relaxed);
+    trp_tsan_give(latch);
     /* Release: as in trp_latch_set. */
     while (state != TRP_LATCH_OPEN &&
            !atomic_compare_exchange_weak_explicit(&latch->state, &state, TRP_LATCH_ROUSED,

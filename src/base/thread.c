@@ -3,6 +3,17 @@
 
 #include "base/thread.h"
 
+#include <fcntl.h>
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#define THREAD_STATUS_SIZE_MAX 4096u
+
+uint32_t trp_fork_depth;
+static _Atomic pid_t signals_reader;
+
 void trp_signals_block(sigset_t *ret_before)
 {
     static const int faults[] = {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGABRT, SIGTRAP, SIGSYS};
@@ -12,6 +23,56 @@ void trp_signals_block(sigset_t *ret_before)
         (void)sigdelset(&blocked, faults[i]);
     }
     (void)pthread_sigmask(SIG_SETMASK, &blocked, ret_before);
+}
+
+static void signals_on_signal(int number)
+{
+    /* A forked child has no reader, and a reader that has unblocked the signal no longer reads it. */
+    if (gettid() == signals_reader || tgkill(getpid(), signals_reader, number) != 0) {
+        (void)sigaction(number, &(struct sigaction){.sa_handler = SIG_DFL}, NULL);
+        (void)raise(number);
+    }
+}
+
+void trp_signals_forward(const sigset_t *signals)
+{
+    const struct sigaction action = {.sa_handler = signals_on_signal, .sa_flags = SA_RESTART};
+    signals_reader = gettid();
+    for (int number = 1; number < NSIG; number++) {
+        if (sigismember(signals, number) == 1) {
+            (void)sigaction(number, &action, NULL);
+        }
+    }
+}
+
+/* A program may block signals for a signalfd after its node has started. Bit 0 is signal 1. */
+static uint64_t signals_of_main_thread(void)
+{
+    char text[THREAD_STATUS_SIZE_MAX] = "";
+    int fd = open("/proc/self/status", O_RDONLY | O_CLOEXEC);
+    if (fd >= 0) {
+        (void)!read(fd, text, sizeof(text) - 1);
+        (void)close(fd);
+    }
+    const char *line = strstr(text, "\nSigBlk:");
+    uint64_t mask = line != NULL ? strtoull(line + strlen("\nSigBlk:"), NULL, 16) : 0;
+    /* While a thread starts another, it blocks all signals for a moment, up to the last. */
+    return mask >> 63 != 0 ? 0 : mask;
+}
+
+void trp_signals_unblock(sigset_t blocked)
+{
+    /* A failed write raises these two, and must only return its error. */
+    uint64_t kept = signals_of_main_thread() | 1u << (SIGPIPE - 1) | 1u << (SIGXFSZ - 1);
+    for (int number = 1; number < NSIG; number++, kept >>= 1) {
+        struct sigaction action;
+        if (((kept & 1u) != 0 || sigismember(&blocked, number) == 1) &&
+            sigaction(number, NULL, &action) == 0) {
+            bool is_harmless = action.sa_handler == signals_on_signal;
+            (void)(is_harmless ? sigdelset : sigaddset)(&blocked, number);
+        }
+    }
+    (void)pthread_sigmask(SIG_SETMASK, &blocked, NULL);
 }
 
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,

@@ -10,12 +10,25 @@
 
 #include <pthread.h>
 #include <signal.h>
+#include <stdint.h>
 
 #include <troupe/error.h>
+
+#include "base/attr.h"
+
+/* How many forks lie between the first process and this one. Only a new child writes it. */
+extern TRP_HIDDEN uint32_t trp_fork_depth;
 
 /* Blocks every signal but those that a fault raises, so that a program's crash handler runs on any thread. Threads
  * that are created meanwhile inherit the mask. */
 void trp_signals_block(sigset_t *ret_before);
+
+/* Makes the calling thread, which blocks `signals`, get them even if another thread takes them. For troupe_main. */
+void trp_signals_forward(const sigset_t *signals);
+
+/* Gives this thread the mask of a thread of the program, which a program that it starts inherits. Signals stay blocked
+ * if they are in `blocked`, or if taking them here could end the process against the program's will. */
+void trp_signals_unblock(sigset_t blocked);
 
 /* `name` is for debuggers and ps(1), and has up to 15 bytes. The caller joins it. ESYSTEM. */
 troupe_err_t trp_thread_start(const char *name, void *(*run)(void *), void *context,

@@ -23,7 +23,7 @@ static trp_cluster_t *api_cluster(troupe_node_t *node)
 troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_members,
                                     size_t capacity, size_t *ret_len)
 {
-    if (node == NULL || ret_len == NULL || (ret_members == NULL && capacity > 0)) {
+    if (!trp_node_is_usable(node) || ret_len == NULL || (ret_members == NULL && capacity > 0)) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -33,7 +33,7 @@ troupe_err_t troupe_cluster_members(troupe_node_t *node, troupe_member_t *ret_me
 
 troupe_err_t troupe_cluster_member(troupe_node_t *node, uint64_t uid, troupe_member_t *ret_member)
 {
-    if (node == NULL || ret_member == NULL) {
+    if (!trp_node_is_usable(node) || ret_member == NULL) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -48,7 +48,7 @@ static troupe_err_t api_member(trp_cluster_t *cluster, uint64_t uid, troupe_memb
 
 troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (node == NULL || ret_member == NULL) {
+    if (!trp_node_is_usable(node) || ret_member == NULL) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -58,7 +58,7 @@ troupe_err_t troupe_cluster_leader(troupe_node_t *node, troupe_member_t *ret_mem
 
 troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (node == NULL || ret_member == NULL) {
+    if (!trp_node_is_usable(node) || ret_member == NULL) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -68,7 +68,7 @@ troupe_err_t troupe_cluster_oldest(troupe_node_t *node, troupe_member_t *ret_mem
 
 troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_member)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     return troupe_cluster_member(node, trp_node_runtime(node)->uid, ret_member);
@@ -76,7 +76,7 @@ troupe_err_t troupe_cluster_self(troupe_node_t *node, troupe_member_t *ret_membe
 
 troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *addresses, size_t len)
 {
-    if (node == NULL || (addresses == NULL && len > 0)) {
+    if (!trp_node_is_usable(node) || (addresses == NULL && len > 0)) {
         return TROUPE_EINVAL;
     }
     for (size_t i = 0; i < len; i++) {
@@ -90,7 +90,7 @@ troupe_err_t troupe_cluster_join(troupe_node_t *node, const char *const *address
 
 troupe_err_t troupe_cluster_found(troupe_node_t *node)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -99,7 +99,7 @@ troupe_err_t troupe_cluster_found(troupe_node_t *node)
 
 troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -108,7 +108,7 @@ troupe_err_t troupe_cluster_leave(troupe_node_t *node, uint64_t uid)
 
 troupe_err_t troupe_cluster_down(troupe_node_t *node, uint64_t uid)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);
@@ -135,7 +135,7 @@ troupe_err_t troupe_cluster_subscribe(troupe_actor_t *self, uint32_t mask)
 
 troupe_err_t troupe_cluster_event_type(troupe_node_t *node, troupe_type_t *ret_type)
 {
-    if (node == NULL || ret_type == NULL) {
+    if (!trp_node_is_usable(node) || ret_type == NULL) {
         return TROUPE_EINVAL;
     }
     trp_cluster_t *cluster = api_cluster(node);

@@ -29,7 +29,7 @@ troupe_err_t trp_durable_check_name(const char *name)
 troupe_err_t trp_durable_client_init(trp_durable_client_t *client, troupe_node_t *node,
                                      const char *topic)
 {
-    troupe_err_t err = node != NULL ? trp_durable_check_name(topic) : TROUPE_EINVAL;
+    troupe_err_t err = trp_node_is_usable(node) ? trp_durable_check_name(topic) : TROUPE_EINVAL;
     if (err != TROUPE_OK) {
         return err;
     }

@@ -347,7 +347,7 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
 troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t type, const void *body,
                                   size_t size, uint32_t timeout_ms)
 {
-    if (producer == NULL) {
+    if (producer == NULL || !trp_node_is_usable(producer->client.node)) {
         return TROUPE_EINVAL;
     }
     troupe_err_t err = producer_encode(producer->client.node, &(trp_typed_body_t){type, body, size},
@@ -370,7 +370,9 @@ troupe_err_t troupe_producer_send(troupe_producer_t *producer, troupe_type_t typ
 troupe_err_t troupe_producer_flush(troupe_producer_t *producer, uint32_t timeout_ms,
                                    uint64_t *ret_seq)
 {
-    troupe_err_t err = producer != NULL ? producer_wait(producer, 0, timeout_ms) : TROUPE_EINVAL;
+    troupe_err_t err = producer != NULL && trp_node_is_usable(producer->client.node)
+                           ? producer_wait(producer, 0, timeout_ms)
+                           : TROUPE_EINVAL;
     if (err == TROUPE_OK && ret_seq != NULL) {
         *ret_seq = producer->last;
     }

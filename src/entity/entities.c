@@ -256,7 +256,7 @@ troupe_err_t trp_entities_withdraw_and_wait(trp_entities_t *entities, uint64_t d
 
 troupe_err_t troupe_kind_open(troupe_node_t *node, const char *name, troupe_kind_t **ret_kind)
 {
-    if (node == NULL || name == NULL || ret_kind == NULL || name[0] == '\0' ||
+    if (!trp_node_is_usable(node) || name == NULL || ret_kind == NULL || name[0] == '\0' ||
         strlen(name) > TROUPE_KIND_NAME_SIZE_MAX) {
         return TROUPE_EINVAL;
     }
@@ -288,7 +288,7 @@ static troupe_kind_info_t entities_describe(troupe_kind_t *kind)
 
 void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
 {
-    if (node == NULL || fn == NULL) {
+    if (!trp_node_is_usable(node) || fn == NULL) {
         return;
     }
     TRP_KINDS_FOREACH (kind, trp_entities_of(node)) {
@@ -299,7 +299,7 @@ void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
 
 troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info)
 {
-    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_entities_t *entities = trp_entities_of(node);

@@ -200,7 +200,7 @@ troupe_err_t troupe_hub_open(troupe_node_t *node, const troupe_hub_options_t *op
     static troupe_err_t (*const steps[])(troupe_hub_t * hub) = {
         hub_build_routes,    hub_register_types, hub_open_topic,  trp_bridge_create,
         trp_presence_create, hub_start,          trp_bridge_start};
-    if (node == NULL || options == NULL || ret_hub == NULL) {
+    if (!trp_node_is_usable(node) || options == NULL || ret_hub == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -248,7 +248,7 @@ static uint64_t hub_sum(const troupe_hub_t *hub, unsigned counter)
 
 troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info)
 {
-    if (hub == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_hub_is_usable(hub) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     ret_info->connections = hub_sum(hub, TRP_HUB_CONNECTIONS);
@@ -334,7 +334,7 @@ static const char *listen_complain(const troupe_session_options_t *session)
 troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_t *options,
                                troupe_ref_t *ret_listener)
 {
-    if (hub == NULL || options == NULL || options->size != sizeof(*options)) {
+    if (!trp_hub_is_usable(hub) || options == NULL || options->size != sizeof(*options)) {
         return TROUPE_EINVAL;
     }
     if (hub->options.is_send_only) {
@@ -391,7 +391,7 @@ static void hub_search(troupe_hub_t *hub, const troupe_hub_target_t *target, fou
 troupe_err_t troupe_hub_find(troupe_hub_t *hub, const troupe_hub_target_t *target,
                              troupe_ref_t *ret_connections, size_t capacity, size_t *ret_len)
 {
-    if (hub == NULL || target == NULL || ret_len == NULL ||
+    if (!trp_hub_is_usable(hub) || target == NULL || ret_len == NULL ||
         (ret_connections == NULL && capacity > 0) || !trp_hub_target_check(target)) {
         return TROUPE_EINVAL;
     }
@@ -420,7 +420,8 @@ static troupe_err_t hub_search_all(troupe_hub_t *hub, const troupe_hub_target_t 
 troupe_err_t troupe_hub_refresh(troupe_hub_t *hub, troupe_text_t session,
                                 const troupe_text_t *groups, size_t group_len)
 {
-    if (hub == NULL || !trp_hub_is_name(session) || !trp_hub_groups_check(groups, group_len)) {
+    if (!trp_hub_is_usable(hub) || !trp_hub_is_name(session) ||
+        !trp_hub_groups_check(groups, group_len)) {
         return TROUPE_EINVAL;
     }
     const trp_hub_cast_t wish = {

@@ -119,6 +119,11 @@ static inline trp_hub_shard_t *trp_hub_shard_of(troupe_hub_t *hub, const troupe_
     return &hub->shards[self->dispatcher->index];
 }
 
+static inline bool trp_hub_is_usable(const troupe_hub_t *hub)
+{
+    return hub != NULL && !trp_runtime_is_inherited(hub->runtime);
+}
+
 static inline bool trp_hub_is_mail(const troupe_hub_t *hub, const troupe_message_t *message,
                                    trp_hub_mail_t mail)
 {

@@ -147,7 +147,7 @@ static void probe_destroy(troupe_hub_probe_t *probe)
 troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t *session,
                                    troupe_hub_probe_t **ret_probe)
 {
-    if (hub == NULL || ret_probe == NULL) {
+    if (!trp_hub_is_usable(hub) || ret_probe == NULL) {
         return TROUPE_EINVAL;
     }
     if (hub->options.is_send_only) {
@@ -175,7 +175,7 @@ troupe_err_t troupe_hub_probe_open(troupe_hub_t *hub, const troupe_hub_session_t
 
 void troupe_hub_probe_close(troupe_hub_probe_t **probe)
 {
-    if (probe == NULL || *probe == NULL) {
+    if (probe == NULL || *probe == NULL || !trp_hub_is_usable((*probe)->hub)) {
         return;
     }
     troupe_port_poison((*probe)->hub->port, (*probe)->connection);
@@ -213,8 +213,9 @@ troupe_err_t troupe_hub_probe_send(troupe_hub_probe_t *probe, const char *text)
 troupe_err_t troupe_hub_probe_next(troupe_hub_probe_t *probe, uint32_t timeout_ms,
                                    troupe_hub_heard_t *ret_heard)
 {
-    return probe != NULL && ret_heard != NULL ? probe_wait(probe, NULL, timeout_ms, ret_heard)
-                                              : TROUPE_EINVAL;
+    return probe != NULL && trp_hub_is_usable(probe->hub) && ret_heard != NULL
+               ? probe_wait(probe, NULL, timeout_ms, ret_heard)
+               : TROUPE_EINVAL;
 }
 
 troupe_err_t troupe_hub_probe_call(troupe_hub_probe_t *probe, const char *action, const char *data,

@@ -19,7 +19,7 @@ static troupe_err_t keys_apply(trp_node_t *node, trp_settings_t *fresh, char *re
 
 troupe_err_t troupe_node_reload_keys(troupe_node_t *node)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_node_t *own = trp_node_of(node);

@@ -174,7 +174,7 @@ troupe_err_t troupe_node_create(const troupe_node_options_t *options, troupe_nod
 
 troupe_err_t troupe_node_recreate(const troupe_node_options_t *options, troupe_node_t **node)
 {
-    if (node == NULL || *node == NULL) {
+    if (node == NULL || !trp_node_is_usable(*node)) {
         return TROUPE_EINVAL;
     }
     if (troupe_node_stop(*node, 0) == TROUPE_ETHREAD) {
@@ -275,7 +275,7 @@ static void node_end_start(trp_node_t *node)
 
 troupe_err_t troupe_node_start(troupe_node_t *public_node)
 {
-    if (public_node == NULL) {
+    if (!trp_node_is_usable(public_node)) {
         return TROUPE_EINVAL;
     }
     trp_node_t *node = trp_node_of(public_node);
@@ -285,10 +285,10 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     }
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
-    sigset_t signals;
-    trp_signals_block(&signals);
+    sigset_t *signals = trp_runtime_signals(node->base.runtime);
+    trp_signals_block(signals);
     err = node_start_rooms(node);
-    node_restore_signals(&signals);
+    node_restore_signals(signals);
     node_end_start(node);
     if (err != TROUPE_OK) {
         TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.start_failed", "error=%s",
@@ -412,7 +412,7 @@ static bool node_begin_stop(trp_node_t *node)
 
 troupe_err_t troupe_node_stop(troupe_node_t *public_node, uint32_t timeout_ms)
 {
-    if (public_node == NULL) {
+    if (!trp_node_is_usable(public_node)) {
         return TROUPE_EINVAL;
     }
     trp_node_t *node = trp_node_of(public_node);
@@ -438,6 +438,10 @@ void troupe_node_destroy(troupe_node_t **public_node)
         return;
     }
     trp_node_t *node = trp_node_of(*public_node);
+    if (node->started_ms != 0 && !trp_node_is_usable(*public_node)) {
+        *public_node = NULL; /* Its threads and sockets are the parent process's. */
+        return;
+    }
     if (node->started_ms != 0) {
         (void)!troupe_node_stop(*public_node, 0);
     }

@@ -586,7 +586,7 @@ const char *troupe_node_cluster(const troupe_node_t *node)
 
 troupe_err_t troupe_node_leave(troupe_node_t *node)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_node_t *own = trp_node_of(node);

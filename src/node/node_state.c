@@ -111,8 +111,9 @@ const char *trp_node_release(const trp_node_t *node, uint64_t uid, char out[TRP_
 
 troupe_node_state_t troupe_node_state(const troupe_node_t *node)
 {
-    return node != NULL ? (troupe_node_state_t)atomic_load(&trp_node_of_const(node)->state)
-                        : TROUPE_NODE_STOPPED;
+    return trp_node_is_usable(node)
+               ? (troupe_node_state_t)atomic_load(&trp_node_of_const(node)->state)
+               : TROUPE_NODE_STOPPED;
 }
 
 bool troupe_node_is_up(const troupe_node_t *node)
@@ -122,7 +123,7 @@ bool troupe_node_is_up(const troupe_node_t *node)
 
 troupe_err_t troupe_node_wait_up(troupe_node_t *node, uint32_t timeout_ms)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     /* Everything but the states on the way up. */

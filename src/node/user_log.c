@@ -10,7 +10,7 @@
 
 static trp_log_t *user_log(troupe_node_t *node, troupe_log_level_t level)
 {
-    trp_log_t *log = node != NULL ? &trp_node_of(node)->log : NULL;
+    trp_log_t *log = trp_node_is_usable(node) ? &trp_node_of(node)->log : NULL;
     return level < TROUPE_LOG_OFF && trp_log_is_on(log, TROUPE_LOG_USER, level) ? log : NULL;
 }
 

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/memory.h"
+#include "base/tsan.h"
 #include "pubsub/shard.h"
 
 typedef struct eviction {
@@ -20,7 +21,7 @@ static void eviction_unref(eviction_t *eviction, bool has_failed)
     if (has_failed) {
         atomic_store(&eviction->has_failed, true);
     }
-    if (atomic_fetch_sub(&eviction->refs, 1) == 1) {
+    if (trp_refs_drop(&eviction->refs)) {
         trp_directory_evict_end(eviction->directory, &eviction->batch,
                                 !atomic_load(&eviction->has_failed));
         trp_free(eviction);

@@ -154,7 +154,7 @@ static inline size_t trp_rpc_memory_max(size_t body_size)
 
 static inline trp_rpc_t *trp_rpc_of(const troupe_node_t *node)
 {
-    return node != NULL ? trp_node_runtime(node)->callers.context : NULL;
+    return trp_node_is_usable(node) ? trp_node_runtime(node)->callers.context : NULL;
 }
 
 static inline bool trp_rpc_is_request(const trp_rpc_t *rpc, troupe_type_t type)

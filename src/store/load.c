@@ -19,6 +19,17 @@ static const char *load_choose(const char *url)
     return strstr(url, "://") == NULL ? "sqlite" : NULL;
 }
 
+/* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
+static void *load_open(const char *file)
+{
+    void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+    void *libc = library == NULL ? dlopen("libc.so.6", RTLD_NOW | RTLD_NOLOAD) : NULL;
+    void *found = libc != NULL ? dlsym(libc, "dlopen") : NULL;
+    void *(*unwrapped)(const char *, int) = NULL;
+    memcpy(&unwrapped, &found, sizeof(found));
+    return unwrapped != NULL ? unwrapped(file, RTLD_NOW | RTLD_LOCAL) : library;
+}
+
 static troupe_err_t load_library(const char *url, troupe_store_create_fn *ret_create, char *problem)
 {
     const char *engine = load_choose(url);
@@ -31,7 +42,7 @@ static troupe_err_t load_library(const char *url, troupe_store_create_fn *ret_cr
     char symbol[64];
     trp_text_format(file, sizeof(file), "libtroupe-%s.so.0.1", engine);
     trp_text_format(symbol, sizeof(symbol), "troupe_%s_create", engine);
-    void *library = dlopen(file, RTLD_NOW | RTLD_LOCAL);
+    void *library = load_open(file);
     void *function = library != NULL ? dlsym(library, symbol) : NULL;
     if (function == NULL) {
         trp_text_format(problem, TROUPE_STORE_PROBLEM_SIZE,

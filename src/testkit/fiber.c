@@ -30,15 +30,13 @@
 #define FIBER_PREEMPT_ONE_IN 32u   /* Chance of a switch where one is possible. */
 #define FIBER_TEST_WAIT_S_MAX 3600 /* For a wait of the test that has no deadline. */
 
-#define FIBER_WEAK __attribute__((weak))
-
 /* The sanitizers must be told of each change of stack. These are NULL in a program without them. */
-void __sanitizer_start_switch_fiber(void **saved, const void *bottom, size_t size) FIBER_WEAK;
-void __sanitizer_finish_switch_fiber(void *saved, const void **bottom, size_t *size) FIBER_WEAK;
-void *__tsan_get_current_fiber(void) FIBER_WEAK;
-void *__tsan_create_fiber(unsigned flags) FIBER_WEAK;
-void __tsan_destroy_fiber(void *fiber) FIBER_WEAK;
-void __tsan_switch_to_fiber(void *fiber, unsigned flags) FIBER_WEAK;
+void __sanitizer_start_switch_fiber(void **saved, const void *bottom, size_t size) TRP_WEAK;
+void __sanitizer_finish_switch_fiber(void *saved, const void **bottom, size_t *size) TRP_WEAK;
+void *__tsan_get_current_fiber(void) TRP_WEAK;
+void *__tsan_create_fiber(unsigned flags) TRP_WEAK;
+void __tsan_destroy_fiber(void *fiber) TRP_WEAK;
+void __tsan_switch_to_fiber(void *fiber, unsigned flags) TRP_WEAK;
 
 typedef struct fiber {
     trp_node_link_t link; /* In a bucket while it waits, or held by its frozen process. */

@@ -31,6 +31,7 @@
 #include "actor/memory/message.h"
 #include "actor/scheduler/parking.h"
 #include "base/attr.h"
+#include "base/tsan.h"
 
 #define TRP_CHANNEL_LEN 1024u /* Power of two. */
 #define TRP_CHANNEL_HIGH 768u /* Messages in the ring that park the sender. */
@@ -89,6 +90,7 @@ static inline bool trp_channel_publish(trp_channel_t *channel)
         return false;
     }
     channel->published = channel->tail;
+    trp_tsan_give(channel);
     /* Release: pairs with the acquire in trp_channel_poll; the cells' contents come before. */
     atomic_store_explicit(&channel->tail_shared, channel->tail, memory_order_release);
     return true;

@@ -3,6 +3,8 @@
 
 #include "actor/delivery/injector.h"
 
+#include "base/tsan.h"
+
 /* `next` of a message is written by its successor's producer while the owner reads it. */
 static void next_store(trp_message_t *message, trp_message_t *next)
 {
@@ -47,6 +49,7 @@ static void injector_link(trp_injector_t *injector, trp_message_t *message)
 
 void trp_injector_push(trp_injector_t *injector, trp_message_t *message)
 {
+    trp_tsan_give(injector);
     /* Counted first, so that the owner's subtraction can't come before. An owner that sees the count
      * and not yet the message looks again. */
     atomic_fetch_add_explicit(&injector->load, injector_load_of(message), memory_order_release);
@@ -85,6 +88,7 @@ trp_message_t *trp_injector_pop(trp_injector_t *injector)
     }
     injector->head = next;
     injector_taken(injector, injector_load_of(head));
+    trp_tsan_take(injector);
     return head;
 }
 

@@ -15,6 +15,7 @@
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 
 /* What all branches of a selection share; in a body, so that the last one ends it. */
 typedef struct search {
@@ -54,7 +55,7 @@ static void selection_end(trp_dispatcher_t *d, selection_t *selection)
 {
     search_t *search = search_of(selection);
     /* Release and acquire: the last one sees what the others found. */
-    if (atomic_fetch_sub_explicit(&search->branches, 1, memory_order_acq_rel) == 1 &&
+    if (trp_refs_drop(&search->branches) &&
         !atomic_load_explicit(&search->has_match, memory_order_relaxed)) {
         selection_unmatched(d, selection);
     }

@@ -8,6 +8,7 @@
 #include "actor/memory/pool.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 /* A small body comes from the depot's blocks, so that publishing allocates nothing in steady state; a
  * larger one from the system, charged to the ceiling. */
@@ -97,11 +98,7 @@ static void body_free(trp_body_t *body)
 
 void trp_body_unref(trp_body_t *body)
 {
-    /* Release: what this thread did with the body comes before its end; acquire pairs with it in the
-     * thread that takes the last reference away. */
-    uint32_t before = atomic_fetch_sub_explicit(&body->refs, 1, memory_order_acq_rel);
-    TRP_ASSERT(before > 0);
-    if (before == 1) {
+    if (trp_refs_drop(&body->refs)) {
         body_free(body);
     }
 }

@@ -13,6 +13,7 @@
 #include "actor/scheduler/watchdog.h"
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/tsan.h"
 
 #define ROUND_ACTIVATIONS 64u /* Activations between two looks at channels, timers, sockets. */
 #define ROUND_LOOK 8u         /* Of these, before a look at the clock. */
@@ -147,6 +148,7 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
     if (TRP_LIKELY(ready == 0)) {
         return false;
     }
+    trp_tsan_take(channel);
     uint32_t len = ready < len_max ? ready : len_max;
     size_t backlog_max = backlog_mark(d, len_max);
     trp_channel_warm(channel, len);

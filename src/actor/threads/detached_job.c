@@ -9,31 +9,25 @@
 #include "base/latch.h"
 #include "base/memory.h"
 #include "base/thread.h"
+#include "base/tsan.h"
 
 #define JOB_POLL_NS (50 * TRP_NS_PER_MS) /* Between two checks of `is_over`. */
 
 typedef struct trp_detached_work {
-    _Atomic bool is_left; /* By its thread or by the caller: the other one frees it. */
-    trp_latch_t latch;    /* Open: the result can be read, and the thread is done with it. */
+    _Atomic uint32_t refs; /* Its thread's and the caller's. */
+    trp_latch_t latch;     /* Open: the result can be read, and the thread is done with it. */
     troupe_work_fn fn;
     troupe_err_t result;
     uint64_t ended_ns;
     _Alignas(max_align_t) unsigned char context[];
 } work_t;
 
-/* True: the other one has left it before. */
-static bool work_leave(work_t *work)
-{
-    /* Acquire and release: whoever is second sees that the first one is done with it. */
-    return atomic_exchange_explicit(&work->is_left, true, memory_order_acq_rel);
-}
-
 static void *work_main(void *argument)
 {
     work_t *work = argument;
     work->result = work->fn(work->context);
     work->ended_ns = trp_clock_now();
-    if (work_leave(work)) {
+    if (trp_refs_drop(&work->refs)) {
         trp_free(work);
     } else if (trp_latch_set(&work->latch)) {
         trp_latch_wake(&work->latch);
@@ -49,7 +43,7 @@ static troupe_err_t job_start(trp_detached_job_t *job, troupe_work_fn fn, const 
     if (work == NULL) {
         return TROUPE_ENOMEM;
     }
-    atomic_init(&work->is_left, false);
+    atomic_init(&work->refs, 2);
     trp_latch_init(&work->latch);
     work->fn = fn;
     memcpy(work->context, context, size);
@@ -101,7 +95,7 @@ troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, 
 
 void trp_detached_job_fini(trp_detached_job_t *job)
 {
-    if (job->work != NULL && work_leave(job->work)) {
+    if (job->work != NULL && trp_refs_drop(&job->work->refs)) {
         /* A thread that has left opens the latch at once. */
         (void)trp_latch_wait(&job->work->latch, TRP_CLOCK_NEVER);
         trp_free(job->work);

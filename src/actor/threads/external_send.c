@@ -56,7 +56,8 @@ static trp_message_t *external_cell(trp_runtime_t *runtime, uint32_t words, size
 static troupe_err_t task_inject(trp_runtime_t *runtime, uint32_t target_index,
                                 const trp_task_t *task)
 {
-    if (!atomic_load_explicit(&runtime->is_running, memory_order_seq_cst)) {
+    if (!atomic_load_explicit(&runtime->is_running, memory_order_seq_cst) ||
+        trp_runtime_is_inherited(runtime)) {
         return TROUPE_ESTOPPED;
     }
     trp_message_t *message = external_cell(runtime, TRP_TASK_WORDS, task->size, true);
@@ -135,7 +136,8 @@ static uint32_t external_way(const trp_runtime_t *runtime, const trp_external_le
     return is_local ? trp_id_dispatcher(letter->to.id) : EXTERNAL_DISPATCHER;
 }
 
-static troupe_err_t external_send_local(trp_runtime_t *runtime, const trp_external_letter_t *letter)
+static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
+                                        const trp_external_letter_t *letter)
 {
     size_t room = TRP_POOL_BLOCK_MAX - sizeof(trp_message_t);
     bool is_shared = letter->size > room;
@@ -160,7 +162,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, const trp_extern
         memcpy(trp_message_payload(message), letter->body, letter->size);
     }
     atomic_fetch_add_explicit(&runtime->external_made, 1, memory_order_relaxed);
-    external_inject(runtime, external_way(runtime, letter), message);
+    external_inject(runtime, index, message);
     return TROUPE_OK;
 }
 
@@ -197,7 +199,7 @@ static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     remote_end(d->channel_set.runtime, &order);
 }
 
-static troupe_err_t external_send_remote(trp_runtime_t *runtime,
+static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
                                          const trp_external_letter_t *letter)
 {
     const trp_remote_port_t *remote = &runtime->remote;
@@ -212,7 +214,7 @@ static troupe_err_t external_send_remote(trp_runtime_t *runtime,
     }
     if (err == TROUPE_OK) {
         trp_task_t task = {remote_task, remote_abandon, &order, sizeof(order)};
-        err = trp_runtime_post_task(runtime, external_way(runtime, letter), &task);
+        err = trp_runtime_post_task(runtime, index, &task);
     }
     if (err != TROUPE_OK) {
         remote_end(runtime, &order);
@@ -236,7 +238,8 @@ troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uin
 TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
                                             const trp_external_letter_t *letter)
 {
-    if (troupe_ref_is_none(letter->to) || (letter->body == NULL && letter->size > 0) ||
+    if (trp_runtime_is_inherited(runtime) || troupe_ref_is_none(letter->to) ||
+        (letter->body == NULL && letter->size > 0) ||
         (!troupe_ref_is_none(letter->from) && letter->from.node != runtime->uid)) {
         return TROUPE_EINVAL;
     }
@@ -260,7 +263,8 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
     if (err != TROUPE_OK) {
         return err;
     }
-    err = is_local ? external_send_local(runtime, letter) : external_send_remote(runtime, letter);
+    err = is_local ? external_send_local(runtime, index, letter)
+                   : external_send_remote(runtime, index, letter);
     if (err == TROUPE_EOVERLOAD) {
         atomic_fetch_add_explicit(&runtime->external_refused, 1, memory_order_relaxed);
     }

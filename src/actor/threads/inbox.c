@@ -222,7 +222,7 @@ troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t
 {
     static const troupe_inbox_options_t defaults = TROUPE_INBOX_OPTIONS_INIT;
     options = options == NULL ? &defaults : options;
-    if (node == NULL || ret_inbox == NULL || options->size != sizeof(*options)) {
+    if (!trp_node_is_usable(node) || ret_inbox == NULL || options->size != sizeof(*options)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -251,6 +251,9 @@ void troupe_inbox_close(troupe_inbox_t **inbox_p)
         return;
     }
     *inbox_p = NULL;
+    if (trp_runtime_is_inherited(inbox->runtime)) {
+        return;
+    }
     /* A kill that is not sent is an inbox that never ends. */
     while (trp_external_system(inbox->runtime, inbox->ref, TRP_SYSTEM_KILL) == TROUPE_ENOMEM) {
         (void)sched_yield();
@@ -280,6 +283,9 @@ int troupe_inbox_fd(const troupe_inbox_t *inbox)
 
 uint64_t troupe_inbox_dropped(troupe_inbox_t *inbox)
 {
+    if (trp_runtime_is_inherited(inbox->runtime)) {
+        return inbox->dropped;
+    }
     pthread_mutex_lock(&inbox->mutex);
     uint64_t dropped = inbox->dropped;
     pthread_mutex_unlock(&inbox->mutex);
@@ -314,7 +320,7 @@ static bool inbox_call_actor(troupe_inbox_t *inbox)
 static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
 {
     uint64_t deadline = 0;
-    for (;;) {
+    while (!trp_runtime_is_inherited(inbox->runtime)) {
         pthread_mutex_lock(&inbox->mutex);
         if (TRP_LIKELY(inbox->queue.len > 0)) {
             return TROUPE_OK;
@@ -334,6 +340,7 @@ static troupe_err_t inbox_await(troupe_inbox_t *inbox, uint32_t timeout_ms)
         struct pollfd poll_fd = {.fd = inbox->fd, .events = POLLIN};
         (void)poll(&poll_fd, 1, wait_ms > INT32_MAX ? INT32_MAX : (int)wait_ms);
     }
+    return TROUPE_EINVAL;
 }
 
 /* Messages were taken out. Releases the mutex. */
@@ -459,8 +466,9 @@ troupe_err_t troupe_inbox_ask(troupe_inbox_t *inbox, troupe_ref_t to, troupe_typ
                               const void *body, size_t size, uint32_t timeout_ms,
                               troupe_letter_t **ret_reply)
 {
-    if (inbox == NULL || ret_reply == NULL || troupe_ref_is_none(to) ||
-        (body == NULL && size > 0) || timeout_ms == 0 || timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
+    if (inbox == NULL || trp_runtime_is_inherited(inbox->runtime) || ret_reply == NULL ||
+        troupe_ref_is_none(to) || (body == NULL && size > 0) || timeout_ms == 0 ||
+        timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = inbox->runtime;

@@ -50,7 +50,8 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
         uint32_t used = 0;
         for (; at < len && used < TRP_LETTER_BATCH; at++) {
             troupe_letter_t *letter = letters[at];
-            if (letter == NULL) {
+            if (letter == NULL || trp_runtime_is_inherited(letter->runtime)) {
+                letters[at] = NULL;
                 continue;
             }
             if (runtime != NULL && letter->runtime != runtime) {

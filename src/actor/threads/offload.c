@@ -85,9 +85,13 @@ static offload_job_t *offload_next(offload_worker_t *worker)
 
 static troupe_err_t job_work(const trp_offload_t *offload, const offload_job_t *job)
 {
-    return job->job_size == 0
-               ? job->work(job->context)
-               : trp_detached_job_run(job->work, job->context, job->job_size, &offload->must_end);
+    if (job->job_size > 0) {
+        return trp_detached_job_run(job->work, job->context, job->job_size, &offload->must_end);
+    }
+    trp_signals_unblock(offload->runtime->program_signals);
+    troupe_err_t err = job->work(job->context);
+    trp_signals_block(NULL);
+    return err;
 }
 
 static void job_finish(trp_offload_t *offload, offload_job_t *job)

@@ -13,7 +13,7 @@
 
 troupe_err_t troupe_port_open(troupe_node_t *node, troupe_port_t **ret_port)
 {
-    if (node == NULL || ret_port == NULL) {
+    if (!trp_node_is_usable(node) || ret_port == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_port_t *port = trp_calloc(1, sizeof(*port));

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 #define ASKER_CANCEL_NS (100 * TRP_NS_PER_MS)
 
@@ -27,7 +28,7 @@ typedef struct ask_wait {
 
 static void asker_unref(ask_wait_t *asker)
 {
-    if (atomic_fetch_sub(&asker->refs, 1) == 1) {
+    if (trp_refs_drop(&asker->refs)) {
         (void)pthread_mutex_destroy(&asker->mutex);
         trp_free(asker);
     }

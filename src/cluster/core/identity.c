@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 static bool identity_text_is_valid(trp_view_t text, size_t size_max)
 {
@@ -107,10 +108,7 @@ void trp_identity_unref(trp_identity_t **identity_p)
     if (identity == NULL) {
         return;
     }
-    /* Release: what was read of it was read before. Acquire: the last one frees it after all others. */
-    uint32_t refs = atomic_fetch_sub_explicit(&identity->refs, 1, memory_order_acq_rel);
-    TRP_ASSERT(refs > 0);
-    if (refs == 1) {
+    if (trp_refs_drop(&identity->refs)) {
         trp_free(identity);
     }
 }

@@ -315,7 +315,7 @@ troupe_err_t trp_host_spawn_front(troupe_node_t *node, const troupe_kind_options
 {
     const trp_kind_config_t *config = NULL;
     troupe_ref_t front;
-    if (node == NULL || options == NULL) {
+    if (!trp_node_is_usable(node) || options == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_err_t err = trp_host_configure(trp_entities_of(node), options, extension, &config);

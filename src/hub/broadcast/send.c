@@ -95,7 +95,7 @@ const troupe_hub_receipt_t *troupe_hub_receipt(const troupe_hub_t *hub,
 troupe_err_t troupe_hub_post(troupe_hub_t *hub, const troupe_hub_broadcast_t *broadcast,
                              uint32_t timeout_ms)
 {
-    if (hub == NULL || broadcast == NULL) {
+    if (!trp_hub_is_usable(hub) || broadcast == NULL) {
         return TROUPE_EINVAL;
     }
     const size_t size_max = hub->options.limits.message_size_max;

@@ -17,6 +17,7 @@
 #include "base/latch.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "hub/client/client_driver.h"
 #include "hub/client/client_session.h"
 #include "hub/codec/envelope.h"
@@ -242,7 +243,7 @@ static troupe_err_t client_start(troupe_hub_client_t *client,
 troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client_options_t *options,
                                     troupe_hub_client_t **ret_client)
 {
-    if (node == NULL || options == NULL || ret_client == NULL) {
+    if (!trp_node_is_usable(node) || options == NULL || ret_client == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_hub_client_t *client = NULL;
@@ -261,7 +262,7 @@ troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client
 
 void troupe_hub_client_dispose(troupe_hub_client_t *client)
 {
-    if (client == NULL) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime)) {
         return;
     }
     trp_hubc_lock(client);
@@ -279,7 +280,7 @@ static bool client_is_in_use(void *context)
 void troupe_hub_client_close(troupe_hub_client_t **client_p)
 {
     troupe_hub_client_t *client = client_p != NULL ? *client_p : NULL;
-    if (client == NULL) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime)) {
         return;
     }
     bool may_wait = !trp_external_is_inside(client->runtime);
@@ -294,7 +295,8 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
 
 troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client, troupe_hub_client_info_t *ret_info)
 {
-    if (client == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime) || ret_info == NULL ||
+        ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_hubc_lock(client);
@@ -355,7 +357,8 @@ static troupe_err_t order_post(troupe_hub_client_t *client, const troupe_hub_cal
 troupe_err_t troupe_hub_client_begin(troupe_hub_client_t *client, const troupe_hub_call_t *call,
                                      troupe_hub_reply_fn on_reply, void *context)
 {
-    if (client == NULL || call == NULL || on_reply == NULL) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime) || call == NULL ||
+        on_reply == NULL) {
         return TROUPE_EINVAL;
     }
     return order_post(client, call, &(trp_hubc_taker_t){.borrow = on_reply, .context = context});
@@ -398,8 +401,9 @@ troupe_err_t troupe_hub_client_call(troupe_hub_client_t *client, const troupe_hu
                                     troupe_hub_reply_t *reply)
 {
     client_waiter_t waiter = {0};
-    troupe_err_t err =
-        client != NULL && call != NULL ? waiter_call(&waiter, client, call) : TROUPE_EINVAL;
+    troupe_err_t err = client != NULL && !trp_runtime_is_inherited(client->runtime) && call != NULL
+                           ? waiter_call(&waiter, client, call)
+                           : TROUPE_EINVAL;
     if (err != TROUPE_OK) {
         trp_hubc_reply_init(&waiter.reply, err, NULL);
     }
@@ -427,8 +431,7 @@ static void asker_unref(trp_dispatcher_t *d, void *context)
 {
     (void)d;
     asker_t *asker = context;
-    /* Release and acquire: pairs with itself, so that the other side has finished. */
-    if (atomic_fetch_sub_explicit(&asker->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&asker->refs)) {
         troupe_hub_reply_fini(&asker->waiter.reply);
         trp_free(asker);
     }
@@ -484,8 +487,8 @@ troupe_err_t troupe_hub_client_ask(troupe_actor_t *self, troupe_hub_client_t *cl
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (client == NULL || call == NULL || on_reply == NULL ||
-        troupe_actor_node(self) != client->runtime->node) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime) || call == NULL ||
+        on_reply == NULL || troupe_actor_node(self) != client->runtime->node) {
         return TROUPE_EINVAL;
     }
     asker_t *asker = trp_calloc(1, sizeof(*asker));

@@ -145,7 +145,8 @@ static bool taking_must_wait(void *context)
 troupe_err_t troupe_hub_client_next(troupe_hub_client_t *client, uint32_t timeout_ms,
                                     troupe_hub_event_t **ret_event)
 {
-    if (client == NULL || ret_event == NULL || client->options.on_event != NULL) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime) || ret_event == NULL ||
+        client->options.on_event != NULL) {
         return TROUPE_EINVAL;
     }
     if (timeout_ms > 0 && trp_external_is_inside(client->runtime)) {

@@ -85,7 +85,7 @@ troupe_err_t trp_gateway_listen(troupe_node_t *node, const troupe_listener_optio
 {
     trp_gateway_listener_args_t args;
     troupe_spawn_options_t spawn;
-    if (node == NULL || ret_listener == NULL) {
+    if (!trp_node_is_usable(node) || ret_listener == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -123,7 +123,7 @@ troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_optio
 troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
                                  troupe_listener_info_t *ret_info)
 {
-    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -140,7 +140,7 @@ troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
                                        const troupe_tls_options_t *options)
 {
     const char *text = NULL;
-    if (node == NULL || options == NULL) {
+    if (!trp_node_is_usable(node) || options == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -370,7 +370,7 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
 {
     trp_connector_args_t args;
     troupe_spawn_options_t spawn;
-    if (node == NULL || ret_connector == NULL) {
+    if (!trp_node_is_usable(node) || ret_connector == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -383,7 +383,7 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
 troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
                                   troupe_connector_info_t *ret_info)
 {
-    if (node == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -443,7 +443,7 @@ static troupe_err_t source_drain(trp_session_origin_t *source, troupe_ref_t who,
 
 static troupe_err_t drain_check(const troupe_node_t *node, trp_gateway_t **ret_gateway)
 {
-    if (node == NULL) {
+    if (!trp_node_is_usable(node)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/tsan.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/websocket/websocket_handshake.h"
 
@@ -197,8 +198,7 @@ void trp_session_origin_init(trp_session_origin_t *source, trp_drain_gate_t *dra
 
 void trp_session_origin_unref(trp_session_origin_t *source)
 {
-    /* Acquire and release: whoever ends it sees all that the others did with it. */
-    if (atomic_fetch_sub_explicit(&source->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&source->refs)) {
         source->ops->free(source);
     }
 }

@@ -16,6 +16,7 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/thread.h"
+#include "base/tsan.h"
 #include "net/link/loop.h"
 #include "net/link/peer/handshake.h"
 #include "net/link/send/outbox.h"
@@ -276,8 +277,10 @@ static troupe_err_t link_open(trp_link_t *link)
 
 static void link_close(trp_link_t *link)
 {
+    trp_tsan_hide(true);
     trp_inbound_drop_peer(link, NULL);
     trp_router_close(link);
+    trp_tsan_hide(false);
     trp_connection_slots_fini(&link->connection_slots);
     trp_listener_close(&link->listener_fd);
     if (link->epoll_fd >= 0) {
@@ -302,7 +305,9 @@ troupe_err_t trp_link_start(trp_link_t *link)
     if (!link->has_curve && !link->options.insecure_ok && !trp_router_is_loopback(link->listen)) {
         return TROUPE_EPERM;
     }
+    trp_tsan_hide(true); /* See trp_zmq_isolate. */
     troupe_err_t err = link_open(link);
+    trp_tsan_hide(false);
     if (err == TROUPE_OK) {
         atomic_store(&link->is_running, true);
         err = trp_thread_start("troupe-link", trp_loop_main, link, &link->thread);

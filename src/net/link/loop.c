@@ -14,6 +14,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 #include "net/link/peer/credit.h"
 #include "net/link/peer/session.h"
 #include "net/link/receive/deliver.h"
@@ -422,6 +423,7 @@ void *trp_loop_main(void *argument)
 {
     trp_link_t *link = argument;
     uint32_t busy = 0;
+    trp_tsan_hide(true); /* See trp_zmq_isolate. */
     trp_thread_lock_begin(&link->thread_lock);
     while (!atomic_load_explicit(&link->must_stop, memory_order_acquire)) {
         if (!loop_round(link)) {
@@ -434,6 +436,7 @@ void *trp_loop_main(void *argument)
     }
     loop_finish(link);
     trp_thread_lock_end(&link->thread_lock);
+    trp_tsan_hide(false);
     return NULL;
 }
 

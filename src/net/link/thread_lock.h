@@ -25,6 +25,8 @@
 #include <pthread.h>
 #include <stdbool.h>
 
+#include "base/tsan.h"
+
 typedef struct trp_thread_lock {
     pthread_mutex_t mutex;
 } trp_thread_lock_t;
@@ -45,10 +47,10 @@ static inline void trp_thread_lock_begin(trp_thread_lock_t *lock)
     (void)pthread_mutex_lock(&lock->mutex);
 }
 
-/* Takes the lock if it is free. Dispatchers and external outboxes. */
+/* Takes the lock if it is free. Dispatchers and external outboxes, but see trp_zmq_isolate. */
 static inline bool trp_thread_lock_try(trp_thread_lock_t *lock)
 {
-    return pthread_mutex_trylock(&lock->mutex) == 0;
+    return !trp_tsan_is_marked() && pthread_mutex_trylock(&lock->mutex) == 0;
 }
 
 /* Gives the lock back. Who has it. */

@@ -21,6 +21,7 @@
 
 #include "actor/delivery/channel_set.h"
 #include "base/attr.h"
+#include "base/tsan.h"
 
 typedef enum trp_work_item_kind {
     TRP_WORK_ITEM_FRAME = 1, /* trp_frame_t: a batch of a dispatcher. */
@@ -53,6 +54,7 @@ static inline void trp_work_queue_init(trp_work_queue_t *work_queue, trp_waker_t
 static inline void trp_work_queue_put(trp_work_queue_t *work_queue, trp_work_item_t *item)
 {
     trp_work_item_t *head = atomic_load_explicit(&work_queue->head, memory_order_relaxed);
+    trp_tsan_give(work_queue);
     do {
         item->next = head;
         /* Release: pairs with the acquire in trp_work_queue_take; the item's contents come before. */
@@ -87,6 +89,7 @@ static inline trp_work_item_t *trp_work_queue_take(trp_work_queue_t *work_queue)
     }
     /* Acquire: pairs with the release in trp_work_queue_put. */
     trp_work_item_t *item = atomic_exchange_explicit(&work_queue->head, NULL, memory_order_acquire);
+    trp_tsan_take(work_queue);
     trp_work_item_t *oldest = NULL;
     while (item != NULL) {
         trp_work_item_t *next = item->next;

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 static void scratch_destroy(trp_scratch_t *scratch)
 {
@@ -51,6 +52,7 @@ trp_scratch_t *trp_scratch_take(const trp_scratch_pool_t *pool, uint32_t dispatc
     /* Acquire: pairs with the exchange in trp_scratch_give, for the contents. */
     trp_scratch_t *scratch =
         atomic_exchange_explicit(scratch_place(pool, dispatcher), NULL, memory_order_acquire);
+    trp_tsan_take(scratch_place(pool, dispatcher));
     if (scratch == NULL) {
         scratch = trp_calloc(1, sizeof(*scratch));
         if (scratch != NULL) {
@@ -71,7 +73,9 @@ void trp_scratch_give(const trp_scratch_pool_t *pool, uint32_t dispatcher, trp_s
     if (given->frame.capacity > TRP_PROTOCOL_KEPT_SIZE) {
         trp_buf_fini(&given->frame);
     }
+    trp_tsan_give(scratch_place(pool, dispatcher));
     /* Release: pairs with trp_scratch_take. Acquire: for what is freed then. */
-    scratch_destroy(
-        atomic_exchange_explicit(scratch_place(pool, dispatcher), given, memory_order_acq_rel));
+    given = atomic_exchange_explicit(scratch_place(pool, dispatcher), given, memory_order_acq_rel);
+    trp_tsan_take(scratch_place(pool, dispatcher));
+    scratch_destroy(given);
 }

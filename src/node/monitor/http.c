@@ -9,6 +9,7 @@
 #include "actor/scheduler/watchdog.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "contract/base64.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/http.h"
@@ -166,6 +167,7 @@ static void job_checks(trp_monitor_t *monitor, uint64_t session)
     troupe_err_t err = TROUPE_OK;
     for (const trp_monitor_addition_t *one = monitor->additions; one != NULL && err == TROUPE_OK;
          one = one->next) {
+        trp_tsan_take(one);
         const char *reason = one->check != NULL ? one->check(one->user) : NULL;
         if (reason != NULL) {
             result.status = HTTP_UNAVAILABLE;

@@ -18,6 +18,7 @@
 #include "node/monitor/snapshot.h"
 #include "node/node_cluster.h"
 #ifndef TRP_WITHOUT_HUB
+#include "base/tsan.h"
 #include "hub/state.h"
 #endif
 
@@ -423,6 +424,7 @@ static void metrics_program(trp_prometheus_t *writer, const trp_monitor_t *monit
     const char *family = "";
     for (const trp_monitor_addition_t *metric = monitor->additions; metric != NULL;
          metric = metric->next) {
+        trp_tsan_take(metric);
         if (metric->read == NULL) {
             continue;
         }

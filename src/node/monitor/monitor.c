@@ -9,6 +9,7 @@
 
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "node/monitor/cluster_view.h"
 #include "node/monitor/report.h"
 #include "node/monitor/state.h"
@@ -76,7 +77,7 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
 
 const char *troupe_monitor_address(const troupe_node_t *node)
 {
-    return node != NULL ? trp_node_of_const(node)->monitor->address : "";
+    return trp_node_is_usable(node) ? trp_node_of_const(node)->monitor->address : "";
 }
 
 /* ---- the program's checks and metrics -------------------------------------------------------- */
@@ -143,6 +144,7 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
     troupe_err_t err = addition_place(monitor, addition, &link);
     if (err == TROUPE_OK) {
         addition->next = *link;
+        trp_tsan_give(addition);
         *link = addition;
     }
     pthread_mutex_unlock(&monitor->mutex);
@@ -155,7 +157,8 @@ static troupe_err_t addition_add(troupe_node_t *node, const troupe_metric_t *met
 troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, troupe_ready_fn check,
                                       void *user)
 {
-    if (node == NULL || check == NULL || !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX)) {
+    if (!trp_node_is_usable(node) || check == NULL ||
+        !text_is_good(name, TROUPE_MONITOR_NAME_SIZE_MAX)) {
         return TROUPE_EINVAL;
     }
     return addition_add(node, &(troupe_metric_t){.name = name, .help = "", .user = user}, check);
@@ -163,8 +166,9 @@ troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, tro
 
 troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
 {
-    if (node == NULL || metric == NULL || metric->size != sizeof(*metric) || metric->read == NULL ||
-        !name_is_good(metric->name) || strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
+    if (!trp_node_is_usable(node) || metric == NULL || metric->size != sizeof(*metric) ||
+        metric->read == NULL || !name_is_good(metric->name) ||
+        strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
         !text_is_good(metric->help, SIZE_MAX)) {
         return TROUPE_EINVAL;
     }

@@ -160,7 +160,7 @@ static void node_raise_descriptor_limit(void)
     }
 }
 
-/* Signals are taken by the signalfd alone: threads made from here on have them blocked. */
+/* Signals are taken by the signalfd alone: threads made from here on have them blocked, except in a job. */
 static bool node_open_fds(node_program_t *program)
 {
     sigset_t signals;
@@ -170,6 +170,7 @@ static bool node_open_fds(node_program_t *program)
     sigaddset(&signals, SIGHUP);
     sigaddset(&signals, SIGPIPE); /* A log whose reader has gone must not end the node. */
     pthread_sigmask(SIG_BLOCK, &signals, NULL);
+    trp_signals_forward(&signals);
     sigdelset(&signals, SIGPIPE);
     program->signal_fd = signalfd(-1, &signals, SFD_CLOEXEC | SFD_NONBLOCK);
     program->event_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 /* Copies an array behind `*at` and moves `*at` on. Arrays come in order of falling alignment. */
 static const void *snapshot_place(uint8_t **at, const void *array, size_t size)
@@ -58,9 +59,7 @@ void trp_snapshot_unref(trp_snapshot_t **targets_p)
 {
     trp_snapshot_t *targets = *targets_p;
     *targets_p = NULL;
-    /* Acquire-release: every use by the others comes before the free. */
-    if (targets != NULL &&
-        atomic_fetch_sub_explicit(&targets->refs, 1, memory_order_acq_rel) == 1) {
+    if (targets != NULL && trp_refs_drop(&targets->refs)) {
         trp_free(targets);
     }
 }

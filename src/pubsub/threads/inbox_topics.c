@@ -62,7 +62,8 @@ static troupe_err_t topics_call(troupe_inbox_t *inbox, topics_call_t call,
                                 const troupe_subscribe_options_t *given)
 {
     const troupe_subscribe_options_t *options = &call.options;
-    if (inbox == NULL || !trp_subscribe_options_read(given, &call.options)) {
+    if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox)) ||
+        !trp_subscribe_options_read(given, &call.options)) {
         return TROUPE_EINVAL;
     }
     if (!call.is_leaving && options->slow != TROUPE_SLOW_MAILBOX) {
@@ -146,7 +147,7 @@ troupe_err_t troupe_inbox_history_subscribe(troupe_inbox_t *inbox, const char *t
                                             const troupe_history_options_t *options,
                                             troupe_ref_t *ret_follower)
 {
-    if (inbox == NULL || topic == NULL) {
+    if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox)) || topic == NULL) {
         return TROUPE_EINVAL;
     }
     topics_follow_t follow = {{topic, strlen(topic)}, options, troupe_ref_none()};
@@ -184,7 +185,8 @@ troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
     if (len != NULL) {
         *len = 0;
     }
-    if (inbox == NULL || topic == NULL || ret_replies == NULL || len_max == 0 || timeout_ms == 0 ||
+    if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox)) || topic == NULL ||
+        ret_replies == NULL || len_max == 0 || timeout_ms == 0 ||
         timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS ||
         (options != NULL && options->size != sizeof(used))) {
         return TROUPE_EINVAL;

@@ -22,6 +22,7 @@
 #include "actor/threads/thread_ask.h"
 #include "base/cond.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
 #include "pubsub/publish/request.h"
@@ -79,7 +80,7 @@ static size_t port_pad(size_t size)
 
 static void port_unref(port_publisher_t *publisher)
 {
-    if (atomic_fetch_sub(&publisher->refs, 1) == 1) {
+    if (trp_refs_drop(&publisher->refs)) {
         (void)pthread_cond_destroy(&publisher->changed);
         (void)pthread_mutex_destroy(&publisher->mutex);
         trp_free(publisher);
@@ -230,7 +231,7 @@ static void port_close(void *context)
     port_unref(publisher);
 }
 
-static TRP_NOINLINE troupe_err_t port_open(troupe_port_t *port, port_publisher_t **ret_publisher)
+static TRP_NOINLINE troupe_err_t port_open(troupe_port_t *port)
 {
     port_publisher_t *publisher = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*publisher));
     if (publisher == NULL) {
@@ -257,19 +258,25 @@ static TRP_NOINLINE troupe_err_t port_open(troupe_port_t *port, port_publisher_t
     atomic_store(&port->close_publisher, port_close);
     if (!atomic_compare_exchange_strong(&port->publisher, &other, publisher)) {
         port_close(publisher); /* Another thread was first. */
-        publisher = other;
     }
-    *ret_publisher = publisher;
     return TROUPE_OK;
 }
 
 static inline troupe_err_t port_get(troupe_port_t *port, port_publisher_t **ret_publisher)
 {
-    if (TRP_UNLIKELY(port == NULL || *trp_here != NULL)) {
-        return port == NULL ? TROUPE_EINVAL : TROUPE_ETHREAD;
+    if (TRP_UNLIKELY(port == NULL || *trp_here != NULL) ||
+        trp_runtime_is_inherited(port->runtime)) {
+        return port != NULL && *trp_here != NULL ? TROUPE_ETHREAD : TROUPE_EINVAL;
     }
     *ret_publisher = atomic_load_explicit(&port->publisher, memory_order_acquire);
-    return TRP_LIKELY(*ret_publisher != NULL) ? TROUPE_OK : port_open(port, ret_publisher);
+    if (TRP_LIKELY(*ret_publisher != NULL)) {
+        return TROUPE_OK;
+    }
+    trp_tsan_hide(true); /* Instead of a mark, which every publish would pay for. */
+    troupe_err_t err = port_open(port);
+    trp_tsan_hide(false);
+    *ret_publisher = atomic_load_explicit(&port->publisher, memory_order_acquire);
+    return err;
 }
 
 /* ---- writing --------------------------------------------------------------------------------- */

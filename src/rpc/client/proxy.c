@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/tsan.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/internal.h"
 
@@ -41,8 +42,7 @@ troupe_err_t trp_proxy_ref(troupe_proxy_t *proxy)
 
 void trp_proxy_unref(troupe_proxy_t *proxy)
 {
-    /* Acquire and release: whoever is last sees that all others are done with it. */
-    if (atomic_fetch_sub_explicit(&proxy->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&proxy->refs)) {
         trp_rpc_connection_destroy(&proxy->connection);
         trp_free(proxy->principal);
         trp_free(proxy->token);
@@ -74,7 +74,8 @@ static bool is_endpoint(const troupe_proxy_options_t *options)
 static bool options_are_good(const troupe_node_t *node, const troupe_proxy_options_t *options)
 {
     bool has_servant = !troupe_ref_is_none(options->servant);
-    return options->service != NULL && (node != NULL || is_endpoint(options)) &&
+    return options->service != NULL &&
+           (node != NULL ? trp_node_is_usable(node) : is_endpoint(options)) &&
            !(has_servant && options->address != NULL);
 }
 
@@ -97,6 +98,7 @@ static troupe_proxy_t *proxy_new(const troupe_proxy_options_t *options, const ch
     }
     memset(proxy, 0, sizeof(*proxy));
     atomic_init(&proxy->refs, 1);
+    proxy->fork_depth = trp_fork_depth;
     proxy->service = options->service;
     proxy->timeout_ms = options->timeout_ms;
     proxy->dispatch_timeout_ms = options->dispatch_timeout_ms;
@@ -211,7 +213,7 @@ static bool slot_is_of(const troupe_slot_t *slot, const void *proxy)
 void troupe_proxy_close(troupe_proxy_t **proxy_p)
 {
     troupe_proxy_t *proxy = proxy_p != NULL ? *proxy_p : NULL;
-    if (proxy == NULL) {
+    if (!trp_proxy_is_usable(proxy)) {
         return;
     }
     *proxy_p = NULL;
@@ -226,7 +228,7 @@ void troupe_proxy_close(troupe_proxy_t **proxy_p)
 
 troupe_err_t troupe_proxy_wait(troupe_proxy_t *proxy, uint32_t timeout_ms)
 {
-    if (proxy == NULL) {
+    if (!trp_proxy_is_usable(proxy)) {
         return TROUPE_EINVAL;
     }
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));

@@ -18,6 +18,7 @@
 #include <troupe/node.h>
 #include <troupe/ref.h>
 
+#include "base/thread.h"
 #include "rpc/connection/connection.h"
 #include "rpc/frame.h"
 #include "rpc/internal.h"
@@ -50,7 +51,15 @@ struct troupe_proxy {
     uint32_t interceptor_len;
     _Atomic bool is_closed; /* Nothing is sent again. */
     _Atomic uint32_t held;  /* References of calls that have one already. */
+    uint32_t fork_depth;    /* Of the process that opened it. */
 };
+
+/* False in a forked child for a proxy of the parent. */
+static inline bool trp_proxy_is_usable(const troupe_proxy_t *proxy)
+{
+    return proxy != NULL && (proxy->rpc != NULL ? !trp_runtime_is_inherited(proxy->rpc->runtime)
+                                                : proxy->fork_depth == trp_fork_depth);
+}
 
 /* One more call is under way. EFULL. */
 troupe_err_t trp_proxy_ref(troupe_proxy_t *proxy);

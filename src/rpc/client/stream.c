@@ -179,7 +179,8 @@ static bool slot_give_next(troupe_slot_t *slot, trp_reply_stream_in_t *stream,
 
 troupe_err_t troupe_slot_next(troupe_slot_t *slot, uint32_t timeout_ms, troupe_result_t *result)
 {
-    if (slot == NULL || result == NULL || slot->underway.method == NULL ||
+    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy) || result == NULL ||
+        slot->underway.method == NULL ||
         (slot->underway.method->flags & TROUPE_METHOD_STREAM) == 0) {
         return trp_result_fail(result, NULL, TROUPE_EINVAL);
     }

@@ -150,7 +150,7 @@ static void slot_await(troupe_slot_t *slot)
 
 static troupe_err_t request_check(const troupe_request_t *request, uint32_t flags_not)
 {
-    if (request == NULL || request->proxy == NULL || request->method == NULL ||
+    if (request == NULL || !trp_proxy_is_usable(request->proxy) || request->method == NULL ||
         (request->method->flags & flags_not) != 0) {
         return TROUPE_EINVAL;
     }
@@ -267,7 +267,7 @@ troupe_err_t troupe_proxy_begin(const troupe_request_t *request, troupe_slot_t *
 static bool slots_are_distinct(troupe_slot_t *const *slots, size_t len)
 {
     for (size_t i = 0; i < len; i++) {
-        if (slots[i] == NULL) {
+        if (slots[i] == NULL || !trp_proxy_is_usable(slots[i]->underway.proxy)) {
             return false;
         }
         slots[i]->place = i;
@@ -308,7 +308,7 @@ troupe_err_t troupe_slots_wait(troupe_slot_t *const *slots, size_t len, size_t d
 troupe_err_t troupe_slot_take(troupe_slot_t **slot_p, troupe_result_t *result)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot == NULL || slot_is_stream(slot)) {
+    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy) || slot_is_stream(slot)) {
         return trp_result_fail(result, NULL, TROUPE_EINVAL);
     }
     if (thread_is_busy() && !trp_slot_is_done(slot)) {
@@ -339,7 +339,7 @@ static void slot_send_cancel(const troupe_slot_t *slot, troupe_ref_t servant, ui
 void troupe_slot_cancel(troupe_slot_t **slot_p)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot == NULL) {
+    if (slot == NULL || !trp_proxy_is_usable(slot->underway.proxy)) {
         return;
     }
     *slot_p = NULL;
@@ -359,7 +359,8 @@ void troupe_slot_cancel(troupe_slot_t **slot_p)
 void troupe_slot_then(troupe_slot_t **slot_p, troupe_slot_fn fn, void *context)
 {
     troupe_slot_t *slot = slot_p != NULL ? *slot_p : NULL;
-    if (slot != NULL && fn != NULL && !slot_is_stream(slot)) {
+    if (slot != NULL && trp_proxy_is_usable(slot->underway.proxy) && fn != NULL &&
+        !slot_is_stream(slot)) {
         *slot_p = NULL;
         slot->then = fn;
         slot->then_context = context;

@@ -205,7 +205,7 @@ troupe_err_t trp_describe(troupe_node_t *node, troupe_ref_t servant, uint64_t de
 {
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (rpc == NULL || ret_size == NULL || (out == NULL && capacity > 0)) {
-        return rpc == NULL && node != NULL ? TROUPE_ENOTREADY : TROUPE_EINVAL;
+        return rpc == NULL && trp_node_is_usable(node) ? TROUPE_ENOTREADY : TROUPE_EINVAL;
     }
     if (trp_external_is_inside(rpc->runtime)) {
         return TROUPE_ETHREAD;

@@ -10,6 +10,7 @@
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/spin_lock.h"
+#include "base/tsan.h"
 #include "rpc/frame.h"
 
 /* A slot that has come so far isn't taken again. The rest is for one call, which may renew its id: when it is
@@ -39,6 +40,7 @@ static uint32_t pending_own_shard(void)
 /* Locked. Release: pairs with the acquire in slot_is_done; what became of the call was written before. */
 static void slot_set_state(troupe_slot_t *slot, trp_slot_state_t state)
 {
+    trp_tsan_give(slot);
     atomic_store_explicit(&slot->state, (uint8_t)state, memory_order_release);
 }
 
@@ -410,7 +412,9 @@ void trp_pending_table_destroy(trp_pending_table_t **pending_p)
 /* Without the lock. Acquire: pairs with the release in slot_set_state. */
 static bool slot_is_done(const troupe_slot_t *slot)
 {
-    return atomic_load_explicit(&slot->state, memory_order_acquire) == TRP_SLOT_DONE;
+    bool is_done = atomic_load_explicit(&slot->state, memory_order_acquire) == TRP_SLOT_DONE;
+    trp_tsan_take(slot);
+    return is_done;
 }
 
 /* Whether one wait of the pending table's owner does for all. */

@@ -307,7 +307,7 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
 {
     troupe_serve_options_t own;
     trp_rpc_t *rpc = trp_rpc_of(node);
-    if (node == NULL || ret_ref == NULL || !servant_is_good(servant) ||
+    if (!trp_node_is_usable(node) || ret_ref == NULL || !servant_is_good(servant) ||
         !options_take(options, &own)) {
         return TROUPE_EINVAL;
     }

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
@@ -61,7 +62,7 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
 {
     trp_framer_t framer;
     const char *text = "options of another size";
-    if (node == NULL || options == NULL || ret_audience == NULL) {
+    if (!trp_node_is_usable(node) || options == NULL || ret_audience == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -80,8 +81,7 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
 /* Any thread. */
 static void audience_unref(troupe_audience_t *audience)
 {
-    /* Release and acquire: what was done with it comes before its end. */
-    if (atomic_fetch_sub_explicit(&audience->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&audience->refs)) {
         trp_free(audience);
     }
 }

@@ -281,7 +281,7 @@ troupe_err_t troupe_sessions_visit(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_session_visit_fn visit, void *context)
 {
     sessions_gather_t *gather = NULL;
-    if (node == NULL || visit == NULL) {
+    if (!trp_node_is_usable(node) || visit == NULL) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));

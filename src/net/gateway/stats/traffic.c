@@ -149,7 +149,8 @@ troupe_err_t troupe_listener_count(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_traffic_t *ret_traffic)
 {
     trp_traffic_table_t table;
-    if (node == NULL || ret_traffic == NULL || ret_traffic->size != sizeof(*ret_traffic)) {
+    if (!trp_node_is_usable(node) || ret_traffic == NULL ||
+        ret_traffic->size != sizeof(*ret_traffic)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));

@@ -10,6 +10,7 @@
 
 #include "base/memory.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "net/gateway/tls/tls_config.h"
 #include "net/gateway/tls/tls_verify.h"
 
@@ -211,8 +212,7 @@ void trp_tls_context_unref(trp_tls_context_t **context_p)
 {
     trp_tls_context_t *context = *context_p;
     *context_p = NULL;
-    if (context == NULL ||
-        atomic_fetch_sub_explicit(&context->refs, 1, memory_order_acq_rel) != 1) {
+    if (context == NULL || !trp_refs_drop(&context->refs)) {
         return;
     }
     for (uint32_t i = 0; i < context->config.identities_len; i++) {

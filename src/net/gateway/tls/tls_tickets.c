@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/tsan.h"
 #include "net/gateway/limits.h"
 
 /* ---- keys ------------------------------------------------------------------------------------ */
@@ -157,9 +158,7 @@ void trp_tls_tickets_unref(trp_tls_tickets_t **tickets_p)
 {
     trp_tls_tickets_t *tickets = *tickets_p;
     *tickets_p = NULL;
-    /* Acquire and release: whoever ends it sees all that the others did with it. */
-    if (tickets == NULL ||
-        atomic_fetch_sub_explicit(&tickets->refs, 1, memory_order_acq_rel) != 1) {
+    if (tickets == NULL || !trp_refs_drop(&tickets->refs)) {
         return;
     }
     (void)pthread_mutex_destroy(&tickets->mutex);

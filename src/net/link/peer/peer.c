@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 trp_peer_t *trp_peer_new(trp_link_t *link, uint64_t uid, uint64_t seed)
 {
@@ -40,8 +41,7 @@ TRP_NOINLINE void trp_peer_unref(trp_peer_t **peer_p)
 {
     trp_peer_t *peer = *peer_p;
     *peer_p = NULL;
-    /* Acquire and release: whoever is last sees what all others did with it. */
-    if (peer != NULL && atomic_fetch_sub_explicit(&peer->refs, 1, memory_order_acq_rel) == 1) {
+    if (peer != NULL && trp_refs_drop(&peer->refs)) {
         TRP_ASSERT(peer->ordinary.first == NULL && peer->control.first == NULL);
         TRP_ASSERT(peer->bulk_out.first == NULL && trp_table_len(&peer->bulk_in.table) == 0);
         trp_free(peer);

@@ -14,9 +14,11 @@
 #include "base/clock.h"
 #include "base/copy.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 #include "net/link/peer/credit.h"
 #include "net/link/receive/envelope_in.h"
 #include "net/link/receive/frame_scan.h"
+#include "net/link/socket/zmq_calls.h"
 
 /* Envelopes delivered between two runs of their receivers, and how long these may take a frame. */
 #define DELIVER_GROUP 32u
@@ -298,8 +300,7 @@ static void deliver_on_bulk(trp_dispatcher_t *d, void *payload, size_t size)
 /* A dispatcher is done with a frame. True: all are, and the caller gives it back. Any thread. */
 static bool received_done(trp_received_t *received)
 {
-    /* Acquire and release: whoever is last sees that all others are done with it. */
-    return atomic_fetch_sub_explicit(&received->refs, 1, memory_order_acq_rel) == 1;
+    return trp_refs_drop(&received->refs);
 }
 
 static void received_give_back(trp_received_t *received)
@@ -490,6 +491,7 @@ troupe_err_t trp_deliver_post_frame(trp_link_t *link, trp_peer_t *peer, trp_lane
     } else {
         received_hold(received, message);
     }
+    trp_zmq_isolate(&received->message);
     received->data = zmq_msg_data(&received->message);
     link->received_out++;
     dispatch_put(link, mask, tasks, lane == TRP_LANE_CONTROL && scan->has_publishes);

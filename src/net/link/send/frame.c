@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/tsan.h"
 
 troupe_err_t trp_frame_pool_init(trp_frame_pool_t *pool)
 {
@@ -81,8 +82,7 @@ static void frame_give_back(trp_frame_t *frame)
 
 void trp_frame_unref(trp_frame_t *frame)
 {
-    /* Acquire and release: whoever is last sees what all others did with the frame. */
-    if (atomic_fetch_sub_explicit(&frame->refs, 1, memory_order_acq_rel) == 1) {
+    if (trp_refs_drop(&frame->refs)) {
         frame_give_back(frame);
     }
 }

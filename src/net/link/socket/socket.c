@@ -11,6 +11,7 @@
 
 #include "base/assert.h"
 #include "base/text.h"
+#include "base/tsan.h"
 #include "net/link/socket/curve.h"
 #include "net/link/socket/system.h"
 
@@ -229,6 +230,7 @@ static bool socket_send_message(trp_socket_t *socket, zmq_msg_t *message, int fl
     if (socket->lane == TRP_LANE_CONTROL && !trp_list_is_linked(&socket->conn->unread)) {
         trp_list_push_back(&socket->conn->owner->unread, &socket->conn->unread);
     }
+    trp_zmq_isolate(message);
     while (zmq_msg_send(message, socket->dealer, ZMQ_DONTWAIT | flags) < 0) {
         if (errno != EINTR) {
             (void)zmq_msg_close(message);
@@ -251,7 +253,7 @@ bool trp_socket_send(trp_socket_t *socket, const void *data, size_t size)
 static void socket_free_frame(void *data, void *hint)
 {
     (void)data;
-    TRP_HANDOFF_TAKE(hint);
+    TRP_TSAN_TAKE(hint);
     trp_frame_unref(hint);
 }
 
@@ -266,14 +268,14 @@ bool trp_socket_send_frame(trp_socket_t *socket, trp_frame_t *frame)
         trp_frame_unref(frame);
         return false;
     }
-    TRP_HANDOFF_GIVE(frame);
+    TRP_TSAN_GIVE(frame);
     return socket_send_message(socket, &message, 0);
 }
 
 static void socket_free_body(void *data, void *hint)
 {
     (void)data;
-    TRP_HANDOFF_TAKE(hint);
+    TRP_TSAN_TAKE(hint);
     trp_body_unref(hint);
 }
 
@@ -294,7 +296,7 @@ bool trp_socket_send_chunk(trp_socket_t *socket, const trp_chunk_t *chunk, trp_b
         (void)zmq_msg_close(&head);
         return false;
     }
-    TRP_HANDOFF_GIVE(body);
+    TRP_TSAN_GIVE(body);
     if (!socket_send_message(socket, &head, ZMQ_SNDMORE)) {
         (void)zmq_msg_close(&bytes);
         return false;

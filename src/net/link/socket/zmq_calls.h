@@ -10,8 +10,22 @@
 
 #include <errno.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include <zmq.h>
+
+#include "base/tsan.h"
+
+/* ThreadSanitizer cannot see ZeroMQ's queues. So in a program that uses it, only the link thread calls ZeroMQ, hidden from
+ * the sanitizer, and this function copies each message that would share memory between ZeroMQ and other threads. */
+static inline void trp_zmq_isolate(zmq_msg_t *message)
+{
+    zmq_msg_t copy;
+    if (trp_tsan_is_marked() && zmq_msg_init_size(&copy, zmq_msg_size(message)) == 0) {
+        memcpy(zmq_msg_data(&copy), zmq_msg_data(message), zmq_msg_size(message));
+        (void)zmq_msg_move(message, &copy);
+    }
+}
 
 /* Receives one part. False if there is none; the socket's descriptor then signals the next one. */
 static inline bool trp_zmq_receive(zmq_msg_t *part, void *socket)

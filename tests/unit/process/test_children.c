@@ -1,0 +1,274 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Child processes: the signal mask of a program that a job starts, and a forked child's calls on its parent's node. */
+
+#include <signal.h>
+#include <spawn.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <sys/signalfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include <troupe/troupe.h>
+
+#include "support/check.h"
+
+#define WAIT_S 20u
+#define WAIT_MS (WAIT_S * 1000u)
+
+static troupe_node_t *node;
+static troupe_port_t *port;
+static troupe_inbox_t *inbox;
+static troupe_letter_t *letter;
+static troupe_actor_t *actor;
+static troupe_work_fn job;
+static _Atomic bool is_done;
+
+static void create(void)
+{
+    troupe_node_options_t options = TROUPE_NODE_OPTIONS_INIT;
+    options.bind = "127.0.0.1:0";
+    REQUIRE_OK(troupe_node_create(&options, &node));
+}
+
+static void start(void)
+{
+    REQUIRE_OK(troupe_node_start(node));
+    REQUIRE_OK(troupe_node_wait_up(node, WAIT_MS));
+    REQUIRE_OK(troupe_port_open(node, &port));
+    REQUIRE_OK(troupe_inbox_open(node, NULL, &inbox));
+    REQUIRE_OK(troupe_inbox_subscribe(inbox, "news", NULL));
+}
+
+static void publish_and_receive(void)
+{
+    troupe_letter_free(&letter);
+    CHECK_OK(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "a", 1, WAIT_MS));
+    CHECK_OK(troupe_inbox_receive(inbox, WAIT_MS, &letter));
+}
+
+static void finish(void)
+{
+    troupe_letter_free(&letter);
+    troupe_port_close(&port);
+    troupe_inbox_close(&inbox);
+    troupe_node_destroy(&node);
+}
+
+static void run_in_child(void (*run)(void))
+{
+    int status = -1;
+    pid_t child = fork();
+    if (child == 0) {
+        check_begin_child();
+        (void)alarm(WAIT_S);
+        run();
+        _exit(0);
+    }
+    CHECK_EQ_I64(waitpid(child, &status, 0), child);
+    CHECK_EQ_I64(status, 0);
+}
+
+static troupe_err_t ignore(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                           const troupe_message_t *message TRP_UNUSED)
+{
+    return TROUPE_OK;
+}
+
+/* ---- signals --------------------------------------------------------------------------------- */
+
+static troupe_err_t job_done(troupe_actor_t *self TRP_UNUSED, void *state TRP_UNUSED,
+                             troupe_err_t result, void *context TRP_UNUSED)
+{
+    is_done = true;
+    return result;
+}
+
+static troupe_err_t job_begin(troupe_actor_t *self, void *state TRP_UNUSED,
+                              const void *args TRP_UNUSED)
+{
+    return troupe_offload(self, job, job_done, NULL);
+}
+
+static const troupe_behavior_t offloader = {
+    .size = sizeof(offloader), .name = "offloader", .init = job_begin, .receive = ignore};
+
+static void run_job(troupe_node_t *on, troupe_work_fn work)
+{
+    job = work;
+    is_done = false;
+    CHECK_OK(troupe_node_spawn(on, &offloader, NULL, NULL));
+    CHECK_EVENTUALLY(is_done, WAIT_MS);
+}
+
+static troupe_err_t start_and_terminate_a_program(void *context TRP_UNUSED)
+{
+    char *words[] = {(char[]){"sleep"}, (char[]){"10"}, NULL};
+    pid_t child = 0;
+    int status = 0;
+    if (CHECK_EQ_I64(posix_spawnp(&child, words[0], NULL, NULL, words, environ), 0)) {
+        CHECK(kill(child, SIGTERM) == 0 && waitpid(child, &status, 0) == child);
+        CHECK_EQ_I64(status, SIGTERM);
+    }
+    return TROUPE_OK;
+}
+
+static troupe_err_t raise_deadly_signals(void *context TRP_UNUSED)
+{
+    int ends[2];
+    CHECK(pipe(ends) == 0 && close(ends[0]) == 0 && write(ends[1], "a", 1) < 0 &&
+          close(ends[1]) == 0);
+    CHECK_EQ_I64(kill(getpid(), SIGTERM), 0);
+    return TROUPE_OK;
+}
+
+static void a_program_that_a_job_starts_ends_at_sigterm(void)
+{
+    create();
+    start();
+    run_job(node, start_and_terminate_a_program);
+    finish();
+}
+
+static void check_signalfd(bool blocks_before_start)
+{
+    sigset_t signals;
+    struct signalfd_siginfo info;
+    (void)sigemptyset(&signals);
+    (void)sigaddset(&signals, SIGTERM);
+    (void)pthread_sigmask(blocks_before_start ? SIG_BLOCK : SIG_UNBLOCK, &signals, NULL);
+    create();
+    start();
+    (void)pthread_sigmask(SIG_BLOCK, &signals, NULL);
+    int fd = signalfd(-1, &signals, SFD_NONBLOCK);
+    run_job(node, raise_deadly_signals);
+    CHECK(read(fd, &info, sizeof(info)) > 0);
+    (void)close(fd);
+    finish();
+    (void)pthread_sigmask(SIG_UNBLOCK, &signals, NULL);
+}
+
+static void a_job_takes_no_signal_that_the_program_blocks(void)
+{
+    check_signalfd(true);
+    check_signalfd(false);
+}
+
+static troupe_err_t main_setup(troupe_node_t *own, troupe_config_t *config TRP_UNUSED,
+                               void *user TRP_UNUSED)
+{
+    run_job(own, start_and_terminate_a_program);
+    run_job(own, raise_deadly_signals);
+    return TROUPE_OK;
+}
+
+static void run_main(void)
+{
+    char folder[] = "/tmp/troupe-children-XXXXXX";
+    char flag[64];
+    CHECK(mkdtemp(folder) != NULL);
+    (void)snprintf(flag, sizeof(flag), "--admin.socket=%s/socket", folder);
+    CHECK_EQ_I64(
+        troupe_main(3, (char *[]){(char[]){"test"}, (char[]){"--log.level=error"}, flag, NULL},
+                    main_setup, NULL),
+        0);
+    (void)rmdir(folder);
+}
+
+static void under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order(void)
+{
+    run_in_child(run_main);
+}
+
+/* ---- fork ------------------------------------------------------------------------------------ */
+
+static void call_the_parents_node(void)
+{
+    troupe_ref_t ref = troupe_inbox_ref(inbox);
+    troupe_stats_t stats = {.size = sizeof(stats)};
+    troupe_producer_t *producer = NULL;
+    troupe_topic_t topic;
+    const uint32_t long_ms = 2 * WAIT_MS;
+    CHECK_ERR(troupe_port_tell(port, ref, ref, TROUPE_TYPE_TEXT, "a", 1, long_ms), TROUPE_EINVAL);
+    CHECK_ERR(troupe_port_publish(port, "news", TROUPE_TYPE_TEXT, "a", 1, long_ms), TROUPE_EINVAL);
+    CHECK_ERR(troupe_port_flush(port, long_ms), TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_receive(inbox, long_ms, &letter), TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_ask(inbox, ref, TROUPE_TYPE_TEXT, "a", 1, long_ms, &letter),
+              TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_subscribe(inbox, "more", NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_port_open(node, &port), TROUPE_EINVAL);
+    CHECK_ERR(troupe_inbox_open(node, NULL, &inbox), TROUPE_EINVAL);
+    CHECK_ERR(troupe_producer_open(node, "orders", 0, &producer), TROUPE_EINVAL);
+    CHECK_ERR(troupe_topic_open(node, "a", 1, NULL, &topic), TROUPE_ENOTREADY);
+    CHECK_ERR(troupe_node_spawn(node, &offloader, NULL, NULL), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_lookup(node, "/user", &ref), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_stats(node, long_ms, &stats), TROUPE_EINVAL);
+    CHECK_ERR(troupe_cluster_found(node), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_wait_up(node, long_ms), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_leave(node), TROUPE_EINVAL);
+    CHECK_ERR(troupe_node_stop(node, long_ms), TROUPE_EINVAL);
+    CHECK_EQ_I64(troupe_node_state(node), TROUPE_NODE_STOPPED);
+    finish();
+    CHECK(node == NULL && port == NULL && inbox == NULL && letter == NULL);
+}
+
+static void a_forked_child_is_refused_and_the_parent_goes_on(void)
+{
+    create();
+    start();
+    publish_and_receive();
+    run_in_child(call_the_parents_node);
+    publish_and_receive();
+    finish();
+}
+
+static void tell_as_the_parents_actor(void)
+{
+    CHECK_ERR(troupe_tell(actor, troupe_inbox_ref(inbox), TROUPE_TYPE_TEXT, "a", 1),
+              TROUPE_ETHREAD);
+}
+
+static troupe_err_t forker_init(troupe_actor_t *self, void *state TRP_UNUSED,
+                                const void *args TRP_UNUSED)
+{
+    actor = self;
+    run_in_child(tell_as_the_parents_actor);
+    return TROUPE_OK;
+}
+
+static void a_child_of_a_callback_is_not_the_actor(void)
+{
+    static const troupe_behavior_t forker = {
+        .size = sizeof(forker), .name = "forker", .init = forker_init, .receive = ignore};
+    create();
+    start();
+    CHECK_OK(troupe_node_spawn(node, &forker, NULL, NULL));
+    finish();
+}
+
+static void start_and_use(void)
+{
+    start();
+    publish_and_receive();
+    finish();
+}
+
+static void a_daemon_starts_a_node_that_was_created_before_its_fork(void)
+{
+    create();
+    run_in_child(start_and_use);
+    finish();
+}
+
+static const check_case_t cases[] = {
+    CHECK_CASE(a_program_that_a_job_starts_ends_at_sigterm),
+    CHECK_CASE(a_job_takes_no_signal_that_the_program_blocks),
+    CHECK_CASE(under_troupe_main_sigterm_ends_a_jobs_program_and_stops_the_node_in_order),
+    CHECK_CASE(a_forked_child_is_refused_and_the_parent_goes_on),
+    CHECK_CASE(a_child_of_a_callback_is_not_the_actor),
+    CHECK_CASE(a_daemon_starts_a_node_that_was_created_before_its_fork),
+};
+
+CHECK_MAIN("process.children", cases)
