@@ -12,6 +12,7 @@
 #include "actor/scatter_gather.h"
 #include "actor/threads/external_send.h"
 #include "base/clock.h"
+#include "base/sized.h"
 
 typedef struct stats_gather {
     trp_scatter_gather_t base;
@@ -150,7 +151,7 @@ static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
 
 troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_stats_t *ret_stats)
 {
-    if (!trp_node_is_usable(node) || ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
+    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_stats)) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
@@ -167,8 +168,7 @@ troupe_err_t troupe_node_stats(troupe_node_t *node, uint32_t timeout_ms, troupe_
         err = add_external(runtime, deadline_ns, &gather->sum);
     }
     if (err == TROUPE_OK) {
-        *ret_stats = gather->sum;
-        ret_stats->size = sizeof(*ret_stats);
+        err = TRP_SIZED_WRITE(ret_stats, &gather->sum);
     }
     trp_scatter_gather_unref(&gather->base);
     return err;

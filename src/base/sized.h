@@ -22,6 +22,10 @@
          : (__typeof__(given))trp_sized_read(given, &(__typeof__((void)0, *(given))){0},           \
                                              sizeof(*(given))))
 
+/* The same, but NULL stands for the defaults. */
+#define TRP_SIZED_READ_OPTIONAL(given)                                                             \
+    ((given) != NULL ? TRP_SIZED_READ(given) : &(__typeof__(*(given))){.size = sizeof(*(given))})
+
 /* Writing: fills the fields that both sides have, and keeps the program's `size`. EINVAL: `to` is NULL or invalid. */
 #define TRP_SIZED_WRITE(to, from) trp_sized_write(to, from, sizeof(*(1 ? (from) : (to))))
 

@@ -9,6 +9,7 @@
 
 #include "actor/scheduler/thread_check.h"
 #include "base/clock.h"
+#include "base/sized.h"
 #include "durable/client.h"
 
 #define WORKER_BATCH_LEN 64u
@@ -34,8 +35,8 @@ static uint32_t worker_or(uint32_t value, uint32_t otherwise)
 static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
                                 const troupe_consumer_options_t *options)
 {
-    if (options == NULL || options->size != sizeof(*options) ||
-        options->window > TROUPE_CONSUMER_WINDOW_MAX ||
+    options = TRP_SIZED_READ(options);
+    if (options == NULL || options->window > TROUPE_CONSUMER_WINDOW_MAX ||
         options->tries_max > TRP_DURABLE_TRIES_MAX) {
         return TROUPE_EINVAL;
     }

@@ -5,6 +5,7 @@
 
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/lane/host.h"
@@ -299,7 +300,7 @@ void troupe_kinds(troupe_node_t *node, troupe_kind_fn fn, void *user)
 
 troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_info)
 {
-    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_entities_t *entities = trp_entities_of(node);
@@ -307,11 +308,11 @@ troupe_err_t troupe_store_info(troupe_node_t *node, troupe_store_info_t *ret_inf
     if (writer == NULL) {
         return TROUPE_ENOENT;
     }
-    trp_writer_info(writer, ret_info);
+    troupe_store_info_t info;
+    trp_writer_info(writer, &info);
     if (atomic_load(&entities->is_store_refused)) {
-        ret_info->is_available = false;
-        trp_text_copy(ret_info->problem, sizeof(ret_info->problem),
-                      "an older member has another store");
+        info.is_available = false;
+        trp_text_copy(info.problem, sizeof(info.problem), "an older member has another store");
     }
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }

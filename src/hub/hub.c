@@ -8,6 +8,7 @@
 #include <troupe/hub.h>
 #include <troupe/hub_broadcast.h>
 
+#include "base/sized.h"
 #include "base/text.h"
 #include "hub/backplane/bridge.h"
 #include "hub/broadcast/target_index.h"
@@ -248,25 +249,26 @@ static uint64_t hub_sum(const troupe_hub_t *hub, unsigned counter)
 
 troupe_err_t troupe_hub_get(const troupe_hub_t *hub, troupe_hub_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_hub_is_usable(hub)) {
         return TROUPE_EINVAL;
     }
-    ret_info->connections = hub_sum(hub, TRP_HUB_CONNECTIONS);
-    ret_info->requests = hub_sum(hub, TRP_HUB_REQUESTS);
-    ret_info->succeeded = hub_sum(hub, TRP_HUB_SUCCEEDED);
-    ret_info->rejected = hub_sum(hub, TRP_HUB_REJECTED);
+    troupe_hub_info_t info = {0};
+    info.connections = hub_sum(hub, TRP_HUB_CONNECTIONS);
+    info.requests = hub_sum(hub, TRP_HUB_REQUESTS);
+    info.succeeded = hub_sum(hub, TRP_HUB_SUCCEEDED);
+    info.rejected = hub_sum(hub, TRP_HUB_REJECTED);
     for (unsigned i = 0; i < TROUPE_HUB_ERROR_LEN; i++) {
-        ret_info->errors[i] = hub_sum(hub, TRP_HUB_ERRORS + i);
+        info.errors[i] = hub_sum(hub, TRP_HUB_ERRORS + i);
     }
-    ret_info->abandoned = hub_sum(hub, TRP_HUB_ABANDONED);
-    ret_info->refused = hub_sum(hub, TRP_HUB_REFUSED);
-    ret_info->broadcasts = hub_sum(hub, TRP_HUB_BROADCASTS);
-    ret_info->deliveries = hub_sum(hub, TRP_HUB_DELIVERIES);
-    ret_info->undelivered = hub_sum(hub, TRP_HUB_UNDELIVERED);
-    ret_info->dropped = hub_sum(hub, TRP_HUB_DROPPED);
-    ret_info->cut = hub_sum(hub, TRP_HUB_CUT);
-    ret_info->floods = hub_sum(hub, TRP_HUB_FLOODS);
-    return TROUPE_OK;
+    info.abandoned = hub_sum(hub, TRP_HUB_ABANDONED);
+    info.refused = hub_sum(hub, TRP_HUB_REFUSED);
+    info.broadcasts = hub_sum(hub, TRP_HUB_BROADCASTS);
+    info.deliveries = hub_sum(hub, TRP_HUB_DELIVERIES);
+    info.undelivered = hub_sum(hub, TRP_HUB_UNDELIVERED);
+    info.dropped = hub_sum(hub, TRP_HUB_DROPPED);
+    info.cut = hub_sum(hub, TRP_HUB_CUT);
+    info.floods = hub_sum(hub, TRP_HUB_FLOODS);
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 /* ---- listening ------------------------------------------------------------------------------- */
@@ -321,10 +323,9 @@ static void listen_set_session(const trp_hub_connection_args_t *args,
 static const char *listen_complain(const troupe_session_options_t *session)
 {
     const char *text = trp_ws_options_complain(session);
-    const size_t len =
-        text == NULL && session->websocket != NULL ? session->websocket->route_len : 0;
-    for (size_t i = 0; i < len; i++) {
-        if (session->websocket->routes[i].behavior != NULL) {
+    const troupe_websocket_options_t *websocket = TRP_SIZED_READ_OPTIONAL(session->websocket);
+    for (size_t i = 0; text == NULL && i < websocket->route_len; i++) {
+        if (websocket->routes[i].behavior != NULL) {
             return "websocket.routes: those of a hub have no behaviors";
         }
     }
@@ -334,7 +335,7 @@ static const char *listen_complain(const troupe_session_options_t *session)
 troupe_err_t troupe_hub_listen(troupe_hub_t *hub, const troupe_listener_options_t *options,
                                troupe_ref_t *ret_listener)
 {
-    if (!trp_hub_is_usable(hub) || options == NULL || options->size != sizeof(*options)) {
+    if (!trp_hub_is_usable(hub) || options == NULL || !TRP_SIZED_IS_CURRENT(options)) {
         return TROUPE_EINVAL;
     }
     if (hub->options.is_send_only) {

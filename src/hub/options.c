@@ -5,6 +5,7 @@
 
 #include <troupe/backplane.h>
 
+#include "base/sized.h"
 #include "base/text.h"
 #include "hub/codec/json.h"
 
@@ -121,7 +122,7 @@ static const char *words_complain(const troupe_hub_options_t *options)
 
 static bool backplane_check(const troupe_backplane_t *backplane)
 {
-    return backplane->size == sizeof(*backplane) && backplane->start != NULL &&
+    return TRP_SIZED_IS_CURRENT(backplane) && backplane->start != NULL &&
            backplane->publish != NULL && backplane->stop != NULL && backplane->destroy != NULL &&
            trp_hub_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
@@ -149,7 +150,8 @@ troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *wishes,
                                       troupe_problem_t *ret_problem)
 {
     const char *text = "size is not that of the options (see TROUPE_HUB_OPTIONS_INIT)";
-    if (wishes->size == sizeof(*wishes)) {
+    wishes = TRP_SIZED_READ(wishes);
+    if (wishes != NULL) {
         *ret_options = *wishes;
         options_complete(ret_options);
         text = options_complain(ret_options);

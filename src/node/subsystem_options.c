@@ -105,7 +105,7 @@ troupe_err_t trp_node_make_link(trp_node_t *node)
     const trp_settings_t *settings = &node->settings;
     const troupe_node_options_t *own = &settings->values.node;
     char bind[TROUPE_NODE_ADDRESS_SIZE];
-    trp_link_options_t options = TRP_LINK_OPTIONS_INIT;
+    trp_link_options_t options = {0};
     trp_address_format(bind, sizeof(bind), settings->bind.host, settings->bind.port);
     options.runtime = node->base.runtime;
     options.log = &node->log;

@@ -9,6 +9,7 @@
 #include "actor/delivery/send.h"
 #include "actor/events.h"
 #include "base/assert.h"
+#include "base/sized.h"
 #include "pubsub/publish/fanout.h"
 #include "pubsub/publish/group.h"
 #include "pubsub/publish/publish.h"
@@ -135,10 +136,9 @@ troupe_err_t troupe_send(troupe_actor_t *self, const char *path,
                          const troupe_send_options_t *options, troupe_type_t type, const void *body,
                          size_t size)
 {
-    troupe_send_options_t defaults = TROUPE_SEND_OPTIONS_INIT;
-    const troupe_send_options_t *used = options != NULL ? options : &defaults;
+    const troupe_send_options_t *used = TRP_SIZED_READ_OPTIONAL(options);
     path_send_t send = {.body = {body, size}, .type = type};
-    if (used->size != sizeof(*used) || (unsigned)used->routing > TROUPE_ROUTING_HASH) {
+    if (used == NULL || (unsigned)used->routing > TROUPE_ROUTING_HASH) {
         return TROUPE_EINVAL;
     }
     send.choice.routing = used->routing;

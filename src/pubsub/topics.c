@@ -5,25 +5,23 @@
 
 #include <string.h>
 
+#include "base/sized.h"
 #include "pubsub/publish/incoming.h"
-
-#define TOPIC_OPTIONS_SIZE_0_1 offsetof(troupe_topic_options_t, priority)
 
 troupe_err_t troupe_topic_open(troupe_node_t *node, const void *name, size_t name_size,
                                const troupe_topic_options_t *options, troupe_topic_t *ret_topic)
 {
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
-    if (name == NULL || ret_topic == NULL ||
-        (options != NULL &&
-         ((options->size != sizeof(*options) && options->size != TOPIC_OPTIONS_SIZE_0_1) ||
-          (unsigned)options->slow_node > TROUPE_SLOW_NODE_DROP))) {
+    const troupe_topic_options_t *used = TRP_SIZED_READ_OPTIONAL(options);
+    if (name == NULL || ret_topic == NULL || used == NULL ||
+        (unsigned)used->slow_node > TROUPE_SLOW_NODE_DROP) {
         return TROUPE_EINVAL;
     }
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
     return trp_directory_open(&pubsub->directory, TRP_SPACE_TOPIC, trp_view_make(name, name_size),
-                              options, ret_topic);
+                              options != NULL ? used : NULL, ret_topic);
 }
 
 void troupe_topic_close(troupe_node_t *node, troupe_topic_t *topic)
@@ -81,17 +79,13 @@ troupe_err_t troupe_topic_count(troupe_node_t *node, troupe_topic_t topic,
 troupe_err_t troupe_pubsub_stats(troupe_node_t *node, troupe_pubsub_stats_t *ret_stats)
 {
     trp_pubsub_t *pubsub = trp_pubsub_of(node);
-    if (ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
-        return TROUPE_EINVAL;
-    }
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
     pthread_mutex_lock(&pubsub->stats_lock);
-    *ret_stats = pubsub->stats;
+    troupe_pubsub_stats_t stats = pubsub->stats;
     pthread_mutex_unlock(&pubsub->stats_lock);
-    ret_stats->size = sizeof(*ret_stats);
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 
 troupe_err_t troupe_message_topic(troupe_actor_t *self, troupe_topic_t *ret_topic)

@@ -9,6 +9,7 @@
 
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "testkit/alarm.h"
 #include "testkit/connection.h"
@@ -132,10 +133,8 @@ static void *program_main(void *argument)
 
 troupe_err_t troupe_sim_create(const troupe_sim_options_t *options, troupe_sim_t **ret_sim)
 {
-    const troupe_sim_options_t defaults = TROUPE_SIM_OPTIONS_INIT;
-    options = options != NULL ? options : &defaults;
-    if (ret_sim == NULL || options->size != sizeof(*options) ||
-        options->nodes > TROUPE_SIM_NODES_MAX) {
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (ret_sim == NULL || options == NULL || options->nodes > TROUPE_SIM_NODES_MAX) {
         return TROUPE_EINVAL;
     }
     if (trp_world.hosts != NULL) {
@@ -217,12 +216,12 @@ uint64_t troupe_sim_now_ms(const troupe_sim_t *sim)
 
 troupe_err_t troupe_sim_stats(const troupe_sim_t *sim, troupe_sim_stats_t *ret_stats)
 {
-    if (sim == NULL || ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
+    if (sim == NULL) {
         return TROUPE_EINVAL;
     }
-    *ret_stats = (troupe_sim_stats_t){sizeof(*ret_stats), trp_world.switches, trp_world.bytes_sent,
-                                      trp_world.trace_hash, trp_world.bytes_hash};
-    return TROUPE_OK;
+    troupe_sim_stats_t stats = {sizeof(*ret_stats), trp_world.switches, trp_world.bytes_sent,
+                                trp_world.trace_hash, trp_world.bytes_hash};
+    return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 
 troupe_store_t *troupe_sim_store(const troupe_sim_t *sim)

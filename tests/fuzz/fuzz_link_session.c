@@ -119,7 +119,7 @@ static void fuzz_open(void)
 {
     trp_runtime_options_t options = {.uid = 1, .dispatchers = 2};
     must(trp_runtime_create(&options, &runtime) == TROUPE_OK);
-    trp_link_options_t link = TRP_LINK_OPTIONS_INIT;
+    trp_link_options_t link = {0};
     link.runtime = runtime;
     link.uid = 1;
     link.cluster = "fuzz";

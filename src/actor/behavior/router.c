@@ -20,6 +20,7 @@
 #include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/sized.h"
 
 #define ROUTER_ORDER_NAME "troupe.router.order"
 #define ROUTER_ORDER_VERSION 1u
@@ -326,8 +327,7 @@ static bool routee_is_valid(troupe_ref_t routee)
 
 static troupe_err_t options_check(const troupe_router_options_t *options)
 {
-    if (options == NULL || options->size != sizeof(*options) ||
-        options->route < TROUPE_ROUTE_ROUND_ROBIN ||
+    if (options == NULL || options->route < TROUPE_ROUTE_ROUND_ROBIN ||
         options->route > TROUPE_ROUTE_SMALLEST_MAILBOX ||
         options->routees_len > TROUPE_ROUTEES_MAX) {
         return TROUPE_EINVAL;
@@ -362,6 +362,7 @@ troupe_err_t troupe_router_spawn(troupe_actor_t *self, const troupe_router_optio
         return trp_here_error(self);
     }
     troupe_type_t order_type = {0};
+    options = TRP_SIZED_READ(options);
     troupe_err_t err = options_check(options);
     if (err == TROUPE_OK) {
         err = order_type_register(self, &order_type);

@@ -13,6 +13,7 @@
 #include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/sized.h"
 
 /* What the spawner wishes beyond the defaults, on its way to the actor's dispatcher. */
 typedef struct spawn_spec {
@@ -87,15 +88,14 @@ static bool directive_is_known(troupe_directive_t directive)
 static troupe_err_t options_check(const troupe_behavior_t *behavior,
                                   const troupe_spawn_options_t *options)
 {
-    if (behavior == NULL || behavior->size != sizeof(*behavior) || behavior->receive == NULL ||
+    if (behavior == NULL || !TRP_SIZED_IS_CURRENT(behavior) || behavior->receive == NULL ||
         behavior->state_size > STATE_SIZE_MAX) {
         return TROUPE_EINVAL;
     }
     if (options == NULL) {
         return TROUPE_OK;
     }
-    if (options->size != sizeof(*options) || options->args_size > STATE_SIZE_MAX ||
-        (options->args == NULL && options->args_size != 0) ||
+    if (options->args_size > STATE_SIZE_MAX || (options->args == NULL && options->args_size != 0) ||
         options->overflow > TROUPE_OVERFLOW_DROP_OLDEST ||
         !directive_is_known(options->supervision.directive)) {
         return TROUPE_EINVAL;
@@ -399,12 +399,14 @@ static troupe_err_t order_fill(trp_dispatcher_t *d, troupe_actor_t *parent,
 }
 
 troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
-                       const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
+                       const troupe_spawn_options_t *given, trp_spawn_waiter_t *waiter,
                        troupe_ref_t *ret_ref)
 {
     trp_dispatcher_t *d = parent->dispatcher;
     uint32_t index = 0;
-    troupe_err_t err = options_check(behavior, options);
+    const troupe_spawn_options_t *options = TRP_SIZED_READ(given);
+    troupe_err_t err =
+        options == NULL && given != NULL ? TROUPE_EINVAL : options_check(behavior, options);
     if (err == TROUPE_OK && ((parent->flags & TRP_CELL_STOPPING) != 0 || d->is_ending)) {
         err = TROUPE_ESTOPPED;
     }

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/sized.h"
 
 static troupe_err_t builtin_add(trp_types_t *types, const char *name, size_t fixed_size,
                                 uint16_t want)
@@ -62,7 +63,7 @@ void trp_types_fini(trp_types_t *types)
 
 static troupe_err_t options_check(const troupe_type_options_t *options)
 {
-    if (options == NULL || options->size != sizeof(*options) || options->name == NULL) {
+    if (options == NULL || options->name == NULL) {
         return TROUPE_EINVAL;
     }
     size_t name_size = strlen(options->name);
@@ -136,6 +137,7 @@ static troupe_err_t types_add(trp_types_t *types, trp_type_t *type)
 troupe_err_t trp_types_register(trp_types_t *types, const troupe_type_options_t *options,
                                 troupe_type_t *ret_type)
 {
+    options = TRP_SIZED_READ(options);
     troupe_err_t err = options_check(options);
     if (err != TROUPE_OK) {
         return err;

@@ -25,6 +25,7 @@
 #include "actor/threads/thread_ask.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 
 #define INBOX_LEN_MAX 65536u
 #define INBOX_MOVE_MAX                                                                             \
@@ -220,9 +221,8 @@ static troupe_inbox_t *inbox_new(trp_runtime_t *runtime, const troupe_inbox_opti
 troupe_err_t troupe_inbox_open(troupe_node_t *node, const troupe_inbox_options_t *options,
                                troupe_inbox_t **ret_inbox)
 {
-    static const troupe_inbox_options_t defaults = TROUPE_INBOX_OPTIONS_INIT;
-    options = options == NULL ? &defaults : options;
-    if (!trp_node_is_usable(node) || ret_inbox == NULL || options->size != sizeof(*options)) {
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    if (!trp_node_is_usable(node) || ret_inbox == NULL || options == NULL) {
         return TROUPE_EINVAL;
     }
     trp_runtime_t *runtime = trp_node_runtime(node);

@@ -282,7 +282,6 @@ void trp_writer_info(trp_writer_t *writer, troupe_store_info_t *ret_info)
     pthread_mutex_lock(&writer->mutex);
     *ret_info = writer->info;
     pthread_mutex_unlock(&writer->mutex);
-    ret_info->size = sizeof(*ret_info);
     ret_info->is_available = atomic_load(&status->lease_until) > trp_clock_boot();
     if (atomic_load(&status->has_failed)) {
         trp_text_copy(ret_info->problem, sizeof(ret_info->problem),

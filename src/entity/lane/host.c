@@ -4,6 +4,7 @@
 #include "entity/lane/host.h"
 
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/lane/shard.h"
@@ -208,14 +209,13 @@ void trp_host_withdraw(troupe_actor_t *front, const trp_kind_config_t *config)
 static bool host_options_are_good(const troupe_kind_options_t *options)
 {
     const troupe_behavior_t *behavior = options->behavior;
-    const troupe_spawn_options_t *spawn = options->spawn;
+    const troupe_spawn_options_t *spawn = TRP_SIZED_READ_OPTIONAL(options->spawn);
     return options->name != NULL && options->name[0] != '\0' &&
            strlen(options->name) <= TROUPE_KIND_NAME_SIZE_MAX && behavior != NULL &&
-           behavior->size == sizeof(*behavior) && behavior->receive != NULL &&
-           (spawn == NULL ||
-            (spawn->size == sizeof(*spawn) && spawn->args_size <= HOST_ARGS_SIZE_MAX &&
-             (spawn->args != NULL || spawn->args_size == 0) &&
-             (spawn->group == NULL || strlen(spawn->group) <= TRP_GROUP_NAME_SIZE_MAX)));
+           TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL && spawn != NULL &&
+           spawn->args_size <= HOST_ARGS_SIZE_MAX &&
+           (spawn->args != NULL || spawn->args_size == 0) &&
+           (spawn->group == NULL || strlen(spawn->group) <= TRP_GROUP_NAME_SIZE_MAX);
 }
 
 /* NULL: this node can run the kind. */
@@ -244,8 +244,7 @@ static void host_fill_config(trp_kind_config_t *config, const troupe_kind_option
     own->spawn = &config->spawn;
     config->is_stateful =
         own->is_durable || own->restore != NULL || own->apply != NULL || own->start != NULL;
-    config->spawn = options->spawn != NULL ? *options->spawn
-                                           : (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
+    config->spawn = *TRP_SIZED_READ_OPTIONAL(options->spawn);
     trp_copy(config->args, config->spawn.args, config->spawn.args_size);
     config->spawn.args = config->args;
     config->spawn.name = NULL;
@@ -259,7 +258,8 @@ troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_opti
                                 const trp_kind_extension_t *extension,
                                 const trp_kind_config_t **ret_config)
 {
-    if (options->size != sizeof(*options) || !host_options_are_good(options)) {
+    options = TRP_SIZED_READ(options);
+    if (options == NULL || !host_options_are_good(options)) {
         return TROUPE_EINVAL;
     }
     const char *refusal = host_refusal(entities, options);
@@ -270,7 +270,7 @@ troupe_err_t trp_host_configure(trp_entities_t *entities, const troupe_kind_opti
     }
     troupe_kind_t *kind = NULL;
     troupe_err_t err = trp_kind_open(entities, trp_view_from_string(options->name), &kind);
-    size_t args_size = options->spawn != NULL ? options->spawn->args_size : 0;
+    size_t args_size = TRP_SIZED_READ_OPTIONAL(options->spawn)->args_size;
     trp_kind_config_t *config =
         err == TROUPE_OK ? trp_calloc(1, sizeof(*config) + args_size) : NULL;
     if (config == NULL) {

@@ -5,6 +5,7 @@
 
 #include "hub/backplane/bridge.h"
 
+#include "base/sized.h"
 #include "hub/backplane/bridge_in.h"
 #include "hub/backplane/bridge_out.h"
 #include "hub/options.h"
@@ -106,23 +107,22 @@ void trp_bridge_stop(troupe_hub_t *hub)
 
 troupe_err_t troupe_backplane_get(const troupe_hub_t *hub, troupe_backplane_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_hub_is_usable(hub) || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_bridge_t *bridge = hub->bridge;
     if (bridge == NULL) {
         return TROUPE_ENOENT;
     }
-    *ret_info = trp_bridge_queue_account(&bridge->queue);
-    ret_info->size = sizeof(*ret_info);
-    ret_info->is_connected = trp_bridge_is_connected(bridge);
-    ret_info->outages = atomic_load(&bridge->outages);
-    ret_info->gaps = atomic_load(&bridge->gaps);
-    ret_info->lost = atomic_load(&bridge->lost);
-    ret_info->published = atomic_load(&bridge->published);
-    ret_info->unsent = atomic_load(&bridge->unsent);
-    ret_info->rejected = atomic_load(&bridge->rejected);
-    return TROUPE_OK;
+    troupe_backplane_info_t info = trp_bridge_queue_account(&bridge->queue);
+    info.is_connected = trp_bridge_is_connected(bridge);
+    info.outages = atomic_load(&bridge->outages);
+    info.gaps = atomic_load(&bridge->gaps);
+    info.lost = atomic_load(&bridge->lost);
+    info.published = atomic_load(&bridge->published);
+    info.unsent = atomic_load(&bridge->unsent);
+    info.rejected = atomic_load(&bridge->rejected);
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 void troupe_backplane_destroy(troupe_backplane_t **backplane)

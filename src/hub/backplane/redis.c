@@ -11,6 +11,7 @@
 #include "base/backoff.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "base/thread.h"
 #include "hub/backplane/redis_session.h"
@@ -25,7 +26,6 @@
 /* A shorter session does not reset the back-off: a server that throws a slow subscriber out would be
  * called again at once, for ever. */
 #define REDIS_STEADY_NS TRP_NS_PER_S
-#define REDIS_OPTIONS_SIZE_0_1 offsetof(troupe_redis_options_t, tls)
 
 typedef struct redis {
     troupe_backplane_t backplane;
@@ -154,13 +154,9 @@ static void redis_destroy(troupe_backplane_t *backplane)
 
 /* ---- making one ------------------------------------------------------------------------------ */
 
-static bool options_adopt(const troupe_redis_options_t *given, troupe_redis_options_t *options)
+static bool options_are_good(const troupe_redis_options_t *options)
 {
-    if (given == NULL || (given->size != sizeof(*given) && given->size != REDIS_OPTIONS_SIZE_0_1)) {
-        return false;
-    }
-    memcpy(options, given, given->size);
-    return options->channel != NULL && options->channel[0] != '\0' &&
+    return options != NULL && options->channel != NULL && options->channel[0] != '\0' &&
            (options->sentinel_master == NULL ||
             (options->sentinel_master[0] != '\0' && options->address != NULL));
 }
@@ -200,10 +196,11 @@ static troupe_err_t redis_init(redis_t *redis, const troupe_redis_options_t *opt
 troupe_err_t troupe_redis_create(const troupe_redis_options_t *options,
                                  troupe_backplane_t **ret_backplane)
 {
-    troupe_redis_options_t own = TROUPE_REDIS_OPTIONS_INIT;
-    if (!options_adopt(options, &own) || ret_backplane == NULL) {
+    options = TRP_SIZED_READ(options);
+    if (!options_are_good(options) || ret_backplane == NULL) {
         return TROUPE_EINVAL;
     }
+    troupe_redis_options_t own = *options;
     options_fill(&own);
     redis_t *redis = trp_calloc(1, sizeof(*redis));
     if (redis == NULL) {

@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "base/tsan.h"
 #include "hub/client/client_driver.h"
@@ -191,9 +192,6 @@ static troupe_err_t client_configure_connector(troupe_hub_client_t *client,
 /* NULL: they are all right, as far as they are not the connector's. */
 static const char *client_complain(const troupe_hub_client_options_t *wish, trp_hubc_url_t *ret_url)
 {
-    if (wish->size != sizeof(*wish)) {
-        return "size is not that of the options";
-    }
     if (wish->url == NULL || !trp_hubc_url_parse(wish->url, ret_url)) {
         return "url is none, such as wss://chat.example.org/hub, or not percent-encoded";
     }
@@ -243,6 +241,7 @@ static troupe_err_t client_start(troupe_hub_client_t *client,
 troupe_err_t troupe_hub_client_open(troupe_node_t *node, const troupe_hub_client_options_t *options,
                                     troupe_hub_client_t **ret_client)
 {
+    options = TRP_SIZED_READ(options);
     if (!trp_node_is_usable(node) || options == NULL || ret_client == NULL) {
         return TROUPE_EINVAL;
     }
@@ -295,14 +294,13 @@ void troupe_hub_client_close(troupe_hub_client_t **client_p)
 
 troupe_err_t troupe_hub_client_get(troupe_hub_client_t *client, troupe_hub_client_info_t *ret_info)
 {
-    if (client == NULL || trp_runtime_is_inherited(client->runtime) || ret_info == NULL ||
-        ret_info->size != sizeof(*ret_info)) {
+    if (client == NULL || trp_runtime_is_inherited(client->runtime)) {
         return TROUPE_EINVAL;
     }
     trp_hubc_lock(client);
-    *ret_info = client->info;
+    troupe_hub_client_info_t info = client->info;
     trp_hubc_unlock(client);
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 /* ---- the three ways to call ------------------------------------------------------------------ */

@@ -15,7 +15,6 @@ troupe_err_t trp_hubc_create(trp_runtime_t *runtime, troupe_hub_client_t **ret_c
     }
     client->runtime = runtime;
     client->refs = 1;
-    client->info.size = sizeof(client->info);
     trp_list_init(&client->queue.events);
     trp_list_init(&client->waiting);
     trp_table_init(&client->sent, runtime->uid, SIZE_MAX); /* Calls and groups have the bounds. */

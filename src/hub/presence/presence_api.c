@@ -5,6 +5,7 @@
 
 #include <troupe/hub_presence.h>
 
+#include "base/sized.h"
 #include "hub/presence/notify.h"
 #include "hub/presence/presence_state.h"
 
@@ -77,13 +78,13 @@ const troupe_hub_presence_event_t *troupe_hub_presence_event(const troupe_hub_t 
 
 troupe_err_t troupe_hub_presence_get(troupe_hub_t *hub, troupe_hub_presence_info_t *ret_info)
 {
-    if (!trp_hub_is_usable(hub) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_hub_is_usable(hub) || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     if (hub->presence == NULL) {
         return TROUPE_ENOENT;
     }
-    *ret_info = trp_presence_lock(hub)->info;
+    troupe_hub_presence_info_t info = trp_presence_lock(hub)->info;
     trp_presence_unlock(hub);
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }

@@ -355,7 +355,6 @@ void trp_replication_init(trp_replication_t *replication, const trp_replication_
     trp_list_init(&replication->unsent);
     trp_list_init(&replication->untold);
     replication->allowance = TRP_REPLICATION_PACE;
-    replication->info.size = sizeof(replication->info);
     replication->draft.size_max = options->sync_message_size_max;
 }
 

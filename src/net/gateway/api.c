@@ -12,6 +12,7 @@
 #include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/log.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/gateway/connector/connector.h"
 #include "net/gateway/connector/connector_actor.h"
@@ -123,7 +124,7 @@ troupe_err_t troupe_node_listen(troupe_node_t *node, const troupe_listener_optio
 troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
                                  troupe_listener_info_t *ret_info)
 {
-    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -131,9 +132,10 @@ troupe_err_t troupe_listener_get(troupe_node_t *node, troupe_ref_t who,
     if (listener == NULL) {
         return TROUPE_ENOENT;
     }
-    trp_gateway_listener_get(listener, ret_info);
+    troupe_listener_info_t info;
+    trp_gateway_listener_get(listener, &info);
     trp_gateway_listener_unref(&listener);
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 troupe_err_t troupe_listener_renew_tls(troupe_node_t *node, troupe_ref_t who,
@@ -268,15 +270,14 @@ troupe_err_t troupe_session_get(troupe_actor_t *self, troupe_session_info_t *ret
         return trp_here_error(self);
     }
     trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (session == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_session_info_t info = trp_gateway_session_info(session);
     trp_sockaddr_format(&session->client.any, session->client_size, info.client,
                         sizeof(info.client));
     session_format_local(session, info.local, sizeof(info.local));
-    *ret_info = info;
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret_info)
@@ -285,14 +286,15 @@ troupe_err_t troupe_session_get_tls(troupe_actor_t *self, troupe_tls_info_t *ret
         return trp_here_error(self);
     }
     const trp_gateway_session_t *session = trp_gateway_session_of(self);
-    if (session == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (session == NULL || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     if (session->tls == NULL) {
         return TROUPE_ENOENT;
     }
-    trp_tls_get(session->tls, ret_info);
-    return TROUPE_OK;
+    troupe_tls_info_t info;
+    trp_tls_get(session->tls, &info);
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_t *attribute,
@@ -330,6 +332,7 @@ static troupe_err_t connect_prepare(const trp_runtime_t *runtime,
                                     trp_connector_args_t *args, troupe_spawn_options_t *ret_spawn)
 {
     const char *text = NULL;
+    options = TRP_SIZED_READ(options);
     if (options == NULL || trp_gateway_of(runtime) == NULL) {
         return TROUPE_EINVAL;
     }
@@ -383,7 +386,7 @@ troupe_err_t troupe_node_connect(troupe_node_t *node, const troupe_connect_optio
 troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
                                   troupe_connector_info_t *ret_info)
 {
-    if (!trp_node_is_usable(node) || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -391,9 +394,10 @@ troupe_err_t troupe_connector_get(troupe_node_t *node, troupe_ref_t who,
     if (connector == NULL) {
         return TROUPE_ENOENT;
     }
-    trp_connector_get(connector, ret_info);
+    troupe_connector_info_t info;
+    trp_connector_get(connector, &info);
     trp_session_origin_unref(&connector->source);
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 /* ---- draining -------------------------------------------------------------------------------- */
@@ -458,7 +462,7 @@ troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_listener_info_t *ret_info)
 {
     trp_gateway_t *gateway = NULL;
-    if (ret_info != NULL && ret_info->size != sizeof(*ret_info)) {
+    if (ret_info != NULL && !trp_sized_is_valid(ret_info)) {
         return TROUPE_EINVAL;
     }
     troupe_err_t err = drain_check(node, &gateway);
@@ -470,9 +474,9 @@ troupe_err_t troupe_listener_drain(troupe_node_t *node, troupe_ref_t who, uint32
         return TROUPE_ENOENT;
     }
     err = source_drain(&listener->source, who, timeout_ms);
-    if (ret_info != NULL) {
-        trp_gateway_listener_get(listener, ret_info);
-    }
+    troupe_listener_info_t info;
+    trp_gateway_listener_get(listener, &info);
+    (void)TRP_SIZED_WRITE(ret_info, &info); /* It may be NULL. */
     trp_gateway_listener_unref(&listener);
     return err;
 }

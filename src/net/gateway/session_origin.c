@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/sized.h"
 #include "base/tsan.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/websocket/websocket_handshake.h"
@@ -59,10 +60,10 @@ static const char *transport_complain(const troupe_session_options_t *options)
 /* NULL: they are all right, as far as they don't need the framing. */
 static const char *options_complain(const troupe_session_options_t *options)
 {
-    if (options->size != sizeof(*options)) {
+    if (!TRP_SIZED_IS_CURRENT(options)) {
         return "size is not that of the session's options";
     }
-    if (options->behavior == NULL || options->behavior->size != sizeof(*options->behavior) ||
+    if (options->behavior == NULL || !TRP_SIZED_IS_CURRENT(options->behavior) ||
         options->behavior->receive == NULL) {
         return "behavior is none, or has no receive";
     }

@@ -42,7 +42,7 @@ static bool link_text_fits(const char *text, size_t size_max)
 
 static troupe_err_t link_check(const trp_link_options_t *options)
 {
-    bool is_whole = options->size == sizeof(*options) && options->uid != 0 &&
+    bool is_whole = options->uid != 0 &&
                     link_text_fits(options->cluster, TRP_LINK_CLUSTER_SIZE_MAX) &&
                     link_text_fits(options->name, TRP_LINK_NAME_SIZE_MAX) &&
                     options->listen != NULL && trp_router_is_address(options->listen);

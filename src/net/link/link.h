@@ -47,7 +47,6 @@ typedef struct trp_link_allow {
 } trp_link_allow_t;
 
 typedef struct trp_link_options {
-    size_t size;            /* sizeof(trp_link_options_t) */
     trp_runtime_t *runtime; /* Borrowed. NULL: no actors, only control services. */
     trp_log_t *log;         /* Borrowed; may be NULL. */
     uint64_t uid;           /* This incarnation's; not 0. */
@@ -70,11 +69,6 @@ typedef struct trp_link_options {
     uint32_t unverified_peer_ms; /* 0: TRP_LINK_UNVERIFIED_PEER_MS. For tests. */
     uint32_t tries_max;          /* 0: TRP_LINK_TRIES_MAX. For tests. */
 } trp_link_options_t;
-
-#define TRP_LINK_OPTIONS_INIT                                                                      \
-    {                                                                                              \
-        .size = sizeof(trp_link_options_t)                                                         \
-    }
 
 /* Makes a link that is not yet running and, with a runtime, registers itself as its remote port, so
  * before the dispatchers start. EINVAL, ENOMEM. */

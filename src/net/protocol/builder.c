@@ -10,6 +10,7 @@
 
 #include "base/array.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/protocol/limits.h"
 #include "net/protocol/protocol.h"
@@ -67,7 +68,7 @@ static uint32_t builder_options_or(uint32_t value, uint32_t fallback)
 static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
                                          troupe_protocol_options_t *ret_options)
 {
-    if (options->size != sizeof(*options) || !builder_options_check(options)) {
+    if (options == NULL || !builder_options_check(options)) {
         return TROUPE_EINVAL;
     }
     *ret_options = *options;
@@ -111,8 +112,8 @@ troupe_err_t troupe_protocol_create(const troupe_protocol_options_t *options,
 {
     troupe_protocol_options_t taken;
     const char *text = NULL;
-    if (options == NULL || ret_protocol == NULL ||
-        builder_options_take(options, &taken) != TROUPE_OK) {
+    if (ret_protocol == NULL ||
+        builder_options_take(TRP_SIZED_READ(options), &taken) != TROUPE_OK) {
         return TROUPE_EINVAL;
     }
     troupe_protocol_t *protocol = trp_calloc(1, sizeof(*protocol));
@@ -223,7 +224,7 @@ static const char *builder_check_middleware(const troupe_protocol_t *protocol,
         return "its middleware and their number don't fit";
     }
     for (size_t i = 0; i < handler->middleware_len; i++) {
-        if (handler->middleware[i].size != sizeof(troupe_middleware_t)) {
+        if (!TRP_SIZED_IS_CURRENT(&handler->middleware[i])) {
             return "a middleware has another size";
         }
     }
@@ -260,7 +261,7 @@ static const char *builder_check_handler(const troupe_protocol_t *protocol,
 
 troupe_err_t troupe_protocol_add(troupe_protocol_t *protocol, const troupe_handler_t *handler)
 {
-    if (protocol == NULL || handler == NULL || handler->size != sizeof(*handler)) {
+    if (protocol == NULL || handler == NULL || !TRP_SIZED_IS_CURRENT(handler)) {
         return TROUPE_EINVAL;
     }
     if (protocol->is_built || protocol->error != TROUPE_OK) {
@@ -303,7 +304,7 @@ troupe_err_t trp_protocol_add_step(troupe_protocol_t *protocol, const trp_step_t
 
 troupe_err_t troupe_protocol_use(troupe_protocol_t *protocol, const troupe_middleware_t *middleware)
 {
-    if (protocol == NULL || middleware == NULL || middleware->size != sizeof(*middleware)) {
+    if (protocol == NULL || middleware == NULL || !TRP_SIZED_IS_CURRENT(middleware)) {
         return TROUPE_EINVAL;
     }
     trp_step_t step = {middleware->begin, middleware->end, middleware->context,

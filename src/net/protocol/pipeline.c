@@ -10,6 +10,7 @@
 #include <troupe/gateway.h>
 
 #include "base/attr.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/protocol/body.h"
 #include "net/protocol/key.h"
@@ -272,31 +273,28 @@ troupe_err_t troupe_protocol_dispatch(const troupe_protocol_t *protocol, troupe_
 troupe_err_t troupe_protocol_get(const troupe_protocol_t *protocol,
                                  troupe_protocol_info_t *ret_info)
 {
-    if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
-        ret_info->size != sizeof(*ret_info)) {
+    if (protocol == NULL || !protocol->is_built) {
         return TROUPE_EINVAL;
     }
-    memset(ret_info, 0, sizeof(*ret_info));
-    ret_info->size = sizeof(*ret_info);
+    troupe_protocol_info_t sum = {0};
     for (uint32_t row = 0; row <= protocol->len; row++) {
         troupe_handler_info_t info;
         uint64_t lost = 0;
         trp_protocol_stats_sum(&protocol->counts, row, &info, &lost);
         for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
-            ret_info->counts[i] += info.counts[i];
+            sum.counts[i] += info.counts[i];
         }
-        ret_info->answers_lost += lost;
+        sum.answers_lost += lost;
     }
-    ret_info->not_frames = trp_protocol_stats_not_frames(&protocol->counts);
-    return TROUPE_OK;
+    sum.not_frames = trp_protocol_stats_not_frames(&protocol->counts);
+    return TRP_SIZED_WRITE(ret_info, &sum);
 }
 
 troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t key,
                                 troupe_handler_info_t *ret_info)
 {
     uint64_t lost = 0;
-    if (protocol == NULL || !protocol->is_built || ret_info == NULL ||
-        ret_info->size != sizeof(*ret_info) ||
+    if (protocol == NULL || !trp_sized_is_valid(ret_info) || !protocol->is_built ||
         (!trp_protocol_is_numbered(protocol) && key.name == NULL)) {
         return TROUPE_EINVAL;
     }
@@ -306,7 +304,7 @@ troupe_err_t troupe_handler_get(const troupe_protocol_t *protocol, troupe_key_t 
     if (row == TRP_ROW_NONE) {
         return TROUPE_ENOENT;
     }
-    trp_protocol_stats_sum(&protocol->counts, row, ret_info, &lost);
-    ret_info->size = sizeof(*ret_info);
-    return TROUPE_OK;
+    troupe_handler_info_t info;
+    trp_protocol_stats_sum(&protocol->counts, row, &info, &lost);
+    return TRP_SIZED_WRITE(ret_info, &info);
 }

@@ -12,6 +12,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "node/config/config_private.h"
 
@@ -232,7 +233,7 @@ troupe_err_t troupe_config_serve(troupe_config_t *config, troupe_node_t *node,
         return TROUPE_EINVAL;
     }
     for (size_t i = 0; i < len; i++) {
-        if (servants[i].size != sizeof(servants[i]) || servants[i].service == NULL) {
+        if (!TRP_SIZED_IS_CURRENT(&servants[i]) || servants[i].service == NULL) {
             return TROUPE_EINVAL;
         }
     }

@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "base/tsan.h"
 #include "node/monitor/cluster_view.h"
@@ -166,9 +167,9 @@ troupe_err_t troupe_monitor_add_check(troupe_node_t *node, const char *name, tro
 
 troupe_err_t troupe_monitor_add_metric(troupe_node_t *node, const troupe_metric_t *metric)
 {
-    if (!trp_node_is_usable(node) || metric == NULL || metric->size != sizeof(*metric) ||
-        metric->read == NULL || !name_is_good(metric->name) ||
-        strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
+    metric = TRP_SIZED_READ(metric);
+    if (!trp_node_is_usable(node) || metric == NULL || metric->read == NULL ||
+        !name_is_good(metric->name) || strncmp(metric->name, "troupe_", strlen("troupe_")) == 0 ||
         !text_is_good(metric->help, SIZE_MAX)) {
         return TROUPE_EINVAL;
     }

@@ -22,6 +22,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "pubsub/confirm/confirm_reply.h"
 #include "pubsub/confirm/confirm_state.h"
 #include "pubsub/publish/incoming.h"
@@ -294,13 +295,11 @@ static troupe_err_t confirm_begin(trp_confirm_t *confirm, trp_route_cache_topic_
 troupe_err_t troupe_publish_confirmed(troupe_actor_t *self, troupe_topic_t handle,
                                       const troupe_confirm_options_t *options, troupe_body_t *body)
 {
-    troupe_confirm_options_t defaults = TROUPE_CONFIRM_OPTIONS_INIT;
-    const troupe_confirm_options_t *used = options != NULL ? options : &defaults;
+    const troupe_confirm_options_t *used = TRP_SIZED_READ_OPTIONAL(options);
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
     trp_confirm_t *confirm = NULL;
-    if (body == NULL || used->size != sizeof(*used) ||
-        (unsigned)used->routing > TROUPE_ROUTING_HASH) {
+    if (body == NULL || used == NULL || (unsigned)used->routing > TROUPE_ROUTING_HASH) {
         return TROUPE_EINVAL;
     }
     troupe_err_t err = trp_pubsub_shard_get(self, &shard);

@@ -165,7 +165,7 @@ void trp_directory_drop_topic(trp_directory_t *directory, trp_topic_t *topic)
 static void directory_set_options(trp_topic_t *topic, const troupe_topic_options_t *options)
 {
     topic->slow_node = (uint8_t)options->slow_node;
-    topic->is_priority = options->size >= sizeof(*options) && options->priority;
+    topic->is_priority = options->priority;
     if (topic->targets != NULL) {
         atomic_store_explicit(&topic->targets->slow_node, topic->slow_node, memory_order_relaxed);
         atomic_store_explicit(&topic->targets->is_priority, topic->is_priority,

@@ -6,6 +6,7 @@
 #include "pubsub/history/history.h"
 
 #include "actor/events.h"
+#include "base/sized.h"
 #include "pubsub/history/owner_state.h"
 #include "pubsub/publish/incoming.h"
 
@@ -189,23 +190,21 @@ bool trp_history_read(const trp_pubsub_t *pubsub, const troupe_message_t *messag
 troupe_err_t troupe_history_stats(troupe_node_t *node, troupe_history_stats_t *ret_stats)
 {
     const trp_pubsub_t *pubsub = trp_pubsub_of(node);
-    if (ret_stats == NULL || ret_stats->size != sizeof(*ret_stats)) {
-        return TROUPE_EINVAL;
-    }
     if (pubsub == NULL) {
         return TROUPE_ENOTREADY;
     }
     trp_history_owner_counts_t *counts = &pubsub->history_owner->counts;
-    ret_stats->histories = atomic_load_explicit(&counts->histories, memory_order_relaxed);
-    ret_stats->entries = atomic_load_explicit(&counts->entries, memory_order_relaxed);
-    ret_stats->bytes = atomic_load_explicit(&counts->bytes, memory_order_relaxed);
-    ret_stats->appended = atomic_load_explicit(&counts->appended, memory_order_relaxed);
-    ret_stats->replays = atomic_load_explicit(&counts->replays, memory_order_relaxed);
-    ret_stats->evicted = atomic_load_explicit(&counts->evicted, memory_order_relaxed);
-    ret_stats->handed_over = atomic_load_explicit(&counts->handed_over, memory_order_relaxed);
-    ret_stats->conflicts = atomic_load_explicit(&counts->conflicts, memory_order_relaxed);
-    ret_stats->dropped = atomic_load_explicit(&counts->dropped, memory_order_relaxed);
-    return TROUPE_OK;
+    troupe_history_stats_t stats = {0};
+    stats.histories = atomic_load_explicit(&counts->histories, memory_order_relaxed);
+    stats.entries = atomic_load_explicit(&counts->entries, memory_order_relaxed);
+    stats.bytes = atomic_load_explicit(&counts->bytes, memory_order_relaxed);
+    stats.appended = atomic_load_explicit(&counts->appended, memory_order_relaxed);
+    stats.replays = atomic_load_explicit(&counts->replays, memory_order_relaxed);
+    stats.evicted = atomic_load_explicit(&counts->evicted, memory_order_relaxed);
+    stats.handed_over = atomic_load_explicit(&counts->handed_over, memory_order_relaxed);
+    stats.conflicts = atomic_load_explicit(&counts->conflicts, memory_order_relaxed);
+    stats.dropped = atomic_load_explicit(&counts->dropped, memory_order_relaxed);
+    return TRP_SIZED_WRITE(ret_stats, &stats);
 }
 
 bool troupe_history_read(const troupe_actor_t *self, const troupe_message_t *message,

@@ -12,6 +12,7 @@
 #include <troupe/pubsub.h>
 #include <troupe/timer.h>
 
+#include "base/sized.h"
 #include "pubsub/history/history.h"
 #include "pubsub/history/history_cursor.h"
 
@@ -223,15 +224,12 @@ troupe_err_t troupe_history_subscribe(troupe_actor_t *self, troupe_text_t topic,
                                       troupe_ref_t *ret_follower)
 {
     troupe_spawn_options_t spawn = TROUPE_SPAWN_OPTIONS_INIT;
-    reader_args_t args = {.options = TROUPE_HISTORY_OPTIONS_INIT, .topic_size = topic.size};
-    bool is_valid = options == NULL || options->size == sizeof(*options);
-    troupe_err_t err = is_valid ? trp_history_check(self, topic) : TROUPE_EINVAL;
+    options = TRP_SIZED_READ_OPTIONAL(options);
+    troupe_err_t err = options != NULL ? trp_history_check(self, topic) : TROUPE_EINVAL;
     if (err != TROUPE_OK) {
         return err;
     }
-    if (options != NULL) {
-        args.options = *options;
-    }
+    reader_args_t args = {.options = *options, .topic_size = topic.size};
     memcpy(args.topic, topic.data, topic.size);
     spawn.args = &args;
     spawn.args_size = offsetof(reader_args_t, topic) + topic.size;

@@ -5,6 +5,7 @@
 
 #include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
+#include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
 
@@ -62,7 +63,7 @@ troupe_err_t troupe_publish_with(troupe_actor_t *self, troupe_topic_t handle,
     static const troupe_publish_options_t defaults = TROUPE_PUBLISH_OPTIONS_INIT;
     trp_pubsub_shard_t *shard = NULL;
     trp_route_cache_topic_t *topic = NULL;
-    options = options != NULL ? options : &defaults;
+    options = options != NULL ? TRP_SIZED_READ(options) : &defaults;
     troupe_err_t err = trp_publish_options_are_valid(options) && troupe_ref_is_none(options->from)
                            ? trp_pubsub_shard_get(self, &shard)
                            : TROUPE_EINVAL;
@@ -84,7 +85,7 @@ troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
 {
     trp_pubsub_shard_t *shard = trp_pubsub_shard_of(self->dispatcher);
     trp_route_cache_topic_t *topic = NULL;
-    if (request->topic.data == NULL || request->options->size != sizeof(*request->options)) {
+    if (request->topic.data == NULL || request->options == NULL) {
         return TROUPE_EINVAL;
     }
     troupe_err_t err = shard != NULL ? trp_route_cache_resolve(&shard->cache, TRP_SPACE_TOPIC,
@@ -112,13 +113,12 @@ troupe_err_t troupe_request(troupe_actor_t *self, const char *topic,
                             const void *body, size_t size, uint32_t timeout_ms,
                             troupe_reply_fn on_reply, void *context)
 {
-    static const troupe_request_options_t defaults = TROUPE_REQUEST_OPTIONS_INIT;
     uint64_t ask_id = 0;
     if (!trp_is_here(self) || topic == NULL) {
         return topic == NULL ? TROUPE_EINVAL : trp_here_error(self);
     }
     const trp_topic_request_t request = {trp_view_from_string(topic),
-                                         options != NULL ? options : &defaults, type,
+                                         TRP_SIZED_READ_OPTIONAL(options), type,
                                          trp_view_make(body, size)};
     troupe_err_t err = trp_ask_open(self, 0, timeout_ms, on_reply, context, &ask_id);
     if (err != TROUPE_OK) {

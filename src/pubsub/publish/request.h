@@ -15,7 +15,7 @@
 /* Any thread. */
 static inline bool trp_publish_options_are_valid(const troupe_publish_options_t *options)
 {
-    return options->size == sizeof(*options) && (unsigned)options->to <= TROUPE_TO_ALL &&
+    return options != NULL && (unsigned)options->to <= TROUPE_TO_ALL &&
            (unsigned)options->routing <= TROUPE_ROUTING_HASH;
 }
 

@@ -10,12 +10,11 @@
 #include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "pubsub/confirm/confirm.h"
 #include "pubsub/publish/slow_subscriber.h"
 #include "pubsub/registry/pattern_group.h"
 #include "pubsub/tasks.h"
-
-#define SUBSCRIBE_OPTIONS_SIZE_0_1 offsetof(troupe_subscribe_options_t, no_echo)
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
@@ -322,15 +321,11 @@ static troupe_err_t subscribe_run(subscribe_call_t *call)
 bool trp_subscribe_options_read(const troupe_subscribe_options_t *options,
                                 troupe_subscribe_options_t *ret_options)
 {
-    *ret_options = (troupe_subscribe_options_t)TROUPE_SUBSCRIBE_OPTIONS_INIT;
+    options = TRP_SIZED_READ_OPTIONAL(options);
     if (options == NULL) {
-        return true;
-    }
-    if (options->size != sizeof(*options) && options->size != SUBSCRIBE_OPTIONS_SIZE_0_1) {
         return false;
     }
-    memcpy(ret_options, options, options->size);
-    ret_options->size = sizeof(*options);
+    *ret_options = *options;
     return (unsigned)ret_options->slow <= TROUPE_SLOW_KEEP_LATEST;
 }
 

@@ -8,6 +8,7 @@
 #include "actor/threads/inbox.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/thread_ask.h"
+#include "base/sized.h"
 #include "pubsub/history/history.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/request.h"
@@ -180,18 +181,17 @@ troupe_err_t troupe_inbox_request(troupe_inbox_t *inbox, const char *topic,
                                   const void *body, size_t size, uint32_t timeout_ms,
                                   troupe_letter_t **ret_replies, size_t *len)
 {
-    troupe_request_options_t used = TROUPE_REQUEST_OPTIONS_INIT;
+    options = TRP_SIZED_READ_OPTIONAL(options);
     size_t len_max = len != NULL ? *len : 0;
     if (len != NULL) {
         *len = 0;
     }
     if (inbox == NULL || trp_runtime_is_inherited(trp_inbox_runtime(inbox)) || topic == NULL ||
         ret_replies == NULL || len_max == 0 || timeout_ms == 0 ||
-        timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS ||
-        (options != NULL && options->size != sizeof(used))) {
+        timeout_ms > TROUPE_ASK_TIMEOUT_MAX_MS || options == NULL) {
         return TROUPE_EINVAL;
     }
-    used = options != NULL ? *options : used;
+    troupe_request_options_t used = *options;
     used.many = len_max > 1;
     trp_topic_request_t request = {trp_view_from_string(topic), &used, type,
                                    trp_view_make(body, size)};

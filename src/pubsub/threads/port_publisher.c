@@ -22,6 +22,7 @@
 #include "actor/threads/thread_ask.h"
 #include "base/cond.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/tsan.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
@@ -391,11 +392,12 @@ static TRP_NOINLINE troupe_err_t port_write_extra(port_publisher_t *publisher,
                                                   const troupe_publish_options_t *options)
 {
     trp_runtime_t *runtime = publisher->runtime;
-    port_extra_t extra = {NULL, options->from.id, {options->routing, options->key}, options->to};
+    options = TRP_SIZED_READ(options);
     if (!trp_publish_options_are_valid(options) ||
         (!troupe_ref_is_none(options->from) && options->from.node != runtime->uid)) {
         return TROUPE_EINVAL;
     }
+    port_extra_t extra = {NULL, options->from.id, {options->routing, options->key}, options->to};
     troupe_err_t err = TROUPE_OK;
     if (extra.sender != 0) { /* Subscribers pause the sender that they see. */
         uint64_t deadline =
@@ -506,12 +508,10 @@ troupe_err_t troupe_port_publish_confirmed(troupe_port_t *port, troupe_topic_t t
                                            troupe_type_t type, const void *body, size_t size,
                                            troupe_published_t *ret_published)
 {
-    static const troupe_confirm_options_t defaults = TROUPE_CONFIRM_OPTIONS_INIT;
-    options = options != NULL ? options : &defaults;
+    options = TRP_SIZED_READ_OPTIONAL(options);
     port_publisher_t *publisher = NULL;
     troupe_published_t published = {0, 0, 0, TROUPE_OK};
-    troupe_err_t err =
-        options->size == sizeof(*options) ? port_get(port, &publisher) : TROUPE_EINVAL;
+    troupe_err_t err = options != NULL ? port_get(port, &publisher) : TROUPE_EINVAL;
     troupe_letter_t *letter = NULL;
     if (err == TROUPE_OK) {
         uint64_t timeout_ms =

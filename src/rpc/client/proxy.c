@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"
+#include "base/sized.h"
 #include "base/tsan.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/internal.h"
@@ -170,8 +171,8 @@ static troupe_err_t proxy_bind(troupe_proxy_t *proxy, troupe_node_t *node,
 troupe_err_t troupe_proxy_open(troupe_node_t *node, const troupe_proxy_options_t *options,
                                troupe_proxy_t **ret_proxy)
 {
-    if (options == NULL || ret_proxy == NULL || options->size != sizeof(*options) ||
-        !options_are_good(node, options)) {
+    options = TRP_SIZED_READ(options);
+    if (options == NULL || ret_proxy == NULL || !options_are_good(node, options)) {
         return TROUPE_EINVAL;
     }
     troupe_proxy_options_t whole = *options;

@@ -9,6 +9,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "rpc/client/proxy.h"
 #include "rpc/discovery/version_check.h"
 #include "rpc/payload.h"
@@ -27,9 +28,8 @@ static troupe_err_t request_check(const troupe_request_t *request)
         (method->request != NULL) != (request->message != NULL)) {
         return TROUPE_EINVAL;
     }
-    bool is_good = options == NULL ||
-                   (options->size == sizeof(*options) && options->key.size <= TRP_KEY_SIZE_MAX &&
-                    (options->headers != NULL || options->header_len == 0));
+    bool is_good = options != NULL && options->key.size <= TRP_KEY_SIZE_MAX &&
+                   (options->headers != NULL || options->header_len == 0);
     return is_good ? TROUPE_OK : TROUPE_EINVAL;
 }
 
@@ -63,7 +63,7 @@ static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_req
     const troupe_proxy_t *proxy = draft->proxy;
     const troupe_actor_t *self = *trp_here;
     const trp_rpc_shard_t *shard = self != NULL ? trp_rpc_shard_of(self->dispatcher) : NULL;
-    const troupe_call_t *named = request->options != NULL ? request->options->within : NULL;
+    const troupe_call_t *named = request->options->within;
     bool is_near = shard != NULL && (proxy->connection != NULL || shard->rpc == proxy->rpc);
     draft->is_within = false;
     draft->within_ns = 0;
@@ -85,7 +85,7 @@ static troupe_err_t rpc_request_find_within(trp_draft_t *draft, const troupe_req
 /* What is waited for at most, and not longer than for the call that this one is made for. */
 static uint64_t rpc_request_deadline(const trp_draft_t *draft, const troupe_request_t *request)
 {
-    uint32_t timeout_ms = request->options != NULL ? request->options->timeout_ms : 0;
+    uint32_t timeout_ms = request->options->timeout_ms;
     if (timeout_ms == 0) {
         timeout_ms = request->proxy->timeout_ms;
     }
@@ -150,7 +150,7 @@ static troupe_text_t rpc_request_key(const trp_draft_t *draft, const troupe_requ
     const troupe_text_t none = {"", 0};
     const troupe_text_t caller = {(const char *)&draft->proxy->number, sizeof(uint64_t)};
     bool is_callers = draft->choice.instances == TROUPE_INSTANCE_CALLER;
-    troupe_text_t key = request->options != NULL ? request->options->key : none;
+    troupe_text_t key = request->options->key.size > 0 ? request->options->key : none;
     return key.size == 0 && is_callers ? caller : key;
 }
 
@@ -281,7 +281,7 @@ static troupe_err_t rpc_request_add_options(const troupe_request_t *request, trp
 {
     const troupe_call_options_t *options = request->options;
     troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; options != NULL && i < options->header_len && err == TROUPE_OK; i++) {
+    for (size_t i = 0; i < options->header_len && err == TROUPE_OK; i++) {
         err = trp_headers_add(headers, options->headers[i].name, options->headers[i].value);
     }
     return err;
@@ -385,6 +385,9 @@ troupe_err_t trp_rpc_request_write(trp_draft_t *draft, const troupe_request_t *r
     draft->block = NULL;
     draft->data = draft->room;
     draft->now_ns = 0;
+    troupe_request_t complete = *request;
+    complete.options = TRP_SIZED_READ_OPTIONAL(request->options);
+    request = &complete;
     troupe_err_t err = request_check(request);
     if (err == TROUPE_OK) {
         err = rpc_request_find_within(draft, request);

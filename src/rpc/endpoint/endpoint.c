@@ -12,6 +12,7 @@
 #include <troupe/timer.h>
 
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "base/view.h"
 #include "net/gateway/listener/peek_placement.h"
@@ -225,10 +226,9 @@ static const troupe_behavior_t session_behavior = {
 static bool options_are_good(const troupe_endpoint_options_t *options)
 {
     const troupe_session_options_t *session = &options->listener.session;
-    return options->size == sizeof(*options) &&
-           options->listener.size == sizeof(options->listener) &&
-           session->size == sizeof(*session) && session->behavior == NULL &&
-           session->args == NULL && session->transport == TROUPE_TRANSPORT_STREAM &&
+    return TRP_SIZED_IS_CURRENT(&options->listener) && TRP_SIZED_IS_CURRENT(session) &&
+           session->behavior == NULL && session->args == NULL &&
+           session->transport == TROUPE_TRANSPORT_STREAM &&
            session->framing.kind == TROUPE_FRAMING_NONE &&
            session->framing.frame_size_max <= TROUPE_FRAME_SIZE_MAX &&
            session->slow_client != TROUPE_SLOW_CLIENT_DROP_OLDEST;
@@ -237,6 +237,7 @@ static bool options_are_good(const troupe_endpoint_options_t *options)
 troupe_err_t troupe_endpoint_open(troupe_node_t *node, const troupe_endpoint_options_t *options,
                                   troupe_ref_t *ret_listener)
 {
+    options = TRP_SIZED_READ(options);
     if (!trp_node_is_usable(node) || options == NULL || ret_listener == NULL ||
         !options_are_good(options)) {
         return TROUPE_EINVAL;

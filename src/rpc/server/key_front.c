@@ -3,6 +3,7 @@
 
 #include "rpc/server/key_front.h"
 
+#include "base/sized.h"
 #include "entity/lane/host.h"
 #include "entity/mail/send.h"
 #include "net/link/limits.h"
@@ -49,11 +50,7 @@ troupe_err_t trp_key_front_configure(trp_served_t *front, const troupe_serve_opt
 {
     static const trp_kind_extension_t extension = {.is_busy = key_front_is_busy,
                                                    .linger_ns = KEY_FRONT_LINGER_NS};
-    troupe_kind_options_t kind = TROUPE_KIND_OPTIONS_INIT;
-    if (options->kind != NULL && options->kind->size != sizeof(kind)) {
-        return TROUPE_EINVAL;
-    }
-    kind = options->kind != NULL ? *options->kind : kind;
+    troupe_kind_options_t kind = *TRP_SIZED_READ_OPTIONAL(options->kind);
     kind.name = kind.name != NULL ? kind.name : front->service->name;
     kind.behavior = &front->worker->behavior;
     kind.idle_ms = kind.idle_ms != 0 ? kind.idle_ms : options->idle_ms;

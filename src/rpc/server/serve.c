@@ -13,6 +13,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "rpc/discovery/announce.h"
 #include "rpc/server/drain.h"
@@ -209,10 +210,7 @@ static troupe_err_t served_new(trp_rpc_t *rpc, const troupe_servant_t *servant,
 /* How instances are spawned: as the program says, with its args kept for as long as there are any. */
 static troupe_err_t served_set_spawn(trp_served_t *served, const troupe_serve_options_t *options)
 {
-    served->spawn = (troupe_spawn_options_t)TROUPE_SPAWN_OPTIONS_INIT;
-    if (options->spawn != NULL) {
-        served->spawn = *options->spawn;
-    }
+    served->spawn = *TRP_SIZED_READ_OPTIONAL(options->spawn);
     if (served->spawn.args != NULL) {
         served->args = trp_memdup(served->spawn.args, served->spawn.args_size);
         served->spawn.args = served->args;
@@ -237,7 +235,7 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
     /* A private service shares its keys with no other node. */
     bool is_kind = options->instances == TROUPE_INSTANCE_KEY && !options->is_private;
     servant.behavior = is_kind ? &trp_key_front_behavior : &trp_instance_router_behavior;
-    if (options->kind != NULL && options->kind->is_singleton) {
+    if (TRP_SIZED_READ_OPTIONAL(options->kind)->is_singleton) {
         plain.instances = TROUPE_INSTANCE_SINGLE; /* Callers need no key. */
     }
     plain.interceptors = NULL; /* Requests pass: those are the instances'. */
@@ -264,29 +262,26 @@ static troupe_err_t served_new_host(trp_served_t *worker, const troupe_serve_opt
 
 static bool servant_is_good(const troupe_servant_t *servant)
 {
-    return servant != NULL && servant->size == sizeof(*servant) && servant->service != NULL &&
+    return servant != NULL && TRP_SIZED_IS_CURRENT(servant) && servant->service != NULL &&
            servant->functions != NULL &&
-           (servant->behavior == NULL || servant->behavior->size == sizeof(troupe_behavior_t)) &&
+           (servant->behavior == NULL || TRP_SIZED_IS_CURRENT(servant->behavior)) &&
            strlen(servant->service->name) <= TRP_SERVICE_DIRECTORY_NAME_SIZE_MAX;
 }
 
-/* Copies the options, which may have the size of release 0.1. False: they are wrong. */
+/* Copies the options. False: they are wrong. */
 static bool options_take(const troupe_serve_options_t *options, troupe_serve_options_t *ret_options)
 {
-    troupe_serve_options_t own = TROUPE_SERVE_OPTIONS_INIT;
-    if (options != NULL) {
-        if (options->size != sizeof(own) &&
-            options->size != offsetof(troupe_serve_options_t, kind)) {
-            return false;
-        }
-        memcpy(&own, options, options->size);
+    if (options == NULL) {
+        return false;
     }
+    troupe_serve_options_t own = *options;
     if (own.kind != NULL && own.instances == TROUPE_INSTANCE_SINGLE) {
         own.instances = TROUPE_INSTANCE_KEY;
     }
     *ret_options = own;
     return (unsigned)own.instances <= TROUPE_INSTANCE_KEY &&
-           (own.spawn == NULL || own.spawn->size == sizeof(troupe_spawn_options_t)) &&
+           TRP_SIZED_READ_OPTIONAL(own.spawn) != NULL &&
+           TRP_SIZED_READ_OPTIONAL(own.kind) != NULL &&
            (own.kind == NULL || (own.instances == TROUPE_INSTANCE_KEY && !own.is_private));
 }
 
@@ -308,7 +303,7 @@ troupe_err_t troupe_serve(troupe_node_t *node, const troupe_servant_t *servant,
     troupe_serve_options_t own;
     trp_rpc_t *rpc = trp_rpc_of(node);
     if (!trp_node_is_usable(node) || ret_ref == NULL || !servant_is_good(servant) ||
-        !options_take(options, &own)) {
+        !options_take(TRP_SIZED_READ_OPTIONAL(options), &own)) {
         return TROUPE_EINVAL;
     }
     options = &own;

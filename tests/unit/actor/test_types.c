@@ -93,7 +93,7 @@ static void options_that_make_no_sense_are_refused(void)
         bad[i] = named("some");
     }
     bad[0].size = 0;
-    bad[1].size = sizeof(bad[0]) + 8;
+    bad[1].size = sizeof(bad[0]) + 1;
     bad[2].name = NULL;
     bad[3].name = "";
     bad[4].name = long_name;

@@ -85,7 +85,7 @@ static void ship_prepare(ship_t *ship, const char *listen)
 static void ship_open(ship_t *ship)
 {
     trp_runtime_options_t runtime = {.uid = ship->uid, .dispatchers = 1};
-    trp_link_options_t link = TRP_LINK_OPTIONS_INIT;
+    trp_link_options_t link = {0};
     REQUIRE_OK(trp_runtime_create(&runtime, &ship->node.runtime));
     ship->node.runtime->node = &ship->node;
     link.runtime = ship->node.runtime;

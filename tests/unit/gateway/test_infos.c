@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Whoever asks says how much room there is: a program that was built with older headers is refused, and
+/* Whoever asks says how much room there is: a program that was built with older headers gets its fields, and
  * nothing behind its struct is written. */
 
 #include <stdio.h>
@@ -16,10 +16,11 @@ static lobby_t lobby;
 static troupe_err_t guest_receive(troupe_actor_t *self, void *state,
                                   const troupe_message_t *message)
 {
-    troupe_session_info_t info = {.size = sizeof(info) - 8};
+    troupe_session_info_t info = {.size = offsetof(troupe_session_info_t, frames_in)};
     troupe_tls_info_t tls = {.size = 0};
     (void)state;
-    CHECK_ERR(troupe_session_get(self, &info), TROUPE_EINVAL);
+    CHECK_OK(troupe_session_get(self, &info));
+    CHECK_EQ_U64(info.size, offsetof(troupe_session_info_t, frames_in));
     CHECK_EQ_U64(info.frames_in, 0);
     CHECK_ERR(troupe_session_get_tls(self, &tls), TROUPE_EINVAL);
     info.size = sizeof(info);
@@ -50,8 +51,8 @@ static void a_listener_is_told_of_by_size(void)
 {
     lobby_open(&lobby, &guest_behavior);
     troupe_node_t *node = &lobby.stage.node;
-    troupe_listener_info_t info = {.size = sizeof(info) - 8, .accepted = 7};
-    troupe_traffic_t traffic = {.size = sizeof(traffic) + 8};
+    troupe_listener_info_t info = {.size = sizeof(info) - 1, .accepted = 7};
+    troupe_traffic_t traffic = {.size = sizeof(traffic) + 1};
     CHECK_ERR(troupe_listener_get(node, lobby.listener, &info), TROUPE_EINVAL);
     CHECK_ERR(troupe_listener_drain(node, lobby.listener, STAGE_PATIENCE_MS, &info), TROUPE_EINVAL);
     CHECK_EQ_U64(info.accepted, 7);
@@ -103,10 +104,18 @@ static void an_audience_is_told_of_by_size(void)
     lobby_close(&lobby);
 }
 
+static void states_and_reasons_have_names(void)
+{
+    CHECK_EQ_STR(troupe_connector_state_name(TROUPE_CONNECTOR_RESOLVING), "resolving");
+    CHECK_EQ_STR(troupe_connector_state_name((troupe_connector_state_t)99), "?");
+    CHECK_EQ_STR(troupe_unsent_name(TROUPE_UNSENT_SLOW), "slow");
+    CHECK_EQ_STR(troupe_unsent_name(TROUPE_UNSENT_LEN), "?");
+    CHECK_EQ_STR(troupe_drop_text(TROUPE_DROP_MAILBOX_FULL), "mailbox full");
+}
+
 static const check_case_t cases[] = {
-    CHECK_CASE(a_session_is_told_of_by_size),
-    CHECK_CASE(a_listener_is_told_of_by_size),
-    CHECK_CASE(a_connector_is_told_of_by_size),
+    CHECK_CASE(states_and_reasons_have_names),  CHECK_CASE(a_session_is_told_of_by_size),
+    CHECK_CASE(a_listener_is_told_of_by_size),  CHECK_CASE(a_connector_is_told_of_by_size),
     CHECK_CASE(an_audience_is_told_of_by_size),
 };
 

@@ -83,7 +83,7 @@ static void pair_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, tr
 static void pair_prepare(pair_end_t *end, uint64_t uid)
 {
     memset(end, 0, sizeof(*end));
-    end->options = (trp_link_options_t)TRP_LINK_OPTIONS_INIT;
+    end->options = (trp_link_options_t){0};
     end->options.uid = uid;
     end->options.cluster = "test";
     end->options.name = "node";

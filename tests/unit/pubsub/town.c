@@ -230,7 +230,7 @@ static troupe_type_t town_type(town_node_t *node, const char *name, size_t fixed
 
 static void town_start_link(town_node_t *node)
 {
-    trp_link_options_t options = TRP_LINK_OPTIONS_INIT;
+    trp_link_options_t options = {0};
     options.runtime = node->node.runtime;
     options.uid = node->uid;
     options.cluster = "town";

@@ -41,9 +41,6 @@ static const char *datagram_complain(const troupe_connect_options_t *options)
 /* NULL: they are all right, as far as they are not those of its sessions. */
 static const char *options_complain(const troupe_connect_options_t *options)
 {
-    if (options->size != sizeof(*options)) {
-        return "size is not that of the options";
-    }
     if (options->address == NULL || strlen(options->address) >= TROUPE_CONNECT_ADDRESS_SIZE) {
         return "address is missing, or too long";
     }
@@ -183,7 +180,6 @@ void trp_connector_get(trp_connector_t *connector, troupe_connector_info_t *ret_
     (void)pthread_mutex_lock(&connector->mutex);
     *ret_info = connector->info;
     (void)pthread_mutex_unlock(&connector->mutex);
-    ret_info->size = sizeof(*ret_info);
     trp_gateway_drops_get(&connector->drops, &ret_info->dropped);
 }
 

@@ -10,6 +10,7 @@
 #include <troupe/type.h>
 
 #include "base/assert.h"
+#include "base/sized.h"
 #include "base/utf8.h"
 #include "net/gateway/websocket/websocket_frame.h"
 
@@ -310,11 +311,9 @@ static const char *complain_kind(const troupe_framing_t *framing, size_t frame_s
     return "framing.kind is not one of troupe_framing_kind_t";
 }
 
-/* The size must be known before any other field is looked at. A framing lies within other options, so
- * there is no tail of a newer version behind it: another size is another struct. */
 static const char *complain(const troupe_framing_t *framing, size_t frame_size_max)
 {
-    if (framing->size != sizeof(*framing)) {
+    if (!TRP_SIZED_IS_CURRENT(framing)) {
         return "framing.size is not that of troupe_framing_t (see TROUPE_FRAMING_INIT)";
     }
     if (frame_size_max > TROUPE_FRAME_SIZE_MAX) {

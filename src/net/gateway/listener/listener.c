@@ -10,6 +10,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/gateway/drain.h"
 #include "net/gateway/limits.h"
@@ -141,8 +142,8 @@ troupe_err_t trp_gateway_listener_configure(const troupe_listener_options_t *opt
                                             const char **ret_text)
 {
     memset(ret_args, 0, sizeof(*ret_args));
-    *ret_text = options->size != sizeof(*options) ? "size is not that of the options"
-                                                  : options_complain(options);
+    *ret_text = !TRP_SIZED_IS_CURRENT(options) ? "size is not that of the options"
+                                               : options_complain(options);
     if (*ret_text != NULL) {
         return TROUPE_EINVAL;
     }

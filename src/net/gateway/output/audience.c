@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/tsan.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/limits.h"
@@ -69,8 +70,8 @@ troupe_err_t troupe_audience_open(troupe_node_t *node, const troupe_audience_opt
     if (trp_gateway_of(runtime) == NULL) {
         return TROUPE_EINVAL;
     }
-    if (options->size != sizeof(*options) ||
-        trp_framer_init(&options->framing, &framer, &text) != TROUPE_OK) {
+    options = TRP_SIZED_READ(options);
+    if (options == NULL || trp_framer_init(&options->framing, &framer, &text) != TROUPE_OK) {
         TRP_LOG(runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_ERROR, "audience.options", "text=%s",
                 text);
         return TROUPE_EINVAL;
@@ -96,19 +97,17 @@ void troupe_audience_close(troupe_audience_t **audience)
 
 troupe_err_t troupe_audience_get(troupe_audience_t *audience, troupe_audience_info_t *ret_info)
 {
-    if (audience == NULL || ret_info == NULL || ret_info->size != sizeof(*ret_info)) {
+    if (audience == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_audience_info_t info = {.size = sizeof(info),
-                                   .members = atomic_load(&audience->members_len)};
+    troupe_audience_info_t info = {.members = atomic_load(&audience->members_len)};
     for (uint32_t i = 0; i < audience->parts_len; i++) {
         const trp_audience_part_t *part = &audience->parts[i];
         info.frames += atomic_load_explicit(&part->frames, memory_order_relaxed);
         info.deliveries += atomic_load_explicit(&part->deliveries, memory_order_relaxed);
         info.dropped += atomic_load_explicit(&part->dropped, memory_order_relaxed);
     }
-    *ret_info = info;
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 trp_audience_part_t *trp_audience_part(troupe_audience_t *audience, trp_dispatcher_t *d)

@@ -9,6 +9,7 @@
 #include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "net/gateway/connector/connector.h"
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/shard.h"
@@ -149,8 +150,7 @@ troupe_err_t troupe_listener_count(troupe_node_t *node, troupe_ref_t who, uint32
                                    troupe_traffic_t *ret_traffic)
 {
     trp_traffic_table_t table;
-    if (!trp_node_is_usable(node) || ret_traffic == NULL ||
-        ret_traffic->size != sizeof(*ret_traffic)) {
+    if (!trp_node_is_usable(node) || !trp_sized_is_valid(ret_traffic)) {
         return TROUPE_EINVAL;
     }
     trp_gateway_t *gateway = trp_gateway_of(trp_node_runtime(node));
@@ -164,8 +164,7 @@ troupe_err_t troupe_listener_count(troupe_node_t *node, troupe_ref_t who, uint32
     uint64_t deadline = trp_clock_add(trp_clock_now(), trp_clock_from_ms(timeout_ms));
     troupe_err_t err = trp_traffic_take(gateway, &listener->source, deadline, &table);
     if (err == TROUPE_OK) {
-        *ret_traffic = table.rows[0].traffic;
-        ret_traffic->size = sizeof(*ret_traffic);
+        err = TRP_SIZED_WRITE(ret_traffic, &table.rows[0].traffic);
         trp_traffic_fini(&table);
     }
     trp_gateway_listener_unref(&listener);

@@ -9,6 +9,7 @@
 #include <openssl/x509v3.h>
 
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/gateway/tls/tls_verify.h"
 
@@ -23,7 +24,8 @@ static bool config_text(char *out, size_t capacity, const char *text)
 static const char *config_copy(const troupe_tls_client_options_t *options,
                                trp_tls_client_config_t *config)
 {
-    if (options->size != sizeof(*options)) {
+    options = TRP_SIZED_READ(options);
+    if (options == NULL) {
         return "tls.size is not that of the options";
     }
     if ((unsigned)options->version_min > TROUPE_TLS_1_3) {

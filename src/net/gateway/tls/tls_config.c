@@ -13,6 +13,7 @@
 #include <openssl/err.h>
 
 #include "base/hash.h"
+#include "base/sized.h"
 #include "base/text.h"
 
 /* False: there is none, or it is too long. */
@@ -131,7 +132,8 @@ static const char *config_copy_verify(const troupe_tls_options_t *options, trp_t
 
 static const char *config_copy(const troupe_tls_options_t *options, trp_tls_config_t *config)
 {
-    if (options->size != sizeof(*options)) {
+    options = TRP_SIZED_READ(options);
+    if (options == NULL) {
         return "tls.size is not that of the options";
     }
     if ((unsigned)options->version_min > TROUPE_TLS_1_3) {

@@ -9,6 +9,7 @@
 
 #include "actor/scheduler/thread_check.h"
 #include "base/memory.h"
+#include "base/sized.h"
 #include "base/utf8.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
@@ -383,22 +384,18 @@ troupe_err_t troupe_websocket_refuse(troupe_actor_t *self, uint32_t status)
 troupe_err_t troupe_websocket_get(troupe_actor_t *self, troupe_websocket_info_t *ret_info)
 {
     trp_gateway_session_t *session = NULL;
-    troupe_err_t err = ret_info != NULL && ret_info->size == sizeof(*ret_info)
-                           ? session_find(self, &session)
-                           : TROUPE_EINVAL;
+    troupe_err_t err = session_find(self, &session);
     if (err != TROUPE_OK) {
         return err;
     }
     const trp_websocket_t *ws = trp_websocket_of(session);
-    *ret_info = (troupe_websocket_info_t){.size = sizeof(*ret_info),
-                                          .subprotocol = ws->terms.subprotocol,
-                                          .has_deflate = ws->terms.inflates};
+    troupe_websocket_info_t info = {.subprotocol = ws->terms.subprotocol,
+                                    .has_deflate = ws->terms.inflates};
     if (ws->parting != NULL) {
-        ret_info->close_code = ws->parting->heard_code;
-        ret_info->close_reason =
-            (troupe_text_t){ws->parting->heard_reason, ws->parting->heard_size};
+        info.close_code = ws->parting->heard_code;
+        info.close_reason = (troupe_text_t){ws->parting->heard_reason, ws->parting->heard_size};
     }
-    return TROUPE_OK;
+    return TRP_SIZED_WRITE(ret_info, &info);
 }
 
 troupe_err_t troupe_websocket_send(troupe_actor_t *self, troupe_type_t type, const void *body,

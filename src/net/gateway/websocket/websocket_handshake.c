@@ -6,6 +6,7 @@
 #include <openssl/evp.h>
 #include <openssl/sha.h>
 
+#include "base/sized.h"
 #include "base/text.h"
 #include "net/gateway/websocket/deflate.h"
 
@@ -476,7 +477,7 @@ static const char *route_complain(const troupe_websocket_route_t *route)
         return "websocket.routes: a path does not begin with /";
     }
     const bool is_good =
-        behavior == NULL || (behavior->size == sizeof(*behavior) && behavior->receive != NULL);
+        behavior == NULL || (TRP_SIZED_IS_CURRENT(behavior) && behavior->receive != NULL);
     return is_good ? NULL : "websocket.routes: a behavior is none, or has no receive";
 }
 
@@ -493,7 +494,7 @@ static const char *file_complain(const troupe_http_file_t *file)
 
 static const char *wishes_complain(const troupe_websocket_options_t *wishes)
 {
-    if (wishes->size != sizeof(*wishes)) {
+    if (wishes == NULL) {
         return "websocket.size is not that of the options (see TROUPE_WEBSOCKET_OPTIONS_INIT)";
     }
     if (wishes->subprotocols != NULL && !fits_header(wishes->subprotocols)) {
@@ -530,7 +531,7 @@ const char *trp_ws_options_complain(const troupe_session_options_t *session)
     if (session->transport != TROUPE_TRANSPORT_STREAM || session->half_closed_ms != 0) {
         return "a WebSocket has neither datagrams nor half_closed_ms";
     }
-    return session->websocket != NULL ? wishes_complain(session->websocket) : NULL;
+    return wishes_complain(TRP_SIZED_READ_OPTIONAL(session->websocket));
 }
 
 static void default_to(uint32_t *option, uint32_t value)
@@ -541,10 +542,7 @@ static void default_to(uint32_t *option, uint32_t value)
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes)
 {
     static const troupe_websocket_route_t any_path = {NULL, NULL, NULL, false};
-    troupe_websocket_options_t options = TROUPE_WEBSOCKET_OPTIONS_INIT;
-    if (wishes != NULL) {
-        options = *wishes;
-    }
+    troupe_websocket_options_t options = *TRP_SIZED_READ_OPTIONAL(wishes);
     if (options.route_len == 0) {
         options.routes = &any_path;
         options.route_len = 1;
