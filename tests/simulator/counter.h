@@ -123,7 +123,10 @@ static inline troupe_err_t counter_obey(troupe_actor_t *self, uint64_t *count,
         CHECK_OK(troupe_entity_timer_once(self, 0, 1000, TROUPE_TYPE_TEXT, "tick0", 5));
         CHECK_OK(troupe_entity_timer_every(self, 1, 1000, TROUPE_TYPE_TEXT, "tick1", 5));
         CHECK_OK(troupe_entity_timer_once(self, 2, 1000, TROUPE_TYPE_TEXT, "tick2", 5));
-        return troupe_entity_timer_cancel(self, 2);
+        CHECK(troupe_entity_timer_is_active(self, 2));
+        CHECK_OK(troupe_entity_timer_cancel(self, 2));
+        CHECK_FALSE(troupe_entity_timer_is_active(self, 2));
+        return TROUPE_OK;
     } else if (is_command(message, "tick")) {
         scene.ticks[((const char *)message->body)[4] - '0']++;
     }

@@ -360,6 +360,39 @@ static void an_endpoint_does_not_open_without_its_list_of_revoked_certificates(v
     papers_close();
 }
 
+static void a_running_node_reads_its_key_file_again(void)
+{
+    char path[] = "/tmp/troupe-key-XXXXXX";
+    char public_key[TROUPE_KEY_SIZE];
+    char secret_key[TROUPE_KEY_SIZE];
+    const troupe_node_options_t options = {
+        .size = sizeof(options), .bind = "127.0.0.1:0", .secret_key_file = path};
+    troupe_node_t *node = NULL;
+    int fd = mkstemp(path);
+    REQUIRE_OK(troupe_key_generate(public_key, secret_key));
+    REQUIRE(write(fd, secret_key, TROUPE_KEY_SIZE - 1) == TROUPE_KEY_SIZE - 1 && close(fd) == 0);
+    REQUIRE_OK(troupe_node_create(&options, &node));
+    CHECK_ERR(troupe_node_reload_keys(node), TROUPE_ESTOPPED);
+    REQUIRE_OK(troupe_node_start(node));
+    CHECK_OK(troupe_node_reload_keys(node));
+    CHECK(unlink(path) == 0);
+    CHECK_ERR(troupe_node_reload_keys(node), TROUPE_ECONFIG);
+    troupe_node_destroy(&node);
+}
+
+static void a_configuration_gives_options_of_the_programs_size(void)
+{
+    const size_t older = offsetof(troupe_node_options_t, store_url);
+    troupe_config_t *config = NULL;
+    REQUIRE_OK(troupe_config_create(&config));
+    const troupe_node_options_t *options = troupe_config_node_options_sized(config, older);
+    CHECK_OK(troupe_config_check(config));
+    CHECK_EQ_U64(options->size, older);
+    CHECK_EQ_U64(troupe_config_node_options(config)->size, sizeof(*options));
+    CHECK_EQ_U64(troupe_config_node_options_sized(config, SIZE_MAX)->size, sizeof(*options));
+    troupe_config_destroy(&config);
+}
+
 static void options_of_another_size_are_refused(void)
 {
     troupe_node_t *node = NULL;
@@ -442,6 +475,8 @@ static const check_case_t cases[] = {
     CHECK_CASE(lists_without_elements_are_refused),
     CHECK_CASE(an_endpoint_does_not_open_without_its_list_of_revoked_certificates),
     CHECK_CASE(options_of_another_size_are_refused),
+    CHECK_CASE(a_configuration_gives_options_of_the_programs_size),
+    CHECK_CASE(a_running_node_reads_its_key_file_again),
     CHECK_CASE(misuse_is_an_error),
     CHECK_CASE(keys_are_made_in_pairs),
     CHECK_CASE(running_out_of_memory_is_an_error),
