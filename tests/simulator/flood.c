@@ -48,6 +48,9 @@ static troupe_err_t flood_publish(troupe_actor_t *self, const flooder_t *flooder
         return TROUPE_OK;
     }
     if (info.subscribers_others != 1 || !flood_is_calm_since(record_now())) {
+        if (!flood_is_calm_since(record_now())) {
+            record_check("flow", false, EXCUSE_RECENT_FAULT);
+        }
         return troupe_timer_once(self, 1, 100, TROUPE_TYPE_TEXT, NULL, 0);
     }
     body[0] = (flood_head_t){++flood_sent, flood_sent_ms};
@@ -68,8 +71,11 @@ static troupe_err_t flood_receive(troupe_actor_t *self, void *state,
         return flood_publish(self, flooder);
     }
     const flood_head_t *head = message->body;
-    if (flooder->received > 0 && flood_is_calm_since(head->previous_ms) &&
-        (head->number != flooder->received + 1 || flood_sent - head->number > FLOOD_AHEAD_MAX)) {
+    if (flooder->received > 0 &&
+        record_check("flow",
+                     head->number != flooder->received + 1 ||
+                         flood_sent - head->number > FLOOD_AHEAD_MAX,
+                     excuse_if(!flood_is_calm_since(head->previous_ms), EXCUSE_RECENT_FAULT))) {
         record_fail("flow",
                     "the slow subscriber gets message %" PRIu64 " after %" PRIu64 ", of %" PRIu64,
                     head->number, flooder->received, flood_sent);
@@ -97,8 +103,10 @@ void flood_start(life_t *life, troupe_node_t *node)
     const flooder_t flooder = {.life = life};
     const troupe_spawn_options_t spawn = {
         .size = sizeof(spawn), .args = &flooder, .args_size = sizeof(flooder)};
-    if (record.plan->seed % FLOOD_SEEDS == FLOOD_SEED && life->host <= 1) {
+    if (record.plan->seed % FLOOD_SEEDS != FLOOD_SEED) {
+        record_check("flow", false, EXCUSE_NOT_SAMPLED);
+    } else if (life->host <= 1) {
         troupe_err_t err = troupe_node_spawn(node, &behavior, &spawn, NULL);
-        MUST(life->has_ended ? TROUPE_OK : err);
+        record_must_start(life, err);
     }
 }

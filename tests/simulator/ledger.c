@@ -96,28 +96,38 @@ static bool account_is_durable(const account_t *account)
 
 /* A pause can fall between the check of the lease and the callback. Without a store, two clusters know nothing of each
  * other. */
-static bool may_overlap(const account_t *account, const life_t *life)
+static excuse_t may_overlap(const account_t *account, const life_t *life)
 {
     int32_t drift = 0;
     for (uint32_t i = 0; i < record.plan->faults_len; i++) {
         const fault_t *fault = &record.plan->faults[i];
         drift += fault->kind == FAULT_DRIFT ? abs(fault->value) : 0;
     }
-    return plan_has(FAULT_PAUSE, FAULT_PAUSE, 1u << life->host) || drift > LEDGER_DRIFT_PPM ||
-           (!account_is_durable(account) && !membership_are_one_cluster(life, account->owner));
+    if (plan_has(FAULT_PAUSE, FAULT_PAUSE, 1u << life->host)) {
+        return EXCUSE_PAUSE;
+    }
+    const bool is_apart = !account_is_durable(account) && account->owner != NULL &&
+                          !membership_are_one_cluster(life, account->owner);
+    return is_apart ? EXCUSE_SECOND_CLUSTER : excuse_if(drift > LEDGER_DRIFT_PPM, EXCUSE_DRIFT);
 }
 
 /* A lease may run out in a long silence, and the last node that stops has nobody to hand over to. */
-static bool may_lose(void)
+static excuse_t may_lose(void)
 {
     uint32_t stops = 0;
     for (uint32_t i = 0; i < record.plan->faults_len; i++) {
         stops |= record.plan->faults[i].kind == FAULT_STOP ? record.plan->faults[i].from : 0;
     }
-    return record.may_down || plan_has(FAULT_CRASH, FAULT_CRASH, UINT32_MAX) ||
-           plan_has(FAULT_LOSS, FAULT_LATE, UINT32_MAX) ||
-           plan_has(FAULT_STORE_DELAY, FAULT_STORE_OUTAGE, UINT32_MAX) ||
-           stops == (1u << record.plan->nodes) - 1;
+    const bool has_crash = plan_has(FAULT_CRASH, FAULT_CRASH, UINT32_MAX) ||
+                           plan_has(FAULT_LOSS, FAULT_LOSS, UINT32_MAX);
+    excuse_t excuse = excuse_either(record.may_down, excuse_if(has_crash, EXCUSE_CRASH));
+    excuse =
+        excuse_either(excuse, excuse_if(plan_has(FAULT_LATE, FAULT_LATE, UINT32_MAX), EXCUSE_LATE));
+    excuse =
+        excuse_either(excuse, excuse_if(plan_has(FAULT_STORE_DELAY, FAULT_STORE_OUTAGE, UINT32_MAX),
+                                        EXCUSE_STORE));
+    return excuse_either(excuse,
+                         excuse_if(stops == (1u << record.plan->nodes) - 1, EXCUSE_ALL_STOP));
 }
 
 /* ---- entities -------------------------------------------------------------------------------- */
@@ -126,10 +136,13 @@ static void entity_check_owner(troupe_actor_t *self, const entity_t *entity)
 {
     account_t *account = entity->account;
     uint64_t epoch = troupe_entity_epoch(self);
-    if (epoch > account->epoch || (epoch == account->epoch && entity->life == account->owner)) {
+    const bool is_owner =
+        epoch > account->epoch || (epoch == account->epoch && entity->life == account->owner);
+    if (is_owner) {
         account->epoch = epoch;
         account->owner = entity->life;
-    } else if (!may_overlap(account, entity->life)) {
+    }
+    if (record_check("one-owner", !is_owner, may_overlap(account, entity->life))) {
         record_fail("one-owner",
                     "%s/%s runs on node %u in epoch %" PRIu64 ", after node %u in %" PRIu64,
                     kind_names[account->kind], account->key, entity->life->host, epoch,
@@ -169,12 +182,16 @@ static void entity_check_item(const entity_t *entity, const item_t *item)
 {
     account_t *account = entity->account;
     uint64_t *heard = &account->heard[item->sender];
-    bool is_in_order = item->stamp > *heard || (plan_keeps_all() && record.may_down) ||
-                       may_overlap(account, entity->life);
-    bool is_whole = may_lose() || (item->stamp == *heard + 1 && (account->kind == LEDGER_CLOCK ||
-                                                                 entity->count == account->count));
-    if (!is_in_order || !is_whole) {
-        record_fail(is_in_order ? "no-loss" : "order",
+    const excuse_t may_return =
+        excuse_if(plan_keeps_all() && record.may_down != EXCUSE_NONE, EXCUSE_KEEP_ALL);
+    const bool is_in_order =
+        !record_check("entity-order", item->stamp <= *heard,
+                      excuse_either(may_return, may_overlap(account, entity->life)));
+    /* The singleton saves no state, so it has none to lose. */
+    const bool is_whole = item->stamp == *heard + 1 &&
+                          (account->kind == LEDGER_CLOCK || entity->count == account->count);
+    if (record_check("entity-no-loss", !is_whole, may_lose()) || !is_in_order) {
+        record_fail(is_in_order ? "entity-no-loss" : "entity-order",
                     "%s/%s on node %u gets message %" PRIu64 " of node %u after %" PRIu64
                     ", and counts %" PRIu64 " of %" PRIu64,
                     kind_names[account->kind], account->key, entity->life->host, item->stamp,
@@ -238,12 +255,14 @@ static void store_check_item(void *context, size_t index, const troupe_store_row
 {
     item_t item;
     store_copy_item(&item, index, row);
-    if (++stored[item.value] > 1 || item.count != row->seq ||
-        (confirmed[item.value] != 0 && confirmed[item.value] != row->seq)) {
+    if (record_check("durable",
+                     ++stored[item.value] > 1 || item.count != row->seq ||
+                         (confirmed[item.value] != 0 && confirmed[item.value] != row->seq),
+                     EXCUSE_NONE)) {
         record_fail("durable", "event %" PRIu64 " of book/%s is a duplicate, or is misplaced",
                     row->seq, (const char *)context);
     }
-    if (item.epoch < stored_epoch) {
+    if (record_check("fence", item.epoch < stored_epoch, EXCUSE_NONE)) {
         record_fail("fence", "event %" PRIu64 " of book/%s has epoch %" PRIu64 ", after %" PRIu64,
                     row->seq, (const char *)context, item.epoch, stored_epoch);
     }
@@ -252,13 +271,19 @@ static void store_check_item(void *context, size_t index, const troupe_store_row
 
 void ledger_audit(void)
 {
+    for (uint32_t i = 0; record.plan->store && i < TRP_ARRAY_LEN(accounts); i++) {
+        /* Without an excuse, ledger_divergence has waited for this mail. */
+        record_check("entity-no-loss",
+                     memcmp(accounts[i].heard, accounts[i].sent, sizeof(accounts[i].sent)) != 0,
+                     may_lose());
+    }
     for (uint32_t i = 0; record.plan->store && i < LEDGER_KEYS; i++) {
         stored_epoch = 0;
         store_read(&accounts[i], 1, UINT32_MAX, store_check_item,
                    (void *)(uintptr_t)accounts[i].key);
     }
     for (uint64_t value = 0; value < values_len; value++) {
-        if (confirmed[value] != 0 && stored[value] == 0) {
+        if (record_check("durable", confirmed[value] != 0 && stored[value] == 0, EXCUSE_NONE)) {
             record_fail("durable", "value %" PRIu64 " was confirmed, but is not in the store",
                         value);
         }
@@ -283,7 +308,7 @@ static troupe_err_t client_on_reply(troupe_actor_t *self, void *state, const tro
     }
     memcpy(&item, reply->message.body, sizeof(item));
     store_read(account, item.count, 1, store_copy_item, &found);
-    if (memcmp(&item, &found, sizeof(item)) != 0) {
+    if (record_check("durable", memcmp(&item, &found, sizeof(item)) != 0, EXCUSE_NONE)) {
         record_fail("durable", "event %" PRIu64 " of book/%s is confirmed, but is not in the store",
                     item.count, account->key);
     }
@@ -371,6 +396,11 @@ void ledger_start(life_t *life, troupe_node_t *node)
     troupe_ref_t ref;
     troupe_err_t err = TROUPE_OK;
     if (!record.plan->store) {
+        static const char *const invariants[] = {"one-owner", "entity-order", "entity-no-loss",
+                                                 "durable", "fence"};
+        for (size_t i = 0; i < TRP_ARRAY_LEN(invariants); i++) {
+            record_check(invariants[i], false, EXCUSE_NO_STORE);
+        }
         return;
     }
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(accounts); i++) {
@@ -382,7 +412,7 @@ void ledger_start(life_t *life, troupe_node_t *node)
         err = ledger_offer(node, &client, (ledger_kind_t)kind);
     }
     err = err == TROUPE_OK ? troupe_node_spawn(node, &behavior, &spawn, &ref) : err;
-    MUST(life->has_ended ? TROUPE_OK : err);
+    record_must_start(life, err);
 }
 
 const char *ledger_divergence(void)
@@ -394,7 +424,7 @@ const char *ledger_divergence(void)
         for (const account_t *account = accounts; account < accounts + TRP_ARRAY_LEN(accounts);
              account++) {
             if ((is_alive && !account->has_answered[i]) ||
-                (!may_lose() && account->heard[i] != account->sent[i])) {
+                (may_lose() == EXCUSE_NONE && account->heard[i] != account->sent[i])) {
                 (void)snprintf(text, sizeof(text),
                                "%s/%s does not answer node %u, or lacks its mail",
                                kind_names[account->kind], account->key, life->host);

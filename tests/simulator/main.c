@@ -44,6 +44,7 @@ typedef struct totals {
     _Atomic uint64_t virtual_ms;
     _Atomic uint64_t incarnations;
     _Atomic uint64_t messages;
+    tally_sum_t tally;
 } totals_t;
 
 static options_t options = {.jobs = 1, .failures_max = 10};
@@ -95,6 +96,7 @@ static outcome_t run_in_child(const plan_t *plan, bool is_verbose, int fill)
     (void)waitpid(child, &status, 0);
     outcome_t outcome = *shared;
     (void)munmap(shared, sizeof(*shared));
+    tally_note(&outcome.tally, "crash", status != 0, EXCUSE_NONE);
     if (status != 0) {
         (void)snprintf(outcome.invariant, sizeof(outcome.invariant), "crash");
         (void)snprintf(outcome.detail, sizeof(outcome.detail), "the run ended with %s %d",
@@ -108,9 +110,11 @@ static outcome_t judge(const plan_t *plan, bool is_verbose)
 {
     outcome_t first = run_in_child(plan, is_verbose, 0);
     if (first.invariant[0] != '\0' || plan->seed % MAIN_TWICE_EVERY != 0) {
+        tally_note(&first.tally, "determinism", false, EXCUSE_NOT_SAMPLED);
         return first;
     }
     outcome_t second = run_in_child(plan, false, 0x5a);
+    tally_note(&second.tally, "determinism", false, EXCUSE_NONE);
     if (second.invariant[0] == '\0' &&
         memcmp(&first.stats, &second.stats, sizeof(first.stats)) != 0) {
         (void)snprintf(second.invariant, sizeof(second.invariant), "determinism");
@@ -168,6 +172,7 @@ static void try_plan(const plan_t *plan)
     }
     const outcome_t outcome = judge(plan, options.is_verbose);
     totals->runs++;
+    tally_add(&totals->tally, &outcome.tally);
     totals->virtual_ms += outcome.virtual_ms;
     totals->incarnations += outcome.incarnations;
     totals->messages += outcome.messages;
@@ -323,6 +328,7 @@ int main(int argc, char **argv)
     bool is_good = options.plan != NULL         ? try_text(options.plan)
                    : options.plans_file != NULL ? try_file(options.plans_file)
                                                 : try_seeds();
+    tally_print(&totals->tally);
     struct rusage usage;
     (void)getrusage(RUSAGE_CHILDREN, &usage);
     const double cpu_s = (double)(usage.ru_utime.tv_sec + usage.ru_stime.tv_sec) +

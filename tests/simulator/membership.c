@@ -61,7 +61,7 @@ static bool may_not_know(const life_t *founder, const life_t *other)
                                (!life->was_up || cluster_of(life) == cluster_of(founder) ||
                                 (is_other_new && cluster_of(life) == cluster_of(other))));
     }
-    return has_uninformed && record_is_hindered_since(founder->began_ms);
+    return has_uninformed && record_hindrance_since(founder->began_ms) != EXCUSE_NONE;
 }
 
 /* Members that stop count on no side. A minority that learns of it by gossip may win among the rest,
@@ -81,22 +81,47 @@ static bool has_majority_stopped(const life_t *founder)
     return 2 * stopped > members && record.plan->strategy != TROUPE_SPLIT_DOWN_ALL;
 }
 
+static excuse_t founding_excuse(const life_t *founder, const life_t *other)
+{
+    if (keeps_all()) {
+        return EXCUSE_KEEP_ALL;
+    }
+    if (!has_living_majority(other)) {
+        return EXCUSE_NO_MAJORITY;
+    }
+    return may_not_know(founder, other)
+               ? EXCUSE_UNINFORMED
+               : excuse_if(has_majority_stopped(founder), EXCUSE_MAJORITY_STOPPED);
+}
+
 static void check_founding(const life_t *founder)
 {
-    for (uint32_t i = 0; i < record.lives_len && !keeps_all(); i++) {
+    record_check("second-cluster", false, excuse_if(keeps_all(), EXCUSE_KEEP_ALL));
+    for (uint32_t i = 0; i < record.lives_len; i++) {
         const life_t *life = record.lives[i];
-        if (cluster_of(life) == cluster_of(founder) || !has_living_majority(life)) {
+        if (cluster_of(life) == cluster_of(founder) || !life->was_up || life->has_ended) {
             continue;
         }
-        if (!may_not_know(founder, life) && !has_majority_stopped(founder)) {
+        if (record_check("second-cluster", true, founding_excuse(founder, life))) {
             record_fail("second-cluster", "node %u founds a cluster beside that of node %u",
                         founder->host, life->host);
         }
-        record.may_down = true; /* One of the two must give way. */
+        /* One of the two must give way. */
+        record_allow_down(
+            excuse_if(!keeps_all() && has_living_majority(life), EXCUSE_SECOND_CLUSTER));
     }
 }
 
 /* ---- what nodes report ----------------------------------------------------------------------- */
+
+/* A run counts as a check only if a node could not have gone down at any time. */
+void membership_audit(void)
+{
+    if (keeps_all()) {
+        record_check("second-cluster", false, EXCUSE_KEEP_ALL);
+    }
+    record_check("needless-down", false, excuse_if(!keeps_all(), record.may_down));
+}
 
 void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_err_t reason,
                          void *user)
@@ -109,10 +134,11 @@ void membership_on_state(troupe_node_t *node, troupe_node_state_t state, troupe_
         record.hosts[life->host].has_been_member = true;
         record.hosts[life->host].remembers_split = false;
     }
-    if (state == TROUPE_NODE_REFUSED) {
+    if (record_check("refused", state == TROUPE_NODE_REFUSED, EXCUSE_NONE)) {
         record_fail("refused", "node %u is refused: %s", life->host, troupe_err_name(reason));
     }
-    if (state == TROUPE_NODE_DOWN && !life->has_ended && (keeps_all() || !record.may_down)) {
+    if (state == TROUPE_NODE_DOWN && !life->has_ended &&
+        record_check("needless-down", true, excuse_if(!keeps_all(), record.may_down))) {
         record_fail("needless-down", "node %u is down, and no fault explains it", life->host);
     }
     life->has_ended = life->has_ended || state >= TROUPE_NODE_LEAVING;
@@ -165,8 +191,9 @@ static void on_member_down(life_t *life, life_t *member)
     opinion->may_be_lost = opinion->is_down ? opinion->may_be_lost : has_fault_beginning_now();
     opinion->is_down = true;
     member->is_given_up = member->is_given_up || cluster_of(member) == cluster_of(life);
-    if (member != life && other->is_down && !other->may_be_lost && !member->has_ended &&
-        !life->has_ended) {
+    const bool do_both_go_on = other->is_down && !member->has_ended && !life->has_ended;
+    if (member != life && record_check("split-brain", do_both_go_on,
+                                       excuse_if(other->may_be_lost, EXCUSE_VERDICT_CUT))) {
         record_fail("split-brain", "nodes %u and %u have downed each other, and both go on",
                     life->host, member->host);
     }
@@ -187,7 +214,7 @@ void membership_on_event(life_t *life, const troupe_member_event_t *event)
         on_member_down(life, member);
         return;
     }
-    if (opinion->is_down) {
+    if (record_check("membership", opinion->is_down, EXCUSE_NONE)) {
         record_fail("membership", "node %u takes node %u back after it was down", life->host,
                     member->host);
     }
@@ -219,11 +246,17 @@ void membership_check(uint64_t elapsed_ms)
 {
     for (uint32_t i = 0; i < record.plan->nodes; i++) {
         life_t *life = record.hosts[i].life;
-        if (life == NULL || life->has_ended || !life->is_given_up || record.hosts[i].is_paused ||
-            !is_down_for_a_running_node(life)) {
+        if (life == NULL || life->has_ended || !life->is_given_up) {
             continue;
         }
-        life->given_up_running_ms += elapsed_ms;
+        const excuse_t excuse =
+            record.hosts[i].is_paused
+                ? EXCUSE_PAUSE
+                : excuse_if(!is_down_for_a_running_node(life), EXCUSE_VERDICT_GONE);
+        life->given_up_ms += elapsed_ms;
+        life->given_up_running_ms += excuse == EXCUSE_NONE ? elapsed_ms : 0;
+        life->given_up_excuse = excuse_either(life->given_up_excuse, excuse);
+        record_check("split-brain", life->given_up_ms > MEMBERSHIP_LOSER_MS, life->given_up_excuse);
         if (life->given_up_running_ms > MEMBERSHIP_LOSER_MS) {
             record_fail("split-brain", "node %u was downed %u s ago, and still goes on", i,
                         MEMBERSHIP_LOSER_MS / 1000);
@@ -243,6 +276,7 @@ static const char *view_divergence(uint32_t index, uint32_t running)
     for (size_t i = 0; i < len && i < TRP_ARRAY_LEN(members); i++) {
         const life_t *life = record_find_life(members[i].uid);
         if (life != NULL && keeps_all() && record.hosts[life->host].is_lost) {
+            record_check("convergence", true, EXCUSE_KEEP_ALL);
             continue; /* It stays for a day. */
         }
         if (life == NULL || life->has_ended) {

@@ -22,4 +22,7 @@ void membership_check(uint64_t elapsed_ms);
 /* NULL if all running nodes are up and have the same, true view. Otherwise what is missing. */
 const char *membership_divergence(void);
 
+/* At the end of a run. */
+void membership_audit(void);
+
 #endif

@@ -44,9 +44,22 @@ life_t *record_find_life(uint64_t uid)
     return NULL;
 }
 
-bool record_is_hindered_since(uint64_t since_ms)
+excuse_t record_hindrance_since(uint64_t since_ms)
 {
-    return record.was_hindered && record.hindered_ms + RECORD_RECOVERY_MS >= since_ms;
+    return excuse_if(record.hindered_ms + RECORD_RECOVERY_MS >= since_ms, record.hindrance);
+}
+
+void record_allow_down(excuse_t excuse)
+{
+    record.may_down = excuse_either(record.may_down, excuse);
+}
+
+bool record_check(const char *invariant, bool is_violated, excuse_t excuse)
+{
+    if (!record.is_over) {
+        tally_note(&record.outcome->tally, invariant, is_violated, excuse);
+    }
+    return is_violated && excuse == EXCUSE_NONE;
 }
 
 void record_fail(const char *invariant, const char *format, ...)
@@ -67,7 +80,15 @@ void record_fail(const char *invariant, const char *format, ...)
 
 void record_must(troupe_err_t err, const char *text)
 {
-    if (err != TROUPE_OK) {
+    if (record_check("error", err != TROUPE_OK, EXCUSE_NONE)) {
         record_fail("error", "%s: %s", text, troupe_err_name(err));
+    }
+}
+
+void record_must_start(const life_t *life, troupe_err_t err)
+{
+    if (record_check("error", err != TROUPE_OK, excuse_if(life->has_ended, EXCUSE_ENDED))) {
+        record_fail("error", "node %u cannot start its actors: %s", life->host,
+                    troupe_err_name(err));
     }
 }

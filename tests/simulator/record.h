@@ -12,6 +12,7 @@
 
 #include "base/attr.h"
 #include "simulator/plan.h"
+#include "simulator/tally.h"
 
 #define RECORD_LIVES_MAX 256u
 #define RECORD_TOPICS 3u
@@ -46,6 +47,8 @@ typedef struct life {
     bool is_voted_out;            /* The winning side of a split has downed it. */
     bool has_lost_split;          /* It has stopped by its own decision. */
     uint64_t given_up_running_ms; /* For how long it has run since. */
+    uint64_t given_up_ms;         /* The same, with the time that `given_up_excuse` excuses. */
+    excuse_t given_up_excuse;
     opinion_t opinions[RECORD_LIVES_MAX];
 
     /* The workload's. */
@@ -77,6 +80,7 @@ typedef struct outcome {
     uint64_t incarnations;
     uint64_t messages;
     troupe_sim_stats_t stats;
+    tally_t tally;
 } outcome_t;
 
 typedef struct record {
@@ -87,9 +91,9 @@ typedef struct record {
     bool is_quiet; /* The workload starts nothing new but publishes. */
     bool is_over;  /* Nothing is checked any more. */
     /* The last time at which a fault could keep two running nodes from talking. */
-    bool was_hindered;
     uint64_t hindered_ms;
-    bool may_down; /* A fault has happened that can make a strategy stop a running node. */
+    excuse_t hindrance;
+    excuse_t may_down; /* A fault has happened that can make a strategy stop a running node. */
     host_t hosts[PLAN_NODES_MAX];
     life_t *lives[RECORD_LIVES_MAX];
     uint32_t lives_len;
@@ -100,13 +104,19 @@ extern record_t record;
 uint64_t record_now(void);
 life_t *record_add_life(uint32_t host);
 life_t *record_find_life(uint64_t uid);
-/* Whether a fault has hindered the network since that time, or shortly before. */
-bool record_is_hindered_since(uint64_t since_ms);
+/* The last fault that has hindered the network since that time, or shortly before. */
+excuse_t record_hindrance_since(uint64_t since_ms);
+void record_allow_down(excuse_t excuse);
+
+/* Counts one check. Returns whether the invariant is violated without an excuse. */
+bool record_check(const char *invariant, bool is_violated, excuse_t excuse);
 
 /* Ends the process with the invariant broken, unless the run is over. */
 void record_fail(const char *invariant, const char *format, ...) TRP_PRINTF(2, 3);
 /* For calls that have no reason to fail. */
 #define MUST(call) record_must((call), #call)
 void record_must(troupe_err_t err, const char *text);
+/* The same for a spawn, which a node that has ended may refuse. */
+void record_must_start(const life_t *life, troupe_err_t err);
 
 #endif

@@ -117,43 +117,54 @@ static bool is_anybody_joining(void)
     return false;
 }
 
-static void run_hinder(uint64_t until_ms)
+static void run_hinder(uint64_t until_ms, excuse_t excuse)
 {
-    record.was_hindered = true;
-    record.hindered_ms = until_ms > record.hindered_ms ? until_ms : record.hindered_ms;
+    if (excuse != EXCUSE_NONE && until_ms >= record.hindered_ms) {
+        record.hindrance = excuse;
+        record.hindered_ms = until_ms;
+    }
 }
 
 /* Noticing it can take as long as a member may be silent, and longer if the same link was silent before. */
 static void run_judge_silence(uint32_t a, uint32_t b)
 {
     bool *was_silenced = a < b ? &run.was_silenced[a][b] : &run.was_silenced[b][a];
-    record.may_down = true;
+    record_allow_down(EXCUSE_SILENCE);
     if (*was_silenced) {
-        run_hinder(record_now() + RUN_REPEATED_SILENCE_MS);
+        run_hinder(record_now() + RUN_REPEATED_SILENCE_MS, EXCUSE_SILENCE);
     }
     *was_silenced = true;
+}
+
+static excuse_t run_severity(fault_kind_t kind, int32_t delay_ms)
+{
+    if (kind == FAULT_PARTITION || kind == FAULT_CUT) {
+        return EXCUSE_PARTITION;
+    }
+    return kind == FAULT_PAUSE
+               ? EXCUSE_PAUSE
+               : excuse_if(kind == FAULT_BANDWIDTH || delay_ms > RUN_MILD_DELAY_MS, EXCUSE_SLOW);
 }
 
 /* Notes what the faults that are active now can excuse. */
 static void run_judge_faults(void)
 {
     int32_t delay_ms = 0;
+    excuse_t severe = EXCUSE_NONE;
+    bool is_dns = false;
     for (uint32_t i = 0; i < record.plan->faults_len; i++) {
         const fault_t *fault = &record.plan->faults[i];
         if (!run.is_active[i]) {
             continue;
         }
         delay_ms += fault->kind == FAULT_DELAY ? fault->value : 0;
-        bool is_severe = fault->kind == FAULT_PARTITION || fault->kind == FAULT_CUT ||
-                         fault->kind == FAULT_BANDWIDTH || fault->kind == FAULT_PAUSE ||
-                         delay_ms > RUN_MILD_DELAY_MS;
-        bool is_dns = fault->kind == FAULT_DNS_SLOW || fault->kind == FAULT_DNS_FAIL;
-        if (is_severe || is_dns) {
-            run_hinder(record_now());
-        }
-        /* A name service matters only to a node that has still to find the others. */
-        record.may_down = record.may_down || is_severe || (is_dns && is_anybody_joining());
+        severe = excuse_either(severe, run_severity(fault->kind, delay_ms));
+        is_dns = is_dns || fault->kind == FAULT_DNS_SLOW || fault->kind == FAULT_DNS_FAIL;
     }
+    run_hinder(record_now(), excuse_either(severe, excuse_if(is_dns, EXCUSE_DNS)));
+    record_allow_down(severe);
+    /* A name service matters only to a node that has still to find the others. */
+    record_allow_down(excuse_if(is_dns && is_anybody_joining(), EXCUSE_DNS));
 }
 
 /* Only a majority strategy survives a crash for certain, and only while the others stay. */
@@ -163,9 +174,9 @@ static void run_judge_end(bool is_crash)
     run.stops += !is_crash;
     bool is_survivable = record.plan->strategy == TROUPE_SPLIT_KEEP_MAJORITY && run.crashes == 1 &&
                          run.stops == 0 && count_up() >= 3 && !is_anybody_joining();
-    record.may_down = record.may_down || (run.crashes > 0 && !is_survivable);
+    record_allow_down(excuse_if(run.crashes > 0 && !is_survivable, EXCUSE_CRASH));
     /* A newcomer goes down if the members that it has joined all leave. */
-    record.may_down = record.may_down || is_anybody_joining();
+    record_allow_down(excuse_if(is_anybody_joining(), EXCUSE_END_WHILE_JOINING));
 }
 
 /* ---- applying faults ------------------------------------------------------------------------- */
@@ -311,6 +322,8 @@ static void run_audit(uint32_t index)
         run.audited = record.hosts[index].life;
         workload_audit(index, node);
         run.audited = NULL;
+    } else if (node != NULL) {
+        record_check("balance", false, EXCUSE_PAUSE);
     }
 }
 
@@ -342,6 +355,7 @@ static void run_call_operator(void)
         }
     }
     if (has_loss && waiting != NULL && count_up() == 0) {
+        record_check("convergence", true, EXCUSE_OPERATOR);
         (void)!troupe_cluster_found(waiting);
     }
 }
@@ -357,7 +371,8 @@ static void run_converge(void)
         record.is_quiet = record.is_quiet || problem == NULL;
         problem = problem != NULL ? problem : workload_divergence();
         problem = problem != NULL ? problem : ledger_divergence();
-        if (problem != NULL && record_now() > begin + RUN_CONVERGE_MS) {
+        if (record_check("convergence", problem != NULL && record_now() > begin + RUN_CONVERGE_MS,
+                         EXCUSE_NONE)) {
             record_fail("convergence", "%u s after the last fault, %s", RUN_CONVERGE_MS / 1000,
                         problem);
         }
@@ -401,6 +416,8 @@ void run_plan(const plan_t *plan, bool is_verbose, outcome_t *outcome)
         run_audit(i);
     }
     ledger_audit();
+    membership_audit();
+    workload_count_ended();
     record.is_over = true;
     outcome->virtual_ms = record_now();
     outcome->incarnations = record.lives_len;

@@ -39,3 +39,11 @@ done
 report=$("$program" --plan "$setup loss@0+0:0/=0 pause@900+100:2/=0 loss@0+0:1/=0") && exit 1
 grep 'FAILED convergence' <<<"$report"
 grep -F "3 to 2 faults: scripts/sim --plan '$setup loss@0+0:0/=0 loss@0+0:1/=0'" <<<"$report"
+
+# The table tells a check from an excuse. Seed 13 has a flood, which needs a calm cluster that runs for a while.
+report=$("$program" --plan "${setup/seed=1/seed=13} drift@9000+1:0/=1")
+grep -E '^flow +1 +[01] +0$' <<<"$report"
+grep -E '^needless-down +1 +0 +0$' <<<"$report"
+grep -E '^durable +0 +1 +0$' <<<"$report"
+report=$("$program" --plan "$setup partition@8000+20000:2/01=0")
+grep -A 1 -E '^needless-down +0 +1 +1$' <<<"$report" | grep -E '^  a partition or a cut +1 +1$'

@@ -77,7 +77,7 @@ static void check_order(const worker_t *worker, const note_t *note)
     life_t *sender = record.lives[note->sender];
     stream_t *stream = &sender->streams[worker->life->index];
     record.outcome->messages++;
-    if (note->stamp <= stream->last_stamp) {
+    if (record_check("order", note->stamp <= stream->last_stamp, EXCUSE_NONE)) {
         record_fail("order", "node %u gets message %" PRIu64 " (%s) of node %u after %" PRIu64,
                     worker->life->host, note->stamp, note_names[note->kind], sender->host,
                     stream->last_stamp);
@@ -99,7 +99,7 @@ static request_t *request_open(troupe_actor_t *self, life_t *life)
 
 static void request_close(life_t *life, request_t *request)
 {
-    if (request->has_result) {
+    if (record_check("one-result", request->has_result, EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u has a second result", life->host);
     }
     request->has_result = true;
@@ -110,10 +110,15 @@ static troupe_err_t request_end(troupe_actor_t *self, life_t *life, request_t *r
                                 troupe_err_t error, uint64_t number)
 {
     request_close(life, request);
-    if (error == TROUPE_OK && (number != (uint64_t)(request - requests) || !request->is_served)) {
+    if (record_check("one-result",
+                     error == TROUPE_OK &&
+                         (number != (uint64_t)(request - requests) || !request->is_served),
+                     EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u has the reply to another", life->host);
     }
-    if (error == TROUPE_ETIMEOUT && troupe_now(self) < request->deadline_ns) {
+    if (record_check("one-result",
+                     error == TROUPE_ETIMEOUT && troupe_now(self) < request->deadline_ns,
+                     EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u times out %" PRIu64 " us early", life->host,
                     (request->deadline_ns - troupe_now(self)) / 1000);
     }
@@ -122,7 +127,8 @@ static troupe_err_t request_end(troupe_actor_t *self, life_t *life, request_t *r
 
 static void request_serve(uint64_t number)
 {
-    if (number >= requests_len || requests[number].is_served) {
+    if (record_check("at-most-once", number >= requests_len || requests[number].is_served,
+                     EXCUSE_NONE)) {
         record_fail("at-most-once", "request %" PRIu64 " is served twice", number);
         return;
     }
@@ -137,9 +143,12 @@ static void requests_check(worker_t *worker)
             requests[worker->first_open].has_result)) {
         worker->first_open++;
     }
-    if (worker->first_open < requests_len &&
-        requests[worker->first_open].deadline_ns + WORKLOAD_LATE_MS * WORKLOAD_NS_PER_MS <
-            worker->ticked_ns) {
+    if (record_check("one-result",
+                     worker->first_open < requests_len &&
+                         requests[worker->first_open].deadline_ns +
+                                 WORKLOAD_LATE_MS * WORKLOAD_NS_PER_MS <
+                             worker->ticked_ns,
+                     EXCUSE_NONE)) {
         record_fail("one-result", "a request of node %u has no result", worker->life->host);
     }
 }
@@ -282,13 +291,14 @@ static bool are_well(const life_t *a, const life_t *b)
 static void worker_hear(const life_t *life, const life_t *sender, stream_t *stream,
                         const note_t *note)
 {
-    if (note->number != stream->heard + 1 && are_well(life, sender)) {
+    const excuse_t ended = excuse_if(!are_well(life, sender), EXCUSE_ENDED);
+    if (record_check("no-loss", note->number != stream->heard + 1, ended)) {
         record_fail("no-loss", "node %u gets tell %" PRIu64 " of node %u after tell %" PRIu64,
                     life->host, note->number, sender->host, stream->heard);
     }
     stream->heard = note->number;
-    if (record_now() - note->sent_ms > WORKLOAD_DELIVERY_MS && are_well(life, sender) &&
-        !record_is_hindered_since(note->sent_ms)) {
+    if (record_check("delivery-time", record_now() - note->sent_ms > WORKLOAD_DELIVERY_MS,
+                     excuse_either(ended, record_hindrance_since(note->sent_ms)))) {
         record_fail("delivery-time", "a tell from node %u to node %u took %" PRIu64 " ms",
                     sender->host, life->host, record_now() - note->sent_ms);
     }
@@ -313,7 +323,8 @@ static void check_position(troupe_history_position_t position, const note_t *not
 {
     for (uint32_t i = entries_len; i > 0; i--) {
         if (memcmp(&entries[i - 1].position, &position, sizeof(position)) == 0) {
-            if (memcmp(&entries[i - 1].note, note, sizeof(*note)) != 0) {
+            if (record_check("history", memcmp(&entries[i - 1].note, note, sizeof(*note)) != 0,
+                             EXCUSE_NONE)) {
                 record_fail("history", "position %" PRIu64 " names two entries", position.seq);
             }
             return;
@@ -321,14 +332,18 @@ static void check_position(troupe_history_position_t position, const note_t *not
     }
     if (entries_len < WORKLOAD_ENTRIES_MAX) {
         entries[entries_len++] = (entry_t){position, *note};
+    } else {
+        record_check("history", false, EXCUSE_FULL);
     }
 }
 
 static void worker_on_history(worker_t *worker, const troupe_history_event_t *event)
 {
     if (event->kind == TROUPE_HISTORY_ENTRY) {
-        if (event->position.epoch == worker->position.epoch &&
-            event->position.seq != worker->position.seq + 1) {
+        if (record_check("history",
+                         event->position.epoch == worker->position.epoch &&
+                             event->position.seq != worker->position.seq + 1,
+                         EXCUSE_NONE)) {
             record_fail("history", "node %u gets entry %" PRIu64 " after %" PRIu64,
                         worker->life->host, event->position.seq, worker->position.seq);
         }
@@ -397,7 +412,7 @@ void workload_start(life_t *life, troupe_node_t *node)
     MUST(troupe_proxy_open(node, &proxy, &life->proxy));
     troupe_err_t err = troupe_node_spawn(node, &behavior, &spawn, &ref);
     err = err == TROUPE_OK ? troupe_serve(node, &servant, NULL, &ref) : err;
-    MUST(life->has_ended ? TROUPE_OK : err);
+    record_must_start(life, err);
 }
 
 void workload_stop(life_t *life)
@@ -423,10 +438,13 @@ void workload_audit(uint32_t index, troupe_node_t *node)
     for (uint32_t i = 0; i < WORKLOAD_AUDIT_TRIES; i++) {
         troupe_err_t err = troupe_node_stats(node, 100, &stats);
         if (record.hosts[index].life->has_ended) {
+            record_check("balance", false, EXCUSE_ENDED);
             return;
         }
         MUST(err);
+        record_check("balance", false, EXCUSE_NONE);
         if (flow_surplus(&stats.user) == 0 && flow_surplus(&stats.system) == 0) {
+            record_check("balance", i > 0, excuse_if(i > 0, EXCUSE_RETRIED));
             return;
         }
         troupe_sim_sleep(record.sim, 1);
@@ -497,6 +515,23 @@ static const char *life_divergence(const life_t *life)
         }
     }
     return life->requests_open > 0 ? "has a request without a result" : NULL;
+}
+
+/* Convergence looks only at the last life of each host. */
+void workload_count_ended(void)
+{
+    for (uint32_t i = 0; i < record.lives_len; i++) {
+        const life_t *life = record.lives[i];
+        if (life->has_ended) {
+            record_check("one-result", life->requests_open > 0, EXCUSE_ENDED);
+        }
+        for (uint32_t to = 0; to < record.lives_len; to++) {
+            if (life->has_ended || record.lives[to]->has_ended) {
+                record_check("no-loss", life->streams[to].heard != life->streams[to].told,
+                             EXCUSE_ENDED);
+            }
+        }
+    }
 }
 
 const char *workload_divergence(void)

@@ -1,0 +1,87 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The table of checks and excuses that ends the simulator's output. */
+
+#include "simulator/tally.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+_Static_assert(EXCUSE_LEN <= 32, "an excuse is a bit of a word");
+
+static const char *const invariants[TALLY_INVARIANTS] = {
+    "split-brain", "second-cluster", "needless-down",  "membership", "refused",      "order",
+    "no-loss",     "delivery-time",  "flow",           "one-result", "at-most-once", "history",
+    "one-owner",   "entity-order",   "entity-no-loss", "durable",    "fence",        "balance",
+    "convergence", "determinism",    "crash",          "error"};
+
+static const char *const reasons[EXCUSE_LEN] = {
+    [EXCUSE_PARTITION] = "a partition or a cut",
+    [EXCUSE_PAUSE] = "a paused process",
+    [EXCUSE_SLOW] = "a narrow link, or delays over 60 ms",
+    [EXCUSE_SILENCE] = "a silenced connection",
+    [EXCUSE_CRASH] = "a crash or a lost host",
+    [EXCUSE_SECOND_CLUSTER] = "a second cluster",
+    [EXCUSE_END_WHILE_JOINING] = "a node ended while another joined",
+    [EXCUSE_DNS] = "a slow or failing name service",
+    [EXCUSE_LATE] = "a node started late",
+    [EXCUSE_STORE] = "a slow or failing store",
+    [EXCUSE_ALL_STOP] = "every node was stopped",
+    [EXCUSE_DRIFT] = "clocks differ by over 4.5 %",
+    [EXCUSE_KEEP_ALL] = "the strategy is keep-all",
+    [EXCUSE_UNINFORMED] = "a new process could not reach the cluster",
+    [EXCUSE_MAJORITY_STOPPED] = "most of the founder's former cluster had stopped",
+    [EXCUSE_NO_MAJORITY] = "the other cluster had no living majority",
+    [EXCUSE_VERDICT_CUT] = "a fault began within 1.5 s of the verdict",
+    [EXCUSE_VERDICT_GONE] = "no running node knew the verdict",
+    [EXCUSE_ENDED] = "a node had ended or was downed",
+    [EXCUSE_OPERATOR] = "an operator had to found the cluster",
+    [EXCUSE_RECENT_FAULT] = "a fault within 10 s",
+    [EXCUSE_RETRIED] = "a later reading balanced",
+    [EXCUSE_FULL] = "the record of entries was full",
+    [EXCUSE_NO_STORE] = "the plan has no store",
+    [EXCUSE_NOT_SAMPLED] = "only some seeds run this check",
+};
+
+void tally_note(tally_t *tally, const char *invariant, bool is_violated, excuse_t excuse)
+{
+    for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
+        if (strcmp(invariants[i], invariant) == 0) {
+            tally->met[i] |= 1u << excuse;
+            tally->violated[i] |= (uint32_t)is_violated << excuse;
+            return;
+        }
+    }
+    abort();
+}
+
+void tally_add(tally_sum_t *sum, const tally_t *tally)
+{
+    for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
+        for (uint32_t excuse = 0; excuse <= EXCUSE_LEN; excuse++) {
+            const uint32_t mask = excuse < EXCUSE_LEN ? 1u << excuse : ~(1u << EXCUSE_NONE);
+            sum->met[i][excuse] += (tally->met[i] & mask) != 0;
+            sum->violated[i][excuse] += (tally->violated[i] & mask) != 0;
+        }
+    }
+}
+
+void tally_print(const tally_sum_t *sum)
+{
+    printf("Seeds in which a check could fail (checked), could not (waived), or saw a violation "
+           "and let it pass (excused):\n");
+    printf("%-52s %8s %8s %8s\n", "invariant, reason", "checked", "waived", "excused");
+    for (uint32_t i = 0; i < TALLY_INVARIANTS; i++) {
+        printf("%-52s %8" PRIu64 " %8" PRIu64 " %8" PRIu64 "\n", invariants[i],
+               sum->met[i][EXCUSE_NONE], sum->met[i][EXCUSE_LEN], sum->violated[i][EXCUSE_LEN]);
+        for (uint32_t excuse = EXCUSE_NONE + 1; excuse < EXCUSE_LEN; excuse++) {
+            if (sum->met[i][excuse] > 0) {
+                printf("  %-59s %8" PRIu64 " %8" PRIu64 "\n", reasons[excuse], sum->met[i][excuse],
+                       sum->violated[i][excuse]);
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Counts, for each invariant, the seeds that checked it and the seeds that had an excuse. */
+
+#ifndef TROUPE_SIMULATOR_TALLY_H
+#define TROUPE_SIMULATOR_TALLY_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define TALLY_INVARIANTS 22u
+
+/* Why a check may not fail. The most severe faults come first. */
+typedef enum excuse {
+    EXCUSE_NONE,
+    EXCUSE_PARTITION,
+    EXCUSE_PAUSE,
+    EXCUSE_SLOW,
+    EXCUSE_SILENCE,
+    EXCUSE_CRASH,
+    EXCUSE_SECOND_CLUSTER,
+    EXCUSE_END_WHILE_JOINING,
+    EXCUSE_DNS,
+    EXCUSE_LATE,
+    EXCUSE_STORE,
+    EXCUSE_ALL_STOP,
+    EXCUSE_DRIFT,
+    EXCUSE_KEEP_ALL,
+    EXCUSE_UNINFORMED,
+    EXCUSE_MAJORITY_STOPPED,
+    EXCUSE_NO_MAJORITY,
+    EXCUSE_VERDICT_CUT,
+    EXCUSE_VERDICT_GONE,
+    EXCUSE_ENDED,
+    EXCUSE_OPERATOR,
+    EXCUSE_RECENT_FAULT,
+    EXCUSE_RETRIED,
+    EXCUSE_FULL,
+    EXCUSE_NO_STORE,
+    EXCUSE_NOT_SAMPLED,
+    EXCUSE_LEN,
+} excuse_t;
+
+/* Of one run. Each word has a bit for each excuse_t. */
+typedef struct tally {
+    uint32_t met[TALLY_INVARIANTS];
+    uint32_t violated[TALLY_INVARIANTS];
+} tally_t;
+
+/* Numbers of seeds. The column EXCUSE_LEN counts seeds with any excuse. Processes share it. */
+typedef struct tally_sum {
+    _Atomic uint64_t met[TALLY_INVARIANTS][EXCUSE_LEN + 1];
+    _Atomic uint64_t violated[TALLY_INVARIANTS][EXCUSE_LEN + 1];
+} tally_sum_t;
+
+void tally_note(tally_t *tally, const char *invariant, bool is_violated, excuse_t excuse);
+void tally_add(tally_sum_t *sum, const tally_t *tally);
+void tally_print(const tally_sum_t *sum);
+
+static inline excuse_t excuse_if(bool applies, excuse_t excuse)
+{
+    return applies ? excuse : EXCUSE_NONE;
+}
+
+/* The more severe of the two. */
+static inline excuse_t excuse_either(excuse_t a, excuse_t b)
+{
+    return a == EXCUSE_NONE || (b != EXCUSE_NONE && b < a) ? b : a;
+}
+
+#endif
