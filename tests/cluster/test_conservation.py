@@ -25,14 +25,15 @@ def begin(node):
     assert node.wait_event(event="up")["error"] == "TROUPE_OK", "not up"
     node.ask("spawn sink")
     node.ref = node.ask("spawn told")["ref"]
+    node.late = node.ask("spawn paused")["ref"]
     node.ask(f"subscribe sink {TOPIC} cluster")
     assert node.wait_event(event="ack", puppet="sink")["error"] == "TROUPE_OK"
 
 
 @contextlib.contextmanager
-def stream(kind=Puppets):
+def stream(kind=Puppets, **options):
     """Three nodes; the first publishes to all, and tells an actor of each of the others."""
-    with Fleet(3, kind, **{"cluster.split_brain": "keep-oldest"}) as fleet:
+    with Fleet(3, kind, **options, **{"cluster.split_brain": "keep-oldest"}) as fleet:
         for node in fleet.nodes:
             node.seeds = [] if node.index == 0 else [fleet[0].address]
             begin(node)
@@ -87,16 +88,35 @@ def of_what_a_killed_node_misses_all_is_counted():
         quiet(a, b, c)
 
 
+def pause_and_lose_nothing(nodes, meanwhile):
+    a, b, c = nodes
+    c.signal(signal.SIGSTOP)
+    a.ask("spawn late")
+    a.ask(f"tell late {c.late} {COUNT} 32")  # The stream may be over by now.
+    meanwhile()
+    c.signal(signal.SIGCONT)
+    sent_all(a)
+    for node in (b, c):
+        got_all(node)
+    wait(60, "all that was sent in the pause", lambda: got(c, "paused") == COUNT)
+    quiet(a, b, c)
+    assert a.stats()["dropped"] == 0, a.stats()
+
+
 def a_pause_loses_nothing():
-    with stream(PatientPuppets) as (a, b, c):
-        c.signal(signal.SIGSTOP)
-        time.sleep(1)
-        c.signal(signal.SIGCONT)
-        sent_all(a)
-        for node in (b, c):
-            got_all(node)
-        quiet(a, b, c)
-        assert a.stats()["dropped"] == 0, a.stats()
+    with stream(PatientPuppets) as nodes:
+        pause_and_lose_nothing(nodes, lambda: time.sleep(1))
+
+
+def a_pause_loses_nothing_with_the_default_limit_of_silence():
+    with stream() as nodes:
+        pause_and_lose_nothing(nodes, lambda: time.sleep(1))
+
+
+def a_pause_loses_nothing_though_its_silence_ends_the_session():
+    # After link.stall_ms, a full queue would drop by design.
+    with stream(**{"cluster.stable_after_ms": 3600000, "link.stall_ms": 60000}) as nodes:
+        pause_and_lose_nothing(nodes, lambda: wait(30, "the session ends", lambda: "link.lost" in nodes[0].log()))
 
 
 def of_what_a_leaving_node_misses_all_is_counted():
@@ -123,6 +143,8 @@ def nothing_is_lost_when_all_is_well():
 CASES = [
     nothing_is_lost_when_all_is_well,
     a_pause_loses_nothing,
+    a_pause_loses_nothing_with_the_default_limit_of_silence,
+    a_pause_loses_nothing_though_its_silence_ends_the_session,
     of_what_a_killed_node_misses_all_is_counted,
     of_what_a_leaving_node_misses_all_is_counted,
 ]

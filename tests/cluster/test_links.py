@@ -349,6 +349,7 @@ def messages_arrive_in_order_though_the_link_breaks_every_three_seconds():
         cut_s = time.monotonic() + 3
         cuts = 0
         while time.monotonic() < end:
+            due = dict(sent)
             for node, name, count, size in senders:
                 send(node, f"to-{name}", refs[name], count, size)
                 sent[name] += count
@@ -358,6 +359,10 @@ def messages_arrive_in_order_though_the_link_breaks_every_three_seconds():
                 cut_s += 3
             for node, name, _, _ in senders:
                 assert wait_sent(node, f"to-{name}")["error"] == "TROUPE_OK"
+            # "Sent" means queued, and a link queues 64 MiB of large bodies before it parks their sender. The forwarder
+            # is often slower than the senders, so without this wait the memory would follow that backlog.
+            for node, name, _, _ in senders:
+                wait(60, "the round before", lambda: received(b if node is a else a, name) >= due[name])
             memory.append((a.memory(), b.memory()))
         for node, name in ((b, "r"), (b, "large"), (a, "back")):
             wait_received(node, name, sent[name], 60)
@@ -365,12 +370,10 @@ def messages_arrive_in_order_though_the_link_breaks_every_three_seconds():
         assert cuts >= seconds // 3 - 1 and "link.lost" in a.log()
         for node in (a, b):
             assert quiet(node)["dropped"] == 0
-        # It is flat after the beginning. In a short run on a busy machine, the queues may first fill up late.
-        slack = (16 if FULL else 96) * MIB
-        for index in range(2):
+        for index in range(2):  # It is flat after the beginning.
             early = max(row[index] for row in memory[:len(memory) // 2])
             late = max(row[index] for row in memory[len(memory) // 2:])
-            assert late < early * 1.2 + slack, f"{early >> 20} MiB, then {late >> 20} MiB"
+            assert late < early * 1.2 + 16 * MIB, f"{early >> 20} MiB, then {late >> 20} MiB"
 
 
 def a_message_on_a_link_that_was_silently_dropped_arrives_or_is_counted():
