@@ -5,9 +5,8 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
+#include "actor/api/stats.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -79,7 +78,7 @@ troupe_err_t troupe_events_subscribe(troupe_actor_t *self, uint32_t mask)
     if (extra == NULL) {
         return TROUPE_ENOMEM;
     }
-    troupe_err_t err = hub_set(self->dispatcher->channel_set.runtime->events, self->id, mask);
+    troupe_err_t err = hub_set(trp_runtime_core(self->dispatcher->runtime)->events, self->id, mask);
     if (err == TROUPE_OK) {
         extra->is_event_subscriber = mask != 0;
     }
@@ -90,11 +89,18 @@ void trp_events_forget(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if (cell->extra != NULL && cell->extra->is_event_subscriber) {
         cell->extra->is_event_subscriber = false;
-        (void)!hub_set(d->channel_set.runtime->events, cell->id, 0);
+        (void)!hub_set(trp_runtime_core(d->runtime)->events, cell->id, 0);
     }
 }
 
 /* ---- raising --------------------------------------------------------------------------------- */
+
+bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind)
+{
+    return (atomic_load_explicit(&trp_runtime_core(d->runtime)->events->mask,
+                                 memory_order_relaxed) &
+            kind) != 0;
+}
 
 void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size_t size)
 {
@@ -118,10 +124,10 @@ void trp_event_set_path(troupe_event_t *event, const troupe_actor_t *cell)
 static void event_send(trp_dispatcher_t *d, const troupe_event_t *event, uint64_t to)
 {
     bool is_overload = event->kind == TROUPE_EVENT_OVERLOAD;
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(*event), is_overload);
-    d->user.made++;
+    trp_message_t *message = trp_message_take(&d->pool, 0, sizeof(*event), is_overload);
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (message == NULL) {
-        d->user.dropped[TROUPE_DROP_OVERLOAD]++;
+        trp_balance_drop(d, TRP_USER, TROUPE_DROP_OVERLOAD);
         return;
     }
     message->target = to;
@@ -134,7 +140,7 @@ static void event_send(trp_dispatcher_t *d, const troupe_event_t *event, uint64_
 
 void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event)
 {
-    trp_event_hub_t *hub = d->channel_set.runtime->events;
+    trp_event_hub_t *hub = trp_runtime_core(d->runtime)->events;
     trp_event_subscriber_t wanting[TRP_EVENT_SUBSCRIBERS_MAX];
     uint32_t len = 0;
     pthread_mutex_lock(&hub->mutex);
@@ -156,8 +162,8 @@ void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
     event.target = trp_dispatcher_ref(d, cell->id);
     event.error = (uint16_t)error;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "actor.failed",
-            "path=%s error=%s", event.text, troupe_err_name(error));
+    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "actor.failed", "path=%s error=%s",
+            event.text, troupe_err_name(error));
     if (trp_events_wanted(d, TROUPE_EVENT_FAILURE)) {
         trp_events_raise(d, &event);
     }
@@ -170,7 +176,7 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
     event.target = trp_dispatcher_ref(d, cell->id);
     event.count = cell->mail_len;
     trp_event_set_path(&event, cell);
-    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
+    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "mailbox.full",
             "path=%s messages=%u bytes=%zu", event.text, cell->mail_len, cell->mail_size);
     if (trp_events_wanted(d, TROUPE_EVENT_MAILBOX_FULL)) {
         trp_events_raise(d, &event);
@@ -179,12 +185,13 @@ void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     troupe_event_t event;
     trp_event_init(&event, TROUPE_EVENT_STALLED, text.data, text.size);
     event.target = receiver;
-    TRP_LOG_LIMITED(runtime->log, &runtime->events->stall_limit, d->now, TROUPE_LOG_ACTOR,
-                    TROUPE_LOG_WARN, "receiver.stalled", "receiver=%s node=%016llx", event.text,
+    TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->stall_limit, d->now,
+                    TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "receiver.stalled",
+                    "receiver=%s node=%016llx", event.text,
                     (unsigned long long)(receiver.node != 0 ? receiver.node : d->uid));
     if (trp_events_wanted(d, TROUPE_EVENT_STALLED)) {
         trp_events_raise(d, &event);
@@ -193,16 +200,16 @@ void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t t
 
 void trp_events_overload(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    uint64_t episode = atomic_load_explicit(&runtime->depot.episodes, memory_order_relaxed);
-    uint64_t told =
-        atomic_exchange_explicit(&runtime->events->overload_episode, episode, memory_order_relaxed);
+    trp_runtime_t *runtime = d->runtime;
+    uint64_t episode = atomic_load_explicit(&runtime->depot->episodes, memory_order_relaxed);
+    uint64_t told = atomic_exchange_explicit(&trp_runtime_core(runtime)->events->overload_episode,
+                                             episode, memory_order_relaxed);
     if (told == episode) {
         return;
     }
     troupe_event_t event;
     trp_event_init(&event, TROUPE_EVENT_OVERLOAD, NULL, 0);
-    event.count = atomic_load_explicit(&runtime->depot.used, memory_order_relaxed);
+    event.count = trp_depot_used(runtime->depot);
     if (d->current != NULL) {
         event.target = trp_dispatcher_ref(d, d->current->id);
         trp_event_set_path(&event, d->current);
@@ -216,11 +223,11 @@ void trp_events_overload(trp_dispatcher_t *d)
 
 void trp_events_overload_end(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    trp_event_hub_t *hub = runtime->events;
+    trp_runtime_t *runtime = d->runtime;
+    trp_event_hub_t *hub = trp_runtime_core(runtime)->events;
     uint64_t told = atomic_load_explicit(&hub->overload_episode, memory_order_relaxed);
     if (told == hub->overload_ended ||
-        atomic_load_explicit(&runtime->depot.is_shedding, memory_order_relaxed)) {
+        atomic_load_explicit(&runtime->depot->is_shedding, memory_order_relaxed)) {
         return;
     }
     hub->overload_ended = told;

@@ -36,23 +36,10 @@ struct trp_event_hub {
 troupe_err_t trp_events_create(trp_event_hub_t **ret_hub);
 void trp_events_destroy(trp_event_hub_t **hub);
 
-static inline bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind)
-{
-    return (atomic_load_explicit(&d->channel_set.runtime->events->mask, memory_order_relaxed) &
-            kind) != 0;
-}
-
-/* Sends the event to all that want its kind. */
-void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event);
-/* An event with its kind set, all else zero, and `text` (may be NULL) escaped into it. */
-void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size_t size);
-
 void trp_events_failure(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
 void trp_events_mailbox_full(trp_dispatcher_t *d, troupe_actor_t *cell);
 /* A receiver has stopped holding its senders. `text` may come from another node. */
 void trp_events_stalled(trp_dispatcher_t *d, troupe_ref_t receiver, trp_view_t text);
-/* The ceiling refused a message: told once an episode. */
-void trp_events_overload(trp_dispatcher_t *d);
 /* Tells that an episode is over. The watchdog looks now and then. */
 void trp_events_overload_end(trp_dispatcher_t *d);
 /* An actor ends: it wants nothing any more. */

@@ -14,15 +14,11 @@
 #include "actor/behavior/ask_reply.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
-#include "actor/flow/congestion.h"
-#include "actor/flow/pause.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/spawn.h"
 #include "actor/lifecycle/watch.h"
 #include "actor/scheduler/groups.h"
-#include "actor/scheduler/thread_check.h"
 #include "actor/scheduler/watchdog.h"
-#include "actor/threads/external_send.h"
 #include "actor/threads/offload.h"
 #include "base/assert.h"
 #include "base/cond.h"
@@ -98,23 +94,24 @@ static troupe_err_t groups_fill(trp_runtime_t *runtime)
 
 static troupe_err_t shared_init(trp_runtime_t *runtime)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     uint64_t seed = 0;
     troupe_err_t err = trp_random_system(&seed, sizeof(seed));
     if (err == TROUPE_OK) {
-        err = trp_depot_init(&runtime->depot, runtime->options.ceiling);
+        err = trp_depot_init(runtime->depot, runtime->options.ceiling);
     }
     if (err == TROUPE_OK) {
-        err = trp_names_init(&runtime->names, seed);
-        runtime->names.has_unnamed = runtime_has_unnamed;
-        runtime->names.context = runtime;
+        err = trp_names_init(&core->names, seed);
+        core->names.has_unnamed = runtime_has_unnamed;
+        core->names.context = runtime;
     }
     if (err == TROUPE_OK) {
         err = trp_types_init(&runtime->types, seed);
     }
     if (err == TROUPE_OK) {
-        err = trp_events_create(&runtime->events);
+        err = trp_events_create(&core->events);
     }
-    if (err == TROUPE_OK && pthread_mutex_init(&runtime->channel_sets_mutex, NULL) != 0) {
+    if (err == TROUPE_OK && pthread_mutex_init(&core->channel_sets_mutex, NULL) != 0) {
         err = TROUPE_ESYSTEM;
     }
     return err;
@@ -122,17 +119,18 @@ static troupe_err_t shared_init(trp_runtime_t *runtime)
 
 static troupe_err_t dispatchers_create(trp_runtime_t *runtime)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     for (uint32_t i = 0; i < runtime->len; i++) {
         troupe_err_t err = trp_dispatcher_create(runtime, i, &runtime->dispatchers[i]);
         if (err == TROUPE_OK) {
-            runtime->channel_sets[i] = &runtime->dispatchers[i]->channel_set;
-            err = trp_channel_set_connect(runtime->channel_sets[i]);
+            core->channel_sets[i] = &trp_core(runtime->dispatchers[i])->channel_set;
+            err = trp_channel_set_connect(core->channel_sets[i]);
         }
         if (err != TROUPE_OK) {
             return err;
         }
     }
-    atomic_store_explicit(&runtime->channel_sets_len, runtime->len, memory_order_relaxed);
+    atomic_store_explicit(&core->channel_sets_len, runtime->len, memory_order_relaxed);
     return TROUPE_OK;
 }
 
@@ -141,30 +139,30 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
     if (options->uid == 0) {
         return TROUPE_EINVAL;
     }
-    trp_runtime_t *runtime = trp_calloc(1, sizeof(*runtime));
+    trp_runtime_t *runtime = trp_calloc(1, sizeof(trp_runtime_core_t));
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     if (runtime == NULL) {
         return TROUPE_ENOMEM;
     }
-    atomic_init(&runtime->refs, 1);
+    atomic_init(&core->refs, 1);
     atomic_init(&runtime->fork_depth, UINT32_MAX);
     runtime->uid = options->uid;
     runtime->options = *options;
     runtime->log = options->log;
-    runtime->system = (trp_system_hooks_t){trp_system_arrive, trp_system_abandon,
-                                           trp_congestion_offer, trp_pause_forwarder};
+    runtime->depot = &core->depot;
     options_fill(&runtime->options);
-    (void)pthread_mutex_init(&runtime->life_mutex, NULL);
-    trp_cond_init(&runtime->life_changed);
+    (void)pthread_mutex_init(&core->life_mutex, NULL);
+    trp_cond_init(&core->life_changed);
     troupe_err_t err = groups_fill(runtime);
     if (err == TROUPE_OK) {
-        err = trp_paused_keys_init(&runtime->paused);
+        err = trp_paused_keys_init(&core->paused);
     }
     if (err == TROUPE_OK) {
         err = shared_init(runtime);
     }
     if (err == TROUPE_OK) {
-        runtime->watchdog = trp_calloc(1, sizeof(*runtime->watchdog));
-        err = runtime->watchdog == NULL ? TROUPE_ENOMEM : dispatchers_create(runtime);
+        core->watchdog = trp_calloc(1, sizeof(*core->watchdog));
+        err = core->watchdog == NULL ? TROUPE_ENOMEM : dispatchers_create(runtime);
     }
     if (err != TROUPE_OK) {
         trp_runtime_destroy(&runtime);
@@ -178,65 +176,75 @@ troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtim
 
 troupe_err_t trp_runtime_add_hook(trp_runtime_t *runtime, const trp_runtime_hook_t *hook)
 {
-    if (runtime->hooks_len == TRP_HOOKS_MAX) {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    if (core->hooks_len == TRP_HOOKS_MAX) {
         return TROUPE_EFULL;
     }
-    runtime->hooks[runtime->hooks_len++] = *hook;
+    core->hooks[core->hooks_len++] = *hook;
     return TROUPE_OK;
 }
 
-void trp_runtime_set_remote(trp_runtime_t *runtime, const trp_remote_port_t *port)
+void trp_runtime_add_cleanup(trp_runtime_t *runtime, trp_node_cleanup_t *cleanup)
 {
-    runtime->remote = *port;
+    cleanup->next = atomic_load(&runtime->cleanups);
+    while (!atomic_compare_exchange_weak(&runtime->cleanups, &cleanup->next, cleanup)) {
+    }
 }
 
-void trp_runtime_set_topic_fn(trp_runtime_t *runtime, trp_topic_fn fn, void *context)
+const trp_group_t *trp_runtime_group_of(const trp_runtime_t *runtime, uint32_t index)
 {
-    runtime->topic_fn = fn;
-    runtime->topic_context = context;
+    const trp_group_t *group = runtime->groups;
+    while (index >= group->first + group->len) {
+        group++;
+    }
+    return group;
 }
 
 /* ---- threads --------------------------------------------------------------------------------- */
 
 static troupe_err_t dispatcher_attach(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     troupe_err_t err = TROUPE_OK;
     if (d->index == trp_runtime_system_index(runtime)) {
         err = trp_guardians_spawn(d);
-        trp_watchdog_start(d, runtime->watchdog, runtime->options.slow_receive_ns);
+        trp_watchdog_start(d, core->watchdog, runtime->options.slow_receive_ns);
     }
-    for (uint32_t i = 0; i < runtime->hooks_len && err == TROUPE_OK; i++) {
-        err = runtime->hooks[i].attach(runtime->hooks[i].context, d);
-        d->hooks_attached += err == TROUPE_OK ? 1 : 0;
+    for (uint32_t i = 0; i < core->hooks_len && err == TROUPE_OK; i++) {
+        err = core->hooks[i].attach(core->hooks[i].context, d);
+        trp_core(d)->hooks_attached += err == TROUPE_OK ? 1 : 0;
     }
     return err;
 }
 
 static void dispatcher_detach(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
     trp_lifecycle_end_all(d);
-    while (d->hooks_attached > 0) {
-        d->hooks_attached--;
-        runtime->hooks[d->hooks_attached].detach(runtime->hooks[d->hooks_attached].context, d);
+    while (core->hooks_attached > 0) {
+        core->hooks_attached--;
+        trp_runtime_core(runtime)->hooks[core->hooks_attached].detach(
+            trp_runtime_core(runtime)->hooks[core->hooks_attached].context, d);
     }
 }
 
 static void *dispatcher_main(void *argument)
 {
     trp_dispatcher_t *d = argument;
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    trp_here_enter(&d->current);
+    trp_runtime_t *runtime = d->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    trp_here = &d->current;
     if (runtime->options.pin_threads) {
         trp_cpu_set_pin(d->index, runtime->log);
     }
     troupe_err_t err = dispatcher_attach(d);
-    pthread_mutex_lock(&runtime->life_mutex);
-    d->start_error = err;
-    runtime->started++;
-    pthread_cond_broadcast(&runtime->life_changed);
-    pthread_mutex_unlock(&runtime->life_mutex);
+    pthread_mutex_lock(&core->life_mutex);
+    trp_core(d)->start_error = err;
+    core->started++;
+    pthread_cond_broadcast(&core->life_changed);
+    pthread_mutex_unlock(&core->life_mutex);
     if (err == TROUPE_OK) {
         trp_dispatcher_run(d);
     }
@@ -248,22 +256,23 @@ static troupe_err_t dispatcher_start(trp_dispatcher_t *d)
 {
     char name[16];
     (void)snprintf(name, sizeof(name), "troupe-d%u", d->index % TRP_DISPATCHERS_MAX);
-    troupe_err_t err = trp_thread_start(name, dispatcher_main, d, &d->thread);
-    d->has_thread = err == TROUPE_OK;
+    troupe_err_t err = trp_thread_start(name, dispatcher_main, d, &trp_core(d)->thread);
+    trp_core(d)->has_thread = err == TROUPE_OK;
     return err;
 }
 
 static troupe_err_t threads_await(trp_runtime_t *runtime)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     troupe_err_t err = TROUPE_OK;
-    pthread_mutex_lock(&runtime->life_mutex);
-    while (runtime->started < runtime->len) {
-        (void)pthread_cond_wait(&runtime->life_changed, &runtime->life_mutex);
+    pthread_mutex_lock(&core->life_mutex);
+    while (core->started < runtime->len) {
+        (void)pthread_cond_wait(&core->life_changed, &core->life_mutex);
     }
     for (uint32_t i = 0; i < runtime->len && err == TROUPE_OK; i++) {
-        err = runtime->dispatchers[i]->start_error;
+        err = trp_core(runtime->dispatchers[i])->start_error;
     }
-    pthread_mutex_unlock(&runtime->life_mutex);
+    pthread_mutex_unlock(&core->life_mutex);
     return err;
 }
 
@@ -271,8 +280,9 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
 {
     TRP_ASSERT(!atomic_load_explicit(&runtime->is_running, memory_order_relaxed));
     atomic_store_explicit(&runtime->fork_depth, trp_fork_depth, memory_order_relaxed);
-    troupe_err_t err = trp_offload_create(runtime, runtime->options.offload_threads,
-                                          runtime->options.offload_queue_max, &runtime->offload);
+    troupe_err_t err =
+        trp_offload_create(runtime, runtime->options.offload_threads,
+                           runtime->options.offload_queue_max, &trp_runtime_core(runtime)->offload);
     /* The system's first: the guardians are there before any other dispatcher runs. */
     for (uint32_t i = runtime->len; i-- > 0 && err == TROUPE_OK;) {
         err = dispatcher_start(runtime->dispatchers[i]);
@@ -294,24 +304,27 @@ troupe_err_t trp_runtime_start(trp_runtime_t *runtime)
  * whoever waits for a task is told. The outboxes of `producers` channel sets have no owner any more. */
 static void leftovers_free(trp_dispatcher_t *d, uint32_t producers)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
     trp_message_t *message = NULL;
-    while ((message = trp_injector_pop(&d->injector)) != NULL) {
+    while ((message = trp_injector_pop(&core->injector)) != NULL) {
         trp_leftover_free(d, message);
     }
     for (uint32_t way = 0; way < runtime->len; way++) {
-        trp_injector_open_way(&d->injector, way); /* Who waits there is to see that it has ended. */
+        trp_injector_open_way(&core->injector,
+                              way); /* Who waits there is to see that it has ended. */
     }
-    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
+    uint32_t len =
+        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
         if (channel != NULL) {
             trp_leftovers_free(d, channel, from < producers);
         }
     }
-    while ((message = d->task_first) != NULL) {
-        d->task_first = message->next;
+    while ((message = core->task_first) != NULL) {
+        core->task_first = message->next;
         trp_leftover_free(d, message);
     }
 }
@@ -327,28 +340,29 @@ static void leftovers_free_all(trp_runtime_t *runtime, uint32_t producers)
 
 void trp_runtime_stop(trp_runtime_t *runtime)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     /* Sequentially consistent: pairs with trp_runtime_post_task. */
     atomic_store_explicit(&runtime->is_running, false, memory_order_seq_cst);
-    trp_names_close(&runtime->names);
-    trp_paused_keys_close(&runtime->paused);
-    if (runtime->offload != NULL) {
-        trp_offload_stop(runtime->offload);
+    trp_names_close(&core->names);
+    trp_paused_keys_close(&core->paused);
+    if (core->offload != NULL) {
+        trp_offload_stop(core->offload);
     }
     for (uint32_t i = 0; i < runtime->len; i++) {
         trp_dispatcher_t *d = runtime->dispatchers[i];
         if (d != NULL) {
-            atomic_store_explicit(&d->must_end, true, memory_order_release);
-            trp_waker_wake(&d->channel_set.waker);
+            atomic_store_explicit(&trp_core(d)->must_end, true, memory_order_release);
+            trp_waker_wake(&trp_core(d)->channel_set.waker);
         }
     }
     for (uint32_t i = 0; i < runtime->len; i++) {
         trp_dispatcher_t *d = runtime->dispatchers[i];
-        if (d != NULL && d->has_thread) {
-            (void)pthread_join(d->thread, NULL);
-            d->has_thread = false;
+        if (d != NULL && trp_core(d)->has_thread) {
+            (void)pthread_join(trp_core(d)->thread, NULL);
+            trp_core(d)->has_thread = false;
         }
     }
-    while (atomic_load_explicit(&runtime->posting, memory_order_seq_cst) > 0) {
+    while (atomic_load_explicit(&core->posting, memory_order_seq_cst) > 0) {
         (void)sched_yield();
     }
     leftovers_free_all(runtime, runtime->len);
@@ -357,15 +371,15 @@ void trp_runtime_stop(trp_runtime_t *runtime)
 trp_runtime_t *trp_runtime_ref(trp_runtime_t *runtime)
 {
     /* Relaxed: a new reference is made from one that is held. */
-    atomic_fetch_add_explicit(&runtime->refs, 1, memory_order_relaxed);
+    atomic_fetch_add_explicit(&trp_runtime_core(runtime)->refs, 1, memory_order_relaxed);
     return runtime;
 }
 
 void trp_runtime_unref(trp_runtime_t *runtime)
 {
-    if (trp_refs_drop(&runtime->refs)) {
-        trp_paused_keys_fini(&runtime->paused);
-        trp_depot_fini(&runtime->depot);
+    if (trp_refs_drop(&trp_runtime_core(runtime)->refs)) {
+        trp_paused_keys_fini(&trp_runtime_core(runtime)->paused);
+        trp_depot_fini(runtime->depot);
         trp_free(runtime);
     }
 }
@@ -373,29 +387,34 @@ void trp_runtime_unref(trp_runtime_t *runtime)
 void trp_runtime_destroy(trp_runtime_t **runtime_p)
 {
     trp_runtime_t *runtime = *runtime_p;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     if (runtime == NULL) {
         return;
     }
     *runtime_p = NULL;
     trp_runtime_stop(runtime);
     leftovers_free_all(runtime, TRP_CHANNEL_SETS_MAX);
-    trp_offload_destroy(&runtime->offload);
+    trp_offload_destroy(&core->offload);
     for (uint32_t i = 0; i < runtime->len; i++) {
         trp_dispatcher_destroy(&runtime->dispatchers[i]);
     }
     for (uint32_t from = 0; from < TRP_CHANNEL_SETS_MAX; from++) {
         for (uint32_t to = 0; to < runtime->len; to++) {
-            trp_free(runtime->channels[from][to]);
+            trp_free(core->channels[from][to]);
         }
     }
-    trp_node_cleanups_end(&runtime->cleanups);
-    trp_free(runtime->watchdog);
-    trp_events_destroy(&runtime->events);
+    for (trp_node_cleanup_t *next = atomic_exchange(&runtime->cleanups, NULL); next != NULL;) {
+        trp_node_cleanup_t *cleanup = next;
+        next = cleanup->next;
+        cleanup->destroy(cleanup);
+    }
+    trp_free(core->watchdog);
+    trp_events_destroy(&core->events);
     trp_types_fini(&runtime->types);
-    trp_names_fini(&runtime->names);
-    (void)pthread_mutex_destroy(&runtime->channel_sets_mutex);
-    (void)pthread_cond_destroy(&runtime->life_changed);
-    (void)pthread_mutex_destroy(&runtime->life_mutex);
+    trp_names_fini(&core->names);
+    (void)pthread_mutex_destroy(&core->channel_sets_mutex);
+    (void)pthread_cond_destroy(&core->life_changed);
+    (void)pthread_mutex_destroy(&core->life_mutex);
     trp_runtime_unref(runtime);
 }
 
@@ -420,7 +439,7 @@ static void external_spawn_task(trp_dispatcher_t *d, void *payload, size_t size)
     troupe_actor_t *guardian = trp_cell_find(d, order.guardian);
     troupe_err_t err = TROUPE_ESTOPPED;
     if (guardian != NULL) {
-        err = trp_spawn(guardian, order.behavior, order.options, order.waiter, NULL);
+        err = trp_spawn_awaited(guardian, order.behavior, order.options, order.waiter, NULL);
     }
     if (err != TROUPE_OK) {
         trp_spawn_waiter_done(order.waiter, err);
@@ -486,7 +505,8 @@ static bool runtime_has_unnamed(void *context, uint64_t parent_id, uint64_t id)
     trp_runtime_t *runtime = context;
     uint32_t index = trp_id_dispatcher(id);
     return index < runtime->len &&
-           trp_slot_table_has_child(&runtime->dispatchers[index]->slots, id, parent_id);
+           trp_slot_table_has_child(&trp_core(runtime->dispatchers[index])->slot_table, id,
+                                    parent_id);
 }
 
 troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_ref_t *ret_ref)
@@ -496,7 +516,7 @@ troupe_err_t troupe_node_lookup(troupe_node_t *node, const char *path, troupe_re
     }
     trp_runtime_t *runtime = trp_node_runtime(node);
     uint64_t id = 0;
-    troupe_err_t err = trp_names_resolve(&runtime->names, path, &id);
+    troupe_err_t err = trp_names_resolve(&trp_runtime_core(runtime)->names, path, &id);
     if (err == TROUPE_OK) {
         *ret_ref = (troupe_ref_t){runtime->uid, id};
     }

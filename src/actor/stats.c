@@ -4,13 +4,9 @@
 /* Statistics: each dispatcher reports its own counters and walks what is in flight on it; the caller
  * adds up. Nothing in flight is computed from a difference. */
 
-#include "actor/stats.h"
-
-#include "actor/delivery/deliver.h"
+#include "actor/api/stats.h"
 #include "actor/delivery/early_mail.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scatter_gather.h"
-#include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/sized.h"
 
@@ -62,24 +58,15 @@ static void count_cell(troupe_stats_t *stats, const troupe_actor_t *cell)
     stats->actors++;
 }
 
-static void count_cells(troupe_stats_t *stats, trp_dispatcher_t *d)
-{
-    trp_slot_t *entry = NULL;
-    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
-        if (entry->actor != NULL) {
-            count_cell(stats, entry->actor);
-        }
-    }
-}
-
 /* What lies in the channels towards this dispatcher, and in its own outboxes. */
 static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
+    trp_runtime_t *runtime = d->runtime;
+    uint32_t len =
+        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
         uint32_t ready = channel == NULL ? 0 : trp_channel_poll(channel);
         for (uint32_t i = 0; i < ready; i++) {
             const trp_message_t *message = trp_channel_peek(channel, i);
@@ -89,35 +76,81 @@ static void count_channels(troupe_stats_t *stats, trp_dispatcher_t *d)
         }
     }
     for (uint32_t to = 0; to < runtime->len; to++) {
-        if (d->channel_set.out[to] != NULL) {
-            count_list(stats, d->channel_set.out[to]->outbox_head);
+        if (trp_core(d)->channel_set.out[to] != NULL) {
+            count_list(stats, trp_core(d)->channel_set.out[to]->outbox_head);
         }
     }
 }
 
-void trp_flow_add(troupe_flow_t *sum, const trp_flow_t *flow)
+void trp_balance_sum(const trp_counters_t *counters, troupe_flow_t *sum)
 {
-    sum->made += flow->made;
-    sum->received += flow->received;
-    sum->taken += flow->taken;
+    sum->made += counters->made;
+    sum->received += counters->received;
+    sum->taken += counters->taken;
     for (uint32_t i = 0; i < TROUPE_DROP_LEN; i++) {
-        sum->dropped[i] += flow->dropped[i];
+        sum->dropped[i] += counters->dropped[i];
+    }
+}
+
+void trp_balance_sum_shared(const trp_shared_counters_t *shared, troupe_flow_t *user,
+                            troupe_flow_t *system)
+{
+    troupe_flow_t *sums[] = {user, system};
+    for (size_t kind = 0; kind < 2; kind++) {
+        const _Atomic uint64_t *counters = shared->counters[kind];
+        sums[kind]->made += atomic_load(&counters[TRP_SHARED_MADE]);
+        sums[kind]->received += atomic_load(&counters[TRP_SHARED_RECEIVED]);
+        sums[kind]->taken += atomic_load(&counters[TRP_SHARED_TAKEN]);
+        sums[kind]->handed_over += atomic_load(&counters[TRP_SHARED_HANDED_OVER]);
+        for (uint32_t i = 0; i < TROUPE_DROP_LEN; i++) {
+            sums[kind]->dropped[i] += atomic_load(&counters[i]);
+        }
     }
 }
 
 static void count_dispatcher(troupe_stats_t *stats, trp_dispatcher_t *d)
 {
-    trp_flow_add(&stats->user, &d->user);
-    trp_flow_add(&stats->system, &d->system);
-    count_cells(stats, d);
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_balance_sum(trp_balance_of(d, TRP_USER), &stats->user);
+    trp_balance_sum(trp_balance_of(d, TRP_SYSTEM), &stats->system);
+    troupe_actor_t *cell = NULL;
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        count_cell(stats, cell);
+    }
     count_channels(stats, d);
     stats->user.in_flight += d->kept;
     trp_early_mail_count(d, &stats->user.in_flight, &stats->system.in_flight);
-    stats->spawned += d->spawned;
-    stats->asks += d->asks.len;
-    stats->timers += trp_wheel_len(&d->wheel) - (d->flow.is_checking_channels ? 1 : 0);
-    stats->parked += d->parked;
-    stats->wakeups += atomic_load_explicit(&d->channel_set.waker.wakeups, memory_order_relaxed);
+    stats->spawned += core->spawned;
+    stats->asks += core->asks.len;
+    stats->timers += trp_wheel_len(&core->wheel) - (core->flow.is_checking_channels ? 1 : 0);
+    stats->parked += core->parked;
+    stats->wakeups += atomic_load_explicit(&core->channel_set.waker.wakeups, memory_order_relaxed);
+}
+
+trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d)
+{
+    trp_runtime_core_t *core = trp_runtime_core(d->runtime);
+    uint64_t waiting =
+        d->backlog / TRP_MESSAGE_WEIGHT + !trp_injector_is_empty(&trp_core(d)->injector);
+    for (uint32_t from = 0; from < atomic_load(&core->channel_sets_len); from++) {
+        trp_channel_t *channel = __atomic_load_n(&core->channels[from][d->index], __ATOMIC_ACQUIRE);
+        waiting += channel != NULL ? trp_channel_poll(channel) : 0;
+    }
+    return (trp_dispatcher_stats_t){waiting, trp_core(d)->parked, trp_core(d)->spawned};
+}
+
+uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d)
+{
+    uint64_t word = atomic_load_explicit(&trp_core(d)->work_clock, memory_order_relaxed);
+    return word % 2 == 0 ? word / 2 : trp_clock_now() - word / 2;
+}
+
+/* Relaxed: an id that is a turn late is a sample like any other. */
+uint64_t trp_dispatcher_sample(const trp_dispatcher_t *d)
+{
+    uint64_t turn = atomic_load_explicit(&trp_core(d)->slices.turn, memory_order_relaxed);
+    const _Atomic uint64_t *id = &trp_core(d)->slices.ids[turn / 2 % TRP_TIME_SLICES_KEPT];
+    return turn % 2 == 1 ? atomic_load_explicit(id, memory_order_relaxed) : 0;
 }
 
 /* ---- asking the dispatchers ------------------------------------------------------------------ */
@@ -127,21 +160,18 @@ static void stats_visit(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
     count_dispatcher(&((stats_gather_t *)gather)->sum, d);
 }
 
-void trp_flow_add_external(trp_runtime_t *runtime, troupe_flow_t *user, troupe_flow_t *system)
+void trp_balance_sum_external(trp_runtime_t *runtime, troupe_flow_t *user, troupe_flow_t *system)
 {
-    uint64_t refused = atomic_load_explicit(&runtime->external_refused, memory_order_relaxed);
-    user->made += refused + atomic_load_explicit(&runtime->external_made, memory_order_relaxed);
-    user->dropped[TROUPE_DROP_OVERLOAD] += refused;
-    system->made += atomic_load_explicit(&runtime->external_made_system, memory_order_relaxed);
+    trp_balance_sum_shared(&trp_runtime_core(runtime)->external, user, system);
 }
 
 /* What belongs to no dispatcher. */
 static troupe_err_t add_external(trp_runtime_t *runtime, uint64_t deadline_ns,
                                  troupe_stats_t *stats)
 {
-    trp_flow_add_external(runtime, &stats->user, &stats->system);
-    stats->pool_bytes = atomic_load_explicit(&runtime->depot.used, memory_order_relaxed);
-    stats->pool_kept_bytes = trp_depot_kept(&runtime->depot);
+    trp_balance_sum_external(runtime, &stats->user, &stats->system);
+    stats->pool_bytes = trp_depot_used(runtime->depot);
+    stats->pool_kept_bytes = trp_depot_kept(runtime->depot);
     stats->dispatchers = runtime->len;
     const trp_remote_port_t *remote = &runtime->remote;
     return remote->account == NULL

@@ -5,8 +5,7 @@
 
 #include <troupe/cluster.h>
 
-#include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "cluster/driver.h"
 #include "cluster/driver_state.h"
 

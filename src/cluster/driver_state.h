@@ -12,7 +12,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/log.h"
 #include "cluster/driver.h"
 #include "cluster/event_log.h"

@@ -8,8 +8,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
-
 #define EVENT_LOG_GATHER_MS 250
 #define EVENT_LOG_UID_SIZE sizeof(",0123456789abcdef")
 

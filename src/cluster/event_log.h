@@ -14,7 +14,7 @@
 
 #include <troupe/cluster.h>
 
-#include "actor/scheduler/alarm.h"
+#include "actor/api/dispatcher.h"
 #include "base/log.h"
 
 #define TRP_EVENT_LOG_LISTS_SIZE (TRP_LOG_TEXT_SIZE_MAX - 128) /* Of both lists together. */

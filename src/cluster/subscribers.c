@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "cluster/driver_state.h"

@@ -7,8 +7,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/runtime.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/random.h"

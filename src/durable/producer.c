@@ -12,8 +12,7 @@
 
 #include "durable/producer.h"
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"

@@ -7,7 +7,7 @@
  *           <-- FETCH with -       <-- verdicts ---
  *               verdicts */
 
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/clock.h"
 #include "base/sized.h"
 #include "durable/client.h"

@@ -3,6 +3,7 @@
 
 #include "entity/entities.h"
 
+#include "actor/api/balance.h"
 #include "base/latch.h"
 #include "base/memory.h"
 #include "base/sized.h"

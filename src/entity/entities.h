@@ -11,7 +11,7 @@
 #include <troupe/cluster.h>
 #include <troupe/node.h>
 
-#include "actor/runtime.h"
+#include "actor/api/dispatcher.h"
 
 typedef struct trp_entities trp_entities_t;
 typedef struct trp_link trp_link_t;

@@ -13,7 +13,7 @@
 #ifndef TROUPE_ENTITY_LOCAL_H
 #define TROUPE_ENTITY_LOCAL_H
 
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/actor.h"
 #include "base/map.h"
 #include "entity/state.h"
 

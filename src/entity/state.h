@@ -17,7 +17,6 @@
 
 #include <troupe/cluster.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "cluster/membership/quorum.h"
 #include "entity/fence/writer.h"
 #include "entity/wire.h"

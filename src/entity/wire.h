@@ -15,7 +15,7 @@
 #ifndef TROUPE_ENTITY_WIRE_H
 #define TROUPE_ENTITY_WIRE_H
 
-#include "actor/memory/message.h"
+#include "actor/api/message.h"
 #include "base/buf.h"
 #include "base/bytes.h"
 #include "entity/shards.h"

@@ -102,7 +102,7 @@ static troupe_err_t hub_create(trp_runtime_t *runtime, const troupe_hub_options_
     }
     memset(hub, 0, size);
     hub_init(hub, runtime, options, seed);
-    trp_node_cleanups_add(&runtime->cleanups, &hub->ward);
+    trp_runtime_add_cleanup(runtime, &hub->ward);
     *ret_hub = hub;
     return troupe_port_open(runtime->node, &hub->port);
 }
@@ -296,7 +296,7 @@ static troupe_err_t listen_guard(troupe_hub_t *hub, troupe_websocket_options_t *
         return TROUPE_ENOMEM;
     }
     paths->ward.destroy = paths_destroy;
-    trp_node_cleanups_add(&hub->runtime->cleanups, &paths->ward);
+    trp_runtime_add_cleanup(hub->runtime, &paths->ward);
     for (size_t i = 0; i < websocket->route_len; i++) {
         paths->routes[i] = websocket->routes[i];
         paths->routes[i].is_guarded = hub->options.authenticate != NULL;

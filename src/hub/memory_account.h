@@ -13,7 +13,7 @@
 static inline void *trp_hub_charge(const troupe_hub_t *hub, size_t size)
 {
     void *block = trp_alloc(size);
-    if (block != NULL && !trp_depot_charge(&hub->runtime->depot, size, false)) {
+    if (block != NULL && !trp_depot_charge(hub->runtime->depot, size, false)) {
         trp_free(block);
         return NULL;
     }
@@ -23,7 +23,7 @@ static inline void *trp_hub_charge(const troupe_hub_t *hub, size_t size)
 static inline void trp_hub_discharge(const troupe_hub_t *hub, void *block, size_t size)
 {
     trp_free(block);
-    trp_depot_discharge(&hub->runtime->depot, size);
+    trp_depot_discharge(hub->runtime->depot, size);
 }
 
 #endif

@@ -3,8 +3,8 @@
 
 #include "node/drain.h"
 
-#include "actor/scatter_gather.h"
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/balance.h"
+#include "actor/api/stats.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "net/link/topic_hooks.h"
@@ -34,28 +34,23 @@ typedef struct drain_gather {
 
 static void drain_visit_mail(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     drain_look_t *look = &((drain_gather_t *)gather)->look;
     look->undelivered += trp_link_undelivered(d);
     if (d->index == trp_runtime_system_index(runtime)) {
         return;
     }
-    look->waiting +=
-        d->backlog / TRP_MESSAGE_WEIGHT + (trp_injector_is_empty(&d->injector) ? 0 : 1);
-    for (uint32_t from = 0; from < atomic_load(&runtime->channel_sets_len); from++) {
-        trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
-        look->waiting += channel != NULL ? trp_channel_poll(channel) : 0;
-    }
-    look->taken += d->user.taken;
-    look->received += d->user.received;
-    look->parked += d->parked;
-    look->is_running = look->is_running || d->run_first != NULL;
+    const trp_dispatcher_stats_t stats = trp_dispatcher_stats(d);
+    look->waiting += stats.waiting;
+    look->taken += trp_balance_of(d, TRP_USER)->taken;
+    look->received += trp_balance_of(d, TRP_USER)->received;
+    look->parked += stats.parked;
+    look->is_running = look->is_running || trp_dispatcher_has_runnable(d);
 }
 
 static void drain_visit_registry(trp_scatter_gather_t *gather, trp_dispatcher_t *d)
 {
-    if (d->index == trp_runtime_system_index(d->channel_set.runtime)) {
+    if (d->index == trp_runtime_system_index(d->runtime)) {
         ((drain_gather_t *)gather)->is_withdrawn = trp_pubsub_withdraw(d);
     }
 }

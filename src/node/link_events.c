@@ -6,7 +6,7 @@
 
 #include "node/link_events.h"
 
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/clock.h"
 #include "base/text.h"
 #include "node/node_private.h"

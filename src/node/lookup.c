@@ -7,10 +7,7 @@
 
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/deliver.h"
-#include "actor/lifecycle/names.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/bytes.h"
 #include "base/memory.h"
@@ -106,7 +103,10 @@ static troupe_err_t lookup_resolve(trp_node_t *node, trp_view_t path, uint64_t *
     }
     memcpy(text, path.size > 0 ? (const char *)path.data : "", path.size);
     text[path.size] = '\0';
-    return trp_names_resolve(&node->base.runtime->names, text, ret_id);
+    troupe_ref_t ref = troupe_ref_none();
+    troupe_err_t err = troupe_node_lookup(&node->base, text, &ref);
+    *ret_id = ref.id;
+    return err;
 }
 
 static void lookup_serve(trp_node_t *node, uint64_t uid, const trp_lookup_message_t *request)
@@ -142,7 +142,7 @@ static void lookup_on_service(void *context, trp_dispatcher_t *d, uint64_t uid, 
     in.data = &found;
     in.size = sizeof(found);
     in.type = node->lookup_type.id;
-    in.origin = TRP_ORIGIN_MADE;
+    in.origin = TRP_MADE;
     trp_deliver_user(d, &in);
 }
 

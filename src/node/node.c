@@ -285,7 +285,7 @@ troupe_err_t troupe_node_start(troupe_node_t *public_node)
     }
     TRP_LOG(&node->log, TROUPE_LOG_NODE, TROUPE_LOG_INFO, "node.start", "uid=%016llx cluster=%s",
             (unsigned long long)node->uid, node->settings.values.node.cluster_name);
-    sigset_t *signals = trp_runtime_signals(node->base.runtime);
+    sigset_t *signals = &node->base.runtime->program_signals;
     trp_signals_block(signals);
     err = node_start_rooms(node);
     node_restore_signals(signals);

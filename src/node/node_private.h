@@ -19,7 +19,6 @@
 
 #include <troupe/node.h>
 
-#include "actor/runtime.h"
 #include "base/log.h"
 #include "entity/entities.h"
 #include "net/gateway/gateway.h"

@@ -12,7 +12,6 @@
 #include <troupe/endpoint.h>
 #include <troupe/protocol.h>
 
-#include "actor/scheduler/groups.h"
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"

@@ -58,9 +58,8 @@ static void eviction_on_forget(trp_dispatcher_t *d, void *payload, size_t size)
         (void)trp_route_cache_forget(&shard->cache, eviction->batch.names[i].id,
                                      eviction->batch.names[i].generation);
     }
-    for (uint32_t i = 0; i < d->channel_set.runtime->len; i++) {
-        trp_channel_t *channel = d->channel_set.out[i];
-        if (i == d->index || trp_channel_has_passed(channel, trp_channel_next(channel) - 1)) {
+    for (uint32_t i = 0; i < d->runtime->len; i++) {
+        if (i == d->index || trp_dispatcher_is_flushed(d, i)) {
             continue;
         }
         atomic_fetch_add(&eviction->refs, 1);

@@ -107,9 +107,8 @@ static troupe_err_t pubsub_hook(trp_pubsub_t *pubsub)
         err = trp_runtime_add_hook(pubsub->runtime, &hook);
     }
     if (err == TROUPE_OK) {
-        trp_runtime_set_topic_fn(pubsub->runtime, trp_incoming_topic_fn, pubsub);
-        pubsub->runtime->ended_fn = trp_pubsub_shard_ended_fn;
-        pubsub->runtime->is_lossy_fn = trp_incoming_is_lossy_fn;
+        pubsub->runtime->topics = (trp_topic_hooks_t){
+            pubsub, trp_incoming_topic_fn, trp_pubsub_shard_ended_fn, trp_incoming_is_lossy_fn};
     }
     return err;
 }

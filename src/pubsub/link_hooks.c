@@ -119,8 +119,7 @@ static void pubsub_hooks_drop(trp_dispatcher_t *d, const trp_link_topic_in_t *in
         trp_route_cache_resolve_any(&shard->cache, in->topic, &topic) == TROUPE_OK) {
         trp_publish_drop(shard, topic->name, &what, reason);
     } else {
-        d->user.made++;
-        trp_dispatcher_drop(d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+        trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), in->sender, in->type);
     }
 }
 
@@ -143,8 +142,7 @@ static bool pubsub_hooks_refuse(trp_pubsub_shard_t *shard, const trp_link_topic_
                                 troupe_drop_t reason)
 {
     if (in->is_first) {
-        shard->d->user.received++;
-        trp_dispatcher_drop(shard->d, reason, troupe_ref_none(), in->sender, in->type, NULL);
+        trp_drop_new(shard->d, TRP_RECEIVED, reason, troupe_ref_none(), in->sender, in->type);
         return true;
     }
     if (reason != TROUPE_DROP_OVERLOAD && reason != TROUPE_DROP_NO_MEMORY) {
@@ -179,8 +177,8 @@ static troupe_err_t pubsub_hooks_body(trp_pubsub_shard_t *shard, const trp_link_
     if (in->shared != NULL && (headers.size == 0 || in->shared->is_object)) {
         ret_what->shared = trp_body_ref(in->shared);
     } else if (headers.size > 0 || in->body.size > TRP_PUBLISH_INLINE_MAX) {
-        ret_what->shared = trp_publish_headers_body_copy(&shard->d->channel_set.runtime->depot,
-                                                         in->type, in->body, headers);
+        ret_what->shared =
+            trp_publish_headers_body_copy(shard->d->runtime->depot, in->type, in->body, headers);
         return ret_what->shared != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
     }
     return TROUPE_OK;
@@ -259,8 +257,8 @@ static bool pubsub_hooks_deliver(void *context, trp_dispatcher_t *d, const trp_l
         return pubsub_hooks_refuse(shard, in, TROUPE_DROP_OVERLOAD);
     }
     if (in->is_first) {
-        d->user.received++;
-        d->user.taken++;
+        trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+        trp_balance_take(d, TRP_USER);
     }
     bool is_seen = pubsub_hooks_expand(shard, in, &what, keys);
     if (what.shared != NULL) {

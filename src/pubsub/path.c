@@ -6,8 +6,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/sized.h"
 #include "pubsub/publish/fanout.h"
@@ -90,7 +89,7 @@ static void path_go(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
 static troupe_err_t path_large(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic,
                                trp_publication_t *what, const path_send_t *send)
 {
-    trp_body_t *body = trp_body_new(&shard->d->channel_set.runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_new(shard->d->runtime->depot, what->size, false);
     if (body == NULL) {
         trp_events_overload(shard->d);
         return TROUPE_EOVERLOAD;

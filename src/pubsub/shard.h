@@ -13,9 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/top_keys.h"
 #include "net/link/link.h"
 #include "pubsub/publish/route_cache.h"

@@ -16,7 +16,6 @@
 #include <troupe/node.h>
 #include <troupe/service.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "net/link/send/external_outbox.h"

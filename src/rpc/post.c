@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "net/link/send/external_outbox.h"

@@ -14,7 +14,7 @@
 #include <sys/mman.h>
 #include <ucontext.h>
 
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "rpc/pending/table.h"

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include <troupe/contract.h>
 #include <troupe/protocol.h>
 
 #include "kinds.troupe.h"

@@ -88,8 +88,10 @@ static void fuzz_mask(void *context, uint32_t topic, uint32_t group, uint8_t rou
 static bool fuzz_deliver(void *context, trp_dispatcher_t *d, const trp_link_topic_in_t *in)
 {
     (void)context;
-    d->user.received += in->is_first;
-    d->user.taken += in->is_first;
+    if (in->is_first) {
+        trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+        trp_balance_take(d, TRP_USER);
+    }
     return true;
 }
 
@@ -132,7 +134,7 @@ static void fuzz_open(void)
     must(trp_link_service_register(fuzzed, TRP_SERVICE_TEST, 0, fuzz_on_service, NULL) ==
          TROUPE_OK);
     must(trp_runtime_start(runtime) == TROUPE_OK);
-    must(trp_channel_set_open(&fuzzed->channel_set, runtime) == TROUPE_OK);
+    must(trp_channel_set_open(&fuzzed->channel_set, &fuzzed->pool, runtime) == TROUPE_OK);
     fuzzed->has_channel_set = true;
     fuzzed->work_queue.waker = &fuzzed->channel_set.waker;
     fuzz_open_router();
@@ -255,7 +257,7 @@ static void fuzz_send(size_t size, uint8_t lane)
 static void fuzz_send_bulk(size_t size)
 {
     trp_bulk_out_t *out = trp_alloc(sizeof(*out));
-    trp_body_t *body = trp_body_new(&runtime->depot, size + 1, false);
+    trp_body_t *body = trp_body_new(runtime->depot, size + 1, false);
     must(out != NULL && body != NULL);
     uint64_t id = atomic_fetch_add(&peer->bulk_next, 1);
     *out = (trp_bulk_out_t){{NULL, TRP_WORK_ITEM_BULK}, NULL, trp_peer_ref(peer), body, id, 0};

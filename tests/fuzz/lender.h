@@ -7,6 +7,7 @@
 #ifndef TROUPE_TESTS_FUZZ_LENDER_H
 #define TROUPE_TESTS_FUZZ_LENDER_H
 
+#include "actor/memory/pool.h"
 #include "base/assert.h"
 #include "net/gateway/websocket/deflate.h"
 

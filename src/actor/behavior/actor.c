@@ -5,11 +5,9 @@
 
 #include <troupe/actor.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/clock.h"
 #include "base/memory.h"
 
@@ -50,7 +48,7 @@ size_t troupe_children(const troupe_actor_t *self, troupe_ref_t *ret_refs, size_
 
 troupe_node_t *troupe_actor_node(const troupe_actor_t *self)
 {
-    return self->dispatcher->channel_set.runtime->node;
+    return self->dispatcher->runtime->node;
 }
 
 uint32_t troupe_dispatcher(const troupe_actor_t *self)
@@ -70,7 +68,7 @@ troupe_err_t troupe_lookup(troupe_actor_t *self, const char *path, troupe_ref_t 
     }
     trp_dispatcher_t *d = self->dispatcher;
     uint64_t id = 0;
-    troupe_err_t err = trp_names_resolve(&d->channel_set.runtime->names, path, &id);
+    troupe_err_t err = trp_names_resolve(&trp_runtime_core(d->runtime)->names, path, &id);
     if (err == TROUPE_OK) {
         *ret_ref = trp_dispatcher_ref(d, id);
     }

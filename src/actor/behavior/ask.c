@@ -9,7 +9,6 @@
 #include "actor/delivery/mailbox.h"
 #include "actor/delivery/send.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 
@@ -21,18 +20,18 @@ static trp_ask_t *ask_of_link(trp_node_link_t *link)
 /* Takes an ask out of everything and makes its id stale. */
 static void ask_end(trp_dispatcher_t *d, trp_ask_t *ask)
 {
-    trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
+    trp_wheel_cancel(&trp_core(d)->wheel, &ask->alarm.timer);
     trp_list_remove(&ask->owner_link);
-    trp_ask_table_put(&d->asks, ask);
+    trp_ask_table_put(&trp_core(d)->asks, ask);
 }
 
 /* ---- answers come in ------------------------------------------------------------------------- */
 
 static void ask_answered(trp_dispatcher_t *d, trp_ask_t *ask, trp_message_t *message)
 {
-    trp_wheel_cancel(&d->wheel, &ask->alarm.timer);
+    trp_wheel_cancel(&trp_core(d)->wheel, &ask->alarm.timer);
     ask->is_answered = true;
-    trp_ask_table_warm_later(&d->asks, ask);
+    trp_ask_table_warm_later(&trp_core(d)->asks, ask);
     troupe_actor_t *owner = ask->owner;
     __builtin_prefetch(&owner->urgent); /* What its activation will need. */
     __builtin_prefetch(owner->state);
@@ -52,12 +51,12 @@ static void failure_make(trp_message_t *message, uint64_t ask_id, troupe_err_t e
 /* Puts a failure into the asker's mailbox. Without memory the time-out tries again a tick later. */
 static void ask_failed(trp_dispatcher_t *d, trp_ask_t *ask, troupe_err_t error)
 {
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, 0, true);
+    trp_message_t *message = trp_message_take(&d->pool, 0, 0, true);
     if (message == NULL) {
         trp_alarm_set(d, &ask->alarm, d->now + TRP_NS_PER_MS);
         return;
     }
-    d->system.made++;
+    trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
     failure_make(message, ask->id, error);
     ask_answered(d, ask, message);
 }
@@ -73,7 +72,7 @@ static void ask_timed_out(trp_dispatcher_t *d, trp_alarm_t *alarm)
 /* Nodes of earlier versions don't: there the first refusal ends the ask. */
 static bool asker_counts_copies(trp_dispatcher_t *d, troupe_ref_t asker)
 {
-    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    const trp_remote_port_t *port = &d->runtime->remote;
     return asker.node == d->uid ||
            (port->counts_copies != NULL && port->counts_copies(port->context, d, asker.node));
 }
@@ -134,7 +133,7 @@ void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
 {
     uint64_t marks = message->target & TRP_ASK_MARKS;
     message->target -= marks;
-    trp_ask_t *ask = trp_ask_table_find(&d->asks, message->target);
+    trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, message->target);
     if (ask == NULL || ask->is_answered) {
         trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
         return;
@@ -146,8 +145,8 @@ void trp_ask_reply_deliver(trp_dispatcher_t *d, trp_message_t *message)
             return;
         }
         if (ask_goes_on(ask, message, marks)) {
-            d->system.taken++;
-            trp_message_free(&d->channel_set.pool, message);
+            trp_balance_take(d, TRP_SYSTEM);
+            trp_message_free(&d->pool, message);
             return;
         }
         failure_unpack(message);
@@ -170,20 +169,20 @@ void trp_ask_reply_fail(trp_dispatcher_t *d, troupe_ref_t asker, troupe_err_t er
 
 troupe_err_t trp_ask_reply_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    trp_ask_t *ask = trp_ask_table_find(&d->asks, message->target);
+    trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, message->target);
     bool is_failure = (message->flags & TRP_MESSAGE_FAILED) != 0;
     if (ask == NULL) { /* The asker restarted since. */
-        trp_dispatcher_flow(d, is_failure)->dropped[TROUPE_DROP_LATE_REPLY]++;
+        trp_balance_drop(d, is_failure, TROUPE_DROP_LATE_REPLY);
         return TROUPE_OK;
     }
     TRP_ASSERT(ask->owner == cell);
     troupe_reply_fn on_reply = ask->on_reply;
     void *context = ask->context;
-    trp_ask_table_warm_later(&d->asks, ask);
+    trp_ask_table_warm_later(&trp_core(d)->asks, ask);
     if (TRP_LIKELY(ask->kind != TRP_ASK_SURVEY) || is_failure) {
         ask_end(d, ask);
     }
-    trp_dispatcher_flow(d, is_failure)->taken++;
+    trp_balance_take(d, is_failure);
     troupe_reply_t reply;
     if (TRP_UNLIKELY(is_failure)) {
         reply = (troupe_reply_t){.error = (troupe_err_t)message->size};
@@ -215,8 +214,8 @@ void trp_asks_cancel(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
 {
-    for (uint32_t i = 0; i < d->asks.fresh; i++) {
-        trp_ask_t *ask = trp_ask_table_at(&d->asks, i);
+    for (uint32_t i = 0; i < trp_core(d)->asks.fresh; i++) {
+        trp_ask_t *ask = trp_ask_table_at(&trp_core(d)->asks, i);
         if (ask->owner != NULL && !ask->is_answered && ask->target_node == node) {
             ask_failed(d, ask, reason);
         }
@@ -225,8 +224,8 @@ void trp_asks_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
 
 bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on_abandon)
 {
-    for (uint32_t i = 0; i < d->asks.fresh; i++) {
-        const trp_ask_t *ask = trp_ask_table_at(&d->asks, i);
+    for (uint32_t i = 0; i < trp_core(d)->asks.fresh; i++) {
+        const trp_ask_t *ask = trp_ask_table_at(&trp_core(d)->asks, i);
         if (ask->owner != NULL && !ask->is_answered && ask->target_node == node &&
             ask->on_abandon == on_abandon) {
             return true;
@@ -247,7 +246,7 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
     if ((self->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_ESTOPPED;
     }
-    trp_ask_t *ask = trp_ask_table_take(&d->asks);
+    trp_ask_t *ask = trp_ask_table_take(&trp_core(d)->asks);
     if (ask == NULL) {
         return TROUPE_EFULL;
     }
@@ -261,11 +260,11 @@ static troupe_err_t ask_take(trp_dispatcher_t *d, troupe_actor_t *self, uint64_t
 /* The asks of one round mostly have the same. */
 static void ask_set_deadline(trp_dispatcher_t *d, trp_ask_t *ask, uint64_t deadline_ns)
 {
-    trp_ask_t *last = trp_ask_table_last(&d->asks);
+    trp_ask_t *last = trp_ask_table_last(&trp_core(d)->asks);
     ask->alarm.fn = ask_timed_out;
     if (TRP_LIKELY(last != NULL && last->alarm.timer.deadline_ns == deadline_ns &&
                    trp_wheel_is_armed(&last->alarm.timer))) {
-        trp_wheel_add_behind(&d->wheel, &ask->alarm.timer, &last->alarm.timer);
+        trp_wheel_add_behind(&trp_core(d)->wheel, &ask->alarm.timer, &last->alarm.timer);
     } else {
         trp_alarm_set(d, &ask->alarm, deadline_ns);
     }
@@ -286,7 +285,7 @@ troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_
     ask->on_reply = on_reply;
     ask->context = context;
     ask_set_deadline(d, ask, trp_dispatcher_now(d) + timeout_ms * TRP_NS_PER_MS);
-    trp_ask_table_trail(&d->asks, ask, trp_pool_peek(&d->channel_set.pool, 0));
+    trp_ask_table_trail(&trp_core(d)->asks, ask, trp_pool_peek(&d->pool, 0));
     *ret_id = ask->id;
     return TROUPE_OK;
 }
@@ -322,7 +321,7 @@ uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon)
 
 TRP_NOINLINE void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id)
 {
-    trp_ask_t *ask = trp_ask_table_find(&d->asks, id);
+    trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id);
     if (ask != NULL) {
         ask_end(d, ask);
     }
@@ -355,8 +354,35 @@ troupe_err_t troupe_reply_error(troupe_actor_t *self, troupe_err_t error)
                                     .data = &error,
                                     .size = sizeof(error),
                                     .is_system = true};
-        return self->dispatcher->channel_set.runtime->entities.defer(self->dispatcher, &out);
+        return self->dispatcher->runtime->entities.defer(self->dispatcher, &out);
     }
     trp_ask_reply_fail(self->dispatcher, asker, error);
     return TROUPE_OK;
+}
+
+void trp_ask_set_request(trp_dispatcher_t *d, uint64_t id, uint32_t copies, bool takes_many)
+{
+    trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id);
+    ask->copies = copies;
+    ask->kind = takes_many ? TRP_ASK_SURVEY : TRP_ASK_REQUEST;
+}
+
+void trp_ask_set_node(trp_dispatcher_t *d, uint64_t id, uint64_t node)
+{
+    trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id);
+    if (ask != NULL) {
+        ask->target_node = node;
+    }
+}
+
+void *trp_ask_context(trp_dispatcher_t *d, uint64_t id)
+{
+    const trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id);
+    return ask != NULL ? ask->context : NULL;
+}
+
+const troupe_actor_t *trp_ask_owner(trp_dispatcher_t *d, uint64_t id)
+{
+    const trp_ask_t *ask = trp_ask_table_find(&trp_core(d)->asks, id & ~TRP_ASK_MARKS);
+    return ask != NULL ? ask->owner : NULL;
 }

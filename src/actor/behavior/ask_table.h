@@ -25,21 +25,14 @@
 
 #include <troupe/ask.h>
 
-#include "actor/memory/message.h"
-#include "actor/scheduler/alarm.h"
+#include "actor/api/send.h"
 #include "base/list.h"
 
 #define TRP_ASK_CHUNK_BITS 14u /* A huge page. */
 #define TRP_ASK_CHUNK_LEN (1u << TRP_ASK_CHUNK_BITS)
 #define TRP_ASK_TABLE_MAX (1u << 20) /* Waiting at once on one dispatcher. */
 #define TRP_ASK_CHUNKS (TRP_ASK_TABLE_MAX / TRP_ASK_CHUNK_LEN)
-#define TRP_ASK_LATER 8u                 /* So many asks after another comes its later one. */
-#define TRP_ASK_COPY (UINT64_C(1) << 53) /* Bits of an id: the question is one of several copies, */
-#define TRP_ASK_AGAIN (UINT64_C(1) << 54) /* and was copied once more on its way. */
-#define TRP_ASK_MARKS (TRP_ASK_COPY | TRP_ASK_AGAIN)
-
-/* Ends what an ask's context stands for, when its actor stops or restarts and there is no reply any more. */
-typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
+#define TRP_ASK_LATER 8u /* So many asks after another comes its later one. */
 
 typedef enum trp_ask_kind {
     TRP_ASK_PLAIN,
@@ -124,11 +117,6 @@ static TRP_ALWAYS_INLINE void trp_ask_table_warm_later(trp_ask_table_t *asks, co
         __builtin_prefetch(ask->later_owner);
         trp_prefetch_some(ask->later_question);
     }
-}
-
-static inline bool trp_id_is_ask(uint64_t id)
-{
-    return (trp_id_slot(id) & TRP_SLOT_ASK) != 0;
 }
 
 /* The ask of that id; NULL when it has ended. */

@@ -3,10 +3,8 @@
 
 #include "actor/behavior/hold.h"
 
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/clock.h"
 
 static void hold_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
@@ -29,7 +27,7 @@ troupe_err_t troupe_hold(troupe_actor_t *self, uint32_t timeout_ms)
     if ((self->flags & TRP_CELL_HELD) != 0) {
         return TROUPE_EBUSY;
     }
-    if ((self->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
+    if ((self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
         return TROUPE_ESTOPPED;
     }
     uint64_t hold_ms = timeout_ms == 0 ? TRP_HOLD_MS_DEFAULT : timeout_ms;

@@ -3,6 +3,7 @@
 
 #include "actor/behavior/mailbox_depth.h"
 
+#include "actor/api/actor.h"
 #include "base/memory.h"
 
 void trp_mailbox_depths_fini(trp_mailbox_depths_t *gauges)

@@ -15,7 +15,6 @@
 #include <stdatomic.h>
 #include <stdint.h>
 
-#include "actor/memory/cell.h"
 #include "actor/memory/slot_table.h"
 
 typedef _Atomic uint32_t trp_mailbox_depth_t;

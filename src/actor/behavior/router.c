@@ -13,10 +13,8 @@
 #include <string.h>
 
 #include "actor/behavior/ask_reply.h"
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/send.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
@@ -69,7 +67,7 @@ static size_t router_find(const router_t *router, troupe_ref_t routee)
 static bool routee_is_beside(const trp_dispatcher_t *d, troupe_ref_t routee)
 {
     uint32_t index = trp_id_dispatcher(routee.id);
-    return routee.node == d->uid && index != d->index && index < d->channel_set.runtime->len;
+    return routee.node == d->uid && index != d->index && index < d->runtime->len;
 }
 
 /* A routee that isn't there yet. On an error the router is as it was. */
@@ -138,10 +136,10 @@ static uint64_t routee_len(trp_dispatcher_t *d, routee_t *routee)
     if (routee_is_beside(d, routee->ref)) {
         uint32_t index = trp_id_dispatcher(id);
         /* Before the gauge is read: what has arrived is seen there. */
-        if (trp_channel_has_passed(d->channel_set.out[index], routee->last_sent)) {
+        if (trp_channel_has_passed(trp_core(d)->channel_set.out[index], routee->last_sent)) {
             routee->sent = 0;
         }
-        return (uint64_t)trp_mailbox_depth_read(&d->channel_set.runtime->dispatchers[index]->gauges,
+        return (uint64_t)trp_mailbox_depth_read(&trp_core(d->runtime->dispatchers[index])->gauges,
                                                 id) +
                routee->sent;
     }
@@ -174,7 +172,8 @@ static void routee_expect(const trp_dispatcher_t *d, routee_t *routee)
 {
     if (routee_is_beside(d, routee->ref)) {
         routee->sent++;
-        routee->last_sent = trp_channel_next(d->channel_set.out[trp_id_dispatcher(routee->ref.id)]);
+        routee->last_sent =
+            trp_channel_next(trp_core(d)->channel_set.out[trp_id_dispatcher(routee->ref.id)]);
     }
 }
 
@@ -249,12 +248,10 @@ static troupe_err_t router_init(troupe_actor_t *self, void *state, const void *a
  * routees, and forget who was added since. */
 static void order_refuse(troupe_actor_t *self, const troupe_message_t *message, troupe_err_t err)
 {
-    trp_dispatcher_t *d = self->dispatcher;
     troupe_drop_t reason = err == TROUPE_EFULL    ? TROUPE_DROP_MAILBOX_FULL
                            : err == TROUPE_EINVAL ? TROUPE_DROP_BAD_BODY
                                                   : TROUPE_DROP_NO_MEMORY;
-    d->user.taken--;
-    trp_dispatcher_drop(d, reason, troupe_self(self), message->sender, message->type.id, NULL);
+    trp_drop_taken(self, message, reason);
 }
 
 static void router_obey(troupe_actor_t *self, router_t *router, const troupe_message_t *message)

@@ -4,7 +4,6 @@
 #include "actor/behavior/stash.h"
 
 #include "actor/delivery/mailbox.h"
-#include "actor/scheduler/thread_check.h"
 
 void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
 {
@@ -19,7 +18,7 @@ void trp_stash_put(troupe_actor_t *cell, trp_message_t *message)
         extra->stash_tail->next = message;
     }
     extra->stash_tail = message;
-    extra->stash_len++;
+    extra->bounds.stash_len++;
     extra->stash_size += message->size;
 }
 
@@ -31,7 +30,7 @@ trp_message_t *trp_stash_pop(troupe_actor_t *cell)
     }
     trp_message_t *message = extra->stash_head;
     extra->stash_head = message->next;
-    extra->stash_len--;
+    extra->bounds.stash_len--;
     extra->stash_size -= message->size;
     return message;
 }
@@ -44,7 +43,7 @@ void trp_stash_unstash(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     trp_message_t *first = extra->stash_head;
     extra->stash_head = NULL;
-    extra->stash_len = 0;
+    extra->bounds.stash_len = 0;
     extra->stash_size = 0;
     trp_mailbox_prepend(d, cell, first, extra->stash_tail);
     trp_mailbox_kick(d, cell);
@@ -68,9 +67,9 @@ troupe_err_t troupe_stash(troupe_actor_t *self)
         return TROUPE_ENOMEM;
     }
     bool is_bounded = (self->flags & TRP_CELL_BOUNDED) != 0;
-    uint32_t len_max = is_bounded ? extra->mailbox_len_max : TRP_MAILBOX_LEN_MAX;
-    size_t size_max = is_bounded ? extra->mailbox_size_max : TRP_MAILBOX_SIZE_MAX;
-    if (extra->stash_len >= len_max || extra->stash_size >= size_max) {
+    uint32_t len_max = is_bounded ? extra->bounds.len_max : TRP_MAILBOX_LEN_MAX;
+    size_t size_max = is_bounded ? extra->bounds.size_max : TRP_MAILBOX_SIZE_MAX;
+    if (extra->bounds.stash_len >= len_max || extra->stash_size >= size_max) {
         return TROUPE_EFULL;
     }
     d->fate = TRP_FATE_STASH;

@@ -7,11 +7,8 @@
 
 #include <troupe/timer.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/delivery/send.h"
 #include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -57,8 +54,7 @@ static void timer_end(trp_dispatcher_t *d, trp_actor_timer_t *timer)
 
 static trp_message_t *firing_new(trp_dispatcher_t *d, const trp_actor_timer_t *timer)
 {
-    trp_message_t *message =
-        trp_message_take(&d->channel_set.pool, FIRING_WORDS, timer->size, false);
+    trp_message_t *message = trp_message_take(&d->pool, FIRING_WORDS, timer->size, false);
     if (message == NULL) {
         return NULL;
     }
@@ -91,7 +87,7 @@ static void timer_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
     trp_message_t *message = timer->is_queued ? NULL : firing_new(d, timer);
     if (message != NULL) {
         timer->is_queued = true;
-        d->user.made++;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
         /* Not by trp_deliver: a full mailbox must not make a timer go silent for good. */
         trp_mailbox_push(d, timer->cell, message);
         trp_mailbox_kick(d, timer->cell);
@@ -108,7 +104,7 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
 {
     trp_actor_timer_t *timer = timer_find(cell, trp_message_extension(message)[0]);
     if (timer == NULL || timer->turn != trp_message_extension(message)[1]) {
-        d->user.dropped[TROUPE_DROP_TIMER_CANCELLED]++;
+        trp_balance_drop(d, TRP_USER, TROUPE_DROP_TIMER_CANCELLED);
         return TROUPE_OK;
     }
     timer->is_queued = false;
@@ -117,7 +113,7 @@ troupe_err_t trp_timer_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messa
     }
     troupe_message_t view = trp_message_view(d, message);
     d->message = message;
-    d->user.taken++;
+    trp_balance_take(d, TRP_USER);
     return cell->receive(cell, cell->state, &view);
 }
 
@@ -132,7 +128,8 @@ static troupe_err_t timer_check(troupe_actor_t *self, troupe_type_t type, size_t
     if (size > TIMER_SIZE_MAX) {
         return TROUPE_ETOOBIG;
     }
-    return (self->flags & TRP_CELL_STOPPING) != 0 || d->is_ending ? TROUPE_ESTOPPED : TROUPE_OK;
+    return (self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending ? TROUPE_ESTOPPED
+                                                                            : TROUPE_OK;
 }
 
 static troupe_err_t timer_enter(trp_dispatcher_t *d, trp_extra_t *extra, trp_actor_timer_t *timer)
@@ -311,7 +308,7 @@ troupe_err_t troupe_receive_timeout(troupe_actor_t *self, uint64_t timeout_ms)
     if (timeout_ms == 0) {
         return TROUPE_OK;
     }
-    if ((self->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
+    if ((self->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
         return TROUPE_ESTOPPED;
     }
     self->flags |= TRP_CELL_IDLE_TIMER;

@@ -28,8 +28,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/memory/message.h"
-#include "actor/scheduler/parking.h"
+#include "actor/api/threads.h"
 #include "base/attr.h"
 #include "base/tsan.h"
 
@@ -42,7 +41,7 @@
 /* A message takes one place more for each so many bytes of its body: the marks bound bytes, too. */
 #define TRP_CHANNEL_PLACE_SIZE (64u * 1024u)
 
-typedef struct trp_channel {
+struct trp_channel {
     /* Producer's own. */
     uint32_t tail;      /* Where the next message goes. */
     uint32_t published; /* Last value stored to tail_shared. */
@@ -67,7 +66,7 @@ typedef struct trp_channel {
     /* Consumer's own. */
     TRP_ALIGNED(TRP_CACHE_LINE) uint32_t head;
     TRP_ALIGNED(TRP_CACHE_LINE) trp_message_t *ring[TRP_CHANNEL_LEN];
-} trp_channel_t;
+};
 
 /* ---- producer -------------------------------------------------------------------------------- */
 

@@ -8,8 +8,6 @@
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/delivery/system_message.h"
-#include "actor/memory/body.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -50,13 +48,6 @@ void trp_waker_write(trp_waker_t *waker)
 
 /* ---- messages -------------------------------------------------------------------------------- */
 
-TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)
-{
-    trp_body_t *body = NULL;
-    memcpy(&body, trp_message_payload(message), sizeof(body));
-    trp_body_unref(body);
-}
-
 static void channel_set_mark_dirty(trp_channel_set_t *channel_set, uint32_t target_index)
 {
     trp_channel_t *channel = channel_set->out[target_index];
@@ -68,7 +59,7 @@ static void channel_set_mark_dirty(trp_channel_set_t *channel_set, uint32_t targ
 
 static trp_waker_t *channel_set_target(const trp_channel_set_t *channel_set, uint32_t target_index)
 {
-    return &channel_set->runtime->dispatchers[target_index]->channel_set.waker;
+    return &trp_core(channel_set->runtime->dispatchers[target_index])->channel_set.waker;
 }
 
 static void channel_set_publish(trp_channel_set_t *channel_set, uint32_t target_index)
@@ -152,6 +143,13 @@ bool trp_channel_set_publish(trp_channel_set_t *channel_set)
     return is_waiting;
 }
 
+bool trp_channel_set_flush(trp_channel_set_t *channel_set)
+{
+    bool is_waiting = trp_channel_set_publish(channel_set);
+    trp_channel_set_settle(channel_set);
+    return is_waiting;
+}
+
 bool trp_channel_set_wants_room(trp_channel_set_t *channel_set)
 {
     bool has_room = false;
@@ -214,18 +212,6 @@ void trp_task_abandon(trp_dispatcher_t *d, trp_message_t *message)
     }
 }
 
-troupe_err_t trp_channel_set_post(trp_channel_set_t *channel_set, uint32_t target_index,
-                                  trp_task_fn fn, const void *payload, size_t size)
-{
-    trp_message_t *message = trp_task_new(&channel_set->pool, fn, payload, size);
-    if (message == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    message->target = trp_id_make(target_index, TRP_SLOT_DISPATCHER, 0);
-    (void)trp_channel_set_put(channel_set, target_index, message);
-    return TROUPE_OK;
-}
-
 /* ---- channel sets of other threads -------------------------------------------------------------- */
 
 static trp_channel_t *channel_new(void)
@@ -240,20 +226,21 @@ static trp_channel_t *channel_new(void)
 troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     for (uint32_t to = 0; to < runtime->len; to++) {
         if (to == channel_set->index) {
             continue;
         }
         /* A channel stays when its producer goes: what is in it is still delivered. */
-        if (runtime->channels[channel_set->index][to] == NULL) {
+        if (core->channels[channel_set->index][to] == NULL) {
             trp_channel_t *channel = channel_new();
             if (channel == NULL) {
                 return TROUPE_ENOMEM;
             }
             /* Release: pairs with the acquire in the dispatcher's drain. */
-            __atomic_store_n(&runtime->channels[channel_set->index][to], channel, __ATOMIC_RELEASE);
+            __atomic_store_n(&core->channels[channel_set->index][to], channel, __ATOMIC_RELEASE);
         }
-        channel_set->out[to] = runtime->channels[channel_set->index][to];
+        channel_set->out[to] = core->channels[channel_set->index][to];
         channel_set->out[to]->is_dirty = false;
         if (channel_set->out[to]->outbox_len > 0) { /* Left by the one before. */
             channel_set_mark_dirty(channel_set, to);
@@ -265,40 +252,43 @@ troupe_err_t trp_channel_set_connect(trp_channel_set_t *channel_set)
 static troupe_err_t channel_set_register(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     troupe_err_t err = TROUPE_EFULL;
-    pthread_mutex_lock(&runtime->channel_sets_mutex);
+    pthread_mutex_lock(&core->channel_sets_mutex);
     for (uint32_t i = runtime->len; i < TRP_CHANNEL_SETS_MAX && err == TROUPE_EFULL; i++) {
-        if (runtime->channel_sets[i] == NULL) {
-            runtime->channel_sets[i] = channel_set;
+        if (core->channel_sets[i] == NULL) {
+            core->channel_sets[i] = channel_set;
             channel_set->index = i;
             err = trp_channel_set_connect(channel_set);
-            uint32_t seen = atomic_load_explicit(&runtime->channel_sets_len, memory_order_relaxed);
+            uint32_t seen = atomic_load_explicit(&core->channel_sets_len, memory_order_relaxed);
             if (i >= seen) {
                 /* Release: pairs with the acquire in the dispatcher's drain. */
-                atomic_store_explicit(&runtime->channel_sets_len, i + 1, memory_order_release);
+                atomic_store_explicit(&core->channel_sets_len, i + 1, memory_order_release);
             }
         }
     }
-    pthread_mutex_unlock(&runtime->channel_sets_mutex);
+    pthread_mutex_unlock(&core->channel_sets_mutex);
     return err;
 }
 
-troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_runtime_t *runtime)
+troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *pool,
+                                  trp_runtime_t *runtime)
 {
     memset(channel_set, 0, sizeof(*channel_set));
     channel_set->runtime = runtime;
+    channel_set->pool = pool;
     troupe_err_t err = trp_waker_init(&channel_set->waker);
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_pool_open(&channel_set->pool, &runtime->depot);
+    err = trp_pool_open(channel_set->pool, runtime->depot);
     if (err != TROUPE_OK) {
         trp_waker_fini(&channel_set->waker);
         return err;
     }
     err = channel_set_register(channel_set);
     if (err != TROUPE_OK) {
-        trp_pool_close(&channel_set->pool);
+        trp_pool_close(channel_set->pool);
         trp_waker_fini(&channel_set->waker);
     }
     return err;
@@ -322,14 +312,15 @@ static void channel_set_wait_for_room(trp_channel_set_t *channel_set)
 void trp_channel_set_close(trp_channel_set_t *channel_set)
 {
     trp_runtime_t *runtime = channel_set->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     for (uint32_t i = 0; trp_channel_set_flush(channel_set) && i < CLOSE_WAITS_MAX &&
                          atomic_load_explicit(&runtime->is_running, memory_order_acquire);
          i++) {
         channel_set_wait_for_room(channel_set);
     }
-    pthread_mutex_lock(&runtime->channel_sets_mutex);
-    runtime->channel_sets[channel_set->index] = NULL;
-    pthread_mutex_unlock(&runtime->channel_sets_mutex);
-    trp_pool_close(&channel_set->pool);
+    pthread_mutex_lock(&core->channel_sets_mutex);
+    core->channel_sets[channel_set->index] = NULL;
+    pthread_mutex_unlock(&core->channel_sets_mutex);
+    trp_pool_close(channel_set->pool);
     trp_waker_fini(&channel_set->waker);
 }

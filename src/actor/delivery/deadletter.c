@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
+#include "actor/api/stats.h"
 #include "actor/delivery/deliver.h"
 #include "actor/events.h"
 #include "base/assert.h"
@@ -54,19 +54,19 @@ troupe_err_t trp_drop_error(troupe_drop_t reason)
 bool trp_dead_letters_are_told(const trp_dispatcher_t *d)
 {
     return trp_events_wanted(d, TROUPE_EVENT_DEAD_LETTER) ||
-           trp_log_is_on(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO);
+           trp_log_is_on(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO);
 }
 
 void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     if (trp_log_is_on(runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_INFO)) {
         char target[TROUPE_REF_TEXT_SIZE];
         const char *type = trp_types_at(d->types, event->type) == NULL
                                ? "?"
                                : trp_types_at(d->types, event->type)->name;
-        TRP_LOG_LIMITED(runtime->log, &runtime->events->dead_letter_limit, d->now, TROUPE_LOG_ACTOR,
-                        TROUPE_LOG_INFO, "dead_letter",
+        TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->dead_letter_limit, d->now,
+                        TROUPE_LOG_ACTOR, TROUPE_LOG_INFO, "dead_letter",
                         "reason=%s target=%s type=%s text=%s count=%llu",
                         troupe_drop_text((troupe_drop_t)event->reason),
                         troupe_ref_format(event->target, target), type, event->text,
@@ -80,8 +80,7 @@ void trp_dead_letter_tell(trp_dispatcher_t *d, const troupe_event_t *event)
 void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t target,
                          troupe_ref_t sender, uint16_t type, const char *text)
 {
-    TRP_ASSERT(reason < TROUPE_DROP_LEN);
-    d->user.dropped[reason]++;
+    trp_balance_drop(d, TRP_USER, reason);
     if (trp_id_is_ask(sender.id)) {
         trp_ask_reply_fail(d, sender, trp_drop_error(reason));
     }
@@ -107,19 +106,28 @@ void trp_dispatcher_drop(trp_dispatcher_t *d, troupe_drop_t reason, troupe_ref_t
     trp_dead_letter_tell(d, &event);
 }
 
-void trp_dispatcher_drop_system(trp_dispatcher_t *d, troupe_drop_t reason)
+void trp_drop_new(trp_dispatcher_t *d, trp_origin_t origin, troupe_drop_t reason,
+                  troupe_ref_t target, troupe_ref_t sender, uint16_t type)
 {
-    TRP_ASSERT(reason < TROUPE_DROP_LEN);
-    d->system.dropped[reason]++;
+    trp_balance_enter(d, TRP_USER, origin);
+    trp_dispatcher_drop(d, reason, target, sender, type, NULL);
+}
+
+void trp_drop_taken(troupe_actor_t *self, const troupe_message_t *message, troupe_drop_t reason)
+{
+    trp_dispatcher_t *d = self->dispatcher;
+    trp_balance_requeue(d);
+    trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, self->id), message->sender,
+                        message->type.id, NULL);
 }
 
 void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
 {
-    if (d->channel_set.runtime->system.abandon(d, message)) {
+    if (trp_system_abandon(d, message)) {
         return;
     }
     if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
-        trp_dispatcher_drop_system(d, reason);
+        trp_balance_drop(d, TRP_SYSTEM, reason);
     } else {
         trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, message->target),
                             trp_message_sender(d, message), message->type, NULL);
@@ -127,7 +135,7 @@ void trp_drop(trp_dispatcher_t *d, trp_message_t *message, troupe_drop_t reason)
     if ((message->flags & TRP_MESSAGE_FAILED) != 0) {
         message->size = 0;
     }
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
@@ -136,10 +144,10 @@ void trp_leftover_free(trp_dispatcher_t *d, trp_message_t *message)
                    !trp_id_is_ask(message->target);
     if (is_task) {
         trp_task_abandon(d, message);
-    } else if (d->channel_set.runtime->system.abandon(d, message)) {
+    } else if (trp_system_abandon(d, message)) {
         return;
     }
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 void trp_leftovers_free(trp_dispatcher_t *d, trp_channel_t *channel, bool has_no_owner)

@@ -6,28 +6,27 @@
 #include <string.h>
 
 #include "actor/behavior/ask_reply.h"
-#include "actor/behavior/ask_table.h"
 #include "actor/delivery/early_mail.h"
-#include "actor/delivery/send.h"
 #include "base/assert.h"
 
 /* ---- to a dispatcher ------------------------------------------------------------------------- */
 
 static void task_push(trp_dispatcher_t *d, trp_message_t *message)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     message->next = NULL;
-    if (d->task_first == NULL) {
-        d->task_first = message;
+    if (core->task_first == NULL) {
+        core->task_first = message;
     } else {
-        d->task_last->next = message;
+        core->task_last->next = message;
     }
-    d->task_last = message;
+    core->task_last = message;
 }
 
 troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn)
 {
     const uint8_t nothing = 0;
-    trp_message_t *message = trp_task_new(&d->channel_set.pool, fn, &nothing, sizeof(nothing));
+    trp_message_t *message = trp_task_new(&d->pool, fn, &nothing, sizeof(nothing));
     if (message == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -45,8 +44,8 @@ troupe_err_t trp_dispatcher_post(trp_dispatcher_t *d, uint32_t target_index, trp
 troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index,
                                       const trp_task_t *task)
 {
-    TRP_ASSERT(target_index < d->channel_set.runtime->len);
-    trp_message_t *message = trp_task_make(&d->channel_set.pool, task);
+    TRP_ASSERT(target_index < d->runtime->len);
+    trp_message_t *message = trp_task_make(&d->pool, task);
     if (message == NULL) {
         return TROUPE_ENOMEM;
     }
@@ -61,9 +60,9 @@ static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
 {
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
-        trp_runtime_t *runtime = d->channel_set.runtime;
-        TRP_ASSERT(runtime->topic_fn != NULL);
-        runtime->topic_fn(runtime->topic_context, d, message);
+        trp_runtime_t *runtime = d->runtime;
+        TRP_ASSERT(runtime->topics.expand != NULL);
+        runtime->topics.expand(runtime->topics.context, d, message);
         return;
     }
     if (!is_system) {
@@ -75,7 +74,7 @@ static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     task_push(d, message);
-    if (d->current == NULL && !d->is_in_task) {
+    if (d->current == NULL && !trp_core(d)->is_in_task) {
         trp_dispatcher_run_tasks(d);
     }
 }
@@ -83,19 +82,20 @@ static void deliver_to_dispatcher(trp_dispatcher_t *d, trp_message_t *message)
 /* Up to the last that is there now: one that posts itself again has its next turn in the next round. */
 void trp_dispatcher_run_tasks(trp_dispatcher_t *d)
 {
-    TRP_ASSERT(!d->is_in_task);
-    const trp_message_t *last = d->task_last;
-    d->is_in_task = true;
-    for (bool is_last = false; !is_last && d->task_first != NULL;) {
-        trp_message_t *message = d->task_first;
+    trp_dispatcher_core_t *core = trp_core(d);
+    TRP_ASSERT(!core->is_in_task);
+    const trp_message_t *last = core->task_last;
+    core->is_in_task = true;
+    for (bool is_last = false; !is_last && core->task_first != NULL;) {
+        trp_message_t *message = core->task_first;
         is_last = message == last;
-        d->task_first = message->next;
+        core->task_first = message->next;
         trp_task_fn fn = NULL;
         memcpy(&fn, trp_message_extension(message), sizeof(fn));
         fn(d, trp_message_payload(message), message->size);
-        trp_message_free(&d->channel_set.pool, message);
+        trp_message_free(&d->pool, message);
     }
-    d->is_in_task = false;
+    core->is_in_task = false;
 }
 
 /* ---- everything but the plain case ----------------------------------------------------------- */
@@ -137,12 +137,12 @@ void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message)
         return;
     }
     if (slot == TRP_SLOT_ENTITIES && !is_system && d->ext[TRP_EXT_ENTITY] != NULL) {
-        d->channel_set.runtime->entities.arrive(d, message);
+        d->runtime->entities.arrive(d, message);
         return;
     }
     troupe_actor_t *cell = trp_cell_find(d, message->target);
     if (cell != NULL) {
-        d->channel_set.runtime->system.arrive(d, cell, message);
+        trp_system_arrive(d, cell, message);
         return;
     }
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, slot);
@@ -173,7 +173,7 @@ static bool caller_is_answer(const trp_message_t *message)
 /* Gives it to the port, counts it and frees it. */
 static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 {
-    const trp_caller_port_t *port = &d->channel_set.runtime->callers;
+    const trp_caller_port_t *port = &d->runtime->callers;
     bool is_system = (message->flags & TRP_MESSAGE_SYSTEM) != 0;
     trp_caller_answer_t answer = {.id = message->target};
     if (is_system) {
@@ -192,8 +192,8 @@ static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
         trp_drop(d, message, TROUPE_DROP_LATE_REPLY);
         return;
     }
-    trp_dispatcher_flow(d, is_system)->taken++;
-    trp_message_free(&d->channel_set.pool, message);
+    trp_balance_take(d, is_system);
+    trp_message_free(&d->pool, message);
 }
 
 /* ---- to any dispatcher ----------------------------------------------------------------------- */
@@ -201,14 +201,13 @@ static void caller_deliver(trp_dispatcher_t *d, trp_message_t *message)
 /* A channel is past its mark: who has sent waits. Without an actor, who may be sending are plain threads. */
 static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
 {
-    trp_channel_t *channel = d->channel_set.out[index];
+    trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     trp_dispatcher_watch_channels(d);
     if (d->current != NULL) {
-        d->park_on = &channel->parking;
-        d->attention = true;
+        trp_parking_enter(d, &channel->parking);
     } else if (!channel->is_shut) {
         channel->is_shut = true;
-        trp_injector_shut_way(&d->injector, index);
+        trp_injector_shut_way(&trp_core(d)->injector, index);
     }
 }
 
@@ -217,7 +216,7 @@ static TRP_NOINLINE void way_is_full(trp_dispatcher_t *d, uint32_t index)
 static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
                                           trp_message_t *message)
 {
-    trp_channel_t *channel = d->channel_set.out[index];
+    trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     (void)trp_channel_has_room(channel);
     channel->is_stalled = channel->head_seen == channel->head_checked;
     if (!channel->is_stalled) {
@@ -227,11 +226,11 @@ static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
         (channel->outbox_len < TRP_MAILBOX_LEN_MAX &&
          channel->stalled_size < TRP_MAILBOX_SIZE_MAX)) {
         channel->stalled_size += message->size;
-        (void)trp_channel_set_put(&d->channel_set, index, message);
+        (void)trp_channel_set_put(&trp_core(d)->channel_set, index, message);
         return true;
     }
     if ((message->flags & TRP_MESSAGE_TOPIC) != 0) { /* It is counted where it is expanded. */
-        d->user.made++;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
         message->target = 0;
         message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
     }
@@ -241,7 +240,7 @@ static TRP_NOINLINE bool way_take_stalled(trp_dispatcher_t *d, uint32_t index,
 
 void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
 {
-    if (TRP_UNLIKELY(index >= d->channel_set.runtime->len)) {
+    if (TRP_UNLIKELY(index >= d->runtime->len)) {
         if (caller_is_answer(message)) {
             caller_deliver(d, message);
         } else if ((message->flags & TRP_MESSAGE_SYSTEM) != 0) {
@@ -251,11 +250,11 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
         }
         return;
     }
-    if (TRP_UNLIKELY(d->channel_set.out[index]->is_stalled) &&
+    if (TRP_UNLIKELY(trp_core(d)->channel_set.out[index]->is_stalled) &&
         way_take_stalled(d, index, message)) {
         return;
     }
-    if (TRP_UNLIKELY(trp_channel_set_put(&d->channel_set, index, message))) {
+    if (TRP_UNLIKELY(trp_channel_set_put(&trp_core(d)->channel_set, index, message))) {
         way_is_full(d, index);
     }
 }
@@ -265,7 +264,7 @@ void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message)
 troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind,
                                uint64_t sender, trp_view_t body)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     trp_outgoing_t out = {
         .to = to,
         .sender = trp_dispatcher_ref(d, sender),
@@ -282,18 +281,19 @@ troupe_drop_t trp_system_offer(trp_dispatcher_t *d, troupe_ref_t to, trp_system_
     if (!verdict.is_sent) {
         return verdict.reason;
     }
-    d->system.made++;
+    trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
     return TROUPE_DROP_LEN;
 }
 
 static TRP_NOINLINE TRP_COLD trp_message_t *reserve_take(trp_dispatcher_t *d, size_t size)
 {
-    trp_message_t *message = d->reserve;
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_message_t *message = core->reserve;
     if (message == NULL || trp_pool_class(sizeof(*message) + size) != 0) {
         return NULL;
     }
-    d->reserve = message->next;
-    d->reserve_len--;
+    core->reserve = message->next;
+    core->reserve_len--;
     *message = (trp_message_t){.size = (uint32_t)size, .flags = TRP_MESSAGE_SYSTEM};
     return message;
 }
@@ -304,18 +304,18 @@ void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kin
     if (to.node != d->uid) {
         troupe_drop_t reason = trp_system_offer(d, to, kind, sender, (trp_view_t){body, size});
         if (reason != TROUPE_DROP_LEN) {
-            d->system.made++;
-            trp_dispatcher_drop_system(d, reason);
+            trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
+            trp_balance_drop(d, TRP_SYSTEM, reason);
         }
         return;
     }
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, size, true);
-    d->system.made++;
+    trp_message_t *message = trp_message_take(&d->pool, 0, size, true);
+    trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
     if (TRP_UNLIKELY(message == NULL)) {
         message = reserve_take(d, size);
     }
     if (message == NULL) {
-        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
+        trp_balance_drop(d, TRP_SYSTEM, TROUPE_DROP_NO_MEMORY);
         return;
     }
     message->target = to.id;
@@ -332,7 +332,7 @@ void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kin
 /* Bytes that are too many for a cell go into a body of their own. */
 static trp_message_t *incoming_large(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system)
 {
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, in->size, is_system);
+    trp_body_t *body = trp_body_new(d->runtime->depot, in->size, is_system);
     if (body == NULL) {
         return NULL;
     }
@@ -353,8 +353,7 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
     bool is_foreign = in->sender.node != d->uid && in->sender.node != 0;
     bool is_shared = in->shared != NULL;
     size_t size = is_shared ? sizeof(in->shared) : in->size;
-    trp_message_t *message =
-        trp_message_take(&d->channel_set.pool, is_foreign ? 1 : 0, size, is_system);
+    trp_message_t *message = trp_message_take(&d->pool, is_foreign ? 1 : 0, size, is_system);
     if (message == NULL) {
         return NULL;
     }
@@ -379,7 +378,7 @@ trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, 
 
 void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in)
 {
-    (*trp_origin_counter(&d->user, in->origin))++;
+    trp_balance_enter(d, TRP_USER, in->origin);
     TRP_ASSERT_DEBUG(trp_id_dispatcher(in->target) == d->index);
     trp_message_t *message = trp_incoming_cell(d, in, false);
     if (TRP_UNLIKELY(message == NULL)) {

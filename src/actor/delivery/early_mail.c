@@ -32,12 +32,13 @@ typedef struct early_mail_queue {
 
 troupe_err_t trp_early_mail_init(trp_dispatcher_t *d)
 {
-    d->early_mail = trp_calloc(1, sizeof(*d->early_mail));
-    if (d->early_mail == NULL) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    core->early_mail = trp_calloc(1, sizeof(*core->early_mail));
+    if (core->early_mail == NULL) {
         return TROUPE_ENOMEM;
     }
-    trp_table_init(&d->early_mail->queues, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
-    trp_table_init(&d->early_mail->sources, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
+    trp_table_init(&core->early_mail->queues, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
+    trp_table_init(&core->early_mail->sources, trp_random_next(&d->random), TRP_EARLY_MAIL_LEN_MAX);
     return TROUPE_OK;
 }
 
@@ -72,29 +73,30 @@ static trp_message_t *queue_end(trp_early_mail_t *early_mail, early_mail_queue_t
 
 void trp_early_mail_fini(trp_dispatcher_t *d)
 {
-    if (d->early_mail == NULL) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (core->early_mail == NULL) {
         return;
     }
-    TRP_TABLE_FOREACH (entry, &d->early_mail->queues) {
-        trp_message_t *message = queue_end(d->early_mail, queue_of(entry));
+    TRP_TABLE_FOREACH (entry, &core->early_mail->queues) {
+        trp_message_t *message = queue_end(core->early_mail, queue_of(entry));
         while (message != NULL) {
             trp_message_t *next = message->next;
             trp_leftover_free(d, message);
             message = next;
         }
     }
-    trp_table_fini(&d->early_mail->queues);
-    trp_table_fini(&d->early_mail->sources);
-    trp_free(d->early_mail);
-    d->early_mail = NULL;
+    trp_table_fini(&core->early_mail->queues);
+    trp_table_fini(&core->early_mail->sources);
+    trp_free(core->early_mail);
+    core->early_mail = NULL;
 }
 
 /* ---- adding ---------------------------------------------------------------------------------- */
 
 static uint64_t early_mail_node(trp_dispatcher_t *d, trp_message_t *message)
 {
-    if (d->early_mail->link != 0) {
-        return d->early_mail->link;
+    if (d->source_node != 0) {
+        return d->source_node;
     }
     uint64_t node = trp_message_sender(d, message).node;
     return node == d->uid ? 0 : node;
@@ -153,7 +155,7 @@ static bool source_has_room(const trp_early_mail_t *early_mail, const early_mail
 /* Where the message is to be put; NULL: there is no room for it. */
 static early_mail_queue_t *early_mail_admit(trp_dispatcher_t *d, trp_message_t *message)
 {
-    trp_early_mail_t *early_mail = d->early_mail;
+    trp_early_mail_t *early_mail = trp_core(d)->early_mail;
     early_mail_source_t *source = source_get(early_mail, early_mail_node(d, message));
     if (source == NULL) {
         return NULL;
@@ -183,7 +185,7 @@ void trp_early_mail_add(trp_dispatcher_t *d, trp_message_t *message)
     queue->last = message;
     queue->source->messages++;
     queue->source->size += message->size;
-    d->early_mail->messages++;
+    trp_core(d)->early_mail->messages++;
 }
 
 /* ---- taking ---------------------------------------------------------------------------------- */
@@ -209,7 +211,7 @@ static trp_message_t *early_mail_take(trp_early_mail_t *early_mail, uint64_t id)
 
 void trp_early_mail_claim(trp_dispatcher_t *d, uint64_t id)
 {
-    trp_message_t *message = early_mail_take(d->early_mail, id);
+    trp_message_t *message = early_mail_take(trp_core(d)->early_mail, id);
     while (message != NULL) {
         trp_message_t *next = message->next;
         trp_deliver(d, message);
@@ -219,7 +221,7 @@ void trp_early_mail_claim(trp_dispatcher_t *d, uint64_t id)
 
 void trp_early_mail_count(const trp_dispatcher_t *d, uint64_t *user, uint64_t *system)
 {
-    TRP_TABLE_FOREACH (entry, &d->early_mail->queues) {
+    TRP_TABLE_FOREACH (entry, &trp_core(d)->early_mail->queues) {
         for (trp_message_t *at = queue_of(entry)->first; at != NULL; at = at->next) {
             *((at->flags & TRP_MESSAGE_SYSTEM) != 0 ? system : user) += 1;
         }

@@ -17,8 +17,6 @@ typedef struct trp_early_mail {
     trp_table_t queues;  /* By actor and node that the mail came from. */
     trp_table_t sources; /* By node, while mail of it waits. */
     size_t messages;
-    /* Whose link brings what is being delivered; 0: the sender's node is the one that it names. */
-    uint64_t link;
 } trp_early_mail_t;
 
 troupe_err_t trp_early_mail_init(trp_dispatcher_t *d);

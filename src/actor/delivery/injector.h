@@ -21,7 +21,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/memory/message.h"
+#include "actor/api/message.h"
 #include "base/attr.h"
 #include "base/space_wait.h"
 

@@ -3,8 +3,8 @@
 
 #include "actor/delivery/mailbox.h"
 
-#include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
+#include "actor/flow/congestion.h"
 #include "actor/memory/cell_extra.h"
 #include "base/assert.h"
 
@@ -150,12 +150,12 @@ static bool mailbox_has_reached(const troupe_actor_t *cell, uint32_t divisor)
     uint32_t len_max = TRP_MAILBOX_LEN_MAX;
     size_t size_max = TRP_MAILBOX_SIZE_MAX;
     if (cell->extra != NULL) {
-        len += cell->extra->stash_len;
+        len += cell->extra->bounds.stash_len;
         size += cell->extra->stash_size;
     }
     if ((cell->flags & TRP_CELL_BOUNDED) != 0) {
-        len_max = cell->extra->mailbox_len_max;
-        size_max = cell->extra->mailbox_size_max;
+        len_max = cell->extra->bounds.len_max;
+        size_max = cell->extra->bounds.size_max;
     }
     return len >= bound_part(len_max, divisor) || size >= bound_part(size_max, divisor);
 }
@@ -227,21 +227,20 @@ static bool mailbox_overflow(trp_dispatcher_t *d, troupe_actor_t *cell)
     return is_oldest && !mailbox_has_reached(cell, 1);
 }
 
-troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
+static troupe_drop_t mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                   trp_message_t *message)
 {
     if ((cell->flags & TRP_CELL_STOPPING) != 0) {
         return TROUPE_DROP_STOPPED;
     }
     if ((cell->flags & TRP_CELL_PARKED) != 0 && d->current != NULL && d->current != cell) {
-        d->park_on = cell->parking; /* Who sends to a parked actor waits for the same thing. */
-        d->attention = true;
+        trp_parking_enter(
+            d, cell->parking); /* Who sends to a parked actor waits for the same thing. */
     }
-    bool is_paused = d->channel_set.runtime->system.congest(d, cell, message);
+    bool is_paused = trp_congestion_offer(d, cell, message);
     if (mailbox_has_reached(cell, 1)) {
         if (!(is_paused && mailbox_has_headroom(cell)) && !mailbox_overflow(d, cell)) {
-            if (cell->extra != NULL) {
-                cell->extra->dropped++;
-            }
+            trp_mailbox_note_drop(cell);
             return TROUPE_DROP_MAILBOX_FULL;
         }
     } else if (!mailbox_has_reached(cell, FULL_END_DIVISOR)) {
@@ -249,7 +248,7 @@ troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
     }
     trp_mailbox_push(d, cell, message);
     if ((cell->flags & TRP_CELL_GAUGED) != 0) {
-        trp_mailbox_depth_write(&d->gauges, cell);
+        trp_mailbox_depth_write(&trp_core(d)->gauges, cell);
     }
     trp_mailbox_kick(d, cell);
     return TROUPE_DROP_LEN;
@@ -257,8 +256,27 @@ troupe_drop_t trp_mailbox_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_m
 
 void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    troupe_drop_t reason = trp_mailbox_offer(d, cell, message);
+    troupe_drop_t reason = mailbox_offer(d, cell, message);
     if (reason != TROUPE_DROP_LEN) {
         trp_drop(d, message, reason);
+    }
+}
+
+troupe_drop_t trp_mailbox_offer_publish(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                        trp_message_t *message, trp_view_t topic, bool is_lossy)
+{
+    trp_flow_control_t *flow = &trp_core(d)->flow;
+    flow->topic = topic;
+    flow->is_lossy = is_lossy;
+    troupe_drop_t reason = mailbox_offer(d, cell, message);
+    flow->topic = trp_view_make(NULL, 0);
+    flow->is_lossy = false;
+    return reason;
+}
+
+void trp_mailbox_note_drop(troupe_actor_t *cell)
+{
+    if (cell->extra != NULL) {
+        cell->extra->dropped++;
     }
 }

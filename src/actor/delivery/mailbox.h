@@ -21,35 +21,24 @@ void trp_mailbox_append_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
 /* The oldest message of each; NULL when there is none. */
 trp_message_t *trp_mailbox_pop_urgent(trp_dispatcher_t *d, troupe_actor_t *cell);
 
-static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, troupe_actor_t *cell)
-{
-    trp_message_t *message = cell->head;
-    if (TRP_LIKELY(message != NULL)) {
-        cell->head = message->next;
-        cell->mail_len--;
-        cell->mail_size -= message->size;
-        d->backlog -= trp_message_weight(message);
-        trp_prefetch_some(message->next);
-    }
-    return message;
-}
-
 /* Puts messages back in front, in the order of the list from `first` to `last`. */
 void trp_mailbox_prepend(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *first,
                          trp_message_t *last);
 
-/* Takes one out of the middle; `before` is the one before it, NULL: it is the first. */
-void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
-                          trp_message_t *message);
-
 /* Moves what a held actor may take (answers, signals) from the mailbox to the urgent ring. */
 void trp_mailbox_promote_answers(trp_dispatcher_t *d, troupe_actor_t *cell);
 
-/* Whether a message would be dropped, or another one for it: bounds count the stash, too. */
-bool trp_mailbox_is_full(const troupe_actor_t *cell);
 bool trp_mailbox_is_half_full(const troupe_actor_t *cell);
 
 /* Schedules the cell when it has something to do. */
 void trp_mailbox_kick(trp_dispatcher_t *d, troupe_actor_t *cell);
+
+static inline bool trp_cell_is_runnable(const troupe_actor_t *cell)
+{
+    return ((cell->flags & TRP_CELL_BLOCKED) == 0 &&
+            (cell->head != NULL || (cell->flags & TRP_CELL_NEWBORN) != 0)) ||
+           (cell->flags & TRP_CELL_PENDING) != 0 ||
+           cell->urgent != NULL; /* Last: it is on line 1. */
+}
 
 #endif

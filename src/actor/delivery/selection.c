@@ -6,12 +6,10 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include "actor/delivery/send.h"
 #include "actor/events.h"
 #include "actor/lifecycle/children.h"
 #include "actor/lifecycle/names.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -45,7 +43,7 @@ static void selection_unmatched(trp_dispatcher_t *d, const selection_t *selectio
     char text[TROUPE_EVENT_TEXT_SIZE];
     const char *pattern = search_of(selection)->pattern;
     trp_text_escape(text, sizeof(text), pattern, strlen(pattern));
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_dispatcher_drop(d, TROUPE_DROP_NO_MATCH, troupe_ref_none(),
                         trp_dispatcher_ref(d, selection->sender), selection->body->type, text);
 }
@@ -66,20 +64,19 @@ static void selection_end(trp_dispatcher_t *d, selection_t *selection)
 /* Hands a branch over to an actor, whose children are next. */
 static void selection_go_on(trp_dispatcher_t *d, const selection_t *branch, uint64_t id)
 {
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(*branch), true);
+    trp_message_t *message = trp_message_take(&d->pool, 0, sizeof(*branch), true);
     if (message == NULL) {
         /* Nobody knows whom it would have reached; it is counted here. */
         atomic_store_explicit(&search_of(branch)->has_match, true, memory_order_relaxed);
-        d->user.made++;
-        trp_dispatcher_drop(d, TROUPE_DROP_NO_MEMORY, trp_dispatcher_ref(d, id),
-                            trp_dispatcher_ref(d, branch->sender), branch->body->type, NULL);
+        trp_drop_new(d, TRP_MADE, TROUPE_DROP_NO_MEMORY, trp_dispatcher_ref(d, id),
+                     trp_dispatcher_ref(d, branch->sender), branch->body->type);
         return;
     }
     (void)trp_body_ref(branch->body);
     (void)trp_body_ref(branch->search);
     /* Relaxed: the caller has a branch itself. */
     atomic_fetch_add_explicit(&search_of(branch)->branches, 1, memory_order_relaxed);
-    d->system.made++;
+    trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
     message->target = id;
     message->sender = branch->sender;
     message->type = TRP_SYSTEM_SELECT;
@@ -107,7 +104,7 @@ static bool child_matches(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t ch
                           const char *component)
 {
     char name[TROUPE_NAME_SIZE_MAX + 1];
-    trp_names_t *names = &d->channel_set.runtime->names;
+    trp_names_t *names = &trp_runtime_core(d->runtime)->names;
     if (!trp_names_child_text(names, cell->id, child, name)) {
         (void)trp_text_format(name, sizeof(name), "$%llx", (unsigned long long)child);
     }
@@ -142,8 +139,8 @@ void trp_selection_abandon(trp_dispatcher_t *d, trp_message_t *message)
     TRP_ASSERT(message->size == sizeof(selection));
     memcpy(&selection, trp_message_payload(message), sizeof(selection));
     selection_end(d, &selection);
-    d->system.taken++;
-    trp_message_free(&d->channel_set.pool, message);
+    trp_balance_take(d, TRP_SYSTEM);
+    trp_message_free(&d->pool, message);
 }
 
 /* ---- starting -------------------------------------------------------------------------------- */
@@ -168,7 +165,7 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
                                   const trp_letter_spec_t *spec, selection_t *selection)
 {
     size_t size = strlen(pattern) + 1;
-    trp_depot_t *depot = &d->channel_set.runtime->depot;
+    trp_depot_t *depot = d->runtime->depot;
     selection->body = trp_body_new(depot, spec->size, false);
     selection->search = trp_body_new(depot, sizeof(search_t) + size, false);
     if (selection->body == NULL || selection->search == NULL) {
@@ -196,14 +193,14 @@ static troupe_err_t selection_new(trp_dispatcher_t *d, const char *pattern,
 /* The top level has no parent actor: its names are few and all named. */
 static void selection_start(trp_dispatcher_t *d, const selection_t *selection)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     const struct {
         const char *name;
         uint64_t id;
     } tops[] = {{"user", runtime->guardian_user},
                 {"system", runtime->guardian_system},
-                {"temp", runtime->guardian_temp},
-                {"remote", runtime->guardian_remote}};
+                {"temp", trp_runtime_core(runtime)->guardian_temp},
+                {"remote", trp_runtime_core(runtime)->guardian_remote}};
     const char *pattern = search_of(selection)->pattern;
     const char *component = pattern + selection->at;
     const char *rest = component;

@@ -5,31 +5,37 @@
 
 #include <string.h>
 
+#include "actor/api/stats.h"
 #include "actor/behavior/ask_reply.h"
 #include "actor/events.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/flow/pause.h"
 #include "base/assert.h"
 #include "base/copy.h"
 
 /* ---- to other nodes -------------------------------------------------------------------------- */
 
-static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
+/* The message is counted already. */
+static troupe_err_t send_to_link(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     bool is_nobody = out->to.node == 0;
     trp_remote_verdict_t verdict = {
         false, is_nobody ? TROUPE_DROP_NO_ACTOR : TROUPE_DROP_UNKNOWN_NODE, NULL};
-    d->user.made++;
     if (runtime->remote.send != NULL && !is_nobody) {
         verdict = runtime->remote.send(runtime->remote.context, d, out);
     }
     if (TRP_UNLIKELY(!verdict.is_sent)) {
         trp_dispatcher_drop(d, verdict.reason, out->to, out->sender, out->type, NULL);
     } else if (TRP_UNLIKELY(verdict.parking != NULL) && d->current != NULL) {
-        d->park_on = verdict.parking;
-        d->attention = true;
+        trp_parking_enter(d, verdict.parking);
     }
     return TROUPE_OK;
+}
+
+static troupe_err_t send_remote(trp_dispatcher_t *d, const trp_outgoing_t *out)
+{
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    return send_to_link(d, out);
 }
 
 /* ---- making ---------------------------------------------------------------------------------- */
@@ -43,21 +49,20 @@ static TRP_NOINLINE TRP_COLD troupe_err_t memory_refused(trp_dispatcher_t *d)
 /* A message that can't be made is counted as made and dropped, as one that does not fit its type is. */
 static TRP_NOINLINE TRP_COLD troupe_err_t send_refused(trp_dispatcher_t *d)
 {
-    d->user.made++;
-    d->user.dropped[TROUPE_DROP_OVERLOAD]++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
+    trp_balance_drop(d, TRP_USER, TROUPE_DROP_OVERLOAD);
     return memory_refused(d);
 }
 
 static troupe_err_t send_defer(trp_dispatcher_t *d, const trp_outgoing_t *out)
 {
-    return d->channel_set.runtime->entities.defer(d, out) == TROUPE_OK ? TROUPE_OK
-                                                                       : send_refused(d);
+    return d->runtime->entities.defer(d, out) == TROUPE_OK ? TROUPE_OK : send_refused(d);
 }
 
 static troupe_err_t message_make_shared(trp_dispatcher_t *d, trp_body_t *body,
                                         trp_message_t **ret_message)
 {
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(body), false);
+    trp_message_t *message = trp_message_take(&d->pool, 0, sizeof(body), false);
     if (message == NULL) {
         return send_refused(d);
     }
@@ -76,7 +81,7 @@ static inline bool spec_lacks_body(const trp_letter_spec_t *spec)
 
 static TRP_NOINLINE troupe_err_t send_large(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
 {
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, spec->size, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, spec->size, false);
     if (body == NULL) {
         return send_refused(d);
     }
@@ -106,11 +111,11 @@ TRP_NOINLINE troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t 
     if (TRP_UNLIKELY(spec->size > TRP_INLINE_SIZE_MAX)) {
         return send_large(d, spec);
     }
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, spec->size, false);
+    trp_message_t *message = trp_message_take(&d->pool, 0, spec->size, false);
     if (TRP_UNLIKELY(message == NULL)) {
         return send_refused(d);
     }
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     message->target = spec->to.id;
     message->sender = spec->sender;
     message->type = spec->type.id;
@@ -129,8 +134,7 @@ troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec)
     troupe_drop_t reason = err == TROUPE_ETOOBIG ? TROUPE_DROP_OVERSIZE
                            : err == TROUPE_ETYPE ? TROUPE_DROP_UNKNOWN_TYPE
                                                  : TROUPE_DROP_BAD_BODY;
-    d->user.made++;
-    trp_dispatcher_drop(d, reason, spec->to, troupe_ref_none(), spec->type.id, NULL);
+    trp_drop_new(d, TRP_MADE, reason, spec->to, troupe_ref_none(), spec->type.id);
     return err;
 }
 
@@ -154,7 +158,7 @@ troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t send
         return err;
     }
     (void)trp_body_ref(body);
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     message->target = to.id;
     message->sender = sender;
     trp_route(d, message);
@@ -165,10 +169,10 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     TRP_ASSERT((message->flags & TRP_MESSAGE_SYSTEM) == 0);
     message->flags &= (uint8_t) ~(TRP_MESSAGE_TIMER | TRP_MESSAGE_FRAME);
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     if (message->sender == 0 && d->current != NULL &&
-        trp_paused_keys_has(&runtime->paused, trp_paused_key(0, to))) {
-        runtime->system.pause_forwarder(d, trp_paused_key(0, to));
+        trp_paused_keys_has(&trp_runtime_core(runtime)->paused, trp_paused_key(0, to))) {
+        trp_pause_forwarder(d, trp_paused_key(0, to));
     }
     if (to.node == d->uid) {
         message->target = to.id;
@@ -187,16 +191,15 @@ void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
         out.data = NULL;
         out.size = out.shared->size;
     }
-    d->user.made--; /* The same message goes on: send_remote counts it again. */
-    (void)send_remote(d, &out);
-    trp_message_free(&d->channel_set.pool, message);
+    (void)send_to_link(d, &out);
+    trp_message_free(&d->pool, message);
 }
 
 void trp_send_copy(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to)
 {
     size_t block = trp_pool_block_size(message->shape & 15u);
-    trp_message_t *copy = trp_pool_take(&d->channel_set.pool, message->shape & 15u, false);
-    d->user.made++;
+    trp_message_t *copy = trp_pool_take(&d->pool, message->shape & 15u, false);
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (copy == NULL) {
         trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, trp_message_sender(d, message),
                             message->type, NULL);
@@ -275,7 +278,7 @@ static troupe_err_t object_find_type(trp_dispatcher_t *d, troupe_type_t type, vo
 /* The object stays the caller's until `free_object` is set. NULL without memory. */
 static trp_body_t *object_lend(trp_dispatcher_t *d, const trp_type_t *type, void *object)
 {
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, 0, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, 0, false);
     if (body == NULL) {
         return NULL;
     }
@@ -346,7 +349,7 @@ troupe_err_t troupe_body_create(troupe_actor_t *self, troupe_type_t type, const 
     if (!trp_types_fits(d->types, type, size)) {
         return trp_types_check(d->types, type, size);
     }
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, size, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, size, false);
     if (body == NULL) {
         return memory_refused(d);
     }
@@ -393,7 +396,7 @@ troupe_err_t troupe_forward(troupe_actor_t *self, troupe_ref_t to)
     }
     /* Sent after the callback has returned: until then it reads the body. */
     d->fate = TRP_FATE_FORWARD;
-    d->forward_to = to;
+    trp_core(d)->forward_to = to;
     return TROUPE_OK;
 }
 

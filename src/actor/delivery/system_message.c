@@ -30,18 +30,18 @@ void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t 
     switch ((trp_system_kind_t)message->type) {
     case TRP_SYSTEM_WATCH:
         trp_watchers_add(d, cell, trp_message_sender(d, message));
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
+        trp_balance_take(d, TRP_SYSTEM);
+        trp_message_free(&d->pool, message);
         return;
     case TRP_SYSTEM_UNWATCH:
         trp_watchers_remove(cell, trp_message_sender(d, message));
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
+        trp_balance_take(d, TRP_SYSTEM);
+        trp_message_free(&d->pool, message);
         return;
     case TRP_SYSTEM_GAUGE:
-        trp_mailbox_depth_begin(&d->gauges, cell);
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
+        trp_mailbox_depth_begin(&trp_core(d)->gauges, cell);
+        trp_balance_take(d, TRP_SYSTEM);
+        trp_message_free(&d->pool, message);
         return;
     case TRP_SYSTEM_CHILD_ENDED:
         trp_supervise_child_ended(d, cell, message);
@@ -76,7 +76,7 @@ bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message)
     if (message->type == TRP_SYSTEM_CHILD_ENDED) { /* Its parent is gone: as the node ends. */
         trp_child_ended_t ended;
         memcpy(&ended, trp_message_payload(message), sizeof(ended));
-        trp_names_remove(&d->channel_set.runtime->names, &ended.name);
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &ended.name);
     }
     return false;
 }
@@ -132,18 +132,18 @@ static bool system_may_come(trp_dispatcher_t *d, const trp_incoming_t *in, trp_s
 
 void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind)
 {
-    (*trp_origin_counter(&d->system, in->origin))++;
+    trp_balance_enter(d, TRP_SYSTEM, in->origin);
     if (kind == TRP_SYSTEM_NOTICE && trp_pause_receive(d, in)) {
-        d->system.taken++;
+        trp_balance_take(d, TRP_SYSTEM);
         return;
     }
     if (!system_may_come(d, in, kind)) {
-        trp_dispatcher_drop_system(d, TROUPE_DROP_PROTOCOL);
+        trp_balance_drop(d, TRP_SYSTEM, TROUPE_DROP_PROTOCOL);
         return;
     }
     trp_message_t *message = trp_incoming_cell(d, in, true);
     if (message == NULL) {
-        trp_dispatcher_drop_system(d, TROUPE_DROP_NO_MEMORY);
+        trp_balance_drop(d, TRP_SYSTEM, TROUPE_DROP_NO_MEMORY);
         return;
     }
     message->type = (uint16_t)kind;
@@ -249,7 +249,7 @@ static troupe_err_t take_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell,
 
 troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message)
 {
-    d->system.taken++;
+    trp_balance_take(d, TRP_SYSTEM);
     switch ((trp_system_kind_t)message->type) {
     case TRP_SYSTEM_KILL:
         take_kill(d, cell, message);

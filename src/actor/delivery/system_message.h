@@ -12,33 +12,7 @@
 
 #include <troupe/ref.h>
 
-typedef enum trp_system_kind {
-    /* To a dispatcher (slot 0): run a function. Tasks are no messages: they aren't counted. */
-    TRP_SYSTEM_TASK = 1,
-    /* Acted on as they are delivered. */
-    TRP_SYSTEM_WATCH, /* The sender wants to be told of the target's end. */
-    TRP_SYSTEM_UNWATCH,
-    TRP_SYSTEM_GAUGE,       /* Others want to know how full the target's mailbox is. */
-    TRP_SYSTEM_CHILD_ENDED, /* Body: trp_child_ended_t. Then queued as a signal. */
-    /* Overtake the mailbox. */
-    TRP_SYSTEM_KILL,
-    TRP_SYSTEM_SUSPEND,   /* Body: token. Answered with SUSPENDED. */
-    TRP_SYSTEM_SUSPENDED, /* Body: trp_suspended_t. */
-    TRP_SYSTEM_RESUME,
-    TRP_SYSTEM_RESTART,      /* Body: uint64_t delay in ns. */
-    TRP_SYSTEM_CHILD_FAILED, /* Body: trp_child_failed_t. */
-    /* Keep their place. */
-    TRP_SYSTEM_POISON,
-    TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
-    TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
-    TRP_SYSTEM_OFFLOADED,    /* Body: trp_job_t pointer. */
-    TRP_SYSTEM_SELECT,       /* Body: a selection's rest of the path and its message. */
-    TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
-    TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */
-    /* Only between nodes, to a sender that may be no actor. Body: trp_notice_t and a text. */
-    TRP_SYSTEM_NOTICE,
-    TRP_SYSTEM_KIND_LEN,
-} trp_system_kind_t;
+#include "actor/api/dispatcher.h"
 
 typedef struct trp_child_ended {
     uint64_t child;
@@ -65,5 +39,12 @@ typedef struct trp_terminated {
 } trp_terminated_t;
 
 _Static_assert(sizeof(trp_terminated_t) == 24, "crosses links");
+
+/* Takes a system message for a living actor: handles it at once, or puts it into the mailbox. */
+void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+/* Releases what an undelivered message carries. True if it has also counted and freed the message. */
+bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message);
+/* Handles a system message out of the mailbox or the urgent ring. The caller frees it. */
+troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
 #endif

@@ -11,7 +11,7 @@
 static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
 {
     char text[64];
-    trp_channel_t *channel = d->channel_set.out[index];
+    trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     channel->is_stalled = true;
     channel->stalled_size = 0;
     trp_dispatcher_open_way(d, index);
@@ -22,9 +22,9 @@ static void channel_stall_begin(trp_dispatcher_t *d, uint32_t index)
 void trp_channel_stall_check(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     (void)alarm;
-    d->flow.is_checking_channels = false;
-    for (uint32_t i = 0; i < d->channel_set.runtime->len; i++) {
-        trp_channel_t *channel = d->channel_set.out[i];
+    trp_core(d)->flow.is_checking_channels = false;
+    for (uint32_t i = 0; i < d->runtime->len; i++) {
+        trp_channel_t *channel = trp_core(d)->channel_set.out[i];
         if (channel == NULL || channel->is_stalled) {
             continue;
         }

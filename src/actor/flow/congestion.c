@@ -8,7 +8,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/early_mail.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/events.h"
 #include "actor/flow/pause.h"
@@ -68,13 +67,13 @@ static size_t congestion_high(const trp_dispatcher_t *d, const troupe_actor_t *c
     if ((cell->flags & TRP_CELL_BOUNDED) != 0) {
         return CONGESTION_HIGH;
     }
-    size_t share = CONGESTION_HIGH / d->flow.congestions_len;
+    size_t share = CONGESTION_HIGH / trp_core(d)->flow.congestions_len;
     return share > CONGESTION_MIN ? share : CONGESTION_MIN;
 }
 
 static void congestion_exclude(trp_dispatcher_t *d, trp_congestion_t *congestion, size_t weight)
 {
-    d->flow.excluded += weight - congestion->excluded;
+    trp_core(d)->flow.excluded += weight - congestion->excluded;
     congestion->excluded = weight;
 }
 
@@ -144,7 +143,7 @@ static void congestion_send_news(trp_dispatcher_t *d, trp_congestion_t *congesti
     congestion_news_t news = congestion->news;
     bool is_over = news >= CONGESTION_RESUME;
     trp_notice_t notice = {.kind = is_over ? TRP_NOTICE_RESUME : TRP_NOTICE_PAUSE,
-                           .lease_ms = d->channel_set.runtime->options.stall_ms};
+                           .lease_ms = d->runtime->options.stall_ms};
     (void)trp_pause_root(d, congestion->id, &notice);
     if (news == CONGESTION_STALL && congestion->cell != NULL) {
         congestion_report_stall(d, congestion);
@@ -169,34 +168,36 @@ static void congestion_send_news(trp_dispatcher_t *d, trp_congestion_t *congesti
 
 static void congestion_flush(trp_dispatcher_t *d, void *payload, size_t size)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     (void)payload;
     (void)size;
-    while (!trp_list_is_empty(&d->flow.dirty)) {
+    while (!trp_list_is_empty(&core->flow.dirty)) {
         trp_congestion_t *congestion =
-            TRP_CONTAINER_OF(trp_list_pop_front(&d->flow.dirty), trp_congestion_t, dirty_link);
+            TRP_CONTAINER_OF(trp_list_pop_front(&core->flow.dirty), trp_congestion_t, dirty_link);
         congestion_send_news(d, congestion);
         if (congestion->cell == NULL) {
             congestion_free(congestion);
         }
     }
-    d->flow.is_flush_deferred = false;
+    core->flow.is_flush_deferred = false;
 }
 
 /* If the task cannot be made, the next news tries again, at the latest with the next renewal. */
 static void congestion_post(trp_dispatcher_t *d, trp_congestion_t *congestion,
                             congestion_news_t news)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     congestion->news = news > congestion->news ? news : congestion->news;
     if (!trp_list_is_linked(&congestion->dirty_link)) {
-        trp_list_push_back(&d->flow.dirty, &congestion->dirty_link);
+        trp_list_push_back(&core->flow.dirty, &congestion->dirty_link);
     }
-    d->flow.is_flush_deferred =
-        d->flow.is_flush_deferred || trp_dispatcher_defer(d, congestion_flush) == TROUPE_OK;
+    core->flow.is_flush_deferred =
+        core->flow.is_flush_deferred || trp_dispatcher_defer(d, congestion_flush) == TROUPE_OK;
 }
 
 static void congestion_arm(trp_dispatcher_t *d, trp_congestion_t *congestion)
 {
-    uint64_t stall_ns = trp_clock_from_ms(d->channel_set.runtime->options.stall_ms);
+    uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
     trp_alarm_set(d, &congestion->alarm, d->now + stall_ns / CONGESTION_RENEWALS);
 }
 
@@ -209,8 +210,7 @@ static void congestion_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
         congestion->progress_at = d->now;
     }
     congestion->is_stalled =
-        d->now >=
-        congestion->progress_at + trp_clock_from_ms(d->channel_set.runtime->options.stall_ms);
+        d->now >= congestion->progress_at + trp_clock_from_ms(d->runtime->options.stall_ms);
     congestion_post(d, congestion, congestion->is_stalled ? CONGESTION_STALL : CONGESTION_RENEW);
     congestion_arm(d, congestion);
 }
@@ -233,9 +233,9 @@ static trp_congestion_t *congestion_begin(trp_dispatcher_t *d, troupe_actor_t *c
     congestion->alarm.fn = congestion_on_alarm;
     congestion->cell = cell;
     congestion->id = cell->id;
-    trp_list_push_back(&d->flow.congestions, &congestion->link);
+    trp_list_push_back(&trp_core(d)->flow.congestions, &congestion->link);
     trp_table_init(&congestion->senders, d->uid, CONGESTION_SENDERS_MAX);
-    d->flow.congestions_len++;
+    trp_core(d)->flow.congestions_len++;
     cell->extra->congestion = congestion;
     cell->flags |= TRP_CELL_CONGESTED;
     congestion_exclude(d, congestion, congestion_weight(cell));
@@ -248,7 +248,7 @@ void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell)
     if (congestion != NULL) {
         congestion_exclude(d, congestion, 0);
         cell->flags &= ~(uint32_t)TRP_CELL_CONGESTED;
-        d->flow.congestions_len--;
+        trp_core(d)->flow.congestions_len--;
         congestion->cell = NULL;
         congestion_post(d, congestion, CONGESTION_RESUME);
     }
@@ -256,15 +256,15 @@ void trp_congestion_end(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 void trp_congestion_fini(trp_dispatcher_t *d)
 {
-    while (!trp_list_is_empty(&d->flow.congestions)) {
-        congestion_free(
-            TRP_CONTAINER_OF(trp_list_first(&d->flow.congestions), trp_congestion_t, link));
+    while (!trp_list_is_empty(&trp_core(d)->flow.congestions)) {
+        congestion_free(TRP_CONTAINER_OF(trp_list_first(&trp_core(d)->flow.congestions),
+                                         trp_congestion_t, link));
     }
 }
 
 void trp_congestion_lap(trp_dispatcher_t *d, size_t done)
 {
-    trp_flow_control_t *flow = &d->flow;
+    trp_flow_control_t *flow = &trp_core(d)->flow;
     uint64_t lap_ns = d->now - flow->lap_at;
     flow->lap_at = d->now;
     /* A lap that only added mail, as with a sender on this dispatcher, is judged by one turn. */
@@ -290,7 +290,7 @@ static bool congestion_pause_sender(trp_dispatcher_t *d, trp_congestion_t *conge
 {
     troupe_ref_t ref = trp_message_sender(d, message);
     if (ref.id == 0) {
-        ref.node = d->early_mail->link != 0 ? d->early_mail->link : d->uid;
+        ref.node = d->source_node != 0 ? d->source_node : d->uid;
     }
     if (trp_table_find(&congestion->senders, &ref, sizeof(ref)) != NULL) {
         return true;
@@ -299,7 +299,7 @@ static bool congestion_pause_sender(trp_dispatcher_t *d, trp_congestion_t *conge
         (ref.node == d->uid && ref.id == congestion->id) || !trp_pause_is_possible(d, ref.node)) {
         return false;
     }
-    trp_view_t topic = d->flow.topic;
+    trp_view_t topic = trp_core(d)->flow.topic;
     congestion_sender_t *sender = trp_calloc(1, sizeof(*sender) + topic.size);
     if (sender == NULL) {
         return false;
@@ -338,10 +338,10 @@ bool trp_congestion_offer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message
     bool is_high = weight >= congestion_high(d, cell);
     /* The mail of an actor that cannot run is no reason to stop draining. */
     congestion->is_counted =
-        (cell->flags & TRP_CELL_BLOCKED) == 0 && !d->flow.is_lossy &&
+        (cell->flags & TRP_CELL_BLOCKED) == 0 && !trp_core(d)->flow.is_lossy &&
         (congestion->is_counted || (is_high && trp_mailbox_is_half_full(cell)));
     congestion_exclude(d, congestion, congestion->is_counted ? 0 : weight);
-    return !congestion->is_stalled && !d->flow.is_lossy &&
+    return !congestion->is_stalled && !trp_core(d)->flow.is_lossy &&
            congestion_pause_sender(d, congestion, message, is_high);
 }
 

@@ -43,7 +43,7 @@ typedef struct paused {
 
 static paused_t *paused_find(trp_dispatcher_t *d, uint64_t key)
 {
-    const uint64_t *value = trp_map_find(&d->flow.paused, key);
+    const uint64_t *value = trp_map_find(&trp_core(d)->flow.paused, key);
     return value != NULL ? (paused_t *)(uintptr_t)*value : NULL;
 }
 
@@ -56,13 +56,14 @@ static void paused_remove(paused_t *paused, pause_t *pause)
 /* The system's actors serve many at once, and an inbox must go on receiving. */
 static void paused_block(trp_dispatcher_t *d, troupe_actor_t *cell, bool is_paused)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     bool was_paused = (cell->flags & TRP_CELL_PAUSED) != 0;
     if (is_paused == was_paused || (cell->flags & TRP_CELL_UNPAUSABLE) != 0 ||
-        d->index == trp_runtime_system_index(d->channel_set.runtime)) {
+        d->index == trp_runtime_system_index(d->runtime)) {
         return;
     }
     cell->flags ^= TRP_CELL_PAUSED;
-    d->parked = is_paused ? d->parked + 1 : d->parked - 1;
+    core->parked = is_paused ? core->parked + 1 : core->parked - 1;
     trp_mailbox_kick(d, cell);
 }
 
@@ -74,7 +75,7 @@ static void paused_apply(trp_dispatcher_t *d, paused_t *paused, const pause_t *d
         return;
     }
     if ((depth != 0) != (paused->depth != 0)) {
-        trp_paused_keys_set(&d->channel_set.runtime->paused, paused->key, depth != 0);
+        trp_paused_keys_set(&trp_runtime_core(d->runtime)->paused, paused->key, depth != 0);
     }
     paused->root = root;
     paused->depth = depth;
@@ -117,7 +118,7 @@ static void paused_evaluate(trp_dispatcher_t *d, paused_t *paused)
         return;
     }
     trp_alarm_cancel(d, &paused->alarm);
-    (void)trp_map_remove(&d->flow.paused, paused->key, NULL);
+    (void)trp_map_remove(&trp_core(d)->flow.paused, paused->key, NULL);
     trp_table_fini(&paused->pauses);
     trp_free(paused);
 }
@@ -132,8 +133,9 @@ static void paused_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 static paused_t *paused_add(trp_dispatcher_t *d, uint64_t key)
 {
     paused_t *paused =
-        d->flow.paused.len < PAUSE_SENDERS_MAX ? trp_calloc(1, sizeof(*paused)) : NULL;
-    if (paused == NULL || trp_map_put(&d->flow.paused, key, (uintptr_t)paused) != TROUPE_OK) {
+        trp_core(d)->flow.paused.len < PAUSE_SENDERS_MAX ? trp_calloc(1, sizeof(*paused)) : NULL;
+    if (paused == NULL ||
+        trp_map_put(&trp_core(d)->flow.paused, key, (uintptr_t)paused) != TROUPE_OK) {
         trp_free(paused);
         return NULL;
     }
@@ -225,7 +227,7 @@ static void pause_task(trp_dispatcher_t *d, void *payload, size_t size)
 
 bool trp_pause_is_possible(trp_dispatcher_t *d, uint64_t node)
 {
-    const trp_remote_port_t *remote = &d->channel_set.runtime->remote;
+    const trp_remote_port_t *remote = &d->runtime->remote;
     return node == d->uid ||
            (remote->takes_notices != NULL && remote->takes_notices(remote->context, d, node));
 }
@@ -237,8 +239,8 @@ void trp_pause_send(trp_dispatcher_t *d, troupe_ref_t sender, uint64_t receiver,
     if (sender.node == d->uid) {
         const pause_order_t order = {*notice, sender.id, receiver};
         uint32_t index = trp_id_dispatcher(sender.id);
-        (void)!trp_dispatcher_post(d, index < d->channel_set.runtime->len ? index : 0, pause_task,
-                                   &order, sizeof(order));
+        (void)!trp_dispatcher_post(d, index < d->runtime->len ? index : 0, pause_task, &order,
+                                   sizeof(order));
         return;
     }
     uint8_t body[sizeof(*notice) + PAUSE_TEXT_SIZE_MAX];
@@ -253,7 +255,7 @@ void trp_pause_send(trp_dispatcher_t *d, troupe_ref_t sender, uint64_t receiver,
 
 bool trp_pause_receive(trp_dispatcher_t *d, const trp_incoming_t *in)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     trp_notice_t notice;
     if (in->size < sizeof(notice) || in->size > sizeof(notice) + PAUSE_TEXT_SIZE_MAX ||
         troupe_ref_is_none(in->sender)) {
@@ -262,8 +264,8 @@ bool trp_pause_receive(trp_dispatcher_t *d, const trp_incoming_t *in)
     memcpy(&notice, in->data, sizeof(notice));
     trp_view_t text =
         trp_view_make((const uint8_t *)in->data + sizeof(notice), in->size - sizeof(notice));
-    if (notice.kind == TRP_NOTICE_PAUSE && text.size > 0 && runtime->is_lossy_fn != NULL &&
-        runtime->is_lossy_fn(runtime->topic_context, d, text)) {
+    if (notice.kind == TRP_NOTICE_PAUSE && text.size > 0 && runtime->topics.is_lossy != NULL &&
+        runtime->topics.is_lossy(runtime->topics.context, d, text)) {
         return true;
     }
     if (notice.kind == TRP_NOTICE_STALLED && text.size > 0) {
@@ -285,23 +287,23 @@ typedef struct forwarders {
 static void forwarders_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     forwarders_t *forwarders = TRP_CONTAINER_OF(alarm, forwarders_t, alarm);
-    if (trp_paused_keys_has(&d->channel_set.runtime->paused, forwarders->key)) {
+    if (trp_paused_keys_has(&trp_runtime_core(d->runtime)->paused, forwarders->key)) {
         trp_alarm_set(d, alarm, d->now + PAUSE_POLL_NS);
         return;
     }
     trp_parking_release(d, &forwarders->parking);
-    (void)trp_map_remove(&d->flow.forwarders, forwarders->key, NULL);
+    (void)trp_map_remove(&trp_core(d)->flow.forwarders, forwarders->key, NULL);
     trp_free(forwarders);
 }
 
 void trp_pause_forwarder(trp_dispatcher_t *d, uint64_t key)
 {
-    const uint64_t *value = trp_map_find(&d->flow.forwarders, key);
+    const uint64_t *value = trp_map_find(&trp_core(d)->flow.forwarders, key);
     forwarders_t *forwarders = value != NULL ? (forwarders_t *)(uintptr_t)*value : NULL;
     if (forwarders == NULL) {
         forwarders = trp_calloc(1, sizeof(*forwarders));
         if (forwarders == NULL ||
-            trp_map_put(&d->flow.forwarders, key, (uintptr_t)forwarders) != TROUPE_OK) {
+            trp_map_put(&trp_core(d)->flow.forwarders, key, (uintptr_t)forwarders) != TROUPE_OK) {
             trp_free(forwarders);
             return;
         }
@@ -309,13 +311,13 @@ void trp_pause_forwarder(trp_dispatcher_t *d, uint64_t key)
         forwarders->alarm.fn = forwarders_on_alarm;
         trp_alarm_set(d, &forwarders->alarm, d->now + PAUSE_POLL_NS);
     }
-    d->park_on = &forwarders->parking;
-    d->attention = true;
+    trp_parking_enter(d, &forwarders->parking);
 }
 
 void trp_pause_fini(trp_dispatcher_t *d)
 {
-    TRP_MAP_FOREACH(at, &d->flow.paused)
+    trp_dispatcher_core_t *core = trp_core(d);
+    TRP_MAP_FOREACH(at, &core->flow.paused)
     {
         paused_t *paused = (paused_t *)(uintptr_t)at->value;
         TRP_TABLE_FOREACH (entry, &paused->pauses) {
@@ -324,10 +326,10 @@ void trp_pause_fini(trp_dispatcher_t *d)
         trp_table_fini(&paused->pauses);
         trp_free(paused);
     }
-    TRP_MAP_FOREACH(at, &d->flow.forwarders)
+    TRP_MAP_FOREACH(at, &core->flow.forwarders)
     {
         trp_free((forwarders_t *)(uintptr_t)at->value);
     }
-    trp_map_fini(&d->flow.paused);
-    trp_map_fini(&d->flow.forwarders);
+    trp_map_fini(&core->flow.paused);
+    trp_map_fini(&core->flow.forwarders);
 }

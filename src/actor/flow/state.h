@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/scheduler/alarm.h"
+#include "actor/api/dispatcher.h"
 #include "base/list.h"
 #include "base/map.h"
 #include "base/view.h"
@@ -22,7 +22,7 @@
 
 typedef struct trp_flow_control {
     size_t excluded; /* The part of the backlog that lies in congested mailboxes. */
-    /* Set by the pub/sub module around an append. */
+    /* Set during trp_mailbox_offer_publish. */
     trp_view_t topic;
     bool is_lossy; /* The subscription drops by a policy, and pauses nobody. */
     /* congestion.c */

@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 
 #define CAPACITY_MIN 12u /* With the marks, less than two cache lines. */

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <time.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/events.h"
 #include "actor/lifecycle/spawn.h"
 #include "base/assert.h"
@@ -33,14 +32,14 @@ static const troupe_behavior_t guardian_behavior = {
 
 troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     const struct {
         const char *name;
         uint64_t *id;
     } guardians[] = {{"user", &runtime->guardian_user},
                      {"system", &runtime->guardian_system},
-                     {"temp", &runtime->guardian_temp},
-                     {"remote", &runtime->guardian_remote}};
+                     {"temp", &trp_runtime_core(runtime)->guardian_temp},
+                     {"remote", &trp_runtime_core(runtime)->guardian_remote}};
     for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
         troupe_err_t err =
             trp_spawn_guardian(d, &guardian_behavior, guardians[i].name, guardians[i].id);
@@ -53,14 +52,15 @@ troupe_err_t trp_guardians_spawn(trp_dispatcher_t *d)
 
 void trp_guardian_ended(trp_runtime_t *runtime, uint64_t id)
 {
-    pthread_mutex_lock(&runtime->life_mutex);
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
+    pthread_mutex_lock(&core->life_mutex);
     if (id == runtime->guardian_user) {
-        runtime->is_user_ended = true;
+        core->is_user_ended = true;
     } else if (id == runtime->guardian_system) {
-        runtime->is_system_ended = true;
+        core->is_system_ended = true;
     }
-    pthread_cond_broadcast(&runtime->life_changed);
-    pthread_mutex_unlock(&runtime->life_mutex);
+    pthread_cond_broadcast(&core->life_changed);
+    pthread_mutex_unlock(&core->life_mutex);
 }
 
 /* ---- their end ------------------------------------------------------------------------------- */
@@ -82,6 +82,7 @@ static void guardian_kill_task(trp_dispatcher_t *d, void *payload, size_t size)
 static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, const bool *is_ended,
                                   uint64_t deadline_ns)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     if (!atomic_load_explicit(&runtime->is_running, memory_order_acquire)) {
         return TROUPE_OK;
     }
@@ -90,34 +91,36 @@ static troupe_err_t guardian_stop(trp_runtime_t *runtime, uint64_t guardian, con
            trp_clock_now() < deadline_ns) {
         (void)sched_yield();
     }
-    pthread_mutex_lock(&runtime->life_mutex);
-    while (!*is_ended && trp_cond_wait(&runtime->life_changed, &runtime->life_mutex, deadline_ns)) {
+    pthread_mutex_lock(&core->life_mutex);
+    while (!*is_ended && trp_cond_wait(&core->life_changed, &core->life_mutex, deadline_ns)) {
     }
     troupe_err_t err = *is_ended ? TROUPE_OK : TROUPE_ETIMEOUT;
-    pthread_mutex_unlock(&runtime->life_mutex);
+    pthread_mutex_unlock(&core->life_mutex);
     return err;
 }
 
 troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns)
 {
-    return guardian_stop(runtime, runtime->guardian_user, &runtime->is_user_ended, deadline_ns);
+    return guardian_stop(runtime, runtime->guardian_user, &trp_runtime_core(runtime)->is_user_ended,
+                         deadline_ns);
 }
 
 troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns)
 {
-    return guardian_stop(runtime, runtime->guardian_system, &runtime->is_system_ended, deadline_ns);
+    return guardian_stop(runtime, runtime->guardian_system,
+                         &trp_runtime_core(runtime)->is_system_ended, deadline_ns);
 }
 
 void trp_runtime_end_users(trp_dispatcher_t *d)
 {
-    guardian_kill(d, d->channel_set.runtime->guardian_user);
+    guardian_kill(d, d->runtime->guardian_user);
 }
 
 /* ---- others ---------------------------------------------------------------------------------- */
 
 bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell)
 {
-    return cell->parent == 0 || cell->parent == d->channel_set.runtime->guardian_system;
+    return cell->parent == 0 || cell->parent == d->runtime->guardian_system;
 }
 
 /* The node's own parts say nothing (0), or live on the system's dispatcher, as no actor of the program does. */
@@ -126,8 +129,7 @@ static bool sender_may_end(const trp_dispatcher_t *d, const troupe_actor_t *cell
     if (cell->parent == 0) {
         return sender == cell->id;
     }
-    return sender == 0 ||
-           trp_id_dispatcher(sender) == trp_runtime_system_index(d->channel_set.runtime);
+    return sender == 0 || trp_id_dispatcher(sender) == trp_runtime_system_index(d->runtime);
 }
 
 bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
@@ -137,11 +139,11 @@ bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
     if (!is_end || !trp_guardian_protects(d, cell) || sender_may_end(d, cell, message->sender)) {
         return false;
     }
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
     char target[TROUPE_REF_TEXT_SIZE];
     char sender[TROUPE_REF_TEXT_SIZE];
-    TRP_LOG_LIMITED(runtime->log, &runtime->events->refusal_limit, d->now, TROUPE_LOG_ACTOR,
-                    TROUPE_LOG_WARN, "end.refused", "target=%s sender=%s",
+    TRP_LOG_LIMITED(runtime->log, &trp_runtime_core(runtime)->events->refusal_limit, d->now,
+                    TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "end.refused", "target=%s sender=%s",
                     troupe_ref_format(trp_dispatcher_ref(d, cell->id), target),
                     troupe_ref_format(trp_dispatcher_ref(d, message->sender), sender));
     return true;

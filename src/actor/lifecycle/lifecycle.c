@@ -34,11 +34,11 @@ static void lifecycle_end_extra(troupe_actor_t *cell)
     }
     trp_dispatcher_t *d = cell->dispatcher;
     trp_alarm_cancel(d, &extra->backoff);
-    trp_children_fini(&extra->children, &d->cells);
+    trp_children_fini(&extra->children, &trp_core(d)->cells);
     trp_supervise_fini(extra);
     trp_free(extra->watchers.refs);
     trp_free(extra->becomes);
-    trp_cell_slab_put(&d->cells, extra, sizeof(*extra));
+    trp_cell_slab_put(&trp_core(d)->cells, extra, sizeof(*extra));
     cell->extra = NULL;
 }
 
@@ -67,7 +67,7 @@ void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell)
 void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error)
 {
     if (trp_cell_is_stateful(cell)) {
-        d->channel_set.runtime->entities.failed(d, cell);
+        d->runtime->entities.failed(d, cell);
         trp_events_failure(d, cell, error);
         trp_stop_begin(d, cell, error);
         return;
@@ -143,9 +143,9 @@ static void end_run_stop(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t
         return;
     }
     d->current = cell;
-    d->is_ending = true;
+    trp_core(d)->is_ending = true;
     cell->behavior->stop(cell, cell->state, reason);
-    d->is_ending = false;
+    trp_core(d)->is_ending = false;
     d->current = NULL;
     d->must_stop = false;
     d->attention = false;
@@ -158,8 +158,8 @@ static void end_tell(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t rea
     trp_watch_end(d, cell, reason);
     trp_name_t *own = (cell->flags & TRP_CELL_NAMED) != 0 ? cell->name : NULL;
     if (cell->parent == 0) {
-        trp_names_remove(&d->channel_set.runtime->names, &own);
-        trp_guardian_ended(d->channel_set.runtime, cell->id);
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &own);
+        trp_guardian_ended(d->runtime, cell->id);
         return;
     }
     trp_child_ended_t ended = {cell->id, cell->child_index, (uint32_t)reason, own};
@@ -184,7 +184,7 @@ static void cell_unpark(trp_dispatcher_t *d, troupe_actor_t *cell)
         parking->last = before;
     }
     parking->len--;
-    d->parked--;
+    trp_core(d)->parked--;
     cell->flags &= ~(uint32_t)TRP_CELL_PARKED;
 }
 
@@ -207,6 +207,7 @@ static void run_queue_remove(trp_dispatcher_t *d, troupe_actor_t *cell)
 
 bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     if (cell->extra != NULL && cell->extra->children.alive > 0) {
         return false;
     }
@@ -216,30 +217,30 @@ bool trp_stop_try_finish(trp_dispatcher_t *d, troupe_actor_t *cell)
     }
     end_run_stop(d, cell, reason);
     if ((cell->flags & TRP_CELL_ENTITY) != 0) {
-        d->channel_set.runtime->entities.ended(d, cell, reason);
+        d->runtime->entities.ended(d, cell, reason);
     }
     if ((cell->flags & TRP_CELL_SCHEDULED) != 0) { /* Its stop callback told itself something. */
         run_queue_remove(d, cell);
     }
     end_drop_mail(d, cell);
     trp_congestion_end(d, cell);
-    d->parked -= (cell->flags & TRP_CELL_PAUSED) != 0 ? 1 : 0;
+    core->parked -= (cell->flags & TRP_CELL_PAUSED) != 0 ? 1 : 0;
     trp_events_forget(d, cell);
-    if (d->channel_set.runtime->ended_fn != NULL) {
-        d->channel_set.runtime->ended_fn(d->channel_set.runtime->topic_context, d, cell->id);
+    if (d->runtime->topics.ended != NULL) {
+        d->runtime->topics.ended(d->runtime->topics.context, d, cell->id);
     }
     if (cell->extra != NULL && cell->extra->waiter != NULL) {
         trp_spawn_waiter_done(cell->extra->waiter, TROUPE_ESTOPPED);
     }
     if ((cell->flags & TRP_CELL_ATTACHED) != 0) {
-        d->channel_set.runtime->attach.ended(d, trp_cell_attachment(cell));
+        d->runtime->attach.ended(d, trp_cell_attachment(cell));
     }
     end_tell(d, cell, reason);
     lifecycle_end_extra(cell);
     d->found = d->found == cell ? NULL : d->found;
-    trp_slot_table_free(&d->slots, trp_id_slot(cell->id));
-    d->actors--;
-    trp_cell_slab_put(&d->cells, cell, cell->cell_size);
+    trp_slot_table_free(&core->slot_table, trp_id_slot(cell->id));
+    core->actors--;
+    trp_cell_slab_put(&core->cells, cell, cell->cell_size);
     return true;
 }
 
@@ -253,13 +254,9 @@ static void run_queue_clear(trp_dispatcher_t *d)
 
 void trp_lifecycle_end_all(trp_dispatcher_t *d)
 {
-    trp_slot_t *entry = NULL;
+    troupe_actor_t *cell = NULL;
     run_queue_clear(d);
-    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
-        troupe_actor_t *cell = entry->actor;
-        if (cell == NULL) {
-            continue;
-        }
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         if (cell->extra != NULL) {
             cell->extra->children.alive = 0;
             cell->extra->children.len = 0;
@@ -359,9 +356,9 @@ static void restart_children_ended(trp_dispatcher_t *d, troupe_actor_t *cell)
         return;
     }
     if (cell->behavior->stop != NULL && (cell->flags & TRP_CELL_NO_INIT) == 0) {
-        d->is_ending = true;
+        trp_core(d)->is_ending = true;
         cell->behavior->stop(cell, cell->state, (troupe_err_t)extra->failure);
-        d->is_ending = false;
+        trp_core(d)->is_ending = false;
         d->must_stop = false; /* It has stopped; what is to come is another life. */
     }
     cell->flags |= TRP_CELL_NO_INIT;

@@ -16,12 +16,6 @@
 
 #include "actor/delivery/deliver.h"
 
-/* Runs init of a newborn; a failure begins its end. */
-void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell);
-
-/* A callback failed: the actor waits, suspended, for what its supervisor decides. */
-void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
-
 /* Takes no more mail and asks its children to end. */
 void trp_stop_begin(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 /* Ends a stopping actor that has no children left: true, and the cell is gone. Outside callbacks. */
@@ -34,12 +28,6 @@ void trp_restart_begin(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t delay
 
 /* Takes the steps that are pending. Those that call the user's code wait while it is suspended. */
 void trp_lifecycle_pending(trp_dispatcher_t *d, troupe_actor_t *cell);
-
-/* delivery/system_message.c: the runtime's trp_system_hooks_t. */
-void trp_system_arrive(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
-bool trp_system_abandon(trp_dispatcher_t *d, trp_message_t *message);
-/* delivery/system_message.c: a system message out of the mailbox or the urgent ring. The caller frees it. */
-troupe_err_t trp_system_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 
 /* Calls the signal callback, if there is one. */
 troupe_err_t trp_signal(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_signal_kind_t kind,

@@ -7,7 +7,7 @@
 
 #include <troupe/actor.h>
 
-#include "actor/memory/cell.h"
+#include "actor/api/actor.h"
 #include "base/assert.h"
 #include "base/text.h"
 

@@ -17,7 +17,7 @@
 
 #include <troupe/ref.h>
 
-#include "actor/scheduler/alarm.h"
+#include "actor/api/dispatcher.h"
 #include "base/list.h"
 #include "base/table.h"
 

@@ -5,12 +5,10 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/early_mail.h"
 #include "actor/events.h"
 #include "actor/lifecycle/children.h"
 #include "actor/memory/cell_extra.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -146,9 +144,9 @@ static troupe_err_t spec_apply(troupe_actor_t *cell, spawn_spec_t *spec)
     bool is_bounded = spec->mailbox_len_max != 0 || spec->mailbox_size_max != 0 ||
                       spec->overflow != TROUPE_OVERFLOW_DROP_NEWEST;
     cell->flags |= is_bounded ? TRP_CELL_BOUNDED : 0;
-    extra->mailbox_len_max =
+    extra->bounds.len_max =
         spec->mailbox_len_max == 0 ? TRP_MAILBOX_LEN_MAX : spec->mailbox_len_max;
-    extra->mailbox_size_max =
+    extra->bounds.size_max =
         spec->mailbox_size_max == 0 ? TRP_MAILBOX_SIZE_MAX : spec->mailbox_size_max;
     extra->overflow = spec->overflow;
     extra->supervision = spec->supervision;
@@ -167,7 +165,7 @@ static void order_fail(trp_dispatcher_t *d, const spawn_order_t *order, troupe_e
     }
     trp_free(order->spec);
     trp_free(order->large_args);
-    trp_slot_table_free(&d->slots, trp_id_slot(order->id));
+    trp_slot_table_free(&trp_core(d)->slot_table, trp_id_slot(order->id));
     trp_early_mail_claim(d, order->id); /* Now stale: becomes dead letters. */
     trp_child_ended_t ended = {order->id, order->child_index, (uint32_t)err,
                                order->is_named ? order->name : NULL};
@@ -191,7 +189,7 @@ static troupe_actor_t *cell_new(trp_dispatcher_t *d, const spawn_order_t *order)
     if (order->args_size > 0) {
         size = sizeof(troupe_actor_t) + trp_cell_args_offset(order->behavior) + order->args_size;
     }
-    troupe_actor_t *cell = trp_cell_slab_take(&d->cells, size);
+    troupe_actor_t *cell = trp_cell_slab_take(&trp_core(d)->cells, size);
     if (cell == NULL) {
         return NULL;
     }
@@ -212,6 +210,7 @@ static troupe_actor_t *cell_new(trp_dispatcher_t *d, const spawn_order_t *order)
 /* ENOMEM: nothing has happened, and what the order holds is still the caller's. */
 static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *order)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(order->id));
     TRP_ASSERT(entry != NULL && entry->actor == NULL);
     TRP_ASSERT(trp_slot_generation(entry) == trp_id_generation(order->id));
@@ -220,7 +219,7 @@ static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *or
         return TROUPE_ENOMEM;
     }
     if (order->spec != NULL && spec_apply(cell, order->spec) != TROUPE_OK) {
-        trp_cell_slab_put(&d->cells, cell, cell->cell_size);
+        trp_cell_slab_put(&core->cells, cell, cell->cell_size);
         return TROUPE_ENOMEM;
     }
     trp_free(order->large_args);
@@ -228,9 +227,9 @@ static troupe_err_t order_carry_out(trp_dispatcher_t *d, const spawn_order_t *or
     if (!order->is_named) {
         trp_slot_table_set_parent(entry, order->parent);
     }
-    d->actors++;
-    d->spawned++;
-    if (TRP_UNLIKELY(d->early_mail->messages > 0)) {
+    core->actors++;
+    core->spawned++;
+    if (TRP_UNLIKELY(core->early_mail->messages > 0)) {
         trp_early_mail_claim(d, cell->id);
     }
     trp_schedule(d, cell);
@@ -257,7 +256,7 @@ static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     trp_free(order->spec);
     trp_free(order->large_args);
     if (order->is_named) {
-        trp_names_remove(&d->channel_set.runtime->names, &order->name);
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &order->name);
     }
 }
 
@@ -266,10 +265,10 @@ static void order_abandon(trp_dispatcher_t *d, void *payload, size_t size)
 /* An id on another (or this) dispatcher. */
 static troupe_err_t spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *ret_id)
 {
-    trp_lease_t *lease = &d->leases[index];
+    trp_lease_t *lease = &trp_core(d)->leases[index];
     if (lease->len == 0) {
         troupe_err_t err =
-            trp_slot_table_lease(&d->channel_set.runtime->dispatchers[index]->slots, lease);
+            trp_slot_table_lease(&trp_core(d->runtime->dispatchers[index])->slot_table, lease);
         if (err != TROUPE_OK) {
             return err;
         }
@@ -281,7 +280,7 @@ static troupe_err_t spawn_lease(trp_dispatcher_t *d, uint32_t index, uint64_t *r
 /* An id that was leased and never became known goes back into the lease. */
 static void lease_return(trp_dispatcher_t *d, uint64_t id)
 {
-    trp_lease_t *lease = &d->leases[trp_id_dispatcher(id)];
+    trp_lease_t *lease = &trp_core(d)->leases[trp_id_dispatcher(id)];
     TRP_ASSERT(lease->len < TRP_LEASE_LEN);
     lease->ids[lease->len++] = id;
 }
@@ -291,9 +290,9 @@ static void lease_return(trp_dispatcher_t *d, uint64_t id)
 static troupe_err_t place_choose(trp_dispatcher_t *d, const troupe_actor_t *parent,
                                  const troupe_spawn_options_t *options, uint32_t *ret_index)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     uint32_t system = trp_runtime_system_index(runtime);
-    troupe_err_t err = trp_groups_choose(&d->groups, options, ret_index);
+    troupe_err_t err = trp_groups_choose(&trp_core(d)->groups, options, ret_index);
     if (err == TROUPE_OK && *ret_index == system &&
         (d->index != system || parent->id == runtime->guardian_user)) {
         return TROUPE_EPERM;
@@ -312,7 +311,7 @@ static troupe_err_t parent_prepare(trp_dispatcher_t *d, troupe_actor_t *parent)
     }
     trp_name_t *own = NULL;
     troupe_err_t err =
-        trp_names_add(&d->channel_set.runtime->names, parent->name, parent->id, NULL, &own);
+        trp_names_add(&trp_runtime_core(d->runtime)->names, parent->name, parent->id, NULL, &own);
     if (err == TROUPE_OK) {
         parent->name = own;
         parent->flags |= TRP_CELL_NAMED;
@@ -328,8 +327,8 @@ static troupe_err_t order_name(trp_dispatcher_t *d, troupe_actor_t *parent,
         return TROUPE_OK;
     }
     order->is_named = true;
-    return trp_names_add(&d->channel_set.runtime->names, parent->name, order->id, options->name,
-                         &order->name);
+    return trp_names_add(&trp_runtime_core(d->runtime)->names, parent->name, order->id,
+                         options->name, &order->name);
 }
 
 static troupe_err_t order_set_args(const troupe_spawn_options_t *options, spawn_order_t *order)
@@ -353,7 +352,8 @@ static troupe_err_t order_set_args(const troupe_spawn_options_t *options, spawn_
 static troupe_err_t order_send(trp_dispatcher_t *d, troupe_actor_t *parent, spawn_order_t *order)
 {
     trp_children_t *children = &parent->extra->children;
-    troupe_err_t err = trp_children_add(children, &d->cells, order->id, &order->child_index);
+    troupe_err_t err =
+        trp_children_add(children, &trp_core(d)->cells, order->id, &order->child_index);
     if (err != TROUPE_OK) {
         return err;
     }
@@ -392,22 +392,23 @@ static troupe_err_t order_fill(trp_dispatcher_t *d, troupe_actor_t *parent,
         trp_free(order->spec);
         trp_free(order->large_args);
         if (order->is_named) {
-            trp_names_remove(&d->channel_set.runtime->names, &order->name);
+            trp_names_remove(&trp_runtime_core(d->runtime)->names, &order->name);
         }
     }
     return err;
 }
 
-troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
-                       const troupe_spawn_options_t *given, trp_spawn_waiter_t *waiter,
-                       troupe_ref_t *ret_ref)
+troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *behavior,
+                               const troupe_spawn_options_t *given, trp_spawn_waiter_t *waiter,
+                               troupe_ref_t *ret_ref)
 {
     trp_dispatcher_t *d = parent->dispatcher;
     uint32_t index = 0;
     const troupe_spawn_options_t *options = TRP_SIZED_READ(given);
     troupe_err_t err =
         options == NULL && given != NULL ? TROUPE_EINVAL : options_check(behavior, options);
-    if (err == TROUPE_OK && ((parent->flags & TRP_CELL_STOPPING) != 0 || d->is_ending)) {
+    if (err == TROUPE_OK && ((parent->flags & TRP_CELL_STOPPING) != 0 ||
+                             (trp_core(d)->is_ending && d->current == parent))) {
         err = TROUPE_ESTOPPED;
     }
     if (err == TROUPE_OK) {
@@ -441,11 +442,22 @@ troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior
     return TROUPE_OK;
 }
 
+troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
+                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
+{
+    return trp_spawn_awaited(parent, behavior, options, NULL, ret_ref);
+}
+
+troupe_err_t trp_spawn_choose(trp_dispatcher_t *d, const troupe_spawn_options_t *options,
+                              uint32_t *ret_index)
+{
+    return trp_groups_choose(&trp_core(d)->groups, options, ret_index);
+}
+
 troupe_err_t troupe_spawn(troupe_actor_t *self, const troupe_behavior_t *behavior,
                           const troupe_spawn_options_t *options, troupe_ref_t *ret_ref)
 {
-    return trp_is_here(self) ? trp_spawn(self, behavior, options, NULL, ret_ref)
-                             : trp_here_error(self);
+    return trp_is_here(self) ? trp_spawn(self, behavior, options, ret_ref) : trp_here_error(self);
 }
 
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,
@@ -459,14 +471,14 @@ troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *be
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_names_add(&d->channel_set.runtime->names, NULL, order.id, name, &order.name);
+    err = trp_names_add(&trp_runtime_core(d->runtime)->names, NULL, order.id, name, &order.name);
     if (err != TROUPE_OK) {
         lease_return(d, order.id);
         return err;
     }
     err = order_carry_out(d, &order);
     if (err != TROUPE_OK) {
-        trp_names_remove(&d->channel_set.runtime->names, &order.name);
+        trp_names_remove(&trp_runtime_core(d->runtime)->names, &order.name);
         lease_return(d, order.id);
         return err;
     }

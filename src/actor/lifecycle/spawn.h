@@ -30,9 +30,9 @@ troupe_err_t trp_spawn_waiter_wait(trp_spawn_waiter_t *waiter);
 
 /* Makes a child of `parent`, told to `waiter` (may be NULL) after its init. That may be before this
  * returns, and with it the waiter's memory may end: what lies there is no place for `ret_ref`. */
-troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
-                       const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
-                       troupe_ref_t *ret_ref);
+troupe_err_t trp_spawn_awaited(troupe_actor_t *parent, const troupe_behavior_t *behavior,
+                               const troupe_spawn_options_t *options, trp_spawn_waiter_t *waiter,
+                               troupe_ref_t *ret_ref);
 
 /* Makes a top-level actor on this dispatcher; its id is leased and its name entered. */
 troupe_err_t trp_spawn_guardian(trp_dispatcher_t *d, const troupe_behavior_t *behavior,
@@ -49,7 +49,5 @@ bool trp_guardian_protects(const trp_dispatcher_t *d, const troupe_actor_t *cell
 /* Whether that system message is to end such an actor, and comes from others of this node: then that is logged. */
 bool trp_guardian_refuses(trp_dispatcher_t *d, const troupe_actor_t *cell,
                           const trp_message_t *message);
-
-/* ---- ids ------------------------------------------------------------------------------------- */
 
 #endif

@@ -5,10 +5,8 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "actor/delivery/mailbox.h"
 #include "actor/lifecycle/children.h"
-#include "actor/lifecycle/lifecycle.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"
@@ -260,7 +258,7 @@ void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
                        (extra->children.marks[ended.child_index] & TRP_CHILD_AWAITED) != 0;
     bool was_there = trp_children_remove(&extra->children, ended.child, ended.child_index);
     TRP_ASSERT(was_there);
-    trp_names_remove(&d->channel_set.runtime->names, &ended.name);
+    trp_names_remove(&trp_runtime_core(d->runtime)->names, &ended.name);
     memcpy(trp_message_payload(message), &ended, sizeof(ended)); /* The name is gone. */
     verdict_child_ended(d, cell, ended.child, was_awaited);
     uint32_t leaving = cell->flags & (TRP_CELL_STOPPING | TRP_CELL_RESTARTING);
@@ -268,8 +266,8 @@ void trp_supervise_child_ended(trp_dispatcher_t *d, troupe_actor_t *cell, trp_me
         trp_extra_pend(cell, TRP_PENDING_CHILDREN_ENDED);
     }
     if (leaving != 0 || cell->behavior->signal == NULL) {
-        d->system.taken++;
-        trp_message_free(&d->channel_set.pool, message);
+        trp_balance_take(d, TRP_SYSTEM);
+        trp_message_free(&d->pool, message);
         return;
     }
     trp_mailbox_append_system(d, cell, message);

@@ -9,8 +9,6 @@
 #include "actor/delivery/system_message.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "actor/lifecycle/remote_watch.h"
-#include "actor/memory/slot_table.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -77,7 +75,7 @@ void trp_watchers_remove(troupe_actor_t *cell, troupe_ref_t watcher)
 /* Whether what is given to the link now would wait there. */
 static bool far_is_waiting(trp_dispatcher_t *d, uint64_t node)
 {
-    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    const trp_remote_port_t *port = &d->runtime->remote;
     return port->is_waiting != NULL && port->is_waiting(port->context, d, node);
 }
 
@@ -91,8 +89,8 @@ static bool far_say(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, trp_
     if (reason == TROUPE_DROP_LINK_QUEUE_FULL || reason == TROUPE_DROP_NO_MEMORY) {
         return false;
     }
-    d->system.made++;
-    trp_dispatcher_drop_system(d, reason);
+    trp_balance_enter(d, TRP_SYSTEM, TRP_MADE);
+    trp_balance_drop(d, TRP_SYSTEM, reason);
     if (kind == TRP_SYSTEM_WATCH) { /* Nobody else will tell of an end. */
         tell_terminated(d, trp_dispatcher_ref(d, key->watcher), key->who, trp_drop_error(reason));
     }
@@ -108,14 +106,14 @@ static bool far_catch_up(trp_dispatcher_t *d, trp_remote_watch_node_t *node)
             (pair->unsaid != 0 && !far_say(d, &pair->key, (trp_system_kind_t)pair->unsaid))) {
             return false;
         }
-        trp_remote_watch_pair_remove(d->far_watches, pair);
+        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
     }
     return true;
 }
 
 static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    trp_remote_watch_watches_t *watches = d->far_watches;
+    trp_remote_watch_watches_t *watches = trp_core(d)->far_watches;
     TRP_TABLE_FOREACH (entry, &watches->nodes) {
         trp_remote_watch_node_t *node = TRP_CONTAINER_OF(entry, trp_remote_watch_node_t, entry);
         if (far_catch_up(d, node)) {
@@ -130,18 +128,19 @@ static void far_look(trp_dispatcher_t *d, trp_alarm_t *alarm)
 /* Keeps a pair until there is room; false without memory. */
 static bool far_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uint32_t unsaid)
 {
-    if (d->far_watches == NULL) {
-        d->far_watches = trp_alloc(sizeof(*d->far_watches));
-        if (d->far_watches == NULL) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (core->far_watches == NULL) {
+        core->far_watches = trp_alloc(sizeof(*core->far_watches));
+        if (core->far_watches == NULL) {
             return false;
         }
-        trp_remote_watch_watches_init(d->far_watches, trp_random_next(&d->random));
-        d->far_watches->alarm.fn = far_look;
+        trp_remote_watch_watches_init(core->far_watches, trp_random_next(&d->random));
+        core->far_watches->alarm.fn = far_look;
     }
-    bool is_first = trp_table_len(&d->far_watches->nodes) == 0;
-    bool is_kept = trp_remote_watch_pair_add(d->far_watches, key, unsaid);
+    bool is_first = trp_table_len(&core->far_watches->nodes) == 0;
+    bool is_kept = trp_remote_watch_pair_add(core->far_watches, key, unsaid);
     if (is_kept && is_first) {
-        trp_alarm_set(d, &d->far_watches->alarm, trp_dispatcher_now(d) + FAR_LOOK_NS);
+        trp_alarm_set(d, &core->far_watches->alarm, trp_dispatcher_now(d) + FAR_LOOK_NS);
     }
     return is_kept;
 }
@@ -149,15 +148,18 @@ static bool far_keep(trp_dispatcher_t *d, const trp_remote_watch_key_t *key, uin
 static trp_remote_watch_pair_t *far_find(const trp_dispatcher_t *d,
                                          const trp_remote_watch_key_t *key)
 {
-    return d->far_watches == NULL ? NULL : trp_remote_watch_pair_find(d->far_watches, key);
+    return trp_core(d)->far_watches == NULL
+               ? NULL
+               : trp_remote_watch_pair_find(trp_core(d)->far_watches, key);
 }
 
 void trp_watch_fini(trp_dispatcher_t *d)
 {
-    if (d->far_watches != NULL) {
-        trp_remote_watch_watches_fini(d->far_watches);
-        trp_free(d->far_watches);
-        d->far_watches = NULL;
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (core->far_watches != NULL) {
+        trp_remote_watch_watches_fini(core->far_watches);
+        trp_free(core->far_watches);
+        core->far_watches = NULL;
     }
 }
 
@@ -283,7 +285,7 @@ static void watching_end(trp_dispatcher_t *d, uint64_t watcher, troupe_ref_t who
     (void)!watching_say(d, watcher, who, TRP_SYSTEM_UNWATCH);
     trp_remote_watch_pair_t *pair = who.node != d->uid ? far_find(d, &key) : NULL;
     if (pair != NULL && pair->unsaid == 0) {
-        trp_remote_watch_pair_remove(d->far_watches, pair);
+        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
     }
 }
 
@@ -339,15 +341,16 @@ static void cell_node_down(trp_dispatcher_t *d, troupe_actor_t *cell, uint64_t n
 /* Walks all actors: a node's end is rare, and an index of remote watches would cost every watch. */
 void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason)
 {
-    trp_slot_t *entry = NULL;
+    trp_dispatcher_core_t *core = trp_core(d);
+    troupe_actor_t *cell = NULL;
     trp_remote_watch_node_t *far =
-        d->far_watches == NULL ? NULL : trp_remote_watch_node_find(d->far_watches, node);
+        core->far_watches == NULL ? NULL : trp_remote_watch_node_find(core->far_watches, node);
     if (far != NULL) {
-        trp_remote_watch_node_remove(d->far_watches, far);
+        trp_remote_watch_node_remove(core->far_watches, far);
     }
-    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
-        if (entry->actor != NULL && entry->actor->extra != NULL) {
-            cell_node_down(d, entry->actor, node, reason);
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        if (cell->extra != NULL) {
+            cell_node_down(d, cell, node, reason);
         }
     }
 }
@@ -360,7 +363,7 @@ static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref
     const trp_remote_watch_key_t key = {watcher, who};
     trp_remote_watch_pair_t *pair = far_find(d, &key);
     if (pair != NULL) {
-        trp_remote_watch_pair_remove(d->far_watches, pair);
+        trp_remote_watch_pair_remove(trp_core(d)->far_watches, pair);
     }
     (void)far_say(d, &key, TRP_SYSTEM_UNWATCH);
     troupe_err_t err = watching_say(d, watcher, who, TRP_SYSTEM_WATCH);
@@ -371,10 +374,9 @@ static void watching_say_again(trp_dispatcher_t *d, uint64_t watcher, troupe_ref
 
 void trp_watch_again(trp_dispatcher_t *d, uint64_t node)
 {
-    trp_slot_t *entry = NULL;
-    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
-        troupe_actor_t *cell = entry->actor;
-        if (cell == NULL || cell->extra == NULL || !cell->extra->has_watching) {
+    troupe_actor_t *cell = NULL;
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        if (cell->extra == NULL || !cell->extra->has_watching) {
             continue;
         }
         TRP_TABLE_FOREACH (watched, &cell->extra->watching) {

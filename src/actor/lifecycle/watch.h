@@ -22,8 +22,6 @@ troupe_err_t trp_watch_terminated(trp_dispatcher_t *d, troupe_actor_t *cell,
 void trp_watch_end(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
 /* A node has gone: all that watch an actor of it are told, and its watchers are forgotten. */
 void trp_watch_node_down(trp_dispatcher_t *d, uint64_t node, troupe_err_t reason);
-/* A node lives, but what was sent to it last is lost: says again whom it has that is watched. */
-void trp_watch_again(trp_dispatcher_t *d, uint64_t node);
 /* The dispatcher ends. */
 void trp_watch_fini(trp_dispatcher_t *d);
 

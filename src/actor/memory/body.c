@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/memory/body.h"
-
 #include <string.h>
 
+#include "actor/api/message.h"
 #include "actor/memory/pool.h"
 #include "base/assert.h"
 #include "base/memory.h"
@@ -101,4 +100,11 @@ void trp_body_unref(trp_body_t *body)
     if (trp_refs_drop(&body->refs)) {
         body_free(body);
     }
+}
+
+TRP_NOINLINE void trp_message_drop_body(trp_message_t *message)
+{
+    trp_body_t *body = NULL;
+    memcpy(&body, trp_message_payload(message), sizeof(body));
+    trp_body_unref(body);
 }

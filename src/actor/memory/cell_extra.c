@@ -5,12 +5,10 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-
 TRP_NOINLINE trp_extra_t *trp_extra_get(troupe_actor_t *cell)
 {
     if (cell->extra == NULL) {
-        trp_extra_t *extra = trp_cell_slab_take(&cell->dispatcher->cells, sizeof(*extra));
+        trp_extra_t *extra = trp_cell_slab_take(&trp_core(cell->dispatcher)->cells, sizeof(*extra));
         if (extra == NULL) {
             return NULL;
         }

@@ -14,7 +14,6 @@
 #include <troupe/actor.h>
 
 #include "actor/lifecycle/names.h"
-#include "actor/memory/cell.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/list.h"
 #include "base/table.h"
@@ -62,11 +61,10 @@ enum {
 };
 
 struct trp_extra {
+    trp_mailbox_bounds_t bounds; /* First: see trp_mailbox_is_plain. */
     troupe_actor_t *cell;
     uint32_t pending; /* TRP_PENDING_*: steps to take in the next activation. */
     /* lifecycle/spawn.c: the spawner's wishes. */
-    uint32_t mailbox_len_max;
-    size_t mailbox_size_max;
     troupe_overflow_t overflow;
     troupe_supervision_t supervision;
     void *args;                      /* Copied; NULL: none. */
@@ -96,7 +94,6 @@ struct trp_extra {
     /* behavior/stash.c */
     trp_message_t *stash_head;
     trp_message_t *stash_tail;
-    uint32_t stash_len;
     size_t stash_size;
     /* behavior/hold.c */
     trp_alarm_t hold;
@@ -111,15 +108,6 @@ struct trp_extra {
     bool is_event_subscriber;
     uint64_t dropped; /* For a full mailbox, or by a subscription's policy. An inbox reports it. */
 };
-
-/* Whether a mailbox with bounds of its own is below them, and nothing is put aside. */
-static TRP_ALWAYS_INLINE bool trp_extra_has_room(const trp_extra_t *extra,
-                                                 const troupe_actor_t *cell)
-{
-    return TRP_LIKELY(extra->stash_len == 0) &&
-           TRP_LIKELY(cell->mail_len < extra->mailbox_len_max) &&
-           TRP_LIKELY(cell->mail_size < extra->mailbox_size_max);
-}
 
 /* The cell's extra part, made if need be; NULL without memory. */
 trp_extra_t *trp_extra_get(troupe_actor_t *cell);

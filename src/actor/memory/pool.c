@@ -473,3 +473,18 @@ TRP_NOINLINE void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void
     hand_load(hand, empty);
     *hand->top++ = block;
 }
+
+size_t trp_depot_used(const trp_depot_t *depot)
+{
+    return atomic_load_explicit(&depot->used, memory_order_relaxed);
+}
+
+size_t trp_depot_output(const trp_depot_t *depot)
+{
+    return atomic_load_explicit(&depot->output, memory_order_relaxed);
+}
+
+void trp_depot_count_output(trp_depot_t *depot, size_t more)
+{
+    atomic_fetch_add_explicit(&depot->output, more, memory_order_relaxed);
+}

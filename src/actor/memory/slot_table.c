@@ -3,13 +3,15 @@
 
 #include "actor/memory/slot_table.h"
 
+#include "actor/api/actor.h"
 #include "base/assert.h"
 #include "base/memory.h"
 
-troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, uint32_t dispatcher)
+troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries, uint32_t dispatcher)
 {
+    slots->entries = entries;
     for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
-        atomic_init(&slots->chunks[i], NULL);
+        atomic_init(&slots->entries->chunks[i], NULL);
     }
     slots->dispatcher = dispatcher;
     slots->fresh = 1; /* Slot 0 is the dispatcher itself. */
@@ -22,14 +24,14 @@ troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, uint32_t dispatcher)
 void trp_slot_table_fini(trp_slot_table_t *slots)
 {
     for (uint32_t i = 0; i < TRP_SLOT_CHUNKS; i++) {
-        trp_free(atomic_load_explicit(&slots->chunks[i], memory_order_relaxed));
+        trp_free(atomic_load_explicit(&slots->entries->chunks[i], memory_order_relaxed));
     }
     (void)pthread_mutex_destroy(&slots->mutex);
 }
 
 static trp_slot_t *slot_table_at(trp_slot_table_t *slots, uint32_t slot)
 {
-    trp_slot_t *entry = trp_slot_table_entry(slots, slot);
+    trp_slot_t *entry = trp_slot_table_entry(slots->entries, slot);
     TRP_ASSERT(entry != NULL);
     return entry;
 }
@@ -44,7 +46,7 @@ static bool slot_table_chunk_new(trp_slot_table_t *slots, uint32_t chunk_index)
         atomic_init(&chunk[i].generation, 1);
     }
     /* Release: pairs with the acquire in trp_slot_table_entry. */
-    atomic_store_explicit(&slots->chunks[chunk_index], chunk, memory_order_release);
+    atomic_store_explicit(&slots->entries->chunks[chunk_index], chunk, memory_order_release);
     return true;
 }
 
@@ -55,7 +57,7 @@ static uint32_t slot_table_take_fresh(trp_slot_table_t *slots)
         return 0;
     }
     uint32_t chunk_index = slots->fresh >> TRP_SLOT_CHUNK_BITS;
-    if (trp_slot_table_entry(slots, slots->fresh) == NULL &&
+    if (trp_slot_table_entry(slots->entries, slots->fresh) == NULL &&
         !slot_table_chunk_new(slots, chunk_index)) {
         return 0;
     }
@@ -137,7 +139,7 @@ void trp_slot_table_set_parent(trp_slot_t *entry, uint64_t parent)
 
 bool trp_slot_table_has_child(trp_slot_table_t *slots, uint64_t id, uint64_t parent)
 {
-    const trp_slot_t *entry = trp_slot_table_entry(slots, trp_id_slot(id));
+    const trp_slot_t *entry = trp_slot_table_entry(slots->entries, trp_id_slot(id));
     if (entry == NULL || trp_id_generation(id) == 0) {
         return false;
     }

@@ -27,25 +27,14 @@
 
 #include <troupe/actor.h>
 
-#include "actor/memory/message.h"
+#include "actor/api/dispatcher.h"
 
-#define TRP_SLOT_CHUNK_BITS 12u
-#define TRP_SLOT_CHUNK_LEN (1u << TRP_SLOT_CHUNK_BITS)
-#define TRP_SLOT_TABLE_MAX TRP_SLOT_ASK /* Slots above are asks. */
-#define TRP_SLOT_CHUNKS (TRP_SLOT_TABLE_MAX / TRP_SLOT_CHUNK_LEN)
 #define TRP_LEASE_LEN 128u /* Slots a lease takes at once. */
 #define TRP_GENERATION_MAX UINT32_MAX
 
-typedef struct trp_slot {
-    troupe_actor_t *actor;
-    _Atomic uint32_t generation;
-    _Atomic uint32_t
-        next; /* Free: slot number; 0 ends the list. Else see trp_slot_table_set_parent. */
-} trp_slot_t;
-
 typedef struct trp_slot_table {
-    trp_slot_t *_Atomic chunks[TRP_SLOT_CHUNKS];
-    uint32_t dispatcher; /* Index, part of every id. */
+    trp_slots_t *entries; /* Borrowed. */
+    uint32_t dispatcher;  /* Index, part of every id. */
     pthread_mutex_t mutex;
     uint32_t fresh;      /* Lowest slot never used. */
     uint32_t free_first; /* First in, first out. */
@@ -61,22 +50,12 @@ typedef struct trp_lease {
     uint64_t ids[TRP_LEASE_LEN];
 } trp_lease_t;
 
-troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, uint32_t dispatcher);
+troupe_err_t trp_slot_table_init(trp_slot_table_t *slots, trp_slots_t *entries,
+                                 uint32_t dispatcher);
 void trp_slot_table_fini(trp_slot_table_t *slots);
 
 /* Fills an empty lease. EFULL when no slot is left, ENOMEM. Any thread. */
 troupe_err_t trp_slot_table_lease(trp_slot_table_t *slots, trp_lease_t *lease);
-/* The entry of a slot; NULL when no such slot was ever leased. Owner. */
-static inline trp_slot_t *trp_slot_table_entry(trp_slot_table_t *slots, uint32_t slot)
-{
-    if (slot >= TRP_SLOT_TABLE_MAX) {
-        return NULL;
-    }
-    /* Acquire: pairs with the release in slots_chunk_new, made by whoever leased. */
-    trp_slot_t *chunk =
-        atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
-    return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
-}
 
 static inline uint32_t trp_slot_generation(const trp_slot_t *entry)
 {

@@ -1,12 +1,11 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/memory/types.h"
-
 #include <string.h>
 
 #include <troupe/events.h>
 
+#include "actor/api/types.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"

@@ -7,7 +7,6 @@
 #include "actor/behavior/stash.h"
 #include "actor/behavior/timers.h"
 #include "actor/delivery/mailbox.h"
-#include "actor/delivery/send.h"
 #include "actor/flow/congestion.h"
 #include "actor/lifecycle/lifecycle.h"
 #include "base/assert.h"
@@ -25,13 +24,13 @@ static void message_finish(trp_dispatcher_t *d, troupe_actor_t *cell, trp_messag
     trp_message_fate_t fate = d->fate;
     d->fate = TRP_FATE_FREE;
     if (fate == TRP_FATE_FORWARD) {
-        d->user.taken--; /* It is in flight again. */
-        trp_send_on(d, message, d->forward_to);
+        trp_balance_requeue(d);
+        trp_send_on(d, message, trp_core(d)->forward_to);
     } else if (fate == TRP_FATE_STASH) {
-        d->user.taken--;
+        trp_balance_requeue(d);
         trp_stash_put(cell, message);
     } else if (fate == TRP_FATE_FREE) {
-        trp_message_free(&d->channel_set.pool, message);
+        trp_message_free(&d->pool, message);
     }
 }
 
@@ -47,7 +46,7 @@ static void cell_park(trp_dispatcher_t *d, troupe_actor_t *cell, trp_parking_t *
     }
     parking->last = cell;
     parking->len++;
-    d->parked++;
+    trp_core(d)->parked++;
 }
 
 /* Acts on what the callback asked for. Parking waits for the end of the activation. */
@@ -59,7 +58,7 @@ static void activation_attend(trp_dispatcher_t *d, troupe_actor_t *cell)
         trp_stop_begin(d, cell, TROUPE_OK);
     }
     if (trp_cell_is_stateful(cell)) {
-        d->channel_set.runtime->entities.settle(d, cell);
+        d->runtime->entities.settle(d, cell);
     }
 }
 
@@ -107,7 +106,7 @@ activation_take_answer(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t 
     if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
         activation_settle(d, cell, message, err);
     } else {
-        trp_message_free(&d->channel_set.pool, message);
+        trp_message_free(&d->pool, message);
     }
 }
 
@@ -118,7 +117,7 @@ static TRP_ALWAYS_INLINE bool activation_receive(trp_dispatcher_t *d, troupe_act
     troupe_message_t view;
     trp_message_show(d, message, &view);
     d->message = message;
-    d->user.taken++;
+    trp_balance_take(d, TRP_USER);
     troupe_err_t err = cell->receive(cell, cell->state, &view);
     d->message = NULL;
     if (TRP_UNLIKELY(((unsigned)err | (unsigned)d->fate) != 0)) {
@@ -136,12 +135,12 @@ static TRP_ALWAYS_INLINE void activation_take(trp_dispatcher_t *d, troupe_actor_
         activation_take_answer(d, cell, message);
     } else if (TRP_LIKELY(message->flags == 0) && TRP_LIKELY(message->shape == 0)) {
         if (activation_receive(d, cell, message)) {
-            trp_pool_put(&d->channel_set.pool, 0, message);
+            trp_pool_put(&d->pool, 0, message);
         }
     } else if ((message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TIMER)) != 0) {
         activation_take_other(d, cell, message);
     } else if (activation_receive(d, cell, message)) {
-        trp_message_free(&d->channel_set.pool, message);
+        trp_message_free(&d->pool, message);
     }
 }
 
@@ -176,8 +175,9 @@ static bool activation_take_urgent(trp_dispatcher_t *d, troupe_actor_t *cell, bo
         if (d->attention) {
             activation_attend(d, cell);
         }
-        bool is_over = ++taken >= d->throughput || ((cell->flags & TRP_CELL_TIMED) != 0 &&
-                                                    trp_time_slice_is_over(&d->slices, cell));
+        bool is_over =
+            ++taken >= d->throughput || ((cell->flags & TRP_CELL_TIMED) != 0 &&
+                                         trp_time_slice_is_over(&trp_core(d)->slices, cell));
         if (is_over && cell->urgent != NULL && (cell->flags & TRP_CELL_STOPPING) == 0) {
             return false;
         }
@@ -211,15 +211,17 @@ static TRP_ALWAYS_INLINE bool activation_take_some(trp_dispatcher_t *d, troupe_a
 static TRP_NOINLINE void activation_take_many(trp_dispatcher_t *d, troupe_actor_t *cell,
                                               uint32_t len, uint32_t look_len)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     if (look_len == LOOK_LEN) { /* Of one that is timed the clock runs already. */
-        trp_time_slice_start(&d->slices);
+        trp_time_slice_start(&core->slices);
     }
     uint32_t step = look_len;
     while (activation_take_some(d, cell, len < step ? len : step) && len > step &&
-           !trp_time_slice_is_over(&d->slices, cell)) {
+           !trp_time_slice_is_over(&core->slices, cell)) {
         len -= step;
-        step = step == LOOK_LEN && d->slices.looked - d->slices.began < BRISK_NS ? LOOK_LEN_BRISK
-                                                                                 : look_len;
+        step = step == LOOK_LEN && core->slices.looked - core->slices.began < BRISK_NS
+                   ? LOOK_LEN_BRISK
+                   : look_len;
     }
 }
 
@@ -240,7 +242,7 @@ static TRP_ALWAYS_INLINE void activation_take_mail(trp_dispatcher_t *d, troupe_a
 static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
-        trp_time_slice_end_timed(&d->slices, cell);
+        trp_time_slice_end_timed(&trp_core(d)->slices, cell);
     }
     if ((cell->flags & TRP_CELL_STOPPING) != 0 && trp_stop_try_finish(d, cell)) {
         return false;
@@ -250,10 +252,10 @@ static TRP_NOINLINE bool activation_trail(trp_dispatcher_t *d, troupe_actor_t *c
     }
     /* Also of one that is parked now: without mail it would not be activated again to say so. */
     if ((cell->flags & TRP_CELL_AWAITED) != 0) {
-        d->channel_set.runtime->attach.eased(d, trp_cell_attachment(cell));
+        d->runtime->attach.eased(d, trp_cell_attachment(cell));
     }
     if ((cell->flags & TRP_CELL_GAUGED) != 0) {
-        trp_mailbox_depth_write(&d->gauges, cell);
+        trp_mailbox_depth_write(&trp_core(d)->gauges, cell);
     }
     return true;
 }
@@ -282,6 +284,7 @@ static void activation_end(trp_dispatcher_t *d, troupe_actor_t *cell)
  * message and where its asks are listed. */
 static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     const troupe_actor_t *next = d->run_first;
     if (next == NULL) {
         return;
@@ -296,7 +299,7 @@ static TRP_ALWAYS_INLINE void activation_look_ahead(trp_dispatcher_t *d)
         __builtin_prefetch(next->run_next->state);
     }
     if (TRP_UNLIKELY(d->backlog >= TRP_PREFETCH_BACKLOG) && next->mail_len > 1) {
-        d->scouted = (d->scouted > 0 ? d->scouted : trp_prefetch_mail(next)) - 1;
+        core->scouted = (core->scouted > 0 ? core->scouted : trp_prefetch_mail(next)) - 1;
     }
 }
 
@@ -304,16 +307,17 @@ static inline void activation_enter(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     cell->flags |= TRP_CELL_RUNNING;
     d->current = cell;
-    trp_time_slice_begin(&d->slices, cell);
+    trp_time_slice_begin(&trp_core(d)->slices, cell);
 }
 
 /* The cell may be gone then. */
 static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
-    trp_time_slice_end(&d->slices);
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_time_slice_end(&core->slices);
     d->current = NULL;
     activation_end(d, cell);
-    if (TRP_UNLIKELY(d->task_first != NULL) && !d->is_in_task) {
+    if (TRP_UNLIKELY(core->task_first != NULL) && !core->is_in_task) {
         trp_dispatcher_run_tasks(d);
     }
 }
@@ -323,8 +327,7 @@ static inline void activation_leave(trp_dispatcher_t *d, troupe_actor_t *cell)
 static bool activation_prepare_entity(trp_dispatcher_t *d, troupe_actor_t *cell)
 {
     const uint32_t resumes_hold = TRP_CELL_PENDING | TRP_CELL_HELD;
-    bool may_run =
-        (cell->flags & TRP_CELL_STOPPING) != 0 || d->channel_set.runtime->entities.may_run(d, cell);
+    bool may_run = (cell->flags & TRP_CELL_STOPPING) != 0 || d->runtime->entities.may_run(d, cell);
     if (!may_run) {
         cell->flags &= ~(uint32_t)TRP_CELL_PENDING;
     } else if ((cell->flags & resumes_hold) == resumes_hold && cell->head != NULL) {
@@ -340,8 +343,8 @@ static TRP_NOINLINE uint32_t activation_prepare(trp_dispatcher_t *d, troupe_acto
     uint32_t look_len = LOOK_LEN;
     if ((cell->flags & TRP_CELL_TIMED) != 0) {
         trp_channel_set_settle(
-            &d->channel_set); /* Who has mail of the others must not wait for it. */
-        trp_time_slice_start(&d->slices);
+            &trp_core(d)->channel_set); /* Who has mail of the others must not wait for it. */
+        trp_time_slice_start(&trp_core(d)->slices);
         look_len = LOOK_LEN_TIMED;
     }
     bool goes_on = (cell->flags & TRP_CELL_ENTITY) != 0 ? activation_prepare_entity(d, cell)
@@ -429,10 +432,10 @@ static TRP_NOINLINE void spot_keep(trp_dispatcher_t *d, troupe_actor_t *cell, tr
         message_finish(d, cell, message);
         return;
     }
-    troupe_ref_t to =
-        d->fate == TRP_FATE_FORWARD ? d->forward_to : trp_dispatcher_ref(d, header->target);
+    troupe_ref_t to = d->fate == TRP_FATE_FORWARD ? trp_core(d)->forward_to
+                                                  : trp_dispatcher_ref(d, header->target);
     d->fate = TRP_FATE_FREE;
-    d->user.taken--;
+    trp_balance_requeue(d);
     trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, to, troupe_ref_none(), header->type, NULL);
 }
 
@@ -451,7 +454,7 @@ bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot
         (cell->flags & TRP_CELL_BLOCKED) != 0) {
         return false;
     }
-    if (spot->left == 0 && spot->rest > 0 && !trp_time_slice_is_over(&d->slices, cell)) {
+    if (spot->left == 0 && spot->rest > 0 && !trp_time_slice_is_over(&trp_core(d)->slices, cell)) {
         spot->left++;
         spot->rest--;
     }

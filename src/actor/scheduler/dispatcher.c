@@ -7,24 +7,25 @@
 
 #include <sys/epoll.h>
 
-#include "actor/delivery/deliver.h"
+#include "actor/delivery/mailbox.h"
 #include "base/assert.h"
 
 /* ---- alarms ---------------------------------------------------------------------------------- */
 
 void trp_alarm_set(trp_dispatcher_t *d, trp_alarm_t *alarm, uint64_t deadline_ns)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     TRP_ASSERT_DEBUG(alarm->fn != NULL);
-    trp_wheel_cancel(&d->wheel, &alarm->timer);
-    trp_wheel_add(&d->wheel, &alarm->timer, deadline_ns);
-    if (deadline_ns < d->wheel_next) {
-        d->wheel_next = deadline_ns;
+    trp_wheel_cancel(&core->wheel, &alarm->timer);
+    trp_wheel_add(&core->wheel, &alarm->timer, deadline_ns);
+    if (deadline_ns < core->wheel_next) {
+        core->wheel_next = deadline_ns;
     }
 }
 
 void trp_alarm_cancel(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
-    trp_wheel_cancel(&d->wheel, &alarm->timer);
+    trp_wheel_cancel(&trp_core(d)->wheel, &alarm->timer);
 }
 
 /* ---- descriptors ----------------------------------------------------------------------------- */
@@ -33,13 +34,14 @@ static troupe_err_t poll_control(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t
                                  int operation)
 {
     struct epoll_event event = {.events = events, .data = {.ptr = poll}};
-    return epoll_ctl(d->epoll_fd, operation, poll->fd, &event) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    return epoll_ctl(trp_core(d)->epoll_fd, operation, poll->fd, &event) == 0 ? TROUPE_OK
+                                                                              : TROUPE_ESYSTEM;
 }
 
 troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events)
 {
     troupe_err_t err = poll_control(d, poll, events, EPOLL_CTL_ADD);
-    d->polls += err == TROUPE_OK ? 1 : 0;
+    trp_core(d)->polls += err == TROUPE_OK ? 1 : 0;
     return err;
 }
 
@@ -51,7 +53,7 @@ troupe_err_t trp_dispatcher_poll_set(trp_dispatcher_t *d, trp_poll_t *poll, uint
 void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
 {
     (void)!poll_control(d, poll, 0, EPOLL_CTL_DEL);
-    d->polls--;
+    trp_core(d)->polls--;
 }
 
 /* ---- parking --------------------------------------------------------------------------------- */
@@ -59,7 +61,7 @@ void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll)
 void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
 {
     troupe_actor_t *cell = parking->first;
-    d->parked -= parking->len;
+    trp_core(d)->parked -= parking->len;
     trp_parking_init(parking);
     if (d->park_on == parking) { /* The current actor would wait for what has just come. */
         d->park_on = NULL;
@@ -80,19 +82,26 @@ void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking)
 
 void trp_dispatcher_open_way(trp_dispatcher_t *d, uint32_t index)
 {
-    trp_channel_t *channel = d->channel_set.out[index];
+    trp_channel_t *channel = trp_core(d)->channel_set.out[index];
     trp_parking_release(d, &channel->parking);
     if (channel->is_shut) {
         channel->is_shut = false;
-        trp_injector_open_way(&d->injector, index);
+        trp_injector_open_way(&trp_core(d)->injector, index);
     }
 }
 
 void trp_dispatcher_watch_channels(trp_dispatcher_t *d)
 {
-    if (!d->flow.is_checking_channels) {
-        uint64_t stall_ns = trp_clock_from_ms(d->channel_set.runtime->options.stall_ms);
-        d->flow.is_checking_channels = true;
-        trp_alarm_set(d, &d->flow.channel_check, d->now + stall_ns / TRP_CHANNEL_STALL_CHECKS);
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (!core->flow.is_checking_channels) {
+        uint64_t stall_ns = trp_clock_from_ms(d->runtime->options.stall_ms);
+        core->flow.is_checking_channels = true;
+        trp_alarm_set(d, &core->flow.channel_check, d->now + stall_ns / TRP_CHANNEL_STALL_CHECKS);
     }
+}
+
+bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index)
+{
+    trp_channel_t *channel = trp_core(d)->channel_set.out[target_index];
+    return trp_channel_has_passed(channel, trp_channel_next(channel) - 1);
 }

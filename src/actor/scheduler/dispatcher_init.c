@@ -19,38 +19,40 @@
 
 void trp_dispatcher_fill_reserve(trp_dispatcher_t *d)
 {
-    while (d->reserve_len < TRP_SYSTEM_RESERVE) {
-        trp_message_t *message = trp_pool_take(&d->channel_set.pool, 0, true);
+    trp_dispatcher_core_t *core = trp_core(d);
+    while (core->reserve_len < TRP_SYSTEM_RESERVE) {
+        trp_message_t *message = trp_pool_take(&d->pool, 0, true);
         if (message == NULL) {
             return;
         }
-        message->next = d->reserve;
-        d->reserve = message;
-        d->reserve_len++;
+        message->next = core->reserve;
+        core->reserve = message;
+        core->reserve_len++;
     }
 }
 
 static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     /* By its edges, so that the waker needs no system call to be read: its 64 bits never run over. */
     struct epoll_event event = {.events = EPOLLIN | EPOLLET, .data = {.ptr = NULL}};
-    troupe_err_t err = trp_pool_open(&d->channel_set.pool, &d->channel_set.runtime->depot);
+    troupe_err_t err = trp_pool_open(&d->pool, d->runtime->depot);
     if (err == TROUPE_OK) {
         err = trp_early_mail_init(d);
     }
     if (err == TROUPE_OK) {
-        err = trp_waker_init(&d->channel_set.waker);
+        err = trp_waker_init(&core->channel_set.waker);
     }
     if (err != TROUPE_OK) {
         return err;
     }
     trp_dispatcher_fill_reserve(d);
-    if (d->reserve_len < TRP_SYSTEM_RESERVE) {
+    if (core->reserve_len < TRP_SYSTEM_RESERVE) {
         return TROUPE_ENOMEM;
     }
-    d->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
-    if (d->epoll_fd < 0 ||
-        epoll_ctl(d->epoll_fd, EPOLL_CTL_ADD, d->channel_set.waker.fd, &event) != 0) {
+    core->epoll_fd = epoll_create1(EPOLL_CLOEXEC);
+    if (core->epoll_fd < 0 ||
+        epoll_ctl(core->epoll_fd, EPOLL_CTL_ADD, core->channel_set.waker.fd, &event) != 0) {
         return TROUPE_ESYSTEM;
     }
     return TROUPE_OK;
@@ -59,42 +61,45 @@ static troupe_err_t dispatcher_open(trp_dispatcher_t *d)
 troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
                                    trp_dispatcher_t **ret_dispatcher)
 {
-    trp_dispatcher_t *d = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(*d));
+    trp_dispatcher_t *d = trp_alloc_aligned(TRP_CACHE_LINE, sizeof(trp_dispatcher_core_t));
+    trp_dispatcher_core_t *core = trp_core(d);
     if (d == NULL) {
         return TROUPE_ENOMEM;
     }
-    memset(d, 0, sizeof(*d));
+    memset(d, 0, sizeof(trp_dispatcher_core_t));
     uint64_t seed = 0;
-    d->channel_set.runtime = runtime;
-    d->channel_set.index = index;
-    d->channel_set.waker.fd = -1;
-    d->epoll_fd = -1;
+    d->runtime = runtime;
+    core->channel_set.runtime = runtime;
+    core->channel_set.pool = &d->pool;
+    core->channel_set.index = index;
+    core->channel_set.waker.fd = -1;
+    core->epoll_fd = -1;
     d->uid = runtime->uid;
     d->index = index;
     d->throughput = runtime->options.throughput;
     d->types = &runtime->types;
-    d->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};
+    core->groups = (trp_groups_t){runtime->groups, runtime->groups_len, index, {0}};
     d->now = trp_clock_now();
-    trp_time_slices_init(&d->slices, &d->slots, runtime->options.slice_ns);
-    trp_cell_slab_init(&d->cells);
-    trp_ask_table_init(&d->asks, index);
-    trp_wheel_init(&d->wheel, d->now);
-    d->wheel_next = TRP_CLOCK_NEVER;
-    d->leases = trp_calloc(runtime->len, sizeof(*d->leases));
-    trp_list_init(&d->flow.congestions);
-    trp_list_init(&d->flow.dirty);
-    d->flow.channel_check.fn = trp_channel_stall_check;
-    d->lap = trp_calloc(1, sizeof(*d->lap));
-    troupe_err_t err = trp_random_system(&seed, sizeof(seed));
+    trp_time_slices_init(&core->slices, &d->slots, runtime->options.slice_ns);
+    trp_cell_slab_init(&core->cells);
+    trp_ask_table_init(&core->asks, index);
+    trp_wheel_init(&core->wheel, d->now);
+    core->wheel_next = TRP_CLOCK_NEVER;
+    core->leases = trp_calloc(runtime->len, sizeof(*core->leases));
+    trp_list_init(&core->flow.congestions);
+    trp_list_init(&core->flow.dirty);
+    core->flow.channel_check.fn = trp_channel_stall_check;
+    core->lap = trp_calloc(1, sizeof(*core->lap));
+    troupe_err_t err = trp_slot_table_init(&core->slot_table, &d->slots, index);
+    if (err == TROUPE_OK) {
+        err = trp_random_system(&seed, sizeof(seed));
+    }
     trp_random_seed(&d->random, seed);
     if (err == TROUPE_OK) {
-        err = trp_slot_table_init(&d->slots, index);
+        err = trp_injector_init(&core->injector);
     }
     if (err == TROUPE_OK) {
-        err = trp_injector_init(&d->injector);
-    }
-    if (err == TROUPE_OK) {
-        err = d->leases == NULL || d->lap == NULL ? TROUPE_ENOMEM : dispatcher_open(d);
+        err = core->leases == NULL || core->lap == NULL ? TROUPE_ENOMEM : dispatcher_open(d);
     }
     if (err != TROUPE_OK) {
         trp_dispatcher_destroy(&d);
@@ -107,30 +112,31 @@ troupe_err_t trp_dispatcher_create(trp_runtime_t *runtime, uint32_t index,
 void trp_dispatcher_destroy(trp_dispatcher_t **d_p)
 {
     trp_dispatcher_t *d = *d_p;
+    trp_dispatcher_core_t *core = trp_core(d);
     if (d == NULL) {
         return;
     }
     *d_p = NULL;
-    if (d->epoll_fd >= 0) {
-        (void)close(d->epoll_fd);
+    if (core->epoll_fd >= 0) {
+        (void)close(core->epoll_fd);
     }
     trp_early_mail_fini(d);
     trp_watch_fini(d);
-    while (d->reserve != NULL) {
-        trp_message_t *message = d->reserve;
-        d->reserve = message->next;
-        trp_pool_put(&d->channel_set.pool, 0, message);
+    while (core->reserve != NULL) {
+        trp_message_t *message = core->reserve;
+        core->reserve = message->next;
+        trp_pool_put(&d->pool, 0, message);
     }
-    trp_waker_fini(&d->channel_set.waker);
-    trp_injector_fini(&d->injector);
-    trp_ask_table_fini(&d->asks);
-    trp_mailbox_depths_fini(&d->gauges);
-    trp_slot_table_fini(&d->slots);
-    trp_cell_slab_fini(&d->cells);
-    trp_pool_close(&d->channel_set.pool);
+    trp_waker_fini(&core->channel_set.waker);
+    trp_injector_fini(&core->injector);
+    trp_ask_table_fini(&core->asks);
+    trp_mailbox_depths_fini(&core->gauges);
+    trp_slot_table_fini(&core->slot_table);
+    trp_cell_slab_fini(&core->cells);
+    trp_pool_close(&d->pool);
     trp_congestion_fini(d);
     trp_pause_fini(d);
-    trp_free(d->lap);
-    trp_free(d->leases);
+    trp_free(core->lap);
+    trp_free(core->leases);
     trp_free(d);
 }

@@ -11,18 +11,11 @@
 
 #include <troupe/actor.h>
 
+#include "actor/api/runtime.h"
 #include "base/log.h"
 
-#define TRP_GROUPS_MAX 16u
-#define TRP_GROUP_NAME_SIZE_MAX 31u
 #define TRP_GROUP_SYSTEM "system" /* One dispatcher, always there. */
 #define TRP_GROUP_DEFAULT "default"
-
-typedef struct trp_group {
-    char name[TRP_GROUP_NAME_SIZE_MAX + 1];
-    uint32_t first; /* Index of its first dispatcher. */
-    uint32_t len;
-} trp_group_t;
 
 /* What a dispatcher knows when it spawns. */
 typedef struct trp_groups {
@@ -41,8 +34,6 @@ troupe_err_t trp_groups_choose(trp_groups_t *groups, const troupe_spawn_options_
 /* The processors that this process may use; a cpuset or taskset may leave out any of them.
  * Thread rule: any thread; the answer is that for the calling one. */
 
-/* How many the calling thread may use; at least 1. */
-uint32_t trp_cpu_set_len(void);
 /* Keeps the calling thread on one of them: the first for index 0, and so on in turn. What fails is logged. */
 void trp_cpu_set_pin(uint32_t index, trp_log_t *log);
 

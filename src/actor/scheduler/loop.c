@@ -37,11 +37,12 @@ static void alarm_fire(trp_wheel_t *wheel, trp_wheel_timer_t *timer, void *user)
 
 static bool round_timers(trp_dispatcher_t *d)
 {
-    if (TRP_LIKELY(d->now < d->wheel_next)) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (TRP_LIKELY(d->now < core->wheel_next)) {
         return false;
     }
-    size_t fired = trp_wheel_advance(&d->wheel, d->now, alarm_fire, d);
-    d->wheel_next = trp_wheel_next(&d->wheel);
+    size_t fired = trp_wheel_advance(&core->wheel, d->now, alarm_fire, d);
+    core->wheel_next = trp_wheel_next(&core->wheel);
     return fired > 0;
 }
 
@@ -58,22 +59,23 @@ static TRP_ALWAYS_INLINE void poll_warm(const trp_poll_t *poll)
 /* The dispatcher falls asleep, or wakes up. */
 static void work_clock_toggle(trp_dispatcher_t *d)
 {
-    uint64_t word = atomic_load_explicit(&d->work_clock, memory_order_relaxed);
-    atomic_store_explicit(&d->work_clock, (d->now - word / 2) * 2 + (1 - word % 2),
+    uint64_t word = atomic_load_explicit(&trp_core(d)->work_clock, memory_order_relaxed);
+    atomic_store_explicit(&trp_core(d)->work_clock, (d->now - word / 2) * 2 + (1 - word % 2),
                           memory_order_relaxed);
 }
 
 static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     struct epoll_event events[EVENTS_LEN];
     if (timeout_ms != 0) {
         work_clock_toggle(d);
     }
-    int len = epoll_wait(d->epoll_fd, events, EVENTS_LEN, timeout_ms);
+    int len = epoll_wait(core->epoll_fd, events, EVENTS_LEN, timeout_ms);
     if (timeout_ms != 0) {
-        atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
+        atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         d->now = trp_clock_now(); /* What is handled now did not happen before it slept. */
-        d->slices.looked = d->now;
+        core->slices.looked = d->now;
         work_clock_toggle(d);
     }
     d->ready_len = len;
@@ -84,7 +86,7 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
             poll->fn(d, poll, events[i].events);
         }
         if ((uint32_t)(i + 1) % ROUND_LOOK == 0) { /* Many quick ones are not a slow one. */
-            trp_time_slice_look(&d->slices);
+            trp_time_slice_look(&core->slices);
         }
     }
     return len > 0;
@@ -92,10 +94,11 @@ static bool dispatcher_poll(trp_dispatcher_t *d, int timeout_ms)
 
 static bool round_sockets(trp_dispatcher_t *d)
 {
-    if (d->polls == 0 || d->slices.looked < d->poll_next) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (core->polls == 0 || core->slices.looked < core->poll_next) {
         return false;
     }
-    d->poll_next = d->slices.looked + POLL_PERIOD_NS;
+    core->poll_next = core->slices.looked + POLL_PERIOD_NS;
     return dispatcher_poll(d, 0);
 }
 
@@ -119,23 +122,24 @@ static size_t backlog_mark(const trp_dispatcher_t *d, uint32_t len)
 /* A dispatcher stays as long as the runtime; the channel set of another thread may close meanwhile. */
 static void producer_wake(trp_runtime_t *runtime, uint32_t from)
 {
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     if (from < runtime->len) {
-        trp_waker_wake(&runtime->channel_sets[from]->waker);
+        trp_waker_wake(&core->channel_sets[from]->waker);
         return;
     }
-    pthread_mutex_lock(&runtime->channel_sets_mutex);
-    if (runtime->channel_sets[from] != NULL) {
-        trp_waker_wake(&runtime->channel_sets[from]->waker);
+    pthread_mutex_lock(&core->channel_sets_mutex);
+    if (core->channel_sets[from] != NULL) {
+        trp_waker_wake(&core->channel_sets[from]->waker);
     }
-    pthread_mutex_unlock(&runtime->channel_sets_mutex);
+    pthread_mutex_unlock(&core->channel_sets_mutex);
 }
 
 /* Publishes are as common here as tells, and need no look for an actor. */
 static TRP_ALWAYS_INLINE void channel_deliver(trp_dispatcher_t *d, trp_message_t *message)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     if ((message->flags & TRP_MESSAGE_TOPIC) != 0) {
-        runtime->topic_fn(runtime->topic_context, d, message);
+        runtime->topics.expand(runtime->topics.context, d, message);
     } else {
         trp_deliver(d, message);
     }
@@ -172,14 +176,14 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
         len++; /* Its empty places go with a message. */
     }
     trp_channel_release(channel, len);
-    d->is_warm = d->is_warm || from < d->channel_set.runtime->len;
+    trp_core(d)->is_warm = trp_core(d)->is_warm || from < d->runtime->len;
     /* Pairs with the fence in trp_channel_set_wants_room: either the producer sees the room, or we see
      * that it wants to be told of it. */
     atomic_thread_fence(memory_order_seq_cst);
     if (TRP_UNLIKELY(atomic_load_explicit(&channel->wants_room, memory_order_relaxed)) &&
         trp_channel_poll(channel) <= TRP_CHANNEL_LOW) {
         atomic_store_explicit(&channel->wants_room, false, memory_order_relaxed);
-        producer_wake(d->channel_set.runtime, from);
+        producer_wake(d->runtime, from);
     }
     return true;
 }
@@ -187,30 +191,31 @@ static bool channel_drain(trp_dispatcher_t *d, trp_channel_t *channel, uint32_t 
 /* Up to so much of each channel, in turn, until there is too much backlog; of one at least. */
 static bool round_channels(trp_dispatcher_t *d, uint32_t len_max)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
-    uint32_t from = d->drain_next;
+    trp_runtime_t *runtime = d->runtime;
+    uint32_t len =
+        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
+    uint32_t from = trp_core(d)->drain_next;
     bool worked = false;
     for (uint32_t i = 0; i < len && !(worked && dispatcher_is_behind(d)); i++) {
         trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
         if (channel != NULL) {
             worked = channel_drain(d, channel, from, len_max) || worked;
         }
         from = from + 1 < len ? from + 1 : 0;
     }
-    d->drain_next = from;
+    trp_core(d)->drain_next = from;
     return worked;
 }
 
 static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
 {
-    if (trp_injector_is_empty(&d->injector)) {
+    if (trp_injector_is_empty(&trp_core(d)->injector)) {
         return false;
     }
     size_t backlog_max = backlog_mark(d, len_max);
     for (uint32_t i = 0; i < len_max && trp_dispatcher_backlog(d) < backlog_max; i++) {
-        trp_message_t *message = trp_injector_pop(&d->injector);
+        trp_message_t *message = trp_injector_pop(&trp_core(d)->injector);
         if (message == NULL) {
             break;
         }
@@ -226,23 +231,24 @@ static bool round_injector(trp_dispatcher_t *d, uint32_t len_max)
  * the dispatcher behind by themselves. It must still hear the others then, and be stopped. */
 static bool round_behind(trp_dispatcher_t *d)
 {
-    if ((d->lap->flags & TRP_CELL_SCHEDULED) != 0) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    if ((core->lap->flags & TRP_CELL_SCHEDULED) != 0) {
         return false;
     }
-    size_t done = d->backlog_before > trp_dispatcher_backlog(d)
-                      ? d->backlog_before - trp_dispatcher_backlog(d)
+    size_t done = core->backlog_before > trp_dispatcher_backlog(d)
+                      ? core->backlog_before - trp_dispatcher_backlog(d)
                       : 0;
     trp_congestion_lap(d, done);
-    d->debt = done > 0 && done < d->debt ? d->debt - done : 0;
+    core->debt = done > 0 && done < core->debt ? core->debt - done : 0;
     bool worked = false;
-    if (d->debt == 0) {
+    if (core->debt == 0) {
         size_t before = trp_dispatcher_backlog(d);
         worked = round_channels(d, DRAIN_LEN_BUSY);
         worked = round_injector(d, DRAIN_LEN_BUSY) || worked;
-        d->debt = trp_dispatcher_backlog(d) > before ? trp_dispatcher_backlog(d) - before : 0;
+        core->debt = trp_dispatcher_backlog(d) > before ? trp_dispatcher_backlog(d) - before : 0;
     }
-    d->backlog_before = trp_dispatcher_backlog(d);
-    trp_run_queue_push(d, d->lap);
+    core->backlog_before = trp_dispatcher_backlog(d);
+    trp_run_queue_push(d, core->lap);
     return worked;
 }
 
@@ -252,7 +258,7 @@ static bool round_incoming(trp_dispatcher_t *d)
     if (dispatcher_is_behind(d)) {
         return round_behind(d);
     }
-    d->flow.lap_at = d->now;
+    trp_core(d)->flow.lap_at = d->now;
     bool worked = round_channels(d, DRAIN_LEN);
     return round_injector(d, DRAIN_LEN) || worked;
 }
@@ -262,7 +268,7 @@ static bool round_incoming(trp_dispatcher_t *d)
 /* Publishes what was put, and lets go the actors and ports whose channel has room again. */
 static void dispatcher_publish(trp_dispatcher_t *d)
 {
-    trp_channel_set_t *channel_set = &d->channel_set;
+    trp_channel_set_t *channel_set = &trp_core(d)->channel_set;
     if (channel_set->dirty_len == 0 || !trp_channel_set_publish(channel_set)) {
         return;
     }
@@ -279,33 +285,36 @@ static void dispatcher_publish(trp_dispatcher_t *d)
 /* After its first activations the round goes on with the rest, unless the clock shows that its time is over. */
 static TRP_NOINLINE bool round_goes_on(trp_dispatcher_t *d, uint32_t *rest)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     if (*rest > 0) {
-        trp_time_slice_look(&d->slices);
+        trp_time_slice_look(&core->slices);
     }
-    d->slices.left = d->slices.looked < d->slices.round_end ? *rest : 0;
+    core->slices.left = core->slices.looked < core->slices.round_end ? *rest : 0;
     *rest = 0;
-    return d->slices.left > 0;
+    return core->slices.left > 0;
 }
 
 static bool round_activations(trp_dispatcher_t *d)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     uint32_t rest = ROUND_ACTIVATIONS - ROUND_LOOK;
     if (d->run_first == NULL) {
         return false;
     }
-    d->slices.round_end = d->slices.looked + TRP_ROUND_NS;
-    d->slices.left = ROUND_LOOK;
+    core->slices.round_end = core->slices.looked + TRP_ROUND_NS;
+    core->slices.left = ROUND_LOOK;
     do {
         trp_activation_run(d);
         dispatcher_publish(d);
-    } while (d->run_first != NULL && (TRP_LIKELY(--d->slices.left > 0) || round_goes_on(d, &rest)));
+    } while (d->run_first != NULL &&
+             (TRP_LIKELY(--core->slices.left > 0) || round_goes_on(d, &rest)));
     return true;
 }
 
 /* What tasks have posted to their own dispatcher. */
 static bool round_tasks(trp_dispatcher_t *d)
 {
-    if (TRP_LIKELY(d->task_first == NULL)) {
+    if (TRP_LIKELY(trp_core(d)->task_first == NULL)) {
         return false;
     }
     trp_dispatcher_run_tasks(d);
@@ -314,14 +323,15 @@ static bool round_tasks(trp_dispatcher_t *d)
 
 static bool dispatcher_round(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    trp_time_slice_look(&d->slices);
-    d->now = d->slices.looked;
-    if (TRP_UNLIKELY(d->reserve_len < TRP_SYSTEM_RESERVE)) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
+    trp_time_slice_look(&core->slices);
+    d->now = core->slices.looked;
+    if (TRP_UNLIKELY(core->reserve_len < TRP_SYSTEM_RESERVE)) {
         trp_dispatcher_fill_reserve(d);
     }
-    if (TRP_UNLIKELY(atomic_load_explicit(&runtime->watchdog_state, memory_order_relaxed) !=
-                     TRP_WATCHDOG_WATCHING)) {
+    if (TRP_UNLIKELY(atomic_load_explicit(&trp_runtime_core(runtime)->watchdog_state,
+                                          memory_order_relaxed) != TRP_WATCHDOG_WATCHING)) {
         trp_watchdog_on_round(d);
     }
     bool worked = round_incoming(d);
@@ -329,7 +339,7 @@ static bool dispatcher_round(trp_dispatcher_t *d)
     worked = round_tasks(d) || worked;
     worked = round_activations(d) || worked;
     dispatcher_publish(d);
-    trp_channel_set_settle(&d->channel_set);
+    trp_channel_set_settle(&core->channel_set);
     if (runtime->remote.flush != NULL) {
         worked = runtime->remote.flush(runtime->remote.context, d) || worked;
     }
@@ -341,21 +351,24 @@ static bool dispatcher_round(trp_dispatcher_t *d)
 /* Anything that a round would find, looked at without taking it. */
 static bool dispatcher_has_work(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    if (d->run_first != NULL || d->task_first != NULL || !trp_injector_is_empty(&d->injector) ||
-        atomic_load_explicit(&d->must_end, memory_order_acquire)) {
+    trp_dispatcher_core_t *core = trp_core(d);
+    trp_runtime_t *runtime = d->runtime;
+    if (d->run_first != NULL || core->task_first != NULL ||
+        !trp_injector_is_empty(&core->injector) ||
+        atomic_load_explicit(&core->must_end, memory_order_acquire)) {
         return true;
     }
-    uint32_t len = atomic_load_explicit(&runtime->channel_sets_len, memory_order_acquire);
+    uint32_t len =
+        atomic_load_explicit(&trp_runtime_core(runtime)->channel_sets_len, memory_order_acquire);
     for (uint32_t from = 0; from < len; from++) {
         trp_channel_t *channel =
-            __atomic_load_n(&runtime->channels[from][d->index], __ATOMIC_ACQUIRE);
+            __atomic_load_n(&trp_runtime_core(runtime)->channels[from][d->index], __ATOMIC_ACQUIRE);
         if (channel != NULL && trp_channel_poll(channel) > 0) {
             return true;
         }
     }
-    for (uint32_t i = 0; i < d->channel_set.dirty_len; i++) {
-        if (trp_channel_has_room(d->channel_set.out[d->channel_set.dirty[i]])) {
+    for (uint32_t i = 0; i < core->channel_set.dirty_len; i++) {
+        if (trp_channel_has_room(core->channel_set.out[core->channel_set.dirty[i]])) {
             return true;
         }
     }
@@ -380,29 +393,31 @@ static bool dispatcher_spin(trp_dispatcher_t *d)
 
 static int sleep_timeout_ms(trp_dispatcher_t *d)
 {
-    if (d->wheel_next != TRP_CLOCK_NEVER) { /* Its alarm may have been moved or cancelled. */
-        d->wheel_next = trp_wheel_next(&d->wheel);
+    trp_dispatcher_core_t *core = trp_core(d);
+    if (core->wheel_next != TRP_CLOCK_NEVER) { /* Its alarm may have been moved or cancelled. */
+        core->wheel_next = trp_wheel_next(&core->wheel);
     }
-    if (d->wheel_next == TRP_CLOCK_NEVER) {
+    if (core->wheel_next == TRP_CLOCK_NEVER) {
         return -1;
     }
     uint64_t now = trp_clock_now();
-    if (d->wheel_next <= now) {
+    if (core->wheel_next <= now) {
         return 0;
     }
-    uint64_t wait_ms = (d->wheel_next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    uint64_t wait_ms = (core->wheel_next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
     return wait_ms > SLEEP_MS_MAX ? SLEEP_MS_MAX : (int)wait_ms;
 }
 
 static void dispatcher_sleep(trp_dispatcher_t *d)
 {
-    atomic_store_explicit(&d->channel_set.waker.is_sleeping, true, memory_order_relaxed);
+    trp_dispatcher_core_t *core = trp_core(d);
+    atomic_store_explicit(&core->channel_set.waker.is_sleeping, true, memory_order_relaxed);
     /* Pairs with the fence in trp_waker_is_asleep: either the sender sees the flag, or the look below
      * sees what it published. */
     atomic_thread_fence(memory_order_seq_cst);
     if (dispatcher_has_work(d) || trp_watchdog_is_due(d) ||
-        trp_channel_set_wants_room(&d->channel_set)) {
-        atomic_store_explicit(&d->channel_set.waker.is_sleeping, false, memory_order_relaxed);
+        trp_channel_set_wants_room(&core->channel_set)) {
+        atomic_store_explicit(&core->channel_set.waker.is_sleeping, false, memory_order_relaxed);
         return;
     }
     (void)dispatcher_poll(d, sleep_timeout_ms(d));
@@ -410,18 +425,39 @@ static void dispatcher_sleep(trp_dispatcher_t *d)
 
 void trp_dispatcher_run(trp_dispatcher_t *d)
 {
+    trp_dispatcher_core_t *core = trp_core(d);
     /* The system's has no processor of its own: it would spin on that of one that has work. */
-    const bool may_spin = d->index != trp_runtime_system_index(d->channel_set.runtime);
+    const bool may_spin = d->index != trp_runtime_system_index(d->runtime);
     d->now = trp_clock_now();
     work_clock_toggle(d);
-    while (!atomic_load_explicit(&d->must_end, memory_order_acquire)) {
+    while (!atomic_load_explicit(&core->must_end, memory_order_acquire)) {
         if (dispatcher_round(d)) {
             continue;
         }
-        if (may_spin && (d->is_warm || d->channel_set.dirty_len > 0) && dispatcher_spin(d)) {
+        if (may_spin && (core->is_warm || core->channel_set.dirty_len > 0) && dispatcher_spin(d)) {
             continue;
         }
-        d->is_warm = false;
+        core->is_warm = false;
         dispatcher_sleep(d);
     }
+}
+
+bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
+                          uint64_t *end_ns)
+{
+    trp_time_slices_t *slices = &trp_core(d)->slices;
+    bool is_over = false;
+    if (*end_ns == 0) {
+        trp_time_slice_look(slices);
+        *end_ns = slices->looked + budget_ns;
+        is_over = slices->looked >= d->now + TRP_ROUND_NS;
+    }
+    for (uint32_t ran = 0; d->run_first != NULL && ran < len_max && !is_over; ran++) {
+        is_over = (d->run_first->flags & TRP_CELL_TIMED) != 0;
+        if (TRP_LIKELY(!is_over)) {
+            trp_activation_run(d);
+        }
+    }
+    trp_time_slice_look(slices);
+    return !is_over && slices->looked < *end_ns;
 }

@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 
 #include "base/thread.h"
 
@@ -18,11 +18,6 @@ static void here_on_fork(void)
 static TRP_AT_LOAD void here_watch_forks(void)
 {
     (void)pthread_atfork(NULL, NULL, here_on_fork);
-}
-
-void trp_here_enter(troupe_actor_t *const *current)
-{
-    trp_here = current;
 }
 
 bool troupe_is_inside(const troupe_actor_t *self)

@@ -8,7 +8,7 @@
 
 #define SHORT_DIVISOR 16u /* An activation is short when it takes less than this part of a slice. */
 
-void trp_time_slices_init(trp_time_slices_t *slices, trp_slot_table_t *slots, uint64_t slice_ns)
+void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_t slice_ns)
 {
     slices->slots = slots;
     slices->slice_ns = slice_ns;

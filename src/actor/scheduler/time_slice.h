@@ -19,7 +19,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/memory/cell.h"
+#include "actor/api/actor.h"
 #include "actor/memory/slot_table.h"
 
 /* Activations go on for so long before others are looked at. */
@@ -27,7 +27,7 @@
 #define TRP_TIME_SLICES_KEPT 64u /* Power of two. */
 
 typedef struct trp_time_slices {
-    trp_slot_table_t *slots; /* The dispatcher's. */
+    trp_slots_t *slots; /* The dispatcher's. */
     uint64_t slice_ns;
     uint64_t looked;      /* When the clock was last read between callbacks. */
     uint64_t looked_turn; /* The turn that was on or next then: `turn` / 2. */
@@ -56,7 +56,7 @@ static inline void trp_time_slice_end(trp_time_slices_t *slices)
     atomic_store_explicit(&slices->turn, turn + 1, memory_order_release);
 }
 
-void trp_time_slices_init(trp_time_slices_t *slices, trp_slot_table_t *slots, uint64_t slice_ns);
+void trp_time_slices_init(trp_time_slices_t *slices, trp_slots_t *slots, uint64_t slice_ns);
 
 /* Reads the clock into `looked`. Who ran for too long meanwhile is timed from now on. */
 void trp_time_slice_look(trp_time_slices_t *slices);

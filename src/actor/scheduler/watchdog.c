@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "actor/api/stats.h"
 #include "actor/events.h"
 #include "actor/scheduler/dispatcher.h"
 #include "base/clock.h"
@@ -18,13 +19,14 @@
 static uint64_t watchdog_identify(const trp_dispatcher_t *stuck, uint64_t turn,
                                   char ret_path[TROUPE_PATH_SIZE_MAX])
 {
-    uint64_t id = atomic_load_explicit(&stuck->slices.ids[turn / 2 % TRP_TIME_SLICES_KEPT],
-                                       memory_order_relaxed);
-    const trp_name_t *name = atomic_load_explicit(&stuck->slices.name, memory_order_relaxed);
+    uint64_t id = atomic_load_explicit(
+        &trp_core(stuck)->slices.ids[turn / 2 % TRP_TIME_SLICES_KEPT], memory_order_relaxed);
+    const trp_name_t *name =
+        atomic_load_explicit(&trp_core(stuck)->slices.name, memory_order_relaxed);
     /* Acquire and look again: the name is that of the activation that is on, published before it, and
      * not one that is being made just now. */
     atomic_thread_fence(memory_order_acquire);
-    if (atomic_load_explicit(&stuck->slices.turn, memory_order_relaxed) != turn) {
+    if (atomic_load_explicit(&trp_core(stuck)->slices.turn, memory_order_relaxed) != turn) {
         return 0;
     }
     uint64_t child_id = name != NULL && name->id == id ? 0 : id;
@@ -47,7 +49,7 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
     event.text_size = (uint32_t)trp_text_copy(event.text, sizeof(event.text), path);
     event.target = trp_dispatcher_ref(d, id);
     event.count = held_ns;
-    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "receive.slow",
+    TRP_LOG(d->runtime->log, TROUPE_LOG_ACTOR, TROUPE_LOG_WARN, "receive.slow",
             "path=%s dispatcher=%u held_ms=%llu", event.text, stuck->index,
             (unsigned long long)(held_ns / TRP_NS_PER_MS));
     if (trp_events_wanted(d, TROUPE_EVENT_SLOW_RECEIVE)) {
@@ -58,11 +60,11 @@ static void watchdog_report(trp_dispatcher_t *d, const trp_dispatcher_t *stuck, 
 /* An odd count is an activation that is on; the same odd count for the whole bound is a slow one. */
 static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_t index)
 {
-    const trp_dispatcher_t *other = d->channel_set.runtime->dispatchers[index];
+    const trp_dispatcher_t *other = d->runtime->dispatchers[index];
     /* Acquire: pairs with the release in trp_time_slice_begin. The name that is read while the count stays
      * the same is that of the actor that runs; names that are released later wait in the limbo for the
      * next sweep, which is ours. */
-    uint64_t turn = atomic_load_explicit(&other->slices.turn, memory_order_acquire);
+    uint64_t turn = atomic_load_explicit(&trp_core(other)->slices.turn, memory_order_acquire);
     if (turn % 2 == 0 || turn != watchdog->seen[index]) {
         watchdog->seen[index] = turn;
         watchdog->since_ns[index] = d->now;
@@ -80,7 +82,7 @@ static void watchdog_look(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint32_
  * activation just before it would see the new state. Relaxed, because the state publishes no data. */
 static bool watchdog_set_state(trp_runtime_t *runtime, bool is_idle)
 {
-    _Atomic uint32_t *state = &runtime->watchdog_state;
+    _Atomic uint32_t *state = &trp_runtime_core(runtime)->watchdog_state;
     uint32_t before = atomic_load_explicit(state, memory_order_relaxed);
     if (is_idle && before == TRP_WATCHDOG_RESTING) {
         return true;
@@ -94,10 +96,10 @@ static bool watchdog_set_state(trp_runtime_t *runtime, bool is_idle)
 static void watchdog_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 {
     trp_watchdog_t *watchdog = TRP_CONTAINER_OF(alarm, trp_watchdog_t, alarm);
-    trp_runtime_t *runtime = d->channel_set.runtime;
-    trp_names_sweep(&runtime->names);
+    trp_runtime_t *runtime = d->runtime;
+    trp_names_sweep(&trp_runtime_core(runtime)->names);
     /* The end of an overload is noticed only here. */
-    bool is_idle = !atomic_load_explicit(&runtime->depot.is_shedding, memory_order_relaxed);
+    bool is_idle = !atomic_load_explicit(&runtime->depot->is_shedding, memory_order_relaxed);
     trp_events_overload_end(d);
     for (uint32_t i = 0; i < runtime->len; i++) {
         if (i != d->index) {
@@ -112,33 +114,34 @@ static void watchdog_fired(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 void trp_watchdog_on_round(trp_dispatcher_t *d)
 {
-    trp_runtime_t *runtime = d->channel_set.runtime;
+    trp_runtime_t *runtime = d->runtime;
+    trp_runtime_core_t *core = trp_runtime_core(runtime);
     uint32_t system = trp_runtime_system_index(runtime);
     uint32_t resting = TRP_WATCHDOG_RESTING;
     if (trp_watchdog_is_due(d)) {
-        watchdog_fired(d, &runtime->watchdog->alarm);
+        watchdog_fired(d, &core->watchdog->alarm);
     } else if (d->index != system && atomic_compare_exchange_strong_explicit(
-                                         &runtime->watchdog_state, &resting, TRP_WATCHDOG_WOKEN,
+                                         &core->watchdog_state, &resting, TRP_WATCHDOG_WOKEN,
                                          memory_order_relaxed, memory_order_relaxed)) {
-        trp_waker_wake(&runtime->channel_sets[system]->waker); /* It fences. */
+        trp_waker_wake(&core->channel_sets[system]->waker); /* It fences. */
     }
 }
 
 uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
                               char ret_path[TROUPE_PATH_SIZE_MAX])
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
-    const uint64_t turn = runtime->watchdog->seen[index];
+    const trp_runtime_t *runtime = d->runtime;
+    const uint64_t turn = trp_runtime_core(runtime)->watchdog->seen[index];
     bool is_held =
         turn % 2 == 1 && watchdog_identify(runtime->dispatchers[index], turn, ret_path) != 0;
-    return is_held ? d->now - runtime->watchdog->since_ns[index] : 0;
+    return is_held ? d->now - trp_runtime_core(runtime)->watchdog->since_ns[index] : 0;
 }
 
 bool trp_watchdog_is_due(const trp_dispatcher_t *d)
 {
-    const trp_runtime_t *runtime = d->channel_set.runtime;
+    const trp_runtime_t *runtime = d->runtime;
     return d->index == trp_runtime_system_index(runtime) &&
-           atomic_load_explicit(&runtime->watchdog_state, memory_order_relaxed) ==
+           atomic_load_explicit(&trp_runtime_core(runtime)->watchdog_state, memory_order_relaxed) ==
                TRP_WATCHDOG_WOKEN;
 }
 

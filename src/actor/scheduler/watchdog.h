@@ -13,7 +13,6 @@
 #define TROUPE_ACTOR_SCHEDULER_WATCHDOG_H
 
 #include "actor/delivery/channel_set.h"
-#include "actor/scheduler/alarm.h"
 
 /* The values of the runtime's `watchdog_state`. */
 enum {
@@ -37,11 +36,6 @@ void trp_watchdog_start(trp_dispatcher_t *d, trp_watchdog_t *watchdog, uint64_t 
 /* Ends the watchdog's rest. Each dispatcher calls this on its own thread when it begins a round, unless
  * the state is TRP_WATCHDOG_WATCHING. */
 void trp_watchdog_on_round(trp_dispatcher_t *d);
-
-/* For how long that dispatcher is known to be in its present activation. Unless that is 0, `ret_path` names the actor.
- * `d` is the system dispatcher. */
-uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
-                              char ret_path[TROUPE_PATH_SIZE_MAX]);
 
 /* True on the system dispatcher if the watchdog was woken and has not looked yet. */
 bool trp_watchdog_is_due(const trp_dispatcher_t *d);

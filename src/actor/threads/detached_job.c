@@ -1,10 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/threads/detached_job.h"
-
 #include <string.h>
 
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"

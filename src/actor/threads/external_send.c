@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -16,8 +14,8 @@ _Static_assert(TRP_INJECTOR_WAYS >= TRP_DISPATCHERS_MAX, "there is a way to each
 bool trp_external_is_inside(const trp_runtime_t *runtime)
 {
     for (uint32_t i = 0; i < runtime->len; i++) {
-        if (runtime->dispatchers[i]->has_thread &&
-            pthread_equal(pthread_self(), runtime->dispatchers[i]->thread)) {
+        if (trp_core(runtime->dispatchers[i])->has_thread &&
+            pthread_equal(pthread_self(), trp_core(runtime->dispatchers[i])->thread)) {
             return true;
         }
     }
@@ -28,8 +26,8 @@ static void external_inject(trp_runtime_t *runtime, uint32_t index, trp_message_
 {
     TRP_ASSERT(index < runtime->len);
     trp_dispatcher_t *d = runtime->dispatchers[index];
-    trp_injector_push(&d->injector, message);
-    trp_waker_wake(&d->channel_set.waker);
+    trp_injector_push(&trp_core(d)->injector, message);
+    trp_waker_wake(&trp_core(d)->channel_set.waker);
 }
 
 void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message)
@@ -43,7 +41,7 @@ static trp_message_t *external_cell(trp_runtime_t *runtime, uint32_t words, size
 {
     size_t need = sizeof(trp_message_t) + words * sizeof(uint64_t) + size;
     uint32_t class_index = trp_pool_class(need);
-    trp_message_t *message = trp_depot_take(&runtime->depot, class_index, is_system);
+    trp_message_t *message = trp_depot_take(runtime->depot, class_index, is_system);
     if (message != NULL) {
         memset(message, 0, sizeof(*message));
         message->size = (uint32_t)size;
@@ -77,9 +75,9 @@ troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index
                                    const trp_task_t *task)
 {
     TRP_ASSERT(task->size <= TRP_TASK_SIZE_MAX && target_index < runtime->len);
-    atomic_fetch_add_explicit(&runtime->posting, 1, memory_order_seq_cst);
+    atomic_fetch_add_explicit(&trp_runtime_core(runtime)->posting, 1, memory_order_seq_cst);
     troupe_err_t err = task_inject(runtime, target_index, task);
-    atomic_fetch_sub_explicit(&runtime->posting, 1, memory_order_seq_cst);
+    atomic_fetch_sub_explicit(&trp_runtime_core(runtime)->posting, 1, memory_order_seq_cst);
     return err;
 }
 
@@ -97,7 +95,7 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
 {
     bool goes_on = to.node == runtime->uid && trp_id_dispatcher(to.id) < runtime->len;
     uint32_t next = goes_on ? trp_id_dispatcher(to.id) : index;
-    trp_injector_t *injector = &runtime->dispatchers[index]->injector;
+    trp_injector_t *injector = &trp_core(runtime->dispatchers[index])->injector;
     if (TRP_LIKELY(trp_injector_has_room(injector, next))) {
         return TROUPE_OK;
     }
@@ -112,7 +110,7 @@ troupe_err_t trp_external_wait(trp_runtime_t *runtime, uint32_t index, troupe_re
 
 static trp_body_t *external_body(trp_runtime_t *runtime, const trp_external_letter_t *letter)
 {
-    trp_body_t *body = trp_body_new(&runtime->depot, letter->size, false);
+    trp_body_t *body = trp_body_new(runtime->depot, letter->size, false);
     if (body != NULL) {
         body->type = letter->type.id;
         if (letter->size > 0) {
@@ -152,7 +150,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
     if (is_shared) {
         trp_body_t *body = external_body(runtime, letter);
         if (body == NULL) {
-            trp_depot_put(&runtime->depot, message->shape & 15u, message);
+            trp_depot_put(runtime->depot, message->shape & 15u, message);
             return TROUPE_EOVERLOAD;
         }
         message->flags |= TRP_MESSAGE_SHARED;
@@ -161,7 +159,7 @@ static troupe_err_t external_send_local(trp_runtime_t *runtime, uint32_t index,
     } else if (letter->size > 0) {
         memcpy(trp_message_payload(message), letter->body, letter->size);
     }
-    atomic_fetch_add_explicit(&runtime->external_made, 1, memory_order_relaxed);
+    trp_balance_add_shared(&trp_runtime_core(runtime)->external, TRP_USER, TRP_SHARED_MADE, 1);
     external_inject(runtime, index, message);
     return TROUPE_OK;
 }
@@ -188,7 +186,7 @@ static void remote_task(trp_dispatcher_t *d, void *payload, size_t size)
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
     (void)!trp_send_shared(d, order.to, order.from, order.body);
-    remote_end(d->channel_set.runtime, &order);
+    remote_end(d->runtime, &order);
 }
 
 static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
@@ -196,7 +194,7 @@ static void remote_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     remote_order_t order;
     TRP_ASSERT(size == sizeof(order));
     memcpy(&order, payload, sizeof(order));
-    remote_end(d->channel_set.runtime, &order);
+    remote_end(d->runtime, &order);
 }
 
 static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
@@ -224,11 +222,11 @@ static troupe_err_t external_send_remote(trp_runtime_t *runtime, uint32_t index,
 
 troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns)
 {
-    if (TRP_LIKELY(!trp_paused_keys_has(&runtime->paused, key))) {
+    if (TRP_LIKELY(!trp_paused_keys_has(&trp_runtime_core(runtime)->paused, key))) {
         return TROUPE_OK;
     }
     if (deadline_ns == 0 || trp_external_is_inside(runtime) ||
-        trp_paused_keys_wait(&runtime->paused, key, deadline_ns) != TROUPE_OK) {
+        trp_paused_keys_wait(&trp_runtime_core(runtime)->paused, key, deadline_ns) != TROUPE_OK) {
         return TROUPE_EFULL;
     }
     bool is_running = atomic_load_explicit(&runtime->is_running, memory_order_acquire);
@@ -266,7 +264,9 @@ TRP_NOINLINE troupe_err_t trp_external_send(trp_runtime_t *runtime,
     err = is_local ? external_send_local(runtime, index, letter)
                    : external_send_remote(runtime, index, letter);
     if (err == TROUPE_EOVERLOAD) {
-        atomic_fetch_add_explicit(&runtime->external_refused, 1, memory_order_relaxed);
+        trp_shared_counters_t *external = &trp_runtime_core(runtime)->external;
+        trp_balance_add_shared(external, TRP_USER, TRP_SHARED_MADE, 1);
+        trp_balance_add_shared(external, TRP_USER, TROUPE_DROP_OVERLOAD, 1);
     }
     return err;
 }

@@ -8,21 +8,16 @@
  * When the queue is full, the actor holds. Its mailbox fills, and flow control pauses the senders. A thread that has
  * made room posts a task, which moves more. An inbox with bounds of its own drops instead. */
 
-#include "actor/threads/inbox.h"
-
 #include <poll.h>
 #include <sched.h>
 #include <string.h>
 #include <sys/eventfd.h>
 #include <unistd.h>
 
-#include "actor/delivery/mailbox.h"
-#include "actor/delivery/send.h"
-#include "actor/scheduler/activation.h"
+#include "actor/memory/cell_extra.h"
 #include "actor/threads/external_send.h"
 #include "actor/threads/letter.h"
 #include "actor/threads/letter_queue.h"
-#include "actor/threads/thread_ask.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -105,7 +100,7 @@ static bool inbox_move(troupe_actor_t *self, troupe_inbox_t *inbox, trp_message_
     while (queue->len - before < INBOX_MOVE_MAX && inbox_has_mail(self) &&
            inbox_has_room(inbox, 0, 0) && trp_letter_queue_reserve(queue)) {
         trp_letter_queue_push(queue, trp_mailbox_pop(d, self));
-        d->user.taken++;
+        trp_balance_take(d, TRP_USER);
     }
     if (before == 0 && queue->len > 0) {
         inbox_signal(inbox, true);
@@ -140,9 +135,7 @@ static troupe_err_t inbox_receive(troupe_actor_t *self, void *state,
     if (inbox_move(self, inbox, d->message)) {
         d->fate = TRP_FATE_KEPT;
     } else {
-        d->user.taken--;
-        trp_dispatcher_drop(d, TROUPE_DROP_MAILBOX_FULL, troupe_self(self), message->sender,
-                            message->type.id, NULL);
+        trp_drop_taken(self, message, TROUPE_DROP_MAILBOX_FULL);
     }
     return TROUPE_OK;
 }
@@ -190,7 +183,7 @@ static void inbox_free(troupe_inbox_t *inbox)
 {
     trp_letter_queue_fini(&inbox->queue, inbox->runtime);
     while (inbox->spare_len > 0) {
-        trp_depot_put(&inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
+        trp_depot_put(inbox->runtime->depot, 0, inbox->spares[--inbox->spare_len]);
     }
     (void)close(inbox->fd);
     (void)pthread_cond_destroy(&inbox->stopped);
@@ -370,8 +363,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
         if (inbox->spare_len == 0) {
             uint32_t wanted =
                 inbox->queue.len < TRP_LETTER_BATCH ? inbox->queue.len : TRP_LETTER_BATCH;
-            inbox->spare_len =
-                trp_depot_take_many(&inbox->runtime->depot, 0, inbox->spares, wanted);
+            inbox->spare_len = trp_depot_take_many(inbox->runtime->depot, 0, inbox->spares, wanted);
         }
         if (inbox->spare_len == 0) {
             break;
@@ -381,7 +373,7 @@ troupe_err_t troupe_inbox_receive_many(troupe_inbox_t *inbox, uint32_t timeout_m
     }
     inbox_leave(inbox);
     /* Relaxed: the node holds a reference. */
-    atomic_fetch_add_explicit(&inbox->runtime->refs, taken, memory_order_relaxed);
+    atomic_fetch_add_explicit(&trp_runtime_core(inbox->runtime)->refs, taken, memory_order_relaxed);
     *len = taken;
     return taken > 0 ? TROUPE_OK : TROUPE_ENOMEM;
 }

@@ -3,7 +3,7 @@
 
 #include "actor/threads/letter.h"
 
-#include "actor/delivery/send.h"
+#include "actor/api/mailbox.h"
 
 _Static_assert(sizeof(troupe_letter_t) <= 1u << TRP_POOL_BLOCK_MIN_BITS,
                "a letter is a smallest block");
@@ -32,7 +32,7 @@ void trp_messages_free(trp_runtime_t *runtime, trp_message_t *first)
         for (; first != NULL && len < TRP_LETTER_BATCH; first = first->next) {
             blocks[len++] = letter_release(first);
         }
-        trp_depot_put_many(&runtime->depot, blocks, len);
+        trp_depot_put_many(runtime->depot, blocks, len);
     }
 }
 
@@ -63,9 +63,10 @@ void troupe_letters_free(troupe_letter_t **letters, size_t len)
             letters[at] = NULL;
         }
         if (runtime != NULL) {
-            trp_depot_put_many(&runtime->depot, blocks, used);
+            trp_depot_put_many(runtime->depot, blocks, used);
             if (used > 2) { /* Relaxed: the reference that is dropped last orders these too. */
-                atomic_fetch_sub_explicit(&runtime->refs, used / 2 - 1, memory_order_relaxed);
+                atomic_fetch_sub_explicit(&trp_runtime_core(runtime)->refs, used / 2 - 1,
+                                          memory_order_relaxed);
             }
             trp_runtime_unref(runtime);
         }

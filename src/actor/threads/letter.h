@@ -16,12 +16,6 @@
 #define TRP_LETTER_BATCH                                                                           \
     256u /* Blocks that are taken from the depot, or given back, under one lock. */
 
-struct troupe_letter {
-    troupe_message_t view;
-    trp_message_t *message;
-    trp_runtime_t *runtime; /* A reference, which keeps the depot. */
-};
-
 /* Fills a letter that is a block of the smallest class, or lies on the stack. Takes no reference. */
 void trp_letter_init(troupe_letter_t *letter, trp_runtime_t *runtime, trp_message_t *message);
 

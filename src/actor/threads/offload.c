@@ -8,9 +8,6 @@
 
 #include <troupe/offload.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/detached_job.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/cond.h"
@@ -99,7 +96,8 @@ static void job_finish(trp_offload_t *offload, offload_job_t *job)
     if (job->result == TROUPE_OK) {
         job->result = job_work(offload, job);
     }
-    atomic_fetch_add_explicit(&offload->runtime->external_made_system, 1, memory_order_relaxed);
+    trp_balance_add_shared(&trp_runtime_core(offload->runtime)->external, TRP_SYSTEM,
+                           TRP_SHARED_MADE, 1);
     trp_runtime_inject(offload->runtime, job->message);
 }
 
@@ -268,7 +266,7 @@ static offload_job_t *job_new(trp_dispatcher_t *d, troupe_actor_t *self)
     if (job == NULL) {
         return NULL;
     }
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 0, sizeof(job), true);
+    trp_message_t *message = trp_message_take(&d->pool, 0, sizeof(job), true);
     if (message == NULL) {
         trp_free(job);
         return NULL;
@@ -289,7 +287,7 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
     if (work == NULL || done == NULL) {
         return TROUPE_EINVAL;
     }
-    if ((cell->flags & TRP_CELL_STOPPING) != 0 || d->is_ending) {
+    if ((cell->flags & TRP_CELL_STOPPING) != 0 || trp_core(d)->is_ending) {
         return TROUPE_ESTOPPED;
     }
     offload_job_t *job = extra == NULL ? NULL : job_new(d, cell);
@@ -302,9 +300,9 @@ troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_d
     job->job_size = size;
     job->incarnation = extra->incarnation;
     job->behavior = cell->behavior;
-    troupe_err_t err = offload_push(d->channel_set.runtime->offload, job);
+    troupe_err_t err = offload_push(trp_runtime_core(d->runtime)->offload, job);
     if (err != TROUPE_OK) {
-        trp_message_free(&d->channel_set.pool, job->message);
+        trp_message_free(&d->pool, job->message);
         trp_free(job);
         return err;
     }
@@ -348,6 +346,6 @@ void trp_offload_abandon(trp_dispatcher_t *d, trp_message_t *message)
     offload_job_t job = *job_of(message);
     trp_free(job_of(message));
     (void)!job.done(NULL, NULL, job.result, job.context);
-    d->system.taken++;
-    trp_message_free(&d->channel_set.pool, message);
+    trp_balance_take(d, TRP_SYSTEM);
+    trp_message_free(&d->pool, message);
 }

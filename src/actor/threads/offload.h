@@ -18,13 +18,6 @@ troupe_err_t trp_offload_create(trp_runtime_t *runtime, uint32_t threads, uint32
 void trp_offload_stop(trp_offload_t *offload);
 void trp_offload_destroy(trp_offload_t **offload);
 
-/* troupe_offload, also outside the actor's callbacks. */
-troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                         void *context);
-/* The same for work that uses nothing but the `size` bytes of its context (see detached_job.h): the pool's end does not
- * wait for it, and `done` has TROUPE_ECANCELED then, with the context as it was. It takes no thread of the pool. */
-troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
-                             void *context, size_t size);
 /* TRP_SYSTEM_OFFLOADED out of a mailbox. */
 troupe_err_t trp_offload_take(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
 /* The same, for an actor that has ended: the context is given back to its maker. Frees the message. */

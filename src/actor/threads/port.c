@@ -1,9 +1,6 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/threads/port.h"
-
-#include "actor/delivery/system_message.h"
 #include "actor/threads/external_send.h"
 #include "base/clock.h"
 #include "base/memory.h"

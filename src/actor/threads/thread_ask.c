@@ -1,13 +1,9 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-#include "actor/threads/thread_ask.h"
-
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/scheduler/activation.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/send.h"
 #include "actor/threads/letter.h"
 #include "base/clock.h"
 #include "base/latch.h"
@@ -57,14 +53,12 @@ static troupe_err_t asker_take(ask_wait_t *asker, troupe_actor_t *self,
 {
     trp_dispatcher_t *d = self->dispatcher;
     trp_thread_ask_t *ask = asker->ask;
-    troupe_letter_t *letter = ask != NULL ? trp_pool_take(&d->channel_set.pool, 0, true) : NULL;
+    troupe_letter_t *letter = ask != NULL ? trp_pool_take(&d->pool, 0, true) : NULL;
     if (letter == NULL) {
-        d->user.taken--;
-        trp_dispatcher_drop(d, ask != NULL ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_LATE_REPLY,
-                            troupe_self(self), view->sender, view->type.id, NULL);
+        trp_drop_taken(self, view, ask != NULL ? TROUPE_DROP_NO_MEMORY : TROUPE_DROP_LATE_REPLY);
         return TROUPE_ENOMEM;
     }
-    trp_letter_init(letter, trp_runtime_ref(d->channel_set.runtime), d->message);
+    trp_letter_init(letter, trp_runtime_ref(d->runtime), d->message);
     d->fate = TRP_FATE_KEPT;
     ask->replies[ask->replies_len++] = letter;
     return ask->replies_len < ask->replies_max ? TROUPE_EAGAIN : TROUPE_OK;

@@ -10,7 +10,7 @@
 
 #include <troupe/entity.h>
 
-#include "actor/runtime.h"
+#include "actor/api/dispatcher.h"
 #include "base/clock.h"
 
 #define TRP_LEASE_NS (5 * TRP_NS_PER_S)

@@ -132,14 +132,11 @@ static troupe_err_t host_choose_lanes(trp_dispatcher_t *d, const trp_kind_config
                                       uint32_t *ret_first, uint32_t *ret_len, uint32_t *ret_place)
 {
     uint32_t index = 0;
-    troupe_err_t err = trp_groups_choose(&d->groups, &config->spawn, &index);
+    troupe_err_t err = trp_spawn_choose(d, &config->spawn, &index);
     if (err != TROUPE_OK) {
         return err;
     }
-    const trp_group_t *group = d->groups.items;
-    while (index < group->first || index >= group->first + group->len) {
-        group++;
-    }
+    const trp_group_t *group = trp_runtime_group_of(d->runtime, index);
     bool is_whole = config->spawn.place == TROUPE_PLACE_DEFAULT && !config->options.is_singleton;
     *ret_first = is_whole ? group->first : index;
     *ret_len = is_whole ? group->len : 1;

@@ -3,9 +3,7 @@
 
 #include "entity/lane/instance.h"
 
-#include "actor/delivery/mailbox.h"
-#include "actor/lifecycle/spawn.h"
-#include "actor/scheduler/activation.h"
+#include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "entity/mail/router.h"
 #include "entity/state/lease.h"
@@ -40,10 +38,7 @@ static troupe_err_t instance_spawn(trp_local_t *local, const trp_kind_lane_t *la
     options.args_size = size;
     options.place = TROUPE_PLACE_SAME;
     troupe_ref_t ref;
-    bool is_ending = d->is_ending; /* That is the sender's `stop`, not the parent's. */
-    d->is_ending = false;
-    troupe_err_t err = trp_spawn(lane->host, lane->config->options.behavior, &options, NULL, &ref);
-    d->is_ending = is_ending;
+    troupe_err_t err = trp_spawn(lane->host, lane->config->options.behavior, &options, &ref);
     if (args != small) {
         trp_free(args);
     }
@@ -63,8 +58,7 @@ static trp_entity_t *instance_enter(trp_local_t *local, trp_shard_t *shard, trou
     entity->key_size = (uint8_t)key.size;
     entity->shard = shard;
     entity->used_ms = (uint32_t)(local->d->now / TRP_NS_PER_MS);
-    cell->flags |= TRP_CELL_ENTITY | (config->is_stateful ? TRP_CELL_STATEFUL : 0);
-    cell->flags &= config->spawn.args_size == 0 ? ~(uint32_t)TRP_CELL_ARGS : UINT32_MAX;
+    trp_cell_begin_entity(cell, config->is_stateful, config->spawn.args_size > 0);
     local->d->has_stateful = local->d->has_stateful || config->is_stateful;
     local->has_durable = local->has_durable || config->options.is_durable;
     uint32_t hash = (uint32_t)trp_hash_bytes(key.data, key.size, lane->seed);
@@ -115,12 +109,8 @@ troupe_err_t trp_instance_start(trp_local_t *local, trp_shard_t *shard, troupe_t
 bool trp_instance_is_quiet(const trp_local_t *local, const trp_entity_t *entity)
 {
     troupe_actor_t *cell = entity->cell;
-    const trp_extra_t *extra = cell->extra;
     const trp_kind_extension_t *extension = &trp_entity_config(entity)->extension;
-    return cell->head == NULL && cell->urgent == NULL &&
-           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0 &&
-           (extra == NULL || (trp_list_is_empty(&extra->asks) && extra->stash_len == 0)) &&
-           !trp_transaction_is_open(local, entity) &&
+    return trp_cell_is_idle(cell) && !trp_transaction_is_open(local, entity) &&
            (extension->is_busy == NULL || !extension->is_busy(cell));
 }
 
@@ -236,8 +226,5 @@ void trp_instance_ended(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t 
             d->now + trp_clock_from_ms(has_failed ? INSTANCE_RETRY_MS : INSTANCE_RESTART_MS);
         trp_shard_wake(d, shard, shard->until_ns);
     }
-    /* What happens to the cell from here on is no business of this module. */
-    cell->flags &= ~(uint32_t)(TRP_CELL_ENTITY | TRP_CELL_STATEFUL);
-    d->attention = false;
-    d->park_on = NULL;
+    trp_cell_end_entity(cell);
 }

@@ -3,7 +3,7 @@
 
 #include "entity/lane/shard.h"
 
-#include "actor/delivery/mailbox.h"
+#include "actor/api/send.h"
 #include "entity/kind.h"
 #include "entity/lane/instance.h"
 #include "entity/lane/wake.h"
@@ -251,8 +251,8 @@ static void shard_take_state(trp_local_t *local, trp_shard_t *shard,
             return;
         }
     }
-    local->d->user.taken++;
-    trp_message_free(&local->d->channel_set.pool, envelope->message);
+    trp_balance_take(local->d, TRP_USER);
+    trp_message_free(&local->d->pool, envelope->message);
 }
 
 static void shard_deliver(trp_local_t *local, trp_shard_t *shard,

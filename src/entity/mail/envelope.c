@@ -3,6 +3,7 @@
 
 #include "entity/mail/envelope.h"
 
+#include "actor/api/mailbox.h"
 #include "base/text.h"
 
 #define ENVELOPE_SIZE_MAX TROUPE_BULK_SIZE_MAX
@@ -37,12 +38,10 @@ troupe_err_t trp_typed_body_encode(trp_types_t *types, const trp_typed_body_t *b
 
 trp_message_t *trp_envelope_take_large(trp_local_t *local, uint32_t words, size_t size)
 {
-    trp_channel_set_t *channel_set = &local->d->channel_set;
     trp_body_t *body =
-        size <= ENVELOPE_SIZE_MAX ? trp_body_new(&channel_set->runtime->depot, size, false) : NULL;
+        size <= ENVELOPE_SIZE_MAX ? trp_body_new(local->d->runtime->depot, size, false) : NULL;
     trp_message_t *message =
-        body != NULL ? trp_message_take(&channel_set->pool, words, sizeof(trp_body_t *), false)
-                     : NULL;
+        body != NULL ? trp_message_take(&local->d->pool, words, sizeof(trp_body_t *), false) : NULL;
     if (message == NULL) {
         troupe_body_unref(&body);
         return NULL;
@@ -115,7 +114,7 @@ void trp_envelope_drop(trp_local_t *local, const trp_envelope_view_t *envelope,
     trp_dispatcher_drop(d, reason, troupe_ref_none(), trp_message_sender(d, message),
                         (uint16_t)envelope->trailer.type,
                         trp_text_escape(key, sizeof(key), envelope->key.data, envelope->key.size));
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 static troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type, trp_view_t bytes,
@@ -125,7 +124,7 @@ static troupe_drop_t envelope_decode(trp_dispatcher_t *d, const trp_type_t *type
     if (bytes.size > type->size_max || type->decode(bytes.data, bytes.size, &object) != TROUPE_OK) {
         return TROUPE_DROP_BAD_BODY;
     }
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, 0, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, 0, false);
     if (body == NULL ||
         !trp_body_set_object(body, object, trp_type_weigh(type, object, bytes.size))) {
         troupe_body_unref(&body);
@@ -162,7 +161,7 @@ static TRP_NOINLINE trp_message_t *envelope_open_slowly(trp_local_t *local,
         trp_envelope_drop(local, envelope,
                           reason == TROUPE_DROP_LEN ? TROUPE_DROP_OVERLOAD : reason);
     } else {
-        trp_message_free(&d->channel_set.pool, envelope->message);
+        trp_message_free(&d->pool, envelope->message);
     }
     return message;
 }

@@ -8,7 +8,7 @@
 #ifndef TROUPE_ENTITY_MAIL_ENVELOPE_H
 #define TROUPE_ENTITY_MAIL_ENVELOPE_H
 
-#include "actor/delivery/send.h"
+#include "base/copy.h"
 #include "entity/local.h"
 
 /* A body as a program gives it: bytes, or an object. */
@@ -51,7 +51,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_envelope_make(trp_local_t *local, ui
 {
     size_t size = body.size + key.size + TRP_TRAILER_SIZE;
     trp_message_t *message = TRP_LIKELY(size <= TRP_INLINE_SIZE_MAX)
-                                 ? trp_message_take(&local->d->channel_set.pool, words, size, false)
+                                 ? trp_message_take(&local->d->pool, words, size, false)
                                  : trp_envelope_take_large(local, words, size);
     if (TRP_LIKELY(message != NULL)) {
         message->type = local->entities->local_type.id;

@@ -3,7 +3,7 @@
 
 #include "entity/mail/router.h"
 
-#include "actor/behavior/ask_table.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "entity/kind.h"
 
@@ -60,10 +60,7 @@ static void router_bind_ask(trp_dispatcher_t *d, const trp_message_t *message, u
 {
     if (TRP_UNLIKELY(trp_id_is_ask(message->sender)) &&
         (message->flags & TRP_MESSAGE_FOREIGN) == 0) {
-        trp_ask_t *ask = trp_ask_table_find(&d->asks, message->sender);
-        if (ask != NULL) {
-            ask->target_node = node;
-        }
+        trp_ask_set_node(d, message->sender, node);
     }
 }
 
@@ -95,7 +92,7 @@ static void router_signal(trp_local_t *local, const router_search_t *search, uin
         trp_envelope_view_t envelope = trp_envelope_view(message);
         /* The id of an ask that never exists: a link keeps asks behind the large bodies of their whole dispatcher. */
         message->sender = trp_id_make(local->d->index, TRP_SLOT_ASK, 0);
-        local->d->user.made++;
+        trp_balance_enter(local->d, TRP_USER, TRP_MADE);
         router_send_to(local, &envelope, to);
     }
 }
@@ -113,7 +110,7 @@ static void router_keep(trp_local_t *local, trp_mail_queue_t *queue, trp_envelop
     trp_trailer_put(envelope->trailer_at, &envelope->trailer);
     envelope->message->type = local->entities->local_type.id;
     trp_mail_queue_push(queue, envelope->message);
-    local->d->kept++;
+    trp_balance_keep(local->d, 1);
     if (router_counts(envelope)) {
         local->waiting_len++;
         local->waiting_size += envelope->message->size;
@@ -123,7 +120,7 @@ static void router_keep(trp_local_t *local, trp_mail_queue_t *queue, trp_envelop
 static trp_envelope_view_t router_unkeep(trp_local_t *local, trp_mail_queue_t *queue)
 {
     trp_envelope_view_t envelope = trp_envelope_view(trp_mail_queue_pop(queue));
-    local->d->kept--;
+    trp_balance_keep(local->d, -1);
     if (router_counts(&envelope)) {
         local->waiting_len--;
         local->waiting_size -= envelope.message->size;
@@ -163,7 +160,7 @@ static void router_empty(trp_local_t *local, const trp_routes_t *routes, trp_mai
 static bool router_send_states(trp_local_t *local, router_search_t *search, troupe_ref_t ticket)
 {
     trp_dispatcher_t *d = local->d;
-    const trp_remote_port_t *remote = &d->channel_set.runtime->remote;
+    const trp_remote_port_t *remote = &d->runtime->remote;
     if (search->states.first == NULL) {
         router_mark_states(search, false);
         router_signal(local, search, TRP_MAIL_STATE | TRP_MAIL_LAST, trp_view_make("", 0), ticket);
@@ -297,8 +294,8 @@ void trp_router_take_back(trp_local_t *local, trp_envelope_view_t *envelope)
             trp_load_le64(envelope->body.data) == search->serial) {
             router_on_marker(local, search, envelope->body.data);
         }
-        local->d->user.taken++;
-        trp_message_free(&local->d->channel_set.pool, envelope->message);
+        trp_balance_take(local->d, TRP_USER);
+        trp_message_free(&local->d->pool, envelope->message);
         return;
     }
     if ((flags & TRP_MAIL_STATE) == 0 && routes != NULL && router_is_overtaken(routes, envelope)) {
@@ -336,8 +333,7 @@ static TRP_NOINLINE void router_send_later(trp_local_t *local, trp_envelope_view
     /* A front actor serves all keys, so it is not parked for one. */
     if ((local->waiting_len >= ROUTER_PARK_LEN || local->waiting_size >= ROUTER_PARK_SIZE) &&
         d->current != NULL && (envelope->trailer.flags & TRP_MAIL_CALL) == 0) {
-        d->park_on = &search->parking;
-        d->attention = true;
+        trp_parking_enter(d, &search->parking);
     }
     router_keep(local, &search->waiting, envelope);
 }
@@ -383,12 +379,12 @@ void trp_router_send_state(trp_local_t *local, const trp_entity_t *entity,
     trp_message_t *message =
         trp_envelope_make(local, 0, trp_view_make(state->body.data, state->body.size),
                           trp_entity_key(entity), &trailer);
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (message == NULL || router_routes(local, trailer.origin_kind) == NULL) {
         trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(), type.id,
                             NULL);
         if (message != NULL) {
-            trp_message_free(&d->channel_set.pool, message);
+            trp_message_free(&d->pool, message);
         }
         return;
     }

@@ -3,10 +3,9 @@
 
 #include "entity/mail/send.h"
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/events.h"
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/inbox.h"
+#include "actor/api/send.h"
+#include "actor/api/stats.h"
+#include "actor/api/threads.h"
 #include "entity/state/transaction.h"
 
 static troupe_err_t send_check(const trp_runtime_t *runtime, const troupe_entity_t *to)
@@ -40,8 +39,7 @@ static TRP_NOINLINE troupe_err_t send_refuse(trp_dispatcher_t *d, troupe_type_t 
     if (err == TROUPE_EOVERLOAD) {
         trp_events_overload(d);
     }
-    d->user.made++;
-    trp_dispatcher_drop(d, reason, troupe_ref_none(), troupe_ref_none(), type.id, NULL);
+    trp_drop_new(d, TRP_MADE, reason, troupe_ref_none(), troupe_ref_none(), type.id);
     return err;
 }
 
@@ -51,7 +49,7 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
     trp_dispatcher_t *d = self->dispatcher;
     trp_local_t *local = trp_local_of(d);
     trp_view_t bytes = trp_view_make(body->data, body->size);
-    troupe_err_t err = send_check(d->channel_set.runtime, to);
+    troupe_err_t err = send_check(d->runtime, to);
     if (err == TROUPE_OK &&
         TRP_UNLIKELY(!trp_types_fits(d->types, body->type, body->size) || body->data == NULL)) {
         err = trp_typed_body_encode(d->types, body, &local->scratch, &bytes);
@@ -67,7 +65,7 @@ static troupe_err_t send_as(troupe_actor_t *self, uint64_t sender, const troupe_
         return send_refuse(d, body->type, TROUPE_EOVERLOAD);
     }
     message->sender = sender;
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (is_deferred) {
         trp_transaction_send(local, message,
                              trp_dispatcher_ref(d, trp_ticket_make(d->index, 0, 0)));
@@ -127,7 +125,7 @@ troupe_err_t trp_entity_pass_call(troupe_actor_t *self, const troupe_message_t *
         trp_message_extension(message)[0] = request->sender.node;
     }
     trp_envelope_view_t envelope = trp_envelope_view(message);
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_router_send(local, &envelope);
     return TROUPE_OK;
 }
@@ -143,9 +141,7 @@ static troupe_err_t relay_receive(troupe_actor_t *self, void *state,
     trp_local_t *local = trp_local_of(d);
     (void)state;
     if (message->type.id == local->entities->local_type.id) {
-        trp_envelope_view_t envelope = trp_envelope_view(d->message);
-        d->fate = TRP_FATE_KEPT;
-        d->user.taken--;
+        trp_envelope_view_t envelope = trp_envelope_view(trp_message_detach(d));
         trp_router_send(local, &envelope);
     }
     return TROUPE_OK;

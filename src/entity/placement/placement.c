@@ -3,7 +3,6 @@
 
 #include "entity/placement/placement.h"
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/placement/claim.h"
@@ -193,7 +192,7 @@ static void placement_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 void trp_placement_on_poke(trp_dispatcher_t *d, void *payload, size_t size)
 {
-    trp_entities_t *entities = d->channel_set.runtime->entities.context;
+    trp_entities_t *entities = d->runtime->entities.context;
     (void)payload;
     (void)size;
     atomic_store(&entities->is_poked, false);

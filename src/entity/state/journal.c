@@ -5,9 +5,6 @@
 
 #include "entity/state/journal.h"
 
-#include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/activation.h"
-#include "actor/scheduler/thread_check.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
 #include "entity/state/timers.h"

@@ -28,7 +28,7 @@ bool trp_lease_may_run(trp_dispatcher_t *d, troupe_actor_t *cell)
                                       : trp_lease_held_from_peers(local))) {
         return true;
     }
-    d->park_on = &local->parking;
+    trp_parking_enter(d, &local->parking);
     if (!trp_wheel_is_armed(&local->lease_alarm.timer)) {
         local->lease_alarm.fn = lease_on_alarm;
         trp_alarm_set(d, &local->lease_alarm, d->now + TRP_LEASE_POLL_NS);

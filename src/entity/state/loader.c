@@ -3,9 +3,7 @@
 
 #include "entity/state/loader.h"
 
-#include "actor/delivery/mailbox.h"
-#include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/activation.h"
+#include "actor/api/mailbox.h"
 #include "entity/fence/rows.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"
@@ -128,7 +126,7 @@ static void loader_start(troupe_actor_t *self)
 {
     trp_entity_t *entity = trp_entity_of(self);
     const trp_kind_config_t *config = trp_entity_config(entity);
-    self->flags &= ~(uint32_t)TRP_CELL_LOADING;
+    trp_cell_set_loading(self, false);
     atomic_fetch_sub(&config->kind->loading, 1);
     troupe_err_t err =
         config->options.start != NULL ? config->options.start(self, self->state) : TROUPE_OK;
@@ -247,7 +245,7 @@ static void loader_on_retry(trp_dispatcher_t *d, trp_alarm_t *alarm)
 
 void trp_loader_begin(trp_local_t *local, trp_entity_t *entity, trp_read_t *read, bool is_retry)
 {
-    entity->cell->flags |= TRP_CELL_LOADING;
+    trp_cell_set_loading(entity->cell, true);
     atomic_fetch_add(&trp_entity_config(entity)->kind->loading, 1);
     read->owner = entity->cell->id;
     if (!is_retry) {

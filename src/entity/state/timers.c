@@ -3,9 +3,6 @@
 
 #include "entity/state/timers.h"
 
-#include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/activation.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/memory.h"
 #include "entity/state/lease.h"
 #include "entity/state/stored.h"

@@ -3,10 +3,7 @@
 
 #include "entity/state/transaction.h"
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/lifecycle/lifecycle.h"
-#include "actor/scheduler/activation.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "entity/fence/rows.h"
 #include "entity/state/lease.h"
@@ -89,7 +86,7 @@ troupe_err_t trp_transaction_write(trp_entity_t *entity, troupe_store_row_t *row
         return TROUPE_ETOOBIG;
     }
     row->shard = trp_entity_config(entity)->kind->id + entity->shard->number;
-    d->attention = true;
+    trp_activation_request_settle(d);
     return trp_rows_add(&trp_local_of(d)->rows, row);
 }
 
@@ -104,14 +101,14 @@ static troupe_ref_t transaction_receiver(trp_message_t *message)
 static void transaction_release(trp_dispatcher_t *d, trp_message_t *message)
 {
     if (message->type != 0) {
-        d->kept--;
+        trp_balance_keep(d, -1);
         trp_send_on(d, message, transaction_receiver(message));
         return;
     }
     troupe_err_t error = TROUPE_OK;
     memcpy(&error, trp_message_payload(message), sizeof(error));
     trp_ask_reply_fail(d, transaction_receiver(message), error);
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 /* If the message is an answer, its ask fails with `error`. */
@@ -122,11 +119,11 @@ static void transaction_drop(trp_dispatcher_t *d, trp_message_t *message, troupe
         trp_ask_reply_fail(d, to, error);
     }
     if (message->type != 0) {
-        d->kept--;
+        trp_balance_keep(d, -1);
         trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, to, trp_message_sender(d, message),
                             message->type, NULL);
     }
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 static void transaction_release_inside(troupe_actor_t *self, void *message)
@@ -225,10 +222,10 @@ void trp_transaction_send(trp_local_t *local, trp_message_t *message, troupe_ref
     trp_dispatcher_t *d = local->d;
     trp_message_extension(message)[0] = to.node;
     message->target = to.id;
-    d->kept += message->type != 0;
+    trp_balance_keep(d, message->type != 0);
     if (transaction_is_running(d, message->sender)) {
         trp_mail_queue_push(&local->sent, message);
-        d->attention = true;
+        trp_activation_request_settle(d);
         return;
     }
     troupe_actor_t *cell = trp_cell_find(d, message->sender);
@@ -243,7 +240,7 @@ static trp_body_t *transaction_share(trp_dispatcher_t *d, const trp_outgoing_t *
     if (out->shared != NULL) {
         return trp_body_ref(out->shared);
     }
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, out->size, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, out->size, false);
     if (body != NULL) {
         body->type = out->type;
         memcpy(body->data, out->data, out->size);
@@ -256,10 +253,9 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
     bool is_shared = out->shared != NULL || out->size > TRP_INLINE_SIZE_MAX;
     trp_body_t *body = is_shared ? transaction_share(d, out) : NULL;
     size_t size = is_shared ? sizeof(trp_body_t *) : out->size;
-    trp_message_t *message =
-        is_shared && body == NULL
-            ? NULL
-            : trp_message_take(&d->channel_set.pool, TRP_DEFERRED_WORDS, size, false);
+    trp_message_t *message = is_shared && body == NULL
+                                 ? NULL
+                                 : trp_message_take(&d->pool, TRP_DEFERRED_WORDS, size, false);
     if (message == NULL) {
         troupe_body_unref(&body);
         return TROUPE_EOVERLOAD;
@@ -273,7 +269,9 @@ troupe_err_t trp_transaction_defer(trp_dispatcher_t *d, const trp_outgoing_t *ou
     }
     message->type = out->is_system ? 0 : out->type;
     message->sender = out->sender.id;
-    d->user.made += !out->is_system;
+    if (!out->is_system) {
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
+    }
     trp_transaction_send(trp_local_of(d), message, out->to);
     return TROUPE_OK;
 }
@@ -339,7 +337,7 @@ void trp_transaction_settle(trp_dispatcher_t *d, troupe_actor_t *cell)
     while ((message = trp_mail_queue_pop(&sent)) != NULL) {
         transaction_send_at(local, message, transaction_position(local, entity));
     }
-    if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL && d->park_on == NULL) {
+    if (local->deferred_size >= TRP_DEFERRED_SIZE_FULL && !trp_parking_is_entered(d)) {
         (void)trp_lease_may_run(d, cell); /* Ends its turn. */
     }
 }

@@ -8,7 +8,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "hub/backplane/bridge_out.h"
 #include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/threads/detached_job.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"

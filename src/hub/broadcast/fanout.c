@@ -68,7 +68,7 @@ static TRP_NOINLINE void delivery_make_form(delivery_t *delivery, const trp_hub_
     const trp_view_t frames =
         model->form == 0 ? delivery->frames : frames_reform(model, delivery->frames);
     trp_body_t *body =
-        frames.size > 0 ? trp_body_new(&model->hub->runtime->depot, frames.size, false) : NULL;
+        frames.size > 0 ? trp_body_new(model->hub->runtime->depot, frames.size, false) : NULL;
     delivery->tried |= 1u << model->form;
     delivery->forms[model->form] = body;
     if (body == NULL) {

@@ -33,8 +33,7 @@ void trp_hub_pace_sender(trp_hub_shard_t *shard)
     const troupe_actor_t *shard_actor = shard->shard_actor_cell;
     if (shard_actor != NULL && (shard_actor->mail_len >= BACKPRESSURE_MAIL_LEN ||
                                 shard_actor->mail_size >= BACKPRESSURE_MAIL_SIZE)) {
-        shard->d->park_on = &shard->senders;
-        shard->d->attention = true;
+        trp_parking_enter(shard->d, &shard->senders);
     }
 }
 
@@ -42,7 +41,7 @@ void trp_hub_pace_shard_actor(trp_hub_shard_t *shard)
 {
     const troupe_actor_t *shard_actor = shard->shard_actor_cell;
     /* What it sends is little, and one slow link must not hold up all connections here. */
-    shard->d->park_on = NULL;
+    trp_parking_cancel(shard->d);
     if (shard->senders.len > 0 && shard_actor->mail_len < BACKPRESSURE_MAIL_LEN / 2 &&
         shard_actor->mail_size < BACKPRESSURE_MAIL_SIZE / 2) {
         trp_parking_release(shard->d, &shard->senders);

@@ -3,7 +3,6 @@
 
 #include "hub/broadcast/send.h"
 
-#include "actor/scheduler/thread_check.h"
 #include "hub/backplane/bridge_out.h"
 #include "hub/broadcast/publish.h"
 #include "hub/broadcast/receipt.h"
@@ -49,7 +48,7 @@ static troupe_err_t actor_cast_of(const troupe_actor_t *self, troupe_hub_t *hub,
     if (!trp_is_here(self)) {
         return trp_here_error(self);
     }
-    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->channel_set.runtime) {
+    if (hub == NULL || broadcast == NULL || hub->runtime != self->dispatcher->runtime) {
         return TROUPE_EINVAL;
     }
     return trp_hub_cast_of(

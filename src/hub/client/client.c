@@ -9,10 +9,8 @@
 #include <troupe/hub_client.h>
 #include <troupe/inbox.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/system_message.h"
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"

@@ -8,7 +8,6 @@
 #ifndef TROUPE_HUB_CLIENT_CLIENT_CALL_H
 #define TROUPE_HUB_CLIENT_CLIENT_CALL_H
 
-#include "actor/scheduler/alarm.h"
 #include "base/buf.h"
 #include "hub/client/client_state.h"
 

@@ -3,9 +3,7 @@
 
 #include "hub/client/client_driver.h"
 
-#include "actor/delivery/deliver.h"
-#include "actor/delivery/system_message.h"
-#include "actor/lifecycle/spawn.h"
+#include "actor/api/send.h"
 #include "base/text.h"
 #include "hub/client/client_events.h"
 #include "hub/client/client_pending.h"
@@ -34,7 +32,7 @@ static void driver_connect(troupe_hub_client_t *client)
     driver_set_reason(client, TROUPE_OK, "");
     trp_hubc_set_state(client, TROUPE_HUB_CLIENT_CONNECTING);
     troupe_err_t err =
-        trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, NULL, &client->connector);
+        trp_spawn(client->supervisor, &trp_connector_behavior, &spawn, &client->connector);
     if (err != TROUPE_OK) {
         trp_hubc_halt(client, err, troupe_err_text(err));
     }

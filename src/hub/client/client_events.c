@@ -9,7 +9,7 @@
 
 #include <string.h>
 
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "hub/client/client_state.h"

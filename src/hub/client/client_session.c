@@ -10,7 +10,6 @@
 
 #include <troupe/offload.h>
 
-#include "actor/memory/cell.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "hub/client/client_driver.h"

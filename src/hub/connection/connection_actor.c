@@ -3,7 +3,6 @@
 
 #include "hub/connection/connection_actor.h"
 
-#include "actor/scheduler/thread_check.h"
 #include "hub/broadcast/fanout.h"
 #include "hub/broadcast/membership.h"
 #include "hub/codec/broadcast_message.h"

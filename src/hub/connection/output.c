@@ -3,7 +3,7 @@
 
 #include "hub/connection/output.h"
 
-#include "actor/delivery/deliver.h"
+#include "actor/api/send.h"
 #include "hub/codec/transcode.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/websocket.h"

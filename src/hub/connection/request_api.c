@@ -5,7 +5,6 @@
 
 #include <troupe/hub_request.h>
 
-#include "actor/scheduler/thread_check.h"
 #include "hub/broadcast/fanout.h"
 #include "hub/broadcast/membership.h"
 #include "hub/broadcast/send.h"

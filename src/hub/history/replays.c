@@ -7,7 +7,6 @@
 
 #include <troupe/timer.h>
 
-#include "actor/delivery/deliver.h"
 #include "hub/broadcast/membership.h"
 #include "hub/connection/call.h"
 #include "hub/connection/output.h"

@@ -7,9 +7,7 @@
 #include <troupe/gateway.h>
 #include <troupe/node.h>
 
-#include "actor/delivery/system_message.h"
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/log.h"
 #include "base/sized.h"
@@ -74,8 +72,7 @@ troupe_err_t troupe_listen(troupe_actor_t *self, const troupe_listener_options_t
     if (self == NULL || ret_listener == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err =
-        listen_prepare(self->dispatcher->channel_set.runtime, options, &args, &spawn);
+    troupe_err_t err = listen_prepare(self->dispatcher->runtime, options, &args, &spawn);
     return err == TROUPE_OK
                ? troupe_spawn(self, &trp_gateway_listener_behavior, &spawn, ret_listener)
                : err;
@@ -307,8 +304,7 @@ static troupe_err_t attribute_find(troupe_actor_t *self, const troupe_attribute_
     if (session == NULL || attribute == NULL) {
         return TROUPE_EINVAL;
     }
-    return trp_attributes_get(&session->attributes, &session->shard->d->channel_set.pool, attribute,
-                              ret_value);
+    return trp_attributes_get(&session->attributes, &session->shard->d->pool, attribute, ret_value);
 }
 
 void *troupe_session_attribute(troupe_actor_t *self, const troupe_attribute_t *attribute,
@@ -362,8 +358,7 @@ troupe_err_t troupe_connect(troupe_actor_t *self, const troupe_connect_options_t
     if (self == NULL || ret_connector == NULL) {
         return TROUPE_EINVAL;
     }
-    troupe_err_t err =
-        connect_prepare(self->dispatcher->channel_set.runtime, options, &args, &spawn);
+    troupe_err_t err = connect_prepare(self->dispatcher->runtime, options, &args, &spawn);
     return err == TROUPE_OK ? troupe_spawn(self, &trp_connector_behavior, &spawn, ret_connector)
                             : err;
 }

@@ -5,12 +5,11 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/session/bytes_readable.h"
-#include "net/gateway/session/has_open_asks.h"
 #include "net/gateway/shard.h"
 #include "net/gateway/websocket/websocket.h"
 
@@ -58,7 +57,7 @@ static bool session_has_more(const trp_gateway_session_t *session)
 static bool session_is_busy(const trp_gateway_session_t *session)
 {
     const troupe_actor_t *cell = session->cell;
-    return trp_is_awaiting(cell) || session->is_owing ||
+    return trp_cell_has_asks(cell) || session->is_owing ||
            (cell->head != NULL && session->shard->d->now < session->leave);
 }
 
@@ -70,7 +69,7 @@ static void session_stop_reading(trp_gateway_session_t *session)
         session->is_paused = true; /* For good: no mailbox and no alarm has anything to tell. */
         session->resume_ns = TRP_CLOCK_NEVER;
         session->ahead = 0;
-        session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
+        trp_cell_set_awaited(session->cell, false);
         trp_gateway_session_watch(session);
         trp_dispatcher_t *d = session->shard->d;
         trp_system_send(d, trp_dispatcher_ref(d, session->actor), TRP_SYSTEM_DRAINED, 0, NULL, 0);

@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/runtime.h"
+#include "actor/api/runtime.h"
 
 typedef struct trp_drain_gate {
     trp_runtime_t *runtime;

@@ -3,7 +3,6 @@
 
 #include "net/gateway/gateway.h"
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/listener/listener.h"

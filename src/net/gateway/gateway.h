@@ -10,7 +10,6 @@
 
 #include <troupe/gateway.h>
 
-#include "actor/runtime.h"
 #include "base/list.h"
 #include "net/gateway/drain_gate.h"
 #include "net/gateway/listener/trusted_proxies.h"

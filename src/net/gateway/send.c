@@ -5,8 +5,6 @@
 
 #include <troupe/send.h>
 
-#include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session_origin.h"
 
@@ -38,7 +36,7 @@ troupe_err_t troupe_session_send_shared(troupe_actor_t *self, troupe_body_t *bod
 static troupe_err_t send_gathered(trp_gateway_session_t *session, const trp_view_t *views,
                                   size_t len, size_t size)
 {
-    trp_body_t *body = trp_body_new(session->shard->d->channel_set.pool.depot, size, false);
+    trp_body_t *body = trp_body_new(session->shard->d->pool.depot, size, false);
     if (body == NULL) {
         session->frames_refused++;
         return TROUPE_EOVERLOAD;

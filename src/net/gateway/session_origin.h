@@ -17,7 +17,6 @@
 #include <troupe/traffic.h>
 #include <troupe/websocket.h>
 
-#include "actor/runtime.h"
 #include "base/token_bucket.h"
 #include "net/gateway/drain_gate.h"
 #include "net/gateway/framing/framer.h"

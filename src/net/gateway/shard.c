@@ -3,7 +3,6 @@
 
 #include "net/gateway/shard.h"
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"
@@ -29,7 +28,7 @@ troupe_err_t trp_gateway_shard_create(trp_gateway_t *gateway, trp_dispatcher_t *
     trp_list_init(&shard->gatherers);
     trp_tls_idle_buffers_init(&shard->idle_buffers, d);
     trp_ws_buffers_init(&shard->websockets);
-    shard->memory.pool = &d->channel_set.pool;
+    shard->memory.pool = &d->pool;
     shard->buffer = trp_alloc(TRP_GATEWAY_HEADROOM_SIZE + TRP_GATEWAY_READ_SIZE);
     if (shard->buffer == NULL) {
         trp_gateway_shard_destroy(&shard);
@@ -117,7 +116,7 @@ static void shard_resume(trp_gateway_shard_t *shard)
  * waits no longer than one write takes, and on an idle dispatcher nothing waits. */
 static bool shard_may_gather(trp_gateway_shard_t *shard, uint64_t now)
 {
-    if (shard->d->run_first == NULL || shard->has_enough) {
+    if (!trp_dispatcher_has_runnable(shard->d) || shard->has_enough) {
         return false;
     }
     if (shard->gather_until == 0) {

@@ -133,20 +133,10 @@ troupe_err_t trp_link_in_flight(trp_link_t *link, uint64_t deadline_ns, uint64_t
 
 void trp_link_count(trp_link_t *link, troupe_flow_t *user, troupe_flow_t *system)
 {
-    troupe_flow_t *flows[2] = {user, system};
     if (link->externals.externals != NULL) {
         user->made += link->externals.count_made(link->externals.externals);
     }
-    for (uint32_t kind = 0; kind < 2; kind++) {
-        flows[kind]->handed_over +=
-            atomic_load_explicit(&link->handed_over[kind], memory_order_relaxed);
-        flows[kind]->received += atomic_load_explicit(&link->received[kind], memory_order_relaxed);
-        flows[kind]->taken += atomic_load_explicit(&link->taken[kind], memory_order_relaxed);
-        for (uint32_t reason = 0; reason < TROUPE_DROP_LEN; reason++) {
-            flows[kind]->dropped[reason] +=
-                atomic_load_explicit(&link->dropped[kind][reason], memory_order_relaxed);
-        }
-    }
+    trp_balance_sum_shared(&link->balance, user, system);
 }
 
 /* ---- peers ----------------------------------------------------------------------------------- */

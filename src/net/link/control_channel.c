@@ -145,7 +145,7 @@ static troupe_err_t control_post(trp_link_t *link, const trp_service_t *service,
         return TROUPE_ENOMEM;
     }
     const trp_task_t task = {control_run, control_abandon, &copy, sizeof(copy)};
-    trp_message_t *message = trp_task_make(&link->channel_set.pool, &task);
+    trp_message_t *message = trp_task_make(&link->pool, &task);
     if (message == NULL) {
         control_free(copy);
         return TROUPE_ENOMEM;

@@ -95,9 +95,9 @@ static trp_bulk_budget_t link_budget(trp_runtime_t *runtime)
     if (runtime == NULL) {
         return (trp_bulk_budget_t){NULL, 0, 0};
     }
-    size_t share = TRP_LINK_REASSEMBLY_SHARE(runtime->depot.ceiling);
+    size_t share = TRP_LINK_REASSEMBLY_SHARE(runtime->options.ceiling);
     size_t size_max = share < TRP_LINK_REASSEMBLY_SIZE_MAX ? share : TRP_LINK_REASSEMBLY_SIZE_MAX;
-    return (trp_bulk_budget_t){&runtime->depot, size_max, 0};
+    return (trp_bulk_budget_t){runtime->depot, size_max, 0};
 }
 
 /* ---- making ---------------------------------------------------------------------------------- */
@@ -146,7 +146,7 @@ static troupe_err_t link_init_state(trp_link_t *link)
         return err;
     }
     trp_thread_lock_init(&link->thread_lock);
-    trp_objects_init(&link->objects, link->runtime != NULL ? &link->runtime->depot : NULL);
+    trp_objects_init(&link->objects, link->runtime != NULL ? link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);
     trp_cond_init(&link->wait_cond);
     return TROUPE_OK;
@@ -200,7 +200,7 @@ static troupe_err_t link_join_runtime(trp_link_t *link)
             .reserve = trp_outbox_reserve,
             .vacate = trp_outbox_vacate,
         };
-        trp_runtime_set_remote(link->runtime, &port);
+        link->runtime->remote = port;
     }
     return err;
 }
@@ -246,7 +246,7 @@ static troupe_err_t link_open_waker(trp_link_t *link)
         link->work_queue.waker = &link->own_waker;
         return err;
     }
-    troupe_err_t err = trp_channel_set_open(&link->channel_set, link->runtime);
+    troupe_err_t err = trp_channel_set_open(&link->channel_set, &link->pool, link->runtime);
     link->has_channel_set = err == TROUPE_OK;
     if (err == TROUPE_OK) {
         link->work_queue.waker = &link->channel_set.waker;

@@ -14,7 +14,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/runtime.h"
+#include "actor/api/balance.h"
 #include "base/log.h"
 #include "base/random.h"
 #include "base/space_wait.h"
@@ -106,11 +106,8 @@ struct trp_link {
     trp_space_wait_t room;   /* Plain threads that wait for some peer. */
     _Atomic bool is_running;
     _Atomic bool must_stop;
-    _Atomic uint64_t held_size;      /* Mail held back behind bulk bodies, all dispatchers. */
-    _Atomic uint64_t handed_over[2]; /* User and system; the link thread writes. */
-    _Atomic uint64_t dropped[2][TROUPE_DROP_LEN];
-    _Atomic uint64_t received[2]; /* For callers, and of these what somebody waited for. */
-    _Atomic uint64_t taken[2];
+    _Atomic uint64_t held_size;    /* Mail held back behind bulk bodies, all dispatchers. */
+    trp_shared_counters_t balance; /* Received and taken: the answers for blocking callers. */
     trp_objects_t objects;
     pthread_mutex_t wait_mutex; /* For callers that wait for a command. */
     pthread_cond_t wait_cond;
@@ -121,6 +118,7 @@ struct trp_link {
     trp_key_set_t *keys;   /* NULL without CURVE. */
     trp_waker_t own_waker; /* Without a runtime. */
     trp_channel_set_t channel_set;
+    trp_pool_t pool;
     bool has_channel_set;
     void *context;
     void *router;
@@ -170,7 +168,7 @@ struct trp_link {
 static inline void trp_link_count_drop(trp_link_t *link, bool is_system, troupe_drop_t reason,
                                        uint64_t n)
 {
-    trp_counter_add(&link->dropped[is_system][reason], n);
+    trp_balance_add_shared(&link->balance, is_system, reason, n);
 }
 
 /* Arms or moves a timer; (re)init before the first use. */

@@ -23,7 +23,7 @@ static bool task_retry_give(trp_channel_set_t *channel_set, uint64_t mask[TRP_LI
     for (uint32_t word = 0; word < TRP_LINK_MASK_WORDS; word++) {
         for (; mask[word] != 0; mask[word] &= mask[word] - 1) {
             uint32_t index = word * 64u + (uint32_t)__builtin_ctzll(mask[word]);
-            trp_message_t *message = trp_task_make(&channel_set->pool, task);
+            trp_message_t *message = trp_task_make(channel_set->pool, task);
             if (message == NULL) {
                 return false;
             }

@@ -18,7 +18,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/delivery/channel_set.h"
+#include "actor/api/threads.h"
 #include "net/link/topic_hooks.h"
 
 #define TRP_TASK_RETRY_LEN_MAX 256u

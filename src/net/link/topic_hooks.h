@@ -19,8 +19,7 @@
 #include <troupe/error.h>
 #include <troupe/ref.h>
 
-#include "actor/delivery/remote_hooks.h"
-#include "actor/memory/body.h"
+#include "actor/api/dispatcher.h"
 #include "base/view.h"
 
 typedef struct trp_link trp_link_t;

@@ -19,7 +19,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/delivery/channel_set.h"
+#include "actor/api/threads.h"
 #include "base/attr.h"
 #include "base/tsan.h"
 

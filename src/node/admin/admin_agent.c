@@ -10,7 +10,6 @@
 #include <troupe/ask.h>
 #include <troupe/lookup.h>
 
-#include "actor/runtime.h"
 #include "base/assert.h"
 #include "base/buf.h"
 #include "base/memory.h"

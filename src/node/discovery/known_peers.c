@@ -12,8 +12,7 @@
 #include <troupe/offload.h>
 #include <troupe/timer.h>
 
-#include "actor/delivery/send.h"
-#include "actor/runtime.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/file.h"
 #include "base/memory.h"

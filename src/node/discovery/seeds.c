@@ -14,8 +14,7 @@
 #include <troupe/offload.h>
 #include <troupe/timer.h>
 
-#include "actor/runtime.h"
-#include "actor/threads/detached_job.h"
+#include "actor/api/threads.h"
 #include "base/address.h"
 #include "base/clock.h"
 #include "base/memory.h"

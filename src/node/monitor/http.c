@@ -5,8 +5,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/watchdog.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"

@@ -56,7 +56,7 @@ static void metrics_node(trp_prometheus_t *writer, trp_node_t *node)
                           "1 if the node is a working member of its cluster.",
                           troupe_node_is_up(&node->base));
     trp_prometheus_single(writer, "troupe_message_memory_bytes", "Memory that messages take.",
-                          atomic_load_explicit(&runtime->depot.used, memory_order_relaxed));
+                          trp_depot_used(runtime->depot));
     trp_prometheus_single(writer, "troupe_message_memory_limit_bytes", "The option limits.memory.",
                           runtime->options.ceiling);
     if (troupe_pubsub_stats(&node->base, &topics) == TROUPE_OK) {

@@ -13,6 +13,7 @@
 #include "base/tsan.h"
 #include "node/monitor/cluster_view.h"
 #include "node/monitor/report.h"
+#include "node/monitor/snapshot.h"
 #include "node/monitor/state.h"
 
 /* ---- life ------------------------------------------------------------------------------------ */
@@ -28,7 +29,8 @@ troupe_err_t trp_monitor_create(trp_node_t *node, trp_monitor_t **ret_monitor)
     (void)pthread_mutex_init(&monitor->collecting, NULL);
     trp_drain_gate_init(&monitor->drain_gate, node->base.runtime);
     trp_buf_init(&monitor->report, TRP_REPORT_SIZE_MAX);
-    troupe_err_t err = trp_cluster_view_init(monitor);
+    troupe_err_t err = trp_snapshot_init(monitor);
+    err = err == TROUPE_OK ? trp_cluster_view_init(monitor) : err;
     if (err != TROUPE_OK) {
         trp_monitor_destroy(&monitor);
         return err;
@@ -64,8 +66,8 @@ void trp_monitor_destroy(trp_monitor_t **monitor_p)
     }
     for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
         trp_free(monitor->parts[i]);
-        trp_free(monitor->arrived[i]);
     }
+    trp_scatter_gather_unref(monitor->gather);
     for (size_t i = 0; i < TRP_MONITOR_PEERS_MAX; i++) {
         trp_buf_fini(&monitor->peers[i].report);
     }

@@ -280,8 +280,7 @@ static troupe_err_t report_write(report_t *report)
     trp_json_u64(json, "actors", report->totals.actors);
     trp_json_u64(json, "subscriptions", report->totals.subscriptions);
     trp_json_u64(json, "waiting_senders", report->totals.waiting);
-    trp_json_u64(json, "memory_bytes",
-                 atomic_load_explicit(&runtime->depot.used, memory_order_relaxed));
+    trp_json_u64(json, "memory_bytes", trp_depot_used(runtime->depot));
     trp_json_u64(json, "memory_limit", runtime->options.ceiling);
     report_messages(report);
     report_dispatchers(report);

@@ -5,28 +5,27 @@
 
 #include <string.h>
 
-#include "actor/memory/cell_extra.h"
-#include "actor/scheduler/watchdog.h"
-#include "actor/stats.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "pubsub/publish/fanout.h"
 
 #define SNAPSHOT_WAIT_MS 500u
-#define SNAPSHOT_AHEAD 16u        /* Cells are fetched so many slots ahead of the walk. */
 #define SNAPSHOT_TOPIC_SAMPLES 4u /* Fewer samples of a topic say nothing of its rate. */
 #define SNAPSHOT_ROWS_MAX (4 * TRP_SNAPSHOT_TOP_LEN + TRP_SNAPSHOT_TREE_LEN)
 #define SNAPSHOT_WAITING (TRP_CELL_PARKED | TRP_CELL_PAUSED)
 
 typedef struct snapshot_order {
-    trp_monitor_t *monitor;
+    trp_snapshot_part_t *part; /* The answer, until it is collected. */
     bool has_details;
     uint32_t running_len;
     uint64_t running[TRP_SNAPSHOT_TOP_LEN]; /* Ids. */
     uint64_t samples[TRP_SNAPSHOT_TOP_LEN];
 } snapshot_order_t;
 
-_Static_assert(sizeof(snapshot_order_t) <= TRP_TASK_SIZE_MAX, "an order is a task's payload");
+typedef struct snapshot_gather {
+    trp_scatter_gather_t base;
+    snapshot_order_t orders[TRP_DISPATCHERS_MAX];
+} snapshot_gather_t;
 
 /* What a walk remembers. The pointers hold while the dispatcher is in the task. */
 typedef struct snapshot_walk {
@@ -73,11 +72,6 @@ static void walk_note_mailbox(snapshot_walk_t *walk, const troupe_actor_t *cell)
     walk->fullest_len += walk->fullest_len < TRP_SNAPSHOT_TOP_LEN ? 1 : 0;
 }
 
-static uint32_t count_children(const troupe_actor_t *cell)
-{
-    return cell->extra != NULL ? cell->extra->children.alive : 0;
-}
-
 static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
 {
     if (walk->behaviors[walk->last_behavior] != cell->behavior) {
@@ -94,28 +88,8 @@ static void walk_cell(snapshot_walk_t *walk, const troupe_actor_t *cell)
         walk_note_mailbox(walk, cell);
     }
     /* Parents are older than their children, so as a rule they have lower slots. */
-    if (walk->tree_len < TRP_SNAPSHOT_TREE_LEN &&
-        ((cell->flags & TRP_CELL_NAMED) != 0 ||
-         (cell->name != NULL && cell->name->id == cell->id))) {
+    if (walk->tree_len < TRP_SNAPSHOT_TREE_LEN && trp_cell_owns_name(cell)) {
         walk->tree[walk->tree_len++] = cell;
-    }
-}
-
-static void walk_cells(snapshot_walk_t *walk, trp_dispatcher_t *d)
-{
-    const trp_slot_t *chunk = NULL;
-    for (uint32_t first = 0; (chunk = trp_slot_table_entry(&d->slots, first)) != NULL;
-         first += TRP_SLOT_CHUNK_LEN) {
-        for (uint32_t i = 0; i < TRP_SLOT_CHUNK_LEN; i++) {
-            const troupe_actor_t *ahead = chunk[(i + SNAPSHOT_AHEAD) % TRP_SLOT_CHUNK_LEN].actor;
-            if (ahead != NULL) {
-                __builtin_prefetch(ahead);
-                __builtin_prefetch(&ahead->behavior);
-            }
-            if (chunk[i].actor != NULL) {
-                walk_cell(walk, chunk[i].actor);
-            }
-        }
     }
 }
 
@@ -167,7 +141,7 @@ static void part_add_actor(trp_snapshot_part_t *part, trp_snapshot_list_t list,
     (void)trp_text_printable(row->name, sizeof(row->name),
                              troupe_path(cell, path, sizeof(path)) == TROUPE_OK ? path : "...");
     copy_behavior_name(row->behavior, cell->behavior);
-    row->children = count_children(cell);
+    row->children = trp_cell_children(cell);
     const bool is_dropping = row_set_topics(row, cell) || (cell->flags & TRP_CELL_FULL) != 0;
     if ((cell->flags & SNAPSHOT_WAITING) != 0) {
         row->state = "waiting";
@@ -197,7 +171,7 @@ static void part_add_topics(trp_snapshot_part_t *part, trp_pubsub_shard_t *shard
 /* A dispatcher that is held cannot report, so the system dispatcher speaks for it. */
 static void part_add_blocking(trp_snapshot_part_t *part, const trp_dispatcher_t *d)
 {
-    const trp_group_t *group = &d->channel_set.runtime->groups[0];
+    const trp_group_t *group = &d->runtime->groups[0];
     char path[TROUPE_PATH_SIZE_MAX];
     for (uint32_t i = 0; i < group->len && part->lens[TRP_SNAPSHOT_BLOCKING] < TRP_SNAPSHOT_TOP_LEN;
          i++) {
@@ -228,7 +202,7 @@ static void part_add_details(const snapshot_walk_t *walk, const snapshot_order_t
     for (uint32_t i = 0; i < walk->tree_len; i++) {
         part_add_actor(part, TRP_SNAPSHOT_TREE, walk->tree[i], walk->tree[i]->mail_len);
     }
-    if (d->index == trp_runtime_system_index(d->channel_set.runtime)) {
+    if (d->index == trp_runtime_system_index(d->runtime)) {
         part_add_blocking(part, d);
     }
 }
@@ -244,89 +218,64 @@ static trp_snapshot_part_t *part_make(trp_dispatcher_t *d, const snapshot_order_
     if (part == NULL) {
         return NULL;
     }
-    part->user = d->user;
-    part->system = d->system;
-    part->spawned = d->spawned;
+    part->user = *trp_balance_of(d, TRP_USER);
+    part->system = *trp_balance_of(d, TRP_SYSTEM);
+    part->spawned = trp_dispatcher_stats(d).spawned;
     part->subscriptions =
         trp_pubsub_shard_of(d) != NULL ? trp_pubsub_shard_of(d)->cache.subscription_len : 0;
-    walk_cells(&walk, d);
+    troupe_actor_t *cell = NULL;
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
+        walk_cell(&walk, cell);
+    }
     if (order->has_details) {
         part_add_details(&walk, order, d);
     }
     return part;
 }
 
-static void snapshot_arrive(trp_dispatcher_t *d, void *payload, size_t size)
+static void snapshot_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
-    (void)size;
-    const snapshot_order_t *order = payload;
-    trp_monitor_t *monitor = order->monitor;
-    trp_snapshot_part_t *part = part_make(d, order);
-    pthread_mutex_lock(&monitor->mutex);
-    trp_snapshot_part_t *unread = monitor->arrived[d->index];
-    monitor->arrived[d->index] = part;
-    monitor->is_asked[d->index] = false;
-    pthread_mutex_unlock(&monitor->mutex);
-    trp_free(unread);
-    trp_monitor_signal(&monitor->answers);
+    snapshot_order_t *order = &((snapshot_gather_t *)base)->orders[d->index];
+    trp_free(order->part);
+    order->part = part_make(d, order);
 }
 
 /* ---- the collector --------------------------------------------------------------------------- */
 
-static bool snapshot_set_asked(trp_monitor_t *monitor, uint32_t index, bool is_asked)
+static void snapshot_fini(trp_scatter_gather_t *base)
 {
-    pthread_mutex_lock(&monitor->mutex);
-    const bool was_asked = monitor->is_asked[index];
-    monitor->is_asked[index] = is_asked;
-    pthread_mutex_unlock(&monitor->mutex);
-    return was_asked;
+    for (size_t i = 0; i < TRP_DISPATCHERS_MAX; i++) {
+        trp_free(((snapshot_gather_t *)base)->orders[i].part);
+    }
 }
 
-/* Returns whether an answer is to be waited for. */
-static bool snapshot_ask(trp_monitor_t *monitor, uint32_t index, const trp_top_keys_t *running)
+troupe_err_t trp_snapshot_init(trp_monitor_t *monitor)
 {
-    snapshot_order_t order = {.monitor = monitor, .has_details = running != NULL};
-    if (snapshot_set_asked(monitor, index, true)) {
-        return false;
+    monitor->gather =
+        trp_scatter_gather_new(sizeof(snapshot_gather_t), snapshot_visit, snapshot_fini);
+    if (monitor->gather == NULL) {
+        return TROUPE_ENOMEM;
     }
+    monitor->gather->is_parallel = true;
+    return TROUPE_OK;
+}
+
+static void order_fill(snapshot_order_t *order, uint32_t index, const trp_top_keys_t *running)
+{
+    order->has_details = running != NULL;
+    order->running_len = 0;
     for (uint32_t i = 0; running != NULL && i < running->len && i < TRP_SNAPSHOT_TOP_LEN; i++) {
         if (trp_id_dispatcher(running->items[i].key) == index) {
-            order.running[order.running_len] = running->items[i].key;
-            order.samples[order.running_len++] = running->items[i].weight;
+            order->running[order->running_len] = running->items[i].key;
+            order->samples[order->running_len++] = running->items[i].weight;
         }
     }
-    troupe_err_t err = trp_runtime_post(monitor->node->base.runtime, index, snapshot_arrive, &order,
-                                        sizeof(order));
-    if (err != TROUPE_OK) {
-        (void)snapshot_set_asked(monitor, index, false);
-    }
-    return err == TROUPE_OK;
-}
-
-/* Returns false if the dispatcher has made no new part. */
-static bool snapshot_collect(trp_monitor_t *monitor, uint32_t index, uint64_t deadline_ns)
-{
-    pthread_mutex_lock(&monitor->mutex);
-    for (bool has_time = true; monitor->is_asked[index] && has_time;) {
-        trp_latch_shut(&monitor->answers);
-        pthread_mutex_unlock(&monitor->mutex);
-        has_time = trp_latch_wait(&monitor->answers, deadline_ns);
-        pthread_mutex_lock(&monitor->mutex);
-    }
-    trp_snapshot_part_t *part = monitor->arrived[index];
-    monitor->arrived[index] = NULL;
-    pthread_mutex_unlock(&monitor->mutex);
-    if (part != NULL) {
-        trp_free(monitor->parts[index]);
-        monitor->parts[index] = part;
-    }
-    return part != NULL;
 }
 
 static void totals_add_part(trp_snapshot_totals_t *totals, const trp_snapshot_part_t *part)
 {
-    trp_flow_add(&totals->user, &part->user);
-    trp_flow_add(&totals->system, &part->system);
+    trp_balance_sum(&part->user, &totals->user);
+    trp_balance_sum(&part->system, &totals->system);
     totals->spawned += part->spawned;
     totals->subscriptions += part->subscriptions;
     for (uint32_t i = 0; i < part->behaviors_len; i++) {
@@ -342,21 +291,30 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
     trp_runtime_t *runtime = monitor->node->base.runtime;
     const uint32_t len = runtime->len;
     const uint64_t deadline = trp_clock_now() + trp_clock_from_ms(SNAPSHOT_WAIT_MS);
-    bool is_awaited[TRP_DISPATCHERS_MAX];
+    snapshot_order_t *orders = ((snapshot_gather_t *)monitor->gather)->orders;
     *ret_totals = (trp_snapshot_totals_t){0};
     for (uint32_t i = 0; i < len; i++) {
         const uint64_t busy_ns = trp_dispatcher_busy_ns(runtime->dispatchers[i]);
         monitor->busy_ns[i] = busy_ns > monitor->busy_ns[i] ? busy_ns : monitor->busy_ns[i];
-        is_awaited[i] = snapshot_ask(monitor, i, running);
+        if (!atomic_load(&monitor->gather->is_pending[i])) {
+            order_fill(&orders[i], i, running);
+        }
     }
+    (void)!trp_scatter_gather_take(monitor->gather, runtime, deadline);
     for (uint32_t i = 0; i < len; i++) {
-        ret_totals->is_late[i] = !snapshot_collect(monitor, i, is_awaited[i] ? deadline : 0);
+        ret_totals->is_late[i] =
+            atomic_load(&monitor->gather->is_pending[i]) || orders[i].part == NULL;
+        if (!ret_totals->is_late[i]) {
+            trp_free(monitor->parts[i]);
+            monitor->parts[i] = orders[i].part;
+            orders[i].part = NULL;
+        }
         ret_totals->late += ret_totals->is_late[i] ? 1 : 0;
         if (monitor->parts[i] != NULL) {
             totals_add_part(ret_totals, monitor->parts[i]);
         }
     }
-    trp_flow_add_external(runtime, &ret_totals->user, &ret_totals->system);
+    trp_balance_sum_external(runtime, &ret_totals->user, &ret_totals->system);
     if (monitor->node->link != NULL) {
         trp_link_count(monitor->node->link, &ret_totals->user, &ret_totals->system);
     }
@@ -365,10 +323,7 @@ void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,
 const char *trp_snapshot_dispatcher_name(const trp_runtime_t *runtime, uint32_t index,
                                          char out[TRP_SNAPSHOT_TEXT_SIZE])
 {
-    const trp_group_t *group = runtime->groups;
-    while (index < group->first || index >= group->first + group->len) {
-        group++;
-    }
+    const trp_group_t *group = trp_runtime_group_of(runtime, index);
     (void)trp_text_format(out, TRP_SNAPSHOT_TEXT_SIZE, "%s-%u", group->name, index - group->first);
     return out;
 }

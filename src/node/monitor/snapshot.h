@@ -11,7 +11,6 @@
 
 #include <troupe/stats.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "node/monitor/state.h"
 
 #define TRP_SNAPSHOT_TEXT_SIZE 160 /* Longer names and paths are cut. */
@@ -50,8 +49,8 @@ typedef enum trp_snapshot_list {
 } trp_snapshot_list_t;
 
 struct trp_snapshot_part {
-    trp_flow_t user;
-    trp_flow_t system;
+    trp_counters_t user;
+    trp_counters_t system;
     uint64_t spawned;
     uint64_t subscriptions;
     uint32_t behaviors_len;
@@ -74,6 +73,8 @@ typedef struct trp_snapshot_totals {
     uint32_t late; /* Dispatchers that have not answered. */
     bool is_late[TRP_DISPATCHERS_MAX];
 } trp_snapshot_totals_t;
+
+troupe_err_t trp_snapshot_init(trp_monitor_t *monitor);
 
 /* Renews the monitor's `parts` and `busy_ns`. With `running`, the parts have details, and name those actors. */
 void trp_snapshot_take(trp_monitor_t *monitor, const trp_top_keys_t *running,

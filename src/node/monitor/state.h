@@ -17,6 +17,7 @@
 
 #include <troupe/monitor.h>
 
+#include "actor/api/stats.h"
 #include "base/buf.h"
 #include "base/latch.h"
 #include "base/top_keys.h"
@@ -81,11 +82,10 @@ struct trp_monitor {
     uint64_t sample_until;  /* The worker samples the dispatchers until then. */
     uint64_t samples;       /* Since the last report. */
     trp_top_keys_t running; /* The actors that these samples found running. */
-    bool is_asked[TRP_DISPATCHERS_MAX];
-    trp_snapshot_part_t *arrived[TRP_DISPATCHERS_MAX];
     trp_monitor_peer_t peers[TRP_MONITOR_PEERS_MAX];
     /* Under `collecting`, which is taken before `mutex`, and never on a dispatcher. */
     pthread_mutex_t collecting;
+    trp_scatter_gather_t *gather;
     trp_snapshot_part_t *parts[TRP_DISPATCHERS_MAX]; /* The latest of each; NULL: none yet. */
     uint64_t busy_ns[TRP_DISPATCHERS_MAX];
     trp_monitor_baseline_t baseline;

@@ -5,22 +5,18 @@
 
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/thread.h"
 
 /* Not a round number, so that it does not keep step with a program's timers. */
 #define WORKER_SAMPLE_NS UINT64_C(19700000)
 
-/* Relaxed: an id that is a turn late is a sample like any other. */
 static void worker_sample(trp_monitor_t *monitor)
 {
     const trp_runtime_t *runtime = monitor->node->base.runtime;
     for (uint32_t i = 0; i < runtime->len; i++) {
-        const trp_time_slices_t *slices = &runtime->dispatchers[i]->slices;
-        uint64_t turn = atomic_load_explicit(&slices->turn, memory_order_relaxed);
-        if (turn % 2 == 1) {
-            const _Atomic uint64_t *id = &slices->ids[turn / 2 % TRP_TIME_SLICES_KEPT];
-            trp_top_keys_add(&monitor->running, atomic_load_explicit(id, memory_order_relaxed), 1);
+        uint64_t id = trp_dispatcher_sample(runtime->dispatchers[i]);
+        if (id != 0) {
+            trp_top_keys_add(&monitor->running, id, 1);
         }
     }
     monitor->samples++;

@@ -10,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/runtime.h"
+#include "actor/api/dispatcher.h"
 #include "base/clock.h"
 #include "base/text.h"
 

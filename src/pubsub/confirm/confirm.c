@@ -18,7 +18,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

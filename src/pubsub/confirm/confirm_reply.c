@@ -117,7 +117,7 @@ void trp_confirm_reply_drop_held(trp_pubsub_shard_t *shard, trp_route_cache_topi
     trp_message_t *message = waiting != NULL ? waiting->held_first : NULL;
     while (message != NULL) {
         trp_message_t *next = message->next;
-        shard->d->user.made++;
+        trp_balance_enter(shard->d, TRP_USER, TRP_MADE);
         trp_drop(shard->d, message, TROUPE_DROP_STOPPED);
         message = next;
     }

@@ -5,7 +5,7 @@
 
 #include "pubsub/history/history.h"
 
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/sized.h"
 #include "pubsub/history/owner_state.h"
 #include "pubsub/publish/incoming.h"
@@ -46,8 +46,7 @@ troupe_err_t trp_history_pack(const troupe_actor_t *self, const trp_history_note
         whole.position = excerpt->start;
         whole.entries = trp_view_make(NULL, excerpt->size);
     }
-    troupe_body_t *body =
-        trp_body_new(&d->channel_set.runtime->depot, trp_note_size(&whole), false);
+    troupe_body_t *body = trp_body_new(d->runtime->depot, trp_note_size(&whole), false);
     if (body == NULL) {
         trp_events_overload(d);
         return TROUPE_EOVERLOAD;

@@ -8,7 +8,7 @@
 
 #include <troupe/timer.h>
 
-#include "actor/delivery/send.h"
+#include "actor/api/send.h"
 #include "base/clock.h"
 #include "pubsub/history/handoff.h"
 #include "pubsub/history/history.h"

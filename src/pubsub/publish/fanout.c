@@ -37,13 +37,12 @@ typedef enum fanout_outcome {
 } fanout_outcome_t;
 
 TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                                   troupe_actor_t *cell, trp_message_t *message)
+                                   troupe_actor_t *cell, trp_message_t *message, bool is_lossy)
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = shard->d;
-    d->flow.topic = trp_atom_view(topic->name);
-    troupe_drop_t reason = trp_mailbox_offer(d, cell, message);
-    d->flow.topic = trp_view_make(NULL, 0);
+    troupe_drop_t reason =
+        trp_mailbox_offer_publish(d, cell, message, trp_atom_view(topic->name), is_lossy);
     if (reason == TROUPE_DROP_LEN) {
         return true;
     }
@@ -53,7 +52,7 @@ TRP_NOINLINE bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_ca
     }
     trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, cell->id), trp_message_sender(d, message),
                         message->type, is_told ? text : NULL);
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
     return false;
 }
 
@@ -63,10 +62,9 @@ bool trp_fanout_is_echo(trp_pubsub_shard_t *shard, const trp_subscription_t *sub
     if (!subscription->no_echo || what->sender_node != 0) {
         return false;
     }
-    const trp_ask_t *ask = trp_id_is_ask(what->sender)
-                               ? trp_ask_table_find(&shard->d->asks, what->sender & ~TRP_ASK_MARKS)
-                               : NULL;
-    return (ask != NULL ? ask->owner->id : what->sender) == subscription->actor;
+    const troupe_actor_t *asker =
+        trp_id_is_ask(what->sender) ? trp_ask_owner(shard->d, what->sender) : NULL;
+    return (asker != NULL ? asker->id : what->sender) == subscription->actor;
 }
 
 /* Pending, with a policy, or wanting to know the topic. */
@@ -92,10 +90,8 @@ static TRP_NOINLINE fanout_outcome_t fanout_special(trp_pubsub_shard_t *shard,
         return FANOUT_MISSED;
     }
     trp_slow_subscriber_mark(shard, topic, subscription, message);
-    d->flow.is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
-    bool is_taken = trp_fanout_put(shard, topic, cell, message);
-    d->flow.is_lossy = false;
-    return is_taken ? FANOUT_TAKEN : FANOUT_MISSED;
+    bool is_lossy = subscription->slow != TROUPE_SLOW_MAILBOX;
+    return trp_fanout_put(shard, topic, cell, message, is_lossy) ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
 static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
@@ -112,10 +108,10 @@ static inline fanout_outcome_t fanout_one(trp_pubsub_shard_t *shard,
     }
     troupe_actor_t *cell = trp_cell_find(shard->d, subscriber->actor);
     if (TRP_UNLIKELY(cell == NULL)) {
-        trp_message_free(&shard->d->channel_set.pool, message);
+        trp_message_free(&shard->d->pool, message);
         return FANOUT_ABSENT;
     }
-    return trp_fanout_put(shard, topic, cell, message) ? FANOUT_TAKEN : FANOUT_MISSED;
+    return trp_fanout_put(shard, topic, cell, message, false) ? FANOUT_TAKEN : FANOUT_MISSED;
 }
 
 trp_publish_reach_t trp_fanout_one(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,

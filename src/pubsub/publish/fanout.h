@@ -24,7 +24,7 @@ trp_publish_reach_t trp_fanout_plain(trp_pubsub_shard_t *shard, trp_route_cache_
                                      const trp_publication_t *what);
 /* Into a mailbox that isn't plain. False: it was dropped, with a dead letter that names the topic. */
 bool trp_fanout_offer(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t *topic,
-                      troupe_actor_t *cell, trp_message_t *message);
+                      troupe_actor_t *cell, trp_message_t *message, bool is_lossy);
 
 /* Notes a delivery in the shard's busiest topics. The gaps between samples are random, and grow with the deliveries
  * since the last reset. So a quiet node counts exactly, and a busy one takes a few thousand samples. */
@@ -42,14 +42,15 @@ static TRP_ALWAYS_INLINE void trp_fanout_count(trp_pubsub_shard_t *shard,
 /* Counts a message as made and puts it into a subscriber's mailbox. Takes it over; false: as above. */
 static TRP_ALWAYS_INLINE bool trp_fanout_put(trp_pubsub_shard_t *shard,
                                              const trp_route_cache_topic_t *topic,
-                                             troupe_actor_t *cell, trp_message_t *message)
+                                             troupe_actor_t *cell, trp_message_t *message,
+                                             bool is_lossy)
 {
     trp_dispatcher_t *d = shard->d;
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_fanout_count(shard, topic);
     message->target = cell->id;
     if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
-        return trp_fanout_offer(shard, topic, cell, message);
+        return trp_fanout_offer(shard, topic, cell, message, is_lossy);
     }
     trp_mailbox_push(d, cell, message);
     trp_schedule(d, cell);

@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/bytes.h"
 #include "base/copy.h"
 

@@ -12,8 +12,7 @@
 
 #include <troupe/publish.h>
 
-#include "actor/memory/body.h"
-#include "actor/memory/message.h"
+#include "actor/api/message.h"
 #include "base/view.h"
 
 /* A shared body with copies of both. NULL at the ceiling. */

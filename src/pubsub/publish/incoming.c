@@ -43,7 +43,7 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
         trp_routing_words_t words;
         trp_publication_of(message, &what, &words);
         trp_incoming_publish(shard, topic, &what, &words);
-        trp_message_free(&shard->d->channel_set.pool, message);
+        trp_message_free(&shard->d->pool, message);
         message = next;
     }
 }
@@ -78,7 +78,7 @@ static TRP_ALWAYS_INLINE bool incoming_reuse(trp_pubsub_shard_t *shard,
         return false;
     }
     message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
-    (void)trp_fanout_put(shard, topic, cell, message);
+    (void)trp_fanout_put(shard, topic, cell, message, false);
     return true;
 }
 
@@ -87,7 +87,7 @@ static TRP_NOINLINE void incoming_any(trp_pubsub_shard_t *shard, trp_message_t *
     trp_dispatcher_t *d = shard->d;
     trp_route_cache_topic_t *topic = incoming_find(shard, (uint32_t)message->target);
     if (TRP_UNLIKELY(topic == NULL)) {
-        d->user.made++;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
         message->target = 0;
         message->flags &= (uint8_t)~TRP_MESSAGE_TOPIC;
         trp_drop(d, message, TROUPE_DROP_NO_SUBSCRIBER);
@@ -97,7 +97,7 @@ static TRP_NOINLINE void incoming_any(trp_pubsub_shard_t *shard, trp_message_t *
     trp_routing_words_t words;
     trp_publication_of(message, &what, &words);
     trp_incoming_publish(shard, topic, &what, &words);
-    trp_message_free(&d->channel_set.pool, message);
+    trp_message_free(&d->pool, message);
 }
 
 void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message)

@@ -19,15 +19,15 @@ void trp_incoming_held(trp_pubsub_shard_t *shard, trp_route_cache_topic_t *topic
 /* The runtime's: a cell with TRP_MESSAGE_TOPIC. */
 void trp_incoming_topic_fn(void *context, trp_dispatcher_t *d, trp_message_t *message);
 
-/* The runtime's is_lossy_fn: the topic was opened with TROUPE_SLOW_NODE_DROP. */
+/* The hook `is_lossy`: the topic was opened with TROUPE_SLOW_NODE_DROP. */
 bool trp_incoming_is_lossy_fn(void *context, trp_dispatcher_t *d, trp_view_t name);
 
 /* The node's pub/sub, known by that hook; NULL when it runs none. Any thread. */
 static inline trp_pubsub_t *trp_pubsub_of(const troupe_node_t *node)
 {
     const trp_runtime_t *runtime = trp_node_is_usable(node) ? trp_node_runtime(node) : NULL;
-    bool is_there = runtime != NULL && runtime->topic_fn == trp_incoming_topic_fn;
-    return is_there ? runtime->topic_context : NULL;
+    bool is_there = runtime != NULL && runtime->topics.expand == trp_incoming_topic_fn;
+    return is_there ? runtime->topics.context : NULL;
 }
 
 #endif

@@ -7,8 +7,7 @@
 
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/text.h"
 #include "pubsub/publish/headers.h"
@@ -17,10 +16,9 @@
 
 void trp_publish_refused(trp_dispatcher_t *d, const trp_publication_t *what)
 {
-    d->user.made++;
     trp_events_overload(d);
-    trp_dispatcher_drop(d, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(), what->type,
-                        NULL);
+    trp_drop_new(d, TRP_MADE, TROUPE_DROP_OVERLOAD, troupe_ref_none(), troupe_ref_none(),
+                 what->type);
 }
 
 void trp_publication_of(trp_message_t *message, trp_publication_t *ret_what,
@@ -99,10 +97,10 @@ void trp_publish_drop(trp_pubsub_shard_t *shard, const trp_atom_t *name,
 {
     char text[TROUPE_EVENT_TEXT_SIZE];
     trp_dispatcher_t *d = shard->d;
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (!trp_dead_letters_are_told(d) ||
         (reason == TROUPE_DROP_NO_SUBSCRIBER && shard->pubsub->options.no_dead_letters)) {
-        d->user.dropped[reason]++;
+        trp_balance_drop(d, TRP_USER, reason);
         if (trp_id_is_ask(what->sender)) {
             trp_ask_reply_fail(d, trp_publication_sender(shard, what), trp_drop_error(reason));
         }
@@ -142,11 +140,10 @@ static bool outgoing_done(trp_pubsub_shard_t *shard, const trp_route_cache_topic
         trp_publish_drop(shard, topic->name, what, verdict.reason);
         return false;
     }
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     if (TRP_UNLIKELY(verdict.parking != NULL) && d->current != NULL &&
         trp_snapshot_slow_node(topic->targets) == TROUPE_SLOW_NODE_PARK) {
-        d->park_on = verdict.parking;
-        d->attention = true;
+        trp_parking_enter(d, verdict.parking);
     }
     return true;
 }
@@ -157,8 +154,7 @@ static trp_body_t *outgoing_with_trailer(trp_dispatcher_t *d, const trp_publicat
 {
     trp_view_t headers = trp_publish_headers_of(what->shared);
     size_t size = sizeof(uint32_t) + keys.size + headers.size;
-    trp_body_t *body =
-        trp_body_new(&d->channel_set.runtime->depot, what->size + size + sizeof(uint32_t), false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, what->size + size + sizeof(uint32_t), false);
     if (body != NULL) {
         uint8_t *at = body->data + what->size;
         body->type = what->type;
@@ -233,7 +229,7 @@ bool trp_publish_remote(trp_pubsub_shard_t *shard, const trp_route_cache_topic_t
         const trp_link_brief_t brief = {topic->id,  topic->generation, what->sender,
                                         what->data, what->size,        what->type};
         if (TRP_LIKELY(trp_link_publish_brief(shard->d, node, &brief))) {
-            shard->d->user.made++;
+            trp_balance_enter(shard->d, TRP_USER, TRP_MADE);
             return true;
         }
     }

@@ -10,6 +10,7 @@
 
 #include <string.h>
 
+#include "actor/api/send.h"
 #include "base/bytes.h"
 #include "base/copy.h"
 #include "pubsub/shard.h"
@@ -118,7 +119,7 @@ static TRP_ALWAYS_INLINE trp_message_t *trp_publish_cell(trp_pubsub_shard_t *sha
     bool is_foreign = what->sender_node != 0;
     size_t room = what->shared != NULL ? sizeof(what->shared) : what->size;
     trp_message_t *message =
-        trp_message_take(&d->channel_set.pool, words + (is_foreign ? 1 : 0), room + spare, false);
+        trp_message_take(&d->pool, words + (is_foreign ? 1 : 0), room + spare, false);
     if (TRP_UNLIKELY(message == NULL)) {
         trp_publish_refused(d, what);
         return NULL;

@@ -7,9 +7,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
-#include "actor/events.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/stats.h"
 #include "base/assert.h"
 #include "pubsub/publish/fanout.h"
 
@@ -85,7 +83,7 @@ static TRP_NOINLINE troupe_err_t publish_large(trp_pubsub_shard_t *shard,
                                                trp_route_cache_topic_t *topic,
                                                trp_publication_t *what)
 {
-    trp_body_t *body = trp_body_new(&shard->d->channel_set.runtime->depot, what->size, false);
+    trp_body_t *body = trp_body_new(shard->d->runtime->depot, what->size, false);
     if (body == NULL) {
         trp_events_overload(shard->d);
         return TROUPE_EOVERLOAD;
@@ -158,7 +156,8 @@ troupe_err_t troupe_publish(troupe_actor_t *self, troupe_topic_t handle, troupe_
                                ? trp_cell_find(d, trp_route_cache_direct(topic))
                                : NULL;
     if (cell != NULL && trp_short_fits(d, type, body, size)) {
-        (void)trp_fanout_put(shard, topic, cell, trp_short_make(d, 0, self->id, type, body, size));
+        (void)trp_fanout_put(shard, topic, cell, trp_short_make(d, 0, self->id, type, body, size),
+                             false);
         return TROUPE_OK;
     }
     return publish_bytes(shard, self, topic, type, trp_view_make(body, size));

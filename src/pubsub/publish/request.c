@@ -3,8 +3,7 @@
 
 #include "pubsub/publish/request.h"
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/sized.h"
 #include "pubsub/publish/headers.h"
 #include "pubsub/publish/publish.h"
@@ -42,8 +41,8 @@ static troupe_err_t request_publish(trp_pubsub_shard_t *shard, trp_route_cache_t
                               spec->type.id};
     if (options->headers_len > 0 || spec->size > TRP_PUBLISH_INLINE_MAX) {
         troupe_err_t err = trp_publish_headers_body_new(
-            &d->channel_set.runtime->depot, what.type, trp_view_make(spec->body, spec->size),
-            options->headers, options->headers_len, &what.shared);
+            d->runtime->depot, what.type, trp_view_make(spec->body, spec->size), options->headers,
+            options->headers_len, &what.shared);
         if (err == TROUPE_EOVERLOAD) {
             trp_events_overload(d);
         }
@@ -96,9 +95,7 @@ troupe_err_t trp_topic_request_send(troupe_actor_t *self, uint64_t ask_id,
     }
     uint32_t copies =
         topic->targets->group_len + trp_directory_subscribers(&shard->pubsub->directory, topic->id);
-    trp_ask_t *ask = trp_ask_table_find(&shard->d->asks, ask_id);
-    ask->copies = copies > 0 ? copies : 1;
-    ask->kind = request->options->many ? TRP_ASK_SURVEY : TRP_ASK_REQUEST;
+    trp_ask_set_request(shard->d, ask_id, copies > 0 ? copies : 1, request->options->many);
     troupe_publish_options_t options = TROUPE_PUBLISH_OPTIONS_INIT;
     options.to = TROUPE_TO_ALL;
     options.headers = request->options->headers;

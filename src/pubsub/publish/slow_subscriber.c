@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/mailbox.h"
-#include "actor/events.h"
+#include "actor/api/stats.h"
 
 /* ---- telling --------------------------------------------------------------------------------- */
 
@@ -36,11 +35,8 @@ static void slow_subscriber_tell(trp_dispatcher_t *d, trp_subscription_t *subscr
 static void slow_subscriber_dropped(trp_dispatcher_t *d, trp_subscription_t *subscription,
                                     const slow_subscriber_loss_t *loss)
 {
-    d->user.dropped[TROUPE_DROP_SLOW_SUBSCRIBER]++;
-    troupe_actor_t *cell = trp_cell_find(d, subscription->actor);
-    if (cell->extra != NULL) {
-        cell->extra->dropped++;
-    }
+    trp_balance_drop(d, TRP_USER, TROUPE_DROP_SLOW_SUBSCRIBER);
+    trp_mailbox_note_drop(trp_cell_find(d, subscription->actor));
     if (loss->type == TROUPE_TYPE_EVENT.id) {
         return; /* A notice never makes another. */
     }
@@ -133,7 +129,7 @@ static bool slow_subscriber_drop_oldest(trp_dispatcher_t *d, const trp_route_cac
     }
     const slow_subscriber_loss_t loss = {topic->name, trp_message_sender(d, victim), victim->type};
     slow_subscriber_dropped(d, subscription, &loss);
-    trp_message_free(&d->channel_set.pool, victim);
+    trp_message_free(&d->pool, victim);
     return true;
 }
 
@@ -161,7 +157,7 @@ bool trp_slow_subscriber_make_room(trp_pubsub_shard_t *shard, const trp_route_ca
     }
     const slow_subscriber_loss_t loss = {topic->name, trp_publication_sender(shard, what),
                                          what->type};
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     slow_subscriber_dropped(d, subscription, &loss);
     return false;
 }

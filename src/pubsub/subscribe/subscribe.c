@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"

@@ -5,9 +5,7 @@
 
 #include <troupe/topics.h>
 
-#include "actor/threads/inbox.h"
-#include "actor/threads/letter.h"
-#include "actor/threads/thread_ask.h"
+#include "actor/api/threads.h"
 #include "base/sized.h"
 #include "pubsub/history/history.h"
 #include "pubsub/publish/headers.h"
@@ -165,7 +163,7 @@ troupe_err_t troupe_inbox_history_subscribe(troupe_inbox_t *inbox, const char *t
 bool troupe_inbox_history_read(const troupe_inbox_t *inbox, const troupe_message_t *message,
                                troupe_history_event_t *ret_event)
 {
-    const trp_pubsub_t *pubsub = inbox != NULL ? trp_inbox_runtime(inbox)->topic_context : NULL;
+    const trp_pubsub_t *pubsub = inbox != NULL ? trp_inbox_runtime(inbox)->topics.context : NULL;
     return pubsub != NULL && trp_history_read(pubsub, message, ret_event);
 }
 

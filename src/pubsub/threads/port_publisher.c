@@ -14,12 +14,7 @@
 
 #include <troupe/topics.h>
 
-#include "actor/delivery/send.h"
-#include "actor/scheduler/activation.h"
-#include "actor/threads/external_send.h"
-#include "actor/threads/letter.h"
-#include "actor/threads/port.h"
-#include "actor/threads/thread_ask.h"
+#include "actor/api/threads.h"
 #include "base/cond.h"
 #include "base/memory.h"
 #include "base/sized.h"
@@ -124,10 +119,8 @@ static void port_publish_buffer(troupe_actor_t *self, const port_buffer_t *buffe
         }
         at += port_pad(record.name_size);
         if (TRP_UNLIKELY(topic == NULL)) {
-            d->user.made++;
-            trp_dispatcher_drop(d, is_ending ? TROUPE_DROP_STOPPED : TROUPE_DROP_OVERLOAD,
-                                troupe_ref_none(), trp_dispatcher_ref(d, what.sender), what.type,
-                                NULL);
+            trp_drop_new(d, TRP_MADE, is_ending ? TROUPE_DROP_STOPPED : TROUPE_DROP_OVERLOAD,
+                         troupe_ref_none(), trp_dispatcher_ref(d, what.sender), what.type);
         } else if (TRP_LIKELY(extra.to == TROUPE_TO_SUBSCRIBERS)) {
             trp_publish_all(shard, topic, &what, TRP_SCOPE_ALL);
         } else {
@@ -193,14 +186,11 @@ static troupe_err_t port_init(troupe_actor_t *self, void *state, const void *arg
 /* Nobody reads replies to a port. */
 static troupe_err_t port_receive(troupe_actor_t *self, void *state, const troupe_message_t *message)
 {
-    trp_dispatcher_t *d = self->dispatcher;
     (void)state;
     if (troupe_ref_equal(message->sender, troupe_self(self))) {
         port_drain(self, false);
     } else {
-        d->user.taken--;
-        trp_dispatcher_drop(d, TROUPE_DROP_NO_ACTOR, troupe_self(self), message->sender,
-                            message->type.id, NULL);
+        trp_drop_taken(self, message, TROUPE_DROP_NO_ACTOR);
     }
     return TROUPE_OK;
 }
@@ -317,7 +307,7 @@ static troupe_err_t port_set_topic(port_publisher_t *publisher, const port_publi
     if (TRP_LIKELY(!*ret_is_new)) {
         return TROUPE_OK;
     }
-    trp_pubsub_t *pubsub = publisher->runtime->topic_context;
+    trp_pubsub_t *pubsub = publisher->runtime->topics.context;
     const trp_atom_t *atom = NULL;
     if (name.size == 0) {
         troupe_err_t err =
@@ -405,7 +395,7 @@ static TRP_NOINLINE troupe_err_t port_write_extra(port_publisher_t *publisher,
         err = trp_external_wait_resumed(runtime, extra.sender, deadline);
     }
     if (err == TROUPE_OK && (options->headers_len > 0 || publish.body.size > PORT_INLINE_MAX)) {
-        err = trp_publish_headers_body_new(&runtime->depot, publish.type.id, publish.body,
+        err = trp_publish_headers_body_new(runtime->depot, publish.type.id, publish.body,
                                            options->headers, options->headers_len, &extra.shared);
     }
     publish.extra = &extra;

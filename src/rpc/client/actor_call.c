@@ -5,9 +5,7 @@
 
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/send.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -57,8 +55,7 @@ void trp_asked_free_all(trp_rpc_shard_t *shard)
 bool trp_ask_is_actor(const troupe_proxy_t *proxy)
 {
     const troupe_actor_t *self = *trp_here;
-    return self != NULL && proxy->rpc != NULL &&
-           self->dispatcher->channel_set.runtime == proxy->rpc->runtime;
+    return self != NULL && proxy->rpc != NULL && self->dispatcher->runtime == proxy->rpc->runtime;
 }
 
 TRP_NOINLINE troupe_err_t trp_ask_send(const trp_draft_t *draft)
@@ -364,9 +361,8 @@ typedef struct far_answer {
 
 static void far_count_retries(trp_dispatcher_t *d, const far_answer_t *answer)
 {
-    const trp_ask_t *ask = answer->retries > 0 ? trp_ask_table_find(&d->asks, answer->ask) : NULL;
-    if (ask != NULL) {
-        trp_asked_t *asked = ask->context;
+    trp_asked_t *asked = answer->retries > 0 ? trp_ask_context(d, answer->ask) : NULL;
+    if (asked != NULL) {
         asked->underway.tally.retries += answer->retries;
     }
 }
@@ -403,7 +399,7 @@ static far_answer_t far_read(trp_rpc_t *rpc, const troupe_slot_t *slot)
 {
     far_answer_t answer = {slot->attempt.asker, slot->error, slot->underway.tally.retries, NULL};
     if (slot->error == TROUPE_OK) {
-        answer.body = trp_body_new(&rpc->runtime->depot, slot->size, false);
+        answer.body = trp_body_new(rpc->runtime->depot, slot->size, false);
         answer.error = answer.body != NULL ? TROUPE_OK : TROUPE_EOVERLOAD;
     }
     if (answer.body != NULL) {

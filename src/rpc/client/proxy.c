@@ -10,8 +10,8 @@
 #include <troupe/inbox.h>
 #include <troupe/lookup.h>
 
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/actor.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

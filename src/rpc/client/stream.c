@@ -7,7 +7,7 @@
 
 #include <string.h>
 
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

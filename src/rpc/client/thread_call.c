@@ -5,8 +5,8 @@
 
 #include <string.h>
 
-#include "actor/scheduler/thread_check.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/actor.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "rpc/cancel.h"

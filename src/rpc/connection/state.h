@@ -14,7 +14,7 @@
 #ifndef TROUPE_RPC_CONNECTION_STATE_H
 #define TROUPE_RPC_CONNECTION_STATE_H
 
-#include "actor/threads/detached_job.h"
+#include "actor/api/threads.h"
 #include "base/backoff.h"
 #include "base/buf.h"
 #include "net/gateway/connector/client_socket.h"

@@ -16,7 +16,6 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/scheduler/alarm.h"
 #include "base/view.h"
 #include "net/link/event.h"
 #include "rpc/discovery/directory.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/memory/message.h"
+#include "actor/api/message.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/cond.h"

@@ -7,7 +7,7 @@
 
 #include <troupe/contract.h>
 
-#include "actor/threads/external_send.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

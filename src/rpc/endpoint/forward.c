@@ -6,8 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/send.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -13,7 +13,7 @@
 
 #include <troupe/actor.h>
 
-#include "actor/scheduler/alarm.h"
+#include "actor/api/dispatcher.h"
 #include "base/view.h"
 #include "rpc/endpoint/client_state.h"
 

@@ -3,6 +3,7 @@
 
 #include "rpc/endpoint/forward_select.h"
 
+#include "actor/api/actor.h"
 #include "base/clock.h"
 
 uint64_t trp_forward_time(const trp_rpc_shard_t *shard, troupe_ref_t servant, uint64_t left_ns)

@@ -16,7 +16,7 @@
 
 #include <troupe/call.h>
 
-#include "actor/threads/blocking_caller.h"
+#include "actor/api/message.h"
 #include "base/attr.h"
 #include "base/latch.h"
 #include "rpc/buffer.h"

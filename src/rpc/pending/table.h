@@ -14,6 +14,7 @@
 #ifndef TROUPE_RPC_PENDING_TABLE_H
 #define TROUPE_RPC_PENDING_TABLE_H
 
+#include "actor/api/hooks.h"
 #include "rpc/pending/entry.h"
 
 /* Callbacks of slots that this thread is in, as it has brought an answer. It may be the only one that brings others, so

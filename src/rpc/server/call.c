@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

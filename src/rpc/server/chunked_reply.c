@@ -5,9 +5,7 @@
 
 #include <string.h>
 
-#include "actor/behavior/ask_reply.h"
-#include "actor/delivery/remote_hooks.h"
-#include "actor/delivery/send.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "rpc/frame.h"
 
@@ -32,7 +30,7 @@ typedef struct chunked_reply {
 
 static bool chunked_reply_must_wait(trp_dispatcher_t *d, const chunked_reply_t *chunked_reply)
 {
-    const trp_remote_port_t *port = &d->channel_set.runtime->remote;
+    const trp_remote_port_t *port = &d->runtime->remote;
     return port->is_waiting != NULL &&
            port->is_waiting(port->context, d, chunked_reply->caller.node);
 }

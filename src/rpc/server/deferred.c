@@ -5,8 +5,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -115,13 +114,13 @@ void trp_due_expire(trp_dispatcher_t *d, trp_due_t *due)
         .data = frame,
         .size = sizeof(frame),
         .type = trp_rpc_shard_of(d)->rpc->request_type.id,
-        .origin = TRP_ORIGIN_MADE,
+        .origin = TRP_MADE,
     };
     trp_message_t *message = trp_incoming_cell(d, &in, false);
     /* It comes back as long as the call is open: the mailbox may be full. */
     trp_alarm_set(d, &due->alarm, d->now + (message != NULL ? DUE_AGAIN_NS : DUE_RETRY_NS));
     if (message != NULL) {
-        d->user.made++;
+        trp_balance_enter(d, TRP_USER, TRP_MADE);
         trp_deliver(d, message);
     }
 }

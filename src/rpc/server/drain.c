@@ -3,7 +3,7 @@
 
 #include "rpc/server/drain.h"
 
-#include "actor/behavior/ask_reply.h"
+#include "actor/api/send.h"
 #include "base/attr.h"
 #include "base/clock.h"
 #include "base/cond.h"

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/send.h"
+#include "actor/api/send.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "rpc/server/key_front.h"

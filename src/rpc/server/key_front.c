@@ -3,6 +3,7 @@
 
 #include "rpc/server/key_front.h"
 
+#include "actor/api/send.h"
 #include "base/sized.h"
 #include "entity/lane/host.h"
 #include "entity/mail/send.h"
@@ -109,7 +110,7 @@ static void key_front_forward(trp_dispatcher_t *d, const void *context, trp_mess
         trp_drop(d, request, TROUPE_DROP_OVERLOAD);
         return;
     }
-    trp_message_free(&d->channel_set.pool, request);
+    trp_message_free(&d->pool, request);
     trp_send_on(d, copy, owner);
 }
 

@@ -16,7 +16,7 @@
 
 #include <troupe/service.h>
 
-#include "actor/scheduler/alarm.h"
+#include "actor/api/actor.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "rpc/interceptors.h"

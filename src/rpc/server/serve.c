@@ -8,8 +8,8 @@
 #include <troupe/inbox.h>
 #include <troupe/timer.h>
 
-#include "actor/delivery/send.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/send.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/clock.h"

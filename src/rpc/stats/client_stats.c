@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/scheduler/thread_check.h"
+#include "actor/api/actor.h"
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"

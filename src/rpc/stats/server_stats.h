@@ -12,7 +12,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/delivery/channel_set.h"
+#include "actor/api/runtime.h"
 
 #define TRP_SERVER_STATS_SAMPLE 8u  /* One call of so many is timed. */
 #define TRP_SERVER_STATS_TIMES 168u /* Four steps an octave, up to 2^42 ns. */

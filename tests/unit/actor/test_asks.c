@@ -5,7 +5,6 @@
 
 #include "actor/behavior/ask_table.h"
 
-#include "actor/memory/cell.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/check.h"

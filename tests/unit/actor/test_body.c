@@ -3,8 +3,6 @@
 
 /* Bodies: objects that end once, shared and large ones, and those that don't fit. */
 
-#include "actor/memory/body.h"
-
 #include <string.h>
 
 #include "base/memory.h"

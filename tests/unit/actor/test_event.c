@@ -196,7 +196,8 @@ static void the_watchdog_names_who_holds_its_dispatcher_and_the_others_go_on(voi
 
 static bool watchdog_rests(void)
 {
-    return atomic_load(&stage.node.runtime->watchdog_state) == TRP_WATCHDOG_RESTING;
+    return atomic_load(&trp_runtime_core(stage.node.runtime)->watchdog_state) ==
+           TRP_WATCHDOG_RESTING;
 }
 
 static void the_watchdog_rests_while_no_actor_runs_and_still_finds_a_slow_one(void)

@@ -54,7 +54,7 @@ static void tell_end(trp_dispatcher_t *d, void *payload, size_t size)
                          .sender = terminated.who,
                          .data = &terminated,
                          .size = sizeof(terminated),
-                         .origin = TRP_ORIGIN_RECEIVED};
+                         .origin = TRP_RECEIVED};
     trp_deliver_system(d, &in, TRP_SYSTEM_TERMINATED);
 }
 
@@ -140,7 +140,7 @@ static void begin(void)
     is_slow = false;
     is_full = false;
     stage_create(&stage, NULL);
-    trp_runtime_set_remote(stage.node.runtime, &port);
+    stage.node.runtime->remote = port;
     stage_start(&stage);
     watcher_ref = stage_puppet_at(&stage, &watcher, 0);
 }
@@ -312,7 +312,7 @@ static void who_ends_meanwhile_is_no_watcher_afterwards(void)
 
 static troupe_err_t act_count_pairs(troupe_actor_t *self, probe_t *probe, void *argument)
 {
-    const trp_remote_watch_watches_t *watches = self->dispatcher->far_watches;
+    const trp_remote_watch_watches_t *watches = trp_core(self->dispatcher)->far_watches;
     (void)probe;
     *(size_t *)argument = watches != NULL ? trp_table_len(&watches->pairs) : 0;
     return TROUPE_OK;

@@ -261,10 +261,10 @@ static void a_flood_into_an_inbox_takes_no_more_memory(void)
             troupe_letter_free(&letter);
         }
         if (round == 20) {
-            bytes = stage.node.runtime->depot.slab_bytes;
+            bytes = stage.node.runtime->depot->slab_bytes;
         }
     }
-    CHECK_LE_U64(stage.node.runtime->depot.slab_bytes, bytes + (size_t)256 * 1024);
+    CHECK_LE_U64(stage.node.runtime->depot->slab_bytes, bytes + (size_t)256 * 1024);
     end();
 }
 

@@ -410,7 +410,7 @@ static troupe_err_t spawn_for_waiter(troupe_actor_t *self, probe_t *probe, void 
     options.args = &args;
     options.args_size = sizeof(args);
     options.place = TROUPE_PLACE(1);
-    return trp_spawn(self, &puppet_behavior, &options, argument, NULL);
+    return trp_spawn_awaited(self, &puppet_behavior, &options, argument, NULL);
 }
 
 static void who_waits_for_an_init_has_the_reference_before_it(void)
@@ -707,7 +707,8 @@ static void nobody_ends_what_is_the_node_s_own(void)
     begin(NULL);
     const trp_runtime_t *runtime = stage.node.runtime;
     const uint64_t guardians[] = {runtime->guardian_user, runtime->guardian_system,
-                                  runtime->guardian_temp, runtime->guardian_remote};
+                                  trp_runtime_core(runtime)->guardian_temp,
+                                  trp_runtime_core(runtime)->guardian_remote};
     troupe_ref_t by = stage_puppet_at(&stage, &parent, 0);
     for (size_t i = 0; i < TRP_ARRAY_LEN(guardians); i++) {
         check_refused((troupe_ref_t){runtime->uid, guardians[i]}, by);

@@ -74,7 +74,7 @@ static troupe_err_t send_batch(troupe_actor_t *self, probe_t *probe, void *argum
         CHECK_OK(troupe_tell(self, sink_ref, TROUPE_TYPE_BYTES, body, batch->size));
     }
     /* Otherwise the last ones could still be here when the test lets the sink go on. */
-    (void)trp_channel_set_flush(&self->dispatcher->channel_set);
+    (void)trp_channel_set_flush(&trp_core(self->dispatcher)->channel_set);
     return TROUPE_OK;
 }
 

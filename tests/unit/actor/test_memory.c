@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "actor/memory/cell.h"
 #include "actor/scheduler/dispatcher.h"
 #include "support/runtime.h"
 
@@ -358,7 +357,7 @@ static troupe_err_t kill_without_memory(troupe_actor_t *self, probe_t *probe, vo
     enum { LEN = 100000 };
     static void *blocks[LEN];
     uint32_t len = 0;
-    trp_pool_t *pool = &self->dispatcher->channel_set.pool;
+    trp_pool_t *pool = &self->dispatcher->pool;
     (void)probe;
     (void)argument;
     trp_memory_fail_after(0);

@@ -157,7 +157,7 @@ static void flood_by_detour(detour_fn detour, size_t size)
         sent++;
     }
     CHECK_LE_U64(sent, DETOUR_LEN_MAX - 1);
-    CHECK_LE_U64(atomic_load(&stage.node.runtime->depot.used), DETOUR_SIZE_MAX);
+    CHECK_LE_U64(trp_depot_used(stage.node.runtime->depot), DETOUR_SIZE_MAX);
     stage_tell(&stage, other_ref, 0); /* The sender's dispatcher is free for others. */
     CHECK_EVENTUALLY(probe_count(&other, PROBE_MESSAGE) == 1, STAGE_PATIENCE_MS);
     atomic_store(&may_go_on, true);

@@ -265,7 +265,7 @@ static void routees_whose_mailbox_can_t_be_seen_have_their_turn(void)
     owner = (probe_t){0};
     memset(routees, 0, sizeof(routees));
     stage_create(&stage, NULL);
-    trp_runtime_set_remote(stage.node.runtime, &port);
+    stage.node.runtime->remote = port;
     stage_start(&stage);
     owner_ref = stage_puppet_at(&stage, &owner, 0);
     for (uint32_t i = 1; i < ROUTEES; i++) {

@@ -90,7 +90,7 @@ static troupe_err_t hook_attach(void *context, trp_dispatcher_t *d)
 static void hook_detach(void *context, trp_dispatcher_t *d)
 {
     hooked_t *hooked = context;
-    CHECK_EQ_U64(d->actors, 0); /* The actors have ended. */
+    CHECK_EQ_U64(trp_core(d)->actors, 0); /* The actors have ended. */
     atomic_fetch_add(&hooked->detached, 1);
 }
 
@@ -127,7 +127,7 @@ static troupe_err_t farewell_attach(void *context, trp_dispatcher_t *d)
 static void farewell_detach(void *context, trp_dispatcher_t *d)
 {
     const trp_task_t task = {farewell_end, farewell_end, &context, sizeof(context)};
-    for (uint32_t to = 0; to < d->channel_set.runtime->len; to++) {
+    for (uint32_t to = 0; to < d->runtime->len; to++) {
         CHECK_OK(trp_dispatcher_post_task(d, to, &task));
     }
 }
@@ -293,6 +293,18 @@ static void number_task(trp_dispatcher_t *d, void *payload, size_t size)
     atomic_store_explicit(check.next, expected + 1, memory_order_release);
 }
 
+static troupe_err_t endpoint_post(trp_channel_set_t *endpoint, uint32_t index, trp_task_fn fn,
+                                  const void *payload, size_t size)
+{
+    trp_message_t *message = trp_task_new(endpoint->pool, fn, payload, size);
+    if (message == NULL) {
+        return TROUPE_ENOMEM;
+    }
+    message->target = trp_id_make(index, TRP_SLOT_DISPATCHER, 0);
+    (void)trp_channel_set_put(endpoint, index, message);
+    return TROUPE_OK;
+}
+
 static void sleep_task(trp_dispatcher_t *d, void *payload, size_t size)
 {
     _Atomic bool *may_go_on = NULL;
@@ -309,12 +321,13 @@ static void posts_of_a_thread_keep_their_order_through_closing_and_reopening(voi
     stage_open(&stage, NULL);
     for (int round = 0; round < 20; round++) {
         trp_channel_set_t endpoint;
-        REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
+        trp_pool_t pool;
+        REQUIRE_OK(trp_channel_set_open(&endpoint, &pool, stage.node.runtime));
         CHECK_EQ_U64(endpoint.index, STAGE_DISPATCHERS + 1);
         for (int i = 0; i < 3000; i++) {
             uint32_t to = (uint32_t)i % 2;
             order_check_t check = {&next[to], sent[to]++};
-            CHECK_OK(trp_channel_set_post(&endpoint, to, number_task, &check, sizeof(check)));
+            CHECK_OK(endpoint_post(&endpoint, to, number_task, &check, sizeof(check)));
         }
         trp_channel_set_close(&endpoint);
     }
@@ -331,19 +344,20 @@ static void what_an_endpoint_left_behind_is_sent_by_the_next(void)
     _Atomic bool *pointer = &may_go_on;
     _Atomic uint64_t next = 0;
     trp_channel_set_t endpoint;
+    trp_pool_t pool;
     stage_open(&stage, NULL);
-    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
-    CHECK_OK(trp_channel_set_post(&endpoint, 0, sleep_task, &pointer, sizeof(pointer)));
+    REQUIRE_OK(trp_channel_set_open(&endpoint, &pool, stage.node.runtime));
+    CHECK_OK(endpoint_post(&endpoint, 0, sleep_task, &pointer, sizeof(pointer)));
     for (uint64_t i = 0; i < 2000; i++) {
         order_check_t check = {&next, i};
-        CHECK_OK(trp_channel_set_post(&endpoint, 0, number_task, &check, sizeof(check)));
+        CHECK_OK(endpoint_post(&endpoint, 0, number_task, &check, sizeof(check)));
     }
     trp_channel_set_close(&endpoint); /* Gives up after a while. */
-    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
+    REQUIRE_OK(trp_channel_set_open(&endpoint, &pool, stage.node.runtime));
     atomic_store(&may_go_on, true);
     for (uint64_t i = 2000; i < 2003; i++) {
         order_check_t check = {&next, i};
-        CHECK_OK(trp_channel_set_post(&endpoint, 0, number_task, &check, sizeof(check)));
+        CHECK_OK(endpoint_post(&endpoint, 0, number_task, &check, sizeof(check)));
     }
     CHECK_EVENTUALLY((trp_channel_set_flush(&endpoint), atomic_load(&next) == 2003),
                      STAGE_PATIENCE_MS);
@@ -355,12 +369,13 @@ static void an_endpoint_that_waits_for_room_is_woken(void)
 {
     _Atomic uint64_t next = 0;
     trp_channel_set_t endpoint;
+    trp_pool_t pool;
     stage_open(&stage, NULL);
-    REQUIRE_OK(trp_channel_set_open(&endpoint, stage.node.runtime));
+    REQUIRE_OK(trp_channel_set_open(&endpoint, &pool, stage.node.runtime));
     uint64_t len = check_count(50000, 1000000);
     for (uint64_t i = 0; i < len; i++) {
         order_check_t check = {&next, i};
-        REQUIRE_OK(trp_channel_set_post(&endpoint, 1, number_task, &check, sizeof(check)));
+        REQUIRE_OK(endpoint_post(&endpoint, 1, number_task, &check, sizeof(check)));
         while (trp_channel_set_flush(&endpoint)) {
             struct pollfd poll_fd = {.fd = endpoint.waker.fd, .events = POLLIN};
             atomic_store(&endpoint.waker.is_sleeping, true);
@@ -381,13 +396,15 @@ static void there_is_a_greatest_number_of_endpoints(void)
 {
     static trp_channel_set_t endpoints[TRP_CHANNEL_SETS_MAX];
     uint32_t len = 0;
+    static trp_pool_t pools[TRP_CHANNEL_SETS_MAX];
     trp_channel_set_t one_more;
     trp_runtime_options_t options = {.dispatchers = 125};
     stage_open(&stage, &options);
     while (len < 6) {
-        REQUIRE_OK(trp_channel_set_open(&endpoints[len++], stage.node.runtime));
+        REQUIRE_OK(trp_channel_set_open(&endpoints[len], &pools[len], stage.node.runtime));
+        len++;
     }
-    CHECK_ERR(trp_channel_set_open(&one_more, stage.node.runtime), TROUPE_EFULL);
+    CHECK_ERR(trp_channel_set_open(&one_more, &pools[len], stage.node.runtime), TROUPE_EFULL);
     while (len > 0) {
         trp_channel_set_close(&endpoints[--len]);
     }

@@ -250,7 +250,7 @@ static troupe_err_t note_turn(troupe_actor_t *self, probe_t *probe, const troupe
 {
     (void)message;
     be_busy(TRP_NS_PER_US); /* Of quicker ones more go between two looks. */
-    uint64_t turn = atomic_load(&self->dispatcher->slices.turn);
+    uint64_t turn = atomic_load(&trp_core(self->dispatcher)->slices.turn);
     if (atomic_exchange(&probe->number, turn) != turn) {
         atomic_fetch_add(&probe->sum, 1);
     }

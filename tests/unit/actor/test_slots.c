@@ -8,18 +8,20 @@
 
 #include <string.h>
 
+#include "actor/api/actor.h"
 #include "base/memory.h"
 #include "base/random.h"
 #include "support/check.h"
 
 #define DISPATCHER 7u
 
+static trp_slots_t entries;
 static trp_slot_table_t slots;
 
 static void open_slots(void)
 {
     memset(&slots, 0, sizeof(slots));
-    REQUIRE_OK(trp_slot_table_init(&slots, DISPATCHER));
+    REQUIRE_OK(trp_slot_table_init(&slots, &entries, DISPATCHER));
 }
 
 static void a_lease_gives_ids_that_nobody_had(void)
@@ -27,7 +29,7 @@ static void a_lease_gives_ids_that_nobody_had(void)
     trp_lease_t a = {0};
     trp_lease_t b = {0};
     open_slots();
-    CHECK_NULL(trp_slot_table_entry(&slots, 1));
+    CHECK_NULL(trp_slot_table_entry(&entries, 1));
     CHECK_OK(trp_slot_table_lease(&slots, &a));
     CHECK_OK(trp_slot_table_lease(&slots, &b));
     CHECK_EQ_U64(a.len, TRP_LEASE_LEN);
@@ -36,7 +38,7 @@ static void a_lease_gives_ids_that_nobody_had(void)
         CHECK_EQ_U64(trp_id_dispatcher(a.ids[i]), DISPATCHER);
         CHECK_NE_U64(trp_id_slot(a.ids[i]), TRP_SLOT_DISPATCHER);
         CHECK_NE_U64(trp_id_generation(a.ids[i]), 0);
-        const trp_slot_t *entry = trp_slot_table_entry(&slots, trp_id_slot(a.ids[i]));
+        const trp_slot_t *entry = trp_slot_table_entry(&entries, trp_id_slot(a.ids[i]));
         REQUIRE_NOT_NULL(entry);
         CHECK_EQ_U64(entry->generation, trp_id_generation(a.ids[i]));
         CHECK_NULL(entry->actor);
@@ -50,9 +52,9 @@ static void a_lease_gives_ids_that_nobody_had(void)
 static void slots_of_asks_and_beyond_are_no_actors(void)
 {
     open_slots();
-    CHECK_NULL(trp_slot_table_entry(&slots, TRP_SLOT_TABLE_MAX));
-    CHECK_NULL(trp_slot_table_entry(&slots, TRP_SLOT_ASK | 5));
-    CHECK_NULL(trp_slot_table_entry(&slots, (1u << TRP_SLOT_BITS) - 1));
+    CHECK_NULL(trp_slot_table_entry(&entries, TRP_SLOT_TABLE_MAX));
+    CHECK_NULL(trp_slot_table_entry(&entries, TRP_SLOT_ASK | 5));
+    CHECK_NULL(trp_slot_table_entry(&entries, (1u << TRP_SLOT_BITS) - 1));
     trp_slot_table_fini(&slots);
 }
 
@@ -81,7 +83,7 @@ static void a_slot_whose_generations_are_used_up_is_retired(void)
     open_slots();
     REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
     uint32_t slot = trp_id_slot(lease.ids[0]);
-    trp_slot_table_entry(&slots, slot)->generation = TRP_GENERATION_MAX;
+    trp_slot_table_entry(&entries, slot)->generation = TRP_GENERATION_MAX;
     uint32_t len = lease.len;
     lease.len = 0;
     for (uint32_t i = 0; i < len; i++) {
@@ -94,7 +96,7 @@ static void a_slot_whose_generations_are_used_up_is_retired(void)
             CHECK_NE_U64(trp_id_slot(lease.ids[i]), slot);
         }
     }
-    CHECK_EQ_U64(trp_slot_table_entry(&slots, slot)->generation, 0);
+    CHECK_EQ_U64(trp_slot_table_entry(&entries, slot)->generation, 0);
     trp_slot_table_fini(&slots);
 }
 
@@ -150,7 +152,7 @@ static void a_child_without_a_name_is_its_parents_until_its_slot_is_freed(void)
     for (uint32_t i = 0; i < lease.len; i++) {
         uint64_t id = lease.ids[i];
         CHECK_FALSE(trp_slot_table_has_child(&slots, id, parent));
-        trp_slot_table_set_parent(trp_slot_table_entry(&slots, trp_id_slot(id)), parent);
+        trp_slot_table_set_parent(trp_slot_table_entry(&entries, trp_id_slot(id)), parent);
         CHECK_TRUE(trp_slot_table_has_child(&slots, id, parent));
         CHECK_FALSE(trp_slot_table_has_child(&slots, id, trp_id_make(4, 77, 5)));
         CHECK_FALSE(trp_slot_table_has_child(&slots, id, trp_id_make(3, 78, 5)));
@@ -170,7 +172,8 @@ static void *look_on(void *argument)
 {
     uint64_t first = *(const uint64_t *)argument;
     for (uint64_t i = 0; !atomic_load(&has_ended); i++) {
-        uint32_t generation = trp_slot_generation(trp_slot_table_entry(&slots, trp_id_slot(first)));
+        uint32_t generation =
+            trp_slot_generation(trp_slot_table_entry(&entries, trp_id_slot(first)));
         uint64_t id = (first & ~(uint64_t)UINT32_MAX) | (generation - i % 2);
         CHECK_FALSE(trp_slot_table_has_child(&slots, id, parents[(id + 1) % 2]));
     }
@@ -191,7 +194,7 @@ static void who_looks_on_from_another_thread_sees_no_child_of_the_wrong_parent(v
             REQUIRE_OK(trp_slot_table_lease(&slots, &lease));
         }
         uint64_t id = lease.ids[--lease.len];
-        trp_slot_table_set_parent(trp_slot_table_entry(&slots, trp_id_slot(id)), parents[id % 2]);
+        trp_slot_table_set_parent(trp_slot_table_entry(&entries, trp_id_slot(id)), parents[id % 2]);
         trp_slot_table_free(&slots, trp_id_slot(id));
     }
     atomic_store(&has_ended, true);

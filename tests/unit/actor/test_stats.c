@@ -199,15 +199,15 @@ static void forge(size_t offset, uint64_t add)
 static void a_falsified_counter_breaks_the_law(void)
 {
     static const size_t offsets[] = {
-        offsetof(trp_dispatcher_t, user.made),
-        offsetof(trp_dispatcher_t, user.received),
-        offsetof(trp_dispatcher_t, user.taken),
-        offsetof(trp_dispatcher_t, user.dropped),
-        offsetof(trp_dispatcher_t, system.made),
-        offsetof(trp_dispatcher_t, system.received),
-        offsetof(trp_dispatcher_t, system.taken),
-        offsetof(trp_dispatcher_t, system.dropped),
-        offsetof(trp_dispatcher_t, user.dropped[TROUPE_DROP_PROTOCOL]),
+        offsetof(trp_dispatcher_t, counters[TRP_USER].made),
+        offsetof(trp_dispatcher_t, counters[TRP_USER].received),
+        offsetof(trp_dispatcher_t, counters[TRP_USER].taken),
+        offsetof(trp_dispatcher_t, counters[TRP_USER].dropped),
+        offsetof(trp_dispatcher_t, counters[TRP_SYSTEM].made),
+        offsetof(trp_dispatcher_t, counters[TRP_SYSTEM].received),
+        offsetof(trp_dispatcher_t, counters[TRP_SYSTEM].taken),
+        offsetof(trp_dispatcher_t, counters[TRP_SYSTEM].dropped),
+        offsetof(trp_dispatcher_t, counters[TRP_USER].dropped[TROUPE_DROP_PROTOCOL]),
     };
     probe_t probe = {0};
     stage_open(&stage, NULL);
@@ -292,11 +292,11 @@ static void steady_messages_allocate_nothing_and_take_no_more_memory(void)
         stage_tell(&stage, who, i);
         if (i == 20000) {
             STAGE_QUIET(&stage);
-            bytes = stage.node.runtime->depot.slab_bytes;
+            bytes = stage.node.runtime->depot->slab_bytes;
         }
     }
     STAGE_QUIET(&stage);
-    CHECK_LE_U64(stage.node.runtime->depot.slab_bytes, bytes + (size_t)1024 * 1024);
+    CHECK_LE_U64(stage.node.runtime->depot->slab_bytes, bytes + (size_t)1024 * 1024);
     stage_close(&stage);
 }
 

@@ -3,13 +3,12 @@
 
 /* Message types: what may be registered, under what limits, and what fits them. */
 
-#include "actor/memory/types.h"
-
 #include <stdio.h>
 #include <string.h>
 
 #include <troupe/events.h>
 
+#include "actor/api/types.h"
 #include "base/memory.h"
 #include "support/check.h"
 

@@ -36,9 +36,9 @@ static void unborn_task(trp_dispatcher_t *d, void *payload, size_t size)
     unborn_test_t *test = NULL;
     (void)size;
     memcpy(&test, payload, sizeof(test));
-    trp_lease_t *lease = &d->leases[d->index];
+    trp_lease_t *lease = &trp_core(d)->leases[d->index];
     if (lease->len == 0) {
-        CHECK_OK(trp_slot_table_lease(&d->slots, lease));
+        CHECK_OK(trp_slot_table_lease(&trp_core(d)->slot_table, lease));
     }
     test->id = lease->ids[lease->len - 1]; /* The next that is spawned from here. */
     test->fn(d, (trp_incoming_t){.target = test->id, .type = TROUPE_TYPE_BYTES.id});
@@ -96,12 +96,12 @@ static void waiting_mail_is_counted_as_in_flight_and_keeps_its_order(void)
 /* One node, whose messages name many, and then two others. */
 static void send_flood(trp_dispatcher_t *d, trp_incoming_t in)
 {
-    d->early_mail->link = 7;
+    trp_deliver_set_source(d, 7);
     for (uint64_t i = 0; i < ALONE_LEN + 100; i++) {
         in.sender = (troupe_ref_t){100 + i, 1};
         trp_deliver_user(d, &in);
     }
-    d->early_mail->link = 0;
+    trp_deliver_set_source(d, 0);
     CHECK_EQ_U64(in_flight(d), ALONE_LEN);
     in.sender = (troupe_ref_t){8, 1};
     trp_deliver_user(d, &in);
@@ -119,8 +119,7 @@ static void no_node_takes_all_the_places(void)
 /* Twice as much as a mailbox takes. */
 static void send_large(trp_dispatcher_t *d, trp_incoming_t in)
 {
-    trp_body_t *body =
-        trp_body_new(&d->channel_set.runtime->depot, TRP_MAILBOX_SIZE_MAX / 2, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, TRP_MAILBOX_SIZE_MAX / 2, false);
     REQUIRE_NOT_NULL(body);
     in.shared = body;
     for (uint32_t i = 0; i < 4; i++) {

@@ -250,7 +250,7 @@ static void when_a_node_goes_its_watchers_are_told_and_asks_to_it_fail(void)
     atomic_store(&sent, 0);
     watcher = (probe_t){0};
     stage_create(&stage, NULL);
-    trp_runtime_set_remote(stage.node.runtime, &port);
+    stage.node.runtime->remote = port;
     stage_start(&stage);
     watcher_ref = stage_puppet_at(&stage, &watcher, 1);
     CHECK_OK(stage_do(&stage, watcher_ref, deal_with_far, &far));

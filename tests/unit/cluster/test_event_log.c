@@ -6,7 +6,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "actor/memory/cell.h"
 #include "cluster/event_log.h"
 #include "support/runtime.h"
 

@@ -170,7 +170,7 @@ static void finish(int *clients, size_t len)
     troupe_port_poison(lobby.stage.port, lobby.listener);
     CHECK_TRUE(stage_is_gone(&lobby.stage, lobby.listener));
     CHECK_EQ_U64(hall_info().members, 0);
-    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot.output), 0);
+    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot->output), 0);
     troupe_audience_close(&hall);
     lobby_close(&lobby);
 }

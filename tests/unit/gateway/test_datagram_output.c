@@ -210,7 +210,7 @@ static void the_oldest_datagrams_make_room_for_new_ones(void)
     CHECK_EQ_U64(traffic.frames_refused, 0);
     CHECK_EQ_U64(traffic.sent.written, 21);
     CHECK_EQ_U64(traffic.sent.unsent[TROUPE_UNSENT_OVERTAKEN], 80);
-    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot.output), 0);
+    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot->output), 0);
     finish(client);
 }
 
@@ -337,7 +337,7 @@ static void a_listener_that_stops_counts_the_news_that_it_gives_up(void)
     CHECK_OK(ask(client, 'l', 3, 0));
     troupe_port_kill(lobby.stage.port, lobby.listener);
     CHECK_TRUE(stage_is_gone(&lobby.stage, lobby.listener));
-    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot.output), 0);
+    CHECK_EQ_U64(atomic_load(&lobby.stage.node.runtime->depot->output), 0);
     finish(client);
 }
 
@@ -373,7 +373,7 @@ static int stall_stream(uint32_t len, uint32_t size)
 
 static void check_bound(void)
 {
-    CHECK_LE_U64(atomic_load(&lobby.stage.node.runtime->depot.output),
+    CHECK_LE_U64(atomic_load(&lobby.stage.node.runtime->depot->output),
                  CROWD_SIZE_MAX + 2 * (size_t)TRP_OUTPUT_STEP_SIZE);
 }
 

@@ -33,7 +33,7 @@ static const troupe_behavior_t guest_behavior = {
 static troupe_err_t fail_once(troupe_actor_t *self, probe_t *probe, void *argument)
 {
     (void)probe;
-    self->dispatcher->cells.cut_size = 0;
+    trp_core(self->dispatcher)->cells.cut_size = 0;
     trp_memory_fail_once(*(const uint64_t *)argument);
     return TROUPE_OK;
 }

@@ -405,7 +405,7 @@ static void the_oldest_frames_make_room_within_tls_too(void)
 
 static size_t waiting_for_all(void)
 {
-    return atomic_load(&lobby.stage.node.runtime->depot.output);
+    return atomic_load(&lobby.stage.node.runtime->depot->output);
 }
 
 /* Each alone may have all of it, and takes a quarter. */

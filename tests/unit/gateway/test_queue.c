@@ -3,6 +3,7 @@
 
 /* What output consists of, without sockets: pieces and units, frames aside, laggards, and their memory. */
 
+#include "actor/memory/pool.h"
 #include "base/memory.h"
 #include "net/gateway/output/conflation.h"
 #include "net/gateway/output/slow_clients.h"

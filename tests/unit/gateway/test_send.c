@@ -277,7 +277,7 @@ static void a_delimiter_across_two_parts_is_found(void)
 static void a_shared_body_waits_in_memory_once(void)
 {
     int client = begin_unix();
-    const trp_depot_t *depot = &lobby.stage.node.runtime->depot;
+    const trp_depot_t *depot = lobby.stage.node.runtime->depot;
     size_t before = atomic_load(&depot->used);
     CHECK_OK(ask(client, 's', 40, BODY_SIZE_MAX));
     CHECK_GT_U64(atomic_load(&record.waiting), 39u * BODY_SIZE_MAX);

@@ -4,7 +4,6 @@
 /* What a peer with a fault or ill will may send on a session that stands: it ends the session, or is
  * counted, and the node goes on. */
 
-#include "actor/memory/message.h"
 #include "puppeteer.h"
 #include "scene.h"
 

@@ -15,7 +15,7 @@ static scene_t scene;
 
 static trp_depot_t *depot(void)
 {
-    return &scene.stage.node.runtime->depot;
+    return scene.stage.node.runtime->depot;
 }
 
 /* Runs `fn` on the link's thread, which an address that can't be reached makes tell something. */

@@ -3,7 +3,6 @@
 
 /* Publishes across a link: names that become numbers, routes, tokens, order with tells. */
 
-#include "actor/memory/cell.h"
 #include "actor/scheduler/dispatcher.h"
 #include "scene.h"
 
@@ -66,8 +65,8 @@ static bool room_deliver(void *context, trp_dispatcher_t *d, const trp_link_topi
     CHECK_EQ_U64(in->uid, UID_A);
     CHECK_EQ_U64(in->topic, 700);
     if (in->is_first) {
-        d->user.received++;
-        d->user.taken++;
+        trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+        trp_balance_take(d, TRP_USER);
     }
     if (in->is_dropped) {
         atomic_fetch_add(&room->dropped, 1);
@@ -140,7 +139,7 @@ static troupe_err_t act_publish(troupe_actor_t *self, probe_t *probe, void *argu
         trp_remote_verdict_t verdict =
             trp_link_publish(plan->link, self->dispatcher, UID_B, &publish);
         CHECK_TRUE(verdict.is_sent);
-        self->dispatcher->user.made++;
+        trp_balance_enter(self->dispatcher, TRP_USER, TRP_MADE);
     }
     trp_free(body);
     return TROUPE_OK;
@@ -273,7 +272,7 @@ static troupe_err_t act_publish_plain(troupe_actor_t *self, probe_t *probe, void
         } else {
             CHECK_TRUE(trp_link_publish(plan->link, self->dispatcher, UID_B, &publish).is_sent);
         }
-        self->dispatcher->user.made++;
+        trp_balance_enter(self->dispatcher, TRP_USER, TRP_MADE);
     }
     CHECK_TRUE(briefly > 0 && briefly < plan->len);
     return TROUPE_OK;

@@ -314,9 +314,10 @@ static void a_falsified_count_of_what_was_handed_over_breaks_the_law(void)
     STAGE_QUIET(&traffic.a.stage);
     CHECK_GT_U64(stage_stats(&traffic.a.stage).system.handed_over, 0);
     trp_link_t *link = traffic.a.end.link;
-    _Atomic uint64_t *counters[] = {&link->handed_over[0], &link->handed_over[1],
-                                    &link->dropped[0][TROUPE_DROP_LINK_LOST],
-                                    &link->dropped[1][TROUPE_DROP_LINK_LOST]};
+    _Atomic uint64_t *counters[] = {&link->balance.counters[0][TRP_SHARED_HANDED_OVER],
+                                    &link->balance.counters[1][TRP_SHARED_HANDED_OVER],
+                                    &link->balance.counters[0][TROUPE_DROP_LINK_LOST],
+                                    &link->balance.counters[1][TROUPE_DROP_LINK_LOST]};
     for (uint32_t i = 0; i < TRP_ARRAY_LEN(counters); i++) {
         atomic_fetch_add(counters[i], 1);
         troupe_stats_t stats = stage_stats(&traffic.a.stage);

@@ -8,7 +8,6 @@
 
 #include <troupe/contract.h>
 
-#include "actor/memory/types.h"
 #include "base/memory.h"
 #include "contract/description.h"
 #include "net/link/wire/ids_in.h"

@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/memory/message.h"
 #include "net/link/receive/frame_scan.h"
 #include "pubsub/publish/outgoing.h"
 #include "pubsub/registry/codec.h"

@@ -37,7 +37,8 @@ static troupe_err_t desk_add(troupe_actor_t *self, void *state, troupe_call_t *c
         return troupe_call_reply(call, &(calc_sum_t){0});
     }
     if (request->a == CONNECTION_ENDS) { /* Its session has asked, on the only dispatcher. */
-        const trp_ask_t *ask = trp_ask_table_find(&self->dispatcher->asks, call->caller.id);
+        const trp_ask_t *ask =
+            trp_ask_table_find(&trp_core(self->dispatcher)->asks, call->caller.id);
         troupe_kill(self, trp_dispatcher_ref(self->dispatcher, ask->owner->id));
     } else {
         troupe_stop(self);

@@ -10,7 +10,6 @@
 #include <unistd.h>
 
 #include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
 #include "booth.h"
 #include "rpc/frame.h"
 

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/memory/message.h"
+#include "actor/api/message.h"
 #include "rpc/discovery/directory.h"
 #include "support/check.h"
 

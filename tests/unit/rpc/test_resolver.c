@@ -10,7 +10,7 @@
 #include <stdatomic.h>
 #include <string.h>
 
-#include "actor/threads/detached_job.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "calc.h"
 #include "net/gateway/connector/resolve.h"

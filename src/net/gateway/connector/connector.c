@@ -6,7 +6,6 @@
 #include <errno.h>
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/log.h"
 #include "base/memory.h"
 #include "base/text.h"

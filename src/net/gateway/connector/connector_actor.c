@@ -17,9 +17,7 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/delivery/system_message.h"
-#include "actor/threads/offload.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "base/backoff.h"
 #include "base/clock.h"
@@ -84,15 +82,15 @@ static void connector_tell(const connector_t *own, bool is_last, const char *tex
                                             own->self->id, own->shared->config.address, text};
     trp_failure_events_tell(is_last ? NULL : &shard->attempts, shard->d, &item);
     if (is_last) { /* Once a connector: it must not get lost among others. */
-        TRP_LOG(shard->d->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                "connector.gives_up", "address=%s attempts=%u text=%s", own->shared->config.address,
+        TRP_LOG(shard->d->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.gives_up",
+                "address=%s attempts=%u text=%s", own->shared->config.address,
                 (unsigned)own->failures, text);
         return;
     }
-    TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
-                    trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                    "connector.failed", "address=%s attempt=%u text=%s",
-                    own->shared->config.address, (unsigned)own->failures, text);
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
+                    TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "connector.failed",
+                    "address=%s attempt=%u text=%s", own->shared->config.address,
+                    (unsigned)own->failures, text);
 }
 
 /* It tries again later, unless that was once too often. */
@@ -120,7 +118,7 @@ static void connector_pass_over(const connector_t *own, const char *text)
     const trp_sockaddr_t *place = &own->target.places[own->next - 1];
     char peer[TROUPE_CLIENT_ADDRESS_SIZE];
     trp_sockaddr_format((const void *)&place->address, place->size, peer, sizeof(peer));
-    TRP_LOG(own->self->dispatcher->channel_set.runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
+    TRP_LOG(own->self->dispatcher->runtime->log, TROUPE_LOG_GATEWAY, TROUPE_LOG_DEBUG,
             "connector.address_failed", "address=%s peer=%s text=%s", own->shared->config.address,
             peer, text);
 }

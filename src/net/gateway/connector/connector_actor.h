@@ -8,8 +8,6 @@
 
 #include <troupe/actor.h>
 
-#include "actor/scheduler/alarm.h"
-#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/sockaddr.h"
 

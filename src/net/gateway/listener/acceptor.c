@@ -9,7 +9,6 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "net/gateway/limits.h"
@@ -328,8 +327,8 @@ static troupe_err_t proxy_read(trp_gateway_session_t *session, trp_proxy_header_
     if (got <= 0) {
         return got < 0 && (errno == EAGAIN || errno == EINTR) ? TROUPE_EAGAIN : TROUPE_ESTOPPED;
     }
-    if (!trp_input_append(input, &session->shard->d->channel_set.pool,
-                          trp_view_make(bytes, (size_t)got), false)) {
+    if (!trp_input_append(input, &session->shard->d->pool, trp_view_make(bytes, (size_t)got),
+                          false)) {
         return TROUPE_EOVERLOAD;
     }
     troupe_err_t err = trp_proxy_header_parse(trp_view_make(input->data, input->size), ret_header);

@@ -7,7 +7,6 @@
 #ifndef TROUPE_GATEWAY_LISTENER_ACCEPTOR_H
 #define TROUPE_GATEWAY_LISTENER_ACCEPTOR_H
 
-#include "actor/memory/cell.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener/listener.h"
 #include "net/gateway/session/session.h"

@@ -3,7 +3,6 @@
 
 #include "net/gateway/listener/handshake.h"
 
-#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/session/bytes_readable.h"
@@ -27,8 +26,8 @@ static void handshake_note(trp_gateway_session_t *session, const char *text)
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     atomic_fetch_add_explicit(&session->source->handshakes_failed, 1, memory_order_relaxed);
     trp_sockaddr_format(&session->client.any, session->client_size, client, sizeof(client));
-    TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
-                    trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
+                    TROUPE_LOG_GATEWAY, TROUPE_LOG_INFO,
                     handshake_wants_tls(session) ? "tls.handshake.failed"
                                                  : "websocket.upgrade.failed",
                     "peer=%s at=%s text=%s", client, session->source->address, text);

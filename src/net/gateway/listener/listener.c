@@ -6,7 +6,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -13,7 +13,6 @@
 
 #include <troupe/gateway.h>
 
-#include "actor/runtime.h"
 #include "base/list.h"
 #include "net/gateway/listener/address_limit.h"
 #include "net/gateway/listener/peek_placement.h"

@@ -3,7 +3,6 @@
 
 #include "net/gateway/listener/listener_actor.h"
 
-#include "actor/memory/cell.h"
 #include "base/text.h"
 #include "net/gateway/gateway.h"
 #include "net/gateway/listener/acceptor.h"

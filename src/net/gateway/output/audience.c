@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
-#include "actor/scheduler/thread_check.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/log.h"
@@ -150,7 +148,7 @@ static void membership_end(trp_membership_t **at)
     trp_list_remove(&member->link);
     atomic_fetch_sub_explicit(&part->members_len, 1, memory_order_relaxed);
     audience_forget(member);
-    trp_pool_put(&part->shard->d->channel_set.pool, MEMBERSHIP_CLASS, member);
+    trp_pool_put(&part->shard->d->pool, MEMBERSHIP_CLASS, member);
     audience_unref(part->audience);
 }
 
@@ -221,7 +219,7 @@ troupe_err_t troupe_audience_join(troupe_actor_t *self, troupe_audience_t *audie
         return err;
     }
     trp_dispatcher_t *d = session->shard->d;
-    trp_membership_t *member = trp_pool_take(&d->channel_set.pool, MEMBERSHIP_CLASS, false);
+    trp_membership_t *member = trp_pool_take(&d->pool, MEMBERSHIP_CLASS, false);
     if (member == NULL) {
         return TROUPE_EOVERLOAD;
     }
@@ -487,8 +485,7 @@ static void audience_pace(trp_audience_part_t *part)
     /* Sequentially consistent, as in audience_release: whoever let the last one go before may not have
      * seen that somebody would wait. */
     if (audience_is_behind(audience)) {
-        d->park_on = &part->parking;
-        d->attention = true;
+        trp_parking_enter(d, &part->parking);
     }
 }
 
@@ -695,7 +692,7 @@ static void batch_send_soon(trp_audience_part_t *part)
 
 static trp_batch_t batch_new(const trp_audience_part_t *part, trp_batch_notes_t notes, size_t size)
 {
-    return (trp_batch_t){.body = trp_body_new(part->shard->d->channel_set.pool.depot, size, false),
+    return (trp_batch_t){.body = trp_body_new(part->shard->d->pool.depot, size, false),
                          .notes = notes};
 }
 

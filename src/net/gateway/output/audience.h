@@ -21,7 +21,6 @@
 
 #include <troupe/audience.h>
 
-#include "actor/scheduler/parking.h"
 #include "base/list.h"
 #include "net/gateway/output/frame_batch.h"
 #include "net/gateway/shard.h"

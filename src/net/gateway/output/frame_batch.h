@@ -17,7 +17,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/memory/body.h"
+#include "actor/api/memory.h"
 
 typedef enum trp_batch_notes {
     TRP_BATCH_BARE, /* There are none. */

@@ -6,17 +6,17 @@
 #include "base/assert.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session_origin.h"
-#include "net/gateway/udp/write.h"
+#include "net/gateway/udp/udp.h"
 
 static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *source, size_t size,
                           bool is_sent_away)
 {
     trp_output_memory_tell(&shard->memory); /* So that nobody is evicted for what is free by now. */
     trp_session_origin_count(&source->crowded);
-    TRP_LOG_LIMITED(shard->d->channel_set.runtime->log, &shard->log_limit,
-                    trp_dispatcher_now(shard->d), TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN,
-                    "output.crowded", "listener=%s waiting=%zu is_sent_away=%d text=%s",
-                    source->address, size, is_sent_away, "too much waits for clients");
+    TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
+                    TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "output.crowded",
+                    "listener=%s waiting=%zu is_sent_away=%d text=%s", source->address, size,
+                    is_sent_away, "too much waits for clients");
 }
 
 /* Half of what waits is dropped where frames may be; if none can be, or may be, the client is sent away. Returns

@@ -24,7 +24,6 @@
 #include <string.h>
 #include <sys/uio.h>
 
-#include "actor/memory/body.h"
 #include "base/attr.h"
 #include "base/view.h"
 #include "net/gateway/output/output_memory.h"

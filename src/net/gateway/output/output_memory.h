@@ -16,7 +16,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "actor/memory/pool.h"
+#include "actor/api/memory.h"
 
 #define TRP_OUTPUT_STEP_SIZE ((ptrdiff_t)256 * 1024)
 
@@ -30,7 +30,7 @@ typedef struct trp_output_memory {
 /* What all dispatchers have together, as far as the depot knows. */
 static inline size_t trp_output_memory_total(const trp_output_memory_t *memory)
 {
-    return atomic_load_explicit(&memory->pool->depot->output, memory_order_relaxed);
+    return trp_depot_output(memory->pool->depot);
 }
 
 static inline bool trp_output_memory_is_over(const trp_output_memory_t *memory)

@@ -23,7 +23,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/delivery/channel_set.h"
+#include "actor/api/runtime.h"
 #include "base/list.h"
 
 #define TRP_SLOW_CLIENT_RANKS 24u /* From the last one on, all sizes. */

@@ -9,7 +9,7 @@
 
 #include <troupe/attribute.h>
 
-#include "actor/memory/pool.h"
+#include "actor/api/memory.h"
 
 typedef struct trp_attribute_value trp_attribute_value_t;
 

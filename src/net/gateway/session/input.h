@@ -12,7 +12,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/memory/pool.h"
+#include "actor/api/memory.h"
 #include "base/view.h"
 
 /* Zeroed memory is an empty input. */

@@ -16,7 +16,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/delivery/mailbox.h"
+#include "actor/api/mailbox.h"
 
 typedef struct trp_mail_mark {
     uint32_t len;

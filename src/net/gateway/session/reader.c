@@ -7,8 +7,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/activation.h"
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
@@ -127,7 +125,7 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
         return false;
     }
     session->starved = 0;
-    d->user.received++;
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
     trp_deliver(d, message);
     return true;
 }
@@ -136,7 +134,7 @@ static bool reader_mail(trp_gateway_session_t *session, trp_view_t body)
 static void reader_await_actor(trp_gateway_session_t *session)
 {
     session->is_paused = true;
-    session->cell->flags |= TRP_CELL_AWAITED;
+    trp_cell_set_awaited(session->cell, true);
 }
 
 /* Whether an actor that works has frames for more than a turn. If reading went on, the mailbox of a client that keeps
@@ -173,7 +171,7 @@ void trp_reader_on_eased(trp_dispatcher_t *d, void *attachment)
                                                    (session->cell->flags & TRP_CELL_BLOCKED) != 0);
     if (is_in_vain || trp_mail_mark_has_eased(&session->source->rules.mail, session->cell)) {
         session->ahead = 0;
-        session->cell->flags &= ~(uint32_t)TRP_CELL_AWAITED;
+        trp_cell_set_awaited(session->cell, false);
         trp_gateway_session_resume(session);
     }
 }
@@ -218,7 +216,7 @@ static reader_verdict_t reader_handle(trp_gateway_session_t *session, trp_view_t
         }
         verdict = session->source->framer.opcode == 0 ? reader_hand_over_bytes(session, bytes)
                                                       : reader_hand_over_typed(session, bytes);
-        if (d->run_first != NULL) {
+        if (trp_dispatcher_has_runnable(d)) {
             break;
         }
     }
@@ -264,7 +262,7 @@ static bool reader_place(trp_gateway_session_t *session, uint8_t **ret_place)
     trp_gateway_shard_t *shard = session->shard;
     trp_input_t *input = &session->input;
     if (input->size > TRP_GATEWAY_HEADROOM_SIZE) {
-        if (!trp_input_reserve(input, &shard->d->channel_set.pool, TRP_GATEWAY_READ_SIZE)) {
+        if (!trp_input_reserve(input, &shard->d->pool, TRP_GATEWAY_READ_SIZE)) {
             return false;
         }
         *ret_place = input->data + input->size;
@@ -285,9 +283,8 @@ static void reader_drop(trp_gateway_session_t *session, trp_view_t bytes)
         bytes.data += frame.consumed;
         bytes.size -= frame.consumed;
         session->frames_in++;
-        d->user.received++;
-        trp_dispatcher_drop(d, TROUPE_DROP_STOPPED, target, troupe_ref_none(),
-                            reader_type(session, frame.body).id, NULL);
+        trp_drop_new(d, TRP_RECEIVED, TROUPE_DROP_STOPPED, target, troupe_ref_none(),
+                     reader_type(session, frame.body).id);
     }
     session->framing = (trp_framer_state_t){0, 0}; /* Of bytes that are gone now. */
 }
@@ -296,13 +293,13 @@ void trp_reader_write_off(trp_gateway_session_t *session)
 {
     trp_input_t *input = &session->input;
     reader_drop(session, trp_view_make(input->data, input->size));
-    trp_input_clear(input, &session->shard->d->channel_set.pool);
+    trp_input_clear(input, &session->shard->d->pool);
 }
 
 /* Handles what the session's own input holds, and takes it off. */
 static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 {
-    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_pool_t *pool = &session->shard->d->pool;
     trp_input_t *input = &session->input;
     trp_view_t bytes = trp_view_make(input->data, input->size);
     reader_verdict_t verdict = reader_serve(session, &bytes);
@@ -318,7 +315,7 @@ static reader_verdict_t reader_handle_input(trp_gateway_session_t *session)
 /* Handles `got` bytes at `place` together with what was left before; keeps what is left now. */
 static reader_verdict_t reader_take(trp_gateway_session_t *session, uint8_t *place, size_t got)
 {
-    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_pool_t *pool = &session->shard->d->pool;
     trp_input_t *input = &session->input;
     if (input->data != NULL && place == input->data + input->size) {
         input->size += got;

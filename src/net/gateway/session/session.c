@@ -7,14 +7,11 @@
 #include <sys/epoll.h>
 #include <unistd.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/lifecycle/spawn.h"
-#include "actor/memory/cell.h"
+#include "actor/api/send.h"
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/session/bytes_readable.h"
-#include "net/gateway/session/has_open_asks.h"
 #include "net/gateway/session/reader.h"
 #include "net/gateway/session_origin.h"
 #include "net/gateway/shard.h"
@@ -108,8 +105,7 @@ static void session_set_deadline(trp_gateway_session_t *session,
 static trp_gateway_session_t *session_new(trp_gateway_shard_t *shard, trp_session_origin_t *source,
                                           int fd)
 {
-    trp_gateway_session_t *session =
-        trp_pool_take(&shard->d->channel_set.pool, SESSION_CLASS, false);
+    trp_gateway_session_t *session = trp_pool_take(&shard->d->pool, SESSION_CLASS, false);
     if (session == NULL) {
         return NULL;
     }
@@ -145,12 +141,12 @@ troupe_err_t trp_gateway_session_spawn(trp_gateway_session_t *session, troupe_ac
     options.mailbox_size_max = rules->mail_size_max;
     troupe_ref_t who = troupe_ref_none();
     troupe_err_t err =
-        trp_spawn(acceptor, behavior != NULL ? behavior : rules->behavior, &options, NULL, &who);
+        trp_spawn(acceptor, behavior != NULL ? behavior : rules->behavior, &options, &who);
     if (err == TROUPE_OK) {
         session->cell = trp_cell_find(session->shard->d, who.id);
         TRP_ASSERT(session->cell != NULL);
         session->actor = who.id;
-        session->cell->flags |= TRP_CELL_ATTACHED;
+        trp_cell_attach(session->cell);
     }
     return err;
 }
@@ -317,7 +313,7 @@ void trp_gateway_session_finish(trp_gateway_session_t *session)
 void trp_gateway_session_free(trp_gateway_session_t *session)
 {
     trp_dispatcher_t *d = session->shard->d;
-    trp_pool_t *pool = &d->channel_set.pool;
+    trp_pool_t *pool = &d->pool;
     TRP_ASSERT(session->cell == NULL);
     if (session->events != 0) {
         trp_dispatcher_poll_remove(d, &session->poll);
@@ -364,7 +360,7 @@ static void session_cut_off(trp_gateway_session_t *session)
 void trp_gateway_session_on_ended(trp_dispatcher_t *d, void *attachment)
 {
     trp_gateway_session_t *session = attachment;
-    trp_attributes_end(&session->attributes, &d->channel_set.pool);
+    trp_attributes_end(&session->attributes, &d->pool);
     bool was_ended = session->is_ended;
     if (session->company != NULL) {
         session->company->ended(session);
@@ -470,7 +466,7 @@ static void session_hear_reading(trp_gateway_session_t *session,
 static void session_check_timeouts(trp_gateway_session_t *session, uint64_t now)
 {
     const trp_timeouts_limits_t limits = session_limits(session);
-    const bool is_kept = session->company != NULL || trp_is_awaiting(session->cell);
+    const bool is_kept = session->company != NULL || trp_cell_has_asks(session->cell);
     trp_timeouts_excuse(&session->timeouts, &limits, now, is_kept, (uint32_t)session->frames_out,
                         &session->output.seen);
     session_hear_unread(session, &limits, now);

@@ -23,7 +23,7 @@
 #include <troupe/session.h>
 #include <troupe/traffic.h>
 
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/dispatcher.h"
 #include "base/list.h"
 #include "base/token_bucket.h"
 #include "net/gateway/framing/framer.h"

@@ -16,7 +16,7 @@ typedef struct disconnect {
 static void disconnect_write(trp_disconnect_log_t *own, const trp_session_origin_t *source,
                              const disconnect_t *disconnect)
 {
-    trp_log_t *log = own->d->channel_set.runtime->log;
+    trp_log_t *log = own->d->runtime->log;
     const troupe_log_level_t level = disconnect->is_normal ? TROUPE_LOG_DEBUG : TROUPE_LOG_INFO;
     char client[TROUPE_CLIENT_ADDRESS_SIZE];
     uint64_t suppressed = 0;

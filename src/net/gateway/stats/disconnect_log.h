@@ -13,7 +13,6 @@
 
 #include <sys/socket.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/session_origin.h"
 
 typedef struct trp_disconnect_log {

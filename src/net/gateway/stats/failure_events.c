@@ -3,7 +3,7 @@
 
 #include "net/gateway/stats/failure_events.h"
 
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/text.h"
 #include "net/gateway/limits.h"
 

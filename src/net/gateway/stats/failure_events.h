@@ -10,7 +10,7 @@
 
 #include <troupe/traffic.h>
 
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/dispatcher.h"
 #include "base/token_bucket.h"
 
 /* Of one kind. Zeroed memory is one of which nothing was told. */

@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "actor/events.h"
+#include "actor/api/stats.h"
 #include "base/attr.h"
 #include "base/clock.h"
 #include "base/text.h"
@@ -34,7 +34,7 @@ static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, u
     const bool is_over = (news & TROUPE_NEWS_OVER) != 0;
     const char *text = news_texts[news & ~(uint32_t)TROUPE_NEWS_OVER];
     troupe_event_t event;
-    TRP_LOG(d->channel_set.runtime->log, TROUPE_LOG_GATEWAY,
+    TRP_LOG(d->runtime->log, TROUPE_LOG_GATEWAY,
             count > 0 && !is_over ? TROUPE_LOG_WARN : TROUPE_LOG_INFO, "listener.news",
             "listener=%s text=%s over=%s count=%llu", source->address, text, is_over ? "yes" : "no",
             (unsigned long long)count);

@@ -11,7 +11,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/listener/listener.h"
 
 #define TRP_LISTENER_MONITOR_LEN 5u /* Kinds of episodes: from TROUPE_NEWS_FULL on. */

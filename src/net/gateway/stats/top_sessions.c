@@ -9,8 +9,8 @@
 #include <troupe/node.h>
 #include <troupe/traffic.h>
 
-#include "actor/scatter_gather.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/stats.h"
+#include "actor/api/threads.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"

@@ -5,8 +5,8 @@
 
 #include <troupe/node.h>
 
-#include "actor/scatter_gather.h"
-#include "actor/threads/external_send.h"
+#include "actor/api/stats.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/sized.h"

@@ -12,7 +12,6 @@
 #include <openssl/err.h>
 #include <openssl/x509.h>
 
-#include "actor/memory/pool.h"
 #include "base/text.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/shard.h"
@@ -32,7 +31,7 @@ static void tls_release(trp_gateway_session_t *session)
     trp_tls_chill(&session->shard->idle_buffers, &tls->warmth);
     SSL_free(tls->ssl);
     trp_tls_context_unref(&tls->context);
-    trp_pool_put(&session->shard->d->channel_set.pool, TLS_CLASS, tls);
+    trp_pool_put(&session->shard->d->pool, TLS_CLASS, tls);
 }
 
 /* ---- OpenSSL's answers ----------------------------------------------------------------------- */
@@ -209,7 +208,7 @@ static const trp_transport_t tls_transport = {
 
 troupe_err_t trp_tls_attach(trp_gateway_session_t *session, SSL *ssl, trp_tls_context_t *context)
 {
-    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_pool_t *pool = &session->shard->d->pool;
     trp_tls_t *tls = trp_pool_take(pool, TLS_CLASS, false);
     BIO *bio = trp_tls_socket_new(session->poll.fd);
     if (tls == NULL || bio == NULL || ssl == NULL) {

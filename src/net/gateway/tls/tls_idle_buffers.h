@@ -13,7 +13,7 @@
 
 #include <openssl/ssl.h>
 
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/dispatcher.h"
 #include "base/list.h"
 
 /* Zeroed memory is one that has no connection. */

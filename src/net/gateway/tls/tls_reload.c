@@ -3,7 +3,6 @@
 
 #include "net/gateway/tls/tls_reload.h"
 
-#include "actor/threads/offload.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "net/gateway/limits.h"

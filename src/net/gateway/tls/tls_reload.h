@@ -16,7 +16,6 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "net/gateway/listener/listener.h"
 
 /* Part of the state of the listener's actor. */

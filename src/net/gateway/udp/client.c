@@ -5,8 +5,7 @@
 
 #include <errno.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/lifecycle/spawn.h"
+#include "actor/api/send.h"
 #include "net/gateway/udp/udp.h"
 #include "net/gateway/udp/udp_socket.h"
 
@@ -120,5 +119,5 @@ troupe_err_t trp_udp_client_begin(trp_connector_t *connector, troupe_actor_t *pa
     options.args_size = sizeof(args);
     options.supervision.directive = TROUPE_STOP; /* A session that fails is closed. */
     connector->udp_error = 0;
-    return trp_spawn(parent, &client_behavior, &options, NULL, &client);
+    return trp_spawn(parent, &client_behavior, &options, &client);
 }

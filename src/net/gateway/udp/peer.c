@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "net/gateway/udp/amplification.h"
@@ -69,7 +68,7 @@ void trp_datagram_peer_confirm(trp_datagram_peer_t *peer)
 static trp_datagram_peer_t *peer_new(trp_datagram_socket_t *udp_socket, const peer_key_t *key)
 {
     trp_gateway_shard_t *shard = udp_socket->shard;
-    trp_datagram_peer_t *peer = trp_pool_take(&shard->d->channel_set.pool, PEER_CLASS, false);
+    trp_datagram_peer_t *peer = trp_pool_take(&shard->d->pool, PEER_CLASS, false);
     if (peer == NULL) {
         return NULL;
     }
@@ -200,7 +199,7 @@ static void peer_free(trp_datagram_peer_t *peer)
     trp_session_origin_t *source = peer->session.source;
     const troupe_traffic_t traffic = trp_gateway_session_traffic(&peer->session);
     trp_session_origin_remember(source, &traffic, peer->session.end);
-    trp_pool_put(&d->channel_set.pool, PEER_CLASS, peer);
+    trp_pool_put(&d->pool, PEER_CLASS, peer);
     trp_session_origin_leave(source);
     trp_session_origin_unref(source);
 }

@@ -20,7 +20,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#include "actor/memory/body.h"
+#include "actor/api/memory.h"
 
 #define TRP_DATAGRAM_SIZE_MAX 65507u /* Bytes that an IPv4 datagram of UDP carries. */
 #define TRP_DATAGRAM_RUN_LEN 64u     /* Datagrams that the kernel cuts out of one piece at most. */

@@ -7,8 +7,6 @@
 #include <netinet/udp.h>
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/scheduler/activation.h"
 #include "base/assert.h"
 #include "net/gateway/limits.h"
 #include "net/gateway/session_origin.h"
@@ -151,7 +149,7 @@ static void peer_queue(trp_datagram_peer_t *peer, entry_t *entry)
                              .size = body.size,
                              .type = TROUPE_TYPE_BYTES.id,
                              .is_frame = true,
-                             .origin = TRP_ORIGIN_RECEIVED};
+                             .origin = TRP_RECEIVED};
         peer->session.frames_in++;
         trp_deliver_user(d, &in);
     }
@@ -166,7 +164,7 @@ static void peer_handle(trp_datagram_peer_t *peer, entry_t *entry)
     while (has_more && may_take && peer->session.cell != NULL &&
            trp_spot_is_free(peer->session.cell)) {
         has_more = peer_hand_over(peer, entry);
-        may_take = d->run_first == NULL;
+        may_take = !trp_dispatcher_has_runnable(d);
     }
     if (has_more && peer->session.cell != NULL) {
         peer_queue(peer, entry);
@@ -347,6 +345,6 @@ void trp_datagram_read(trp_datagram_socket_t *udp_socket)
         may_have_more = udp_socket_receive_batch(udp_socket, buffers);
         udp_socket->is_reading = false;
         udp_socket_answer(udp_socket);
-        may_have_more = may_have_more && udp_socket->shard->d->run_first == NULL;
+        may_have_more = may_have_more && !trp_dispatcher_has_runnable(udp_socket->shard->d);
     }
 }

@@ -164,4 +164,10 @@ void trp_datagram_flush(trp_datagram_socket_t *udp_socket);
 /* The outbox's: the same, or a turn later when other actors may add to it. (write.c) */
 void trp_datagram_flush_late(trp_gateway_outbox_t *outbox);
 
+/* Bytes that wait for the socket. */
+static inline size_t trp_datagram_waiting(const trp_datagram_socket_t *udp_socket)
+{
+    return udp_socket->queue.size + udp_socket->aside_size;
+}
+
 #endif

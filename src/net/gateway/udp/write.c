@@ -289,8 +289,7 @@ static trp_datagram_run_t *run_new(trp_datagram_peer_t *peer)
 {
     trp_datagram_socket_t *udp_socket = peer->udp_socket;
     trp_datagram_queue_t *queue = &udp_socket->queue;
-    trp_datagram_run_t *run =
-        trp_pool_take(&udp_socket->shard->d->channel_set.pool, RUN_CLASS, false);
+    trp_datagram_run_t *run = trp_pool_take(&udp_socket->shard->d->pool, RUN_CLASS, false);
     if (run == NULL) {
         return NULL;
     }
@@ -350,7 +349,7 @@ static void run_end(trp_datagram_run_t *run)
         run->piece->runs_len--;
         piece_release(udp_socket, run->piece);
     }
-    trp_pool_put(&udp_socket->shard->d->channel_set.pool, RUN_CLASS, run);
+    trp_pool_put(&udp_socket->shard->d->pool, RUN_CLASS, run);
     if (TRP_UNLIKELY(peer->session.company != NULL)) {
         peer->session.company->sent(&peer->session);
     }
@@ -651,7 +650,7 @@ void trp_datagram_flush_late(trp_gateway_outbox_t *outbox)
 {
     trp_datagram_socket_t *udp_socket = TRP_CONTAINER_OF(outbox, trp_datagram_socket_t, outbox);
     const trp_dispatcher_t *d = udp_socket->shard->d;
-    if (d->run_first != NULL && udp_socket->delays < TRP_GATEWAY_DELAYS_MAX &&
+    if (trp_dispatcher_has_runnable(d) && udp_socket->delays < TRP_GATEWAY_DELAYS_MAX &&
         udp_socket->queue.runs_len < TRP_DATAGRAM_OUT_LEN) {
         udp_socket->delays++;
         trp_gateway_shard_send_soon(udp_socket->shard, &udp_socket->outbox);

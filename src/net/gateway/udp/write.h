@@ -31,11 +31,6 @@ static inline troupe_err_t trp_datagram_check_room(trp_datagram_peer_t *peer, si
     return TRP_UNLIKELY(is_full) ? trp_datagram_make_room(peer, size) : TROUPE_OK;
 }
 
-/* Bytes that wait for the socket. */
-static inline size_t trp_datagram_waiting(const trp_datagram_socket_t *udp_socket)
-{
-    return udp_socket->queue.size + udp_socket->aside_size;
-}
 /* Puts the socket among the slow clients while it is full, by what waits, or takes it out. */
 void trp_datagram_lag(trp_datagram_socket_t *udp_socket);
 /* Before something is refused, as there was no memory for it: if too much waits for all clients the kernel gets what

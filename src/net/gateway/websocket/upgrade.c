@@ -7,7 +7,6 @@
 
 #include <troupe/websocket.h>
 
-#include "actor/scheduler/thread_check.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/utf8.h"
@@ -46,7 +45,7 @@ static void upgrade_end(trp_gateway_session_t *session, trp_ws_state_t state)
 static void websocket_release(trp_gateway_session_t *session)
 {
     trp_websocket_t *ws = trp_websocket_of(session);
-    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_pool_t *pool = &session->shard->d->pool;
     upgrade_end(session, TRP_WS_REFUSED);
     trp_input_clear(&ws->decoder.message, pool);
     trp_input_clear(&ws->rest, pool);
@@ -61,8 +60,7 @@ static void websocket_release(trp_gateway_session_t *session)
 
 troupe_err_t trp_upgrade_begin(trp_gateway_session_t *session)
 {
-    trp_websocket_t *ws =
-        trp_pool_take(&session->shard->d->channel_set.pool, WEBSOCKET_CLASS, false);
+    trp_websocket_t *ws = trp_pool_take(&session->shard->d->pool, WEBSOCKET_CLASS, false);
     if (ws == NULL) {
         return TROUPE_EOVERLOAD;
     }
@@ -104,8 +102,8 @@ static troupe_err_t upgrade_read(trp_gateway_session_t *session)
     }
     session->bytes_in += (uint64_t)got;
     ws->fetched = (uint32_t)got;
-    return trp_input_append(&ws->rest, &session->shard->d->channel_set.pool,
-                            trp_view_make(buffer, (size_t)got), false)
+    return trp_input_append(&ws->rest, &session->shard->d->pool, trp_view_make(buffer, (size_t)got),
+                            false)
                ? TROUPE_OK
                : TROUPE_EOVERLOAD;
 }
@@ -230,7 +228,7 @@ static troupe_err_t server_parse(trp_gateway_session_t *session, size_t size)
         return TROUPE_EOVERLOAD;
     }
     memcpy(ws->upgrade->text, ws->rest.data, size);
-    trp_input_consume(&ws->rest, &session->shard->d->channel_set.pool, size);
+    trp_input_consume(&ws->rest, &session->shard->d->pool, size);
     return trp_http_parse(ws->upgrade->text, size, false, &ws->upgrade->head);
 }
 
@@ -285,7 +283,7 @@ static trp_upgrade_step_t client_judge(trp_gateway_session_t *session, size_t si
     if (text != NULL) {
         return failure(text);
     }
-    trp_input_consume(&ws->rest, &session->shard->d->channel_set.pool, size);
+    trp_input_consume(&ws->rest, &session->shard->d->pool, size);
     upgrade_end(session, TRP_WS_OPEN);
     return (trp_upgrade_step_t){.result = TRP_UPGRADE_DONE};
 }

@@ -19,7 +19,7 @@ static TRP_NOINLINE void ws_pong(trp_gateway_session_t *session, trp_view_t body
 
 static trp_pool_t *pool_of(const trp_gateway_session_t *session)
 {
-    return &session->shard->d->channel_set.pool;
+    return &session->shard->d->pool;
 }
 
 /* Whether there is something to do of which the kernel will not tell. */
@@ -334,7 +334,7 @@ static TRP_NOINLINE troupe_err_t send_deflated(trp_gateway_session_t *session,
                                                trp_ws_opcode_t opcode, const trp_view_t *views,
                                                size_t len)
 {
-    trp_pool_t *pool = &session->shard->d->channel_set.pool;
+    trp_pool_t *pool = &session->shard->d->pool;
     trp_input_t whole = {NULL, 0, 0};
     bool is_whole = true;
     for (size_t i = 0; is_whole && i < len; i++) {

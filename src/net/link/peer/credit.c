@@ -353,8 +353,10 @@ troupe_err_t trp_credit_take(trp_link_t *link, trp_peer_t *peer, uint64_t ordina
     troupe_err_t err = trp_retransmit_ack(&peer->ordinary, ordinary, &tally);
     trp_retransmit_tally_t urgent = {0, 0, 0};
     troupe_err_t urgent_err = trp_retransmit_ack(&peer->control, control, &urgent);
-    trp_counter_add(&link->handed_over[false], tally.user + urgent.user);
-    trp_counter_add(&link->handed_over[true], tally.system + urgent.system);
+    trp_balance_add_shared(&link->balance, TRP_USER, TRP_SHARED_HANDED_OVER,
+                           tally.user + urgent.user);
+    trp_balance_add_shared(&link->balance, TRP_SYSTEM, TRP_SHARED_HANDED_OVER,
+                           tally.system + urgent.system);
     /* Nobody gives credit for what has overtaken, nor for what an older session had brought over. */
     atomic_fetch_sub(&peer->outstanding, urgent.size + (waiting - peer->ordinary.waiting_size));
     return err != TROUPE_OK ? err : urgent_err;

@@ -17,7 +17,6 @@
 
 #include <troupe/error.h>
 
-#include "actor/delivery/channel_set.h"
 #include "base/backoff.h"
 #include "base/list.h"
 #include "base/table.h"

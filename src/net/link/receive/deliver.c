@@ -7,9 +7,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/delivery/mailbox.h"
-#include "actor/scheduler/activation.h"
+#include "actor/api/mailbox.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/copy.h"
@@ -70,12 +68,11 @@ static TRP_NOINLINE void deliver_other(trp_outbox_t *outbox, trp_received_t *rec
         incoming.number = tally->len;
         trp_publish_count_add(tally, trp_envelope_in_deliver(outbox, &incoming));
     } else if (((envelope.kind == TRP_ENVELOPE_USER || envelope.kind == TRP_ENVELOPE_SYSTEM) &&
-                trp_frame_scan_index(envelope.target, d->channel_set.runtime->len) == d->index)) {
+                trp_frame_scan_index(envelope.target, d->runtime->len) == d->index)) {
         (void)trp_envelope_in_deliver(outbox, &incoming);
     } else if (envelope.kind == TRP_ENVELOPE_VOID && is_first) {
-        d->user.received++;
-        trp_dispatcher_drop(d, (troupe_drop_t)envelope.type, troupe_ref_none(),
-                            trp_envelope_in_sender(&incoming), 0, NULL);
+        trp_drop_new(d, TRP_RECEIVED, (troupe_drop_t)envelope.type, troupe_ref_none(),
+                     trp_envelope_in_sender(&incoming), 0);
     }
 }
 
@@ -87,7 +84,7 @@ static inline trp_message_t *deliver_cell(trp_dispatcher_t *d, uint64_t uid, con
                                           uint64_t target)
 {
     size_t size = trp_load_le32(at);
-    trp_message_t *message = trp_message_take(&d->channel_set.pool, 1, size, false);
+    trp_message_t *message = trp_message_take(&d->pool, 1, size, false);
     if (TRP_UNLIKELY(message == NULL)) {
         return NULL;
     }
@@ -106,7 +103,7 @@ static inline bool deliver_message(trp_dispatcher_t *d, uint64_t uid, const uint
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
-    d->user.received++;
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
     trp_deliver(d, message);
     return true;
 }
@@ -135,9 +132,9 @@ static inline bool deliver_publish(trp_outbox_t *outbox, uint64_t uid, const uin
     if (TRP_UNLIKELY(message == NULL)) {
         return false;
     }
-    d->user.received++;
-    d->user.taken++;
-    d->user.made++;
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+    trp_balance_take(d, TRP_USER);
+    trp_balance_enter(d, TRP_USER, TRP_MADE);
     trp_mailbox_append(d, cell, message);
     return true;
 }
@@ -174,27 +171,6 @@ typedef struct deliver_pace {
     uint64_t end_ns;
 } deliver_pace_t;
 
-/* Lets the receivers of the last few messages run before the next few are delivered, so that their
- * cells are used again while they are in the nearest cache. Not for longer than a slice a frame, and a round's
- * time in all, and not those who are known to be slow: timers and other channels wait meanwhile, and what the
- * receivers send. */
-static void deliver_run(trp_dispatcher_t *d, deliver_pace_t *pace)
-{
-    if (pace->end_ns == 0) {
-        trp_time_slice_look(&d->slices);
-        pace->end_ns = d->slices.looked + DELIVER_SLICE_NS;
-        pace->is_over = d->slices.looked >= d->now + TRP_ROUND_NS;
-    }
-    for (uint32_t ran = 0; d->run_first != NULL && ran < DELIVER_GROUP && !pace->is_over; ran++) {
-        pace->is_over = (d->run_first->flags & TRP_CELL_TIMED) != 0;
-        if (TRP_LIKELY(!pace->is_over)) {
-            trp_activation_run(d);
-        }
-    }
-    trp_time_slice_look(&d->slices);
-    pace->is_over = pace->is_over || d->slices.looked >= pace->end_ns;
-}
-
 static void deliver_frame(trp_outbox_t *outbox, trp_received_t *received)
 {
     trp_dispatcher_t *d = outbox->d;
@@ -216,7 +192,8 @@ static void deliver_frame(trp_outbox_t *outbox, trp_received_t *received)
             deliver_other(outbox, received, &tally, trp_view_make(at, whole));
         }
         if (++pace.len % DELIVER_GROUP == 0 && !pace.is_over) {
-            deliver_run(d, &pace);
+            /* The receivers run now, so that their messages are reused while they are in the cache. */
+            pace.is_over = !trp_dispatcher_yield(d, DELIVER_GROUP, DELIVER_SLICE_NS, &pace.end_ns);
         }
         at += whole;
     }
@@ -383,7 +360,7 @@ static void dispatch_free(trp_link_t *link, trp_message_t *first)
 {
     while (first != NULL) {
         trp_message_t *next = first->next;
-        trp_message_free(&link->channel_set.pool, first);
+        trp_message_free(&link->pool, first);
         first = next;
     }
 }
@@ -394,7 +371,7 @@ static trp_message_t *dispatch_make(trp_link_t *link, const uint64_t mask[TRP_LI
 {
     trp_message_t *first = NULL;
     for (uint32_t left = mask_len(mask); left > 0; left--) {
-        trp_message_t *message = trp_task_make(&link->channel_set.pool, task);
+        trp_message_t *message = trp_task_make(&link->pool, task);
         if (message == NULL) {
             dispatch_free(link, first);
             return NULL;

@@ -7,8 +7,7 @@
 
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
-#include "actor/delivery/early_mail.h"
+#include "actor/api/mailbox.h"
 #include "base/memory.h"
 #include "net/link/wire/system_code.h"
 
@@ -27,9 +26,8 @@ troupe_ref_t trp_envelope_in_sender(const trp_envelope_in_t *incoming)
 static void incoming_drop_user(trp_dispatcher_t *d, const trp_envelope_in_t *incoming,
                                troupe_drop_t reason)
 {
-    d->user.received++;
-    trp_dispatcher_drop(d, reason, trp_dispatcher_ref(d, incoming->envelope->target),
-                        trp_envelope_in_sender(incoming), incoming->envelope->type, NULL);
+    trp_drop_new(d, TRP_RECEIVED, reason, trp_dispatcher_ref(d, incoming->envelope->target),
+                 trp_envelope_in_sender(incoming), incoming->envelope->type);
 }
 
 static troupe_drop_t incoming_object(trp_outbox_t *outbox, const trp_envelope_in_t *incoming,
@@ -49,7 +47,7 @@ static troupe_drop_t incoming_object(trp_outbox_t *outbox, const trp_envelope_in
 static troupe_drop_t incoming_copy(trp_dispatcher_t *d, uint16_t type, trp_view_t bytes,
                                    trp_body_t **ret_body)
 {
-    trp_body_t *body = trp_body_new(&d->channel_set.runtime->depot, bytes.size, false);
+    trp_body_t *body = trp_body_new(d->runtime->depot, bytes.size, false);
     if (body == NULL) {
         return TROUPE_DROP_OVERLOAD;
     }
@@ -105,7 +103,7 @@ static void incoming_user(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
         .size = incoming->body.size,
         .shared = body,
         .type = incoming->envelope->type,
-        .origin = TRP_ORIGIN_RECEIVED,
+        .origin = TRP_RECEIVED,
     };
     trp_deliver_user(d, &in);
     if (body != NULL) {
@@ -180,7 +178,7 @@ static void incoming_system(trp_dispatcher_t *d, const trp_envelope_in_t *incomi
         .data = incoming->body.data,
         .size = incoming->body.size,
         .type = incoming->envelope->type,
-        .origin = TRP_ORIGIN_RECEIVED,
+        .origin = TRP_RECEIVED,
     };
     trp_deliver_system(d, &in, trp_system_kind_of(is_foreign ? 0 : incoming->envelope->type));
 }
@@ -190,7 +188,8 @@ static bool incoming_take(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
 {
     trp_dispatcher_t *d = outbox->d;
     bool is_taken = true;
-    d->early_mail->link = incoming->uid; /* Whatever node the envelope names as its sender's. */
+    trp_deliver_set_source(d,
+                           incoming->uid); /* Whatever node the envelope names as its sender's. */
     switch (incoming->envelope->kind) {
     case TRP_ENVELOPE_USER:
         incoming_user(outbox, incoming);
@@ -204,7 +203,7 @@ static bool incoming_take(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
     default:
         break;
     }
-    d->early_mail->link = 0;
+    trp_deliver_set_source(d, 0);
     return is_taken;
 }
 
@@ -215,8 +214,8 @@ static void incoming_drop(trp_outbox_t *outbox, const trp_envelope_in_t *incomin
                           troupe_drop_t reason)
 {
     if (incoming->envelope->kind == TRP_ENVELOPE_SYSTEM) {
-        outbox->d->system.received++;
-        trp_dispatcher_drop_system(outbox->d, reason);
+        trp_balance_enter(outbox->d, TRP_SYSTEM, TRP_RECEIVED);
+        trp_balance_drop(outbox->d, TRP_SYSTEM, reason);
     } else if (incoming->envelope->kind == TRP_ENVELOPE_USER || incoming->is_first) {
         incoming_drop_user(outbox->d, incoming, reason);
     }

@@ -16,7 +16,6 @@
 
 #include <troupe/error.h>
 
-#include "actor/threads/blocking_caller.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/ids_in.h"
@@ -63,7 +62,7 @@ static inline uint32_t trp_frame_scan_placed_topic(uint64_t target)
     return (uint32_t)target;
 }
 
-/* Whether a message is an answer for a caller (actor/threads/blocking_caller.h): a reply, or the news that there is
+/* Whether a message is an answer for a caller (actor/api/hooks.h): a reply, or the news that there is
  * none. The link thread gives it to who waits, and no dispatcher takes it. */
 static inline bool trp_frame_scan_is_answer(uint8_t kind, uint8_t flags, uint16_t type,
                                             uint64_t target)

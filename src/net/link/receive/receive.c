@@ -61,9 +61,9 @@ static void callers_give(trp_link_t *link, const trp_peer_t *peer, const trp_env
         answer.type = envelope->type;
     }
     bool is_taken = port->context != NULL && port->answer(port->context, &answer);
-    trp_counter_add(&link->received[is_system], 1);
+    trp_balance_add_shared(&link->balance, is_system, TRP_SHARED_RECEIVED, 1);
     if (is_taken) {
-        trp_counter_add(&link->taken[is_system], 1);
+        trp_balance_add_shared(&link->balance, is_system, TRP_SHARED_TAKEN, 1);
     } else {
         trp_link_count_drop(link, is_system, TROUPE_DROP_LATE_REPLY, 1);
     }

@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/assert.h"
 #include "base/fair_share.h"
 #include "base/memory.h"
@@ -30,9 +29,9 @@ static void reorder_entry_count_lost(trp_dispatcher_t *d, const trp_envelope_t *
     if (envelope->kind == TRP_ENVELOPE_TOPIC && !is_first) {
         return; /* Another dispatcher counts it. */
     }
-    trp_flow_t *flow = trp_dispatcher_flow(d, envelope->kind == TRP_ENVELOPE_SYSTEM);
-    flow->received++;
-    flow->dropped[TROUPE_DROP_STOPPED]++;
+    bool is_system = envelope->kind == TRP_ENVELOPE_SYSTEM;
+    trp_balance_enter(d, is_system, TRP_RECEIVED);
+    trp_balance_drop(d, is_system, TROUPE_DROP_STOPPED);
 }
 
 void trp_reorder_fini(trp_reorder_t *holds, trp_dispatcher_t *d)

@@ -23,7 +23,7 @@
 
 #include <troupe/error.h>
 
-#include "actor/memory/body.h"
+#include "actor/api/memory.h"
 #include "base/list.h"
 #include "base/view.h"
 #include "net/link/wire/wire.h"

@@ -16,7 +16,6 @@
 
 #include <troupe/error.h>
 
-#include "actor/memory/body.h"
 #include "base/table.h"
 #include "net/link/topic_hooks.h"
 #include "net/link/wire/wire.h"

@@ -6,7 +6,6 @@
 #include <pthread.h>
 #include <string.h>
 
-#include "actor/delivery/deliver.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"

@@ -20,7 +20,6 @@
 
 #include <troupe/type.h>
 
-#include "actor/delivery/remote_hooks.h"
 #include "net/link/deadline_hook.h"
 #include "net/link/link.h"
 

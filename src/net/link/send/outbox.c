@@ -7,8 +7,6 @@
 
 #include <string.h>
 
-#include "actor/lifecycle/watch.h"
-#include "actor/threads/external_send.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"

@@ -14,7 +14,6 @@
 #ifndef TROUPE_LINK_SEND_OUTBOX_H
 #define TROUPE_LINK_SEND_OUTBOX_H
 
-#include "actor/scheduler/dispatcher.h"
 #include "base/map.h"
 #include "net/link/receive/reorder.h"
 #include "net/link/state.h"

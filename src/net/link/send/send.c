@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/memory/body.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "net/link/peer/credit.h"
@@ -175,7 +174,7 @@ static trp_body_t *send_bulk_body(trp_outbox_t *outbox, const send_bytes_t *byte
     if (bytes->body != NULL) {
         return trp_body_ref(bytes->body);
     }
-    trp_body_t *body = trp_body_new(&outbox->link->runtime->depot, bytes->view.size, false);
+    trp_body_t *body = trp_body_new(outbox->link->runtime->depot, bytes->view.size, false);
     if (body != NULL) {
         memcpy(body->data, bytes->view.data, bytes->view.size);
     }

@@ -11,7 +11,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
-#include "actor/threads/detached_job.h"
+#include "actor/api/threads.h"
 #include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"

@@ -9,7 +9,6 @@
 
 #include <troupe/contract.h>
 
-#include "actor/memory/types.h"
 #include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"

@@ -7,7 +7,6 @@
 
 #include <string.h>
 
-#include "actor/memory/types.h"
 #include "base/memory.h"
 #include "net/link/wire/ids_in.h"
 

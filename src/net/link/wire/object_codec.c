@@ -5,7 +5,6 @@
 
 #include <string.h>
 
-#include "actor/memory/body.h"
 #include "base/assert.h"
 #include "base/hash.h"
 #include "base/memory.h"

@@ -15,8 +15,8 @@
 
 #include <troupe/events.h>
 
-#include "actor/memory/body.h"
-#include "actor/memory/types.h"
+#include "actor/api/memory.h"
+#include "actor/api/types.h"
 #include "base/view.h"
 
 #define TRP_OBJECT_LOCKS 16u

@@ -10,7 +10,7 @@
 
 #include <stdint.h>
 
-#include "actor/delivery/system_message.h"
+#include "actor/api/message.h"
 
 #define TRP_SYSTEM_CODE_TABLE(X)                                                                   \
     X(1, TRP_SYSTEM_WATCH)                                                                         \

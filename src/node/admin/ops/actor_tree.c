@@ -8,11 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "actor/lifecycle/names.h"
-#include "actor/memory/cell.h"
-#include "actor/memory/cell_extra.h"
-#include "actor/scatter_gather.h"
-#include "actor/scheduler/dispatcher.h"
+#include "actor/api/stats.h"
 #include "base/assert.h"
 #include "base/buf.h"
 #include "base/clock.h"
@@ -49,8 +45,8 @@ static troupe_err_t gather_add(tree_gather_t *gather, const troupe_actor_t *cell
     if (err != TROUPE_OK) {
         memcpy(path, "...", 4); /* Longer than a path can be written. */
     }
-    const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len,
-                                cell->extra == NULL ? 0 : cell->extra->children.alive, cell->flags};
+    const uint32_t numbers[] = {cell->dispatcher->index, cell->mail_len, trp_cell_children(cell),
+                                cell->flags};
     const char *behavior = cell->behavior->name != NULL ? cell->behavior->name : "";
     err = trp_buf_append(&gather->rows, numbers, sizeof(numbers));
     if (err == TROUPE_OK) {
@@ -62,16 +58,13 @@ static troupe_err_t gather_add(tree_gather_t *gather, const troupe_actor_t *cell
 static void gather_visit(trp_scatter_gather_t *base, trp_dispatcher_t *d)
 {
     tree_gather_t *gather = (tree_gather_t *)base;
-    trp_slot_t *entry = NULL;
-    for (uint32_t slot = 1; (entry = trp_slot_table_entry(&d->slots, slot)) != NULL; slot++) {
-        if (entry->actor == NULL) {
-            continue;
-        }
+    troupe_actor_t *cell = NULL;
+    for (uint32_t slot = 0; (cell = trp_cell_next(d, &slot)) != NULL;) {
         if (gather->len == gather->len_max || gather->error != TROUPE_OK) {
             gather->is_cut = true;
             return;
         }
-        gather->error = gather_add(gather, entry->actor);
+        gather->error = gather_add(gather, cell);
         gather->len += 1;
     }
 }

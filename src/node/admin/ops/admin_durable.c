@@ -3,7 +3,6 @@
 
 /* The operations `pub` and `sub` on a durable topic. */
 
-#include "actor/runtime.h"
 #include "base/clock.h"
 #include "durable/wire.h"
 #include "node/admin/admin_frame.h"

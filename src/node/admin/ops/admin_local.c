@@ -11,7 +11,6 @@
 #include <troupe/stats.h>
 #include <troupe/version.h>
 
-#include "actor/memory/cell.h"
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/clock.h"

@@ -6,7 +6,7 @@
 
 #include <troupe/topics.h>
 
-#include "actor/threads/port.h"
+#include "actor/api/threads.h"
 #include "base/clock.h"
 #include "node/admin/ops/admin_ops.h"
 

@@ -4,8 +4,8 @@
 /* The node's message types. Registering takes a mutex; looking one up by id is a plain array access: an
  * entry is complete before its id is given out, and never changes. */
 
-#ifndef TROUPE_ACTOR_MEMORY_TYPES_H
-#define TROUPE_ACTOR_MEMORY_TYPES_H
+#ifndef TROUPE_ACTOR_API_TYPES_H
+#define TROUPE_ACTOR_API_TYPES_H
 
 #include <pthread.h>
 #include <stdatomic.h>

@@ -1,0 +1,242 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* An actor and its life. Its memory is a *cell*:
+ *
+ *     line 0: what a tell and an activation touch      line 1: the rest      line 2...: state
+ *
+ * Other modules may read a cell's fields and flags. Only the core writes them.
+ *
+ * Thread rule: the actor's dispatcher, unless a function says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_ACTOR_H
+#define TROUPE_ACTOR_API_ACTOR_H
+
+#include <string.h>
+
+#include <troupe/offload.h>
+
+#include "actor/api/dispatcher.h"
+
+enum {
+    TRP_CELL_SCHEDULED = 1 << 0,   /* In the run queue. */
+    TRP_CELL_RUNNING = 1 << 1,     /* Inside an activation. */
+    TRP_CELL_NEWBORN = 1 << 2,     /* Its init is still to run. */
+    TRP_CELL_PARKED = 1 << 3,      /* Waits in `parking`. */
+    TRP_CELL_HELD = 1 << 4,        /* Takes replies, results and signals only. */
+    TRP_CELL_SUSPENDED = 1 << 5,   /* Failed, or a sibling did: waits for its supervisor. */
+    TRP_CELL_RESTARTING = 1 << 6,  /* Waits for its children to end, or for its back-off. */
+    TRP_CELL_STOPPING = 1 << 7,    /* Takes nothing any more; waits for its children to end. */
+    TRP_CELL_BOUNDED = 1 << 8,     /* Has mailbox limits of its own in `extra`. */
+    TRP_CELL_FULL = 1 << 9,        /* Its mailbox has overflowed, and has not drained since. */
+    TRP_CELL_IDLE_TIMER = 1 << 10, /* Has a receive timeout. */
+    TRP_CELL_NAMED = 1 << 11,      /* `name` is its own, not its parent's. */
+    TRP_CELL_PENDING = 1 << 12,    /* Has a step of its own to take: `extra->pending`. */
+    TRP_CELL_NO_INIT = 1 << 13,    /* Its init failed: there is no state to stop. */
+    TRP_CELL_ARGS = 1 << 14,       /* The spawner's args lie behind the state. */
+    TRP_CELL_ATTACHED = 1 << 15,   /* See trp_cell_attach. */
+    TRP_CELL_AWAITED = 1 << 16,    /* See trp_cell_set_awaited. */
+    TRP_CELL_TIMED = 1 << 17,      /* Suspected of slow callbacks, so each one is timed. */
+    TRP_CELL_GAUGED = 1 << 18,     /* Other dispatchers read the length of its mailbox. */
+    TRP_CELL_KILLED = 1 << 19,     /* Not by its parent. Its remaining work is discarded. */
+    TRP_CELL_SLOW = 1 << 20,       /* Timed, and found to be slow. */
+    TRP_CELL_CONGESTED = 1 << 21,  /* Has so much mail that it may pause its senders. */
+    TRP_CELL_PAUSED = 1 << 22,     /* By a congested receiver. */
+    TRP_CELL_UNPAUSABLE = 1 << 23, /* The threads that send in its name are paused instead. */
+    TRP_CELL_ENTITY = 1 << 24,     /* See trp_entity_hooks_t. */
+    TRP_CELL_STATEFUL = 1 << 25,   /* An entity that can save its state. */
+    TRP_CELL_LOADING = 1 << 26,    /* An entity that has not started yet. */
+
+    /* Nothing of the mailbox is taken while one of these is set. */
+    TRP_CELL_BLOCKED = TRP_CELL_PARKED | TRP_CELL_HELD | TRP_CELL_SUSPENDED | TRP_CELL_RESTARTING |
+                       TRP_CELL_STOPPING | TRP_CELL_PAUSED | TRP_CELL_LOADING,
+    /* Appending to the mailbox takes the slow path when one of these is set. */
+    TRP_CELL_SPECIAL =
+        TRP_CELL_BLOCKED | TRP_CELL_BOUNDED | TRP_CELL_FULL | TRP_CELL_GAUGED | TRP_CELL_CONGESTED,
+    /* An activation ends with more to do when one of these is set. */
+    TRP_CELL_TRAILING = TRP_CELL_STOPPING | TRP_CELL_AWAITED | TRP_CELL_TIMED | TRP_CELL_GAUGED |
+                        TRP_CELL_CONGESTED,
+};
+
+typedef struct trp_extra trp_extra_t;
+typedef struct trp_name trp_name_t;
+
+struct troupe_actor {
+    uint64_t id;
+    trp_dispatcher_t *dispatcher;
+    troupe_receive_fn receive; /* The behavior's, or what become set. */
+    trp_message_t *head;       /* Mailbox, oldest first. */
+    trp_message_t *tail;
+    uint32_t mail_len;
+    uint32_t flags;
+    size_t mail_size;
+    troupe_actor_t *run_next; /* In the run queue. */
+    /* --- */
+    const troupe_behavior_t *behavior;
+    trp_message_t *urgent; /* Last of a ring of messages that overtake the mailbox. */
+    trp_parking_t *parking;
+    trp_extra_t *extra;
+    trp_name_t *name; /* Its own, or its parent's (NULL: the root) while it has none. */
+    uint64_t parent;  /* Id; 0 for guardians. */
+    uint32_t child_index;
+    uint32_t cell_size; /* Bytes of the whole cell. */
+    troupe_actor_t *park_next;
+    unsigned char state[];
+};
+
+_Static_assert(sizeof(troupe_actor_t) == 128, "a cell's head is two cache lines");
+
+#define TRP_STATE_ALIGN 16u
+
+static inline size_t trp_cell_args_offset(const troupe_behavior_t *behavior)
+{
+    return (behavior->state_size + TRP_STATE_ALIGN - 1) & ~(size_t)(TRP_STATE_ALIGN - 1);
+}
+
+/* The spawner's args; NULL when there are none. */
+static inline void *trp_cell_args(troupe_actor_t *cell)
+{
+    bool has_args = (cell->flags & TRP_CELL_ARGS) != 0;
+    return has_args ? cell->state + trp_cell_args_offset(cell->behavior) : NULL;
+}
+
+uint32_t trp_cell_children(const troupe_actor_t *cell);
+bool trp_cell_has_asks(const troupe_actor_t *cell);
+/* True if the actor has a name, or has ever had a child. */
+bool trp_cell_owns_name(const troupe_actor_t *cell);
+/* True if the actor has no mail, stash or open ask, and waits for nothing but flow control. */
+bool trp_cell_is_idle(const troupe_actor_t *cell);
+
+/* ---- finding actors -------------------------------------------------------------------------- */
+
+/* The entry of a slot; NULL when no such slot was ever leased. Owner. */
+static inline trp_slot_t *trp_slot_table_entry(trp_slots_t *slots, uint32_t slot)
+{
+    if (slot >= TRP_SLOT_TABLE_MAX) {
+        return NULL;
+    }
+    /* Acquire: pairs with the release in slot_table_chunk_new. */
+    trp_slot_t *chunk =
+        atomic_load_explicit(&slots->chunks[slot >> TRP_SLOT_CHUNK_BITS], memory_order_acquire);
+    return chunk == NULL ? NULL : &chunk[slot & (TRP_SLOT_CHUNK_LEN - 1)];
+}
+
+/* Messages mostly come in runs for one actor, and a lookup is three dependent loads. */
+static TRP_ALWAYS_INLINE bool trp_cell_was_found(const trp_dispatcher_t *d, uint64_t id)
+{
+    return TRP_LIKELY(d->found != NULL && d->found->id == id);
+}
+
+/* The living actor of that id; NULL otherwise. */
+static TRP_ALWAYS_INLINE troupe_actor_t *trp_cell_find(trp_dispatcher_t *d, uint64_t id)
+{
+    if (trp_cell_was_found(d, id)) {
+        return d->found;
+    }
+    trp_slot_t *entry = trp_slot_table_entry(&d->slots, trp_id_slot(id));
+    if (TRP_UNLIKELY(entry == NULL || entry->actor == NULL || entry->actor->id != id)) {
+        return NULL;
+    }
+    d->found = entry->actor;
+    return d->found;
+}
+
+/* Walks a dispatcher's actors. Start with *slot = 0. Returns NULL at the end. */
+troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot);
+
+/* Points to the actor whose callback runs on this thread, or to NULL. Any thread. */
+extern TRP_THREAD_LOCAL troupe_actor_t *const *trp_here;
+
+/* Whether the caller is in a callback of `self`, which may dangle. Any thread. */
+static inline bool trp_is_here(const troupe_actor_t *self)
+{
+    return TRP_LIKELY(*trp_here == self) && TRP_LIKELY(self != NULL);
+}
+
+/* The error to return if it is not. */
+static inline troupe_err_t trp_here_error(const troupe_actor_t *self)
+{
+    return self == NULL ? TROUPE_EINVAL : TROUPE_ETHREAD;
+}
+
+/* ---- life cycle ------------------------------------------------------------------------------ */
+
+/* troupe_spawn, also outside the parent's callbacks. */
+troupe_err_t trp_spawn(troupe_actor_t *parent, const troupe_behavior_t *behavior,
+                       const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
+/* Spawns under /system on the system dispatcher. Any thread but a dispatcher's; waits for its init. */
+troupe_err_t trp_runtime_spawn_system(trp_runtime_t *runtime, const troupe_behavior_t *behavior,
+                                      const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
+/* Spawns under the guardian; as above. */
+troupe_err_t trp_runtime_spawn(trp_runtime_t *runtime, uint64_t guardian,
+                               const troupe_behavior_t *behavior,
+                               const troupe_spawn_options_t *options, troupe_ref_t *ret_ref);
+/* The dispatcher on which such a spawn would place the actor. ENOENT: no such group or place. */
+troupe_err_t trp_spawn_choose(trp_dispatcher_t *d, const troupe_spawn_options_t *options,
+                              uint32_t *ret_index);
+/* Runs `fn` as a callback of a living actor, whatever waits in its mailbox. In a task. */
+void trp_activation_call(trp_dispatcher_t *d, troupe_actor_t *cell, bool may_park,
+                         void (*fn)(troupe_actor_t *self, void *context), void *context);
+/* Runs a new actor's init, inside an activation. If init fails, the actor begins to stop. */
+void trp_birth(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* Suspends an actor whose callback has failed, until its supervisor decides. */
+void trp_fail(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t error);
+/* troupe_offload, also outside the actor's callbacks. */
+troupe_err_t trp_offload(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                         void *context);
+/* The same as a detached job (threads.h), which takes no thread of the pool. If the node stops
+ * first, `done` gets TROUPE_ECANCELED and the unchanged context. */
+troupe_err_t trp_offload_job(troupe_actor_t *cell, troupe_work_fn work, troupe_done_fn done,
+                             void *context, size_t size);
+
+/* ---- actors of gateways and entities --------------------------------------------------------- */
+
+static inline void trp_cell_set(troupe_actor_t *cell, uint32_t flags, bool is_set)
+{
+    cell->flags = is_set ? cell->flags | flags : cell->flags & ~flags;
+}
+
+/* Declares that the last word of the actor's args is a pointer for trp_attach_port_t. */
+static inline void trp_cell_attach(troupe_actor_t *cell)
+{
+    cell->flags |= TRP_CELL_ATTACHED;
+}
+
+static inline void *trp_cell_attachment(const troupe_actor_t *cell)
+{
+    void *attachment = NULL;
+    if ((cell->flags & TRP_CELL_ATTACHED) != 0) {
+        memcpy(&attachment, (const char *)cell + cell->cell_size - sizeof(attachment),
+               sizeof(attachment));
+    }
+    return attachment;
+}
+
+/* While this is set, the hook `eased` is called after each turn of the actor. */
+static inline void trp_cell_set_awaited(troupe_actor_t *cell, bool is_awaited)
+{
+    trp_cell_set(cell, TRP_CELL_AWAITED, is_awaited);
+}
+
+/* Between these two calls, the entity hooks apply. Without `has_args`, init gets no args. */
+void trp_cell_begin_entity(troupe_actor_t *cell, bool is_stateful, bool has_args);
+void trp_cell_end_entity(troupe_actor_t *cell);
+
+static inline void trp_cell_set_loading(troupe_actor_t *cell, bool is_loading)
+{
+    trp_cell_set(cell, TRP_CELL_LOADING, is_loading);
+}
+
+/* The messages of such an actor may have to wait for a commit, so they take no fast path. */
+static TRP_ALWAYS_INLINE bool trp_cell_is_stateful(const troupe_actor_t *cell)
+{
+    return TRP_UNLIKELY((cell->flags & TRP_CELL_STATEFUL) != 0);
+}
+
+/* Has the hook `settle` called when the current callback returns. */
+static inline void trp_activation_request_settle(trp_dispatcher_t *d)
+{
+    d->attention = true;
+}
+
+#endif

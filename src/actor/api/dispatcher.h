@@ -1,0 +1,204 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* A dispatcher is a thread that owns its actors. It also runs tasks, alarms and the callbacks of
+ * file descriptors.
+ *
+ * Thread rule: the dispatcher's own thread, unless a function says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_DISPATCHER_H
+#define TROUPE_ACTOR_API_DISPATCHER_H
+
+#include "actor/api/runtime.h"
+#include "base/clock.h"
+#include "base/random.h"
+#include "base/wheel.h"
+
+/* The modules that keep state for each dispatcher. */
+typedef enum trp_ext {
+    TRP_EXT_LINK,
+    TRP_EXT_PUBSUB,
+    TRP_EXT_GATEWAY,
+    TRP_EXT_CLUSTER,
+    TRP_EXT_RPC,
+    TRP_EXT_ENTITY,
+    TRP_EXT_LEN,
+} trp_ext_t;
+
+/* What happens to the message being handled, instead of being freed. */
+typedef enum trp_message_fate {
+    TRP_FATE_FREE,
+    TRP_FATE_FORWARD,
+    TRP_FATE_STASH,
+    TRP_FATE_KEPT, /* Somebody else owns it now. */
+} trp_message_fate_t;
+
+/* See balance.h. */
+typedef struct trp_counters {
+    uint64_t made;
+    uint64_t received;
+    uint64_t taken;
+    uint64_t dropped[TROUPE_DROP_LEN];
+} trp_counters_t;
+
+#define TRP_SLOT_CHUNK_BITS 12u
+#define TRP_SLOT_CHUNK_LEN (1u << TRP_SLOT_CHUNK_BITS)
+#define TRP_SLOT_TABLE_MAX TRP_SLOT_ASK /* Slots above are asks. */
+#define TRP_SLOT_CHUNKS (TRP_SLOT_TABLE_MAX / TRP_SLOT_CHUNK_LEN)
+
+typedef struct trp_slot {
+    troupe_actor_t *actor;
+    _Atomic uint32_t generation;
+    _Atomic uint32_t
+        next; /* Free: slot number; 0 ends the list. Else see trp_slot_table_set_parent. */
+} trp_slot_t;
+
+/* Maps the slot of an id to its actor. */
+typedef struct trp_slots {
+    trp_slot_t *_Atomic chunks[TRP_SLOT_CHUNKS];
+} trp_slots_t;
+
+struct trp_dispatcher {
+    trp_pool_t pool;
+    trp_runtime_t *runtime;
+    trp_types_t *types;
+    uint64_t uid; /* The node's. */
+    uint32_t index;
+    uint32_t throughput; /* The messages of one turn. */
+    uint64_t now;        /* Nanoseconds, read once a round. */
+    int ready_len;       /* The descriptors that the last poll found ready. */
+    trp_random_t random;
+    void *ext[TRP_EXT_LEN];
+    troupe_actor_t *current; /* The actor whose callback runs, or NULL. */
+    trp_message_t *message;  /* The message that it handles; NULL in other callbacks. */
+    bool must_stop;          /* It has called troupe_stop. */
+    bool has_stateful;       /* Set by the entity module, to turn on the hook `must_defer`. */
+
+    /* Private: only for the core and the inline functions of this folder. */
+    bool attention; /* Something must be checked before the next message. */
+    trp_message_fate_t fate;
+    trp_parking_t *park_on; /* Where the current actor is to be parked. */
+    troupe_actor_t *run_first;
+    troupe_actor_t *run_last;
+    troupe_actor_t *found; /* The living actor that was looked up last, or NULL. */
+    size_t backlog;        /* The weight of all mailboxes (trp_message_weight). */
+    uint64_t source_node;  /* See trp_deliver_set_source. */
+    trp_counters_t counters[2];
+    uint64_t kept;
+    trp_slots_t slots;
+};
+
+/* The time from which a callback counts a delay. A round may be long, and its time old: reading the
+ * coarse clock tells, at a fraction of what the exact one costs. */
+static inline uint64_t trp_dispatcher_now(trp_dispatcher_t *d)
+{
+    if (TRP_UNLIKELY(trp_clock_coarse() > d->now)) {
+        d->now = trp_clock_now();
+    }
+    return d->now;
+}
+
+static inline troupe_ref_t trp_dispatcher_ref(const trp_dispatcher_t *d, uint64_t id)
+{
+    return (troupe_ref_t){TRP_UNLIKELY(id == 0) ? 0 : d->uid, id};
+}
+
+static inline bool trp_dispatcher_has_runnable(const trp_dispatcher_t *d)
+{
+    return d->run_first != NULL;
+}
+
+/* Lets up to `len_max` actors run in the middle of a long task, except those known to be slow. The
+ * task's first call passes *end_ns = 0, which starts a budget of `budget_ns`. Returns false once
+ * the task should stop yielding. */
+bool trp_dispatcher_yield(trp_dispatcher_t *d, uint32_t len_max, uint64_t budget_ns,
+                          uint64_t *end_ns);
+
+/* ---- tasks ----------------------------------------------------------------------------------- */
+
+#define TRP_TASK_SIZE_MAX 208u
+
+typedef void (*trp_task_fn)(trp_dispatcher_t *d, void *payload, size_t size);
+
+/* If the node stops before the task has run, `abandon` releases what the payload owns. */
+typedef struct trp_task {
+    trp_task_fn fn;
+    trp_task_fn abandon; /* On the thread that stops the node; NULL: the payload owns nothing. */
+    const void *payload; /* Copied. */
+    size_t size;         /* At most TRP_TASK_SIZE_MAX. */
+} trp_task_t;
+
+/* Runs fn on another dispatcher (or on this one, later), in order with this one's messages to it. */
+troupe_err_t trp_dispatcher_post(trp_dispatcher_t *d, uint32_t target_index, trp_task_fn fn,
+                                 const void *payload, size_t size);
+troupe_err_t trp_dispatcher_post_task(trp_dispatcher_t *d, uint32_t target_index,
+                                      const trp_task_t *task);
+/* Runs fn on this dispatcher soon, never at once: after the present activation, or in the next round. */
+troupe_err_t trp_dispatcher_defer(trp_dispatcher_t *d, trp_task_fn fn);
+/* Runs fn on a dispatcher's thread. Any thread. ENOMEM, ESTOPPED. */
+troupe_err_t trp_runtime_post(trp_runtime_t *runtime, uint32_t target_index, trp_task_fn fn,
+                              const void *payload, size_t size);
+troupe_err_t trp_runtime_post_task(trp_runtime_t *runtime, uint32_t target_index,
+                                   const trp_task_t *task);
+/* Whether another dispatcher has taken all messages and tasks that this one has sent to it. */
+bool trp_dispatcher_is_flushed(trp_dispatcher_t *d, uint32_t target_index);
+
+/* ---- alarms and descriptors ------------------------------------------------------------------ */
+
+/* Embedded in its owner. A zeroed alarm is not set. */
+typedef struct trp_alarm trp_alarm_t;
+struct trp_alarm {
+    trp_wheel_timer_t timer;
+    void (*fn)(trp_dispatcher_t *d, trp_alarm_t *alarm); /* Set by the owner. */
+};
+
+/* Sets an alarm for a monotonic time; one that is set already is moved. */
+void trp_alarm_set(trp_dispatcher_t *d, trp_alarm_t *alarm, uint64_t deadline_ns);
+void trp_alarm_cancel(trp_dispatcher_t *d, trp_alarm_t *alarm);
+
+/* A descriptor in the dispatcher's epoll set. */
+typedef struct trp_poll trp_poll_t;
+struct trp_poll {
+    void (*fn)(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);
+    int fd;
+};
+
+troupe_err_t trp_dispatcher_poll_add(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);
+troupe_err_t trp_dispatcher_poll_set(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t events);
+void trp_dispatcher_poll_remove(trp_dispatcher_t *d, trp_poll_t *poll);
+
+/* ---- parking --------------------------------------------------------------------------------- */
+
+/* The actors that wait for space in a channel, a link or another queue. */
+struct trp_parking {
+    troupe_actor_t *first; /* Linked through park_next. */
+    troupe_actor_t *last;
+    uint32_t len;
+};
+
+static inline void trp_parking_init(trp_parking_t *parking)
+{
+    *parking = (trp_parking_t){NULL, NULL, 0};
+}
+
+/* Parks the current actor when its callback returns. */
+static inline void trp_parking_enter(trp_dispatcher_t *d, trp_parking_t *parking)
+{
+    d->park_on = parking;
+    d->attention = true;
+}
+
+static inline bool trp_parking_is_entered(const trp_dispatcher_t *d)
+{
+    return d->park_on != NULL;
+}
+
+static inline void trp_parking_cancel(trp_dispatcher_t *d)
+{
+    d->park_on = NULL;
+}
+
+/* Resumes all actors that wait there. */
+void trp_parking_release(trp_dispatcher_t *d, trp_parking_t *parking);
+
+#endif

@@ -1,0 +1,150 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Hooks: how the core calls the modules above it. A module stores its hooks in the runtime before
+ * the dispatchers start.
+ *
+ * Thread rule: a hook runs on the dispatcher that it is given, unless it says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_HOOKS_H
+#define TROUPE_ACTOR_API_HOOKS_H
+
+#include <troupe/events.h>
+#include <troupe/stats.h>
+
+#include "actor/api/message.h"
+#include "base/view.h"
+
+typedef struct trp_dispatcher trp_dispatcher_t;
+typedef struct trp_parking trp_parking_t;
+
+/* Runs on each dispatcher's thread when the thread starts and stops. */
+typedef struct trp_runtime_hook {
+    void *context;
+    troupe_err_t (*attach)(void *context, trp_dispatcher_t *d);
+    void (*detach)(void *context, trp_dispatcher_t *d); /* Only after a successful attach. */
+} trp_runtime_hook_t;
+
+/* ---- links ----------------------------------------------------------------------------------- */
+
+/* A message on its way out. Borrowed for the call. */
+typedef struct trp_outgoing {
+    troupe_ref_t to;
+    troupe_ref_t sender; /* May be none, and may be of a third node (forwarded). */
+    const void *data;    /* Bytes of the body; NULL when `shared` holds it. */
+    size_t size;
+    trp_body_t *shared; /* A shared body: bytes, or an object that must be encoded. */
+    uint16_t type;      /* User's type, or trp_system_kind when `is_system`. */
+    bool is_system;
+    bool is_urgent; /* A system message that overtakes user mail (kill, suspend, resume). */
+} trp_outgoing_t;
+
+typedef struct trp_remote_verdict {
+    bool is_sent; /* False: dropped, for `reason`; the caller counts and reports it. */
+    troupe_drop_t reason;
+    trp_parking_t *parking; /* Not NULL: sent, but the sender is to be parked there. */
+} trp_remote_verdict_t;
+
+typedef struct trp_remote_port {
+    void *context;
+    /* Adds a message for another node to the dispatcher's batch. Must not block, and may use only
+     * the dispatcher's pool and counters. */
+    trp_remote_verdict_t (*send)(void *context, trp_dispatcher_t *d, const trp_outgoing_t *out);
+    /* Hands over the open batches after each round. Returns true if some need another round. */
+    bool (*flush)(void *context, trp_dispatcher_t *d);
+    /* Adds the messages that `send` accepted: handed over, dropped, or found in the queues. Any
+     * thread. ETIMEOUT, ENOMEM. */
+    troupe_err_t (*account)(void *context, uint64_t deadline_ns, troupe_flow_t *user,
+                            troupe_flow_t *system);
+    /* Whether a message would wait now, because the node is slow or not connected. May be NULL. */
+    bool (*is_waiting)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Whether the node understands a report of how many copies were made of its ask. */
+    bool (*counts_copies)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Whether the node is connected, and understands flow control notices. May be NULL. */
+    bool (*takes_notices)(void *context, trp_dispatcher_t *d, uint64_t node);
+    /* Reserves queue space for a thread's message until it reaches `send`. Waits until the deadline,
+     * except on a dispatcher. Pass *ret_place to `vacate`; if it is NULL, `send` will refuse the
+     * message. Any thread. EFULL. */
+    troupe_err_t (*reserve)(void *context, uint64_t uid, size_t size, uint64_t deadline_ns,
+                            void **ret_place);
+    void (*vacate)(void *place, size_t size); /* Any thread; must not block. */
+} trp_remote_port_t;
+
+/* ---- topics ---------------------------------------------------------------------------------- */
+
+typedef struct trp_topic_hooks {
+    void *context; /* NULL: the node has no topics. */
+    /* Takes over a TRP_MESSAGE_TOPIC message, and delivers it to this dispatcher's subscribers. The
+     * topic is the low half of its target. */
+    void (*expand)(void *context, trp_dispatcher_t *d, trp_message_t *message);
+    /* An actor has ended. May be NULL. */
+    void (*ended)(void *context, trp_dispatcher_t *d, uint64_t id);
+    /* True if other nodes must not pause this node's publishers of the topic. May be NULL. */
+    bool (*is_lossy)(void *context, trp_dispatcher_t *d, trp_view_t topic);
+} trp_topic_hooks_t;
+
+/* ---- gateways -------------------------------------------------------------------------------- */
+
+/* For actors with an attachment (trp_cell_attach). Called outside callbacks. */
+typedef struct trp_attach_port {
+    void *context; /* NULL: the node has no gateways. */
+    void (*ended)(trp_dispatcher_t *d, void *attachment);
+    /* The actor has had a turn, so it may have less mail. See trp_cell_set_awaited. */
+    void (*eased)(trp_dispatcher_t *d, void *attachment);
+} trp_attach_port_t;
+
+/* ---- entities -------------------------------------------------------------------------------- */
+
+typedef struct trp_entity_hooks {
+    void *context; /* NULL: the node has no entity module. */
+    /* Takes over a user message whose target has the slot TRP_SLOT_ENTITIES. May run inside any callback. */
+    void (*arrive)(trp_dispatcher_t *d, trp_message_t *message);
+
+    /* For actors with TRP_CELL_ENTITY. */
+
+    /* Called in each activation, before the mail. If it returns false, it has parked the actor. */
+    bool (*may_run)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    /* The actor's `stop` has run, and its mail is dropped next. */
+    void (*ended)(trp_dispatcher_t *d, troupe_actor_t *cell, troupe_err_t reason);
+
+    /* For actors with TRP_CELL_STATEFUL. */
+
+    /* A callback has failed. The actor is stopped, and its supervisor is not asked. */
+    void (*failed)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    /* A callback that called trp_activation_request_settle has returned. */
+    void (*settle)(trp_dispatcher_t *d, troupe_actor_t *cell);
+    /* Whether a message of that sender must wait for a commit. Asked once a dispatcher has such an actor. */
+    bool (*must_defer)(trp_dispatcher_t *d, uint64_t sender);
+    /* Keeps a copy of such a message. A system message is the failure of an ask. EOVERLOAD. */
+    troupe_err_t (*defer)(trp_dispatcher_t *d, const trp_outgoing_t *out);
+} trp_entity_hooks_t;
+
+/* ---- blocking callers ------------------------------------------------------------------------ */
+
+/* A caller is a thread that waits for one answer. It has the id of an ask on a dispatcher that does
+ * not exist. Whichever thread has the answer calls the hook, which must not block. */
+#define TRP_CALLER_DISPATCHER 255u
+
+typedef struct trp_caller_answer {
+    uint64_t id;         /* Of the caller. */
+    troupe_err_t error;  /* Not OK: there is no message. */
+    troupe_ref_t sender; /* Of the message. */
+    const void *data;    /* Its body; borrowed. */
+    size_t size;
+    uint16_t type;
+} trp_caller_answer_t;
+
+typedef struct trp_caller_port {
+    void *context; /* NULL: there are no callers. */
+    /* False: nobody waits under that id any more. */
+    bool (*answer)(void *context, const trp_caller_answer_t *answer);
+    /* A node has gone for good: whoever waits for an answer of it gets none. */
+    void (*node_down)(void *context, uint64_t uid, troupe_err_t reason);
+} trp_caller_port_t;
+
+static inline bool trp_id_is_caller(uint64_t id)
+{
+    return trp_id_dispatcher(id) == TRP_CALLER_DISPATCHER;
+}
+
+#endif

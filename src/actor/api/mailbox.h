@@ -1,0 +1,249 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Delivery to the actors of this dispatcher. A function that is given a message takes it over,
+ * unless it says otherwise.
+ *
+ * Thread rule: the actor's dispatcher. */
+
+#ifndef TROUPE_ACTOR_API_MAILBOX_H
+#define TROUPE_ACTOR_API_MAILBOX_H
+
+#include "actor/api/actor.h"
+#include "actor/api/balance.h"
+#include "base/copy.h"
+
+#define TRP_MAILBOX_LEN_MAX 1000000u                    /* Default mark, messages. */
+#define TRP_MAILBOX_SIZE_MAX ((size_t)64 * 1024 * 1024) /* Default mark, bytes of bodies. */
+
+/* The first member of a cell's `extra`. */
+typedef struct trp_mailbox_bounds {
+    uint32_t stash_len;
+    uint32_t len_max; /* Valid with TRP_CELL_BOUNDED, as is the next. */
+    size_t size_max;
+} trp_mailbox_bounds_t;
+
+/* Whether a message can be pushed without any further check. */
+static TRP_ALWAYS_INLINE bool trp_mailbox_is_plain(const troupe_actor_t *cell)
+{
+    uint32_t special = cell->flags & TRP_CELL_SPECIAL;
+    if (special == 0) {
+        return TRP_LIKELY(cell->mail_len < TRP_MAILBOX_LEN_MAX &&
+                          cell->mail_size < TRP_MAILBOX_SIZE_MAX);
+    }
+    const trp_mailbox_bounds_t *bounds = (const void *)cell->extra;
+    return TRP_LIKELY(special == TRP_CELL_BOUNDED) && TRP_LIKELY(bounds->stash_len == 0) &&
+           TRP_LIKELY(cell->mail_len < bounds->len_max) &&
+           TRP_LIKELY(cell->mail_size < bounds->size_max);
+}
+
+/* Whether one more message would cause a drop. The stash counts too. */
+bool trp_mailbox_is_full(const troupe_actor_t *cell);
+
+static TRP_ALWAYS_INLINE void trp_run_queue_push(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    cell->flags |= TRP_CELL_SCHEDULED;
+    cell->run_next = NULL;
+    if (d->run_first == NULL) {
+        d->run_first = cell;
+    } else {
+        d->run_last->run_next = cell;
+    }
+    d->run_last = cell;
+}
+
+/* Puts a cell that has something to do into the run queue, unless it is there or running. */
+static TRP_ALWAYS_INLINE void trp_schedule(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    if (TRP_UNLIKELY((cell->flags & (TRP_CELL_SCHEDULED | TRP_CELL_RUNNING)) == 0)) {
+        trp_run_queue_push(d, cell);
+    }
+}
+
+/* Appends without looking at bounds. */
+static TRP_ALWAYS_INLINE void trp_mailbox_push(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                               trp_message_t *message)
+{
+    const size_t size = message->size;
+    message->next = NULL;
+    if (TRP_UNLIKELY(cell->head == NULL)) {
+        cell->head = message;
+    } else {
+        cell->tail->next = message;
+    }
+    cell->tail = message;
+    cell->mail_len++;
+    cell->mail_size += size;
+    d->backlog += TRP_MESSAGE_WEIGHT + size;
+}
+
+/* Appending to a mailbox that isn't plain. */
+void trp_mailbox_append_special(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *message);
+/* The same for a publish. If `is_lossy`, the sender is never paused. Returns TROUPE_DROP_LEN, or
+ * the reason for which the caller must drop the message. */
+troupe_drop_t trp_mailbox_offer_publish(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                        trp_message_t *message, trp_view_t topic, bool is_lossy);
+
+static TRP_ALWAYS_INLINE void trp_mailbox_append(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                                 trp_message_t *message)
+{
+    if (TRP_UNLIKELY(!trp_mailbox_is_plain(cell))) {
+        trp_mailbox_append_special(d, cell, message);
+        return;
+    }
+    trp_mailbox_push(d, cell, message);
+    trp_schedule(d, cell);
+}
+
+static TRP_ALWAYS_INLINE trp_message_t *trp_mailbox_pop(trp_dispatcher_t *d, troupe_actor_t *cell)
+{
+    trp_message_t *message = cell->head;
+    if (TRP_LIKELY(message != NULL)) {
+        cell->head = message->next;
+        cell->mail_len--;
+        cell->mail_size -= message->size;
+        d->backlog -= trp_message_weight(message);
+        trp_prefetch_some(message->next);
+    }
+    return message;
+}
+
+/* Gives a message from the middle to the caller. `before` is its predecessor, or NULL. */
+void trp_mailbox_take_out(trp_dispatcher_t *d, troupe_actor_t *cell, trp_message_t *before,
+                          trp_message_t *message);
+/* Adds one to the drops that the actor's inbox reports. */
+void trp_mailbox_note_drop(troupe_actor_t *cell);
+
+/* ---- delivering by id ------------------------------------------------------------------------ */
+
+/* Everything that is not a plain message to a living actor. Takes the message over. */
+void trp_deliver_other(trp_dispatcher_t *d, trp_message_t *message);
+
+static TRP_ALWAYS_INLINE void trp_deliver(trp_dispatcher_t *d, trp_message_t *message)
+{
+    troupe_actor_t *cell = trp_cell_find(d, message->target);
+    if (TRP_UNLIKELY(cell == NULL ||
+                     (message->flags & (TRP_MESSAGE_SYSTEM | TRP_MESSAGE_TOPIC)) != 0)) {
+        trp_deliver_other(d, message);
+        return;
+    }
+    trp_mailbox_append(d, cell, message);
+}
+
+typedef struct trp_incoming {
+    uint64_t target; /* Id of an actor or ask of this dispatcher. */
+    troupe_ref_t sender;
+    const void *data; /* Bytes, copied; or NULL: `shared`, of which a reference is taken. */
+    size_t size;
+    trp_body_t *shared;
+    uint16_t type;
+    bool is_frame; /* From a gateway's client. */
+    trp_origin_t origin;
+} trp_incoming_t;
+
+/* Makes the message, and counts nothing. NULL at the memory limit. */
+trp_message_t *trp_incoming_cell(trp_dispatcher_t *d, const trp_incoming_t *in, bool is_system);
+/* Makes, counts and delivers a message, or drops it. */
+void trp_deliver_user(trp_dispatcher_t *d, const trp_incoming_t *in);
+/* A system message of another node: watch, unwatch, terminated, poison, kill, ask failures. Unknown
+ * kinds and bodies that don't fit are counted as protocol violations. */
+void trp_deliver_system(trp_dispatcher_t *d, const trp_incoming_t *in, trp_system_kind_t kind);
+
+/* Mail that arrives before its actor is charged to this node from now on; 0: to its sender's. */
+static inline void trp_deliver_set_source(trp_dispatcher_t *d, uint64_t node)
+{
+    d->source_node = node;
+}
+
+/* ---- receiving ------------------------------------------------------------------------------- */
+
+static inline troupe_ref_t trp_message_sender(const trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_FOREIGN) != 0)) {
+        return (troupe_ref_t){trp_message_extension(message)[0], message->sender};
+    }
+    return trp_dispatcher_ref(d, message->sender);
+}
+
+/* A message as its receiver sees it. */
+static TRP_ALWAYS_INLINE void trp_message_show(const trp_dispatcher_t *d, trp_message_t *message,
+                                               troupe_message_t *ret_view)
+{
+    const troupe_ref_t sender = trp_message_sender(d, message);
+    const void *payload = trp_message_payload(message);
+    trp_store_pair(&ret_view->sender, sender.node, sender.id);
+    ret_view->body = payload;
+    ret_view->size = message->size;
+    ret_view->type.id = message->type;
+    ret_view->is_frame = (message->flags & TRP_MESSAGE_FRAME) != 0;
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
+        const trp_body_t *body = *(trp_body_t *const *)payload;
+        ret_view->body = body->is_object ? body->object : trp_body_bytes(body);
+        ret_view->size = body->size;
+    }
+}
+
+static inline troupe_message_t trp_message_view(const trp_dispatcher_t *d, trp_message_t *message)
+{
+    troupe_message_t view;
+    trp_message_show(d, message, &view);
+    return view;
+}
+
+/* Gives the message that is being handled to the caller. The message is in flight again. */
+static inline trp_message_t *trp_message_detach(trp_dispatcher_t *d)
+{
+    d->fate = TRP_FATE_KEPT;
+    trp_balance_requeue(d);
+    return d->message;
+}
+
+/* ---- inline delivery ------------------------------------------------------------------------- */
+
+/* If nothing waits in the mailbox, an actor handles a client's frames in the read buffer:
+ *
+ *     if (trp_spot_is_free(cell)) {
+ *         trp_spot_begin(d, cell, &spot);
+ *         while (there is a frame && trp_spot_take(d, cell, &spot, body)) {}
+ *         trp_spot_end(d, cell);        the cell may be gone
+ *     } */
+typedef struct trp_spot {
+    trp_message_t header;
+    troupe_message_t view;
+    uint32_t left; /* Messages to be taken before a look at the clock, */
+    uint32_t rest; /* and after it. */
+} trp_spot_t;
+
+static inline bool trp_spot_is_free(const troupe_actor_t *cell)
+{
+    const uint32_t not_now = TRP_CELL_SCHEDULED | TRP_CELL_RUNNING | TRP_CELL_NEWBORN |
+                             TRP_CELL_PENDING | TRP_CELL_BLOCKED | TRP_CELL_SLOW;
+    return (cell->flags & not_now) == 0 && cell->head == NULL && cell->urgent == NULL;
+}
+
+/* Outside callbacks and tasks. */
+void trp_spot_begin(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *ret_spot);
+void trp_spot_end(trp_dispatcher_t *d, troupe_actor_t *cell);
+/* The slow path of trp_spot_take. */
+bool trp_spot_settle(trp_dispatcher_t *d, troupe_actor_t *cell, trp_spot_t *spot, troupe_err_t err);
+
+/* Counts the frame as received and taken. Returns false if the next frame must wait. */
+static TRP_ALWAYS_INLINE bool trp_spot_take(trp_dispatcher_t *d, troupe_actor_t *cell,
+                                            trp_spot_t *spot, trp_view_t body)
+{
+    spot->header.size = (uint32_t)body.size;
+    spot->view.body = body.data;
+    spot->view.size = body.size;
+    trp_balance_enter(d, TRP_USER, TRP_RECEIVED);
+    trp_balance_take(d, TRP_USER);
+    d->message = &spot->header;
+    troupe_err_t err = cell->receive(cell, cell->state, &spot->view);
+    d->message = NULL;
+    if (TRP_UNLIKELY(--spot->left == 0 || ((unsigned)err | (unsigned)d->fate) != 0 ||
+                     d->attention || cell->head != NULL)) {
+        return trp_spot_settle(d, cell, spot, err);
+    }
+    return true;
+}
+
+#endif

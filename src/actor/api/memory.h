@@ -1,0 +1,179 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Message memory: pools of blocks, and shared bodies. Each thread has a pool in front of the node's
+ * depot, which enforces the memory limit.
+ *
+ * Thread rule: a pool belongs to its thread. Any thread may use the depot and the bodies. */
+
+#ifndef TROUPE_ACTOR_API_MEMORY_H
+#define TROUPE_ACTOR_API_MEMORY_H
+
+#include <stdatomic.h>
+
+#include <troupe/actor.h>
+#include <troupe/type.h>
+
+#include "base/attr.h"
+
+/* ---- the depot ------------------------------------------------------------------------------- */
+
+typedef struct trp_depot trp_depot_t;
+
+/* Charges or discharges memory that is not from the pools (large bodies). False at the ceiling. */
+bool trp_depot_charge(trp_depot_t *depot, size_t size, bool is_system);
+void trp_depot_discharge(trp_depot_t *depot, size_t size);
+size_t trp_depot_used(const trp_depot_t *depot);
+/* The used bytes that wait for the clients of gateways. `more` wraps around to subtract. */
+size_t trp_depot_output(const trp_depot_t *depot);
+void trp_depot_count_output(trp_depot_t *depot, size_t more);
+
+/* ---- pools ----------------------------------------------------------------------------------- */
+
+#define TRP_POOL_CLASSES 11u       /* 64 B, 128 B, ... 64 KiB. */
+#define TRP_POOL_BLOCK_MIN_BITS 6u /* Class 0 is one cache line. */
+#define TRP_POOL_BLOCK_MAX (1u << (TRP_POOL_BLOCK_MIN_BITS + TRP_POOL_CLASSES - 1))
+#define TRP_POOL_PREFETCH 16u /* Blocks ahead that taking warms: they lie in the freer's cache. */
+
+typedef struct trp_magazine trp_magazine_t;
+
+typedef struct trp_shelf {
+    trp_magazine_t *full;
+    trp_magazine_t *empty; /* Those that the thread has emptied, to be filled by it again. */
+    uint32_t room;         /* For more magazines. */
+    uint32_t drawn; /* From the depot, at most `room`: so many may stay when they are full again. */
+} trp_shelf_t;
+
+/* A pool's position in its loaded magazine. Keeping it here saves two loads for each message. */
+typedef struct trp_hand {
+    void **top; /* Behind the last block. */
+    void **begin;
+    void **end;
+    trp_magazine_t *magazine;
+} trp_hand_t;
+
+typedef struct trp_pool {
+    trp_depot_t *depot;
+    trp_hand_t loaded[TRP_POOL_CLASSES];
+    trp_magazine_t *spare[TRP_POOL_CLASSES];
+    trp_shelf_t shelves[TRP_POOL_CLASSES];
+} trp_pool_t;
+
+troupe_err_t trp_pool_open(trp_pool_t *pool, trp_depot_t *depot);
+/* Gives everything back to the depot. */
+void trp_pool_close(trp_pool_t *pool);
+void *trp_pool_take_slow(trp_pool_t *pool, uint32_t class_index, bool is_system);
+void trp_pool_put_slow(trp_pool_t *pool, uint32_t class_index, void *block);
+
+/* The smallest class whose blocks hold `size` bytes (at most TRP_POOL_BLOCK_MAX). */
+static inline uint32_t trp_pool_class(size_t size)
+{
+    if (size <= (1u << TRP_POOL_BLOCK_MIN_BITS)) {
+        return 0;
+    }
+    return 64u - (uint32_t)__builtin_clzll((unsigned long long)size - 1) - TRP_POOL_BLOCK_MIN_BITS;
+}
+
+static inline size_t trp_pool_block_size(uint32_t class_index)
+{
+    return (size_t)1 << (TRP_POOL_BLOCK_MIN_BITS + class_index);
+}
+
+/* Whether a block of the class is at hand. */
+static inline bool trp_pool_has(const trp_pool_t *pool, uint32_t class_index)
+{
+    return pool->loaded[class_index].top != pool->loaded[class_index].begin;
+}
+
+/* Takes that block. */
+static inline void *trp_pool_pop(trp_pool_t *pool, uint32_t class_index)
+{
+    trp_hand_t *hand = &pool->loaded[class_index];
+    void **top = --hand->top;
+    if (TRP_LIKELY(top >= hand->begin + TRP_POOL_PREFETCH)) {
+        trp_prefetch_write(*(top - TRP_POOL_PREFETCH));
+    }
+    return *top;
+}
+
+/* A block of the class, not zeroed. NULL at the ceiling or without memory. */
+static inline void *trp_pool_take(trp_pool_t *pool, uint32_t class_index, bool is_system)
+{
+    return TRP_LIKELY(trp_pool_has(pool, class_index))
+               ? trp_pool_pop(pool, class_index)
+               : trp_pool_take_slow(pool, class_index, is_system);
+}
+
+static inline void trp_pool_put(trp_pool_t *pool, uint32_t class_index, void *block)
+{
+    trp_hand_t *hand = &pool->loaded[class_index];
+    if (TRP_UNLIKELY(hand->top == hand->end)) {
+        trp_pool_put_slow(pool, class_index, block);
+        return;
+    }
+    *hand->top++ = block;
+}
+
+/* ---- shared bodies --------------------------------------------------------------------------- */
+
+/* A body is written once, and then shared by any number of messages and links. */
+typedef struct troupe_body trp_body_t;
+struct troupe_body {
+    _Atomic uint32_t refs;
+    uint16_t type;
+    bool is_object;     /* `object` holds the value and `free_object` ends it. */
+    trp_depot_t *depot; /* Whose ceiling it is charged to. */
+    size_t size;        /* Bytes of `data`; 0 for objects. */
+    size_t charge;      /* Bytes charged. */
+    union {
+        troupe_free_fn free_object;
+        _Atomic uint32_t clients; /* Of bytes: outputs of gateways that refer to them. */
+    };
+    union {
+        void *object;
+        size_t headers_size; /* Of bytes: a publish's headers, which follow them in `data`. */
+    };
+    void (*release)(void *context); /* Not NULL: `external` is foreign memory, ended by this. */
+    union {
+        void *release_context;
+        size_t weight; /* Of an object: its own bytes, charged besides. */
+    };
+    /* An object's encoding, or the object that bytes stand for, once it was needed: a reference. Whoever makes
+     * them sees to the locking (net/link/wire/object_codec.h). */
+    trp_body_t *twin;
+    const uint8_t *external; /* Bytes that lie elsewhere (a link's frame); NULL: in `data`. */
+    uint8_t data[];
+};
+
+static inline const uint8_t *trp_body_bytes(const trp_body_t *body)
+{
+    return body->external != NULL ? body->external : body->data;
+}
+
+/* The bytes that a body counts for in a mailbox. An object's `size` is 0. */
+static inline uint32_t trp_body_weight(const trp_body_t *body)
+{
+    return (uint32_t)(body->is_object ? body->weight : body->size);
+}
+
+static inline trp_body_t *trp_body_ref(trp_body_t *body)
+{
+    /* Relaxed: a new reference is made from one that is held. */
+    atomic_fetch_add_explicit(&body->refs, 1, memory_order_relaxed);
+    return body;
+}
+
+/* A new body with one reference and room for `size` bytes, all else zero. NULL at the ceiling or
+ * without memory. Any thread. */
+trp_body_t *trp_body_new(trp_depot_t *depot, size_t size, bool is_system);
+/* Attaches an object to an empty body, and charges its weight. The caller owns the object until it
+ * sets `free_object`. Returns false at the memory limit, and then changes nothing. */
+bool trp_body_set_object(trp_body_t *body, void *object, size_t weight);
+/* A client starts or stops waiting for the bytes. They count once in trp_depot_output, however
+ * many clients wait. Entering returns true for the first client. */
+bool trp_body_enter_output(trp_body_t *body);
+void trp_body_leave_output(trp_body_t *body);
+/* Drops one reference; the last one ends the body. Any thread. */
+void trp_body_unref(trp_body_t *body);
+
+#endif

@@ -1,0 +1,173 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The message cell: what mailboxes, channels and pools hold.
+ *
+ *   0        8        16       24     28   30    31    32              32 + 8 * words
+ *   | next   | target | sender | size |type|flags|shape| extension ... | body (inline or pointer)
+ *
+ * A cell with a body of up to 32 bytes and no extension is one cache line, so that a message that
+ * crosses threads moves one line. Thread rule: whoever holds the cell owns it. */
+
+#ifndef TROUPE_ACTOR_API_MESSAGE_H
+#define TROUPE_ACTOR_API_MESSAGE_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <troupe/ref.h>
+
+#include "actor/api/memory.h"
+
+/* Flags of a message. */
+enum {
+    TRP_MESSAGE_SYSTEM = 1 << 0,  /* `type` is a trp_system_kind, not a user's type. */
+    TRP_MESSAGE_FOREIGN = 1 << 1, /* The sender is on another node: its uid is extension word 0. */
+    TRP_MESSAGE_SHARED = 1 << 2,  /* The body is a pointer to a trp_body. */
+    TRP_MESSAGE_TOPIC = 1 << 3,   /* For a dispatcher: to be expanded to a topic's subscribers. */
+    TRP_MESSAGE_TIMER = 1 << 4,   /* Fired by a timer; extension words 0 and 1 are key and turn. */
+    TRP_MESSAGE_FRAME = 1 << 5,   /* A gateway's, from the client of the session: never sent on. */
+    TRP_MESSAGE_FAILED = 1 << 6,  /* Answer to an ask that failed: `size` is a troupe_err_t. */
+    TRP_MESSAGE_PUBLISHED = 1 << 7, /* The last extension word is the topic it was published to. */
+};
+
+typedef struct trp_message {
+    struct trp_message *next;
+    uint64_t target; /* Id part of the receiver's reference. */
+    uint64_t sender; /* Id part of the sender's; 0 is nobody. */
+    uint32_t size;   /* Bytes of the body; of an object what it weighs. */
+    uint16_t type;
+    uint8_t flags;
+    uint8_t shape; /* Low nibble: pool class; high nibble: extension words. */
+} trp_message_t;
+
+_Static_assert(sizeof(trp_message_t) == 32, "the header of a message cell is half a cache line");
+
+static inline uint32_t trp_message_words(const trp_message_t *message)
+{
+    return (uint32_t)message->shape >> 4;
+}
+
+/* What a message weighs in a dispatcher's backlog: a small one as much as 4 KiB of a large one's body. */
+#define TRP_MESSAGE_WEIGHT 4096u
+
+static inline size_t trp_message_weight(const trp_message_t *message)
+{
+    return TRP_MESSAGE_WEIGHT + (size_t)message->size;
+}
+
+static inline uint64_t *trp_message_extension(trp_message_t *message)
+{
+    return (uint64_t *)(void *)(message + 1);
+}
+
+/* Where the inline body, or the pointer to the shared one, lies. */
+static inline void *trp_message_payload(trp_message_t *message)
+{
+    return trp_message_extension(message) + trp_message_words(message);
+}
+
+/* ---- ids: dispatcher 8 | slot 24 | generation 32 --------------------------------------------- */
+
+#define TRP_SLOT_BITS 24
+#define TRP_SLOT_ASK (1u << 23) /* Slots with this bit are asks that wait for their reply. */
+#define TRP_SLOT_DISPATCHER 0u  /* Slot 0 is the dispatcher itself. */
+#define TRP_SLOT_ENTITIES (TRP_SLOT_ASK - 1) /* No actor has it: mail for entities goes there. */
+
+static inline uint64_t trp_id_make(uint32_t dispatcher, uint32_t slot, uint32_t generation)
+{
+    return (uint64_t)dispatcher << 56 | (uint64_t)slot << 32 | generation;
+}
+
+static inline uint32_t trp_id_dispatcher(uint64_t id)
+{
+    return (uint32_t)(id >> 56);
+}
+
+static inline uint32_t trp_id_slot(uint64_t id)
+{
+    return (uint32_t)(id >> 32) & ((1u << TRP_SLOT_BITS) - 1);
+}
+
+static inline uint32_t trp_id_generation(uint64_t id)
+{
+    return (uint32_t)id;
+}
+
+#define TRP_ASK_COPY (UINT64_C(1) << 53) /* Bits of an id: the question is one of several copies, */
+#define TRP_ASK_AGAIN (UINT64_C(1) << 54) /* and was copied once more on its way. */
+#define TRP_ASK_MARKS (TRP_ASK_COPY | TRP_ASK_AGAIN)
+
+static inline bool trp_id_is_ask(uint64_t id)
+{
+    return (trp_id_slot(id) & TRP_SLOT_ASK) != 0;
+}
+
+/* ---- allocation ------------------------------------------------------------------------------ */
+
+/* Bodies up to this size lie in their cell; larger ones in a shared body. */
+#define TRP_INLINE_SIZE_MAX (TRP_POOL_BLOCK_MAX - sizeof(trp_message_t) - 2 * sizeof(uint64_t))
+
+/* Allocates a message with `words` of extension and `size` bytes of body, which together must fit
+ * TRP_POOL_BLOCK_MAX. NULL at the memory limit. */
+static inline trp_message_t *trp_message_take(trp_pool_t *pool, uint32_t words, size_t size,
+                                              bool is_system)
+{
+    uint32_t class_index = trp_pool_class(sizeof(trp_message_t) + words * sizeof(uint64_t) + size);
+    trp_message_t *message = trp_pool_take(pool, class_index, is_system);
+    if (TRP_LIKELY(message != NULL)) {
+        message->size = (uint32_t)size;
+        message->flags = is_system ? TRP_MESSAGE_SYSTEM : 0;
+        message->shape = (uint8_t)(class_index | words << 4);
+    }
+    return message;
+}
+
+void trp_message_drop_body(trp_message_t *message);
+
+static inline void trp_message_free(trp_pool_t *pool, trp_message_t *message)
+{
+    if (TRP_UNLIKELY((message->flags & TRP_MESSAGE_SHARED) != 0)) {
+        trp_message_drop_body(message);
+    }
+    /* A branch is predicted, where an index would be waited for. */
+    if (TRP_LIKELY(message->shape == 0)) {
+        trp_pool_put(pool, 0, message);
+    } else {
+        trp_pool_put(pool, message->shape & 15u, message);
+    }
+}
+
+/* ---- system messages ------------------------------------------------------------------------- */
+
+/* The `type` of a message with TRP_MESSAGE_SYSTEM. */
+typedef enum trp_system_kind {
+    /* To a dispatcher (slot 0): run a function. Tasks are no messages: they aren't counted. */
+    TRP_SYSTEM_TASK = 1,
+    /* Acted on as they are delivered. */
+    TRP_SYSTEM_WATCH, /* The sender wants to be told of the target's end. */
+    TRP_SYSTEM_UNWATCH,
+    TRP_SYSTEM_GAUGE,       /* Others want to know how full the target's mailbox is. */
+    TRP_SYSTEM_CHILD_ENDED, /* Body: trp_child_ended_t. Then queued as a signal. */
+    /* Overtake the mailbox. */
+    TRP_SYSTEM_KILL,
+    TRP_SYSTEM_SUSPEND,   /* Body: token. Answered with SUSPENDED. */
+    TRP_SYSTEM_SUSPENDED, /* Body: trp_suspended_t. */
+    TRP_SYSTEM_RESUME,
+    TRP_SYSTEM_RESTART,      /* Body: uint64_t delay in ns. */
+    TRP_SYSTEM_CHILD_FAILED, /* Body: trp_child_failed_t. */
+    /* Keep their place. */
+    TRP_SYSTEM_POISON,
+    TRP_SYSTEM_TERMINATED,   /* Body: trp_terminated_t. */
+    TRP_SYSTEM_ASK_FAILED,   /* To an ask. Body: uint64_t troupe_err_t. */
+    TRP_SYSTEM_OFFLOADED,    /* Body: trp_job_t pointer. */
+    TRP_SYSTEM_SELECT,       /* Body: a selection's rest of the path and its message. */
+    TRP_SYSTEM_CLIENT_ENDED, /* A session's client sends nothing more. */
+    TRP_SYSTEM_DRAINED,      /* A session reads nothing more. */
+    /* Only between nodes, to a sender that may be no actor. Body: trp_notice_t and a text. */
+    TRP_SYSTEM_NOTICE,
+    TRP_SYSTEM_KIND_LEN,
+} trp_system_kind_t;
+
+#endif

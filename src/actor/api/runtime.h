@@ -1,0 +1,145 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* The runtime: the dispatchers of one node, and what they share. Nothing here is process-wide.
+ *
+ * Thread rule: any thread, unless a function says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_RUNTIME_H
+#define TROUPE_ACTOR_API_RUNTIME_H
+
+#include "actor/api/hooks.h"
+#include "actor/api/types.h"
+#include "base/log.h"
+#include "base/thread.h"
+
+#define TRP_DISPATCHERS_MAX 128u
+#define TRP_GROUPS_MAX 16u
+#define TRP_GROUP_NAME_SIZE_MAX 31u
+
+typedef struct trp_group {
+    char name[TRP_GROUP_NAME_SIZE_MAX + 1];
+    uint32_t first; /* Index of its first dispatcher. */
+    uint32_t len;
+} trp_group_t;
+
+typedef struct trp_group_options {
+    const char *name;
+    uint32_t len;
+} trp_group_options_t;
+
+typedef struct trp_runtime_options {
+    uint64_t uid;                      /* Not 0. */
+    uint32_t dispatchers;              /* Of the default group; 0: one for each processor. */
+    const trp_group_options_t *groups; /* Further groups. */
+    size_t groups_len;
+    size_t ceiling;             /* Bytes of message memory; 0: 1 GiB. */
+    uint32_t throughput;        /* Messages an activation handles; 0: 64. */
+    uint64_t slice_ns;          /* Time an activation may take; 0: 1 ms. */
+    uint64_t slow_receive_ns;   /* The watchdog's bound; 0: 200 ms. */
+    uint32_t stall_ms;          /* A receiver without progress holds its senders; 0: 10 s. */
+    uint32_t offload_threads;   /* 0: 4. */
+    uint32_t offload_queue_max; /* 0: 4,096 jobs. */
+    bool pin_threads;           /* Dispatcher i stays on the i-th processor that is allowed. */
+    trp_log_t *log;             /* Borrowed; NULL: none. */
+} trp_runtime_options_t;
+
+/* Embedded in memory that any actor may use, and that is therefore freed with the node. */
+typedef struct trp_node_cleanup {
+    struct trp_node_cleanup *next;
+    void (*destroy)(struct trp_node_cleanup *cleanup);
+} trp_node_cleanup_t;
+
+/* After the start, only the atomic fields and `types` change. */
+typedef struct trp_runtime {
+    uint64_t uid;
+    troupe_node_t *node; /* Set by the node that owns the runtime. */
+    trp_log_t *log;
+    trp_depot_t *depot;
+    uint32_t len; /* Dispatchers. The last is the system's. */
+    uint32_t groups_len;
+    trp_group_t groups[TRP_GROUPS_MAX]; /* The first is the default group. */
+    trp_dispatcher_t *dispatchers[TRP_DISPATCHERS_MAX];
+    trp_runtime_options_t options; /* With the defaults filled in. */
+    uint64_t guardian_user;        /* The ids of /user and /system. */
+    uint64_t guardian_system;
+    _Atomic bool is_running;
+    _Atomic uint32_t fork_depth; /* Of the process that started it; before that UINT32_MAX. */
+    sigset_t program_signals;    /* These stay blocked in offloaded jobs. */
+    trp_node_cleanup_t *_Atomic cleanups; /* The newest first. */
+    trp_remote_port_t remote;             /* All NULL: there are no other nodes. */
+    trp_topic_hooks_t topics;
+    trp_attach_port_t attach;
+    trp_entity_hooks_t entities;
+    trp_caller_port_t callers;
+    trp_types_t types;
+} trp_runtime_t;
+
+/* The node begins with its runtime (see src/node). */
+struct troupe_node {
+    trp_runtime_t *runtime;
+};
+
+static inline trp_runtime_t *trp_node_runtime(const troupe_node_t *node)
+{
+    return node->runtime;
+}
+
+/* True in a forked child, which has none of the node's threads and may find its locks held. */
+static inline bool trp_runtime_is_inherited(const trp_runtime_t *runtime)
+{
+    return TRP_UNLIKELY(atomic_load_explicit(&runtime->fork_depth, memory_order_relaxed) <
+                        trp_fork_depth);
+}
+
+/* Public functions refuse an inherited node as they refuse NULL. */
+static inline bool trp_node_is_usable(const troupe_node_t *node)
+{
+    return node != NULL && !trp_runtime_is_inherited(node->runtime);
+}
+
+static inline uint32_t trp_runtime_system_index(const trp_runtime_t *runtime)
+{
+    return runtime->len - 1;
+}
+
+const trp_group_t *trp_runtime_group_of(const trp_runtime_t *runtime, uint32_t index);
+/* The number of processors that the calling thread may use; at least 1. */
+uint32_t trp_cpu_set_len(void);
+
+/* ---- starting and stopping ------------------------------------------------------------------- */
+
+/* Reserves everything and starts nothing. */
+troupe_err_t trp_runtime_create(const trp_runtime_options_t *options, trp_runtime_t **ret_runtime);
+/* Before the start. */
+troupe_err_t trp_runtime_add_hook(trp_runtime_t *runtime, const trp_runtime_hook_t *hook);
+void trp_runtime_add_cleanup(trp_runtime_t *runtime, trp_node_cleanup_t *cleanup);
+/* Starts the dispatchers and the guardians. */
+troupe_err_t trp_runtime_start(trp_runtime_t *runtime);
+/* Stops the tree below /user, then that below /system; ETIMEOUT when the deadline passed first (the
+ * rest is then ended hard by trp_runtime_stop). Any thread but a dispatcher's. */
+troupe_err_t trp_runtime_stop_users(trp_runtime_t *runtime, uint64_t deadline_ns);
+troupe_err_t trp_runtime_stop_system(trp_runtime_t *runtime, uint64_t deadline_ns);
+/* Begins to stop the tree below /user, and doesn't wait. On a dispatcher. */
+void trp_runtime_end_users(trp_dispatcher_t *d);
+/* Ends the dispatchers. A receive that does not return holds it up. */
+void trp_runtime_stop(trp_runtime_t *runtime);
+void trp_runtime_destroy(trp_runtime_t **runtime);
+
+/* ---- other nodes ----------------------------------------------------------------------------- */
+
+/* A node has gone for good: its actors' watchers are told, asks to it fail. Any thread. */
+void trp_runtime_node_down(trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
+/* Its two parts, for a thread that must keep them in order with its own messages: one for the
+ * blocking callers, and a task for each dispatcher. */
+void trp_runtime_tell_callers(const trp_runtime_t *runtime, uint64_t uid, troupe_err_t reason);
+typedef struct trp_node_down {
+    uint64_t uid;
+    troupe_err_t reason;
+} trp_node_down_t;
+
+void trp_node_down_task(trp_dispatcher_t *d, void *payload, size_t size);
+/* Repeats this dispatcher's watches of a node's actors, after the link has lost messages. */
+void trp_watch_again(trp_dispatcher_t *d, uint64_t node);
+
+#endif

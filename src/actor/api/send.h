@@ -1,0 +1,109 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Sending and asking from a dispatcher, to actors of any dispatcher or node.
+ *
+ * Thread rule: the sender's dispatcher. */
+
+#ifndef TROUPE_ACTOR_API_SEND_H
+#define TROUPE_ACTOR_API_SEND_H
+
+#include <troupe/ask.h>
+
+#include "actor/api/mailbox.h"
+#include "base/copy.h"
+
+/* A message to be made and sent. */
+typedef struct trp_letter_spec {
+    troupe_ref_t to;
+    uint64_t sender; /* Id; 0: nobody. */
+    troupe_type_t type;
+    const void *body;
+    size_t size;
+} trp_letter_spec_t;
+
+/* Makes the message and sends it to this or another node. Errors as troupe_tell. */
+troupe_err_t trp_send(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
+/* Counts a message that does not fit its type and says why. */
+troupe_err_t trp_send_misfit(trp_dispatcher_t *d, const trp_letter_spec_t *spec);
+/* Sends one more reference of a shared body, of which the caller keeps its own. */
+troupe_err_t trp_send_shared(trp_dispatcher_t *d, troupe_ref_t to, uint64_t sender,
+                             trp_body_t *body);
+/* Takes over a message and forwards it, with its sender. A client's frame becomes a plain message,
+ * so that another session does not mistake it for its own client's. */
+void trp_send_on(trp_dispatcher_t *d, trp_message_t *message, troupe_ref_t to);
+/* Sends a system message. Without memory it uses the dispatcher's reserve, or counts a drop. */
+void trp_system_send(trp_dispatcher_t *d, troupe_ref_t to, trp_system_kind_t kind, uint64_t sender,
+                     const void *body, size_t size);
+void trp_route_far(trp_dispatcher_t *d, uint32_t index, trp_message_t *message);
+
+/* Takes over a counted message whose target is on this node. */
+static TRP_ALWAYS_INLINE void trp_route(trp_dispatcher_t *d, trp_message_t *message)
+{
+    if (trp_id_dispatcher(message->target) == d->index) {
+        trp_deliver(d, message);
+    } else {
+        trp_route_far(d, trp_id_dispatcher(message->target), message);
+    }
+}
+
+/* ---- short messages -------------------------------------------------------------------------- */
+
+/* Most messages fit one cache line. Making one calls no function, and so saves no register. */
+_Static_assert(sizeof(trp_message_t) + TRP_COPY_SHORT_MAX == 1u << TRP_POOL_BLOCK_MIN_BITS,
+               "a short body fills a cell of the smallest class");
+
+/* Whether the body is short and fits its type, and the pool has a block. The only address below a
+ * short size is NULL. */
+static TRP_ALWAYS_INLINE bool trp_short_fits(const trp_dispatcher_t *d, troupe_type_t type,
+                                             const void *body, size_t size)
+{
+    return TRP_LIKELY(size <= TRP_COPY_SHORT_MAX) &&
+           TRP_LIKELY(trp_types_fits(d->types, type, size)) &&
+           TRP_LIKELY((uintptr_t)body >= size) && TRP_LIKELY(trp_pool_has(&d->pool, 0));
+}
+
+/* Call only after trp_short_fits. Counts nothing. */
+static TRP_ALWAYS_INLINE trp_message_t *trp_short_make(trp_dispatcher_t *d, uint64_t target,
+                                                       uint64_t sender, troupe_type_t type,
+                                                       const void *body, size_t size)
+{
+    trp_message_t *message = trp_pool_pop(&d->pool, 0);
+    trp_copy_short(message + 1, body, size);
+    message->target = target;
+    message->sender = sender;
+    message->size = (uint32_t)size;
+    message->type = type.id;
+    message->flags = 0;
+    message->shape = 0;
+    return message;
+}
+
+/* ---- asks ------------------------------------------------------------------------------------ */
+
+/* Releases an ask's context if its actor stops or restarts before the reply. */
+typedef void (*trp_ask_abandon_fn)(trp_dispatcher_t *d, void *context);
+
+/* troupe_ask, also outside the actor's callbacks; the ask becomes the question's sender. */
+troupe_err_t trp_ask(troupe_actor_t *cell, trp_letter_spec_t *question, uint32_t timeout_ms,
+                     troupe_reply_fn on_reply, void *context);
+/* Opens an ask whose question the caller sends itself. A message to `ret_id` answers it. The ask
+ * fails when `node` goes down, unless that is 0. EFULL, ENOMEM, ESTOPPED. */
+troupe_err_t trp_ask_open(troupe_actor_t *cell, uint64_t node, uint32_t timeout_ms,
+                          troupe_reply_fn on_reply, void *context, uint64_t *ret_id);
+/* Sets the function for the actor's newest ask, and returns that ask's id. */
+uint64_t trp_ask_on_abandon(troupe_actor_t *cell, trp_ask_abandon_fn on_abandon);
+/* Makes an open ask a request to `copies` subscribers, which fails once all have refused it. */
+void trp_ask_set_request(trp_dispatcher_t *d, uint64_t id, uint32_t copies, bool takes_many);
+/* Fails the ask `asker`, which may be on any node. */
+void trp_ask_reply_fail(trp_dispatcher_t *d, troupe_ref_t asker, troupe_err_t error);
+/* Whether an ask with that abandon function waits for the node. */
+bool trp_asks_wait_for(trp_dispatcher_t *d, uint64_t node, trp_ask_abandon_fn on_abandon);
+
+/* If the ask has ended, these do nothing, or return NULL. Cancelling calls no function. */
+void trp_ask_cancel(trp_dispatcher_t *d, uint64_t id);
+void trp_ask_set_node(trp_dispatcher_t *d, uint64_t id, uint64_t node);
+void *trp_ask_context(trp_dispatcher_t *d, uint64_t id);
+const troupe_actor_t *trp_ask_owner(trp_dispatcher_t *d, uint64_t id);
+
+#endif

@@ -1,0 +1,68 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Observing the core: statistics, asking all dispatchers, and the event stream.
+ *
+ * Thread rule: the dispatcher's own thread, unless a function says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_STATS_H
+#define TROUPE_ACTOR_API_STATS_H
+
+#include <pthread.h>
+
+#include "actor/api/dispatcher.h"
+
+typedef struct trp_dispatcher_stats {
+    uint64_t waiting; /* Messages in mailboxes and incoming channels, by weight. */
+    uint64_t parked;
+    uint64_t spawned;
+} trp_dispatcher_stats_t;
+
+trp_dispatcher_stats_t trp_dispatcher_stats(trp_dispatcher_t *d);
+/* The time that the dispatcher has worked. It may go back by one round. Any thread. */
+uint64_t trp_dispatcher_busy_ns(const trp_dispatcher_t *d);
+/* The id of the actor that runs now or ran a moment ago, or 0. Any thread. */
+uint64_t trp_dispatcher_sample(const trp_dispatcher_t *d);
+/* For how long that dispatcher is known to be in its present activation. Unless that is 0, `ret_path` names the actor.
+ * `d` is the system dispatcher. */
+uint64_t trp_watchdog_held_ns(const trp_dispatcher_t *d, uint32_t index,
+                              char ret_path[TROUPE_PATH_SIZE_MAX]);
+
+/* ---- asking all dispatchers ------------------------------------------------------------------ */
+
+typedef struct trp_scatter_gather trp_scatter_gather_t;
+typedef void (*trp_visit_fn)(trp_scatter_gather_t *gather, trp_dispatcher_t *d);
+
+/* The first member of a struct that the visits write into. It is reference-counted, because a visit
+ * may run after the caller has given up. One thread asks at a time, and never a dispatcher. */
+struct trp_scatter_gather {
+    bool is_parallel; /* Set by the caller. Otherwise one visit runs at a time. */
+    bool is_abandoned;
+    _Atomic bool is_pending[TRP_DISPATCHERS_MAX]; /* The dispatcher's visit has not finished. */
+    _Atomic uint32_t refs;
+    pthread_mutex_t mutex;
+    pthread_cond_t answered;
+    trp_visit_fn visit;
+    void (*fini)(trp_scatter_gather_t *gather); /* May be NULL. */
+};
+
+/* Allocates `size` zeroed bytes that begin with a scatter-gather. NULL without memory. */
+void *trp_scatter_gather_new(size_t size, trp_visit_fn visit,
+                             void (*fini)(trp_scatter_gather_t *gather));
+/* Runs the visit on each dispatcher that has none pending, and waits for these visits. After
+ * ETIMEOUT, ESTOPPED or ENOMEM, `is_pending` shows which results must not be read. */
+troupe_err_t trp_scatter_gather_take(trp_scatter_gather_t *gather, trp_runtime_t *runtime,
+                                     uint64_t deadline_ns);
+void trp_scatter_gather_unref(trp_scatter_gather_t *gather);
+
+/* ---- events ---------------------------------------------------------------------------------- */
+
+bool trp_events_wanted(const trp_dispatcher_t *d, uint32_t kind);
+/* An event with its kind set, all else zero, and `text` (may be NULL) escaped into it. */
+void trp_event_init(troupe_event_t *event, uint32_t kind, const void *text, size_t size);
+/* Sends the event to all that want its kind. */
+void trp_events_raise(trp_dispatcher_t *d, const troupe_event_t *event);
+/* Reports that the memory limit has refused a message, once for each overload. */
+void trp_events_overload(trp_dispatcher_t *d);
+
+#endif

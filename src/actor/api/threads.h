@@ -1,0 +1,171 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* How threads other than dispatchers send, ask and wait.
+ *
+ * Thread rule: any thread, unless a section says otherwise. */
+
+#ifndef TROUPE_ACTOR_API_THREADS_H
+#define TROUPE_ACTOR_API_THREADS_H
+
+#include <troupe/inbox.h>
+#include <troupe/offload.h>
+
+#include "actor/api/dispatcher.h"
+
+/* ---- sending --------------------------------------------------------------------------------- */
+
+typedef struct trp_external_letter {
+    troupe_ref_t to;
+    troupe_ref_t from; /* May be none; else of this node. */
+    troupe_type_t type;
+    const void *body;
+    size_t size;
+    uint64_t deadline_ns; /* Until when to wait for room. */
+} trp_external_letter_t;
+
+/* Sends to this or another node. Errors as troupe_port_tell. */
+troupe_err_t trp_external_send(trp_runtime_t *runtime, const trp_external_letter_t *letter);
+/* Sends a system message without a body. ENOMEM, ESTOPPED. */
+troupe_err_t trp_external_system(trp_runtime_t *runtime, troupe_ref_t to, uint16_t kind);
+/* True when the calling thread is one of the dispatchers. */
+bool trp_external_is_inside(const trp_runtime_t *runtime);
+/* Waits while a congested receiver pauses the sender `key`. EFULL, ESTOPPED. */
+troupe_err_t trp_external_wait_resumed(trp_runtime_t *runtime, uint64_t key, uint64_t deadline_ns);
+
+/* ---- asking ---------------------------------------------------------------------------------- */
+
+/* Asked ten times a second while the thread waits. */
+typedef struct trp_wait_cancel {
+    bool (*is_canceled)(const void *context); /* NULL: never. */
+    const void *context;
+} trp_wait_cancel_t;
+
+/* An actor asks on behalf of a thread, which must not be a dispatcher:
+ *
+ *     thread --task--> the actor's dispatcher --question--> receivers
+ *        sleeps until its own deadline <--latch-- answers, a failure, or the end of the actor
+ *
+ * The thread does not rely on the dispatcher's timers, because a callback may block them. */
+typedef struct trp_thread_ask {
+    uint64_t actor;
+    /* Sends the question in the name of `ask_id`, which is 0 if no answer is wanted. Runs as a callback of the actor, and
+     * only while the thread still waits, so `context` may lie on the thread's stack. */
+    troupe_err_t (*start)(troupe_actor_t *self, uint64_t ask_id, void *context);
+    void *context;
+    uint64_t node; /* The ask fails when this node goes; 0: none. */
+    uint64_t deadline_ns;
+    trp_wait_cancel_t cancel;
+    troupe_letter_t **replies;
+    size_t replies_max; /* 0: wait only for `start`. */
+    size_t replies_len; /* Set by the call. */
+} trp_thread_ask_t;
+
+/* OK if there is an answer, or none was wanted. Else the error of `start` or of the ask, ETIMEOUT, ECANCELED, ESTOPPED or ETHREAD. */
+troupe_err_t trp_thread_ask(trp_runtime_t *runtime, trp_thread_ask_t *ask);
+
+/* ---- ports and inboxes ----------------------------------------------------------------------- */
+
+/* A port's tells take the receiver's injector, whose order is that of the calls. So it keeps nothing for them. */
+struct troupe_port {
+    trp_runtime_t *runtime;
+    trp_wait_cancel_t cancel; /* Of the wait for a confirmation. */
+    /* The pub/sub module's, made by the first publish. */
+    void *_Atomic publisher;
+    void (*_Atomic close_publisher)(void *publisher);
+};
+
+struct troupe_letter {
+    troupe_message_t view;
+    trp_message_t *message;
+    trp_runtime_t *runtime; /* A reference, which keeps the depot. */
+};
+
+trp_runtime_t *trp_inbox_runtime(const troupe_inbox_t *inbox);
+/* Lowers the length at which an inbox pushes back, so that messages wait in the mailbox, where a policy sees them. */
+void trp_inbox_shorten(troupe_inbox_t *inbox, uint32_t len_max);
+
+/* ---- detached jobs --------------------------------------------------------------------------- */
+
+/* Blocking work that cannot be interrupted, such as a name lookup. It runs on a detached thread, so
+ * its caller can give up and ask again later. One thread uses a job at a time. */
+typedef struct trp_detached_job {
+    struct trp_detached_work *work; /* Started, and its result is not taken yet; or NULL. */
+    const _Atomic bool *is_over;    /* Once this is true, nobody waits. */
+    uint64_t keep_ns;               /* How long a result stays valid if nobody waited for it. */
+} trp_detached_job_t;
+
+/* Runs `work` on a copy of the `size` bytes of `context`, which are all that it may touch, and copies them back.
+ * Returns what `work` returns. ENOMEM; ESYSTEM: no thread; ECANCELED: `is_over` has become true; ETIMEOUT: the work
+ * goes on, and the next call waits for that same work or takes its result. */
+troupe_err_t trp_detached_job_ask(trp_detached_job_t *job, troupe_work_fn work, void *context,
+                                  size_t size, uint64_t deadline_ns);
+/* Abandons the work, if there is any. */
+void trp_detached_job_fini(trp_detached_job_t *job);
+/* Asks once, without a deadline. */
+troupe_err_t trp_detached_job_run(troupe_work_fn work, void *context, size_t size,
+                                  const _Atomic bool *is_over);
+
+/* ---- waking ---------------------------------------------------------------------------------- */
+
+typedef struct trp_waker {
+    TRP_ALIGNED(TRP_CACHE_LINE) _Atomic bool is_sleeping;
+    int fd; /* eventfd */
+    _Atomic uint64_t wakeups;
+} trp_waker_t;
+
+troupe_err_t trp_waker_init(trp_waker_t *waker);
+void trp_waker_fini(trp_waker_t *waker);
+/* Writes the eventfd if the thread sleeps; of several wakers one does. */
+void trp_waker_write(trp_waker_t *waker);
+
+/* Wakes the thread if it sleeps. The caller has published what it is to see. Any thread. */
+static inline void trp_waker_wake(trp_waker_t *waker)
+{
+    /* The fence orders the caller's publishing before the look at the flag; it pairs with the fence of
+     * the sleeper between setting the flag and its last look at the channels (Dekker's scheme). */
+    atomic_thread_fence(memory_order_seq_cst);
+    if (atomic_load_explicit(&waker->is_sleeping, memory_order_relaxed)) {
+        trp_waker_write(waker);
+    }
+}
+
+/* ---- channel sets ---------------------------------------------------------------------------- */
+
+typedef struct trp_channel trp_channel_t;
+
+/* A busy thread's own channels to all dispatchers. Each dispatcher has a set, and so has the link
+ * thread. Other threads may use only the waker. */
+typedef struct trp_channel_set {
+    trp_runtime_t *runtime;
+    uint32_t index;
+    uint32_t dirty_len;
+    uint32_t unfenced_len;
+    uint64_t wakeups; /* Eventfd writes made. */
+    trp_pool_t *pool;
+    trp_waker_t waker;
+    trp_channel_t *out[TRP_DISPATCHERS_MAX]; /* By dispatcher; NULL to itself. */
+    uint32_t dirty[TRP_DISPATCHERS_MAX];     /* Channels with something unpublished or parked. */
+    uint32_t unfenced[TRP_DISPATCHERS_MAX];  /* Channels published without a fence since. */
+} trp_channel_set_t;
+
+/* Also opens the thread's pool, which closing the set closes. The waker's fd becomes readable when
+ * a full channel has space again. */
+troupe_err_t trp_channel_set_open(trp_channel_set_t *channel_set, trp_pool_t *pool,
+                                  trp_runtime_t *runtime);
+void trp_channel_set_close(trp_channel_set_t *channel_set);
+/* A message that runs the task. NULL without memory. */
+trp_message_t *trp_task_make(trp_pool_t *pool, const trp_task_t *task);
+/* Puts a message into the channel to its target's dispatcher. True: past the high mark. */
+bool trp_channel_set_put(trp_channel_set_t *channel_set, uint32_t target_index,
+                         trp_message_t *message);
+/* Hands a message to its dispatcher, ahead of those that wait in channels. Any thread. */
+void trp_runtime_inject(trp_runtime_t *runtime, trp_message_t *message);
+/* Publishes what was put, and wakes the receivers. Returns true if something waits for space. */
+bool trp_channel_set_flush(trp_channel_set_t *channel_set);
+/* Call before sleeping, with the waker's flag set. Returns true if a full channel has space now. */
+bool trp_channel_set_wants_room(trp_channel_set_t *channel_set);
+/* Once the dispatchers have ended, frees the messages that they did not take. */
+void trp_channel_set_abandon(trp_channel_set_t *channel_set);
+
+#endif

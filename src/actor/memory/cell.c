@@ -1,0 +1,57 @@
+/* SPDX-FileCopyrightText: The Troupe authors
+ * SPDX-License-Identifier: Apache-2.0 */
+
+/* Finding and inspecting cells, for code that does not see their extra part. */
+
+#include "actor/memory/cell_extra.h"
+
+#define CELL_PREFETCH_SLOTS 16u
+
+troupe_actor_t *trp_cell_next(trp_dispatcher_t *d, uint32_t *slot)
+{
+    const trp_slot_t *entry = NULL;
+    while ((entry = trp_slot_table_entry(&d->slots, ++*slot)) != NULL && entry->actor == NULL) {
+    }
+    const trp_slot_t *ahead = trp_slot_table_entry(&d->slots, *slot + CELL_PREFETCH_SLOTS);
+    if (ahead != NULL && ahead->actor != NULL) {
+        __builtin_prefetch(ahead->actor);
+        __builtin_prefetch(&ahead->actor->behavior);
+    }
+    return entry != NULL ? entry->actor : NULL;
+}
+
+uint32_t trp_cell_children(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL ? cell->extra->children.alive : 0;
+}
+
+bool trp_cell_has_asks(const troupe_actor_t *cell)
+{
+    return cell->extra != NULL && !trp_list_is_empty(&cell->extra->asks);
+}
+
+bool trp_cell_owns_name(const troupe_actor_t *cell)
+{
+    return (cell->flags & TRP_CELL_NAMED) != 0 ||
+           (cell->name != NULL && cell->name->id == cell->id);
+}
+
+bool trp_cell_is_idle(const troupe_actor_t *cell)
+{
+    return cell->head == NULL && cell->urgent == NULL && !trp_cell_has_asks(cell) &&
+           (cell->flags & (TRP_CELL_BLOCKED & ~(TRP_CELL_PARKED | TRP_CELL_PAUSED))) == 0 &&
+           (cell->extra == NULL || cell->extra->bounds.stash_len == 0);
+}
+
+void trp_cell_begin_entity(troupe_actor_t *cell, bool is_stateful, bool has_args)
+{
+    cell->flags |= TRP_CELL_ENTITY | (is_stateful ? TRP_CELL_STATEFUL : 0);
+    trp_cell_set(cell, TRP_CELL_ARGS, has_args);
+}
+
+void trp_cell_end_entity(troupe_actor_t *cell)
+{
+    trp_cell_set(cell, TRP_CELL_ENTITY | TRP_CELL_STATEFUL, false);
+    cell->dispatcher->attention = false;
+    trp_parking_cancel(cell->dispatcher);
+}
