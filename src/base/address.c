@@ -1,10 +1,12 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Reading and writing host:port. */
+/* Reads, writes and looks up host:port. */
 
 #include "base/address.h"
 
+#include <errno.h>
+#include <netdb.h>
 #include <string.h>
 
 #include "base/text.h"
@@ -44,4 +46,37 @@ void trp_address_format(char *out, size_t capacity, const char *host, uint16_t p
 {
     (void)trp_text_format(out, capacity, strchr(host, ':') != NULL ? "[%s]:%u" : "%s:%u", host,
                           (unsigned)port);
+}
+
+static void address_add_family(trp_address_list_t *list, const struct addrinfo *found, int family,
+                               uint16_t port)
+{
+    for (; found != NULL && list->len < TRP_ADDRESS_LIST_LEN_MAX; found = found->ai_next) {
+        char host[TRP_ADDRESS_NUMERIC_SIZE - sizeof("[]:65535") + 1];
+        if ((family == AF_UNSPEC || found->ai_family == family) &&
+            getnameinfo(found->ai_addr, found->ai_addrlen, host, sizeof(host), NULL, 0,
+                        NI_NUMERICHOST) == 0) {
+            trp_address_format(list->items[list->len++], TRP_ADDRESS_NUMERIC_SIZE, host, port);
+        }
+    }
+}
+
+void trp_address_look_up(const char *host, uint16_t port, int first_family,
+                         trp_address_list_t *list)
+{
+    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM,
+                                   .ai_flags = first_family == AF_UNSPEC ? AI_ADDRCONFIG : 0};
+    struct addrinfo *found = NULL;
+    int error = getaddrinfo(host, NULL, &hints, &found);
+    list->len = 0;
+    if (error != 0) {
+        list->problem = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
+        return;
+    }
+    address_add_family(list, found, first_family, port);
+    if (first_family != AF_UNSPEC) {
+        address_add_family(list, found, first_family == AF_INET ? AF_INET6 : AF_INET, port);
+    }
+    freeaddrinfo(found);
+    list->problem = list->len == 0 ? "the name has no IP address" : NULL;
 }

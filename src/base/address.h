@@ -4,7 +4,7 @@
 /* The text form of network addresses: host:port and [host]:port. Which hosts and ports are allowed
  * is the caller's decision.
  *
- * Thread rule: pure functions. */
+ * Thread rule: any thread. */
 
 #ifndef TROUPE_BASE_ADDRESS_H
 #define TROUPE_BASE_ADDRESS_H
@@ -25,5 +25,19 @@ bool trp_address_is_name(const char *host);
 
 /* Writes host:port, with brackets around a host that contains a colon. */
 void trp_address_format(char *out, size_t capacity, const char *host, uint16_t port);
+
+#define TRP_ADDRESS_NUMERIC_SIZE 72u /* Bytes of "[address%zone]:port". */
+#define TRP_ADDRESS_LIST_LEN_MAX 64u
+
+typedef struct trp_address_list {
+    char items[TRP_ADDRESS_LIST_LEN_MAX][TRP_ADDRESS_NUMERIC_SIZE];
+    uint32_t len;
+    const char *problem; /* Static; NULL if the lookup has succeeded. */
+} trp_address_list_t;
+
+/* Looks up the numeric addresses of a host, and blocks meanwhile. Those of `first_family` come first. With AF_UNSPEC,
+ * the order is the resolver's, and a family in which this machine has no address is left out. */
+void trp_address_look_up(const char *host, uint16_t port, int first_family,
+                         trp_address_list_t *list);
 
 #endif

@@ -6,7 +6,6 @@
 #include "node/discovery/seeds.h"
 
 #include <arpa/inet.h>
-#include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
@@ -15,19 +14,18 @@
 #include <troupe/timer.h>
 
 #include "actor/api/threads.h"
-#include "base/address.h"
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/text_file.h"
+#include "net/link/socket/names.h"
 #include "node/discovery/address.h"
 #include "node/node_private.h"
 
 #define SEEDS_LOOK_MS 500u
 #define SEEDS_LOOK_UP_MS 30000u /* Of a node that is up. */
 #define SEEDS_TIMER_KEY 1u
-#define SEEDS_WAIT_MS 50u   /* For all lookups of one refresh. Slower ones are taken by the next. */
-#define SEEDS_SLOW_MS 3000u /* A lookup of seeds_dns that takes longer is logged. */
+#define SEEDS_WAIT_MS 50u /* For all lookups of one refresh. Slower ones are taken by the next. */
 
 typedef struct seeds_list {
     trp_arena_t *arena;
@@ -131,35 +129,13 @@ bool trp_seeds_may_change(const trp_settings_t *settings)
 
 /* ---- looking up names ---------------------------------------------------------------------------- */
 
-/* The context of a detached job, whose thread may outlive the node. */
-typedef struct seeds_lookup {
-    trp_node_address_t address;
-    int first_family; /* The family that this node listens on. */
-    char found[TRP_SEEDS_MAX][INET6_ADDRSTRLEN + sizeof("[]:65535")];
-    size_t len;
-    bool is_many;        /* A family has several addresses. */
-    const char *problem; /* Why there is no answer. Static. */
-} seeds_lookup_t;
-
-typedef struct seeds_name {
-    char text[TROUPE_NODE_ADDRESS_SIZE];
-    seeds_lookup_t answer; /* The last good one. */
-    trp_detached_job_t job;
-    uint64_t asked_at;
-    const char *problem; /* Of the last lookup; static. */
-    bool has_ended;      /* A lookup has, well or not. */
-    bool is_listed;
-} seeds_name_t;
-
 typedef struct seeds_table {
     trp_node_t *node;
     trp_seeds_fn take;
-    seeds_name_t *names[TRP_SEEDS_MAX + 1]; /* Owned; one more for seeds_dns. */
-    size_t len;
+    trp_link_names_t names;
     char file_problem
         [TRP_OPTION_PROBLEM_SIZE]; /* The last one of seeds_file; each is logged once. */
     bool is_warned;                /* That seeds_dns cannot be resolved. */
-    _Atomic bool is_cancelled;     /* Never set, since every wait has a short deadline. */
 } seeds_table_t;
 
 static int seeds_compare(const void *a, const void *b)
@@ -167,113 +143,37 @@ static int seeds_compare(const void *a, const void *b)
     return strcmp(a, b);
 }
 
-/* Name servers rotate their answers. Sorted, they give every node the same first seed. */
-static void seeds_lookup_take(seeds_lookup_t *lookup, const struct addrinfo *first, int family)
+/* Name servers rotate their answers. Sorted within each family, they give every node the same first seed. Returns
+ * whether a family has several addresses. */
+static bool seeds_sort(trp_address_list_t *found)
 {
-    size_t start = lookup->len;
-    for (const struct addrinfo *info = first; info != NULL && lookup->len < TRP_SEEDS_MAX;
-         info = info->ai_next) {
-        char host[INET6_ADDRSTRLEN];
-        if (info->ai_family == family && getnameinfo(info->ai_addr, info->ai_addrlen, host,
-                                                     sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
-            char *text = lookup->found[lookup->len++];
-            trp_address_format(text, sizeof(lookup->found[0]), host, lookup->address.port);
-            lookup->is_many = lookup->is_many || strcmp(text, lookup->found[start]) != 0;
+    bool is_many = false;
+    for (size_t start = 0, end = 0; start < found->len; start = end) {
+        while (end < found->len &&
+               (found->items[end][0] == '[') == (found->items[start][0] == '[')) {
+            end++;
         }
+        qsort(found->items + start, end - start, sizeof(found->items[0]), seeds_compare);
+        is_many = is_many || strcmp(found->items[start], found->items[end - 1]) != 0;
     }
-    qsort(lookup->found + start, lookup->len - start, sizeof(lookup->found[0]), seeds_compare);
-}
-
-static troupe_err_t seeds_lookup_run(void *context)
-{
-    seeds_lookup_t *lookup = context;
-    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
-    struct addrinfo *first = NULL;
-    int error = getaddrinfo(lookup->address.host, NULL, &hints, &first);
-    if (error != 0) {
-        lookup->problem = gai_strerror(error);
-        return TROUPE_ENOENT;
-    }
-    seeds_lookup_take(lookup, first, lookup->first_family);
-    seeds_lookup_take(lookup, first, lookup->first_family == AF_INET ? AF_INET6 : AF_INET);
-    freeaddrinfo(first);
-    return TROUPE_OK;
-}
-
-/* Starts a lookup, or takes the result of the one that runs. A failure keeps the last answer. */
-static void seeds_name_refresh(const seeds_table_t *table, seeds_name_t *name, uint64_t deadline_ns)
-{
-    bool is_v6 = strchr(table->node->settings.bind.host, ':') != NULL;
-    seeds_lookup_t lookup = {.first_family = is_v6 ? AF_INET6 : AF_INET};
-    if (trp_node_address_parse(name->text, &lookup.address) != TROUPE_OK) {
-        return;
-    }
-    name->asked_at = name->job.work == NULL ? trp_clock_now() : name->asked_at;
-    troupe_err_t err =
-        trp_detached_job_ask(&name->job, seeds_lookup_run, &lookup, sizeof(lookup), deadline_ns);
-    if (err == TROUPE_OK) {
-        name->answer = lookup;
-    }
-    if (err == TROUPE_OK || err == TROUPE_ENOENT) {
-        name->has_ended = true;
-        name->problem = lookup.problem;
-    } else if (trp_clock_now() - name->asked_at >= trp_clock_from_ms(SEEDS_SLOW_MS)) {
-        name->problem = "the name service does not answer";
-    }
-}
-
-/* Finds or adds the name, and refreshes it. NULL: there is no room or no memory. */
-static const seeds_name_t *seeds_table_look_up(seeds_table_t *table, const char *text,
-                                               uint64_t deadline_ns)
-{
-    size_t at = 0;
-    while (at < table->len && strcmp(table->names[at]->text, text) != 0) {
-        at++;
-    }
-    if (at == table->len) {
-        seeds_name_t *added = at <= TRP_SEEDS_MAX ? trp_calloc(1, sizeof(*added)) : NULL;
-        if (added == NULL) {
-            return NULL;
-        }
-        (void)trp_text_copy(added->text, sizeof(added->text), text);
-        added->job = (trp_detached_job_t){.is_over = &table->is_cancelled, .keep_ns = UINT64_MAX};
-        table->names[table->len++] = added;
-    }
-    table->names[at]->is_listed = true;
-    seeds_name_refresh(table, table->names[at], deadline_ns);
-    return table->names[at];
-}
-
-/* Drops the names that were not looked up since the last sweep. */
-static void seeds_table_sweep(seeds_table_t *table)
-{
-    for (size_t i = table->len; i > 0; i--) {
-        seeds_name_t *name = table->names[i - 1];
-        if (name->is_listed) {
-            name->is_listed = false;
-            continue;
-        }
-        trp_detached_job_fini(&name->job);
-        trp_free(name);
-        table->names[i - 1] = table->names[--table->len];
-    }
+    return is_many;
 }
 
 static void seeds_table_destroy(seeds_table_t *table)
 {
     if (table != NULL) {
-        seeds_table_sweep(table);
+        trp_link_names_fini(&table->names);
         trp_free(table);
     }
 }
 
 /* ---- refreshing the list ------------------------------------------------------------------------- */
 
-static troupe_err_t seeds_add_answer(seeds_list_t *list, const seeds_name_t *name)
+static troupe_err_t seeds_add_answer(seeds_list_t *list, const trp_address_list_t *found)
 {
     troupe_err_t err = TROUPE_OK;
-    for (size_t i = 0; i < name->answer.len && err == TROUPE_OK; i++) {
-        err = seeds_add(list, name->answer.found[i]);
+    for (size_t i = 0; i < found->len && err == TROUPE_OK; i++) {
+        err = seeds_add(list, found->items[i]);
     }
     return err;
 }
@@ -282,25 +182,24 @@ static troupe_err_t seeds_add_answer(seeds_list_t *list, const seeds_name_t *nam
 static troupe_err_t seeds_add_expanded(seeds_list_t *list, seeds_table_t *table, const char *text,
                                        uint64_t deadline_ns)
 {
-    bool may_be_many =
-        seeds_has_name(text) && strcmp(text, trp_link_address(table->node->link)) != 0;
-    const seeds_name_t *name = may_be_many ? seeds_table_look_up(table, text, deadline_ns) : NULL;
-    return name != NULL && name->answer.is_many ? seeds_add_answer(list, name)
-                                                : seeds_add(list, text);
+    trp_address_list_t found;
+    bool is_many = seeds_has_name(text) && strcmp(text, trp_link_address(table->node->link)) != 0 &&
+                   trp_link_names_list(&table->names, text, deadline_ns, &found) == TROUPE_OK &&
+                   seeds_sort(&found);
+    return is_many ? seeds_add_answer(list, &found) : seeds_add(list, text);
 }
 
 /* ENOTREADY before the first lookup has ended: a list without it could found a cluster too soon. */
 static troupe_err_t seeds_add_dns(seeds_list_t *list, seeds_table_t *table, const char *text,
                                   uint64_t deadline_ns)
 {
-    const seeds_name_t *name = seeds_table_look_up(table, text, deadline_ns);
-    if (name == NULL) {
-        return TROUPE_ENOMEM;
-    }
-    TRP_LOG(name->problem == NULL || table->is_warned ? NULL : &table->node->log, TROUPE_LOG_NODE,
-            TROUPE_LOG_WARN, "node.name_unknown", "address=%s reason=%s", text, name->problem);
-    table->is_warned = name->problem != NULL;
-    return name->has_ended ? seeds_add_answer(list, name) : TROUPE_ENOTREADY;
+    trp_address_list_t found;
+    troupe_err_t err = trp_link_names_list(&table->names, text, deadline_ns, &found);
+    (void)seeds_sort(&found);
+    TRP_LOG(found.problem == NULL || table->is_warned ? NULL : &table->node->log, TROUPE_LOG_NODE,
+            TROUPE_LOG_WARN, "node.name_unknown", "address=%s reason=%s", text, found.problem);
+    table->is_warned = found.problem != NULL;
+    return err == TROUPE_OK ? seeds_add_answer(list, &found) : err;
 }
 
 /* On a thread of the offload pool. After an error, the next refresh tries again. */
@@ -326,7 +225,7 @@ static troupe_err_t seeds_refresh_run(void *context)
     if (err == TROUPE_OK && settings->values.node.seeds_dns != NULL) {
         err = seeds_add_dns(&list, table, settings->values.node.seeds_dns, deadline_ns);
     }
-    seeds_table_sweep(table);
+    trp_link_names_collect(&table->names, trp_clock_now());
     if (err == TROUPE_OK && list.len > 0) {
         err = table->take(table->node, &(troupe_string_list_t){list.items, list.len});
     }
@@ -381,6 +280,10 @@ static troupe_err_t seeker_init(troupe_actor_t *self, void *state, const void *a
     }
     seeker->table->node = seeker->node;
     seeker->table->take = seeker->take;
+    trp_link_names_init(&seeker->table->names, 0, NULL, NULL);
+    if (strchr(seeker->node->settings.bind.host, ':') != NULL) {
+        seeker->table->names.first_family = AF_INET6;
+    }
     seeker_refresh(self, seeker);
     return TROUPE_OK;
 }

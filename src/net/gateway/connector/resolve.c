@@ -3,20 +3,9 @@
 
 #include "net/gateway/connector/resolve.h"
 
-#include <errno.h>
-#include <netdb.h>
 #include <string.h>
 
 #include "base/address.h"
-#include "base/text.h"
-
-static bool resolve_split(const char *address, trp_resolve_t *target)
-{
-    uint16_t port = 0;
-    bool is_split = trp_address_split(address, target->host, sizeof(target->host), &port);
-    (void)trp_text_format(target->port, sizeof(target->port), "%u", (unsigned)port);
-    return is_split && port != 0;
-}
 
 /* An interface may come later, and have another number each time: it is looked up as a name is. */
 static bool resolve_has_zone(const trp_resolve_t *target)
@@ -28,7 +17,9 @@ troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target)
 {
     memset(ret_target, 0, sizeof(*ret_target));
     bool is_unix = strncmp(address, "unix:", 5) == 0;
-    if (!is_unix && !resolve_split(address, ret_target)) {
+    if (!is_unix && (!trp_address_split(address, ret_target->host, sizeof(ret_target->host),
+                                        &ret_target->port) ||
+                     ret_target->port == 0)) {
         return TROUPE_EINVAL;
     }
     if (strcmp(ret_target->host, "*") == 0 || strcmp(ret_target->host, "localhost") == 0) {
@@ -49,7 +40,7 @@ troupe_err_t trp_resolve_parse(const char *address, trp_resolve_t *ret_target)
 static troupe_err_t resolve_find_zone(trp_resolve_t *target)
 {
     char address[TROUPE_CONNECT_ADDRESS_SIZE];
-    (void)trp_text_format(address, sizeof(address), "[%s]:%s", target->host, target->port);
+    trp_address_format(address, sizeof(address), target->host, target->port);
     troupe_err_t err = trp_sockaddr_parse(address, &target->places[0]);
     target->len = err == TROUPE_OK ? 1 : 0;
     target->text = err == TROUPE_OK ? NULL : "there is no such interface";
@@ -62,26 +53,14 @@ troupe_err_t trp_resolve_lookup(void *context)
     if (resolve_has_zone(target)) {
         return resolve_find_zone(target);
     }
-    const struct addrinfo hints = {.ai_socktype = SOCK_STREAM, .ai_flags = AI_ADDRCONFIG};
-    struct addrinfo *first = NULL;
-    int error = getaddrinfo(target->host, target->port, &hints, &first);
+    trp_address_list_t found;
+    trp_address_look_up(target->host, target->port, AF_UNSPEC, &found);
     target->len = 0;
-    if (error != 0) {
-        target->text = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
-        return TROUPE_ENOENT;
+    for (uint32_t i = 0; i < found.len && target->len < TRP_RESOLVE_PLACES_MAX; i++) {
+        target->len +=
+            trp_sockaddr_parse(found.items[i], &target->places[target->len]) == TROUPE_OK;
     }
-    for (const struct addrinfo *at = first; at != NULL && target->len < TRP_RESOLVE_PLACES_MAX;
-         at = at->ai_next) {
-        trp_sockaddr_t *place = &target->places[target->len];
-        memset(place, 0, sizeof(*place));
-        if (at->ai_addrlen <= sizeof(place->address)) {
-            memcpy(&place->address, at->ai_addr, at->ai_addrlen);
-            place->size = at->ai_addrlen;
-            target->len++;
-        }
-    }
-    freeaddrinfo(first);
-    target->text = target->len > 0 ? NULL : "it has no address";
+    target->text = target->len == 0 && found.len > 0 ? "there is no such interface" : found.problem;
     return target->len > 0 ? TROUPE_OK : TROUPE_ENOENT;
 }
 

@@ -16,7 +16,7 @@
 
 typedef struct trp_resolve {
     char host[TROUPE_TLS_NAME_SIZE]; /* "": a unix socket. */
-    char port[8];
+    uint16_t port;
     bool is_known;    /* No name, but an address: `places` has it. */
     const char *text; /* Why there are none; static. */
     uint32_t len;

@@ -6,13 +6,10 @@
 #include "net/link/socket/names.h"
 
 #include <arpa/inet.h>
-#include <errno.h>
-#include <netdb.h>
 #include <string.h>
 #include <sys/socket.h>
 
 #include "actor/api/threads.h"
-#include "base/address.h"
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/memory.h"
@@ -30,15 +27,15 @@
 /* The context of a lookup. Its thread may outlive the link, and touches nothing else. */
 typedef struct names_lookup {
     char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
-    char targets[NAMES_TARGETS_MAX][TRP_LINK_TARGET_SIZE];
-    uint32_t len;
-    const char *problem; /* Static; NULL if the lookup has succeeded. */
+    int first_family;
+    trp_address_list_t found;
 } names_lookup_t;
 
 typedef struct names_entry {
     trp_table_entry_t entry; /* By address. */
     trp_node_link_t link;    /* In `idle`, or in `busy` while a lookup runs. */
-    names_lookup_t known;    /* The last targets that were found, and the last problem. */
+    char address[TRP_LINK_ADDRESS_SIZE_MAX + 1];
+    trp_address_list_t known; /* The last targets that were found, and the last problem. */
     trp_detached_job_t job;
     uint32_t turn;     /* The target to try first. */
     uint64_t begun_ns; /* Of the last lookup. */
@@ -74,36 +71,13 @@ troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LIN
 
 /* ---- one lookup, on its own thread ----------------------------------------------------------- */
 
-static void names_add_family(names_lookup_t *lookup, const struct addrinfo *found, int family,
-                             uint16_t port)
-{
-    for (; found != NULL && lookup->len < NAMES_TARGETS_MAX; found = found->ai_next) {
-        char host[NAMES_HOST_SIZE];
-        if (found->ai_family == family && getnameinfo(found->ai_addr, found->ai_addrlen, host,
-                                                      sizeof(host), NULL, 0, NI_NUMERICHOST) == 0) {
-            trp_address_format(lookup->targets[lookup->len++], TRP_LINK_TARGET_SIZE, host, port);
-        }
-    }
-}
-
-/* IPv4 comes first, as it does when a node binds a name. */
 static troupe_err_t names_run(void *context)
 {
     names_lookup_t *lookup = context;
-    const struct addrinfo hints = {.ai_family = AF_UNSPEC, .ai_socktype = SOCK_STREAM};
-    struct addrinfo *found = NULL;
     char host[TRP_LINK_ADDRESS_SIZE_MAX + 1] = "";
     uint16_t port = 0;
     (void)trp_address_split(lookup->address, host, sizeof(host), &port);
-    int error = getaddrinfo(host, NULL, &hints, &found);
-    if (error != 0) {
-        lookup->problem = error == EAI_SYSTEM ? trp_text_of_errno(errno) : gai_strerror(error);
-        return TROUPE_OK;
-    }
-    names_add_family(lookup, found, AF_INET, port);
-    names_add_family(lookup, found, AF_INET6, port);
-    freeaddrinfo(found);
-    lookup->problem = lookup->len == 0 ? "the name has no IP address" : NULL;
+    trp_address_look_up(host, port, lookup->first_family, &lookup->found);
     return TROUPE_OK;
 }
 
@@ -112,12 +86,14 @@ static troupe_err_t names_run(void *context)
 /* A name often appears a moment after its node has started, so only a lasting failure is logged, once. */
 static void names_warn(trp_link_names_t *names, names_entry_t *name, const char *problem)
 {
-    if (!name->is_logged && names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
-        name->is_logged = names->warn(names->context, name->known.address, problem);
+    if (names->warn != NULL && !name->is_logged &&
+        names->now - name->failing_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
+        name->is_logged = names->warn(names->context, name->address, problem);
     }
 }
 
-static void names_take(trp_link_names_t *names, names_entry_t *name, const names_lookup_t *result)
+static void names_take(trp_link_names_t *names, names_entry_t *name,
+                       const trp_address_list_t *result)
 {
     name->fresh_ns = names->now + trp_clock_from_ms(NAMES_FRESH_MS);
     name->known.problem = result->problem;
@@ -127,31 +103,32 @@ static void names_take(trp_link_names_t *names, names_entry_t *name, const names
     }
     /* Name services change the order of their answers, so the turn follows the address. */
     uint32_t turn = 0;
-    for (uint32_t i = 0; i < result->len; i++) {
-        turn = strcmp(result->targets[i], name->known.targets[name->turn]) == 0 ? i : turn;
+    for (uint32_t i = 0; i < result->len && i < NAMES_TARGETS_MAX; i++) {
+        turn = strcmp(result->items[i], name->known.items[name->turn]) == 0 ? i : turn;
     }
-    memcpy(name->known.targets, result->targets, sizeof(result->targets));
-    name->known.len = result->len;
+    name->known = *result;
     name->turn = turn;
     name->failing_ns = 0;
     name->is_logged = false;
 }
 
 /* Starts the name's lookup if none runs, and takes its result if it has ended. ENOMEM, ESYSTEM. */
-static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name)
+static troupe_err_t names_poll(trp_link_names_t *names, names_entry_t *name, uint64_t deadline_ns)
 {
-    names_lookup_t lookup = {.len = 0};
-    memcpy(lookup.address, name->known.address, sizeof(lookup.address));
+    names_lookup_t lookup = {.first_family = names->first_family};
+    memcpy(lookup.address, name->address, sizeof(lookup.address));
     names->busy_len -= name->job.work != NULL ? 1 : 0;
-    troupe_err_t err = trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), 0);
+    troupe_err_t err =
+        trp_detached_job_ask(&name->job, names_run, &lookup, sizeof(lookup), deadline_ns);
     const bool is_busy = name->job.work != NULL;
     names->busy_len += is_busy ? 1 : 0;
     trp_list_remove(&name->link);
     trp_list_push_back(is_busy ? &names->busy : &names->idle, &name->link);
     if (err == TROUPE_OK) {
-        names_take(names, name, &lookup);
+        names_take(names, name, &lookup.found);
     } else if (is_busy && names->now - name->begun_ns >= trp_clock_from_ms(NAMES_WARN_MS)) {
-        names_warn(names, name, TRP_LINK_NAMES_SILENT);
+        name->known.problem = TRP_LINK_NAMES_SILENT;
+        names_warn(names, name, name->known.problem);
     }
     return is_busy ? TROUPE_OK : err;
 }
@@ -162,7 +139,7 @@ void trp_link_names_collect(trp_link_names_t *names, uint64_t now)
     for (uint32_t left = names->busy_len; left > 0; left--) {
         trp_node_link_t *first = trp_list_first(&names->busy);
         TRP_ASSERT(first != NULL);
-        (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link));
+        (void)names_poll(names, TRP_CONTAINER_OF(first, names_entry_t, link), 0);
     }
 }
 
@@ -192,10 +169,10 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
     if (name == NULL) {
         return NULL;
     }
-    (void)trp_text_copy(name->known.address, sizeof(name->known.address), address);
+    (void)trp_text_copy(name->address, sizeof(name->address), address);
     name->job = (trp_detached_job_t){.is_over = &names->is_over, .keep_ns = TRP_CLOCK_NEVER};
-    if (trp_table_add(&names->table, &name->entry, name->known.address,
-                      strlen(name->known.address)) != TROUPE_OK) {
+    if (trp_table_add(&names->table, &name->entry, name->address, strlen(name->address)) !=
+        TROUPE_OK) {
         trp_free(name);
         return NULL;
     }
@@ -204,10 +181,12 @@ static names_entry_t *names_add(trp_link_names_t *names, const char *address)
     return name;
 }
 
-static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted)
+/* A caller that waits gets a new lookup even if the last result is fresh. */
+static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, bool is_trusted,
+                                  uint64_t deadline_ns)
 {
     if (name->job.work == NULL) {
-        if (names->now < name->fresh_ns) {
+        if (deadline_ns == 0 && names->now < name->fresh_ns) {
             return TROUPE_OK;
         }
         if (names->busy_len >= (is_trusted ? NAMES_LOOKUPS_MAX : NAMES_LOOKUPS_MAX / 2)) {
@@ -216,7 +195,7 @@ static troupe_err_t names_refresh(trp_link_names_t *names, names_entry_t *name, 
         name->begun_ns = names->now;
         name->failing_ns = name->failing_ns != 0 ? name->failing_ns : names->now;
     }
-    return names_poll(names, name);
+    return names_poll(names, name, deadline_ns);
 }
 
 troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
@@ -225,7 +204,7 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
     names->now = now;
     names_entry_t *name = names_find(names, address);
     name = name != NULL ? name : names_add(names, address);
-    troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted) : TROUPE_ENOMEM;
+    troupe_err_t err = name != NULL ? names_refresh(names, name, is_trusted, 0) : TROUPE_ENOMEM;
     if (name == NULL || (err != TROUPE_OK && name->known.len == 0)) {
         answer->problem = err == TROUPE_EFULL ? "too many name lookups are waiting for an answer"
                                               : "no thread or memory is left to look up the name";
@@ -235,18 +214,32 @@ troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const
         (name->known.len == 0 || names->now - name->begun_ns < trp_clock_from_ms(NAMES_STALE_MS))) {
         return TROUPE_EAGAIN;
     }
-    answer->len = name->known.len;
+    answer->len = name->known.len < NAMES_TARGETS_MAX ? name->known.len : NAMES_TARGETS_MAX;
     answer->problem = name->known.problem;
-    memcpy(answer->target, name->known.targets[name->turn], sizeof(answer->target));
+    (void)trp_text_copy(answer->target, sizeof(answer->target), name->known.items[name->turn]);
     return name->known.len > 0 ? TROUPE_OK : TROUPE_ENOENT;
+}
+
+troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, uint64_t deadline_ns,
+                                 trp_address_list_t *list)
+{
+    names->now = trp_clock_now();
+    names_entry_t *name = names_find(names, address);
+    name = name != NULL ? name : names_add(names, address);
+    if (name == NULL) {
+        *list = (trp_address_list_t){.len = 0};
+        return TROUPE_ENOMEM;
+    }
+    (void)names_refresh(names, name, true, deadline_ns); /* The next call tries again. */
+    *list = name->known;
+    return name->fresh_ns != 0 ? TROUPE_OK : TROUPE_ENOTREADY;
 }
 
 void trp_link_names_skip(trp_link_names_t *names, const char *address, const char *target)
 {
     names_entry_t *name = names_find(names, address);
-    if (name != NULL && name->known.len > 0 &&
-        strcmp(name->known.targets[name->turn], target) == 0) {
-        name->turn = (name->turn + 1) % name->known.len;
+    if (name != NULL && name->known.len > 0 && strcmp(name->known.items[name->turn], target) == 0) {
+        name->turn = (name->turn + 1) % name->known.len % NAMES_TARGETS_MAX;
     }
 }
 
@@ -257,6 +250,7 @@ void trp_link_names_init(trp_link_names_t *names, uint64_t seed, trp_link_names_
     trp_table_init(&names->table, seed, NAMES_MAX);
     trp_list_init(&names->idle);
     trp_list_init(&names->busy);
+    names->first_family = AF_INET;
     names->warn = warn;
     names->context = context;
 }

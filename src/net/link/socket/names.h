@@ -11,7 +11,7 @@
  * A name is looked up again whenever it is dialled, at most once a second, so a host that moves is followed. If the
  * name service is slow or fails, the last answer stays in use.
  *
- * Thread rule: the link thread. */
+ * Thread rule: one thread at a time. The link has one table, and the search for seeds has another. */
 
 #ifndef TROUPE_LINK_SOCKET_NAMES_H
 #define TROUPE_LINK_SOCKET_NAMES_H
@@ -22,6 +22,7 @@
 
 #include <troupe/error.h>
 
+#include "base/address.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "net/link/limits.h"
@@ -43,8 +44,9 @@ typedef struct trp_link_names {
     trp_list_t busy; /* Names whose lookup runs. */
     uint32_t len, busy_len;
     uint64_t now;
-    _Atomic bool is_over; /* For the jobs. It stays false, as nobody waits for them. */
-    trp_link_names_warn_fn warn;
+    int first_family;            /* AF_INET after init, as when a node binds a name. */
+    _Atomic bool is_over;        /* For the jobs. It stays false, as nobody waits for them. */
+    trp_link_names_warn_fn warn; /* May be NULL. */
     void *context;
 } trp_link_names_t;
 
@@ -60,6 +62,11 @@ troupe_err_t trp_link_names_numeric(const char *address, char ret_target[TRP_LIN
  * soon. ENOENT: the name is unknown. EFULL, ENOMEM, ESYSTEM: no lookup can be started. `problem` is set on errors. */
 troupe_err_t trp_link_names_resolve(trp_link_names_t *names, uint64_t now, const char *address,
                                     bool is_trusted, trp_names_answer_t *answer);
+
+/* Looks the name up again, and waits until the deadline at most. Always fills `list`, with the last addresses that were
+ * found and the current problem. ENOTREADY: no lookup has ended yet. ENOMEM. */
+troupe_err_t trp_link_names_list(trp_link_names_t *names, const char *address, uint64_t deadline_ns,
+                                 trp_address_list_t *list);
 
 /* Takes the results of the lookups that have ended. To be called now and then while `busy_len` is not 0. */
 void trp_link_names_collect(trp_link_names_t *names, uint64_t now);
