@@ -3,8 +3,8 @@
 # SPDX-License-Identifier: Apache-2.0
 
 """Contracts at random, each from its seed: they are taken; formatted they mean the same, and stay as they are; the
-generated code is the same each time, compiles, brings random messages back unchanged, and looks as clang-format would
-have it; and whether a message's new field can be rolled out is judged right."""
+generated code is the same each time, compiles, brings random messages back unchanged, and is left alone by
+clang-format; and whether a message's new field can be rolled out is judged right."""
 
 import json
 import os

@@ -9,6 +9,7 @@
 #include "builtin.h"
 
 #define C_WIDTH 100u
+#define C_INDENT 4u
 
 const char *trc_c_name(trp_arena_t *arena, const trc_declaration_t *declaration)
 {
@@ -129,4 +130,41 @@ void trc_c_string(trc_out_t *out, const char *text, size_t size)
         }
     }
     trc_out_put(out, "\"");
+}
+
+/* ---- lists ------------------------------------------------------------------------------------- */
+
+/* Writes items with commas between them and `tail` after the last, from `column` on. Fills each line. */
+static void c_wrap(trc_out_t *out, const char *const *items, size_t len, size_t column,
+                   size_t indent, const char *tail)
+{
+    for (size_t i = 0; i < len; i++) {
+        const char *after = i + 1 < len ? "," : tail;
+        const size_t width = strlen(items[i]) + strlen(after);
+        size_t gap = i > 0 ? 1 : 0;
+        if (column > indent && column + gap + width > C_WIDTH) {
+            trc_out_put(out, "\n");
+            column = 0;
+            gap = indent;
+        }
+        trc_out_format(out, "%*s%s%s", (int)gap, "", items[i], after);
+        column += gap + width;
+    }
+    trc_out_put(out, "\n");
+}
+
+void trc_c_function(trc_out_t *out, const trc_signature_t *signature)
+{
+    char tail[C_WIDTH];
+    (void)trp_text_format(tail, sizeof(tail), ")%s", signature->tail);
+    trc_out_format(out, "%s%s(", signature->type, signature->name);
+    c_wrap(out, signature->parameters, signature->len,
+           strlen(signature->type) + strlen(signature->name) + 1,
+           strspn(signature->type, " ") + C_INDENT, tail);
+}
+
+void trc_c_elements(trc_out_t *out, const char *const *elements, size_t len)
+{
+    trc_out_format(out, "%*s", (int)C_INDENT, "");
+    c_wrap(out, elements, len, C_INDENT, C_INDENT, ",");
 }

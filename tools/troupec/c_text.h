@@ -1,8 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Pieces of C that several files of the generator write: names, comments, literals, and lines that are broken
- * where clang-format would break them with the settings of this project.
+/* Pieces of C that several files of the generator write: names, comments, literals, and wrapped lists.
  *
  * Thread rule: works on its output and arena. */
 
@@ -31,8 +30,8 @@ bool trc_c_can_include(const char *path);
 /* A string literal with its quotes. */
 void trc_c_string(trc_out_t *out, const char *text, size_t size);
 
-/* "TYPE NAME(A, B)TAIL" and a line end, for a function or a pointer to one. It is broken behind the type, behind the
- * parenthesis and between parameters, as is cheapest. `type` has a space or a star at its end. */
+/* "TYPE NAME(A, B)TAIL" and a line end, for a function or a pointer to one. There is at least one parameter.
+ * `type` has a space or a star at its end. */
 typedef struct trc_signature {
     const char *type;
     const char *name;
@@ -42,7 +41,7 @@ typedef struct trc_signature {
 } trc_signature_t;
 void trc_c_function(trc_out_t *out, const trc_signature_t *signature);
 
-/* The elements of an array between its braces, in columns when there are many. */
+/* The elements of an array between its braces. */
 void trc_c_elements(trc_out_t *out, const char *const *elements, size_t len);
 
 /* A section's rule: a comment with its name, over the whole width. */

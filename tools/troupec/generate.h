@@ -15,15 +15,14 @@ typedef struct trc_generator {
     trc_session_t *session;
     const trc_contract_t *contract;
     trc_out_t *out;
-    bool is_wide; /* Names are so long that lines were not broken as clang-format would. */
 } trc_generator_t;
 
 /* Writes the header and the source to their outputs. The same contract gives the same bytes. */
 void trc_generate_header(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out);
 void trc_generate_source(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out);
 
-/* The first lines of a file, and then what was written behind them. */
-void trc_generate_end(const trc_generator_t *generator, trc_out_t *out);
+/* The first lines of a generated file. They also keep formatters away from it. */
+void trc_generate_begin(const trc_generator_t *generator);
 
 /* Hides, or restores, the system macros that would break members of the contract's structs. */
 void trc_generate_macro_guards(trc_generator_t *generator, bool is_hiding);

@@ -96,20 +96,17 @@ static void header_includes(trc_generator_t *generator)
 
 void trc_generate_header(trc_session_t *session, const trc_contract_t *contract, trc_out_t *out)
 {
-    trc_out_t body;
-    trc_generator_t generator = {.session = session, .contract = contract, .out = &body};
+    trc_generator_t generator = {.session = session, .contract = contract, .out = out};
     const char *guard = trc_c_guard(&session->arena, contract);
-    trc_out_init(&body);
-    trc_out_put(&body, "\n");
-    trc_c_comment(&body, 0, contract->doc, NULL);
-    trc_out_format(&body, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard,
+    trc_generate_begin(&generator);
+    trc_out_put(out, "\n");
+    trc_c_comment(out, 0, contract->doc, NULL);
+    trc_out_format(out, "%s#ifndef %s\n#define %s\n\n", contract->doc != NULL ? "\n" : "", guard,
                    guard);
     header_includes(&generator);
-    trc_out_put(&body, "\nTROUPE_BEGIN_DECLS\n");
+    trc_out_put(out, "\nTROUPE_BEGIN_DECLS\n");
     trc_generate_macro_guards(&generator, true);
     header_declarations(&generator);
     trc_generate_macro_guards(&generator, false);
-    trc_out_put(&body, "\nTROUPE_END_DECLS\n\n#endif\n");
-    trc_generate_end(&generator, out);
-    trc_out_fini(&body);
+    trc_out_put(out, "\nTROUPE_END_DECLS\n\n#endif\n");
 }
