@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Text: bounded formatting, numbers, foreign bytes made fit for logs, percent-encoding, suggestions.
+/* Text: bounded formatting, numbers, foreign bytes made fit for logs, percent-encoding, suggestions, base64.
  *
  * Thread rule: pure functions. */
 
@@ -72,5 +72,14 @@ size_t trp_text_distance(const char *a, const char *b);
 
 /* The candidate that `word` most likely meant; NULL when none is near. */
 const char *trp_text_suggest(const char *word, const char *const *candidates, size_t len);
+
+/* Encodes one to three bytes as base64 (RFC 4648, section 4). */
+void trp_base64_encode(const uint8_t *data, size_t size, char out[4]);
+
+/* Bytes that a text of that size may stand for, at most. */
+#define TRP_BASE64_SIZE_MAX(size) ((size) / 4 * 3 + 3)
+
+/* Decodes a whole text; the padding at its end may be missing. False: it is none. */
+bool trp_base64_decode(const char *text, size_t size, uint8_t *out, size_t *ret_size);
 
 #endif

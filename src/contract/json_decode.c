@@ -14,7 +14,6 @@
 #include "base/attr.h"
 #include "base/json.h"
 #include "base/text.h"
-#include "contract/base64.h"
 #include "contract/error_path.h"
 #include "contract/float_text.h"
 #include "contract/value.h"

@@ -13,7 +13,6 @@
 
 #include "base/json.h"
 #include "base/text.h"
-#include "contract/base64.h"
 #include "contract/error_path.h"
 #include "contract/float_text.h"
 #include "contract/value.h"

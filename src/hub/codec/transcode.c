@@ -7,8 +7,8 @@
 #include <math.h>
 
 #include "base/json.h"
+#include "base/text.h"
 #include "base/utf8.h"
-#include "contract/base64.h"
 #include "contract/float_text.h"
 #include "contract/msgpack_read.h"
 #include "contract/msgpack_write.h"

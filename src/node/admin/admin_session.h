@@ -15,9 +15,9 @@
 #include <troupe/inbox.h>
 
 #include "base/buf.h"
+#include "base/json_writer.h"
 #include "node/admin/admin_request.h"
 #include "node/admin/admin_wire.h"
-#include "node/admin/json.h"
 #include "node/node_private.h"
 
 #define TRP_ADMIN_IDLE_MS 60000u /* A client that asks for nothing for so long is cut off. */

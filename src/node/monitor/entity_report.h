@@ -10,7 +10,7 @@
 
 #include <troupe/entity.h>
 
-#include "node/admin/json.h"
+#include "base/json_writer.h"
 
 /* Writes the array `kinds` with at most `kinds_max` rows. If the node has a store, also writes the object `store`. */
 void trp_entity_report_write(trp_json_t *json, troupe_node_t *node, size_t kinds_max);

@@ -8,7 +8,6 @@
 #include "base/memory.h"
 #include "base/text.h"
 #include "base/tsan.h"
-#include "contract/base64.h"
 #include "net/gateway/output/writer.h"
 #include "net/gateway/websocket/http.h"
 #include "node/config/monitor_settings.h"

@@ -3,7 +3,7 @@
 
 /* A JSON writer. */
 
-#include "node/admin/json.h"
+#include "base/json_writer.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -16,10 +16,7 @@ void trp_json_init(trp_json_t *json, trp_buf_t *out)
 {
     TRP_ASSERT(json != NULL);
     TRP_ASSERT(out != NULL);
-    json->out = out;
-    json->error = TROUPE_OK;
-    json->depth = 0;
-    json->has_members = 0;
+    *json = (trp_json_t){.out = out, .style = TRP_JSON_ESCAPE_DEL};
 }
 
 static void json_put(trp_json_t *json, const void *data, size_t size)
@@ -34,19 +31,30 @@ static void json_put_string(trp_json_t *json, const char *text)
     json_put(json, text, strlen(text));
 }
 
+static void json_put_line(trp_json_t *json)
+{
+    for (uint32_t i = 0; i <= json->depth; i++) {
+        json_put_string(json, i == 0 ? "\n" : "  ");
+    }
+}
+
 /* The comma and the key before a member; `suffix` goes behind the key. */
 static void json_put_key(trp_json_t *json, const char *key, const char *suffix)
 {
     uint32_t bit = 1u << json->depth;
     if ((json->has_members & bit) != 0) {
-        json_put_string(json, ",");
+        json_put_string(json,
+                        json->indent_depth > 0 && json->depth > json->indent_depth ? ", " : ",");
+    }
+    if (json->depth > 0 && json->depth <= json->indent_depth) {
+        json_put_line(json);
     }
     json->has_members |= bit;
     if (key != NULL) {
         json_put_string(json, "\"");
         json_put_string(json, key);
         json_put_string(json, suffix);
-        json_put_string(json, "\":");
+        json_put_string(json, json->indent_depth > 0 ? "\": " : "\":");
     }
 }
 
@@ -63,6 +71,9 @@ static void json_close(trp_json_t *json, const char *bracket)
 {
     TRP_ASSERT(json->depth > 0);
     json->depth -= 1;
+    if (json->depth < json->indent_depth && (json->has_members & 2u << json->depth) != 0) {
+        json_put_line(json);
+    }
     json_put_string(json, bracket);
 }
 
@@ -104,8 +115,7 @@ void trp_json_bytes(trp_json_t *json, const char *key, const void *data, size_t 
     if (!is_text) {
         json_put_hex(json, data, size);
     } else if (json->error == TROUPE_OK) {
-        json->error =
-            trp_json_append_quoted(json->out, trp_view_make(data, size), TRP_JSON_ESCAPE_DEL);
+        json->error = trp_json_append_quoted(json->out, trp_view_make(data, size), json->style);
     }
 }
 

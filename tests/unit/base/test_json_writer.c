@@ -3,7 +3,7 @@
 
 /* Tests of the JSON writer: what it writes, a reader of another make takes. */
 
-#include "node/admin/json.h"
+#include "base/json_writer.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -125,4 +125,4 @@ static const check_case_t cases[] = {
     CHECK_CASE(bytes_that_are_no_text_are_hexadecimal), CHECK_CASE(the_first_error_is_kept),
     CHECK_CASE(brackets_that_do_not_match_abort),
 };
-CHECK_MAIN("node.json", cases)
+CHECK_MAIN("base.json_writer", cases)

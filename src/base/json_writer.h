@@ -1,7 +1,7 @@
 /* SPDX-FileCopyrightText: The Troupe authors
  * SPDX-License-Identifier: Apache-2.0 */
 
-/* Writes JSON straight into a buffer: what the admin socket answers. Reading is cJSON's work.
+/* Writes JSON straight into a buffer.
  *
  * Text that is not UTF-8, or has a zero byte in it, is written in hexadecimal under the key with
  * "_hex" behind it, so that topics and bodies of any bytes come through unharmed. Uids are written as
@@ -10,8 +10,8 @@
  * The first error is kept and everything after it does nothing: look once, at the end.
  * Thread rule: a writer belongs to its thread. */
 
-#ifndef TROUPE_NODE_ADMIN_JSON_H
-#define TROUPE_NODE_ADMIN_JSON_H
+#ifndef TROUPE_BASE_JSON_WRITER_H
+#define TROUPE_BASE_JSON_WRITER_H
 
 #include <stdbool.h>
 #include <stddef.h>
@@ -27,7 +27,9 @@ typedef struct trp_json {
     trp_buf_t *out; /* Borrowed. */
     troupe_err_t error;
     uint32_t depth;
-    uint32_t has_members; /* Bit i: a comma goes before the next member at depth i. */
+    uint32_t has_members;  /* Bit i: a comma goes before the next member at depth i. */
+    uint32_t indent_depth; /* Members down to this depth get their own lines. 0: no white space. */
+    unsigned style;        /* Of strings: see base/json.h. */
 } trp_json_t;
 
 void trp_json_init(trp_json_t *json, trp_buf_t *out);
