@@ -26,4 +26,20 @@
 /* For the macro. Returns the new capacity, or the old one on failure. */
 uint32_t trp_array_grow(void *items_p, size_t item_size, size_t capacity, size_t len, size_t first);
 
+/* Binary search in `len` sorted elements. Sets the size_t `at` to the first index at which the expression `is_before`,
+ * which uses `at`, is false; or to `len`. */
+#define TRP_ARRAY_SEARCH(at, len, is_before)                                                       \
+    do {                                                                                           \
+        size_t low_ = 0;                                                                           \
+        for (size_t high_ = (len); low_ < high_;) {                                                \
+            (at) = low_ + (high_ - low_) / 2;                                                      \
+            if (is_before) {                                                                       \
+                low_ = (at) + 1;                                                                   \
+            } else {                                                                               \
+                high_ = (at);                                                                      \
+            }                                                                                      \
+        }                                                                                          \
+        (at) = low_;                                                                               \
+    } while (0)
+
 #endif

@@ -5,6 +5,7 @@
 
 #include "base/clock.h"
 
+#include <limits.h>
 #include <time.h>
 
 /* No clock can fail on Linux: all exist since long before the oldest kernel that we run on. */
@@ -35,4 +36,17 @@ uint64_t trp_clock_wall_ms(void)
     struct timespec now;
     (void)clock_gettime(CLOCK_REALTIME, &now);
     return (uint64_t)now.tv_sec * 1000 + (uint64_t)now.tv_nsec / TRP_NS_PER_MS;
+}
+
+int trp_clock_poll_ms(uint64_t deadline_ns)
+{
+    uint64_t now = trp_clock_now();
+    if (deadline_ns == TRP_CLOCK_NEVER) {
+        return -1;
+    }
+    if (deadline_ns <= now) {
+        return 0;
+    }
+    uint64_t ms = (deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
+    return ms > INT_MAX ? INT_MAX : (int)ms;
 }

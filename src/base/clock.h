@@ -47,4 +47,7 @@ static inline uint32_t trp_clock_left_ms(uint64_t deadline_ns)
     return ms < UINT32_MAX ? (uint32_t)ms + 1 : UINT32_MAX;
 }
 
+/* The timeout of poll(2) for a deadline, rounded up so that the wait does not end early. */
+int trp_clock_poll_ms(uint64_t deadline_ns);
+
 #endif

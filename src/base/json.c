@@ -54,11 +54,7 @@ static int32_t json_hex(const char *at, const char *end)
 {
     int32_t value = 0;
     for (int i = 0; i < 4; i++) {
-        char c = at < end ? at[i] : '\0';
-        int32_t digit = c >= '0' && c <= '9'   ? c - '0'
-                        : c >= 'a' && c <= 'f' ? c - 'a' + 10
-                        : c >= 'A' && c <= 'F' ? c - 'A' + 10
-                                               : -1;
+        int32_t digit = i < end - at ? trp_text_hex_digit(at[i]) : -1;
         if (digit < 0) {
             return -1;
         }

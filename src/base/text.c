@@ -11,6 +11,7 @@
 #include <strings.h>
 
 #include "base/assert.h"
+#include "base/number.h"
 
 size_t trp_text_format(char *out, size_t capacity, const char *format, ...)
 {
@@ -292,16 +293,26 @@ troupe_err_t trp_text_percent_encode(const void *data, size_t size, char *out, s
     return TROUPE_OK;
 }
 
-/* The value of a digit; 16 when it is none. */
-static unsigned text_percent_digit(char c)
+int trp_text_hex_digit(char c)
 {
     if (c >= '0' && c <= '9') {
-        return (unsigned)(c - '0');
+        return c - '0';
     }
-    if (c >= 'a' && c <= 'f') {
-        return (unsigned)(c - 'a') + 10;
+    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : c >= 'A' && c <= 'F' ? c - 'A' + 10 : -1;
+}
+
+bool trp_text_parse_hex(const char *text, size_t len, uint64_t *ret_value)
+{
+    uint64_t value = 0;
+    for (size_t i = 0; i < len; i++) {
+        int digit = trp_text_hex_digit(text[i]);
+        if (digit < 0 || (digit > 9 && text[i] < 'a')) {
+            return false;
+        }
+        value = value << 4 | (uint64_t)digit;
     }
-    return c >= 'A' && c <= 'F' ? (unsigned)(c - 'A') + 10 : 16;
+    *ret_value = value;
+    return true;
 }
 
 /* Reads one byte of the meaning; returns how many bytes of text it took, 0 when they are wrong. */
@@ -314,9 +325,9 @@ static size_t text_percent_read(const char *text, size_t size, uint8_t *ret_byte
     if (size < 3) {
         return 0;
     }
-    unsigned high = text_percent_digit(text[1]);
-    unsigned low = text_percent_digit(text[2]);
-    if (high > 15 || low > 15) {
+    int high = trp_text_hex_digit(text[1]);
+    int low = trp_text_hex_digit(text[2]);
+    if (high < 0 || low < 0) {
         return 0;
     }
     *ret_byte = (uint8_t)(high << 4 | low);
@@ -358,21 +369,16 @@ typedef struct text_distance {
     size_t rows[3][TEXT_DISTANCE_ROW];
 } text_distance_t;
 
-static size_t text_distance_min(size_t x, size_t y)
-{
-    return x < y ? x : y;
-}
-
 /* Distance of the first i letters of a and the first j of b, both at least 1. */
 static size_t text_distance_cell(const text_distance_t *d, size_t i, size_t j)
 {
     const size_t *row = d->rows[i % 3];
     const size_t *above = d->rows[(i - 1) % 3];
     size_t best = above[j - 1] + (d->a[i - 1] != d->b[j - 1]);
-    best = text_distance_min(best, above[j] + 1);
-    best = text_distance_min(best, row[j - 1] + 1);
+    best = trp_min(best, above[j] + 1);
+    best = trp_min(best, row[j - 1] + 1);
     if (i > 1 && j > 1 && d->a[i - 1] == d->b[j - 2] && d->a[i - 2] == d->b[j - 1]) {
-        best = text_distance_min(best, d->rows[(i - 2) % 3][j - 2] + 1);
+        best = trp_min(best, d->rows[(i - 2) % 3][j - 2] + 1);
     }
     return best;
 }

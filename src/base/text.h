@@ -29,6 +29,12 @@ const char *trp_text_of_errno(int number);
 /* A whole decimal number without sign or space. TROUPE_EINVAL when it is none or above `max`. */
 troupe_err_t trp_text_parse_u64(const char *text, uint64_t max, uint64_t *ret_value);
 
+/* The value of a hexadecimal digit in either case; -1 if it is none. */
+int trp_text_hex_digit(char c);
+
+/* Reads `len` hexadecimal digits, in lower case only, so that a number has one text. Reads nothing past a zero byte. */
+bool trp_text_parse_hex(const char *text, size_t len, uint64_t *ret_value);
+
 /* A whole number for the setting `name`. If the name ends in _ms or _us, the number may have a unit (us, ms, s, m, min
  * or h), and is converted. TROUPE_EINVAL when it is none, has a fraction in the setting's unit, or is above `max`. */
 troupe_err_t trp_text_parse_setting(const char *name, const char *text, uint64_t max,

@@ -17,6 +17,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/array.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "base/text.h"
@@ -82,14 +83,9 @@ static void compare_limit(trp_comparison_t *comparison, const compare_place_t *p
 static void compare_reserved(trp_comparison_t *comparison, const compare_place_t *place,
                              const uint16_t *reserved, uint32_t len)
 {
-    uint32_t low = 0;
-    uint32_t high = len;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        low = reserved[middle] < place->number ? middle + 1 : low;
-        high = reserved[middle] < place->number ? high : middle;
-    }
-    if (low < len && reserved[low] == place->number) {
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, len, reserved[at] < place->number);
+    if (at < len && reserved[at] == place->number) {
         compare_say(comparison, TROUPE_CHANGE_BREAKING, place,
                     "has a number that was reserved: old peers may mean something else");
     }

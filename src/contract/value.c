@@ -7,6 +7,7 @@
 
 #include <troupe/ref.h>
 
+#include "base/array.h"
 #include "contract/error_path.h"
 
 /* What the generated code and the loader of descriptions rely on. */
@@ -61,18 +62,10 @@ const troupe_layout_choice_t *trp_enum_find(const troupe_layout_enum_t *choices,
     if (number - 1 < choices->choice_len && choices->choices[number - 1].number == number) {
         return &choices->choices[number - 1];
     }
-    uint32_t low = 0;
-    uint32_t high = choices->choice_len;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (choices->choices[middle].number < number) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    bool is_it = low < choices->choice_len && choices->choices[low].number == number;
-    return is_it ? &choices->choices[low] : NULL;
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, choices->choice_len, choices->choices[at].number < number);
+    bool is_it = at < choices->choice_len && choices->choices[at].number == number;
+    return is_it ? &choices->choices[at] : NULL;
 }
 
 static bool name_is(const char *name, troupe_text_t wanted)

@@ -62,12 +62,12 @@ static uint32_t client_timeout_ms(const trp_durable_client_t *client,
                                   const trp_durable_frame_t *frame)
 {
     return (uint32_t)frame->wait_ms +
-           (CLIENT_TIMEOUT_MS << trp_durable_min(client->misses, CLIENT_DOUBLINGS_MAX));
+           (CLIENT_TIMEOUT_MS << trp_min(client->misses, CLIENT_DOUBLINGS_MAX));
 }
 
 static uint32_t client_miss(trp_durable_client_t *client)
 {
-    return TRP_DURABLE_PAUSE_MS << trp_durable_min(client->misses++, CLIENT_PAUSE_DOUBLINGS_MAX);
+    return TRP_DURABLE_PAUSE_MS << trp_min(client->misses++, CLIENT_PAUSE_DOUBLINGS_MAX);
 }
 
 /* ---- from actors ----------------------------------------------------------------------------- */
@@ -107,7 +107,7 @@ static troupe_err_t client_sleep(trp_durable_client_t *client, troupe_inbox_t *i
                                  uint64_t deadline_ns)
 {
     troupe_letter_t *letter = NULL;
-    uint64_t pause_ms = trp_durable_min(client_miss(client), trp_clock_left_ms(deadline_ns));
+    uint64_t pause_ms = trp_min(client_miss(client), trp_clock_left_ms(deadline_ns));
     troupe_err_t err = troupe_inbox_receive(inbox, (uint32_t)pause_ms, &letter);
     troupe_letter_free(&letter);
     if (err != TROUPE_OK && err != TROUPE_ETIMEOUT) {
@@ -127,7 +127,7 @@ troupe_err_t trp_durable_client_call(trp_durable_client_t *client, troupe_inbox_
     while (err == TROUPE_OK && answer->letter == NULL) {
         uint64_t timeout_ms = client_timeout_ms(client, frame);
         if (frame->op != TRP_DURABLE_FETCH) {
-            timeout_ms = trp_durable_min(timeout_ms, trp_clock_left_ms(deadline_ns));
+            timeout_ms = trp_min(timeout_ms, trp_clock_left_ms(deadline_ns));
         }
         err =
             troupe_inbox_entity_ask(inbox, troupe_entity(client->kind, client->topic), client->type,

@@ -318,8 +318,8 @@ static troupe_err_t producer_wait(troupe_producer_t *producer, uint32_t in_fligh
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     while (producer->in_flight > in_flight_max && producer->error == TROUPE_OK) {
         troupe_letter_t *letters[PRODUCER_RECEIPTS_LEN];
-        size_t len = trp_durable_min(producer->in_flight, PRODUCER_RECEIPTS_LEN);
-        uint64_t wait_ms = trp_durable_min(trp_clock_left_ms(deadline_ns), PRODUCER_CHECK_MS);
+        size_t len = trp_min(producer->in_flight, PRODUCER_RECEIPTS_LEN);
+        uint64_t wait_ms = trp_min(trp_clock_left_ms(deadline_ns), PRODUCER_CHECK_MS);
         troupe_err_t err =
             troupe_inbox_receive_many(producer->inbox, (uint32_t)wait_ms, letters, &len);
         if (err == TROUPE_ETIMEOUT || err == TROUPE_EAGAIN) {

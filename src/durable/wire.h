@@ -14,6 +14,7 @@
 #include <troupe/durable.h>
 
 #include "base/buf.h"
+#include "base/number.h"
 
 #define TRP_DURABLE_KIND "troupe.topics"
 #define TRP_DURABLE_TYPE "troupe.durable"
@@ -97,11 +98,6 @@ static inline trp_view_t trp_durable_view(troupe_text_t text)
 static inline troupe_text_t trp_durable_text(trp_view_t view)
 {
     return (troupe_text_t){view.size > 0 ? (const char *)view.data : "", view.size};
-}
-
-static inline uint64_t trp_durable_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
 }
 
 #endif

@@ -9,6 +9,7 @@
 
 #include "actor/api/actor.h"
 #include "base/clock.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "durable/client.h"
 
@@ -26,11 +27,6 @@ typedef struct worker {
     trp_buf_t verdicts; /* Kept until a FETCH with them is answered. */
     bool is_ending;
 } worker_t;
-
-static uint32_t worker_or(uint32_t value, uint32_t otherwise)
-{
-    return value != 0 ? value : otherwise;
-}
 
 static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
                                 const troupe_consumer_options_t *options)
@@ -52,12 +48,11 @@ static troupe_err_t worker_init(worker_t *worker, troupe_node_t *node,
         .op = TRP_DURABLE_FETCH,
         .id = worker->client.id,
         .seq = options->start_seq,
-        .len =
-            trp_durable_min(worker_or(options->batch_len, WORKER_BATCH_LEN), TRP_DURABLE_BATCH_LEN),
-        .window = worker_or(options->window, TROUPE_CONSUMER_WINDOW_MAX),
-        .ack_timeout_ms = worker_or(options->ack_timeout_ms, WORKER_ACK_TIMEOUT_MS),
-        .tries_max = worker_or(options->tries_max, WORKER_TRIES),
-        .backoff_ms = worker_or(options->backoff_ms, WORKER_BACKOFF_MS)};
+        .len = trp_min(trp_or(options->batch_len, WORKER_BATCH_LEN), TRP_DURABLE_BATCH_LEN),
+        .window = trp_or(options->window, TROUPE_CONSUMER_WINDOW_MAX),
+        .ack_timeout_ms = trp_or(options->ack_timeout_ms, WORKER_ACK_TIMEOUT_MS),
+        .tries_max = trp_or(options->tries_max, WORKER_TRIES),
+        .backoff_ms = trp_or(options->backoff_ms, WORKER_BACKOFF_MS)};
     return TROUPE_OK;
 }
 
@@ -68,7 +63,7 @@ static trp_durable_frame_t worker_frame(const worker_t *worker, uint64_t wait_ms
     frame.name = trp_view_from_string(worker->name);
     frame.items = trp_buf_view(&worker->verdicts);
     frame.len = worker->is_ending ? 0 : frame.len;
-    frame.wait_ms = worker->is_ending ? 0 : trp_durable_min(wait_ms, WORKER_WAIT_MS);
+    frame.wait_ms = worker->is_ending ? 0 : trp_min(wait_ms, WORKER_WAIT_MS);
     return frame;
 }
 
@@ -202,7 +197,7 @@ static troupe_err_t worker_on_entries(troupe_actor_t *self, void *state,
         troupe_stop(self);
         return TROUPE_OK;
     }
-    uint64_t timeout_ms = trp_durable_min(worker->fetch.ack_timeout_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
+    uint64_t timeout_ms = trp_min(worker->fetch.ack_timeout_ms, TROUPE_ASK_TIMEOUT_MAX_MS);
     if (frame.items.size == 0) {
         return worker_fetch(self, worker);
     }

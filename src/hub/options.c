@@ -25,13 +25,13 @@ static const char *text_or(const char *wish, const char *otherwise)
 static troupe_hub_limits_t limits_complete(const troupe_hub_limits_t *wishes)
 {
     return (troupe_hub_limits_t){
-        .message_size_max = trp_hub_or(wishes->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
-        .actions_max = trp_hub_or(wishes->actions_max, 16),
-        .commands_max = trp_hub_or(wishes->commands_max, 4),
-        .intake_max = trp_hub_or(wishes->intake_max, 256),
-        .wait_ms = trp_hub_or(wishes->wait_ms, 5000),
-        .action_ms = trp_hub_or(wishes->action_ms, 300000),
-        .broadcast_ms = trp_hub_or(wishes->broadcast_ms, 10000),
+        .message_size_max = trp_or(wishes->message_size_max, TROUPE_FRAME_SIZE_DEFAULT),
+        .actions_max = trp_or(wishes->actions_max, 16),
+        .commands_max = trp_or(wishes->commands_max, 4),
+        .intake_max = trp_or(wishes->intake_max, 256),
+        .wait_ms = trp_or(wishes->wait_ms, 5000),
+        .action_ms = trp_or(wishes->action_ms, 300000),
+        .broadcast_ms = trp_or(wishes->broadcast_ms, 10000),
     };
 }
 
@@ -124,7 +124,7 @@ static bool backplane_check(const troupe_backplane_t *backplane)
 {
     return TRP_SIZED_IS_CURRENT(backplane) && backplane->start != NULL &&
            backplane->publish != NULL && backplane->stop != NULL && backplane->destroy != NULL &&
-           trp_hub_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
+           trp_or(backplane->policy.envelope_size_max, UINT32_MAX) >= OPTIONS_ENVELOPE_SIZE_MIN;
 }
 
 static const char *options_complain(const troupe_hub_options_t *options)

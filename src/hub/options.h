@@ -10,11 +10,7 @@
 #include <troupe/contract.h>
 #include <troupe/hub.h>
 
-/* 0 is the default. */
-static inline uint32_t trp_hub_or(uint32_t wish, uint32_t otherwise)
-{
-    return wish != 0 ? wish : otherwise;
-}
+#include "base/number.h"
 
 /* EINVAL: `ret_problem` says what is wrong. */
 troupe_err_t trp_hub_options_complete(const troupe_hub_options_t *wishes,

@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "cluster/core/core.h"
 #include "cluster/core/core_dispatch.h"
 #include "cluster/core/send.h"
@@ -223,24 +224,19 @@ static void core_advance(trp_cluster_core_t *core, uint64_t raw)
     time->now = raw - time->skipped;
 }
 
-static uint64_t core_min(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 static uint64_t core_next_wakeup(const trp_cluster_core_t *core)
 {
     if (core->phase == TRP_PHASE_STOPPED) {
         return TRP_CLOCK_NEVER;
     }
-    uint64_t next = core_min(trp_join_wakeup(core), core->leave_until);
+    uint64_t next = trp_min(trp_join_wakeup(core), core->leave_until);
     if (core->phase == TRP_PHASE_MEMBER) {
-        next = core_min(next, core->gossip_at);
-        next = core_min(next, core->finish_at);
-        next = core_min(next, trp_detector_wakeup(core));
-        next = core_min(next, trp_propose_wakeup(core));
-        next = core_min(next, core->strategy == TRP_QUORUM_KEEP_ALL ? trp_keep_all_wakeup(core)
-                                                                    : trp_split_brain_wakeup(core));
+        next = trp_min(next, core->gossip_at);
+        next = trp_min(next, core->finish_at);
+        next = trp_min(next, trp_detector_wakeup(core));
+        next = trp_min(next, trp_propose_wakeup(core));
+        next = trp_min(next, core->strategy == TRP_QUORUM_KEEP_ALL ? trp_keep_all_wakeup(core)
+                                                                   : trp_split_brain_wakeup(core));
     }
     if (next == TRP_CLOCK_NEVER) {
         return next;

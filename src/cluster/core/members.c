@@ -43,17 +43,9 @@ void trp_members_fini(trp_members_t *members)
 
 size_t trp_members_position(const trp_members_t *members, uint64_t uid)
 {
-    size_t low = 0;
-    size_t high = members->len;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (members->items[middle]->uid < uid) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, members->len, members->items[at]->uid < uid);
+    return at;
 }
 
 static trp_member_t *members_look_up(const trp_map_t *map, uint64_t key)

@@ -16,17 +16,9 @@
 /* Where the uid is, or would have to be. */
 static size_t uids_position(const trp_uids_t *uids, uint64_t uid)
 {
-    size_t low = 0;
-    size_t high = uids->len;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (uids->items[middle] < uid) {
-            low = middle + 1;
-        } else {
-            high = middle;
-        }
-    }
-    return low;
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, uids->len, uids->items[at] < uid);
+    return at;
 }
 
 void trp_uids_fini(trp_uids_t *uids)

@@ -108,7 +108,7 @@ static void cursor_unload(cursor_t *cursor, size_t index)
 /* Moves the cursor on to `seq`, and past the entries after it that are done. */
 static void cursor_advance(cursor_t *cursor, uint64_t seq)
 {
-    for (uint64_t i = 1; i <= trp_durable_min(seq - cursor->finished, CURSOR_SLOTS); i++) {
+    for (uint64_t i = 1; i <= trp_min(seq - cursor->finished, CURSOR_SLOTS); i++) {
         cursor->failures[(cursor->finished + i) % CURSOR_SLOTS] = 0;
     }
     cursor->missed += seq - cursor->finished;
@@ -132,7 +132,7 @@ static troupe_err_t cursor_fail(trp_durable_topic_t *topic, cursor_t *cursor, cu
 {
     const uint64_t seq = slot->entry.seq;
     const uint8_t failures = ++cursor->failures[seq % CURSOR_SLOTS];
-    const uint64_t doublings = trp_durable_min(failures - 1u, CURSOR_DOUBLINGS_MAX);
+    const uint64_t doublings = trp_min(failures - 1u, CURSOR_DOUBLINGS_MAX);
     cursor->is_changed = true;
     slot->worker = 0;
     slot->due_ns =
@@ -323,7 +323,7 @@ static troupe_err_t cursor_expire(trp_durable_topic_t *topic, cursor_t *cursor, 
             err = cursor_fail(topic, cursor, *slot);
         }
         if (*slot != NULL && (*slot)->due_ns > now) {
-            *wake_ns = trp_durable_min(*wake_ns, (*slot)->due_ns);
+            *wake_ns = trp_min(*wake_ns, (*slot)->due_ns);
         }
     }
     return err;
@@ -365,7 +365,7 @@ static troupe_err_t cursor_serve(trp_durable_topic_t *topic, cursor_t *cursor)
             trp_durable_answer_send(topic, waiter->asker);
             cursor_remove_waiter(cursor, waiter);
         } else if (waiter->until_ns > now) {
-            wake_ns = trp_durable_min(wake_ns, waiter->until_ns);
+            wake_ns = trp_min(wake_ns, waiter->until_ns);
         }
     }
     err = err == TROUPE_OK && cursor->waiters_len > 0 ? cursor_wake_at(topic, wake_ns) : err;
@@ -480,9 +480,9 @@ troupe_err_t trp_durable_cursor_receive(trp_durable_topic_t *topic,
             (void)!troupe_reply_error(topic->self, TROUPE_EFULL);
             return TROUPE_OK;
         }
-        cursor = cursor_create(topic, frame->name,
-                               frame->seq == 0 ? topic->expired
-                                               : trp_durable_min(frame->seq - 1, topic->last));
+        cursor =
+            cursor_create(topic, frame->name,
+                          frame->seq == 0 ? topic->expired : trp_min(frame->seq - 1, topic->last));
         if (cursor == NULL) {
             return TROUPE_ENOMEM;
         }

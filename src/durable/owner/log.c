@@ -122,7 +122,7 @@ static troupe_err_t log_trim_later(trp_durable_topic_t *topic, uint64_t delay_ms
     trp_buf_clear(&topic->cell);
     troupe_err_t err =
         trp_durable_put_frame(&topic->cell, &(trp_durable_frame_t){.op = TRP_DURABLE_TRIM});
-    delay_ms = trp_durable_min(delay_ms, LOG_TRIM_DELAY_MAX_MS) + LOG_TRIM_PAUSE_MS;
+    delay_ms = trp_min(delay_ms, LOG_TRIM_DELAY_MAX_MS) + LOG_TRIM_PAUSE_MS;
     return err == TROUPE_OK
                ? troupe_entity_timer_once(topic->self, LOG_TRIM_TIMER, delay_ms, topic->type,
                                           topic->cell.data, topic->cell.size)
@@ -150,11 +150,11 @@ static troupe_err_t log_trim_page(troupe_actor_t *self, void *state, trp_view_t 
         return TROUPE_EBODY;
     }
     while (!is_kept && trp_durable_log_take(&rows, &entry)) {
-        age_ms = now_ms - trp_durable_min(now_ms, entry.time_ms);
+        age_ms = now_ms - trp_min(now_ms, entry.time_ms);
         is_kept = !log_is_too_big(topic) && (topic->age_max_ms == 0 || age_ms < topic->age_max_ms);
         if (!is_kept) {
             topic->expired = entry.seq;
-            topic->size -= trp_durable_min(topic->size, entry.body.size);
+            topic->size -= trp_min(topic->size, entry.body.size);
         }
     }
     topic->trim_len = 0;
@@ -286,7 +286,7 @@ troupe_err_t trp_durable_log_read(trp_durable_topic_t *topic, const trp_durable_
     char key[TROUPE_ENTITY_KEY_SIZE_MAX + 1];
     bool is_dead = frame->op == TRP_DURABLE_READ_DEAD;
     uint64_t last = is_dead ? topic->dead_last : topic->last;
-    uint64_t expired = is_dead ? last - trp_durable_min(last, LOG_DEAD_LEN_MAX) : topic->expired;
+    uint64_t expired = is_dead ? last - trp_min(last, LOG_DEAD_LEN_MAX) : topic->expired;
     uint64_t first = frame->seq > expired ? frame->seq : expired + 1;
     if (frame->len == 0 || first > last) {
         return trp_durable_answer(topic, troupe_sender(topic->self), last);

@@ -86,7 +86,7 @@ static void topic_note_mail(trp_durable_topic_t *topic)
 static troupe_err_t topic_sweep_marks(trp_durable_topic_t *topic, uint64_t now_ms)
 {
     troupe_err_t err = TROUPE_OK;
-    uint64_t left = trp_durable_min(topic->marks_by_id.len, TOPIC_MARKS_SWEEP_LEN);
+    uint64_t left = trp_min(topic->marks_by_id.len, TOPIC_MARKS_SWEEP_LEN);
     for (; left > 0 && err == TROUPE_OK; left--) {
         topic_mark_t *mark = MARK_OF(trp_list_pop_front(&topic->marks));
         trp_list_push_back(&topic->marks, &mark->link);

@@ -69,8 +69,8 @@ static uint32_t *rows_find_cell(const troupe_store_row_t *rows, const troupe_sto
     size_t at = (size_t)trp_hash_bytes(row->name.data, row->name.size, hash) & mask;
     for (; slots[at] != 0; at = (at + 1) & mask) {
         const troupe_store_row_t *other = &rows[slots[at] - 1];
-        if (other->shard == row->shard && trp_bytes_equal(other->key, row->key) &&
-            trp_bytes_equal(other->name, row->name)) {
+        if (other->shard == row->shard && troupe_text_equal(other->key, row->key) &&
+            troupe_text_equal(other->name, row->name)) {
             break;
         }
     }

@@ -24,9 +24,4 @@ bool trp_rows_take(trp_view_t *rows, troupe_store_row_t *ret_row);
 troupe_err_t trp_rows_merge(troupe_store_row_t *rows, size_t len, trp_buf_t *slots,
                             size_t *ret_len);
 
-static inline bool trp_bytes_equal(troupe_text_t a, troupe_text_t b)
-{
-    return trp_view_equal(trp_view_make(a.data, a.size), trp_view_make(b.data, b.size));
-}
-
 #endif

@@ -40,7 +40,7 @@ static inline bool trp_entity_slot_matches(const void *slot, const void *key)
         return false;
     }
     __builtin_prefetch((const char *)used->entity - used->record_at);
-    return trp_bytes_equal(trp_entity_key(used->entity), probe->key);
+    return troupe_text_equal(trp_entity_key(used->entity), probe->key);
 }
 
 /* NULL: no entity of that key runs. Users of the program choose the keys, so the hash has a secret seed. */

@@ -3,6 +3,7 @@
 
 #include "entity/placement/placement.h"
 
+#include "base/number.h"
 #include "base/text.h"
 #include "entity/kind.h"
 #include "entity/placement/claim.h"
@@ -13,11 +14,6 @@
 
 #define PLACEMENT_STEP_NS TRP_NS_PER_S /* While the node has kinds of its own. */
 #define PLACEMENT_RETRY_NS (100 * TRP_NS_PER_MS)
-
-static uint64_t placement_earlier(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
 
 /* ---- what is wanted -------------------------------------------------------------------------- */
 
@@ -154,11 +150,11 @@ static uint64_t placement_step_kind(trp_entities_t *entities, troupe_kind_t *kin
     bool is_ours = kind->config != NULL || trp_shard_set_len(&kind->held) > 0;
     uint64_t next = placement_close(entities, kind, now);
     pthread_mutex_unlock(&entities->mutex);
-    next = placement_earlier(next, trp_claim_step(kind, now));
+    next = trp_min(next, trp_claim_step(kind, now));
     if (!placement_poke_lanes(entities, kind)) {
-        next = placement_earlier(next, now + PLACEMENT_RETRY_NS);
+        next = trp_min(next, now + PLACEMENT_RETRY_NS);
     }
-    return is_ours ? placement_earlier(next, now + PLACEMENT_STEP_NS) : next;
+    return is_ours ? trp_min(next, now + PLACEMENT_STEP_NS) : next;
 }
 
 static void placement_on_alarm(trp_dispatcher_t *d, trp_alarm_t *alarm);
@@ -174,9 +170,9 @@ static void placement_step(trp_entities_t *entities, trp_dispatcher_t *d)
     trp_status_spare_writers(entities);
     uint64_t next = trp_peer_lease_step(entities, now);
     TRP_KINDS_FOREACH (kind, entities) {
-        next = placement_earlier(next, placement_step_kind(entities, kind, now));
+        next = trp_min(next, placement_step_kind(entities, kind, now));
     }
-    next = is_done ? next : placement_earlier(next, now + PLACEMENT_RETRY_NS);
+    next = is_done ? next : trp_min(next, now + PLACEMENT_RETRY_NS);
     entities->alarm.fn = placement_on_alarm;
     if (next != TRP_CLOCK_NEVER) {
         trp_alarm_set(d, &entities->alarm, next);

@@ -19,10 +19,10 @@
 
 static troupe_backplane_policy_t policy_complete(troupe_backplane_policy_t policy)
 {
-    policy.envelope_size_max = trp_hub_or(policy.envelope_size_max, BRIDGE_ENVELOPE_SIZE_MAX);
-    policy.deliveries_max = trp_hub_or(policy.deliveries_max, BRIDGE_DELIVERIES_MAX);
-    policy.queue_len_max = trp_hub_or(policy.queue_len_max, BRIDGE_QUEUE_LEN_MAX);
-    policy.queue_wait_ms = trp_hub_or(policy.queue_wait_ms, BRIDGE_QUEUE_WAIT_MS);
+    policy.envelope_size_max = trp_or(policy.envelope_size_max, BRIDGE_ENVELOPE_SIZE_MAX);
+    policy.deliveries_max = trp_or(policy.deliveries_max, BRIDGE_DELIVERIES_MAX);
+    policy.queue_len_max = trp_or(policy.queue_len_max, BRIDGE_QUEUE_LEN_MAX);
+    policy.queue_wait_ms = trp_or(policy.queue_wait_ms, BRIDGE_QUEUE_WAIT_MS);
     return policy;
 }
 

@@ -14,6 +14,7 @@
 #include "base/clock.h"
 #include "base/latch.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "base/tsan.h"
@@ -112,22 +113,17 @@ static void client_on_refusal(void *context, uint32_t status)
     }
 }
 
-static uint32_t client_or(uint32_t value, uint32_t otherwise)
-{
-    return value != 0 ? value : otherwise;
-}
-
 static troupe_hub_client_options_t client_defaults(const troupe_hub_client_options_t *wish)
 {
     return (troupe_hub_client_options_t){
         .renew_token = wish->renew_token,
         .on_event = wish->on_event,
         .context = wish->context,
-        .events_max = client_or(wish->events_max, CLIENT_EVENTS_MAX),
-        .pending_max = client_or(wish->pending_max, CLIENT_PENDING_MAX),
-        .message_size_max = client_or(wish->message_size_max, CLIENT_MESSAGE_SIZE_MAX),
-        .wait_ms = client_or(wish->wait_ms, CLIENT_WAIT_MS),
-        .answer_ms = client_or(wish->answer_ms, CLIENT_ANSWER_MS),
+        .events_max = trp_or(wish->events_max, CLIENT_EVENTS_MAX),
+        .pending_max = trp_or(wish->pending_max, CLIENT_PENDING_MAX),
+        .message_size_max = trp_or(wish->message_size_max, CLIENT_MESSAGE_SIZE_MAX),
+        .wait_ms = trp_or(wish->wait_ms, CLIENT_WAIT_MS),
+        .answer_ms = trp_or(wish->answer_ms, CLIENT_ANSWER_MS),
         .is_once = wish->is_once,
     };
 }
@@ -159,7 +155,7 @@ static troupe_session_options_t client_session(const troupe_hub_client_t *client
         session.send_size_max = (size_t)wish->message_size_max * CLIENT_UNSENT_LARGEST_MAX;
     }
     session.handshake_ms = wish->connect_ms;
-    session.heartbeat.after_ms = client_or(wish->heartbeat_ms, CLIENT_HEARTBEAT_MS);
+    session.heartbeat.after_ms = trp_or(wish->heartbeat_ms, CLIENT_HEARTBEAT_MS);
     return session;
 }
 

@@ -17,16 +17,9 @@
 /* To clients an epoch is any string: one that no hub has written is just another epoch. */
 static uint64_t resume_parse_epoch(troupe_text_t text)
 {
-    static const char digits[] = "0123456789abcdef";
     uint64_t epoch = 0;
-    for (size_t i = 0; i < text.size; i++) {
-        const char *digit = memchr(digits, text.data[i], sizeof(digits) - 1);
-        if (digit == NULL) {
-            return EPOCH_FOREIGN;
-        }
-        epoch = epoch << 4 | (uint64_t)(digit - digits);
-    }
-    return text.size == EPOCH_DIGITS && epoch != 0 ? epoch : EPOCH_FOREIGN;
+    bool is_ours = text.size == EPOCH_DIGITS && trp_text_parse_hex(text.data, text.size, &epoch);
+    return is_ours && epoch != 0 ? epoch : EPOCH_FOREIGN;
 }
 
 static bool resume_parse_position(troupe_text_t epoch, troupe_text_t seq,

@@ -116,7 +116,7 @@ static void session_cut(trp_gateway_session_t *session)
     trp_dispatcher_t *d = session->shard->d;
     const troupe_actor_t *cell = session->cell;
     if (cell != NULL || session->output.size > 0) {
-        trp_session_origin_count(&session->source->cut);
+        trp_counter_add_shared(&session->source->cut, 1);
     }
     if (cell == NULL) {
         if (session_is_stream(session)) {
@@ -146,7 +146,7 @@ static void session_step(trp_gateway_session_t *session, void *context)
         session->deadline.fn(session->shard->d,
                              &session->deadline); /* Heard: it is let in, and leaves. */
     } else if (session->is_handshaking) {
-        trp_session_origin_count(&session->source->refused);
+        trp_counter_add_shared(&session->source->refused, 1);
         trp_gateway_session_free(session);
     } else if (drain_is_cut(session->source)) {
         session_cut(session);

@@ -7,6 +7,8 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/counter.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/tsan.h"
 #include "net/gateway/limits.h"
@@ -17,11 +19,6 @@ static uint64_t wish_ns(uint32_t wish_ms)
 {
     return wish_ms != 0 && wish_ms != TROUPE_FRAME_FOREVER ? trp_clock_from_ms(wish_ms)
                                                            : TRP_CLOCK_NEVER;
-}
-
-static uint32_t wish_or(uint32_t wish, uint32_t otherwise)
-{
-    return wish != 0 ? wish : otherwise;
 }
 
 /* Which option can't mean anything, and why; NULL: none. */
@@ -76,7 +73,7 @@ static const char *options_complain(const troupe_session_options_t *options)
     }
     const char *text = transport_complain(options);
     if (text == NULL && options->keepalive_ms != TROUPE_KEEPALIVE_NEVER &&
-        options->keepalive_ms >= wish_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
+        options->keepalive_ms >= trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS)) {
         text = "keepalive_ms is not less than stall_ms";
     }
     return text != NULL ? text : trp_ws_options_complain(options);
@@ -142,15 +139,15 @@ static void rules_set_limits(const troupe_session_options_t *options, trp_sessio
     rules->send_size_max =
         options->send_size_max != 0 ? options->send_size_max : TRP_GATEWAY_SEND_SIZE;
     rules->socket_buffer_size = options->socket_buffer_size;
-    rules->handshake_ms = wish_or(options->handshake_ms, TRP_GATEWAY_HANDSHAKE_MS);
-    rules->stall_ms = wish_or(options->stall_ms, TRP_GATEWAY_STALL_MS);
-    rules->keepalive_ms = wish_or(options->keepalive_ms, rules->stall_ms / 2);
+    rules->handshake_ms = trp_or(options->handshake_ms, TRP_GATEWAY_HANDSHAKE_MS);
+    rules->stall_ms = trp_or(options->stall_ms, TRP_GATEWAY_STALL_MS);
+    rules->keepalive_ms = trp_or(options->keepalive_ms, rules->stall_ms / 2);
     rules->slow_client = options->slow_client;
     rules->half_closed_ms = options->half_closed_ms;
     rules->frames =
         (trp_token_bucket_t){options->frames_per_second_max, options->frames_per_second_max};
     rules->timeouts.idle_ns = wish_ns(options->idle_ms);
-    rules->timeouts.frame_ns = wish_ns(wish_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
+    rules->timeouts.frame_ns = wish_ns(trp_or(options->frame_ms, TRP_GATEWAY_FRAME_MS));
     rules->timeouts.first_ns = wish_ns(options->first_frame_ms);
 }
 
@@ -244,29 +241,22 @@ void trp_session_origin_close(trp_session_origin_t *source)
 
 /* ---- those that have left -------------------------------------------------------------------- */
 
-static void past_add(_Atomic uint64_t *counter, uint64_t more)
-{
-    if (more > 0) { /* Many are not, and dispatchers share these lines. */
-        atomic_fetch_add_explicit(counter, more, memory_order_relaxed);
-    }
-}
-
 void trp_session_origin_remember(trp_session_origin_t *source, const troupe_traffic_t *traffic,
                                  troupe_session_end_t end)
 {
     trp_session_origin_past_t *past = &source->past;
-    past_add(&past->frames_in, traffic->frames_in);
-    past_add(&past->frames_out, traffic->frames_out);
-    past_add(&past->frames_refused, traffic->frames_refused);
-    past_add(&past->bytes_in, traffic->bytes_in);
-    past_add(&past->bytes_out, traffic->bytes_out);
-    past_add(&past->written, traffic->sent.written);
+    trp_counter_add_shared(&past->frames_in, traffic->frames_in);
+    trp_counter_add_shared(&past->frames_out, traffic->frames_out);
+    trp_counter_add_shared(&past->frames_refused, traffic->frames_refused);
+    trp_counter_add_shared(&past->bytes_in, traffic->bytes_in);
+    trp_counter_add_shared(&past->bytes_out, traffic->bytes_out);
+    trp_counter_add_shared(&past->written, traffic->sent.written);
     for (uint32_t i = 0; i < TROUPE_UNSENT_LEN; i++) {
-        past_add(&past->unsent[i], traffic->sent.unsent[i]);
+        trp_counter_add_shared(&past->unsent[i], traffic->sent.unsent[i]);
     }
     TRP_ASSERT((size_t)end < TROUPE_SESSION_ENDS);
     if (end != TROUPE_SESSION_OPEN) { /* Else it never began, or goes on elsewhere. */
-        trp_session_origin_count(&past->ended[end]);
+        trp_counter_add_shared(&past->ended[end], 1);
     }
 }
 
@@ -288,18 +278,13 @@ void trp_session_origin_recall(const trp_session_origin_t *source, troupe_traffi
 
 /* ---- datagrams --------------------------------------------------------------------------------- */
 
-static uint64_t drops_load(const _Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 void trp_gateway_drops_get(const trp_gateway_drops_t *drops, troupe_datagram_drops_t *ret_drops)
 {
-    ret_drops->busy = drops_load(&drops->busy);
-    ret_drops->bad = drops_load(&drops->bad);
-    ret_drops->unsent = drops_load(&drops->unsent);
-    ret_drops->truncated = drops_load(&drops->truncated);
-    ret_drops->overrun = drops_load(&drops->overrun);
-    ret_drops->hasty = drops_load(&drops->hasty);
-    ret_drops->unconfirmed = drops_load(&drops->unconfirmed);
+    ret_drops->busy = trp_counter_get(&drops->busy);
+    ret_drops->bad = trp_counter_get(&drops->bad);
+    ret_drops->unsent = trp_counter_get(&drops->unsent);
+    ret_drops->truncated = trp_counter_get(&drops->truncated);
+    ret_drops->overrun = trp_counter_get(&drops->overrun);
+    ret_drops->hasty = trp_counter_get(&drops->hasty);
+    ret_drops->unconfirmed = trp_counter_get(&drops->unconfirmed);
 }

@@ -17,6 +17,7 @@
 #include <troupe/traffic.h>
 #include <troupe/websocket.h>
 
+#include "base/counter.h"
 #include "base/token_bucket.h"
 #include "net/gateway/drain_gate.h"
 #include "net/gateway/framing/framer.h"
@@ -167,16 +168,11 @@ static inline bool trp_session_origin_is_draining(const trp_session_origin_t *so
            atomic_load_explicit(&source->drain_gate->is_closed, memory_order_seq_cst);
 }
 
-static inline void trp_session_origin_count(_Atomic uint64_t *counter)
-{
-    atomic_fetch_add_explicit(counter, 1, memory_order_relaxed);
-}
-
 /* A client could not be let in: the monitor tells of it if that was for want of memory. */
 static inline void trp_session_origin_note_refusal(trp_session_origin_t *source, troupe_err_t error)
 {
     if (error == TROUPE_EOVERLOAD || error == TROUPE_ENOMEM) {
-        trp_session_origin_count(&source->refused_memory);
+        trp_counter_add_shared(&source->refused_memory, 1);
     }
 }
 

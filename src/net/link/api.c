@@ -8,6 +8,7 @@
 #include "base/assert.h"
 #include "base/clock.h"
 #include "base/cond.h"
+#include "base/counter.h"
 #include "base/memory.h"
 #include "base/text.h"
 #include "net/link/loop.h"
@@ -150,11 +151,6 @@ const char *trp_link_state_name(trp_link_state_t state)
     return state >= TRP_LINK_CONNECTING && state <= TRP_LINK_DEAD ? names[state] : "unknown";
 }
 
-static uint64_t api_read(_Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
 {
     memset(info, 0, sizeof(*info));
@@ -166,21 +162,22 @@ static void api_describe(trp_peer_t *peer, trp_link_peer_info_t *info)
     info->is_stalled = info->state == TRP_LINK_UP &&
                        (trp_credit_is_stalled(peer) || atomic_load(&peer->is_blocked));
     info->has_entities = atomic_load(&peer->has_entities);
-    info->bytes_out = api_read(&peer->bytes_out);
-    info->frames_out = api_read(&peer->frames_out);
-    info->messages_out = api_read(&peer->messages_out);
-    info->bytes_in = api_read(&peer->bytes_in);
-    info->frames_in = api_read(&peer->frames_in);
-    info->messages_in = api_read(&peer->messages_in);
-    info->queue_bytes = api_read(&peer->outstanding) + api_read(&peer->bulk_outstanding);
-    info->credit_bytes = api_read(&peer->credit);
-    info->rtt_ns = api_read(&peer->rtt_ns);
-    info->sessions = api_read(&peer->sessions);
-    info->unknown_types = api_read(&peer->unknown_types);
-    info->queue_full = api_read(&peer->queue_full);
-    info->protocol_errors = api_read(&peer->protocol_errors);
-    info->strays = api_read(&peer->strays);
-    info->unknown_frames = api_read(&peer->unknown_frames);
+    info->bytes_out = trp_counter_get(&peer->bytes_out);
+    info->frames_out = trp_counter_get(&peer->frames_out);
+    info->messages_out = trp_counter_get(&peer->messages_out);
+    info->bytes_in = trp_counter_get(&peer->bytes_in);
+    info->frames_in = trp_counter_get(&peer->frames_in);
+    info->messages_in = trp_counter_get(&peer->messages_in);
+    info->queue_bytes =
+        trp_counter_get(&peer->outstanding) + trp_counter_get(&peer->bulk_outstanding);
+    info->credit_bytes = trp_counter_get(&peer->credit);
+    info->rtt_ns = trp_counter_get(&peer->rtt_ns);
+    info->sessions = trp_counter_get(&peer->sessions);
+    info->unknown_types = trp_counter_get(&peer->unknown_types);
+    info->queue_full = trp_counter_get(&peer->queue_full);
+    info->protocol_errors = trp_counter_get(&peer->protocol_errors);
+    info->strays = trp_counter_get(&peer->strays);
+    info->unknown_frames = trp_counter_get(&peer->unknown_frames);
 }
 
 typedef struct api_list {

@@ -221,16 +221,8 @@ static void loop_poll(trp_link_t *link, int timeout_ms)
 static int loop_timeout_ms(trp_link_t *link)
 {
     int max_ms = link->task_retry.len > 0 ? TRP_TASK_RETRY_MS : LOOP_SLEEP_MS_MAX;
-    uint64_t next = trp_wheel_next(&link->wheel);
-    uint64_t now = trp_clock_now();
-    if (next == TRP_CLOCK_NEVER) {
-        return max_ms;
-    }
-    if (next <= now) {
-        return 0;
-    }
-    uint64_t wait_ms = (next - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    return wait_ms > (uint64_t)max_ms ? max_ms : (int)wait_ms;
+    int wait_ms = trp_clock_poll_ms(trp_wheel_next(&link->wheel));
+    return wait_ms < 0 || wait_ms > max_ms ? max_ms : wait_ms;
 }
 
 /* Until flooded external outboxes are due, or something happens. epoll_wait counts in milliseconds. */

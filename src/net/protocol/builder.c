@@ -10,6 +10,7 @@
 
 #include "base/array.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "net/protocol/limits.h"
@@ -59,11 +60,6 @@ static bool builder_options_check(const troupe_protocol_options_t *options)
            builder_options_check_policy(options, options->on_failed);
 }
 
-static uint32_t builder_options_or(uint32_t value, uint32_t fallback)
-{
-    return value != 0 ? value : fallback;
-}
-
 /* Checks them, and fills the defaults in. EINVAL. */
 static troupe_err_t builder_options_take(const troupe_protocol_options_t *options,
                                          troupe_protocol_options_t *ret_options)
@@ -72,9 +68,9 @@ static troupe_err_t builder_options_take(const troupe_protocol_options_t *option
         return TROUPE_EINVAL;
     }
     *ret_options = *options;
-    ret_options->key_size = builder_options_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
-    ret_options->depth_max = builder_options_or(options->depth_max, TRP_PROTOCOL_DEPTH);
-    ret_options->values_max = builder_options_or(options->values_max, TRP_PROTOCOL_VALUES);
+    ret_options->key_size = trp_or(options->key_size, TRP_PROTOCOL_KEY_SIZE);
+    ret_options->depth_max = trp_or(options->depth_max, TRP_PROTOCOL_DEPTH);
+    ret_options->values_max = trp_or(options->values_max, TRP_PROTOCOL_VALUES);
     if (options->key_member == NULL) {
         ret_options->key_member = TRP_PROTOCOL_KEY_MEMBER;
     }

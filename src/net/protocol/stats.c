@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/attr.h"
+#include "base/counter.h"
 #include "base/memory.h"
 
 /* A whole number of cache lines. */
@@ -53,19 +54,14 @@ void trp_protocol_stats_time(trp_protocol_stats_row_t *row, uint64_t ns)
     }
 }
 
-static uint64_t protocol_stats_load(const _Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 static void protocol_stats_add(const trp_protocol_stats_row_t *row, troupe_handler_info_t *info)
 {
-    uint64_t max = protocol_stats_load(&row->ns_max);
+    uint64_t max = trp_counter_get(&row->ns_max);
     for (size_t i = 0; i < TROUPE_OUTCOME_LEN; i++) {
-        info->counts[i] += protocol_stats_load(&row->counts[i]);
+        info->counts[i] += trp_counter_get(&row->counts[i]);
     }
-    info->timed += protocol_stats_load(&row->timed);
-    info->ns_total += protocol_stats_load(&row->ns_total);
+    info->timed += trp_counter_get(&row->timed);
+    info->ns_total += trp_counter_get(&row->ns_total);
     info->ns_max = max > info->ns_max ? max : info->ns_max;
 }
 
@@ -77,7 +73,7 @@ void trp_protocol_stats_sum(const trp_protocol_stats_t *counts, uint32_t row,
     *ret_lost = 0;
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
         protocol_stats_add(&counts->shards[i][row], ret_info);
-        *ret_lost += protocol_stats_load(&counts->shards[i][row].answers_lost);
+        *ret_lost += trp_counter_get(&counts->shards[i][row].answers_lost);
     }
 }
 
@@ -85,7 +81,7 @@ uint64_t trp_protocol_stats_not_frames(const trp_protocol_stats_t *counts)
 {
     uint64_t sum = 0;
     for (size_t i = 0; i < TRP_PROTOCOL_SHARDS; i++) {
-        sum += protocol_stats_load(&counts->shards[i][counts->row_len - 1].not_frames);
+        sum += trp_counter_get(&counts->shards[i][counts->row_len - 1].not_frames);
     }
     return sum;
 }

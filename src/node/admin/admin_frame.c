@@ -6,7 +6,6 @@
 #include "node/admin/admin_frame.h"
 
 #include <errno.h>
-#include <limits.h>
 #include <poll.h>
 #include <sys/socket.h>
 
@@ -14,26 +13,12 @@
 #include "base/bytes.h"
 #include "base/clock.h"
 
-/* Milliseconds to wait, rounded up so that the wait doesn't end before the deadline. */
-static int admin_wait_ms(uint64_t deadline_ns)
-{
-    uint64_t now = trp_clock_now();
-    if (deadline_ns == TRP_CLOCK_NEVER) {
-        return -1;
-    }
-    if (deadline_ns <= now) {
-        return 0;
-    }
-    uint64_t ms = (deadline_ns - now + TRP_NS_PER_MS - 1) / TRP_NS_PER_MS;
-    return ms > INT_MAX ? INT_MAX : (int)ms;
-}
-
 troupe_err_t trp_admin_wait(int fd, short events, int stop_fd, uint64_t deadline_ns)
 {
     for (;;) {
         /* poll passes over negative descriptors. */
         struct pollfd fds[2] = {{fd, events, 0}, {stop_fd, POLLIN, 0}};
-        int len = poll(fds, 2, admin_wait_ms(deadline_ns));
+        int len = poll(fds, 2, trp_clock_poll_ms(deadline_ns));
         if (len < 0 && errno == EINTR) {
             continue;
         }

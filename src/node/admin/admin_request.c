@@ -89,14 +89,6 @@ static troupe_err_t admin_refuse(admin_parse_t *parse, const char *field, const 
 
 /* ---- values ------------------------------------------------------------------------------------ */
 
-static int admin_hex_digit(char c)
-{
-    if (c >= '0' && c <= '9') {
-        return c - '0';
-    }
-    return c >= 'a' && c <= 'f' ? c - 'a' + 10 : -1;
-}
-
 static troupe_err_t admin_take_hex(admin_parse_t *parse, const admin_field_t *field,
                                    const char *text)
 {
@@ -106,12 +98,11 @@ static troupe_err_t admin_take_hex(admin_parse_t *parse, const admin_field_t *fi
         return TROUPE_ENOMEM;
     }
     for (size_t i = 0; i + 1 < size; i += 2) {
-        int high = admin_hex_digit(text[i]);
-        int low = admin_hex_digit(text[i + 1]);
-        if (high < 0 || low < 0) {
+        uint64_t byte = 0;
+        if (!trp_text_parse_hex(text + i, 2, &byte)) {
             return admin_refuse(parse, field->name, "isn't hexadecimal");
         }
-        bytes[i / 2] = (unsigned char)(high << 4 | low);
+        bytes[i / 2] = (unsigned char)byte;
     }
     if (size % 2 != 0) {
         return admin_refuse(parse, field->name, "isn't hexadecimal");

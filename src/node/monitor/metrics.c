@@ -18,6 +18,7 @@
 #include "node/monitor/snapshot.h"
 #include "node/node_cluster.h"
 #ifndef TRP_WITHOUT_HUB
+#include "base/counter.h"
 #include "base/tsan.h"
 #include "hub/state.h"
 #endif
@@ -222,23 +223,24 @@ static const char *session_end_text(size_t end)
     return end != TROUPE_SESSION_OPEN ? troupe_session_end_name((troupe_session_end_t)end) : NULL;
 }
 
-static uint64_t load(const _Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 static void metrics_gateway(trp_prometheus_t *writer, const trp_traffic_row_t *row)
 {
     const troupe_traffic_t *traffic = &row->traffic;
     const trp_session_origin_t *source = row->source;
     uint64_t values[TRP_PROMETHEUS_VALUES_MAX] = {
-        traffic->sessions,     traffic->frames_in,     traffic->bytes_in,
-        traffic->frames_out,   traffic->bytes_out,     traffic->frames_refused,
-        traffic->waiting_size, load(&source->refused), load(&source->handshakes_failed),
+        traffic->sessions,
+        traffic->frames_in,
+        traffic->bytes_in,
+        traffic->frames_out,
+        traffic->bytes_out,
+        traffic->frames_refused,
+        traffic->waiting_size,
+        trp_counter_get(&source->refused),
+        trp_counter_get(&source->handshakes_failed),
     };
     memcpy(values + 9, traffic->sent.unsent, sizeof(traffic->sent.unsent));
     for (size_t i = 0; i < TROUPE_SESSION_ENDS; i++) {
-        values[9 + TROUPE_UNSENT_LEN + i] = load(&source->past.ended[i]);
+        values[9 + TROUPE_UNSENT_LEN + i] = trp_counter_get(&source->past.ended[i]);
     }
     trp_prometheus_row(writer, source->address, values);
 }

@@ -224,15 +224,6 @@ static node_end_t node_judge_state(const node_program_t *program)
     return state == TROUPE_NODE_LEFT ? NODE_HAS_LEFT : NODE_RUNS;
 }
 
-static int node_poll_ms(uint64_t deadline_ns)
-{
-    uint64_t now = trp_clock_now();
-    if (deadline_ns == TRP_CLOCK_NEVER) {
-        return -1;
-    }
-    return deadline_ns <= now ? 0 : (int)((deadline_ns - now) / TRP_NS_PER_MS) + 1;
-}
-
 /* Waits until something ends this incarnation. */
 static node_end_t node_wait(node_program_t *program)
 {
@@ -252,7 +243,8 @@ static node_end_t node_wait(node_program_t *program)
         }
         uint64_t notify_ns = trp_notify_update(&program->notify, program->node);
         struct pollfd fds[2] = {{program->signal_fd, POLLIN, 0}, {program->event_fd, POLLIN, 0}};
-        int len = poll(fds, 2, node_poll_ms(notify_ns < join_deadline ? notify_ns : join_deadline));
+        int len =
+            poll(fds, 2, trp_clock_poll_ms(notify_ns < join_deadline ? notify_ns : join_deadline));
         if (len < 0 && errno != EINTR) {
             return NODE_SIGNALLED;
         }

@@ -7,6 +7,7 @@
 
 #include <string.h>
 
+#include "base/array.h"
 #include "base/assert.h"
 #include "base/memory.h"
 #include "base/tsan.h"
@@ -80,17 +81,9 @@ const trp_target_member_t *trp_snapshot_member(const trp_snapshot_t *targets,
     TRP_ASSERT(group->member_len > 0);
     TRP_ASSERT(at < group->weight);
     const trp_target_member_t *members = &targets->members[group->member_first];
-    uint32_t low = 0;
-    uint32_t high = group->member_len - 1;
-    while (low < high) {
-        uint32_t middle = low + (high - low) / 2;
-        if (members[middle].through > at) {
-            high = middle;
-        } else {
-            low = middle + 1;
-        }
-    }
-    return &members[low];
+    size_t index = 0;
+    TRP_ARRAY_SEARCH(index, group->member_len - 1, members[index].through <= at);
+    return &members[index];
 }
 
 /* ---- masks of dispatchers -------------------------------------------------------------------- */

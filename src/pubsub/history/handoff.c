@@ -71,7 +71,7 @@ static troupe_err_t handoff_send(trp_history_owner_t *history_owner, trp_history
                                                   troupe_now(history_owner->self));
     troupe_err_t err = trp_ownership_send(history_owner, heir, &transfer, &all);
     if (err == TROUPE_OK) {
-        trp_history_owner_count(&history_owner->counts.handed_over);
+        trp_counter_add_shared(&history_owner->counts.handed_over, 1);
     }
     return err;
 }

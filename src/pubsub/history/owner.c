@@ -320,7 +320,7 @@ static void serve_conflict(trp_history_owner_t *history_owner, trp_history_t *hi
 {
     history->rival = rival;
     trp_history_store_renew(&history_owner->store, history);
-    trp_history_owner_count(&history_owner->counts.conflicts);
+    trp_counter_add_shared(&history_owner->counts.conflicts, 1);
     TRP_LOG_LIMITED(history_owner->pubsub->options.log, &history_owner->log_limit,
                     troupe_now(history_owner->self), TROUPE_LOG_PUBSUB, TROUPE_LOG_WARN,
                     "history.conflict", "node=%016llx", (unsigned long long)rival);
@@ -365,7 +365,7 @@ static troupe_err_t serve_append(trp_history_owner_t *history_owner, trp_history
 {
     trp_history_store_append(&history_owner->store, history, append,
                              troupe_now(history_owner->self));
-    trp_history_owner_count(&history_owner->counts.appended);
+    trp_counter_add_shared(&history_owner->counts.appended, 1);
     const trp_history_note_t entry = {
         .kind = TRP_NOTE_ENTRY,
         .position = history->head,
@@ -383,7 +383,7 @@ static troupe_err_t serve_ask(trp_history_owner_t *history_owner, trp_history_t 
         .kind = TRP_NOTE_REPLAY, .tag = ask->tag, .topic = ask->topic};
     trp_excerpt_t excerpt = trp_history_store_excerpt(&history_owner->store, history, ask->position,
                                                       ask->count, troupe_now(history_owner->self));
-    trp_history_owner_count(&history_owner->counts.replays);
+    trp_counter_add_shared(&history_owner->counts.replays, 1);
     return trp_history_tell(history_owner->self, ask->origin, &replay, &excerpt);
 }
 

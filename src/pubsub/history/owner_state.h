@@ -8,6 +8,7 @@
 #ifndef TROUPE_PUBSUB_HISTORY_OWNER_STATE_H
 #define TROUPE_PUBSUB_HISTORY_OWNER_STATE_H
 
+#include "base/counter.h"
 #include "base/latch.h"
 #include "pubsub/history/store.h"
 #include "pubsub/shard.h"
@@ -55,17 +56,12 @@ struct trp_history_owner {
     trp_log_limit_t log_limit;
 };
 
-static inline void trp_history_owner_count(_Atomic uint64_t *counter)
-{
-    atomic_fetch_add_explicit(counter, 1, memory_order_relaxed);
-}
-
 /* Where the history owner's errors end: it must not fail, as its histories would go with it. */
 static inline void trp_history_owner_report(trp_history_owner_t *history_owner, const char *step,
                                             troupe_err_t err)
 {
     if (err != TROUPE_OK) {
-        trp_history_owner_count(&history_owner->counts.dropped);
+        trp_counter_add_shared(&history_owner->counts.dropped, 1);
         TRP_LOG_LIMITED(history_owner->pubsub->options.log, &history_owner->log_limit,
                         troupe_now(history_owner->self), TROUPE_LOG_PUBSUB, TROUPE_LOG_WARN,
                         "history.dropped", "step=%s error=%s", step, troupe_err_name(err));

@@ -114,17 +114,9 @@ static void node_entries_log_push(trp_node_entries_t *bucket, trp_registry_entry
 
 size_t trp_node_entries_after(const trp_node_entries_t *bucket, uint64_t version)
 {
-    size_t low = 0;
-    size_t high = bucket->log_len;
-    while (low < high) {
-        size_t middle = low + (high - low) / 2;
-        if (bucket->log[middle].version > version) {
-            high = middle;
-        } else {
-            low = middle + 1;
-        }
-    }
-    return low;
+    size_t at = 0;
+    TRP_ARRAY_SEARCH(at, bucket->log_len, bucket->log[at].version <= version);
+    return at;
 }
 
 /* ---- the owner ------------------------------------------------------------------------------- */

@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/hash.h"
 #include "base/memory.h"
+#include "base/number.h"
 #include "pubsub/registry/registry_delta.h"
 
 #define REGISTRY_TOMBSTONES_MAX 200000u
@@ -28,16 +29,6 @@ static void registry_on_ranges(trp_registry_t *registry, trp_registry_peer_t *pe
 static void registry_on_vector(trp_registry_t *registry, trp_registry_peer_t *peer,
                                const trp_gossip_t *vector, uint64_t now);
 
-static void registry_default_u64(uint64_t *option, uint64_t value)
-{
-    *option = *option != 0 ? *option : value;
-}
-
-static void registry_default_u32(uint32_t *option, uint32_t value)
-{
-    *option = *option != 0 ? *option : value;
-}
-
 troupe_err_t trp_registry_init(trp_registry_t *registry, const trp_registry_options_t *options,
                                const trp_registry_sink_t *sink, trp_intern_t *names, uint64_t now)
 {
@@ -48,12 +39,12 @@ troupe_err_t trp_registry_init(trp_registry_t *registry, const trp_registry_opti
     registry->options = *options;
     registry->sink = *sink;
     registry->names = names;
-    registry_default_u64(&registry->options.gossip_interval_ns, REGISTRY_GOSSIP_NS);
-    registry_default_u64(&registry->options.tombstone_ns, REGISTRY_TOMBSTONE_NS);
-    registry_default_u32(&registry->options.delta_len_max, TRP_GOSSIP_ELEMENTS_MAX);
-    registry_default_u32(&registry->options.delta_size_max, TRP_GOSSIP_DELTA_SIZE_MAX);
-    registry_default_u32(&registry->options.tombstones_max, REGISTRY_TOMBSTONES_MAX);
-    registry_default_u32(&registry->options.entries_max, REGISTRY_ENTRIES_MAX);
+    TRP_DEFAULT(registry->options.gossip_interval_ns, REGISTRY_GOSSIP_NS);
+    TRP_DEFAULT(registry->options.tombstone_ns, REGISTRY_TOMBSTONE_NS);
+    TRP_DEFAULT(registry->options.delta_len_max, TRP_GOSSIP_ELEMENTS_MAX);
+    TRP_DEFAULT(registry->options.delta_size_max, TRP_GOSSIP_DELTA_SIZE_MAX);
+    TRP_DEFAULT(registry->options.tombstones_max, REGISTRY_TOMBSTONES_MAX);
+    TRP_DEFAULT(registry->options.entries_max, REGISTRY_ENTRIES_MAX);
     trp_random_seed(&registry->random, options->seed);
     trp_node_entries_init(&registry->own, names);
     trp_map_init(&registry->peer_map);

@@ -5,6 +5,8 @@
 
 #include <string.h>
 
+#include "base/number.h"
+
 const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, const char *service)
 {
     for (size_t i = 0; i < len; i++) {
@@ -13,11 +15,6 @@ const trp_client_t *trp_client_find(const trp_client_t *clients, size_t len, con
         }
     }
     return NULL;
-}
-
-static void complete_number(uint32_t *number, uint32_t said)
-{
-    *number = *number != 0 ? *number : said;
 }
 
 troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
@@ -31,10 +28,10 @@ troupe_proxy_options_t trp_client_complete(const trp_client_t *client,
     if (whole.principal == NULL) {
         whole.principal = client->principal;
     }
-    complete_number(&whole.timeout_ms, client->timeout_ms);
-    complete_number(&whole.dispatch_timeout_ms, client->dispatch_timeout_ms);
-    complete_number(&whole.connect_timeout_ms, client->connect_timeout_ms);
-    complete_number(&whole.idle_ms, client->idle_ms);
-    complete_number(&whole.calls_max, client->calls_max);
+    TRP_DEFAULT(whole.timeout_ms, client->timeout_ms);
+    TRP_DEFAULT(whole.dispatch_timeout_ms, client->dispatch_timeout_ms);
+    TRP_DEFAULT(whole.connect_timeout_ms, client->connect_timeout_ms);
+    TRP_DEFAULT(whole.idle_ms, client->idle_ms);
+    TRP_DEFAULT(whole.calls_max, client->calls_max);
     return whole;
 }

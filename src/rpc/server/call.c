@@ -169,7 +169,7 @@ void trp_call_close(troupe_call_t *call, const trp_reply_t *reply)
 {
     call->is_answered = true;
     if (call->counts != NULL) {
-        trp_count(&call->counts->errors, reply->status != TROUPE_OK);
+        trp_counter_add(&call->counts->errors, reply->status != TROUPE_OK);
         if (call->begun_ns != 0) {
             trp_server_stats_time(call->counts, trp_clock_now() - call->begun_ns);
         }
@@ -224,7 +224,7 @@ troupe_err_t trp_call_answer(troupe_call_t *call, const trp_reply_t *reply)
             return err;
         }
         if (call->counts != NULL) {
-            trp_count(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
+            trp_counter_add(&call->counts->bytes_out, shard->out.size - TRP_ANSWER_SIZE);
         }
     }
     call_show(call, reply, TROUPE_OK);

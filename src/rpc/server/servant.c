@@ -123,7 +123,7 @@ static bool call_is_awaited(const troupe_call_t *call)
     }
     trp_method_figures_t *row = call_figures(call);
     if (row != NULL) {
-        trp_count(is_withdrawn ? &row->cancelled : &row->expired, 1);
+        trp_counter_add(is_withdrawn ? &row->cancelled : &row->expired, 1);
     }
     return false;
 }
@@ -138,8 +138,8 @@ static void call_count(troupe_call_t *call, size_t size)
     if (atomic_load_explicit(&row->calls, memory_order_relaxed) % TRP_SERVER_STATS_SAMPLE == 0) {
         call->begun_ns = trp_clock_now();
     }
-    trp_count(&row->calls, 1);
-    trp_count(&row->bytes_in, size);
+    trp_counter_add(&row->calls, 1);
+    trp_counter_add(&row->bytes_in, size);
     call->counts = row;
 }
 

@@ -7,6 +7,7 @@
 
 #include "actor/api/actor.h"
 #include "base/clock.h"
+#include "base/counter.h"
 #include "base/hash.h"
 #include "base/memory.h"
 #include "rpc/stats/server_stats.h"
@@ -199,7 +200,7 @@ static client_stats_spot_t client_stats_spot(trp_client_stats_t *client_stats, u
 static inline void spot_count(client_stats_spot_t spot, _Atomic uint64_t *counter, uint64_t n)
 {
     if (TRP_LIKELY(!spot.is_shared)) {
-        trp_count(counter, n);
+        trp_counter_add(counter, n);
     } else {
         atomic_fetch_add_explicit(counter, n, memory_order_relaxed);
     }
@@ -242,11 +243,6 @@ void trp_client_stats_count(trp_client_stats_t *client_stats, uint32_t method,
 
 /* ---- looking --------------------------------------------------------------------------------- */
 
-static uint64_t count_read(_Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
                              client_stats_row_t *ret_sum)
 {
@@ -259,9 +255,9 @@ static void client_stats_sum(trp_client_stats_t *client_stats, uint32_t method,
             continue;
         }
         trp_server_stats_add(&ret_sum->figures, &rows[method].figures);
-        trp_count(&ret_sum->retries, count_read(&rows[method].retries));
+        trp_counter_add(&ret_sum->retries, trp_counter_get(&rows[method].retries));
         for (uint32_t k = 0; k < CLIENT_STATS_ERRORS; k++) {
-            trp_count(&ret_sum->failed[k], count_read(&rows[method].failed[k]));
+            trp_counter_add(&ret_sum->failed[k], trp_counter_get(&rows[method].failed[k]));
         }
     }
 }
@@ -277,7 +273,7 @@ static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
         uint32_t number = i < CLIENT_STATS_CONDITIONS
                               ? i
                               : i - CLIENT_STATS_CONDITIONS + CLIENT_STATS_FAULT_FIRST;
-        uint64_t count = count_read(&sum.failed[i]);
+        uint64_t count = trp_counter_get(&sum.failed[i]);
         if (count > 0) {
             failed[failed_len++] = (troupe_error_count_t){(troupe_err_t)number, count};
         }
@@ -285,13 +281,13 @@ static void client_stats_show(trp_client_stats_t *client_stats, uint32_t method,
     const troupe_proxy_stats_t stats = {
         .service = client_stats->service,
         .method = client_stats->methods[method],
-        .calls = count_read(&sum.figures.calls),
-        .errors = count_read(&sum.figures.errors),
+        .calls = trp_counter_get(&sum.figures.calls),
+        .errors = trp_counter_get(&sum.figures.errors),
         .failed = failed,
         .failed_len = failed_len,
-        .retries = count_read(&sum.retries),
-        .bytes_out = count_read(&sum.figures.bytes_out),
-        .bytes_in = count_read(&sum.figures.bytes_in),
+        .retries = trp_counter_get(&sum.retries),
+        .bytes_out = trp_counter_get(&sum.figures.bytes_out),
+        .bytes_in = trp_counter_get(&sum.figures.bytes_in),
         .p50_ns = trp_server_stats_quantile(&sum.figures, 500),
         .p99_ns = trp_server_stats_quantile(&sum.figures, 990),
     };

@@ -7,12 +7,8 @@
 
 #include <troupe/services.h>
 
+#include "base/counter.h"
 #include "rpc/server/servant.h"
-
-static uint64_t count_read(_Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
 
 /* ---- figures --------------------------------------------------------------------------------- */
 
@@ -40,14 +36,14 @@ static void served_show(const trp_served_t *served, troupe_method_stats_fn fn, v
         const troupe_method_stats_t stats = {
             .service = served->service->name,
             .method = served->service->methods[method].name,
-            .calls = count_read(&sum.calls),
-            .errors = count_read(&sum.errors),
-            .bytes_in = count_read(&sum.bytes_in),
-            .bytes_out = count_read(&sum.bytes_out),
+            .calls = trp_counter_get(&sum.calls),
+            .errors = trp_counter_get(&sum.errors),
+            .bytes_in = trp_counter_get(&sum.bytes_in),
+            .bytes_out = trp_counter_get(&sum.bytes_out),
             .p50_ns = trp_server_stats_quantile(&sum, 500),
             .p99_ns = trp_server_stats_quantile(&sum, 990),
-            .cancelled = count_read(&sum.cancelled),
-            .expired = count_read(&sum.expired),
+            .cancelled = trp_counter_get(&sum.cancelled),
+            .expired = trp_counter_get(&sum.expired),
         };
         if (stats.calls + stats.cancelled + stats.expired > 0) {
             fn(user, &stats);

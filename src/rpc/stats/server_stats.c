@@ -3,6 +3,7 @@
 
 #include "rpc/stats/server_stats.h"
 
+#include "base/counter.h"
 #include "base/memory.h"
 
 #define STEP_BITS 2u
@@ -74,19 +75,14 @@ void trp_server_stats_free(trp_server_stats_t *counts)
     trp_free(counts);
 }
 
-static uint64_t count_read(_Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 void trp_server_stats_add(trp_method_figures_t *sum, trp_method_figures_t *row)
 {
-    trp_count(&sum->calls, count_read(&row->calls));
-    trp_count(&sum->errors, count_read(&row->errors));
-    trp_count(&sum->bytes_in, count_read(&row->bytes_in));
-    trp_count(&sum->bytes_out, count_read(&row->bytes_out));
-    trp_count(&sum->cancelled, count_read(&row->cancelled));
-    trp_count(&sum->expired, count_read(&row->expired));
+    trp_counter_add(&sum->calls, trp_counter_get(&row->calls));
+    trp_counter_add(&sum->errors, trp_counter_get(&row->errors));
+    trp_counter_add(&sum->bytes_in, trp_counter_get(&row->bytes_in));
+    trp_counter_add(&sum->bytes_out, trp_counter_get(&row->bytes_out));
+    trp_counter_add(&sum->cancelled, trp_counter_get(&row->cancelled));
+    trp_counter_add(&sum->expired, trp_counter_get(&row->expired));
     for (uint32_t i = 0; i < TRP_SERVER_STATS_TIMES; i++) {
         uint32_t more = atomic_load_explicit(&row->times[i], memory_order_relaxed);
         atomic_fetch_add_explicit(&sum->times[i], more, memory_order_relaxed);

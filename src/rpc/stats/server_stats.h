@@ -13,6 +13,7 @@
 #include <stdint.h>
 
 #include "actor/api/runtime.h"
+#include "base/counter.h"
 
 #define TRP_SERVER_STATS_SAMPLE 8u  /* One call of so many is timed. */
 #define TRP_SERVER_STATS_TIMES 168u /* Four steps an octave, up to 2^42 ns. */
@@ -33,13 +34,6 @@ typedef struct trp_server_stats {
     trp_method_figures_t
         *_Atomic rows[TRP_DISPATCHERS_MAX]; /* By method; NULL: none was called there. */
 } trp_server_stats_t;
-
-static inline void trp_count(_Atomic uint64_t *counter, uint64_t n)
-{
-    /* One writer: no need for an atomic addition. */
-    atomic_store_explicit(counter, atomic_load_explicit(counter, memory_order_relaxed) + n,
-                          memory_order_relaxed);
-}
 
 /* The dispatcher's own row; NULL without memory: what is not counted is served all the same. */
 trp_method_figures_t *trp_server_stats_row(trp_server_stats_t *counts, uint32_t dispatcher,

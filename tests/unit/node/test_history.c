@@ -272,7 +272,7 @@ static void keep_unpublished(trp_dispatcher_t *d, void *payload, size_t size)
                                .entries = {packed, trp_history_entry_size(&entry)}};
     (void)trp_history_entry_write(&entry, packed);
     trp_history_store_append(archive, trp_history_store_any(archive), &note, d->now);
-    trp_history_owner_count(&trp_pubsub_shard_of(d)->pubsub->history_owner->counts.appended);
+    trp_counter_add_shared(&trp_pubsub_shard_of(d)->pubsub->history_owner->counts.appended, 1);
 }
 
 static void an_entry_that_was_lost_on_its_way_is_fetched(void)

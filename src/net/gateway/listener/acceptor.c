@@ -61,7 +61,7 @@ static void gift_release(trp_gateway_listener_t *listener)
 
 static void gift_refuse(trp_dispatcher_t *d, const acceptor_gift_t *gift, const char *text)
 {
-    trp_session_origin_count(&gift->listener->source.refused);
+    trp_counter_add_shared(&gift->listener->source.refused, 1);
     trp_disconnect_log_refusal(&trp_gateway_shard_of(d)->disconnects, &gift->listener->source,
                                (const void *)&gift->client.address, text);
     (void)close(gift->client.fd);
@@ -78,7 +78,7 @@ static void gift_abandon(trp_dispatcher_t *d, void *payload, size_t size)
     (void)d;
     (void)size;
     acceptor_gift_t *gift = payload;
-    trp_session_origin_count(&gift->listener->source.refused);
+    trp_counter_add_shared(&gift->listener->source.refused, 1);
     (void)close(gift->client.fd);
     gift_release(gift->listener);
 }
@@ -252,12 +252,12 @@ static const char *acceptor_objection(const acceptor_gift_t *gift)
     }
     if (!trp_session_origin_has_room(&listener->source, listener->config.connections_max,
                                      gift->is_counted)) {
-        trp_session_origin_count(&listener->source.refused_full);
+        trp_counter_add_shared(&listener->source.refused_full, 1);
         return "see connections_max";
     }
     if (gift_is_limited(gift) &&
         !trp_address_limit_enter(&listener->address_limit, (const void *)&gift->client.address)) {
-        trp_session_origin_count(&listener->refused_address);
+        trp_counter_add_shared(&listener->refused_address, 1);
         return "see connections_per_address_max";
     }
     return NULL;
@@ -340,7 +340,7 @@ static void proxy_fail(trp_gateway_session_t *session, troupe_err_t err)
 {
     /* A balancer's health check connects, and sends nothing. */
     if (err != TROUPE_ESTOPPED || session->input.size > 0) {
-        trp_session_origin_count(&session->source->handshakes_failed);
+        trp_counter_add_shared(&session->source->handshakes_failed, 1);
         trp_disconnect_log_refusal(
             &session->shard->disconnects, session->source, &session->client.any,
             err == TROUPE_EOVERLOAD ? troupe_err_text(err)
@@ -391,7 +391,7 @@ static void proxy_begin(trp_dispatcher_t *d, const acceptor_gift_t *gift)
     trp_session_origin_t *source = &gift->listener->source;
     trp_gateway_session_t *session = NULL;
     if (!trp_session_origin_has_room(source, gift->listener->config.connections_max, false)) {
-        trp_session_origin_count(&source->refused_full);
+        trp_counter_add_shared(&source->refused_full, 1);
         gift_refuse(d, gift, "see connections_max");
         return;
     }

@@ -165,7 +165,7 @@ static bool handshake_is_admitted(trp_gateway_session_t *session)
         return true;
     }
     bool is_first = trp_list_is_empty(&queue->waiting);
-    trp_session_origin_count(&session->source->handshakes_delayed);
+    trp_counter_add_shared(&session->source->handshakes_delayed, 1);
     trp_list_push_back(&queue->waiting, &session->resume_link);
     session->is_paused = true;
     trp_gateway_session_watch(session);

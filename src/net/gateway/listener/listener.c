@@ -8,6 +8,7 @@
 
 #include "base/assert.h"
 #include "base/clock.h"
+#include "base/counter.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
@@ -202,7 +203,7 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
     if (session->is_forwarded && config->usher != NULL &&
         config->usher(client, session->client_size, config->usher_context) ==
             TROUPE_PLACE_NOWHERE) {
-        trp_session_origin_count(&source->refused);
+        trp_counter_add_shared(&source->refused, 1);
         trp_disconnect_log_refusal(&session->shard->disconnects, source, client, "by the usher");
         return 403;
     }
@@ -213,8 +214,8 @@ static uint32_t listener_admit(trp_session_origin_t *source, trp_gateway_session
     if (session->is_upgrade_counted) {
         return 0;
     }
-    trp_session_origin_count(&source->refused);
-    trp_session_origin_count(&listener->refused_address);
+    trp_counter_add_shared(&source->refused, 1);
+    trp_counter_add_shared(&listener->refused_address, 1);
     trp_disconnect_log_refusal(&session->shard->disconnects, source, client,
                                "see connections_per_address_max");
     return 429;
@@ -406,11 +407,6 @@ troupe_err_t trp_gateway_listener_reload_tls(trp_gateway_listener_t *listener,
 
 /* What is known of a listener. */
 
-static uint64_t info_load(const _Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
                               troupe_listener_info_t *ret_info)
 {
@@ -419,21 +415,21 @@ void trp_gateway_listener_get(const trp_gateway_listener_t *listener,
     uint64_t connections = atomic_load_explicit(&source->connections, memory_order_acquire);
     *ret_info = (troupe_listener_info_t){
         .size = sizeof(*ret_info),
-        .accepted = info_load(&listener->accepted),
-        .refused = info_load(&source->refused),
-        .handshakes_failed = info_load(&source->handshakes_failed),
-        .handshakes_delayed = info_load(&source->handshakes_delayed),
+        .accepted = trp_counter_get(&listener->accepted),
+        .refused = trp_counter_get(&source->refused),
+        .handshakes_failed = trp_counter_get(&source->handshakes_failed),
+        .handshakes_delayed = trp_counter_get(&source->handshakes_delayed),
         .connections = connections,
-        .errors = info_load(&listener->errors),
+        .errors = trp_counter_get(&listener->errors),
         .is_draining = trp_session_origin_is_draining(source),
-        .cut = info_load(&source->cut),
-        .refused_full = info_load(&source->refused_full),
-        .refused_address = info_load(&listener->refused_address),
-        .crowded = info_load(&source->crowded),
-        .refused_rate = info_load(&listener->refused_rate),
+        .cut = trp_counter_get(&source->cut),
+        .refused_full = trp_counter_get(&source->refused_full),
+        .refused_address = trp_counter_get(&listener->refused_address),
+        .crowded = trp_counter_get(&source->crowded),
+        .refused_rate = trp_counter_get(&listener->refused_rate),
     };
     for (size_t i = 0; i < TROUPE_SESSION_ENDS; i++) {
-        ret_info->ended[i] = info_load(&source->past.ended[i]);
+        ret_info->ended[i] = trp_counter_get(&source->past.ended[i]);
     }
     trp_gateway_drops_get(&listener->drops, &ret_info->dropped);
     (void)trp_text_copy(ret_info->address, sizeof(ret_info->address), source->address);

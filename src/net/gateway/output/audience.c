@@ -558,9 +558,9 @@ static void member_give(trp_membership_t *member, const trp_batch_t *round, bool
 {
     trp_audience_part_t *part = member->part;
     uint32_t taken = member_put(member->session, round);
-    trp_audience_count(&part->deliveries, taken);
+    trp_counter_add(&part->deliveries, taken);
     if (taken < round->frames) {
-        trp_audience_count(&part->dropped, round->frames - taken);
+        trp_counter_add(&part->dropped, round->frames - taken);
     }
     if (taken > 0) {
         member_leave(member, is_last);
@@ -625,7 +625,7 @@ static void batch_post(trp_audience_part_t *from, const trp_batch_t *round)
         const trp_task_t post = {batch_arrive, batch_abandon, &task, sizeof(task)};
         atomic_fetch_add(&audience->underway_size, size);
         if (trp_dispatcher_post_task(d, i, &post) != TROUPE_OK) {
-            trp_audience_count(&from->dropped, (uint64_t)round->frames * members);
+            trp_counter_add(&from->dropped, (uint64_t)round->frames * members);
             audience_arrived(audience, d, size); /* It is no longer under way. */
             batch_release(&task);
         }
@@ -769,7 +769,7 @@ static troupe_err_t audience_put(trp_audience_part_t *part, const uint64_t *key,
     err = size > BATCH_SIZE - TRP_BATCH_NOTE_SIZE ? batch_put_large(part, key, &parts, size)
                                                   : batch_put(part, key, &parts, size);
     if (err == TROUPE_OK) {
-        trp_audience_count(&part->frames, 1);
+        trp_counter_add(&part->frames, 1);
     }
     return err;
 }

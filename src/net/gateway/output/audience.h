@@ -21,6 +21,7 @@
 
 #include <troupe/audience.h>
 
+#include "base/counter.h"
 #include "base/list.h"
 #include "net/gateway/output/frame_batch.h"
 #include "net/gateway/shard.h"
@@ -85,12 +86,6 @@ static inline bool trp_audience_has_datagrams(const troupe_audience_t *audience)
 
 /* Of that dispatcher. */
 trp_audience_part_t *trp_audience_part(troupe_audience_t *audience, trp_dispatcher_t *d);
-
-static inline void trp_audience_count(_Atomic uint64_t *counter, uint64_t more)
-{
-    uint64_t now = atomic_load_explicit(counter, memory_order_relaxed);
-    atomic_store_explicit(counter, now + more, memory_order_relaxed);
-}
 
 /* ---- rounds ---------------------------------------------------------------------------------- */
 

@@ -12,7 +12,7 @@ static void pressure_note(trp_gateway_shard_t *shard, trp_session_origin_t *sour
                           bool is_sent_away)
 {
     trp_output_memory_tell(&shard->memory); /* So that nobody is evicted for what is free by now. */
-    trp_session_origin_count(&source->crowded);
+    trp_counter_add_shared(&source->crowded, 1);
     TRP_LOG_LIMITED(shard->d->runtime->log, &shard->log_limit, trp_dispatcher_now(shard->d),
                     TROUPE_LOG_GATEWAY, TROUPE_LOG_WARN, "output.crowded",
                     "listener=%s waiting=%zu is_sent_away=%d text=%s", source->address, size,

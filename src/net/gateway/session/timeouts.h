@@ -17,6 +17,7 @@
 #include <troupe/session.h>
 
 #include "base/clock.h"
+#include "base/number.h"
 
 typedef struct trp_timeouts_limits {
     uint64_t idle_ns;  /* TRP_CLOCK_NEVER: for ever. */
@@ -128,17 +129,12 @@ static inline void trp_timeouts_excuse(trp_timeouts_t *timeouts,
     }
 }
 
-static inline uint64_t trp_timeouts_earlier(uint64_t a, uint64_t b)
-{
-    return a < b ? a : b;
-}
-
 /* When it has said nothing for too long, be it asked or not. */
 static inline uint64_t trp_timeouts_silence_due(const trp_timeouts_t *timeouts,
                                                 const trp_timeouts_limits_t *limits)
 {
-    return trp_timeouts_earlier(trp_timeouts_answer_due(timeouts, limits),
-                                trp_timeouts_idle_due(timeouts, limits));
+    return trp_min(trp_timeouts_answer_due(timeouts, limits),
+                   trp_timeouts_idle_due(timeouts, limits));
 }
 
 /* Why the session ends for the client's silence; TROUPE_SESSION_OPEN: it does not. */
@@ -160,11 +156,11 @@ static inline troupe_session_end_t trp_timeouts_judge(const trp_timeouts_t *time
 static inline uint64_t trp_timeouts_due(const trp_timeouts_t *timeouts,
                                         const trp_timeouts_limits_t *limits)
 {
-    uint64_t beat = trp_timeouts_earlier(trp_timeouts_beat_due(timeouts, limits),
-                                         trp_timeouts_answer_due(timeouts, limits));
-    uint64_t end = trp_timeouts_earlier(trp_timeouts_idle_due(timeouts, limits),
-                                        trp_timeouts_frame_due(timeouts, limits));
-    return trp_timeouts_earlier(beat, end);
+    uint64_t beat =
+        trp_min(trp_timeouts_beat_due(timeouts, limits), trp_timeouts_answer_due(timeouts, limits));
+    uint64_t end =
+        trp_min(trp_timeouts_idle_due(timeouts, limits), trp_timeouts_frame_due(timeouts, limits));
+    return trp_min(beat, end);
 }
 
 #endif

@@ -8,6 +8,7 @@
 #include "actor/api/stats.h"
 #include "base/attr.h"
 #include "base/clock.h"
+#include "base/counter.h"
 #include "base/text.h"
 #include "net/gateway/limits.h"
 
@@ -53,26 +54,21 @@ static void monitor_tell(const trp_listener_monitor_t *monitor, uint32_t news, u
 
 /* ---- looking --------------------------------------------------------------------------------- */
 
-static uint64_t monitor_load(const _Atomic uint64_t *counter)
-{
-    return atomic_load_explicit(counter, memory_order_relaxed);
-}
-
 static uint64_t monitor_count(const trp_gateway_listener_t *listener, uint32_t news)
 {
     const trp_session_origin_t *source = &listener->source;
     switch (news) {
     case TROUPE_NEWS_FULL:
-        return monitor_load(&source->refused_full);
+        return trp_counter_get(&source->refused_full);
     case TROUPE_NEWS_ADDRESS_FULL:
-        return monitor_load(&listener->refused_address);
+        return trp_counter_get(&listener->refused_address);
     case TROUPE_NEWS_HANDSHAKES:
-        return monitor_load(&source->handshakes_failed);
+        return trp_counter_get(&source->handshakes_failed);
     case TROUPE_NEWS_SLOW:
-        return monitor_load(&source->past.ended[TROUPE_SESSION_SLOW]);
+        return trp_counter_get(&source->past.ended[TROUPE_SESSION_SLOW]);
     default:
-        return monitor_load(&source->refused_memory) +
-               monitor_load(&source->past.ended[TROUPE_SESSION_OVERLOAD]);
+        return trp_counter_get(&source->refused_memory) +
+               trp_counter_get(&source->past.ended[TROUPE_SESSION_OVERLOAD]);
     }
 }
 

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "base/assert.h"
+#include "base/counter.h"
 #include "base/random.h"
 #include "net/gateway/drain.h"
 #include "net/gateway/limits.h"
@@ -87,29 +88,22 @@ static void udp_socket_on_event(trp_dispatcher_t *d, trp_poll_t *poll, uint32_t 
 
 /* ---- counters -------------------------------------------------------------------------------- */
 
-static void udp_socket_add(_Atomic uint64_t *counter, uint64_t count)
-{
-    if (count > 0) {
-        atomic_fetch_add_explicit(counter, count, memory_order_relaxed);
-    }
-}
-
 void trp_datagram_socket_report(trp_datagram_socket_t *udp_socket)
 {
     const trp_datagram_plan_t *plan = &udp_socket->plan;
     const trp_datagram_tally_t *tally = &udp_socket->tally;
-    udp_socket_add(&plan->source->refused, tally->refused);
-    udp_socket_add(&plan->source->refused_full, tally->refused_full);
-    udp_socket_add(plan->refused_address, tally->refused_address);
-    udp_socket_add(plan->refused_rate, tally->refused_rate);
-    udp_socket_add(plan->errors, tally->errors);
-    udp_socket_add(&plan->drops->busy, tally->drops.busy);
-    udp_socket_add(&plan->drops->bad, tally->drops.bad);
-    udp_socket_add(&plan->drops->truncated, tally->drops.truncated);
-    udp_socket_add(&plan->drops->overrun, tally->drops.overrun);
-    udp_socket_add(&plan->drops->hasty, tally->drops.hasty);
-    udp_socket_add(&plan->drops->unsent, tally->drops.unsent);
-    udp_socket_add(&plan->drops->unconfirmed, tally->drops.unconfirmed);
+    trp_counter_add_shared(&plan->source->refused, tally->refused);
+    trp_counter_add_shared(&plan->source->refused_full, tally->refused_full);
+    trp_counter_add_shared(plan->refused_address, tally->refused_address);
+    trp_counter_add_shared(plan->refused_rate, tally->refused_rate);
+    trp_counter_add_shared(plan->errors, tally->errors);
+    trp_counter_add_shared(&plan->drops->busy, tally->drops.busy);
+    trp_counter_add_shared(&plan->drops->bad, tally->drops.bad);
+    trp_counter_add_shared(&plan->drops->truncated, tally->drops.truncated);
+    trp_counter_add_shared(&plan->drops->overrun, tally->drops.overrun);
+    trp_counter_add_shared(&plan->drops->hasty, tally->drops.hasty);
+    trp_counter_add_shared(&plan->drops->unsent, tally->drops.unsent);
+    trp_counter_add_shared(&plan->drops->unconfirmed, tally->drops.unconfirmed);
     udp_socket->tally = (trp_datagram_tally_t){.refused = 0};
 }
 

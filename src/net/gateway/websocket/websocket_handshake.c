@@ -6,6 +6,7 @@
 #include <openssl/evp.h>
 #include <openssl/sha.h>
 
+#include "base/number.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "net/gateway/websocket/deflate.h"
@@ -534,11 +535,6 @@ const char *trp_ws_options_complain(const troupe_session_options_t *session)
     return wishes_complain(TRP_SIZED_READ_OPTIONAL(session->websocket));
 }
 
-static void default_to(uint32_t *option, uint32_t value)
-{
-    *option = *option != 0 ? *option : value;
-}
-
 troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_options_t *wishes)
 {
     static const troupe_websocket_route_t any_path = {NULL, NULL, NULL, false};
@@ -547,12 +543,12 @@ troupe_websocket_options_t trp_ws_options_complete(const troupe_websocket_option
         options.routes = &any_path;
         options.route_len = 1;
     }
-    default_to(&options.fragments_max, OPTIONS_FRAGMENTS_MAX);
+    TRP_DEFAULT(options.fragments_max, OPTIONS_FRAGMENTS_MAX);
 #ifdef TRP_WITHOUT_DEFLATE
     options.deflate.is_on = false;
 #endif
-    default_to(&options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
-    default_to(&options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
+    TRP_DEFAULT(options.deflate.size_min, OPTIONS_DEFLATE_SIZE_MIN);
+    TRP_DEFAULT(options.deflate.ratio_max, TRP_DEFLATE_RATIO_MAX);
     options.health_path = options.health_path != NULL ? options.health_path : "/healthz";
     options.target = options.target != NULL ? options.target : "/";
     return options;

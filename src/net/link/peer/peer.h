@@ -18,6 +18,7 @@
 #include <troupe/error.h>
 
 #include "base/backoff.h"
+#include "base/counter.h"
 #include "base/list.h"
 #include "base/table.h"
 #include "base/wheel.h"
@@ -189,13 +190,6 @@ static inline void trp_peer_set_capabilities(trp_peer_t *peer, uint64_t capabili
     atomic_store(&peer->takes_trailers, (capabilities & TRP_LINK_CAP_TRAILERS) != 0);
     atomic_store(&peer->takes_large_chunks, (capabilities & TRP_LINK_CAP_LARGE_CHUNKS) != 0);
     atomic_store(&peer->has_entities, (capabilities & TRP_LINK_CAP_ENTITIES) != 0);
-}
-
-static inline void trp_counter_add(_Atomic uint64_t *counter, uint64_t n)
-{
-    /* One writer: no need for an atomic addition. */
-    atomic_store_explicit(counter, atomic_load_explicit(counter, memory_order_relaxed) + n,
-                          memory_order_relaxed);
 }
 
 #endif

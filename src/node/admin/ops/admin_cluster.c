@@ -102,8 +102,7 @@ troupe_err_t trp_admin_top(trp_admin_session_t *session, const trp_admin_request
 static troupe_err_t cluster_find(trp_node_t *node, const char *text, uint64_t *ret_uid)
 {
     trp_node_address_t address;
-    if (strlen(text) == 16 && strspn(text, "0123456789abcdef") == 16) {
-        *ret_uid = strtoull(text, NULL, 16);
+    if (strlen(text) == 16 && trp_text_parse_hex(text, 16, ret_uid)) {
         return TROUPE_OK;
     }
     troupe_err_t err = trp_node_address_parse(text, &address);

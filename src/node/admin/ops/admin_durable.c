@@ -63,7 +63,7 @@ static troupe_err_t durable_flush(const trp_admin_session_t *session, troupe_pro
     const uint64_t deadline_ns = trp_clock_now() + trp_clock_from_ms(timeout_ms);
     troupe_err_t err = TROUPE_ETIMEOUT;
     while (err == TROUPE_ETIMEOUT && trp_clock_now() < deadline_ns) {
-        uint64_t wait_ms = trp_durable_min(DURABLE_LOOK_MS, trp_clock_left_ms(deadline_ns));
+        uint64_t wait_ms = trp_min(DURABLE_LOOK_MS, trp_clock_left_ms(deadline_ns));
         err = trp_admin_is_deserted(session)
                   ? TROUPE_ECANCELED
                   : troupe_producer_flush(producer, (uint32_t)wait_ms, ret_seq);
