@@ -82,13 +82,6 @@ troupe_err_t trp_buf_append_u8(trp_buf_t *buf, uint8_t value)
     return trp_buf_append(buf, &value, sizeof(value));
 }
 
-troupe_err_t trp_buf_append_u16(trp_buf_t *buf, uint16_t value)
-{
-    uint8_t bytes[sizeof(value)];
-    trp_store_le16(bytes, value);
-    return trp_buf_append(buf, bytes, sizeof(bytes));
-}
-
 troupe_err_t trp_buf_append_u32(trp_buf_t *buf, uint32_t value)
 {
     uint8_t bytes[sizeof(value)];

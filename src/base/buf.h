@@ -55,7 +55,6 @@ troupe_err_t trp_buf_append(trp_buf_t *buf, const void *data, size_t size);
 
 troupe_err_t trp_buf_append_string(trp_buf_t *buf, const char *text);
 troupe_err_t trp_buf_append_u8(trp_buf_t *buf, uint8_t value);
-troupe_err_t trp_buf_append_u16(trp_buf_t *buf, uint16_t value);
 troupe_err_t trp_buf_append_u32(trp_buf_t *buf, uint32_t value);
 troupe_err_t trp_buf_append_u64(trp_buf_t *buf, uint64_t value);
 troupe_err_t trp_buf_append_varint(trp_buf_t *buf, uint64_t value);

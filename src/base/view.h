@@ -35,11 +35,6 @@ static inline trp_view_t trp_view_from_string(const char *text)
     return trp_view_make(text, strlen(text));
 }
 
-static inline bool trp_view_is_empty(trp_view_t view)
-{
-    return view.size == 0;
-}
-
 static inline bool trp_view_equal(trp_view_t a, trp_view_t b)
 {
     return a.size == b.size && (a.size == 0 || memcmp(a.data, b.data, a.size) == 0);

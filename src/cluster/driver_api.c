@@ -264,10 +264,7 @@ troupe_err_t trp_cluster_create(const trp_cluster_driver_options_t *options,
     if (cluster == NULL) {
         return TROUPE_ENOMEM;
     }
-    if (pthread_mutex_init(&cluster->mutex, NULL) != 0) {
-        trp_free(cluster);
-        return TROUPE_ENOMEM;
-    }
+    (void)pthread_mutex_init(&cluster->mutex, NULL);
     cluster->options = *options;
     cluster->runtime = options->runtime;
     cluster->link = options->link;

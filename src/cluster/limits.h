@@ -25,7 +25,6 @@
 #define TRP_ITEMS_SIZE_MAX 3968   /* Its items; the rest is the head. */
 #define TRP_PIGGYBACK_SIZE 512    /* News on the back of a probe. */
 #define TRP_GOSSIP_SIZE 1400      /* News in a message of its own. */
-#define TRP_ITEM_SIZE_MAX 2048    /* One item: a full record or a change of the settled set. */
 
 /* No cluster lives to see it; numbers of members that are up hold an epoch, and the next must follow. */
 #define TRP_EPOCH_MAX (UINT64_C(1) << 40)

@@ -62,25 +62,14 @@ static void node_complain(const troupe_node_options_t *options, const char *prob
     TRP_LOG(&log, TROUPE_LOG_NODE, TROUPE_LOG_ERROR, "node.options", "problem=%s", problem);
 }
 
-static troupe_err_t node_init_state(trp_node_t *node)
+static void node_init_state(trp_node_t *node)
 {
     node->stop_error = TROUPE_OK;
     atomic_init(&node->state, TROUPE_NODE_CREATED);
-    if (pthread_mutex_init(&node->mutex, NULL) != 0) {
-        return TROUPE_ENOMEM;
-    }
-    if (pthread_mutex_init(&node->telling, NULL) != 0) {
-        pthread_mutex_destroy(&node->mutex);
-        return TROUPE_ENOMEM;
-    }
-    troupe_err_t err = trp_refusals_init(&node->refusals);
-    if (err == TROUPE_OK) {
-        trp_cond_init(&node->changed);
-    } else {
-        pthread_mutex_destroy(&node->telling);
-        pthread_mutex_destroy(&node->mutex);
-    }
-    return err;
+    (void)pthread_mutex_init(&node->mutex, NULL);
+    (void)pthread_mutex_init(&node->telling, NULL);
+    trp_refusals_init(&node->refusals);
+    trp_cond_init(&node->changed);
 }
 
 static troupe_err_t node_draw_uid(trp_node_t *node)
@@ -148,12 +137,7 @@ static troupe_err_t node_create(const troupe_node_options_t *options,
         return err;
     }
     node_open_log(node);
-    err = node_init_state(node);
-    if (err != TROUPE_OK) {
-        trp_settings_fini(&node->settings);
-        trp_free(node);
-        return err;
-    }
+    node_init_state(node);
     troupe_node_t *made = &node->base;
     sigset_t signals;
     trp_signals_block(&signals);

@@ -9,10 +9,10 @@
 
 #include "base/assert.h"
 
-troupe_err_t trp_refusals_init(trp_refusals_t *refusals)
+void trp_refusals_init(trp_refusals_t *refusals)
 {
     refusals->len = 0;
-    return pthread_mutex_init(&refusals->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ENOMEM;
+    (void)pthread_mutex_init(&refusals->mutex, NULL);
 }
 
 void trp_refusals_fini(trp_refusals_t *refusals)

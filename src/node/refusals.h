@@ -34,7 +34,7 @@ typedef struct trp_refusals {
 } trp_refusals_t;
 
 /* ENOMEM. */
-troupe_err_t trp_refusals_init(trp_refusals_t *refusals);
+void trp_refusals_init(trp_refusals_t *refusals);
 void trp_refusals_fini(trp_refusals_t *refusals);
 
 /* Takes what a link tells; what has nothing to do with refusals is left out. */

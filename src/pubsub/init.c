@@ -141,10 +141,7 @@ troupe_err_t trp_pubsub_create(const trp_pubsub_options_t *options, trp_pubsub_t
     if (pubsub == NULL) {
         return TROUPE_ENOMEM;
     }
-    if (pthread_mutex_init(&pubsub->stats_lock, NULL) != 0) {
-        trp_free(pubsub);
-        return TROUPE_ESYSTEM;
-    }
+    (void)pthread_mutex_init(&pubsub->stats_lock, NULL);
     pubsub->options = *options;
     pubsub->runtime = options->runtime;
     pubsub->link = options->link;

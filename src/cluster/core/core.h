@@ -92,11 +92,9 @@ typedef struct trp_cluster_stats {
     uint64_t spoofed;   /* Spoke for somebody else. */
     uint64_t fenced;    /* From nodes that are down or removed. */
     uint64_t probes;
-    uint64_t probes_failed;
     uint64_t suspicions;
     uint64_t refutations;
     uint64_t syncs;
-    uint64_t full_sets;     /* Vectors and whole sets sent because digests differed. */
     uint64_t starved;       /* Late steps. */
     uint64_t out_of_memory; /* News dropped for want of memory. */
 } trp_cluster_stats_t;
@@ -176,7 +174,6 @@ const trp_member_t *trp_cluster_core_at(const trp_cluster_core_t *core, size_t i
 const trp_member_t *trp_cluster_core_find(const trp_cluster_core_t *core, uint64_t uid);
 const trp_member_t *trp_cluster_core_find_address(const trp_cluster_core_t *core,
                                                   const char *address);
-uint64_t trp_cluster_core_uid(const trp_cluster_core_t *core);
 uint64_t trp_cluster_core_cluster(const trp_cluster_core_t *core);
 /* 0 when there is none. */
 uint64_t trp_cluster_core_leader(const trp_cluster_core_t *core);

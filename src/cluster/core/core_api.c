@@ -574,11 +574,6 @@ bool trp_cluster_core_seeks(trp_cluster_core_t *core, const char *address)
     return is_called || trp_members_find_address(&core->members, address, 0) != NULL;
 }
 
-uint64_t trp_cluster_core_uid(const trp_cluster_core_t *core)
-{
-    return core->self->uid;
-}
-
 uint64_t trp_cluster_core_cluster(const trp_cluster_core_t *core)
 {
     return core->cluster;

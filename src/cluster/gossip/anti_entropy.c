@@ -90,7 +90,6 @@ static void anti_entropy_send_range(trp_cluster_core_t *core, uint64_t to, size_
     do {
         first = anti_entropy_send_vector(core, to, first, anti_entropy_range_last(range));
     } while (first != 0);
-    core->stats.full_sets++;
 }
 
 void trp_anti_entropy_on_sync(trp_cluster_core_t *core, uint64_t from, const trp_wire_t *wire,

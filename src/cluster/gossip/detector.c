@@ -329,7 +329,6 @@ static void detector_fail(trp_cluster_core_t *core, trp_member_t *member)
 {
     trp_detector_t *detector = &core->detector;
     const trp_probe_t *probe = &detector->probe;
-    core->stats.probes_failed++;
     /* Helpers that didn't even say that they are there speak against us, not against the target. A
      * broken connection speaks against the target. */
     if (probe->nacks_due > 0) {

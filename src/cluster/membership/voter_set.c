@@ -352,7 +352,6 @@ void trp_voters_send_set(trp_cluster_core_t *core, uint64_t to)
         wire.from = start;
         (void)trp_gossip_send(core, to, &wire, &core->items);
     }
-    core->stats.full_sets++;
     trp_voters_send_proposal(core, to);
 }
 

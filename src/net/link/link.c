@@ -134,17 +134,8 @@ static troupe_err_t link_init_state(trp_link_t *link)
     if (err != TROUPE_OK) {
         return err;
     }
-    err = trp_frame_pool_init(&link->frames);
-    if (err != TROUPE_OK) {
-        trp_space_wait_fini(&link->room);
-        return err;
-    }
-    err = trp_link_peer_table_init(&link->registry, seed ^ 2u);
-    if (err != TROUPE_OK) {
-        trp_frame_pool_fini(&link->frames);
-        trp_space_wait_fini(&link->room);
-        return err;
-    }
+    trp_frame_pool_init(&link->frames);
+    trp_link_peer_table_init(&link->registry, seed ^ 2u);
     trp_thread_lock_init(&link->thread_lock);
     trp_objects_init(&link->objects, link->runtime != NULL ? link->runtime->depot : NULL);
     (void)pthread_mutex_init(&link->wait_mutex, NULL);

@@ -26,11 +26,7 @@ troupe_err_t trp_directory_init(trp_directory_t *directory, trp_intern_t *names,
         trp_snapshot_builder_destroy(&directory->builder);
         return err;
     }
-    if (pthread_mutex_init(&directory->lock, NULL) != 0) {
-        trp_trie_fini(&directory->trie);
-        trp_snapshot_builder_destroy(&directory->builder);
-        return TROUPE_ENOMEM;
-    }
+    (void)pthread_mutex_init(&directory->lock, NULL);
     directory->names = names;
     trp_map_init(&directory->unreachable);
     trp_list_init(&directory->unused);

@@ -100,7 +100,7 @@ static void the_bytes_are_given_away(void)
 {
     trp_buf_t buf;
     trp_buf_init(&buf, 100);
-    CHECK_OK(trp_buf_append_u16(&buf, 0x0201));
+    CHECK_OK(trp_buf_append(&buf, "\1\2", 2));
     CHECK_OK(trp_buf_append_u64(&buf, 3));
     size_t size = 0;
     uint8_t *data = trp_buf_take(&buf, &size);

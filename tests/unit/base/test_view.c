@@ -25,7 +25,7 @@ static void numbers_are_taken_little_endian(void)
     CHECK_EQ_U64(u16, 0x0102);
     CHECK_EQ_U64(u32, 0x01020304);
     CHECK_EQ_U64(u64, UINT64_C(0x0102030405060708));
-    CHECK(trp_view_is_empty(view));
+    CHECK_EQ_U64(view.size, 0);
 }
 
 static void a_failed_take_changes_nothing(void)
@@ -106,7 +106,7 @@ static void what_a_buffer_writes_a_view_reads(void)
         CHECK_EQ_BYTES(block.data, block.size, &values[i], sizeof(values[i]));
         CHECK_EQ_U64(low, (uint32_t)values[i]);
     }
-    CHECK(trp_view_is_empty(view));
+    CHECK_EQ_U64(view.size, 0);
     trp_buf_fini(&buf);
 }
 

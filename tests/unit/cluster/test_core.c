@@ -513,7 +513,6 @@ static void the_public_view_shows_a_member(void)
     CHECK_EQ_U64(view.is_self, 0);
     trp_cluster_core_view(core, trp_cluster_core_at(core, 1), &view);
     CHECK_EQ_U64(view.is_self, 1);
-    CHECK_EQ_U64(trp_cluster_core_uid(core), SELF);
     trp_cluster_core_destroy(&core);
 }
 

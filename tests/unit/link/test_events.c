@@ -23,7 +23,7 @@ static void tell_links(scene_t *scene)
 {
     static trp_node_t node;
     node = (trp_node_t){.base = scene->stage.node, .link = scene->end.link};
-    CHECK_OK(trp_refusals_init(&node.refusals));
+    trp_refusals_init(&node.refusals);
     CHECK_OK(trp_node_tell_links(&node));
 }
 

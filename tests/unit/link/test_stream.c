@@ -32,7 +32,7 @@ static trp_frame_t *frame_of(uint32_t user, uint32_t system)
 
 static void a_stream_numbers_keeps_and_lets_go(void)
 {
-    REQUIRE_OK(trp_frame_pool_init(&pool));
+    trp_frame_pool_init(&pool);
     trp_retransmit_t stream;
     trp_retransmit_init(&stream);
     trp_retransmit_push(&stream, frame_of(3, 0));
@@ -60,7 +60,7 @@ static void a_stream_numbers_keeps_and_lets_go(void)
 
 static void a_rewound_stream_sends_the_same_numbers_again(void)
 {
-    REQUIRE_OK(trp_frame_pool_init(&pool));
+    trp_frame_pool_init(&pool);
     trp_retransmit_t stream;
     trp_retransmit_init(&stream);
     for (uint32_t i = 0; i < 3; i++) {
@@ -84,7 +84,7 @@ static void a_rewound_stream_sends_the_same_numbers_again(void)
 
 static void small_frames_become_one_until_it_was_sent(void)
 {
-    REQUIRE_OK(trp_frame_pool_init(&pool));
+    trp_frame_pool_init(&pool);
     trp_retransmit_t stream;
     trp_retransmit_init(&stream);
     trp_frame_t *frame = frame_of(2, 0);

@@ -28,7 +28,7 @@ static void one_that_comes_again_and_again_is_one_row(void)
 {
     trp_refusals_t refusals;
     trp_refusal_row_t rows[TRP_REFUSALS_MAX];
-    REQUIRE_OK(trp_refusals_init(&refusals));
+    trp_refusals_init(&refusals);
     note_refusal(&refusals, 1, "a:1", 10);
     note_refusal(&refusals, 2, "b:1", 20);
     note_refusal(&refusals, 3, "a:1", 30); /* The same, started anew. */
@@ -45,7 +45,7 @@ static void the_oldest_makes_room(void)
 {
     trp_refusals_t refusals;
     trp_refusal_row_t rows[TRP_REFUSALS_MAX];
-    REQUIRE_OK(trp_refusals_init(&refusals));
+    trp_refusals_init(&refusals);
     for (uint64_t i = 1; i <= TRP_REFUSALS_MAX + 3; i++) {
         char address[16];
         (void)snprintf(address, sizeof(address), "a:%u", (unsigned)i);
@@ -61,7 +61,7 @@ static void who_is_linked_after_all_is_forgotten(void)
 {
     trp_refusals_t refusals;
     trp_refusal_row_t rows[TRP_REFUSALS_MAX];
-    REQUIRE_OK(trp_refusals_init(&refusals));
+    trp_refusals_init(&refusals);
     note_refusal(&refusals, 1, "a:1", 1);
     note_refusal(&refusals, 2, "b:1", 2);
     note_refusal(&refusals, 3, "c:1", 3);

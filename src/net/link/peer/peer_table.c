@@ -12,7 +12,7 @@
 
 /* ---- the registry ---------------------------------------------------------------------------- */
 
-troupe_err_t trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed)
+void trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed)
 {
     /* One more: an unverified peer comes before the oldest goes. */
     trp_table_init(&registry->peers, seed, TRP_LINK_PEERS_MAX + TRP_LINK_UNVERIFIED_MAX + 1);
@@ -20,7 +20,7 @@ troupe_err_t trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t 
     registry->unverified_len = 0;
     registry->dead_len = 0;
     registry->dead_at = 0;
-    return pthread_mutex_init(&registry->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    (void)pthread_mutex_init(&registry->mutex, NULL);
 }
 
 void trp_link_peer_table_fini(trp_link_peer_table_t *registry)

@@ -26,7 +26,7 @@ typedef struct trp_link_peer_table {
     uint32_t dead_at;
 } trp_link_peer_table_t;
 
-troupe_err_t trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed);
+void trp_link_peer_table_init(trp_link_peer_table_t *registry, uint64_t seed);
 /* All peers must have been removed. */
 void trp_link_peer_table_fini(trp_link_peer_table_t *registry);
 

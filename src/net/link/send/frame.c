@@ -9,12 +9,12 @@
 #include "base/memory.h"
 #include "base/tsan.h"
 
-troupe_err_t trp_frame_pool_init(trp_frame_pool_t *pool)
+void trp_frame_pool_init(trp_frame_pool_t *pool)
 {
     pool->cached = NULL;
     pool->cached_len = 0;
     pool->out_len = 0;
-    return pthread_mutex_init(&pool->mutex, NULL) == 0 ? TROUPE_OK : TROUPE_ESYSTEM;
+    (void)pthread_mutex_init(&pool->mutex, NULL);
 }
 
 void trp_frame_pool_fini(trp_frame_pool_t *pool)

@@ -52,7 +52,7 @@ struct trp_frame {
     TRP_ALIGNED(TRP_CACHE_LINE) uint8_t data[TRP_LINK_FRAME_SIZE_MAX];
 };
 
-troupe_err_t trp_frame_pool_init(trp_frame_pool_t *pool);
+void trp_frame_pool_init(trp_frame_pool_t *pool);
 /* Frees what is cached. All frames must be back. */
 void trp_frame_pool_fini(trp_frame_pool_t *pool);
 
