@@ -102,21 +102,14 @@ uint64_t trp_driver_forget_dials(trp_cluster_t *cluster, uint64_t now)
 static void act_fill_member(const trp_cluster_t *cluster, const trp_output_t *output,
                             troupe_member_t *member)
 {
-    const trp_identity_t *who = output->who;
     member->uid = output->uid;
     member->up_number = output->up_number;
     member->state = (uint32_t)output->state;
     member->incarnation = output->incarnation;
     member->is_self = output->uid == cluster->options.core.uid;
     member->is_unreachable = output->unreachable;
-    if (who == NULL) {
-        return;
-    }
-    (void)trp_text_copy(member->address, sizeof(member->address), who->address);
-    (void)trp_text_copy(member->name, sizeof(member->name), who->name);
-    member->roles_len = (uint8_t)who->roles_len;
-    for (size_t i = 0; i < who->roles_len; i++) {
-        (void)trp_text_copy(member->roles[i], sizeof(member->roles[i]), who->roles[i]);
+    if (output->who != NULL) {
+        trp_identity_describe(output->who, member);
     }
 }
 

@@ -367,22 +367,12 @@ static void compare_body(trp_comparison_t *comparison, const compare_place_t *pl
     }
 }
 
-static const troupe_layout_t *compare_find_error(const troupe_method_t *method, uint32_t number)
-{
-    for (uint32_t i = 0; i < method->error_len; i++) {
-        if (method->errors[i]->error_number == number) {
-            return method->errors[i];
-        }
-    }
-    return NULL;
-}
-
 static void compare_errors(trp_comparison_t *comparison, const compare_place_t *place,
                            const troupe_method_t *before, const troupe_method_t *after)
 {
     for (uint32_t i = 0; i < after->error_len; i++) {
         const troupe_layout_t *error = after->errors[i];
-        const troupe_layout_t *was = compare_find_error(before, error->error_number);
+        const troupe_layout_t *was = trp_method_find_error(before, error->error_number);
         if (was != NULL) {
             compare_queue_layouts(comparison, was, error);
         } else {
@@ -391,7 +381,7 @@ static void compare_errors(trp_comparison_t *comparison, const compare_place_t *
         }
     }
     for (uint32_t i = 0; i < before->error_len; i++) {
-        if (compare_find_error(after, before->errors[i]->error_number) == NULL) {
+        if (trp_method_find_error(after, before->errors[i]->error_number) == NULL) {
             compare_say(comparison, TROUPE_CHANGE_COMPATIBLE, place, "raises no more %s",
                         before->errors[i]->name);
         }

@@ -52,16 +52,7 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
 
 static void *decode_take(decoder_t *decoder, uint64_t size)
 {
-    void *data = NULL;
-    troupe_err_t err = TROUPE_ETOOBIG;
-    if (decoder->memory != NULL && size <= PTRDIFF_MAX) {
-        err = troupe_memory_take(decoder->memory, (size_t)size, &data);
-    }
-    if (err != TROUPE_OK) {
-        decoder->err = err;
-        (void)trp_problem_say(decoder->problem, "no memory for %" PRIu64 " bytes", size);
-    }
-    return data;
+    return trp_value_take(decoder->memory, size, decoder->problem, &decoder->err);
 }
 
 /* ---- texts ----------------------------------------------------------------------------------- */

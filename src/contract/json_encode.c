@@ -282,3 +282,20 @@ const char *troupe_layout_print(const troupe_layout_t *layout, const void *messa
     }
     return out;
 }
+
+troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
+                                   trp_buf_t *out)
+{
+    troupe_err_t err = TROUPE_OK;
+    size_t size = 0;
+    trp_buf_clear(out);
+    do {
+        err = trp_buf_reserve(out, size);
+        if (err == TROUPE_OK) {
+            err = troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size,
+                                          NULL);
+        }
+    } while (err == TROUPE_OK && size > out->capacity);
+    out->size = err == TROUPE_OK ? size : 0;
+    return err;
+}

@@ -52,16 +52,7 @@ static TRP_COLD const uint8_t *unpack_beyond(const unpacker_t *unpacker, const c
 
 static void *unpack_take(unpacker_t *unpacker, uint64_t size)
 {
-    void *data = NULL;
-    troupe_err_t err = TROUPE_ETOOBIG;
-    if (unpacker->memory != NULL && size <= PTRDIFF_MAX) {
-        err = troupe_memory_take(unpacker->memory, (size_t)size, &data);
-    }
-    if (err != TROUPE_OK) {
-        unpacker->err = err;
-        (void)trp_problem_say(unpacker->problem, "no memory for %" PRIu64 " bytes", size);
-    }
-    return data;
+    return trp_value_take(unpacker->memory, size, unpacker->problem, &unpacker->err);
 }
 
 /* ---- values ---------------------------------------------------------------------------------- */

@@ -5,6 +5,8 @@
 
 #include "contract/value.h"
 
+#include <inttypes.h>
+
 #include <troupe/ref.h>
 
 #include "base/array.h"
@@ -92,4 +94,29 @@ const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout,
         }
     }
     return NULL;
+}
+
+const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint64_t number)
+{
+    for (uint32_t i = 0; i < method->error_len; i++) {
+        if (method->errors[i]->error_number == number) {
+            return method->errors[i];
+        }
+    }
+    return NULL;
+}
+
+void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem,
+                     troupe_err_t *ret_err)
+{
+    void *data = NULL;
+    troupe_err_t err = TROUPE_ETOOBIG;
+    if (memory != NULL && size <= PTRDIFF_MAX) {
+        err = troupe_memory_take(memory, (size_t)size, &data);
+    }
+    if (err != TROUPE_OK) {
+        *ret_err = err;
+        (void)trp_problem_say(problem, "no memory for %" PRIu64 " bytes", size);
+    }
+    return data;
 }

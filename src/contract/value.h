@@ -13,6 +13,9 @@
 #include <string.h>
 
 #include <troupe/contract.h>
+#include <troupe/service.h>
+
+#include "base/buf.h"
 
 /* What a kind of value can hold. Of what is no integer `size` alone is set; 0 for messages. */
 typedef struct trp_value_kind {
@@ -181,5 +184,16 @@ const troupe_layout_choice_t *trp_enum_find_name(const troupe_layout_enum_t *cho
                                                  troupe_text_t name);
 const troupe_layout_field_t *trp_layout_find_name(const troupe_layout_t *layout,
                                                   troupe_text_t name);
+
+/* NULL: the method declares no error of that number. */
+const troupe_layout_t *trp_method_find_error(const troupe_method_t *method, uint64_t number);
+
+/* Memory for a decoder, whose `memory` may be NULL. On failure, returns NULL and sets `problem` and `ret_err`. */
+void *trp_value_take(troupe_memory_t *memory, uint64_t size, troupe_problem_t *problem,
+                     troupe_err_t *ret_err);
+
+/* As troupe_layout_pack_json, but replaces the content of a buffer that grows. */
+troupe_err_t trp_layout_write_json(const troupe_layout_t *layout, const void *message,
+                                   trp_buf_t *out);
 
 #endif

@@ -16,6 +16,7 @@
 #include "base/text.h"
 #include "contract/description.h"
 #include "contract/print_idl.h"
+#include "contract/value.h"
 #include "rpc/connection/connection.h"
 #include "rpc/discovery/version_check.h"
 
@@ -279,24 +280,6 @@ static troupe_err_t dynamic_connect(dynamic_t *dynamic)
 
 /* ---- the answer ------------------------------------------------------------------------------ */
 
-static troupe_err_t dynamic_write(const troupe_layout_t *layout, const void *message,
-                                  trp_buf_t *out)
-{
-    size_t size = 0;
-    trp_buf_clear(out);
-    troupe_err_t err =
-        troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size, NULL);
-    if (err == TROUPE_OK && size > out->capacity) {
-        err = trp_buf_reserve(out, size);
-        if (err == TROUPE_OK) {
-            err = troupe_layout_pack_json(layout, message, (char *)out->data, out->capacity, &size,
-                                          NULL);
-        }
-    }
-    out->size = err == TROUPE_OK ? size : 0;
-    return err;
-}
-
 static troupe_err_t dynamic_give(dynamic_t *dynamic)
 {
     const trp_dynamic_call_t *call = dynamic->call;
@@ -304,7 +287,7 @@ static troupe_err_t dynamic_give(dynamic_t *dynamic)
     if (dynamic->result.reply == NULL) { /* A receipt. */
         return TROUPE_OK;
     }
-    err = dynamic_write(dynamic->method->reply, dynamic->result.reply, &dynamic->json);
+    err = trp_layout_write_json(dynamic->method->reply, dynamic->result.reply, &dynamic->json);
     return err == TROUPE_OK ? call->on_reply(call->context, trp_buf_view(&dynamic->json))
                             : dynamic_fail(dynamic, err, "the reply can't be shown as JSON");
 }
@@ -317,7 +300,7 @@ static void dynamic_note_raised(dynamic_t *dynamic)
         if (layout->error_number == dynamic->result.raised) {
             dynamic->end->raised = layout->name;
             if (dynamic->result.reply != NULL) {
-                (void)!dynamic_write(layout, dynamic->result.reply, &dynamic->end->data);
+                (void)!trp_layout_write_json(layout, dynamic->result.reply, &dynamic->end->data);
             }
         }
     }

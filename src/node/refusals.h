@@ -33,7 +33,6 @@ typedef struct trp_refusals {
     size_t len;
 } trp_refusals_t;
 
-/* ENOMEM. */
 void trp_refusals_init(trp_refusals_t *refusals);
 void trp_refusals_fini(trp_refusals_t *refusals);
 

@@ -674,18 +674,9 @@ bool trp_cluster_core_last_view(const trp_cluster_core_t *core, trp_last_view_t 
     return true;
 }
 
-/* Copies a text that is known to fit. */
-static void query_copy(char *out, size_t capacity, const char *text)
-{
-    size_t size = strlen(text);
-    TRP_ASSERT(size < capacity);
-    memcpy(out, text, size + 1);
-}
-
 void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *member,
                            troupe_member_t *ret_view)
 {
-    const trp_identity_t *identity = member->identity;
     memset(ret_view, 0, sizeof(*ret_view));
     ret_view->uid = member->uid;
     ret_view->up_number = member->up_number;
@@ -694,10 +685,5 @@ void trp_cluster_core_view(const trp_cluster_core_t *core, const trp_member_t *m
     ret_view->is_self = member == core->self;
     ret_view->is_suspected = member->reach == TRP_SUSPECT;
     ret_view->is_unreachable = member->reach == TRP_UNREACHABLE;
-    ret_view->roles_len = (uint8_t)identity->roles_len;
-    query_copy(ret_view->address, sizeof(ret_view->address), identity->address);
-    query_copy(ret_view->name, sizeof(ret_view->name), identity->name);
-    for (size_t i = 0; i < identity->roles_len; i++) {
-        query_copy(ret_view->roles[i], sizeof(ret_view->roles[i]), identity->roles[i]);
-    }
+    trp_identity_describe(member->identity, ret_view);
 }

@@ -9,6 +9,7 @@
 
 #include "base/assert.h"
 #include "base/memory.h"
+#include "base/text.h"
 #include "base/tsan.h"
 
 static bool identity_text_is_valid(trp_view_t text, size_t size_max)
@@ -120,4 +121,14 @@ int trp_identity_compare(const trp_identity_t *a, const trp_identity_t *b)
         return order;
     }
     return (a->uid > b->uid) - (a->uid < b->uid);
+}
+
+void trp_identity_describe(const trp_identity_t *who, troupe_member_t *member)
+{
+    (void)trp_text_copy(member->address, sizeof(member->address), who->address);
+    (void)trp_text_copy(member->name, sizeof(member->name), who->name);
+    member->roles_len = (uint8_t)who->roles_len;
+    for (size_t i = 0; i < who->roles_len; i++) {
+        (void)trp_text_copy(member->roles[i], sizeof(member->roles[i]), who->roles[i]);
+    }
 }

@@ -14,6 +14,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
+#include <troupe/cluster.h>
 #include <troupe/error.h>
 
 #include "base/view.h"
@@ -58,5 +59,8 @@ void trp_identity_unref(trp_identity_t **identity_p);
 
 /* The order by which leaders are chosen: by address, then by uid. Negative, 0 or positive. */
 int trp_identity_compare(const trp_identity_t *a, const trp_identity_t *b);
+
+/* Copies the address, the name and the roles. */
+void trp_identity_describe(const trp_identity_t *who, troupe_member_t *member);
 
 #endif

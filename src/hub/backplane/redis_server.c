@@ -8,8 +8,7 @@
 
 #include "base/memory.h"
 #include "base/text.h"
-
-#define SERVER_SPACES " \t\r\n"
+#include "base/text_file.h"
 
 static troupe_err_t server_replace(char **field, const char *text)
 {
@@ -86,22 +85,12 @@ static troupe_err_t url_parse(trp_redis_server_t *server, char *rest, uint16_t d
     return err;
 }
 
-/* A variable or a secret's file often ends with a newline. */
-static char *server_trim(char *text)
-{
-    size_t size = strlen(text);
-    while (size > 0 && strchr(SERVER_SPACES, text[size - 1]) != NULL) {
-        text[--size] = '\0';
-    }
-    return text + strspn(text, SERVER_SPACES);
-}
-
 troupe_err_t trp_redis_server_parse(trp_redis_server_t *server, char *text, uint16_t default_port)
 {
     static const char plain[] = "redis://";
     static const char secure[] = "rediss://";
     troupe_err_t err = TROUPE_OK;
-    text = server_trim(text);
+    text = trp_text_trim(text);
     if (strncasecmp(text, secure, strlen(secure)) == 0) {
         server->wants_tls = true;
         err = url_parse(server, text + strlen(secure), default_port);

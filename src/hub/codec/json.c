@@ -7,6 +7,7 @@
 
 #include "base/assert.h"
 #include "base/utf8.h"
+#include "contract/value.h"
 
 bool trp_hub_is_name(troupe_text_t text)
 {
@@ -126,28 +127,12 @@ troupe_err_t trp_hub_json_append(trp_buf_t *out, const trp_view_t *views, size_t
     return err;
 }
 
-static troupe_err_t json_of_message(const troupe_hub_data_t *data, trp_buf_t *out)
-{
-    troupe_err_t err = TROUPE_OK;
-    size_t size = 0;
-    trp_buf_clear(out);
-    do {
-        err = trp_buf_reserve(out, size);
-        if (err == TROUPE_OK) {
-            err = troupe_layout_pack_json(data->layout, data->message, (char *)out->data,
-                                          out->capacity, &size, NULL);
-        }
-    } while (err == TROUPE_OK && size > out->capacity);
-    out->size = err == TROUPE_OK ? size : 0;
-    return err;
-}
-
 TRP_NOINLINE troupe_err_t trp_hub_json_of(const troupe_hub_data_t *data, trp_buf_t *scratch,
                                           troupe_text_t *ret_json)
 {
     troupe_text_t json = data->json;
     if (data->layout != NULL) {
-        troupe_err_t err = json_of_message(data, scratch);
+        troupe_err_t err = trp_layout_write_json(data->layout, data->message, scratch);
         if (err != TROUPE_OK) {
             return err;
         }

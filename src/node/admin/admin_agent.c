@@ -112,11 +112,8 @@ static troupe_err_t agent_on_reply(troupe_actor_t *self, void *state, const trou
                                    void *context)
 {
     agent_t *agent = state;
-    trp_admin_note_t note;
+    trp_admin_note_t note = {.kind = TRP_ADMIN_NOTE_REPLY, .error = (uint32_t)reply->error};
     (void)context;
-    memset(&note, 0, sizeof(note));
-    note.kind = TRP_ADMIN_NOTE_REPLY;
-    note.error = (uint32_t)reply->error;
     if (reply->error != TROUPE_OK) {
         agent_note(self, agent, &note);
         return TROUPE_OK;
@@ -132,11 +129,8 @@ static troupe_err_t agent_on_lookup(troupe_actor_t *self, void *state, const tro
                                     void *context)
 {
     agent_t *agent = state;
-    trp_admin_note_t note;
+    trp_admin_note_t note = {.kind = TRP_ADMIN_NOTE_REPLY, .error = (uint32_t)reply->error};
     (void)context;
-    memset(&note, 0, sizeof(note));
-    note.kind = TRP_ADMIN_NOTE_REPLY;
-    note.error = (uint32_t)reply->error;
     if (reply->error == TROUPE_OK && reply->message.size == sizeof(note.sender)) {
         memcpy(&note.sender, reply->message.body, sizeof(note.sender));
     } else if (reply->error == TROUPE_OK) {

@@ -60,7 +60,7 @@ troupe_err_t trp_admin_order_write(const trp_admin_order_t *order, trp_buf_t *ou
 troupe_err_t trp_admin_note_write(const trp_admin_note_t *note, trp_buf_t *out);
 
 /* EPROTOCOL. The views point into the data. */
-troupe_err_t trp_admin_order_read(trp_view_t data, trp_admin_order_t *ret_order);
-troupe_err_t trp_admin_note_read(trp_view_t data, trp_admin_note_t *ret_note);
+troupe_err_t trp_admin_order_read(trp_view_t data, trp_admin_order_t *order);
+troupe_err_t trp_admin_note_read(trp_view_t data, trp_admin_note_t *note);
 
 #endif

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/memory.h"
 #include "base/text.h"
+#include "contract/value.h"
 #include "rpc/payload.h"
 
 #define RESULT_TEXT_SIZE_MAX 1024u /* Of a servant's words. */
@@ -108,22 +109,11 @@ static troupe_err_t result_read_message(troupe_result_t *result, const troupe_la
     return err;
 }
 
-/* NULL: the method declares no error of that number. */
-static const troupe_layout_t *method_error(const troupe_method_t *method, uint64_t number)
-{
-    for (uint32_t i = 0; i < method->error_len; i++) {
-        if (method->errors[i]->error_number == number) {
-            return method->errors[i];
-        }
-    }
-    return NULL;
-}
-
 /* An error that the contract declares; one that ours doesn't know is there by its number only. */
 static troupe_err_t result_read_raised(troupe_result_t *result, const troupe_method_t *method,
                                        uint64_t number, const trp_answer_body_t *body)
 {
-    const troupe_layout_t *error = method_error(method, number);
+    const troupe_layout_t *error = trp_method_find_error(method, number);
     result->raised = (uint32_t)number;
     return error != NULL ? result_read_message(result, error, body) : TROUPE_OK;
 }
@@ -348,9 +338,9 @@ static void result_refuse_frame(troupe_result_t *result, const trp_underway_t *u
                                    &problem);
         }
     } else if (trp_answer_get(outcome->frame, &answer, &headers, &body) == TROUPE_OK) {
-        const troupe_layout_t *layout = answer.status == TROUPE_OK
-                                            ? underway->method->reply
-                                            : method_error(underway->method, answer.detail);
+        const troupe_layout_t *layout =
+            answer.status == TROUPE_OK ? underway->method->reply
+                                       : trp_method_find_error(underway->method, answer.detail);
         trp_error_text_unread(underway->proxy, layout, body, &problem);
     }
     result_refuse(result, error, problem.text);

@@ -12,6 +12,7 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "contract/value.h"
 #include "rpc/client/proxy.h"
 #include "rpc/server/servant.h"
 
@@ -146,12 +147,9 @@ TRP_NOINLINE void trp_underway_show(trp_underway_t *underway, const void *messag
 static const troupe_layout_t *result_layout(const troupe_method_t *method,
                                             const troupe_result_t *result)
 {
-    for (uint32_t i = 0; result->raised != 0 && i < method->error_len; i++) {
-        if (method->errors[i]->error_number == result->raised) {
-            return method->errors[i];
-        }
-    }
-    return method->reply;
+    const troupe_layout_t *error =
+        result->raised != 0 ? trp_method_find_error(method, result->raised) : NULL;
+    return error != NULL ? error : method->reply;
 }
 
 TRP_NOINLINE void trp_underway_show_result(const trp_underway_t *underway, troupe_err_t error,
