@@ -5,13 +5,10 @@
 
 #include <string.h>
 
-#include "base/attr.h"
 #include "base/text.h"
-#include "base/text_file.h"
 #include "net/gateway/sockaddr.h"
 #include "node/discovery/address.h"
 
-#define TOKEN_FILE_SIZE_MAX 65536u
 #define TOKEN_RULE "a token is one word of at most 512 printable ASCII characters"
 
 static troupe_err_t monitor_problem(char *out, troupe_err_t err, const char *key, const char *text)
@@ -29,31 +26,16 @@ static bool token_is_good(const char *token)
     return token[size] == '\0' && size > 0 && size <= TRP_MONITOR_TOKEN_SIZE_MAX;
 }
 
-static troupe_err_t token_read(const char *path, trp_arena_t *arena, const char **ret_token,
-                               char *ret_problem)
-{
-    char explained[TRP_OPTION_PROBLEM_SIZE];
-    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
-    troupe_err_t err = trp_text_file_read_secret(&file, path, TOKEN_FILE_SIZE_MAX);
-    if (err == TROUPE_ENOMEM) {
-        return err;
-    }
-    const char *token = err == TROUPE_OK ? trp_text_file_next_line(&file) : NULL;
-    if (token == NULL || !token_is_good(token) || trp_text_file_next_line(&file) != NULL) {
-        const char *problem = err == TROUPE_OK ? TOKEN_RULE : NULL;
-        return monitor_problem(
-            ret_problem, TROUPE_ECONFIG, "token_file",
-            trp_text_file_explain(&file, path, problem, explained, sizeof(explained)));
-    }
-    *ret_token = trp_arena_keep(arena, token, strlen(token));
-    return *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
-}
-
 static troupe_err_t token_take(const troupe_node_options_t *node, trp_arena_t *arena,
                                const char **ret_token, char *ret_problem)
 {
     if (node->monitor_token_file != NULL) {
-        return token_read(node->monitor_token_file, arena, ret_token, ret_problem);
+        static const trp_option_secret_t kind = {token_is_good, true, TOKEN_RULE};
+        char problem[TRP_OPTION_PROBLEM_SIZE];
+        troupe_err_t err =
+            trp_option_read_secret(&kind, node->monitor_token_file, arena, ret_token, problem);
+        return err == TROUPE_ECONFIG ? monitor_problem(ret_problem, err, "token_file", problem)
+                                     : err;
     }
     *ret_token = node->monitor_token;
     return node->monitor_token == NULL || token_is_good(node->monitor_token)

@@ -12,6 +12,7 @@
 #include "base/assert.h"
 #include "base/attr.h"
 #include "base/text.h"
+#include "base/text_file.h"
 #include "node/config/option_table.h"
 #include "node/discovery/address.h"
 
@@ -230,6 +231,7 @@ troupe_err_t trp_option_show(const trp_option_t *option, const trp_option_values
 /* Reads the values of options from text and says in plain words what is wrong with them. */
 
 #define OPTION_CHOICES_MAX 16
+#define OPTION_SECRET_FILE_SIZE_MAX 65536u
 #define OPTION_SHOWN_SIZE 64 /* Bytes of a wrong value that an error repeats. */
 
 /* One assignment on its way. */
@@ -562,4 +564,29 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
         return TROUPE_OK;
     }
     return trp_option_assign(option, to, arena, &fallback, 1, ret_problem);
+}
+
+const char *trp_option_split(const char *pair, char *ret_name, size_t capacity)
+{
+    const char *equals = strchr(pair, '=');
+    TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
+    (void)trp_text_format(ret_name, capacity, "%.*s", (int)(equals - pair), pair);
+    return equals + 1;
+}
+
+troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path,
+                                    trp_arena_t *arena, const char **ret_line,
+                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE])
+{
+    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
+    troupe_err_t err = trp_text_file_read_secret(&file, path, OPTION_SECRET_FILE_SIZE_MAX);
+    const char *line = trp_text_file_next_line(&file);
+    if (line == NULL || !kind->is_good(line) ||
+        (kind->is_alone && trp_text_file_next_line(&file) != NULL)) {
+        trp_text_file_explain(&file, path, err == TROUPE_OK ? kind->rule : NULL, ret_problem,
+                              TRP_OPTION_PROBLEM_SIZE);
+        return err == TROUPE_ENOMEM ? err : TROUPE_ECONFIG;
+    }
+    *ret_line = trp_arena_keep(arena, line, strlen(line));
+    return *ret_line != NULL ? TROUPE_OK : TROUPE_ENOMEM;
 }

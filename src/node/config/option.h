@@ -89,10 +89,18 @@ troupe_err_t trp_option_adopt(const trp_option_t *option, const trp_option_value
 /* A number with an optional unit: 65536, 64KiB, "64 MiB", 1GiB. EINVAL. */
 troupe_err_t trp_option_parse_size(const char *text, uint64_t *ret_size);
 
-/* ---- values ---------------------------------------------------------------------------------- */
+/* Returns the value of a map's element "name=value", and copies the name, cut off to fit. */
+const char *trp_option_split(const char *pair, char *ret_name, size_t capacity);
 
-/* Text into values: what the kinds of options accept.
- *
- * Thread rule: pure functions over the caller's memory. */
+/* Keeps the first line of a secret file in the arena. With `is_alone`, no other line may follow. If the line is missing
+ * or `is_good` refuses it, the problem is `rule`. ECONFIG with a problem that names the file; ENOMEM. */
+typedef struct trp_option_secret {
+    bool (*is_good)(const char *line);
+    bool is_alone;
+    const char *rule;
+} trp_option_secret_t;
+troupe_err_t trp_option_read_secret(const trp_option_secret_t *kind, const char *path,
+                                    trp_arena_t *arena, const char **ret_line,
+                                    char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
 
 #endif

@@ -10,14 +10,11 @@
 
 #include "node/config/rpc_clients.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include "base/assert.h"
 #include "base/attr.h"
-#include "base/memory.h"
 #include "base/text.h"
-#include "base/text_file.h"
 
 #define CLIENTS_KEY "services.addresses"
 #define CLIENTS_CLUSTER "cluster" /* In place of an address. */
@@ -25,13 +22,6 @@
     "is a setting of a service that isn't in the map; add it with its address, or with the word "  \
     "cluster"
 #define CLIENTS_TOKEN_SIZE_MAX 3072u /* With other headers beside it. */
-#define CLIENTS_TOKEN_FILE_SIZE_MAX 65536u
-
-typedef enum client_kind {
-    CLIENT_TEXT,
-    CLIENT_NUMBER,
-    CLIENT_TOKEN_FILE,
-} client_kind_t;
 
 /* To which services a setting means something. */
 typedef enum client_reach {
@@ -41,37 +31,29 @@ typedef enum client_reach {
     CLIENT_CLUSTER,
 } client_reach_t;
 
-typedef struct client_setting {
-    const char *name;
-    client_kind_t kind;
-    client_reach_t reach;
-    size_t offset; /* In trp_client_t. */
-} client_setting_t;
-
-static const client_setting_t client_settings[] = {
-    {"ca_file", CLIENT_TEXT, CLIENT_TLS, offsetof(trp_client_t, tls.ca_file)},
-    {"certificate_file", CLIENT_TEXT, CLIENT_TLS, offsetof(trp_client_t, tls.certificate_file)},
-    {"key_file", CLIENT_TEXT, CLIENT_TLS, offsetof(trp_client_t, tls.key_file)},
-    {"crl_file", CLIENT_TEXT, CLIENT_TLS, offsetof(trp_client_t, tls.crl_file)},
-    {"server_name", CLIENT_TEXT, CLIENT_TLS, offsetof(trp_client_t, tls.server_name)},
-    {"token_file", CLIENT_TOKEN_FILE, CLIENT_ENDPOINT, offsetof(trp_client_t, token)},
-    {"connect_timeout_ms", CLIENT_NUMBER, CLIENT_ENDPOINT,
-     offsetof(trp_client_t, connect_timeout_ms)},
-    {"idle_ms", CLIENT_NUMBER, CLIENT_ENDPOINT, offsetof(trp_client_t, idle_ms)},
-    {"principal", CLIENT_TEXT, CLIENT_CLUSTER, offsetof(trp_client_t, principal)},
-    {"timeout_ms", CLIENT_NUMBER, CLIENT_ANY, offsetof(trp_client_t, timeout_ms)},
-    {"dispatch_timeout_ms", CLIENT_NUMBER, CLIENT_ANY, offsetof(trp_client_t, dispatch_timeout_ms)},
-    {"calls_max", CLIENT_NUMBER, CLIENT_ANY, offsetof(trp_client_t, calls_max)},
+static const trp_service_setting_t client_settings[] = {
+    {"ca_file", offsetof(trp_client_t, tls.ca_file), true, CLIENT_TLS},
+    {"certificate_file", offsetof(trp_client_t, tls.certificate_file), true, CLIENT_TLS},
+    {"key_file", offsetof(trp_client_t, tls.key_file), true, CLIENT_TLS},
+    {"crl_file", offsetof(trp_client_t, tls.crl_file), true, CLIENT_TLS},
+    {"server_name", offsetof(trp_client_t, tls.server_name), true, CLIENT_TLS},
+    {"token_file", offsetof(trp_client_t, token), true, CLIENT_ENDPOINT},
+    {"connect_timeout_ms", offsetof(trp_client_t, connect_timeout_ms), false, CLIENT_ENDPOINT},
+    {"idle_ms", offsetof(trp_client_t, idle_ms), false, CLIENT_ENDPOINT},
+    {"principal", offsetof(trp_client_t, principal), true, CLIENT_CLUSTER},
+    {"timeout_ms", offsetof(trp_client_t, timeout_ms), false, CLIENT_ANY},
+    {"dispatch_timeout_ms", offsetof(trp_client_t, dispatch_timeout_ms), false, CLIENT_ANY},
+    {"calls_max", offsetof(trp_client_t, calls_max), false, CLIENT_ANY},
+    {.name = NULL},
 };
 
-static const client_setting_t *setting_find(const char *name)
+static const trp_service_setting_t *setting_find(const trp_service_setting_t *table,
+                                                 const char *name)
 {
-    for (size_t i = 0; i < TRP_ARRAY_LEN(client_settings); i++) {
-        if (strcmp(client_settings[i].name, name) == 0) {
-            return &client_settings[i];
-        }
+    while (table->name != NULL && strcmp(table->name, name) != 0) {
+        table++;
     }
-    return NULL;
+    return table->name != NULL ? table : NULL;
 }
 
 /* What the file's functions work at. */
@@ -88,26 +70,11 @@ static troupe_err_t clients_complain(const clients_job_t *job, const char *name,
     return TROUPE_ECONFIG;
 }
 
-static troupe_err_t setting_complain(const clients_job_t *job, const char *name,
-                                     const char *setting)
-{
-    const char *names[TRP_ARRAY_LEN(client_settings)];
-    char text[96];
-    for (size_t i = 0; i < TRP_ARRAY_LEN(client_settings); i++) {
-        names[i] = client_settings[i].name;
-    }
-    const char *near = trp_text_suggest(setting, names, TRP_ARRAY_LEN(names));
-    trp_text_format(text, sizeof(text), "there is no such setting%s%s%s",
-                    near != NULL ? "; did you mean " : "", near != NULL ? near : "",
-                    near != NULL ? "?" : "; see docs/configuration.md, Services");
-    return clients_complain(job, name, text);
-}
-
 /* ---- settings ---------------------------------------------------------------------------------- */
 
-static bool setting_reaches(const client_setting_t *setting, const trp_client_t *client)
+static bool setting_reaches(const trp_service_setting_t *setting, const trp_client_t *client)
 {
-    switch (setting->reach) {
+    switch ((client_reach_t)setting->reach) {
     case CLIENT_ENDPOINT:
         return client->address != NULL;
     case CLIENT_TLS:
@@ -128,50 +95,39 @@ static const char *setting_reach_text(client_reach_t reach)
                                         "calls; give certificate_file or token_file";
 }
 
-/* The first line of a secret file. The problem is kept in the arena. */
-static troupe_err_t client_read_token(trp_arena_t *arena, const char *path, const char **ret_token,
-                                      const char **ret_problem)
+static bool client_token_is_good(const char *token)
 {
-    char text[TRP_OPTION_PROBLEM_SIZE];
-    const char *problem = NULL;
-    TRP_CLEANUP(trp_text_file_fini) trp_text_file_t file;
-    troupe_err_t err = trp_text_file_read_secret(&file, path, CLIENTS_TOKEN_FILE_SIZE_MAX);
-    const char *line = trp_text_file_next_line(&file);
-    if (line != NULL && strlen(line) <= CLIENTS_TOKEN_SIZE_MAX) {
-        *ret_token = trp_arena_keep(arena, line, strlen(line));
-        return *ret_token != NULL ? TROUPE_OK : TROUPE_ENOMEM;
-    }
-    if (err == TROUPE_OK) {
-        problem = "there is no token in the file, or one beyond 3,072 bytes";
-    }
-    trp_text_file_explain(&file, path, problem, text, sizeof(text));
-    *ret_problem = trp_arena_keep(arena, text, strlen(text));
-    return err != TROUPE_ENOMEM && *ret_problem != NULL ? TROUPE_ECONFIG : TROUPE_ENOMEM;
+    return strlen(token) <= CLIENTS_TOKEN_SIZE_MAX;
 }
 
-static troupe_err_t client_set(trp_arena_t *arena, const client_setting_t *setting,
-                               const char *value, trp_client_t *client, const char **ret_problem)
+const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting_t *table,
+                                                       const char *name, const char *value,
+                                                       void *target,
+                                                       char ret_problem[TRP_OPTION_PROBLEM_SIZE])
 {
-    char *field = (char *)client + setting->offset;
-    const char *text = value;
+    const trp_service_setting_t *setting = setting_find(table, name);
     uint64_t number = 0;
-    if (setting->kind == CLIENT_NUMBER) {
-        if (trp_text_parse_setting(setting->name, value, UINT32_MAX, &number) != TROUPE_OK ||
-            number == 0) {
-            *ret_problem = "is no whole number above 0";
-            return TROUPE_ECONFIG;
+    if (setting == NULL) {
+        const char *names[TRP_ARRAY_LEN(client_settings)]; /* The longest table. */
+        size_t len = 0;
+        for (; len < TRP_ARRAY_LEN(names) && table[len].name != NULL; len++) {
+            names[len] = table[len].name;
         }
-        memcpy(field, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
-        return TROUPE_OK;
+        const char *near = trp_text_suggest(name, names, len);
+        trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
+                        near != NULL ? "there is no such setting; did you mean %s?"
+                                     : "there is no such setting; see %s",
+                        near != NULL ? near : "docs/configuration.md, Services");
+    } else if (setting->is_text) {
+        memcpy((char *)target + setting->offset, &value, sizeof(value));
+    } else if (trp_text_parse_setting(name, value, UINT32_MAX, &number) == TROUPE_OK &&
+               number > 0) {
+        memcpy((char *)target + setting->offset, &(uint32_t){(uint32_t)number}, sizeof(uint32_t));
+    } else {
+        trp_text_copy(ret_problem, TRP_OPTION_PROBLEM_SIZE, "is no whole number above 0");
+        return NULL;
     }
-    if (setting->kind == CLIENT_TOKEN_FILE) {
-        troupe_err_t err = client_read_token(arena, value, &text, ret_problem);
-        if (err != TROUPE_OK) {
-            return err;
-        }
-    }
-    memcpy(field, &text, sizeof(text));
-    return TROUPE_OK;
+    return setting;
 }
 
 /* ---- services ---------------------------------------------------------------------------------- */
@@ -207,7 +163,7 @@ static bool clients_is_setting(const troupe_string_list_t *pairs, const char *na
 {
     const char *dot = strrchr(name, '.');
     return dot != NULL && clients_has(pairs, name, (size_t)(dot - name)) &&
-           (setting_find(dot + 1) != NULL || !clients_is_address(value));
+           (setting_find(client_settings, dot + 1) != NULL || !clients_is_address(value));
 }
 
 static troupe_err_t clients_add(clients_job_t *job, const char *name, const char *address)
@@ -222,7 +178,7 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
         client.address = address;
     } else if (strcmp(address, CLIENTS_CLUSTER) != 0) {
         return clients_complain(job, name,
-                                dot != NULL && setting_find(dot + 1) != NULL
+                                dot != NULL && setting_find(client_settings, dot + 1) != NULL
                                     ? CLIENTS_NO_SERVICE
                                     : "an address is troupe+tcp://host:port, "
                                       "troupe+tls://host:port or the word cluster");
@@ -236,12 +192,10 @@ static troupe_err_t clients_add(clients_job_t *job, const char *name, const char
 
 static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *value)
 {
+    static const trp_option_secret_t token = {
+        client_token_is_good, false, "there is no token in the file, or one beyond 3,072 bytes"};
     char *dot = strrchr(name, '.');
-    const char *problem = NULL;
-    const client_setting_t *setting = setting_find(dot + 1);
-    if (setting == NULL) {
-        return setting_complain(job, name, dot + 1);
-    }
+    char problem[TRP_OPTION_PROBLEM_SIZE];
     *dot = '\0';
     const trp_client_t *found = trp_client_find(job->clients.items, job->clients.len, name);
     *dot = '.';
@@ -249,10 +203,16 @@ static troupe_err_t clients_apply(clients_job_t *job, char *name, const char *va
         return clients_complain(job, name, CLIENTS_NO_SERVICE);
     }
     trp_client_t *client = &job->clients.items[found - job->clients.items];
-    if (!setting_reaches(setting, client)) {
-        return clients_complain(job, name, setting_reach_text(setting->reach));
+    const trp_service_setting_t *setting =
+        trp_service_setting_apply(client_settings, dot + 1, value, client, problem);
+    if (setting == NULL || !setting_reaches(setting, client)) {
+        return clients_complain(job, name,
+                                setting == NULL ? problem : setting_reach_text(setting->reach));
     }
-    troupe_err_t err = client_set(job->arena, setting, value, client, &problem);
+    troupe_err_t err =
+        setting->offset == offsetof(trp_client_t, token)
+            ? trp_option_read_secret(&token, value, job->arena, &client->token, problem)
+            : TROUPE_OK;
     return err == TROUPE_ECONFIG ? clients_complain(job, name, problem) : err;
 }
 

@@ -14,6 +14,20 @@
 #include "node/config/option.h"
 #include "rpc/client/config.h"
 
+/* A setting that follows a service's name, also in `services.serve`. A table of them ends with a NULL name. */
+typedef struct trp_service_setting {
+    const char *name;
+    size_t offset; /* Of a uint32_t, or of a pointer if it is a text. */
+    bool is_text;
+    unsigned reach; /* For the table's owner. */
+} trp_service_setting_t;
+
+/* Sets a field of `target`, and returns its setting. A text is borrowed. NULL: `ret_problem` says why not. */
+const trp_service_setting_t *trp_service_setting_apply(const trp_service_setting_t *table,
+                                                       const char *name, const char *value,
+                                                       void *target,
+                                                       char ret_problem[TRP_OPTION_PROBLEM_SIZE]);
+
 typedef struct trp_clients {
     trp_client_t *items; /* In the store; they point into the list, too. */
     size_t len;

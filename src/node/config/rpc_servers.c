@@ -10,11 +10,11 @@
 #include <string.h>
 #include <strings.h>
 
-#include "base/assert.h"
 #include "base/memory.h"
 #include "base/sized.h"
 #include "base/text.h"
 #include "node/config/config_private.h"
+#include "node/config/rpc_clients.h"
 
 #define RPC_SERVERS_KEY "services.serve"
 #define RPC_SERVERS_NAME_SIZE                                                                      \
@@ -37,16 +37,12 @@ typedef struct rpc_servers_job {
 
 /* ---- settings -------------------------------------------------------------------------------- */
 
-typedef struct rpc_servers_setting {
-    const char *name;
-    size_t offset; /* In troupe_serve_options_t. */
-} rpc_servers_setting_t;
-
-static const rpc_servers_setting_t rpc_servers_settings[] = {
-    {"idle_ms", offsetof(troupe_serve_options_t, idle_ms)},
-    {"instances_max", offsetof(troupe_serve_options_t, instances_max)},
-    {"queue_len_max", offsetof(troupe_serve_options_t, queue_len_max)},
-    {"due_max", offsetof(troupe_serve_options_t, due_max)},
+static const trp_service_setting_t rpc_servers_settings[] = {
+    {.name = "idle_ms", .offset = offsetof(troupe_serve_options_t, idle_ms)},
+    {.name = "instances_max", .offset = offsetof(troupe_serve_options_t, instances_max)},
+    {.name = "queue_len_max", .offset = offsetof(troupe_serve_options_t, queue_len_max)},
+    {.name = "due_max", .offset = offsetof(troupe_serve_options_t, due_max)},
+    {.name = NULL},
 };
 
 static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char *name,
@@ -70,26 +66,14 @@ static troupe_err_t rpc_servers_set_instances(rpc_servers_job_t *job, const char
 static troupe_err_t rpc_servers_set(rpc_servers_job_t *job, const char *service, const char *name,
                                     const char *value, rpc_servers_t *rpc_servers)
 {
-    for (size_t i = 0; i < TRP_ARRAY_LEN(rpc_servers_settings); i++) {
-        const rpc_servers_setting_t *setting = &rpc_servers_settings[i];
-        uint64_t number = 0;
-        if (strcmp(name, setting->name) != 0) {
-            continue;
-        }
-        if (trp_text_parse_setting(name, value, UINT32_MAX, &number) != TROUPE_OK || number == 0) {
-            return trp_config_complain(job->config, &job->place,
-                                       RPC_SERVERS_KEY ": %s.%s: \"%s\" is no whole number above 0",
-                                       service, name, value);
-        }
-        const uint32_t field = (uint32_t)number;
-        memcpy((char *)&rpc_servers->options + setting->offset, &field, sizeof(field));
-        rpc_servers->has_settings = true;
-        return TROUPE_OK;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    if (trp_service_setting_apply(rpc_servers_settings, name, value, &rpc_servers->options,
+                                  problem) == NULL) {
+        return trp_config_complain(job->config, &job->place, RPC_SERVERS_KEY ": %s.%s: %s", service,
+                                   name, problem);
     }
-    return trp_config_complain(job->config, &job->place,
-                               RPC_SERVERS_KEY ": %s has no setting %s; there are idle_ms, "
-                                               "instances_max, queue_len_max and due_max",
-                               service, name);
+    rpc_servers->has_settings = true;
+    return TROUPE_OK;
 }
 
 /* ---- services -------------------------------------------------------------------------------- */
@@ -125,10 +109,7 @@ static troupe_err_t rpc_servers_complain_name(const rpc_servers_job_t *job, cons
 static troupe_err_t rpc_servers_take(rpc_servers_job_t *job, const char *pair)
 {
     char name[RPC_SERVERS_NAME_SIZE];
-    const char *value = strchr(pair, '=');
-    TRP_ASSERT(value != NULL);
-    trp_text_format(name, sizeof(name), "%.*s", (int)(value - pair), pair);
-    value++;
+    const char *value = trp_option_split(pair, name, sizeof(name));
     rpc_servers_t *rpc_servers = rpc_servers_find(job, name);
     if (rpc_servers != NULL) {
         return rpc_servers_set_instances(job, name, value, rpc_servers);

@@ -97,24 +97,12 @@ static troupe_err_t settings_check_exposure(const trp_settings_t *settings, char
 
 /* ---- groups and levels ------------------------------------------------------------------------- */
 
-/* Splits "name=value"; the name goes to `ret_name`. */
-static const char *settings_split(const char *pair, char *ret_name, size_t capacity)
-{
-    const char *equals = strchr(pair, '=');
-    TRP_ASSERT(equals != NULL); /* Adopted as a pair. */
-    size_t size = (size_t)(equals - pair);
-    size = size < capacity ? size : capacity - 1;
-    memcpy(ret_name, pair, size);
-    ret_name[size] = '\0';
-    return equals + 1;
-}
-
 static troupe_err_t settings_take_group(trp_settings_t *settings, const char *pair,
                                         char *ret_problem)
 {
     char name[32];
     uint64_t threads = 0;
-    const char *value = settings_split(pair, name, sizeof(name));
+    const char *value = trp_option_split(pair, name, sizeof(name));
     if (trp_text_parse_u64(value, TRP_SETTINGS_THREADS_MAX, &threads) != TROUPE_OK ||
         threads == 0) {
         return settings_problem(ret_problem, TROUPE_ECONFIG, "dispatchers.groups",
@@ -166,7 +154,7 @@ static troupe_err_t settings_take_level(trp_settings_t *settings, const char *pa
                                         char *ret_problem)
 {
     char name[32];
-    const char *value = settings_split(pair, name, sizeof(name));
+    const char *value = trp_option_split(pair, name, sizeof(name));
     troupe_log_room_t room = TROUPE_LOG_BASE;
     troupe_log_level_t level = TROUPE_LOG_INFO;
     if (troupe_log_room_parse(name, &room) != TROUPE_OK) {

@@ -121,11 +121,10 @@ static void errors_say_what_and_where(void)
                     "t.yaml:2: services.serve: calc.desk: \"many\" is no way to have instances; "
                     "give single, call, caller or key\n");
     CHECK_COMPLAINT("services.serve: {calc.desk: key, calc.desk.idle_ms: soon}\n",
-                    "t.yaml:1: services.serve: calc.desk.idle_ms: \"soon\" is no whole number "
-                    "above 0\n");
+                    "t.yaml:1: services.serve: calc.desk.idle_ms: is no whole number above 0\n");
     CHECK_COMPLAINT("services.serve: {calc.desk: key, calc.desk.idle: 5}\n",
-                    "t.yaml:1: services.serve: calc.desk has no setting idle; there are idle_ms, "
-                    "instances_max, queue_len_max and due_max\n");
+                    "t.yaml:1: services.serve: calc.desk.idle: there is no such setting; see "
+                    "docs/configuration.md, Services\n");
     CHECK_COMPLAINT("services.serve: {calc.desk.idle_ms: 5}\n",
                     "t.yaml:1: services.serve: calc.desk has settings, but isn't to be served; add "
                     "calc.desk: single\n");
