@@ -129,7 +129,8 @@ typedef troupe_err_t (*troupe_store_create_fn)(const char *url, troupe_store_t *
 
 /* In libtroupe-sqlite (troupe::sqlite). `url` is a file's path. */
 TROUPE_API troupe_err_t troupe_sqlite_create(const char *url, troupe_store_t **ret_store);
-/* In libtroupe-postgres (troupe::postgres). `url` is a libpq URL, such as "postgresql://user@host/orders". */
+/* In libtroupe-postgres (troupe::postgres). `url` is in a form of libpq: "postgresql://user@host/orders" or, since 0.3,
+ * "host=db dbname=orders". */
 TROUPE_API troupe_err_t troupe_postgres_create(const char *url, troupe_store_t **ret_store);
 
 TROUPE_END_DECLS

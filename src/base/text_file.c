@@ -4,7 +4,10 @@
 #include "base/text_file.h"
 
 #include <errno.h>
+#include <limits.h>
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
 #include "base/attr.h"
 #include "base/file.h"
@@ -89,6 +92,18 @@ troupe_err_t trp_text_file_decode(trp_text_file_t *file, const void *data, size_
 
 /* ---- reading --------------------------------------------------------------------------------- */
 
+/* True if the path's first folder exists, or if it has a slash or a dot and is in lower case, unlike a random secret. */
+static bool text_file_is_path(const char *path)
+{
+    char folder[PATH_MAX];
+    const char *slash = strchr(path + strspn(path, "/"), '/');
+    (void)trp_text_format(folder, sizeof(folder), "%.*s", slash != NULL ? (int)(slash - path) : 0,
+                          path);
+    return access(folder, F_OK) == 0 ||
+           (strpbrk(path, "/.") != NULL &&
+            path[strspn(path, "abcdefghijklmnopqrstuvwxyz0123456789/._-")] == '\0');
+}
+
 static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size_t size_max,
                                    bool is_secret)
 {
@@ -101,6 +116,7 @@ static troupe_err_t text_file_read(trp_text_file_t *file, const char *path, size
         err = errno == ENOENT ? TROUPE_ENOENT : TROUPE_ECONFIG;
         (void)trp_text_format(file->problem, sizeof(file->problem), "can't be read: %s",
                               trp_text_of_errno(errno));
+        file->hides_path = is_secret && errno != EACCES && !text_file_is_path(path);
     } else if (err == TROUPE_EPERM) {
         err = text_file_fail(file, TROUPE_ECONFIG, "is open to other users; chmod 600 it");
     } else if (err != TROUPE_OK) {
@@ -142,6 +158,9 @@ const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
                                   const char *problem, char *out, size_t capacity)
 {
     char line[16] = "";
+    char shown[PATH_MAX];
+    path = file->hides_path ? "the path (not shown, as it may be the secret)"
+                            : trp_text_hide_secret(shown, sizeof(shown), path);
     size_t size = strlen(path);
     size_t cut = size > TEXT_FILE_PATH_SHOWN ? size - TEXT_FILE_PATH_SHOWN : 0;
     if (file->line > 0) {
@@ -219,4 +238,53 @@ char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size)
         }
     }
     return NULL;
+}
+
+/* ---- values ---------------------------------------------------------------------------------- */
+
+const char *trp_text_suspicion(const char *text)
+{
+    static const char *const placeholders[] = {"${", "$(", "{{", "<no value>", "<nil>"};
+    size_t size = strlen(text);
+    for (size_t i = 0; i < TRP_ARRAY_LEN(placeholders); i++) {
+        if (strstr(text, placeholders[i]) != NULL) {
+            return "has a placeholder that was not filled in";
+        }
+    }
+    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') ||
+        strncmp(text, "~/", 2) == 0) {
+        return "was not expanded by a shell";
+    }
+    if (size > 0 && (strchr("\"'[", text[0]) != NULL || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
+        return "begins with a quote or a bracket, which is part of the value";
+    }
+    if (strstr(text, "\xc2\xa0") != NULL) {
+        return "has a no-break space, which is part of the value";
+    }
+    if (strstr(text, " #") != NULL || strstr(text, " //") != NULL) {
+        return "has a comment, which is part of the value";
+    }
+    for (size_t step = 1; size > 0 && step > 0; text += step, size -= step) {
+        step = trp_text_printable_size(text, size);
+    }
+    return size > 0 ? "has a control character, or is not UTF-8" : NULL;
+}
+
+const char *trp_text_hide_secret(char *out, size_t capacity, const char *text)
+{
+    static const char *const labels[] = {"password", "pwd", "token", "secret_key"};
+    const char *colon = strchr(text, ':');
+    const size_t size = strlen(text);
+    size_t shown = colon != NULL && strchr(colon, '@') != NULL ? (size_t)(colon - text) + 1 : size;
+    for (size_t at = 0; at < shown; at++) {
+        for (size_t i = 0; i < TRP_ARRAY_LEN(labels); i++) {
+            const size_t end = at + strlen(labels[i]);
+            if (end < shown && strncasecmp(text + at, labels[i], end - at) == 0 &&
+                strchr("=: \t\"", text[end]) != NULL) {
+                shown = end + 1;
+            }
+        }
+    }
+    (void)trp_text_format(out, capacity, "%.*s%s", (int)shown, text, shown < size ? "***" : "");
+    return out;
 }

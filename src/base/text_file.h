@@ -24,6 +24,7 @@ typedef struct trp_text_file {
     char *words;   /* The rest of the current line. */
     uint32_t line; /* Of the last line or word, or of the problem. 0: the whole file. */
     char problem[80];
+    bool hides_path; /* The path may be the secret itself, given in place of its file. */
 } trp_text_file_t;
 
 /* Each of these three sets `problem` on error, and needs trp_text_file_fini in any case.
@@ -45,6 +46,12 @@ char *trp_text_file_next_word(trp_text_file_t *file, size_t key_size);
 /* Writes "path:line: problem", and shortens a long path in front. With a NULL `problem`, it is the file's own. */
 const char *trp_text_file_explain(const trp_text_file_t *file, const char *path,
                                   const char *problem, char *out, size_t capacity);
+
+/* Why a value looks like something that a template, a shell or an editor left behind; NULL if it does not. */
+const char *trp_text_suspicion(const char *text);
+
+/* Copies a value for a message. From where a password, a token or a key seems to begin, "***" stands for the rest. */
+const char *trp_text_hide_secret(char *out, size_t capacity, const char *text);
 
 /* Cuts off blanks, line ends, and the invisible characters that editors and web pages leave around a value. */
 char *trp_text_trim(char *text);

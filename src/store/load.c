@@ -7,16 +7,81 @@
 
 #include <dlfcn.h>
 #include <string.h>
+#include <strings.h>
+#include <unistd.h>
 
 #include "base/text.h"
+#include "base/text_file.h"
+
+/* Whether a word of the URL is a keyword of libpq, ODBC or .NET with its "=". */
+static bool load_has_keyword(const char *url)
+{
+    static const char *const keywords[] = {"host",       "hostaddr", "port",     "dbname",
+                                           "user",       "password", "passfile", "service",
+                                           "sslmode",    "server",   "database", "source",
+                                           "datasource", "filename", "dsn"};
+    for (const char *at = url; *at != '\0'; at += strcspn(at, " \t\n;"), at += *at != '\0') {
+        const size_t size = strcspn(at, " =");
+        for (size_t i = 0; i < TRP_ARRAY_LEN(keywords) && at[size + strspn(at + size, " ")] == '=';
+             i++) {
+            if (strlen(keywords[i]) == size && strncasecmp(at, keywords[i], size) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Why the URL does not look like the path of a file; NULL if it does. */
+static const char *load_doubt(const char *url)
+{
+    const char *query = strchr(url, '?');
+    const char *ending = strrchr(url, '.');
+    const bool has_scheme = url[strcspn(url, ":/")] == ':';
+    const bool is_remote = strstr(url, "://") != NULL;
+    if (strstr(url, "./") == url && query == NULL && !is_remote) {
+        return NULL;
+    }
+    if (url[0] != '/' && trp_text_suspicion(url) != NULL) {
+        return trp_text_suspicion(url);
+    }
+    if (load_has_keyword(url)) {
+        return "is a connection string, but not in libpq's form host=... dbname=...";
+    }
+    if (strstr(url, ":memory:") != NULL) {
+        return "names a database in memory, which would lose its data";
+    }
+    if (has_scheme && (strncasecmp(url, "sqlite", 6) == 0 || strncasecmp(url, "file:", 5) == 0)) {
+        return "has a prefix such as sqlite: or file:, which a path does not take";
+    }
+    if (is_remote || strstr(url, "jdbc:") == url ||
+        (has_scheme &&
+         (ending == NULL || (strcmp(ending, ".db") != 0 && strstr(ending, ".sqlite") == NULL)))) {
+        return "has an unknown scheme";
+    }
+    return query != NULL && strchr(query, '=') != NULL
+               ? "has parameters after ?, which a path does not take"
+               : NULL;
+}
+
+bool trp_store_is_misnamed_file(const char *url)
+{
+    return strstr(url, "://") == NULL && load_doubt(url) != NULL && access(url, F_OK) == 0;
+}
 
 /* The engine's name, or NULL. */
 static const char *load_choose(const char *url)
 {
-    if (strstr(url, "postgresql://") == url || strstr(url, "postgres://") == url) {
-        return "postgres";
+    if (load_doubt(url) == NULL || trp_store_is_misnamed_file(url)) {
+        return "sqlite";
     }
-    return strstr(url, "://") == NULL ? "sqlite" : NULL;
+    /* libpq's keywords are in lower case, and blanks separate its pairs. */
+    const char *equals = url + strspn(url, "abcdefghijklmnopqrstuvwxyz_ ");
+    const bool is_pairs =
+        load_has_keyword(url) && *equals == '=' && equals[strcspn(equals, " ;")] != ';';
+    return is_pairs || strstr(url, "postgresql://") == url || strstr(url, "postgres://") == url
+               ? "postgres"
+               : NULL;
 }
 
 /* dlopen follows the run path of its caller. If a sanitizer wraps it, that is not us, so this also tries libc's own. */
@@ -34,8 +99,10 @@ static troupe_err_t load_library(const char *url, troupe_store_create_fn *ret_cr
 {
     const char *engine = load_choose(url);
     if (engine == NULL) {
-        trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
-                      "the URL has an unknown scheme; give postgresql://... or the path of a file");
+        trp_text_format(
+            problem, TROUPE_STORE_PROBLEM_SIZE,
+            "the URL %s; give postgresql://... or the path of a file, such as ./orders.db",
+            load_doubt(url));
         return TROUPE_EINVAL;
     }
     char file[64];
@@ -63,10 +130,13 @@ troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
     }
     err = create(url, ret_store);
     if (err != TROUPE_OK) {
+        const char *reason =
+            load_has_keyword(url)
+                ? "the URL is malformed; use libpq's keywords, and put a value with blanks in "
+                  "single quotes"
+                : "the URL is malformed; special characters in it need percent-encoding";
         trp_text_copy(problem, TROUPE_STORE_PROBLEM_SIZE,
-                      err == TROUPE_EINVAL
-                          ? "the URL is malformed; special characters in it need percent-encoding"
-                          : troupe_err_text(err));
+                      err == TROUPE_EINVAL ? reason : troupe_err_text(err));
     }
     return err;
 }

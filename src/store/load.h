@@ -11,9 +11,12 @@
 #include <troupe/store.h>
 
 /* Creates an engine, without touching the database. If `create` is NULL, the URL chooses the library, which then stays
- * loaded. After an error, `problem` says why, and does not quote the URL. EINVAL: the URL is malformed, or has an
- * unknown scheme; ENOENT: the engine is not installed; ENOMEM. */
+ * loaded. After an error, `problem` says why, and does not quote the URL. EINVAL: the URL is malformed, or is
+ * meant for something else; ENOENT: the engine is not installed; ENOMEM. */
 troupe_err_t trp_store_load(const char *url, troupe_store_create_fn create,
                             troupe_store_t **ret_store, char problem[TROUPE_STORE_PROBLEM_SIZE]);
+
+/* Whether the URL is not in the form of a path, but names a file that exists. Release 0.2 created such files. */
+bool trp_store_is_misnamed_file(const char *url);
 
 #endif

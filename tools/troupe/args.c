@@ -9,7 +9,9 @@
 #include <string.h>
 
 #include "base/text.h"
+#include "base/text_file.h"
 #include "node/admin/admin_request.h"
+#include "node/config/option.h"
 #include "node/program/program_config.h"
 #include "tool.h"
 
@@ -68,14 +70,14 @@ static size_t args_names(const tool_flag_t *flags, const char **names, size_t le
     return len;
 }
 
-static void args_complain_flag(const tool_command_t *command, const char *name, size_t size)
+static void args_complain_flag(const tool_command_t *command, const char *name)
 {
     const char *names[2 * TOOL_FLAGS_MAX];
     char word[64];
     size_t len = args_names(tool_common_flags, names, 0);
     len = args_names(command->flags, names, len);
     len = command->is_local ? len : args_names(tool_remote_flags, names, len);
-    trp_text_escape(word, sizeof(word), name, size);
+    trp_option_show_key(word, sizeof(word), name);
     const char *near = trp_text_suggest(word, names, len);
     if (near != NULL) {
         tool_complain("%s: unknown flag --%s; did you mean --%s?", command->name, word, near);
@@ -150,7 +152,9 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     const char *value = name[size] == '=' ? name + size + 1 : NULL;
     if (args->command->has_options && memchr(name, '.', size) != NULL) {
         if (value == NULL && (*at + 1 == argc || strncmp(argv[*at + 1], "--", 2) == 0)) {
-            tool_complain("--%s: give its value as --%s=VALUE", name, name);
+            char key[TRP_OPTION_KEY_SIZE_MAX];
+            trp_option_show_key(key, sizeof(key), name);
+            tool_complain("--%s: give its value as --%s=VALUE", key, key);
             return false;
         }
         args->options[args->options_len++] = name;
@@ -161,7 +165,7 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     }
     const tool_flag_t *flag = args_find(args->command, name, size);
     if (flag == NULL) {
-        args_complain_flag(args->command, name, size);
+        args_complain_flag(args->command, name);
         return false;
     }
     if (flag->kind == TOOL_FLAG_BOOL) {
@@ -182,11 +186,21 @@ static bool args_take_flag(tool_args_t *args, int argc, char **argv, int *at)
     return args_store(args, flag, value);
 }
 
-static bool args_take_item(tool_args_t *args, const char *item)
+static bool args_take_item(tool_args_t *args, const char *item, int at)
 {
+    char shown[128];
+    /* Beside options and headers, the word may be a secret that has lost its flag. */
+    if (args->len >= args->command->len_max &&
+        (args->command->has_options || args->options_len > 0)) {
+        tool_complain("%s: too many arguments, at number %d; put no blank after =, and quote a "
+                      "value that has blanks",
+                      args->command->name, at + 1);
+        return false;
+    }
     if (args->len >= args->command->len_max) {
         tool_complain("%s: too many arguments, at \"%s\"; see `troupe %s --help`",
-                      args->command->name, item, args->command->name);
+                      args->command->name, trp_text_hide_secret(shown, sizeof(shown), item),
+                      args->command->name);
         return false;
     }
     args->items[args->len] = item;
@@ -219,7 +233,7 @@ bool tool_args_parse(const tool_command_t *command, int argc, char **argv, tool_
         } else if (!is_flags_end && strncmp(argv[i], "--", 2) == 0) {
             is_good = args_take_flag(ret_args, argc, argv, &i);
         } else {
-            is_good = args_take_item(ret_args, argv[i]);
+            is_good = args_take_item(ret_args, argv[i], i);
         }
     }
     if (is_good && ret_args->len < command->len_min) {

@@ -14,6 +14,7 @@
 #include <troupe/version.h>
 
 #include "base/text.h"
+#include "node/config/option.h"
 #include "tool.h"
 
 #define MAIN_COMMANDS_MAX 64
@@ -36,7 +37,7 @@ static tool_exit_t main_unknown(const char *name)
     for (; len < MAIN_COMMANDS_MAX && tool_commands[len].name != NULL; len++) {
         names[len] = tool_commands[len].name;
     }
-    trp_text_escape(shown, sizeof(shown), name, strlen(name));
+    trp_option_show_key(shown, sizeof(shown), name);
     const char *near = trp_text_suggest(name, names, len);
     if (near != NULL) {
         tool_complain("unknown command %s; did you mean %s?", shown, near);

@@ -15,6 +15,7 @@
 #include "base/text_file.h"
 #include "node/config/settings.h"
 #include "node/config/yaml_tree.h"
+#include "store/load.h"
 
 #define CONFIG_LINE_SIZE 640 /* Bytes of one line of errors. */
 
@@ -33,10 +34,11 @@ static void config_add_line(trp_buf_t *buf, const trp_config_place_t *place, con
 {
     char raw[CONFIG_LINE_SIZE];
     char line[CONFIG_LINE_SIZE];
+    const char *origin = trp_text_hide_secret(line, sizeof(line), place->origin);
     if (place->line > 0) {
-        trp_text_format(raw, sizeof(raw), "%s:%u: %s", place->origin, place->line, text);
+        trp_text_format(raw, sizeof(raw), "%s:%u: %s", origin, place->line, text);
     } else {
-        trp_text_format(raw, sizeof(raw), "%s: %s", place->origin, text);
+        trp_text_format(raw, sizeof(raw), "%s: %s", origin, text);
     }
     size_t size = strlen(trp_text_printable(line, sizeof(line) - 1, raw));
     line[size++] = '\n';
@@ -77,7 +79,11 @@ troupe_err_t trp_config_complain_key(troupe_config_t *config, const trp_config_p
                                      const char *key)
 {
     char shown[TRP_OPTION_KEY_SIZE_MAX * 2];
-    trp_text_escape(shown, sizeof(shown), key, strlen(key));
+    trp_option_show_key(shown, sizeof(shown), key);
+    if (strchr(key, ':') != NULL && place->line > 0) {
+        return trp_config_complain(config, place, "%s: unknown key; put a blank after the colon",
+                                   shown);
+    }
     const char *near = trp_option_suggest(key);
     if (near != NULL) {
         return trp_config_complain(config, place, "%s: unknown key; did you mean %s?", shown, near);
@@ -100,47 +106,68 @@ troupe_err_t trp_config_verdict(const troupe_config_t *config)
 
 /* ---- values ----------------------------------------------------------------------------------- */
 
-/* Why a text looks like something that a template, a shell or an editor left behind; NULL if it does not. Such a value
- * is kept: a changed name would not match that of the nodes which already run with it. */
-static const char *config_suspicion(const char *text)
+static void config_warn_of_secret(troupe_config_t *config, const trp_config_place_t *place,
+                                  const char *key, const char *secret)
 {
-    static const char *const placeholders[] = {"${", "$(", "{{", "<no value>", "<nil>"};
-    size_t size = strlen(text);
-    for (size_t i = 0; i < TRP_ARRAY_LEN(placeholders); i++) {
-        if (strstr(text, placeholders[i]) != NULL) {
-            return "has a placeholder that was not filled in";
-        }
+    const char *suspicion = secret != NULL ? trp_text_suspicion(secret) : NULL;
+    if (suspicion != NULL) {
+        trp_config_warn(config, place, "%s: the secret %s", key, suspicion);
     }
-    if (text[0] == '$' || (size > 2 && text[0] == '%' && text[size - 1] == '%') ||
-        strncmp(text, "~/", 2) == 0) {
-        return "was not expanded by a shell, and is used as it stands";
-    }
-    if (size > 0 && (strchr("\"'[", text[0]) != NULL || strncmp(text, "\xe2\x80\x9c", 3) == 0)) {
-        return "begins with a quote or a bracket, which is part of the value";
-    }
-    if (strstr(text, " #") != NULL) {
-        return "has a comment, which is part of the value";
-    }
-    for (size_t step = 1; size > 0 && step > 0; text += step, size -= step) {
-        step = trp_text_printable_size(text, size);
-    }
-    return size > 0 ? "has a control character, or is not UTF-8" : NULL;
 }
 
+/* A suspicious value is kept: a changed name would not match that of the nodes which already run with it. */
 static void config_warn_of_text(troupe_config_t *config, const trp_config_place_t *place,
                                 const trp_option_t *option, const char *item)
 {
+    const char *key = option->about.key;
     /* Keys and addresses have strict forms, in which these characters are legal. */
-    if (option->kind == TRP_OPTION_SECRET || option->kind == TRP_OPTION_ADDRESS ||
-        option->kind == TRP_OPTION_ADDRESSES ||
-        strcmp(option->about.key, "security.allowed_keys") == 0) {
+    if (option->kind == TRP_OPTION_ADDRESS || option->kind == TRP_OPTION_ADDRESSES ||
+        strcmp(key, "security.allowed_keys") == 0 ||
+        (strcmp(key, "security.secret_key") == 0 && strlen(item) == TRP_LINK_KEY_SIZE)) {
         return;
     }
     const char *equals = option->kind == TRP_OPTION_MAP ? strchr(item, '=') : NULL;
-    const char *suspicion = config_suspicion(equals != NULL ? equals + 1 : item);
-    if (suspicion != NULL) {
-        trp_config_warn(config, place, "%s: \"%.100s\" %s", option->about.key, item, suspicion);
+    const char *suspicion = trp_text_suspicion(equals != NULL ? equals + 1 : item);
+    char shown[100] = "***";
+    if (option->kind == TRP_OPTION_SECRET) {
+        config_warn_of_secret(config, place, key, item);
+    } else if (suspicion != NULL) {
+        /* A secret may have been given in place of its file. */
+        bool is_hidden = strstr(key, "secret_key_file") != NULL ||
+                         strstr(equals != NULL ? item : key, "token_file") != NULL;
+        trp_config_warn(config, place, "%s: \"%s\" %s", key,
+                        is_hidden ? shown : trp_text_hide_secret(shown, sizeof(shown), item),
+                        suspicion);
     }
+}
+
+static bool config_url_is_good(const char *url)
+{
+    return strlen(url) <= TROUPE_CONFIG_TEXT_SIZE_MAX;
+}
+
+/* Puts store.url_file into force, unless a stronger source has set store.url. This happens here and not when a node is
+ * created, so that it also reaches programs whose options have no field for the file. */
+static troupe_err_t config_read_url_file(troupe_config_t *config)
+{
+    static const trp_option_secret_t kind = {config_url_is_good, true,
+                                             "the file must hold one line, with the URL"};
+    const trp_config_place_t place = trp_config_place_of(config, trp_option_find("store.url_file"));
+    trp_config_mark_t *mark = &config->marks[trp_option_index(trp_option_find("store.url"))];
+    trp_option_values_t *values = &config->values;
+    char problem[TRP_OPTION_PROBLEM_SIZE];
+    if (values->store_url_file == NULL || place.source < mark->source) {
+        return TROUPE_OK;
+    }
+    troupe_err_t err = trp_option_read_secret(&kind, values->store_url_file, &config->arena,
+                                              &values->node.store_url, problem);
+    if (err == TROUPE_OK) {
+        mark->source = place.source;
+        config_warn_of_secret(config, &place, "store.url_file", values->node.store_url);
+    }
+    return err == TROUPE_ECONFIG
+               ? trp_config_complain(config, &place, "store.url_file: %s", problem)
+               : err;
 }
 
 static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_config_place_t *place,
@@ -163,6 +190,7 @@ static troupe_err_t config_assign_trimmed(troupe_config_t *config, const trp_con
         mark->source = place->source;
         mark->line = place->line;
         mark->origin = place->origin;
+        err = strstr(option->about.key, "store.url") != NULL ? config_read_url_file(config) : err;
     }
     return err;
 }
@@ -357,8 +385,8 @@ static void config_warn_variable(troupe_config_t *config, const trp_config_place
     const char *near = trp_option_suggest(key);
     char variable[TRP_OPTION_KEY_SIZE_MAX + sizeof("TROUPE_")];
     if (near != NULL && troupe_config_variable(near, variable, sizeof(variable)) == TROUPE_OK) {
-        trp_config_warn(config, place, "%.*s: no option; did you mean %s?", (int)size, name,
-                        variable);
+        trp_config_warn(config, place, "%s: no option; did you mean %s?",
+                        trp_option_show_key(key, sizeof(key), name), variable);
     }
 }
 
@@ -387,25 +415,44 @@ troupe_err_t troupe_config_load_environment(troupe_config_t *config, const char 
     return trp_config_verdict(config);
 }
 
+static void config_warn_of_files(troupe_config_t *config, const trp_config_place_t *place,
+                                 const trp_settings_t *settings)
+{
+    const troupe_node_options_t *node = &settings->values.node;
+    if (node->monitor_token_file != NULL) {
+        config_warn_of_secret(config, place, "monitor.token_file", settings->monitor_token);
+    }
+    for (size_t i = 0; i < settings->clients.len; i++) {
+        config_warn_of_secret(config, place, "services.addresses: token_file",
+                              settings->clients.items[i].token);
+    }
+    if (node->store_url != NULL && trp_store_is_misnamed_file(node->store_url)) {
+        trp_config_warn(config, place,
+                        "store.url: is used as a SQLite file, because a file of that name exists; "
+                        "rename the file, or write ./ before the value");
+    }
+}
+
 troupe_err_t troupe_config_check(troupe_config_t *config)
 {
     if (config == NULL) {
         return TROUPE_EINVAL;
     }
     trp_config_begin(config);
+    const trp_config_place_t place = {TROUPE_CONFIG_FILE, "configuration", 0};
     trp_settings_t settings;
     char problem[TRP_OPTION_PROBLEM_SIZE];
     size_t size = config->values.node.size; /* The program's. */
     troupe_err_t err = trp_settings_init(&settings, troupe_config_node_options(config), problem);
     config->values.node.size = size;
     if (err == TROUPE_OK) {
+        config_warn_of_files(config, &place, &settings);
         trp_settings_fini(&settings);
         return TROUPE_OK;
     }
     if (err == TROUPE_ENOMEM) {
         return err;
     }
-    trp_config_place_t place = {TROUPE_CONFIG_FILE, "configuration", 0};
     return trp_config_complain(config, &place, "%s", problem);
 }
 

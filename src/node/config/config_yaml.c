@@ -37,7 +37,9 @@ static troupe_err_t config_check_scalar(config_reader_t *reader, const char *key
                                    TROUPE_CONFIG_TEXT_SIZE_MAX);
     }
     if (node->tag != NULL) {
-        trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key, node->tag);
+        bool is_secret = trp_option_find(key)->kind == TRP_OPTION_SECRET;
+        trp_config_warn(reader->config, &place, "%s: the tag %.40s has no effect", key,
+                        is_secret ? "at its start" : node->tag);
     }
     return TROUPE_OK;
 }
@@ -91,7 +93,9 @@ static troupe_err_t config_read_value(config_reader_t *reader, const trp_option_
     const char *key = option->about.key;
     const bool is_map = option->kind == TRP_OPTION_MAP;
     if (value->kind <= TRP_YAML_SCALAR && value->size == 0) {
-        trp_config_warn(reader->config, &place, "%s: has no value, and counts as not set", key);
+        trp_config_warn(
+            reader->config, &place, "%s: has no value, and counts as not set%s", key,
+            option->kind == TRP_OPTION_SECRET ? "; quote a value that begins with !, & or #" : "");
         return TROUPE_OK;
     }
     if (value->kind == TRP_YAML_NULL) {
@@ -139,8 +143,16 @@ static troupe_err_t config_read_entry(config_reader_t *reader, const char *secti
     }
     if (!trp_option_is_section(key)) {
         /* Top-level keys that begin with x- hold anchors, as in Compose files. */
-        return strncmp(key, "x-", 2) == 0 ? TROUPE_OK
-                                          : trp_config_complain_key(config, &place, key);
+        if (strncmp(key, "x-", 2) == 0) {
+            return TROUPE_OK;
+        }
+        /* A lone word may be a secret that a comma has cut off. */
+        bool is_lone = item->value->kind == TRP_YAML_NULL && strchr(key, ':') == NULL &&
+                       trp_option_suggest(key) == NULL;
+        return is_lone ? trp_config_complain(
+                             config, &place,
+                             "unknown key without a value; quote a value that has a comma")
+                       : trp_config_complain_key(config, &place, key);
     }
     if (item->value->kind == TRP_YAML_MAPPING) {
         return config_read_mapping(reader, key, item->value);
@@ -188,6 +200,31 @@ static uint32_t config_find_bad_line(const char *text)
     return 0;
 }
 
+/* After a refusal, names the first no-break space or comment of JavaScript. The parser takes both for parts of a value,
+ * so its own complaint points elsewhere. */
+static void config_explain_refusal(config_reader_t *reader, const char *text)
+{
+    trp_config_place_t place = {TROUPE_CONFIG_FILE, reader->origin, 1};
+    const char *cause = NULL;
+    char closer = '\0'; /* Ends the current quote or comment. */
+    for (const char *at = text; *at != '\0' && cause == NULL; at++) {
+        const bool is_start = at == text || strchr(" \t\n,[]{}\"", at[-1]) != NULL;
+        place.line += *at == '\n' ? 1 : 0;
+        if (closer != '\0') {
+            closer = *at == closer || *at == '\n' ? '\0' : closer;
+        } else if (*at == '"' || (is_start && (*at == '\'' || *at == '#'))) {
+            closer = *at == '#' ? '\n' : *at;
+        } else if (strncmp(at, "\xc2\xa0", 2) == 0) {
+            cause = "has a no-break space (U+00A0); replace it with a plain space";
+        } else if (is_start && at[0] == '/' && (at[1] == '/' || at[1] == '*')) {
+            cause = "has a comment in the style of JavaScript; begin it with # instead";
+        }
+    }
+    if (cause != NULL) {
+        (void)trp_config_complain(reader->config, &place, "%s", cause);
+    }
+}
+
 static troupe_err_t config_read_document(config_reader_t *reader, const trp_text_file_t *file)
 {
     const trp_yaml_node_t *root = NULL;
@@ -228,6 +265,9 @@ static troupe_err_t config_load(troupe_config_t *config, const char *origin,
         return trp_config_complain(config, &place, "%s", file->problem);
     }
     err = config_read_document(&reader, file);
+    if (err == TROUPE_ECONFIG) {
+        config_explain_refusal(&reader, file->text);
+    }
     trp_arena_fini(&reader.arena);
     return err;
 }

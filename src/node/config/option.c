@@ -115,6 +115,20 @@ const char *trp_option_suggest(const char *key)
     return near;
 }
 
+const char *trp_option_show_key(char *out, size_t capacity, const char *key)
+{
+    size_t size = strspn(key, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-");
+    for (size_t i = 0; i < TRP_ARRAY_LEN(option_table); i++) {
+        const char *name = option_table[i].about.key;
+        const char *found = option_table[i].kind == TRP_OPTION_SECRET ? strstr(key, name) : NULL;
+        const size_t end = found != NULL ? (size_t)(found - key) + strlen(name) : size;
+        size = end + strlen("_files") < size ? end : size; /* A shorter rest is a typing mistake. */
+    }
+    (void)trp_text_format(out, capacity, "%.*s%s", (int)size, key,
+                          key[size] != '\0' && key[size] != '=' ? "..." : "");
+    return out;
+}
+
 bool trp_option_is_list(const trp_option_t *option)
 {
     TRP_ASSERT(option != NULL);
@@ -245,7 +259,9 @@ typedef struct option_job {
 static troupe_err_t option_fail(const option_job_t *job, const char *value, const char *advice)
 {
     char shown[OPTION_SHOWN_SIZE];
-    trp_text_escape(shown, sizeof(shown), value, strlen(value));
+    char safe[2 * OPTION_SHOWN_SIZE];
+    trp_text_hide_secret(safe, sizeof(safe), value);
+    trp_text_escape(shown, sizeof(shown), safe, strlen(safe));
     trp_text_format(job->problem, TRP_OPTION_PROBLEM_SIZE, "\"%s\" %s", shown, advice);
     return TROUPE_ECONFIG;
 }

@@ -32,6 +32,7 @@ typedef struct trp_option_values {
     troupe_string_list_t permits; /* The same. */
     uint32_t log_format;
     const char *log_file;
+    const char *store_url_file; /* The configuration reads it into node.store_url. */
 } trp_option_values_t;
 
 typedef enum trp_option_kind {
@@ -66,6 +67,9 @@ bool trp_option_is_section(const char *key);
 
 /* The key that `key` most likely meant, in whole or by its last part; NULL when none is near. */
 const char *trp_option_suggest(const char *key);
+
+/* Copies an unknown key, flag or command for a message. Ends it with "..." where a value may have stuck to it. */
+const char *trp_option_show_key(char *out, size_t capacity, const char *key);
 
 /* True for lists and maps. */
 bool trp_option_is_list(const trp_option_t *option);

@@ -66,7 +66,9 @@ typedef struct clients_job {
 
 static troupe_err_t clients_complain(const clients_job_t *job, const char *name, const char *text)
 {
-    trp_text_format(job->problem, TRP_OPTION_PROBLEM_SIZE, CLIENTS_KEY ": %s: %s", name, text);
+    char shown[TRP_OPTION_PROBLEM_SIZE];
+    trp_text_format(job->problem, TRP_OPTION_PROBLEM_SIZE, CLIENTS_KEY ": %s: %s",
+                    trp_option_show_key(shown, sizeof(shown), name), text);
     return TROUPE_ECONFIG;
 }
 

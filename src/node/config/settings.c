@@ -273,10 +273,11 @@ static troupe_err_t settings_take_proxies(trp_settings_t *settings, char *ret_pr
     }
     for (size_t i = 0; i < list->len; i++) {
         if (!trp_trusted_proxies_add(&settings->trusted_proxies, list->items[i])) {
+            char shown[100];
             (void)trp_text_format(ret_problem, TRP_OPTION_PROBLEM_SIZE,
                                   "gateway.trusted_proxies: can't take `%s`; give at most 256 of "
                                   "10.0.0.1, 10.0.0.0/8, fd00::/8 or unix",
-                                  list->items[i]);
+                                  trp_text_hide_secret(shown, sizeof(shown), list->items[i]));
             return TROUPE_ECONFIG;
         }
     }

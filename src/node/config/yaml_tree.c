@@ -162,7 +162,8 @@ static const trp_yaml_node_t *yaml_read_alias(yaml_reader_t *reader)
             return reader->anchors[i - 1].node;
         }
     }
-    yaml_fail(reader, "*%.40s has no anchor above it; quote a value that begins with *", name);
+    /* The name is not shown: it may be a secret that begins with a star. */
+    yaml_fail(reader, "an alias has no anchor above it; quote a value that begins with *");
     return NULL;
 }
 

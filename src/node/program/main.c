@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "base/memory.h"
-#include "base/text.h"
+#include "node/config/option.h"
 #include "node/program/program.h"
 #include "node/program/program_config.h"
 
@@ -44,9 +44,12 @@ static bool main_parse(int argc, char **argv, main_args_t *args)
             args->flags[args->flags_len++] = word + 2;
             args->flags[args->flags_len++] = argv[++i];
         } else {
-            trp_program_complain(args->name,
-                                 "%s: expected --KEY=VALUE, --config FILE, --check or --help",
-                                 trp_text_escape(shown, sizeof(shown), word, strlen(word)));
+            /* A word that is no flag may be a secret that has lost its flag. */
+            (void)snprintf(shown, sizeof(shown), "argument %d", i);
+            trp_program_complain(
+                args->name, "%s: expected --KEY=VALUE, --config FILE, --check or --help",
+                strncmp(word, "--", 2) == 0 ? trp_option_show_key(shown, sizeof(shown), word)
+                                            : shown);
             return false;
         }
     }

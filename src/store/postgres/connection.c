@@ -106,8 +106,8 @@ static bool pg_wait(trp_pg_t *pg, short events)
 static bool pg_url_is_clear(const char *url)
 {
     const char *authority = strstr(url, "://");
-    if (authority == NULL) {
-        return false;
+    if (authority == NULL || strstr(url, "postgres") != url) {
+        return strchr(url, '=') != NULL; /* The form host=... has no encoding. */
     }
     authority += strlen("://");
     const char *at = strrchr(authority, '@');
@@ -119,7 +119,9 @@ static bool pg_option_is_clear(const PQconninfoOption *option)
     if (strcmp(option->keyword, "port") == 0) {
         return option->val[strspn(option->val, "0123456789,")] == '\0';
     }
-    return option->dispchar[0] == '*' || strstr(option->val, "password=") == NULL;
+    return option->dispchar[0] == '*' || (strcasestr(option->val, "password=") == NULL &&
+                                          strstr(option->val, "postgresql://") == NULL &&
+                                          strstr(option->val, "postgres://") == NULL);
 }
 
 troupe_err_t trp_pg_init(trp_pg_t *pg, troupe_store_t *store, const char *url)

@@ -109,7 +109,7 @@ static void aliases_are_bounded(void)
     CHECK_EQ_STR(value_of("node.name", file, NULL), "refused");
     CHECK(strstr(notes, "counting what aliases repeat") != NULL);
     CHECK_EQ_STR(value_of("node.name", "\nnode: &a {name: *a}", NULL), "refused");
-    CHECK(strstr(notes, "t.yaml:2: *a has no anchor above it") == notes);
+    CHECK(strstr(notes, "t.yaml:2: an alias has no anchor above it") == notes);
     CHECK_EQ_STR(value_of("node.name", "node: {<<: a}", NULL), "refused");
 }
 

@@ -22,6 +22,11 @@ static troupe_err_t load(const char *url, troupe_store_create_fn create)
 static void the_url_chooses_the_engine(void)
 {
     CHECK_OK(load("orders.db", NULL));
+    CHECK_OK(load("shard=1.db", NULL));
+    CHECK_OK(load("10.0.0.1:7001.db", NULL));
+    CHECK_OK(load("/var/lib/my shop/host=a/orders", NULL));
+    CHECK_OK(load("./file:orders", NULL));
+    CHECK_OK(load("host = db user=ann password='a b;c://d@e@f'", NULL));
     CHECK_OK(load("postgresql://user@host/orders", NULL));
     CHECK_OK(load("postgres://user:p%40ss@one:1,[::1]:2/orders?sslmode=require", NULL));
 }
@@ -31,6 +36,14 @@ static void a_wrong_url_is_refused_without_its_password(void)
     const char *const urls[] = {
         "",
         "mysql://user:secret@host/orders",
+        "user:secret@host/orders",
+        "postgres:orders",
+        "jdbc:postgresql://host/orders?password=secret",
+        "host=db password=my secret",
+        "host=db pasword=secret",
+        "host= password=secret",
+        "host=db;pwd=secret",
+        "dbname=postgresql://user:secret@host/orders",
         "postgresql://user:secret%zz@host/orders",
         "postgresql://user:a@secret@host/orders",
         "postgresql://user:1/secret@host/orders",
