@@ -183,11 +183,13 @@ def a_trusted_proxy_must_send_a_good_header_and_nobody_else_may():
 
 
 def the_client_is_the_last_forwarded_address_that_is_no_proxy():
-    with node("127.0.0.1,10.0.0.0/9,fd00::/8") as gate:
+    with node("127.0.0.1,10.0.0.0/9,fd00::/8,[2001:db8::9]") as gate:
         for value, name in (("192.0.2.1", "192.0.2.1:0"), ("192.0.2.66, 192.0.2.1, 10.127.0.1, fd00::1", "192.0.2.1:0"),
                             ("192.0.2.1, 10.128.0.1", "10.128.0.1:0"), ("10.0.0.1, 10.0.0.2", "10.0.0.1:0"),
                             ("192.0.2.1:5", "192.0.2.1:5"), ("[2001:db8::1]:5", "[2001:db8::1]:5"),
                             ("192.0.2.66\r\nx-forwarded-for: 2001:db8::1", "[2001:db8::1]:0"),
+                            ("[2001:db8::2]", "[2001:db8::2]:0"), ("192.0.2.1, [fd00::1]", "192.0.2.1:0"),
+                            ("fe80::1%eth0", "[fe80::1]:0"), ("[fe80::1%2]:5", "[fe80::1]:5"), ("[", "127.0.0.1:"),
                             ("192.0.2.66, unknown", "127.0.0.1:"), ("", "127.0.0.1:")):
             assert shown_as(gate, upgrade("/", {"X-Forwarded-For": value})).startswith(name), value
         assert shown_as(gate, upgrade("/", {"X-Forwarded-For": "192.0.2.1"}),

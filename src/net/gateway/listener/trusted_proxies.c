@@ -35,6 +35,16 @@ static bool network_contains(const trp_network_t *network, const trp_network_t *
            (rest == 0 || (network->bytes[size] ^ host->bytes[size]) >> (8u - rest) == 0);
 }
 
+/* An IPv6 address may stand in brackets. */
+static bool host_parse(const char *host, uint16_t port, trp_gateway_address_t *ret_address)
+{
+    char bare[PROXIES_TEXT_SIZE];
+    const size_t size = strlen(host);
+    const int bracket = host[0] == '[' && host[size - 1] == ']';
+    (void)trp_text_format(bare, sizeof(bare), "%.*s", (int)size - 2 * bracket, host + bracket);
+    return trp_sockaddr_from_host(bare, port, ret_address);
+}
+
 bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
 {
     char host[PROXIES_TEXT_SIZE];
@@ -51,7 +61,7 @@ bool trp_trusted_proxies_add(trp_trusted_proxies_t *proxies, const char *text)
     if (prefix != NULL) {
         *prefix++ = '\0';
     }
-    if (!trp_sockaddr_from_host(host, 0, &address)) {
+    if (!host_parse(host, 0, &address)) {
         return false;
     }
     const unsigned skipped = address.any.sa_family == AF_INET ? PROXIES_MAPPED_BITS : 0;
@@ -80,7 +90,7 @@ bool trp_trusted_proxies_contain(const trp_trusted_proxies_t *proxies,
     return false;
 }
 
-/* Most proxies write a bare address, and some add the port. */
+/* Most proxies write a bare address, and some add brackets, the port, or a zone that means nothing here. */
 static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
 {
     char text[PROXIES_TEXT_SIZE] = "";
@@ -90,7 +100,10 @@ static bool hop_parse(troupe_text_t hop, trp_gateway_address_t *ret_address)
         return false;
     }
     memcpy(text, hop.data, hop.size);
-    return trp_sockaddr_from_host(text, 0, ret_address) ||
+    char *zone = text + strcspn(text, "%");
+    const char *rest = zone + strcspn(zone, "]");
+    memmove(zone, rest, strlen(rest) + 1);
+    return host_parse(text, 0, ret_address) ||
            (trp_address_split(text, host, sizeof(host), &port) &&
             trp_sockaddr_from_host(host, port, ret_address));
 }
