@@ -29,6 +29,12 @@ char trp_json_peek(trp_json_reader_t *json)
     return '\0';
 }
 
+bool trp_json_is_at_comment(trp_json_reader_t json)
+{
+    return trp_json_peek(&json) == '/' && json.end - json.at > 1 &&
+           (json.at[1] == '/' || json.at[1] == '*');
+}
+
 bool trp_json_take(trp_json_reader_t *json, char c)
 {
     bool is_there = trp_json_peek(json) == c && json->at < json->end;

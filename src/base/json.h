@@ -37,6 +37,9 @@ typedef struct trp_json_string {
  * end. */
 char trp_json_peek(trp_json_reader_t *json);
 
+/* Whether a comment comes next, which JSON does not allow. For naming the cause of a failure. */
+bool trp_json_is_at_comment(trp_json_reader_t json);
+
 /* Takes that character, if it comes next. */
 bool trp_json_take(trp_json_reader_t *json, char c);
 bool trp_json_take_word(trp_json_reader_t *json, const char *word);

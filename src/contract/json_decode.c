@@ -42,6 +42,9 @@ static bool decode_wrong(const decoder_t *decoder, const char *at, const char *w
 {
     char shown[DECODE_SHOWN_SIZE];
     size_t size = 0;
+    if (trp_json_is_at_comment(decoder->json)) {
+        return trp_problem_say(decoder->problem, "a comment, which JSON does not allow");
+    }
     while (at + size < decoder->json.end && size < sizeof(shown) &&
            (size == 0 || strchr(",}]", at[size]) == NULL)) {
         size += 1;

@@ -12,6 +12,7 @@
 #include "base/clock.h"
 #include "base/text.h"
 #include "client.h"
+#include "input.h"
 #include "print.h"
 
 #define TOPICS_PART_SIZE (64u * 1024u) /* Bytes of a body that fit one request. */
@@ -97,15 +98,16 @@ static tool_exit_t pub_send(tool_client_t *client, const tool_args_t *args, trp_
     return code;
 }
 
-/* Reads one body, up to `end` (a newline, or EOF for none), and sends it. */
-static tool_exit_t pub_body(tool_client_t *client, const tool_args_t *args, FILE *input, int end)
+/* Reads one body, which begins with `byte` and is a line or the whole input, and sends it. */
+static tool_exit_t pub_body(tool_client_t *client, const tool_args_t *args, tool_input_t *input,
+                            int byte)
 {
     static uint8_t part[TOPICS_PART_SIZE];
     tool_exit_t code = TOOL_OK;
     bool is_first = true;
     size_t size = 0;
-    int byte = getc(input);
-    for (; byte != EOF && byte != end && code == TOOL_OK; byte = getc(input)) {
+    const int end = input->is_text ? '\n' : EOF;
+    for (; byte != EOF && byte != end && code == TOOL_OK; byte = tool_input_next(input)) {
         if (size == sizeof(part)) {
             code = pub_send(client, args, trp_view_make(part, size), is_first, false);
             is_first = false;
@@ -113,26 +115,27 @@ static tool_exit_t pub_body(tool_client_t *client, const tool_args_t *args, FILE
         }
         part[size++] = (uint8_t)byte;
     }
-    if (ferror(input)) {
-        tool_complain("the input can't be read: %s", trp_text_of_errno(errno));
+    if (input->problem != NULL) {
+        tool_complain("the input can't be read: %s", input->problem);
         return TOOL_FAILED;
     }
     return code == TOOL_OK ? pub_send(client, args, trp_view_make(part, size), is_first, true)
                            : code;
 }
 
-static tool_exit_t pub_input(const tool_args_t *args, FILE *input)
+static tool_exit_t pub_input(const tool_args_t *args, FILE *stream)
 {
     tool_client_t client = {.args = args, .fd = -1};
     tool_exit_t code = TOOL_OK;
     bool is_lines = tool_flag(args, "lines") != NULL;
+    tool_input_t input;
+    tool_input_init(&input, stream, is_lines);
     do {
-        int byte = is_lines ? getc(input) : EOF;
-        if (is_lines && byte == EOF && !ferror(input)) {
+        int byte = tool_input_next(&input);
+        if (is_lines && byte == EOF && input.problem == NULL) {
             break;
         }
-        (void)ungetc(byte, input);
-        code = pub_body(&client, args, input, is_lines ? '\n' : EOF);
+        code = pub_body(&client, args, &input, byte);
     } while (is_lines && code == TOOL_OK);
     tool_client_close(&client);
     return code;

@@ -24,6 +24,18 @@ trc_source_t *trc_source_make(trp_arena_t *arena, const char *path, const char *
     return source;
 }
 
+/* If most lines end in CR alone, makes those LF. A comment would otherwise hide all that follows it. */
+static void source_mend_line_ends(char *text)
+{
+    long balance = 0;
+    for (const char *at = text; *at != '\0'; at++) {
+        balance += at[0] == '\n' ? -1 : at[0] == '\r' && at[1] != '\n';
+    }
+    for (char *at = text; *at != '\0' && balance > 0; at++) {
+        *at = at[0] == '\r' && at[1] != '\n' ? '\n' : *at;
+    }
+}
+
 /* One byte more than is allowed is read, so that too much is noticed. */
 static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FILE *stream,
                                         const char **ret_reason)
@@ -42,6 +54,7 @@ static trc_source_t *source_read_stream(trp_arena_t *arena, const char *path, FI
     } else if (size > TRC_SOURCE_SIZE_MAX || file.size > TRC_SOURCE_SIZE_MAX) {
         *ret_reason = "it is larger than 1 MiB";
     } else {
+        source_mend_line_ends(file.text);
         source = trc_source_make(arena, path, file.text, file.size);
     }
     trp_text_file_fini(&file);

@@ -31,7 +31,9 @@ static bool json_scan_value(json_scan_t *scan, uint32_t depth);
 
 static bool json_bad(const json_scan_t *scan, const char *text)
 {
-    return trp_trouble_set(scan->trouble, text, NULL);
+    return trp_trouble_set(
+        scan->trouble,
+        trp_json_is_at_comment(scan->json) ? "a comment, which JSON does not allow" : text, NULL);
 }
 
 /* Whether \u0000 is among the well-formed escapes from `at` to `end`. */
