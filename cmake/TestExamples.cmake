@@ -39,6 +39,12 @@ run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig"
 run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig" "LD_LIBRARY_PATH=${prefix}/${LIBDIR}"
     "CMAKE_PREFIX_PATH=${prefix}" bash "${SOURCE_DIR}/tests/install/first_program.sh" installed)
 
+# The test kit through pkg-config.
+set(program "${BUILD_DIR}/installed-version/test-cart-pc")
+run("${CMAKE_COMMAND}" -E env "PKG_CONFIG_PATH=${prefix}/${LIBDIR}/pkgconfig" sh -c
+    "cd '${SOURCE_DIR}/examples/testkit' && cc test_cart.c cart.c -o '${program}' \
+     $(pkg-config --cflags --libs troupe-sim) && '${program}'")
+
 # A contract through pkg-config.
 set(program "${BUILD_DIR}/installed-version/greet-pc")
 set(install "${SOURCE_DIR}/tests/install")

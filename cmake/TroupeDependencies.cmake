@@ -10,6 +10,14 @@ unset(ZMQ_FOUND CACHE)
 pkg_check_modules(ZMQ REQUIRED IMPORTED_TARGET libzmq>=4.3)
 # The C library of MessagePack goes by three names.
 pkg_search_module(MSGPACK REQUIRED IMPORTED_TARGET msgpack-c msgpackc msgpack)
+# Debian 13's module has an include folder that is relative to its prefix, and CMake refuses that.
+list(TRANSFORM MSGPACK_INCLUDE_DIRS PREPEND "${MSGPACK_PREFIX}/" REGEX "^[^/]" OUTPUT_VARIABLE folders)
+set_property(TARGET PkgConfig::MSGPACK PROPERTY INTERFACE_INCLUDE_DIRECTORIES "")
+foreach(folder IN LISTS folders)
+    if(IS_DIRECTORY "${folder}")
+        target_include_directories(PkgConfig::MSGPACK INTERFACE "${folder}")
+    endif()
+endforeach()
 # YAML for the node's configuration, JSON for the admin socket and the tools, TLS and hashes.
 pkg_check_modules(FYAML IMPORTED_TARGET libfyaml)
 pkg_check_modules(CJSON IMPORTED_TARGET libcjson)
@@ -28,7 +36,8 @@ endif()
 find_path(UTHASH_INCLUDE_DIR uthash.h REQUIRED)
 
 # For a consumer of the static library: what it must link and what troupe.pc requires privately.
-set(troupe_private_modules libzmq ${MSGPACK_MODULE_NAME})
+# MessagePack is named by its flags, so that its include folder does not reach a consumer.
+set(troupe_private_modules libzmq)
 set(troupe_private_libraries zmq ${MSGPACK_LIBRARIES})
 set(troupe_dependencies PkgConfig::ZMQ PkgConfig::MSGPACK)
 

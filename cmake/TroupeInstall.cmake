@@ -1,7 +1,7 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# `cmake --install`: headers, libraries, programs, the JavaScript client, a CMake package and a pkg-config file.
+# `cmake --install`: headers, libraries, programs, the JavaScript client, a CMake package and pkg-config files.
 
 include(CMakePackageConfigHelpers)
 
@@ -45,8 +45,11 @@ install(FILES "${PROJECT_BINARY_DIR}/troupeConfig.cmake"
 file(RELATIVE_PATH troupe_pc_prefix "/prefix/${CMAKE_INSTALL_LIBDIR}/pkgconfig" "/prefix")
 string(REGEX REPLACE "/$" "" troupe_pc_prefix "${troupe_pc_prefix}")
 list(JOIN troupe_private_modules ", " troupe_pc_requires)
-configure_file("${PROJECT_SOURCE_DIR}/cmake/troupe.pc.in" "${PROJECT_BINARY_DIR}/troupe.pc" @ONLY)
-install(FILES "${PROJECT_BINARY_DIR}/troupe.pc" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
+list(JOIN MSGPACK_LDFLAGS " " troupe_pc_libraries)
+foreach(file troupe.pc troupe-sim.pc)
+    configure_file("${PROJECT_SOURCE_DIR}/cmake/${file}.in" "${PROJECT_BINARY_DIR}/${file}" @ONLY)
+    install(FILES "${PROJECT_BINARY_DIR}/${file}" DESTINATION "${CMAKE_INSTALL_LIBDIR}/pkgconfig")
+endforeach()
 
 if(EXISTS "${PROJECT_SOURCE_DIR}/LICENSE")
     install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DOCDIR}")

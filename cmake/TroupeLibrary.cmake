@@ -42,6 +42,14 @@ target_link_libraries(
     INTERFACE "$<BUILD_INTERFACE:${troupe_dependencies}>"
               "$<INSTALL_INTERFACE:${troupe_private_libraries}>")
 set_target_properties(troupe_static PROPERTIES OUTPUT_NAME troupe EXPORT_NAME static)
+if(troupe_lto_options)
+    # With these sections, gcc would compile the library again at every link, even without -flto.
+    add_custom_command(
+        TARGET troupe_static POST_BUILD
+        COMMAND "${CMAKE_OBJCOPY}" "--remove-section=.gnu.lto_*" "--remove-section=.gnu.debuglto_*"
+                $<TARGET_FILE:troupe_static>
+        VERBATIM)
+endif()
 
 foreach(target troupe_shared troupe_static)
     target_include_directories(

@@ -209,15 +209,11 @@ if(NOT "$ENV{TROUPE_TEST_FULL}" STREQUAL "")
     troupe_add_script_test(store store "${store_tests}/orders.sh" test)
 endif()
 
-# A program that scripts drive. It is linked from the machine code in the library's objects: optimizing the whole
-# library anew for each would take most of the build's time.
+# A program that scripts drive.
 function(troupe_add_driven_program name)
     add_executable(${name} ${ARGN})
     target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies}
                                           PkgConfig::CJSON)
-    if(troupe_lto_options)
-        target_link_options(${name} PRIVATE -fno-lto)
-    endif()
     set_target_properties(${name} PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}/tests")
 endfunction()
 

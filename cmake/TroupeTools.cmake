@@ -14,11 +14,10 @@ function(troupe_add_program name folder)
                                                "${PROJECT_SOURCE_DIR}/src")
     target_include_directories(${name} SYSTEM PRIVATE "${UTHASH_INCLUDE_DIR}")
     # Optimizing the whole library anew takes long, and only the benchmark has actors that gain from it.
-    if(name STREQUAL "troupe-bench")
+    if(name STREQUAL "troupe-bench" AND troupe_lto_options)
+        target_sources(${name} PRIVATE $<TARGET_OBJECTS:troupe_objects>)
         target_compile_options(${name} PRIVATE ${troupe_lto_options})
         target_link_options(${name} PRIVATE ${troupe_lto_options})
-    elseif(troupe_lto_options)
-        target_link_options(${name} PRIVATE -fno-lto)
     endif()
     # dl and m: interposed allocators and statistics.
     target_link_libraries(${name} PRIVATE troupe_flags troupe_static ${troupe_dependencies} m

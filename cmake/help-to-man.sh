@@ -21,7 +21,8 @@ to_roff() {
 }
 
 help=$("$@" --help)
-printf '.TH %s 1 "" "Troupe %s"\n.ad l\n.nh\n' "${name^^}" "$version"
+# groff 1.23 resets adjustment and hyphenation to AD and HY at each paragraph.
+printf '.TH %s 1 "" "Troupe %s"\n.ds AD l\n.nr HY 0\n.ad l\n.nh\n' "${name^^}" "$version"
 printf '.SH NAME\n%s \\- %s\n.SH DESCRIPTION\n' "${name//-/\\-}" "$summary"
 to_roff <<<"$help"
 sed -nE '/^Commands:/,/^$/s/^  ([a-z-]+) .*/\1/p' <<<"$help" | while read -r command; do

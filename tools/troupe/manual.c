@@ -90,7 +90,7 @@ static void manual_option(const troupe_config_option_t *option)
 
 void tool_write_manual(void)
 {
-    printf(".TH TROUPE 1 \"\" \"Troupe %s\"\n.ad l\n.nh\n"
+    printf(".TH TROUPE 1 \"\" \"Troupe %s\"\n.ds AD l\n.nr HY 0\n.ad l\n.nh\n"
            ".SH NAME\ntroupe \\- run a node of a Troupe cluster, and talk to running ones\n"
            ".SH SYNOPSIS\n\\fBtroupe\\fR \\fICOMMAND\\fR [\\fIarguments\\fR] [\\fIflags\\fR]\n"
            ".SH COMMON FLAGS\n",

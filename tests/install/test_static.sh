@@ -1,0 +1,25 @@
+#!/usr/bin/env bash
+# SPDX-FileCopyrightText: The Troupe authors
+# SPDX-License-Identifier: Apache-2.0
+
+# The static library holds no test code and nothing that gcc would compile again. The small build that shows this gets
+# a module for MessagePack with a relative include folder, as Debian 13 has it.
+
+# shellcheck source=../cli/common.sh
+. "$(dirname "$0")/../cli/common.sh"
+
+run 0 nm --defined-only --extern-only "$TROUPE_BUILD_DIR/libtroupe.a"
+has OUT troupe_node_create
+lacks OUT trp_sim_
+
+printf '%s\n' prefix=/usr 'Name: msgpack-c' 'Description: relative' 'Version: 6.0.1' 'Cflags: -Iinclude' >"$WORK/msgpack-c.pc"
+run 0 env "PKG_CONFIG_PATH=$WORK:${PKG_CONFIG_PATH:-}" cmake -S "$TROUPE_SOURCE_DIR" -B "$WORK/build" -G Ninja \
+    -DCMAKE_C_COMPILER=gcc -DCMAKE_BUILD_TYPE=None -DTROUPE_LTO=ON -DTROUPE_ROOMS=store -DTROUPE_{TOOLS,SQLITE,POSTGRES}=OFF
+run 1 grep msgpack-c "$WORK/build/troupe.pc"
+run 0 ninja -C "$WORK/build" -v troupe_static
+has OUT -flto
+run 0 readelf --wide --sections --archive-index "$WORK/build/libtroupe.a"
+has OUT trp_store_load
+lacks OUT .gnu.lto_
+
+finish
