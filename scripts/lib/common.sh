@@ -8,6 +8,14 @@ tell_usage() {
     sed -n '5,/^$/s/^# \{0,1\}//p' "$1"
 }
 
+# tell_failure LOG: the first errors, which are not at the end if several compilers ran at once, and then the end.
+tell_failure() {
+    {
+        grep -E -A 8 '(error:|CMake Error|undefined reference|Error [0-9])' "$1" | grep -v '^\[[0-9]*/' | head -n 60 || true
+        tail -n 40 "$1"
+    } | cut -c 1-300 >&2
+}
+
 # Nothing is said of a build that goes well.
 quietly() {
     local log status=0
@@ -15,9 +23,7 @@ quietly() {
     "$@" >"$log" 2>&1 || status=$?
     if [ $status -ne 0 ]; then
         echo "failed ($status): $*" >&2
-        # The complaint first: with several compilers at once it isn't at the end.
-        grep -E -A 8 '(error:|undefined reference|Error [0-9])' "$log" | grep -v '^\[[0-9]*/' | head -n 60 | cut -c 1-300 >&2 || true
-        tail -n 40 "$log" | cut -c 1-300 >&2
+        tell_failure "$log"
     fi
     rm -f "$log"
     return $status
@@ -77,6 +83,7 @@ tell_skipped() {
 
 # run_tests FOLDER LIMIT CTEST_OPTION...: runs ctest for at most LIMIT seconds (0: without end) and
 # prints `N passed, N failed` last. A test that didn't run is a failed one, but for those that say why.
+# With TROUPE_TEST_NEEDS_ALL, so is each case that was skipped because something "is not installed".
 run_tests() {
     local folder=$1 limit=$2 status=0
     shift 2
@@ -101,6 +108,11 @@ run_tests() {
     failed=$((failed + disabled + skipped - excused))
     tell_skipped "$skips"
     python3 scripts/lib/failures.py "$junit"
-    echo "$((total - failed - excused)) passed, $failed failed"
+    local passed=$((total - failed - excused))
+    if [ -n "${TROUPE_TEST_NEEDS_ALL:-}" ] && grep -qs 'is not installed' "$skips"; then
+        sed -n '/is not installed/s/^/FAILED, because this run needs all programs: /p' "$skips"
+        failed=$((failed + $(grep -c 'is not installed' "$skips")))
+    fi
+    echo "$passed passed, $failed failed"
     [ "$total" -gt 0 ] && [ "$failed" -eq 0 ] && [ "$status" -eq 0 ]
 }

@@ -147,12 +147,19 @@ plain() {
 
 # Says what can't be checked here, for the end of the whole run (see tests/support/skips.py).
 skipped() {
+    HAS_SKIPPED=yes
     echo "skipped: $*"
     echo "$(basename "$0" .sh): $*" >>"$TROUPE_BUILD_DIR/skipped.txt"
 }
 
+# is_installed PROGRAM WHAT: if it is not, WHAT is skipped.
+is_installed() {
+    command -v "$1" >/dev/null || ! skipped "$2: $1 is not installed"
+}
+
 finish() {
     echo "$CHECKS checks, $FAILED failed"
+    [ $((CHECKS + FAILED)) -gt 0 ] || [ -z "${HAS_SKIPPED:-}" ] || exit 77
     [ "$FAILED" -eq 0 ]
     exit $?
 }

@@ -19,7 +19,7 @@ run 2 "$BENCH" actor --published
 has ERR "unknown argument '--published'"
 run 2 "$BENCH" actor --plot chart.txt
 has ERR "ends in .svg or .png"
-if command -v gnuplot >/dev/null; then
+if is_installed gnuplot "an unwritable chart"; then
     run 2 "$BENCH" actor --plot "$WORK/none/chart.svg"
     has ERR "chart.svg can't be written: No such file or directory"
 fi
@@ -45,7 +45,7 @@ nothing_lost
 
 # ---- by name and by path, in each placement, with a chart if there is what draws it
 plot=""
-if command -v gnuplot >/dev/null; then
+if is_installed gnuplot "the chart of topics"; then
     plot="--plot $WORK/topics.svg"
 fi
 for pair in name:together path:cross; do
@@ -81,7 +81,7 @@ nothing_lost
 # ---- front doors: every case beside its twin, with a chart if there is what draws it
 chart=$WORK/chart.svg
 plot=""
-if command -v gnuplot >/dev/null; then
+if is_installed gnuplot "the chart of gateways"; then
     plot="--plot $chart"
 fi
 run 0 "$BENCH" gateway --case roundtrip,roundtrip-tls,datagrams,json --clients 1,20 --runs 1 \
@@ -136,7 +136,7 @@ fi
 # ---- membership in simulated nodes; the real ones take ten seconds
 run 0 "$BENCH" cluster --case scale --nodes 5,12 --json
 has_cases cluster start-cpu start-time join-time crash-time crash-bytes idle-bytes
-if command -v gnuplot >/dev/null; then
+if is_installed gnuplot "the chart of clusters"; then
     run 0 "$BENCH" cluster --case scale --nodes 5,12 --plot "$WORK/scale.svg"
     grep -q "one crashes" "$WORK/scale.svg"
 fi
@@ -185,7 +185,7 @@ nothing_lost
 if NODE_PATH=/usr/share/nodejs node -e 'require.resolve("ws")' 2>/dev/null; then
     has OUT '"case":"echo","params":{"clients":5,"window":32,"beside":"ws"}'
 fi
-if command -v redis-server >/dev/null; then
+if is_installed redis-server "the hub over Redis"; then
     has_cases hub redis redis-p50 redis-p99
 fi
 run 0 env PATH=/nowhere "$BENCH" hub --case echo,redis --clients 1 --runs 1 --messages 1

@@ -5,10 +5,7 @@
 
 . "$(dirname "$0")/common.sh"
 
-if ! command -v openssl >/dev/null; then
-    skipped "calls over TLS: there is no openssl"
-    finish
-fi
+is_installed openssl "calls over TLS" || finish
 
 # paper NAME SUBJECT: a certificate of the authority.
 paper() {

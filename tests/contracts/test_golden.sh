@@ -25,15 +25,15 @@ done
 # As strictly as the library itself is compiled, by whatever compiler there is.
 flags="-I../../include -Igolden -fsyntax-only ${TROUPE_TEST_WERROR:-} -Wall -Wextra -Wpedantic -Wshadow -Wconversion
     -Wsign-conversion -Wundef -Wcast-qual -Wpointer-arith -Wwrite-strings -Wformat=2 -Wvla"
+clang=
+is_installed clang "generated code under clang" && clang=clang
 for contract in *.troupe; do
-    for compiler in gcc clang; do
-        command -v "$compiler" >/dev/null || continue
+    for compiler in cc $clang; do
         # shellcheck disable=SC2086
         run 0 "$compiler" -std=c11 -Wstrict-prototypes -Wmissing-prototypes $flags "golden/$contract.c"
     done
     echo "#include \"$contract.h\"" >"$WORK/user.cpp"
-    for compiler in g++ clang++; do
-        command -v "$compiler" >/dev/null || continue
+    for compiler in c++ ${clang:+clang++}; do
         # shellcheck disable=SC2086
         run 0 "$compiler" -std=c++17 $flags "$WORK/user.cpp"
     done

@@ -18,6 +18,9 @@ import tempfile
 from author import Author
 from values import Values
 
+sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "support"))
+from skips import tell_skip  # noqa: E402
+
 TROUPEC = os.environ["TROUPEC"]
 SOURCE = pathlib.Path(os.environ["TROUPE_SOURCE_DIR"])
 FULL = os.environ.get("TROUPE_TEST_FULL", "") not in ("", "0")
@@ -97,6 +100,10 @@ def try_change(path, seed):
 
 def main():
     failed = trips = 0
+    if not shutil.which("clang-format"):
+        tell_skip("the layout of generated code", "clang-format is not installed")
+    if not HAS_LIBRARY:
+        tell_skip("round trips through generated code", "this build has no shared library")
     with tempfile.TemporaryDirectory() as name:
         for seed in range(FIRST, FIRST + SEEDS):
             try:

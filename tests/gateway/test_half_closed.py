@@ -7,7 +7,6 @@ Python's sockets with and without TLS."""
 
 import contextlib
 import os
-import shutil
 import socket
 import ssl
 import subprocess
@@ -16,6 +15,7 @@ import sys
 sys.path.insert(0, os.path.join(os.environ["TROUPE_SOURCE_DIR"], "tests", "support"))
 from fleet import run  # noqa: E402
 from gate import PATIENCE, Gate, certificate  # noqa: E402
+from skips import need  # noqa: E402
 
 QUESTIONS = b"one\ntwo\nthree\n"
 LATE = {"lines": 1, "later_ms": 300, "half_closed_ms": 600000}
@@ -23,9 +23,7 @@ LATE = {"lines": 1, "later_ms": 300, "half_closed_ms": 600000}
 
 def ask_with(*words):
     """A client that reads its questions from a pipe and prints the answers."""
-    if shutil.which(words[0]) is None:
-        print(f"skipped: there is no {words[0]}")
-        return
+    need(words[0])
     with Gate(**LATE) as gate:
         host, port = gate.address
         line = [word.format(host=host, port=port) for word in words]

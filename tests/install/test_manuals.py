@@ -15,6 +15,7 @@ import tempfile
 
 sys.path.insert(0, str(pathlib.Path(__file__).parent.parent / "support"))
 import skips  # noqa: E402
+from fleet import run  # noqa: E402
 
 BUILD = pathlib.Path(os.environ["TROUPE_BUILD_DIR"])
 MANUALS = BUILD / "manuals"
@@ -96,14 +97,5 @@ def pages_have_all_commands_and_flags():
             assert flag in page.stdout, f"{program}.1 lacks {flag}"
 
 
-def main():
-    for case in (bash_completes, zsh_completes, pages_have_all_commands_and_flags):
-        try:
-            case()
-            print(f"passed            {case.__name__}")
-        except skips.Skip as why:
-            skips.tell_skip(case.__name__, why)
-
-
 if __name__ == "__main__":
-    main()
+    sys.exit(run([bash_completes, zsh_completes, pages_have_all_commands_and_flags]))

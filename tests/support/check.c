@@ -5,8 +5,8 @@
 
 #include "support/check.h"
 
-#include <CUnit/Basic.h>
 #include <CUnit/CUnit.h>
+#include <limits.h>
 #include <math.h>
 #include <pthread.h>
 #include <signal.h>
@@ -21,6 +21,7 @@
 
 #define CHECK_TEXT_SIZE 1024
 #define CHECK_ALLOCATIONS_MAX 100000 /* A step with more never ends. */
+#define CHECK_NOTHING_RAN 77         /* As in skips.py. */
 #define CHECK_REST_NS 200000
 
 /* CUnit keeps its results without a lock. */
@@ -262,6 +263,49 @@ bool check_abort_end(check_place_t place, const char *text)
     return check_fail(place, "%s: no assertion failed (status 0x%x)", text, (unsigned)status);
 }
 
+static const char *check_skip_reason; /* Of the running case. */
+static unsigned check_skipped;
+
+void check_skip(const char *why)
+{
+    check_skip_reason = why;
+}
+
+/* For the end of the whole run, as in skips.py. */
+static void check_record_skip(const char *name)
+{
+    char path[PATH_MAX];
+    const char *folder = getenv("TROUPE_BUILD_DIR");
+    (void)snprintf(path, sizeof(path), "%s/skipped.txt", folder != NULL ? folder : "");
+    FILE *file = folder != NULL ? fopen(path, "ae") : NULL;
+    if (file != NULL) {
+        (void)fprintf(file, "%s: %s\n", name, check_skip_reason);
+        (void)fclose(file);
+    }
+}
+
+static void check_on_start(CU_pTest test, CU_pSuite suite)
+{
+    (void)printf("%s: %s ... ", suite->pName, test->pName);
+    (void)fflush(stdout);
+    check_skip_reason = NULL;
+}
+
+static void check_on_end(CU_pTest test, CU_pSuite suite TRP_UNUSED, CU_pFailureRecord failure)
+{
+    if (failure == NULL && check_skip_reason != NULL) {
+        (void)printf("skipped: %s\n", check_skip_reason);
+        check_record_skip(test->pName);
+        check_skipped++;
+        return;
+    }
+    (void)puts(failure == NULL ? "passed" : "FAILED");
+    for (unsigned i = 1; failure != NULL; failure = failure->pNext, i++) {
+        (void)printf("    %u. %s:%u  - %s\n", i, failure->strFileName, failure->uiLineNumber,
+                     failure->strCondition);
+    }
+}
+
 static bool check_is_wanted(const char *name, int argc, char **argv)
 {
     for (int i = 1; i < argc; i++) {
@@ -282,8 +326,9 @@ static unsigned check_run(const char *suite, const check_case_t *cases, size_t l
             wanted += CU_add_test(added, cases[i].name, cases[i].run) != NULL;
         }
     }
-    CU_basic_set_mode(CU_BRM_VERBOSE);
-    (void)CU_basic_run_tests();
+    CU_set_test_start_handler(check_on_start);
+    CU_set_test_complete_handler(check_on_end);
+    (void)CU_run_all_tests();
     return wanted;
 }
 
@@ -291,6 +336,11 @@ int check_main(const char *suite, const check_case_t *cases, size_t len, int arg
 {
     /* A failing program's last lines must be there even when it crashes. */
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
+    if (check_skip_reason != NULL) {
+        (void)printf("%s: skipped: %s\n", suite, check_skip_reason);
+        check_record_skip(suite);
+        return CHECK_NOTHING_RAN;
+    }
     if (CU_initialize_registry() != CUE_SUCCESS) {
         (void)fprintf(stderr, "no memory for the tests\n");
         return 2;
@@ -298,9 +348,15 @@ int check_main(const char *suite, const check_case_t *cases, size_t len, int arg
     unsigned wanted = check_run(suite, cases, len, argc, argv);
     unsigned run = CU_get_number_of_tests_run();
     unsigned failures = CU_get_number_of_failures();
+    unsigned failed = CU_get_number_of_tests_failed();
+    (void)printf("cases: %u passed, %u failed, %u skipped\n", run - failed - check_skipped, failed,
+                 check_skipped);
     CU_cleanup_registry();
     if (failures > 0) {
         (void)fprintf(stderr, "TROUPE_TEST_SEED=%" PRIu64 "\n", check_seed());
     }
-    return failures == 0 && run > 0 && run == wanted ? 0 : 1;
+    if (failures > 0 || run == 0 || run != wanted) {
+        return 1;
+    }
+    return check_skipped == run ? CHECK_NOTHING_RAN : 0;
 }

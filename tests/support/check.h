@@ -129,6 +129,10 @@ void check_pause(uint64_t ms);
 #define CHECK_EVENTUALLY(cond, timeout_ms)                                                         \
     check_true(CHECK_HERE, CHECK_WAIT(cond, timeout_ms), "eventually " #cond)
 
+/* Marks the running case as skipped; the caller then returns. Before check_main, it skips all cases. `why` is a literal,
+ * and says "NAME is not installed" for a missing program. */
+void check_skip(const char *why);
+
 /* ---- Counts and seeds ---- */
 
 /* `full` when TROUPE_TEST_FULL is set, `quick` otherwise. */

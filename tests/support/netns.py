@@ -16,6 +16,8 @@ import shutil
 import subprocess
 import sys
 
+os.environ["PATH"] += ":/usr/sbin"  # nft is there, and only root has that folder in its path.
+
 # Starts what follows as the root of a namespace of users.
 AS_ROOT = ["unshare", "--user", "--map-root-user"]
 
@@ -82,7 +84,7 @@ def can_be_root():
 
 def enter():
     """Without root, starts this program anew as the root of namespaces of its own, where that is allowed."""
-    if os.geteuid() == 0 or not can_be_root():
+    if os.geteuid() == 0 or shutil.which("ip") is None or not can_be_root():
         return
     prepare = 'mount -t tmpfs tmpfs /run && ip link set lo up && exec "$@"'
     os.execvp(AS_ROOT[0], [*AS_ROOT, "--net", "--mount", "sh", "-c", prepare, "sh", sys.executable,
@@ -93,7 +95,7 @@ def why_not():
     """Why namespaces can't be had; None when they can."""
     for tool in ("ip", "nft"):
         if shutil.which(tool) is None:
-            return f"there is no {tool}"
+            return f"{tool} is not installed"
     try:
         with Network(1) as network, network.cut(0, [1]):
             return None

@@ -14,7 +14,7 @@ SYSTEM_PYTHON = "/usr/bin/python3"
 
 
 class Skip(Exception):
-    """Raised by a case; says what is missing."""
+    """Raised by a case; says what is missing. The gate fails if the reason has the words "is not installed"."""
 
 
 def need(tool):

@@ -684,7 +684,7 @@ static void what_the_kernel_had_no_room_for_is_counted(void)
     begin();
     int client = udp_open();
     if (setsockopt(client, SOL_SOCKET, SO_RXQ_OVFL, &(int){0}, sizeof(int)) != 0) {
-        (void)printf("(skipped: no SO_RXQ_OVFL here, as under qemu-user) ");
+        check_skip("no SO_RXQ_OVFL here, as under qemu-user");
         (void)close(client);
         end();
         return;

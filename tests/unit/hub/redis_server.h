@@ -17,7 +17,6 @@
 
 #define REDIS_PORT 9379
 #define REDIS_PORT_TEXT "9379"
-#define NOTHING_RAN 77 /* As tests/support/skips.py has it. */
 
 typedef struct redis_server {
     char host[16];
@@ -27,15 +26,14 @@ typedef struct redis_server {
     redisContext *admin;
 } redis_server_t;
 
-/* If so, the end of the whole run says that the suite was skipped. */
-static inline bool redis_server_is_missing(const char *suite)
+/* If so, it calls check_skip. */
+static inline bool redis_server_is_missing(void)
 {
-    char script[256];
-    (void)snprintf(script, sizeof(script),
-                   "command -v redis-server || ! echo '%s: redis-server is not installed' | "
-                   "tee -a \"${TROUPE_BUILD_DIR:-.}/skipped.txt\"",
-                   suite);
-    return system(script) != 0;
+    bool is_missing = system("command -v redis-server >/dev/null") != 0;
+    if (is_missing) {
+        check_skip("redis-server is not installed");
+    }
+    return is_missing;
 }
 
 /* A test may have three servers at a time, numbered from 0. */

@@ -494,7 +494,7 @@ static void join_many(troupe_hub_probe_t *client, unsigned len)
 static void over_redis_an_outage_is_mended(void)
 {
     redis_server_t server = {.pid = 0};
-    if (redis_server_is_missing("hub.presence over Redis")) {
+    if (redis_server_is_missing()) {
         return;
     }
     redis_server_init(&server);

@@ -552,7 +552,6 @@ static const check_case_t cases[] = {
 
 int main(int argc, char **argv)
 {
-    return redis_server_is_missing("hub.redis")
-               ? NOTHING_RAN
-               : check_main("hub.redis", cases, TRP_ARRAY_LEN(cases), argc, argv);
+    (void)redis_server_is_missing();
+    return check_main("hub.redis", cases, TRP_ARRAY_LEN(cases), argc, argv);
 }

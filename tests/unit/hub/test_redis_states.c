@@ -308,7 +308,6 @@ static const check_case_t cases[] = {
 
 int main(int argc, char **argv)
 {
-    return redis_server_is_missing("hub.redis_states")
-               ? NOTHING_RAN
-               : check_main("hub.redis_states", cases, TRP_ARRAY_LEN(cases), argc, argv);
+    (void)redis_server_is_missing();
+    return check_main("hub.redis_states", cases, TRP_ARRAY_LEN(cases), argc, argv);
 }

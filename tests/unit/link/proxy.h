@@ -211,7 +211,7 @@ static inline bool proxy_lacks_tcp_info(void)
     bool lacks = getsockopt(fd, IPPROTO_TCP, TCP_INFO, &info, &size) != 0 || size < sizeof(info);
     (void)close(fd);
     if (lacks) {
-        (void)printf("(skipped: no TCP_INFO here, as under qemu-user) ");
+        check_skip("no TCP_INFO here, as under qemu-user");
     }
     return lacks;
 }
