@@ -86,9 +86,6 @@ TRP_FAKE_SUCCEEDS(pthread_detach);
 TRP_FAKE_SUCCEEDS(pthread_setname_np);
 TRP_FAKE_SUCCEEDS(pthread_setaffinity_np);
 TRP_FAKE_SUCCEEDS(pthread_sigmask);
-/* A crash ends a fiber anywhere, and ThreadSanitizer aborts if a thread ends while it is hidden. */
-TRP_FAKE_SUCCEEDS(__tsan_ignore_thread_begin);
-TRP_FAKE_SUCCEEDS(__tsan_ignore_thread_end);
 
 /* ---- locks ----------------------------------------------------------------------------------- */
 

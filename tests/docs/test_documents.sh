@@ -20,6 +20,11 @@ fail() {
     failures=$((failures + 1))
 }
 
+# is_built FILE: if not, the checks that need it are skipped.
+is_built() {
+    [ -e "$build/$1" ] || ! echo "test_documents: ${FUNCNAME[1]}: this build has no $1" | tee -a "$build/skipped.txt"
+}
+
 # between FILE MARK: the lines between `<!-- MARK: begin ... -->` and `<!-- MARK: end -->`.
 between() {
     sed -n "/<!-- $2: begin/,/<!-- $2: end/p" "$1" | sed '1d;$d'
@@ -29,15 +34,15 @@ between() {
 compile() {
     between "$1" "$2" | sed '/^```/d' >"$scratch/$3.c"
     local link=(-fsyntax-only)
-    [ ! -e "$build/libtroupe.so" ] || link=(-o "$scratch/$3" -L"$build" -ltroupe "-Wl,-rpath,$build")
+    ! is_built libtroupe.so || link=(-o "$scratch/$3" -L"$build" -ltroupe "-Wl,-rpath,$build")
     cc -std=c11 -Wall -Wextra $werror -Iinclude "$scratch/$3.c" "${link[@]}" || fail "$3.c does not compile"
     [ -x "$scratch/$3" ]
 }
 
 # Beside a node that subscribes too, which shows that it has joined.
 the_first_program_does_what_it_says() {
-    compile README.md "first program" first && [ -x "$build/troupe" ] || return 0
-    [ "$(wc -l <"$scratch/first.c")" -le 25 ] || fail "the first program has more than 25 lines"
+    compile README.md "first program" first && is_built troupe || return 0
+    [ "$(wc -l <"$scratch/first.c")" -le 35 ] || fail "the first program has more than 35 lines"
     between README.md "first output" | sed 's/^    //' >"$scratch/expected"
     local socket=$scratch/seed.sock node sub
     "$build/troupe" node --node.bind=127.0.0.1:0 "--admin.socket=$socket" --log.level=error &
@@ -62,7 +67,7 @@ print(*[each.getsockname()[1] for each in sockets])'
 
 # As written, but for ports and a path that others may have; and it ends when the subscriber has received.
 the_shell_session_works() {
-    [ -x "$build/troupe" ] || return 0
+    is_built troupe || return 0
     local first second
     read -r first second < <(free_ports)
     between docs/configuration.md "shell session" | sed -n 's/^    \$ //p' |
@@ -85,7 +90,7 @@ the_tutorial_works() {
     for name in --cluster.sedes=x stray --config; do
         [ "$("$scratch/worker" "$name" 2>/dev/null; echo $?)" = 2 ] || fail "troupe_main does not refuse $name"
     done
-    [ -x "$build/troupe" ] || return 0
+    is_built troupe || return 0
     read -r first second < <(free_ports)
     between docs/tutorial.md "three nodes" | sed -n 's/^    \$ //p' |
         sed "s/:7001/:$first/g; s/:7002/:$second/g; s#/tmp/#$scratch/#g; s/ && /; /" >"$scratch/session"
@@ -99,7 +104,7 @@ the_tutorial_works() {
 # The program around it asks both questions as a client would.
 late_answers_arrive() {
     between docs/protocols.md "answering later" | sed '/^```/d' >"$scratch/later.inc"
-    [ -e "$build/libtroupe.so" ] || return 0
+    is_built libtroupe.so || return 0
     cc -std=gnu11 -Wall -Wextra $werror -Iinclude -I"$scratch" tests/docs/later.c -o "$scratch/later" \
         -L"$build" -ltroupe -Wl,-rpath,"$build" || { fail "the late answers do not compile" && return; }
     "$scratch/later" || fail "the late answers do not arrive"

@@ -319,6 +319,37 @@ static troupe_err_t router_tune(trp_link_t *link)
     return trp_curve_server(link, link->router);
 }
 
+static void reaper_show(void *key)
+{
+    trp_tsan_hide(false);
+    (void)pthread_key_delete((pthread_key_t)((uintptr_t)key - 1));
+}
+
+static void reaper_hide(void *data TRP_UNUSED, void *opener)
+{
+    pthread_key_t key;
+    if (!pthread_equal(pthread_self(), (pthread_t)opener) &&
+        pthread_key_create(&key, reaper_show) == 0 &&
+        pthread_setspecific(key, (void *)((uintptr_t)key + 1)) == 0) {
+        trp_tsan_hide(true);
+    }
+}
+
+/* ThreadSanitizer would also report races between ZeroMQ's I/O thread and its reaper thread (see trp_zmq_isolate). The
+ * reaper frees a closed socket's unread message, and so calls reaper_hide. */
+static void router_hide_reaper(trp_link_t *link)
+{
+    zmq_msg_t message;
+    void *loop = zmq_socket(link->context, ZMQ_DEALER);
+    if (trp_zmq_attach(zmq_bind, loop, "inproc://reaper") &&
+        trp_zmq_attach(zmq_connect, loop, "inproc://reaper") &&
+        zmq_msg_init_data(&message, link, 0, reaper_hide, (void *)pthread_self()) == 0) {
+        (void)zmq_msg_send(&message, loop, ZMQ_DONTWAIT);
+        (void)zmq_msg_close(&message);
+    }
+    (void)zmq_close(loop);
+}
+
 troupe_err_t trp_router_open(trp_link_t *link)
 {
     /* ZeroMQ aborts if it lacks descriptors or threads when it makes its first socket. */
@@ -333,6 +364,9 @@ troupe_err_t trp_router_open(trp_link_t *link)
     /* A DEALER, its monitor and the monitor's other end, for each lane and attempt. */
     (void)zmq_ctx_set(link->context, ZMQ_MAX_SOCKETS, 16384);
     (void)zmq_ctx_set(link->context, ZMQ_BLOCKY, 0);
+    if (trp_tsan_is_marked()) {
+        router_hide_reaper(link);
+    }
     troupe_err_t err = trp_curve_open_zap(link);
     if (err != TROUPE_OK) {
         return err;
