@@ -61,7 +61,8 @@ fake step 'echo "${0##*/} full=${TROUPE_TEST_FULL:-0} seed=${TROUPE_TEST_SEED:-f
     'while [ $# -gt 1 ]; do' \
     '    case $1 in' \
     '    -B) mkdir -p "$2" ;;' \
-    '    --output-junit) echo "<testsuite tests=\"1\" failures=\"$failures\" disabled=\"0\" skipped=\"0\">' \
+    '    --output-junit) [ -z "$CI_SKIP" ] || echo "$CI_SKIP" >"${2%/*}/skipped.txt"' \
+    '        echo "<testsuite tests=\"1\" failures=\"$failures\" disabled=\"0\" skipped=\"0\">' \
     '        <testcase name=\"unit.it\" status=\"$result\"/></testsuite>" >"$2" ;;' \
     '    esac' \
     '    shift' \
@@ -88,6 +89,16 @@ for failing in 'test *' 'check *' 'cmake --build*' 'ctest *'; do
     ci 1 "$failing" run
 done
 
+CI_SKIP="a_case: it needs root" ci 0 none run
+has OUT "1 skipped"
+CI_SKIP="a_case: socat is not installed" ci 1 none run
+has OUT "needs all programs: a_case: socat"
+
+cp "$WORK/fakes/step" "$WORK/tree/scripts/sim"
+TROUPE_NIGHTLY_MINUTES=8 ci 0 none nightly
+has OUT "memory           not run"
+has OUT "1 passed, 0 failed"
+
 ci 0 none nightly memory full-sanitizers
 has CALLS "ctest full=0 seed=42 --test-dir build/coverage"
 for preset in asan tsan; do
@@ -106,8 +117,24 @@ lacks CALLS ctest
 ci 1 'gcovr *' nightly memory
 ci 2 none nightly nonsense
 
+# ---- packages take one line, and a failure shows its cause
+fake sudo 'shift; exec "$@"'
+fake pkg-config "[ \$2 != libfyaml ] || [ -e '$WORK/fakes/installed' ]"
+fake apt-get 'echo "E: no mirror"; exit 100'
+run 1 env PATH="$WORK/fakes:$PATH" bash "$WORK/bootstrap" --build
+has ERR "E: no mirror"
+fake apt-get "echo Unpacking; echo pmstatus:a:50.0:b; touch '$WORK/fakes/installed'"
+fake cmake 'echo "cmake version 3.25.1"'
+run 0 env PATH="$WORK/fakes:$PATH" bash "$WORK/bootstrap" --build
+[[ $OUT =~ ^"Installing missing packages (1): done after "[0-9]+" s"$ ]] || fail "bootstrap prints: $OUT"
+for step in --preset --build; do
+    fake cmake 'echo "cmake version 3.25.1"' "[ \$1 != $step ] || { echo 'CMake Error: the cause'; seq 100; exit 1; }"
+    run 1 env PATH="$WORK/fakes:$PATH" TROUPE_BUILD_DIR="$WORK" "$SCRIPTS/demo"
+    has ERR "CMake Error: the cause"
+done
+
 # ---- which C files count as recently changed
-if command -v git >/dev/null; then
+if is_installed git "recently changed files"; then
     mkdir -p "$WORK/history/src" "$WORK/history/scripts/lint"
     cd "$WORK/history" || exit 1
     commit() {

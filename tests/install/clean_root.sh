@@ -2,15 +2,21 @@
 # SPDX-FileCopyrightText: The Troupe authors
 # SPDX-License-Identifier: Apache-2.0
 
-# A minimal system of the host's release, from the host's apt mirror. Needs root.
+# A minimal system in a folder, from the host's apt mirror. Needs root.
 #
-#     clean_root.sh create FOLDER
-#     clean_root.sh run FOLDER COMMAND...
+#     clean_root.sh create FOLDER [CODENAME]   by default the host's release
+#     clean_root.sh run FOLDER COMMAND...      as root
+#     clean_root.sh clone FOLDER               adds a user with sudo, and a clone of this checkout's last commit
+#     clean_root.sh user FOLDER COMMAND...     as that user, in the clone
 #
-# Both use namespaces of their own, so no mount and no process outlives them.
+# A second `clone` updates the clone and keeps its builds. TROUPE_MIRROR names another mirror, which a system of another
+# vendor needs. All actions use namespaces of their own, so no mount and no process outlives them.
 
 set -euo pipefail
-readonly action=$1 root=$2
+script=$(realpath -- "$0")
+root=$(realpath -m -- "${2:?give an action and a folder}")
+readonly script root action=$1 user=tester
+readonly checkout=/home/$user/troupe
 
 # apt_sources FIELD: that field of each of the host's sources for its release.
 apt_sources() {
@@ -18,23 +24,68 @@ apt_sources() {
         'Created-By: Packages' | sort -u
 }
 
+# create [CODENAME]
 create() {
-    local release mirror
+    local release mirror components=main
     release=$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)
     [ -n "$(apt_sources REPO_URI)" ] || apt-get update -qq
-    mirror=$(apt_sources REPO_URI | sed -n 1p)
+    mirror=${TROUPE_MIRROR:-$(apt_sources REPO_URI | sed -n 1p)}
+    [[ $mirror != *ubuntu* ]] || components=main,universe
     rm -rf --one-file-system "$root"
-    unshare --mount debootstrap --variant=minbase "--components=$(apt_sources COMPONENT | paste -sd ,)" \
-        "$release" "$root" "${mirror:?apt has no source for $release}"
+    mkdir -p "$root/etc/dpkg/dpkg.cfg.d"
+    echo force-unsafe-io >"$root/etc/dpkg/dpkg.cfg.d/no-sync"
+    unshare --mount debootstrap --variant=minbase "--components=$components" "${1:-$release}" "$root" \
+        "${mirror:?apt has no source for $release}"
+    cp /etc/hosts "$root/etc"
+    apt-config dump Acquire::http::Proxy >"$root/etc/apt/apt.conf.d/proxy"
+    # The root shares the host's network, so its packages must not start their servers.
+    printf '#!/bin/sh\nexit 101\n' >"$root/usr/sbin/policy-rc.d"
+    chmod +x "$root/usr/sbin/policy-rc.d"
+}
+
+# enter FOLDER COMMAND...: the first process of the new namespaces. It uses pivot_root, because the kernel refuses user
+# namespaces after chroot, and tests need them.
+enter() {
+    mount --bind "$1" "$1"
+    cd "$1"
+    mount -t proc proc proc
+    mount -t sysfs -o ro sysfs sys
+    mount -t tmpfs tmpfs dev/shm
+    mount -t devpts -o newinstance,ptmxmode=666 devpts dev/pts
+    pivot_root . mnt
+    hash -r
+    umount --lazy /mnt
+    "${@:2}" || exit # This shell stays, to reap orphans.
+}
+
+run() {
+    unshare --mount --ipc --pid --fork --kill-child env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin \
+        bash -ec "$(declare -f enter); enter \"\$@\"" enter "$root" "$@"
+}
+
+run_as_user() {
+    run setpriv --reuid "$user" --regid "$user" --init-groups --reset-env env --chdir "$checkout" "$@"
+}
+
+clone() {
+    if [ ! -d "$root$checkout" ]; then
+        run apt-get update -qq
+        run env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends git sudo
+        run useradd --create-home --shell /bin/bash "$user"
+        echo "$user ALL=(ALL) NOPASSWD: ALL" >"$root/etc/sudoers.d/$user"
+        run install -d -o "$user" -g "$user" "$checkout"
+        run_as_user git init -q
+    fi
+    git -C "${script%/*}" bundle create -q "$root/srv/troupe.bundle" HEAD
+    run_as_user sh -c 'git fetch -q /srv/troupe.bundle HEAD && git checkout -q --force --detach FETCH_HEAD'
 }
 
 eval "$(apt-config shell http_proxy Acquire::http::Proxy)"
 export http_proxy
 case $action in
-create) create ;;
-run)
-    exec unshare --pid --fork --kill-child --mount-proc "--root=$root" \
-        env -i PATH=/usr/sbin:/usr/bin:/sbin:/bin "http_proxy=${http_proxy:-}" "${@:3}"
-    ;;
+create) create "${@:3}" ;;
+run) run "${@:3}" ;;
+clone) clone ;;
+user) run_as_user "${@:3}" ;;
 *) exit 2 ;;
 esac
