@@ -19,6 +19,10 @@ add_executable(engines engines.c)
 target_link_libraries(engines PRIVATE troupe::sqlite troupe::postgres)
 add_test(NAME engines COMMAND engines)
 
+# test_sanitizers.sh builds it. This gives clang-tidy its compile command.
+add_executable(sanitized EXCLUDE_FROM_ALL sanitized.c)
+target_link_libraries(sanitized PRIVATE troupe::troupe)
+
 # Its contracts, in C and in C++.
 add_library(greetings STATIC)
 troupe_contract(greetings greeting.troupe words/language.troupe)
